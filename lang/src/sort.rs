@@ -46,6 +46,22 @@ pub struct RecordSort {
     pub shapes: Vec<Vec<usize>>,
 }
 
+/// The name of the field that stands for all that a record may have beside those that a module mentions.
+pub const FURTHER: &str = "...";
+
+impl RecordSort {
+    /// The position of [`FURTHER`], if the sort holds values of which nothing says which fields they have.
+    pub fn further(&self) -> Option<usize> {
+        self.fields.iter().position(|field| field.name == FURTHER)
+    }
+
+    /// Whether it holds values of which not even a field is known: a constant lies among records of several shapes, each of
+    /// which is there once more with further fields.
+    pub fn holds_anything(&self) -> bool {
+        self.further().is_some() && self.shapes.len() > 2
+    }
+}
+
 /// A field of a record sort.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct RecordField {

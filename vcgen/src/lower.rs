@@ -38,6 +38,7 @@ use crate::vc::{Labelled, Stage, Term, Vc};
 use clauses::Stated;
 pub(crate) use templates::Templates;
 use terms::{Bodies, Lowering, Polarity, declared};
+pub use triggers::makes_witnesses;
 
 /// Budgets of the stages, in Z3 resource units.
 pub mod budget {

@@ -12,6 +12,7 @@
 //! Metamathematics*, 1952, § 64): what it needs is asked under the premise that they do not decide.
 
 mod elsewhere;
+mod recursion;
 mod shapes;
 mod steps;
 
@@ -30,6 +31,7 @@ use crate::decompose::may_be_alike;
 use crate::expr;
 use crate::program::Program;
 pub(crate) use elsewhere::cases;
+pub(crate) use recursion::terminations;
 pub(crate) use shapes::Shapes;
 
 /// What has to hold for an expression to have a value of its sort, and the open variables that it needs.
@@ -73,6 +75,11 @@ pub(crate) struct Values<'p> {
     needs: RefCell<BTreeMap<(OperatorId, bool), Needs>>,
     /// Open variables that were asked for.
     missing: RefCell<BTreeSet<VariableId>>,
+}
+
+/// Whether any value of TLA+ may be taken for one of a sort of records.
+pub(crate) fn holds_anything(program: &Program, sort: &Sort) -> bool {
+    matches!(sort, Sort::Record(id) if program.module.sorts.records[*id].holds_anything())
 }
 
 /// Whether nothing is concluded from a sort: every value of TLA+ is in it, as far as formulas can tell.
@@ -301,7 +308,9 @@ impl<'p> Values<'p> {
                 self.parts_of_value(function, into);
             }
             ExprKind::Field(record, field) => {
-                if let Sort::Record(id) = &record.sort {
+                if let Sort::Record(id) = &record.sort
+                    && !holds_anything(self.program, &record.sort)
+                {
                     into.extend(shapes::has_field(self.program, record, *id, *field));
                 }
                 self.parts_of_value(record, into);
@@ -452,6 +461,7 @@ impl<'p> Values<'p> {
                 for arg in args {
                     self.add(arg, true, out);
                 }
+                out.extend(recursion::needs(self.program, e).into_iter().flatten().filter(|_| whole));
                 self.application(*operator, args, *time, whole, out);
             }
             K::ConstantApply(_, args) => args.iter().for_each(|arg| self.add(arg, true, out)),
@@ -615,6 +625,9 @@ impl<'p> Values<'p> {
 
     /// A choice has a value of its sort if something has the property, and all that has it lies in a set.
     fn choice(&self, e: &Expr, binder: &Binder, body: &Expr, whole: bool, out: &mut Vec<Expr>) {
+        if holds_anything(self.program, &e.sort) && is_beside(binder, body) {
+            return;
+        }
         let own = std::slice::from_ref(binder);
         self.add_domains(own, whole, out);
         // The name is of the kind of what it is compared with, then.
@@ -694,7 +707,6 @@ impl<'p> Values<'p> {
     }
 
     fn application(&self, operator: OperatorId, args: &[Expr], time: Time, whole: bool, out: &mut Vec<Expr>) {
-        // Where a recursion ends is an obligation of its own.
         if self.program.is_recursive(operator)
             || (matches!(self.about, About::Lemma | About::Premises { .. })
                 && self.program.is_opaque(operator))

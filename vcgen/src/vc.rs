@@ -110,8 +110,7 @@ pub struct Stage {
     pub mbqi: bool,
     /// Whether only those of them are asserted that are close to the goal.
     pub is_close: bool,
-    /// How often what an instance of a quantifier speaks of may lead to the next one; as often as there is budget, if not
-    /// given.
+    /// How many witnesses in a row are made before all else was looked at; as the solver likes, if not given.
     pub depth: Option<u8>,
 }
 

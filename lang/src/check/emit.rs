@@ -13,14 +13,11 @@ use super::unify::{ClassId, Node, SortVar};
 use crate::ids::{Id, IdVec};
 use crate::resolved;
 use crate::resolved::{DefId, ExprKind as From};
-use crate::sort::{RecordField, RecordId, RecordSort, Sort, SortId, SortTable};
+use crate::sort::{FURTHER, RecordField, RecordId, RecordSort, Sort, SortId, SortTable};
 use crate::source::Span;
 use crate::stack::deeper;
 use crate::typed;
 use crate::typed::{Binder, Expr, ExprKind, LocalId, OperatorId, Symbol};
-
-/// The name of what a record may have beside the fields that are mentioned.
-const FURTHER: &str = "...";
 
 /// The typed trees under construction.
 pub(crate) struct Emit<'a> {

@@ -213,6 +213,12 @@ fn guard(program: &Program, definition: &Definition, measure: &Measure) -> Expr 
     }
 }
 
+/// For which parameters a function is known.
+fn premise(program: &Program, definition: &Definition, measure: &Measure) -> Expr {
+    let params = &program.module.operators[definition.operator].params;
+    expr::and(measure.premise(params).cloned(), definition.body.span)
+}
+
 fn argument(program: &Program, local: LocalId, span: lang::source::Span) -> Expr {
     expr::local(local, program.sort_of(local), span)
 }
@@ -236,7 +242,8 @@ fn decreases(program: &Program, definition: &Definition, measure: &Measure, call
     let goal = match &definition.domain {
         Some(domain) => {
             let own = Binder { local: definition.arguments[0], domain: Some(domain.clone()) };
-            expr::quantifier(Quantifier::Forall, vec![own], goal)
+            let goal = expr::quantifier(Quantifier::Forall, vec![own], goal);
+            expr::implies(&premise(program, definition, measure), &goal)
         }
         None => expr::implies(&guard(program, definition, measure), &goal),
     };
@@ -254,14 +261,14 @@ fn equations(program: &Program, definition: &Definition, measure: &Measure) -> V
         return vec![Equation { binders, guard, left: own, right: definition.body.clone() }];
     };
     let whole = Expr::new(ExprKind::Domain(own.clone()), domain.sort.clone(), span);
-    let everywhere = expr::bool(true, span);
+    let guard = rewrite_closed(program, &premise(program, definition, measure));
     let of_domain =
-        Equation { binders: binders.clone(), guard: everywhere.clone(), left: whole, right: domain.clone() };
+        Equation { binders: binders.clone(), guard: guard.clone(), left: whole, right: domain.clone() };
     let local = definition.arguments[0];
     binders.push(Binder { local, domain: Some(domain.clone()) });
     let value = ExprKind::Index(own, argument(program, local, span));
     let value = Expr::new(value, definition.body.sort.clone(), span);
-    let of_values = Equation { binders, guard: everywhere, left: value, right: definition.body.clone() };
+    let of_values = Equation { binders, guard, left: value, right: definition.body.clone() };
     vec![of_domain, of_values]
 }
 

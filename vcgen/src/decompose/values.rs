@@ -33,11 +33,11 @@ use super::step::tier;
 use crate::action::{Branch, branches};
 use crate::alpha::Key;
 use crate::expr;
-use crate::obligation::{Alternative, Hypothesis, NodeId, ObligationKind, Role, Source};
+use crate::obligation::{Alternative, Hypothesis, NodeId, ObligationIdx, ObligationKind, Role, Source};
 use crate::print;
 use crate::program::Program;
 use crate::rewrite::{Known, rewrite, typing};
-use crate::values::{Shapes, Values, cases, is_impossible, may_be_impossible};
+use crate::values::{Shapes, Values, cases, is_impossible, may_be_impossible, terminations};
 pub(super) use steps::NextValues;
 
 /// What is known of the values of variables, for each specification that theorems are about.
@@ -284,6 +284,8 @@ pub(crate) fn secure(
 ) {
     let Some(owed) = owed(program, out, index, claim) else { return };
     let Owed { mut needs, mut of_states, claimed, specification } = owed;
+    let all: Vec<Expr> = needs.iter().chain(of_states.iter().map(|(need, _)| need)).cloned().collect();
+    rest_on_ends(program, out, &all, alternatives.iter().flat_map(|own| &own.obligations));
     if claimed.is_none() && specification.is_some_and(|own| !library.has_invariants_of(own)) {
         // Nothing is known of the states of a refinement before which no invariant is proved.
         of_states.extend(needs.drain(..).map(|need| (need.clone(), need)));
@@ -342,6 +344,19 @@ pub(crate) fn secure(
     }
     for alternative in alternatives {
         alternative.obligations.extend(&obligations);
+    }
+}
+
+/// Lets obligations rest on the ends of the recursions whose values are needed.
+fn rest_on_ends<'o>(
+    program: &Program,
+    out: &mut Output,
+    needs: &[Expr],
+    obligations: impl Iterator<Item = &'o ObligationIdx>,
+) {
+    let ends = terminations(program, needs);
+    for obligation in obligations {
+        out.tree.obligations[*obligation].rests_on.extend(ends.iter().copied().map(Source::Obligation));
     }
 }
 

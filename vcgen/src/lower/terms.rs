@@ -393,7 +393,7 @@ impl<'p> Lowering<'p> {
                 }
             },
             K::ConstantApply(id, args) => {
-                let name = self.program.module.constants[*id].name.clone();
+                let name = self.declared_operator(*id);
                 self.apply_operator(&name, args, &e.sort)
             }
             K::Apply(operator, args, time) => {

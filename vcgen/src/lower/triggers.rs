@@ -13,7 +13,7 @@ use lang::ids::Id;
 
 use super::clauses::{Clause, PART, SKOLEM, each_child, mentions_variable, replace};
 use super::terms::{DOMAIN, NAME};
-use crate::vc::{AUXILIARY, ArithOp, Symbol, SymbolId, Term, VarId, Vc, VcSort};
+use crate::vc::{AUXILIARY, ArithOp, Quant, Symbol, SymbolId, Term, VarId, Vc, VcSort};
 pub(super) use candidates::Candidates;
 use candidates::{Candidate, VarSet, covers};
 
@@ -86,12 +86,35 @@ pub(super) fn choose(
         for size in 1..=3 {
             let mut found = covers(&usable, wanted, size);
             if !found.is_empty() {
+                let is_premise = |term: &Term| {
+                    candidates.iter().any(|own| own.term == term && (own.premise || !own.predicate))
+                };
+                if defined.is_none() && !found.iter().any(|trigger| trigger.iter().all(is_premise)) {
+                    found.extend(of_numbered(vars, &candidates, wanted));
+                }
                 found.extend(converse(vc, body, defined, &candidates, wanted));
                 return with_values(vc, found, values, &candidates);
             }
         }
     }
     Vec::new()
+}
+
+/// For processes that are numbers: their values in some function, `pc[i]` and `pc[j]`.
+///
+/// That they are in `1..N` is no term to wait for, and what the clause concludes of them in one of its cases need not be
+/// spoken of in the others.
+fn of_numbered(vars: &[(VarId, VcSort)], candidates: &[Candidate<'_>], wanted: VarSet) -> Option<Vec<Term>> {
+    if vars.iter().any(|(_, sort)| *sort != VcSort::Int) {
+        return None;
+    }
+    // An instance for `pc[i]` that speaks of `pc[next[i]]` would ask for the next one.
+    let leads_on = |own: &Candidate<'_>| {
+        candidates.iter().any(|other| matches!((own.term, other.term), (Term::App(a, _), Term::App(b, _)) if a == b && !is_value(other.term)))
+    };
+    let values: Vec<&Candidate<'_>> =
+        candidates.iter().filter(|own| !own.predicate && is_value(own.term) && !leads_on(own)).collect();
+    (1..=2).find_map(|size| covers(&values, wanted, size).into_iter().next())
 }
 
 /// The value of the one function whose values a clause says where they lie, `x \in S => f[x] \in T`.
@@ -206,6 +229,16 @@ fn mentions(term: &Term, symbol: SymbolId) -> bool {
     let mut found = false;
     each_child(term, |child| found = found || mentions(child, symbol));
     found
+}
+
+/// Whether an instance of a quantifier speaks of a witness that its triggers do not wait for.
+pub fn makes_witnesses(vc: &Vc, quant: &Quant) -> bool {
+    has(&quant.body, &|term| {
+        let Term::App(symbol, _) = term else { return false };
+        vc.symbols[*symbol].name.starts_with(SKOLEM)
+            && has(term, &|part| matches!(part, Term::Var(_)))
+            && !quant.triggers.iter().flatten().any(|trigger| mentions(trigger, *symbol))
+    })
 }
 
 /// The integers that the condition names.

@@ -28,7 +28,7 @@ pub(crate) struct Shapes {
 pub(super) fn has_field(program: &Program, record: &Expr, id: RecordId, field: usize) -> Option<Expr> {
     let sort = &program.module.sorts.records[id];
     let with = |shape: &Vec<usize>| shape.contains(&field);
-    if sort.shapes.iter().all(with) {
+    if sort.shapes.iter().all(with) && !sort.holds_anything() {
         return None;
     }
     let is_of = |(shape, fields): (usize, &Vec<usize>)| {
@@ -90,10 +90,10 @@ impl Shapes {
         let texts = module.sorts.records.iter().map(|sort| sort.shapes.iter().map(none).collect()).collect();
         let mut shapes = Self { texts };
         for operator in &module.operators {
-            shapes.read(module, &operator.body);
+            shapes.read(program, &operator.body);
         }
         for fact in &module.facts {
-            shapes.read(module, &fact.statement);
+            shapes.read(program, &fact.statement);
         }
         for constant in &module.constants {
             shapes.open(module, &constant.sort, &mut BTreeSet::new());
@@ -101,7 +101,8 @@ impl Shapes {
         shapes
     }
 
-    fn read(&mut self, module: &Module, e: &Expr) {
+    fn read(&mut self, program: &Program, e: &Expr) {
+        let module = &program.module;
         match &e.kind {
             ExprKind::Record(id, shape, values) => {
                 for (position, value) in values.iter().enumerate() {
@@ -126,15 +127,15 @@ impl Shapes {
         }
         if let ExprKind::Quantifier(_, binders, _) = &e.kind {
             for binder in binders.iter().filter(|binder| binder.domain.is_none()) {
-                self.open(module, &module.locals[binder.local].sort, &mut BTreeSet::new());
+                self.open(module, &program.sort_of(binder.local), &mut BTreeSet::new());
             }
         }
         if let ExprKind::Choose(binder, _) = &e.kind
             && binder.domain.is_none()
         {
-            self.open(module, &module.locals[binder.local].sort, &mut BTreeSet::new());
+            self.open(module, &program.sort_of(binder.local), &mut BTreeSet::new());
         }
-        e.for_each_child(&mut |child| self.read(module, child));
+        e.for_each_child(&mut |child| self.read(program, child));
     }
 
     fn add(&mut self, id: RecordId, shape: usize, position: usize, texts: Texts) {
@@ -181,9 +182,10 @@ impl Shapes {
 
     fn answer(&self, program: &Program, need: &Expr, tags: &mut Vec<Tag>) -> Expr {
         if let Some((record, id, shapes)) = asked(need) {
-            let all = program.module.sorts.records[id].shapes.len();
-            let is_answered = (0..all)
-                .all(|shape| shapes.contains(&shape) || !self.may_have(program, record, id, shape, tags));
+            let sort = &program.module.sorts.records[id];
+            let is_answered = !sort.holds_anything()
+                && (0..sort.shapes.len())
+                    .all(|shape| shapes.contains(&shape) || !self.may_have(program, record, id, shape, tags));
             return if is_answered { expr::bool(true, need.span) } else { need.clone() };
         }
         match &need.kind {

@@ -46,6 +46,14 @@ impl Measure {
         self.guards.iter().filter(move |_| needed)
     }
 
+    /// What a function over the parts of a set needs of its operator's parameters: that the set is finite. Nothing says so of
+    /// all parameters, so that the function is known for those of which it is true.
+    pub(super) fn premise(&self, params: &[LocalId]) -> Option<&Expr> {
+        let Order::Set(_, Some(finite)) = &self.order else { return None };
+        let free = expr::free_locals(finite);
+        (!free.is_empty() && free.iter().all(|local| params.contains(local))).then_some(finite)
+    }
+
     /// The positions of those arguments that it speaks of.
     pub(super) fn positions(&self, arguments: &[LocalId]) -> Vec<usize> {
         let parts: Vec<&Expr> = match &self.order {

@@ -21,7 +21,7 @@ use crate::expr;
 use crate::obligation::{self, Goal, Hypothesis, NodeId, ObligationIdx, ObligationKind, Source};
 use crate::program::Program;
 use crate::rewrite::Known;
-use crate::values::{Shapes, Values};
+use crate::values::{Shapes, Values, terminations};
 
 /// What the steps of one theorem give to the variables that it speaks of.
 pub(in crate::decompose) struct NextValues<'p> {
@@ -80,7 +80,7 @@ impl<'p> NextValues<'p> {
         let next = branch.next.iter().filter(|(id, _)| is_changed(id));
         let needs: Vec<Expr> = next.flat_map(|(_, value)| self.values.in_branch(branch, value).0).collect();
         let is_met = needs.is_empty() || expr::is_bool(&self.left(&needs, context.step.known, branch), true);
-        is_met && self.open_guards(context).is_none()
+        is_met && terminations(self.program, &needs).is_empty() && self.open_guards(context).is_none()
     }
 
     /// What it rests on that the guards of a branch have values, if an earlier theorem has shown it.
@@ -170,6 +170,9 @@ impl<'p> NextValues<'p> {
         }
         let left = self.left(needs, context.step.known, context.step.branch);
         split(out, node, context, (name, &left), kind)
+            .into_iter()
+            .chain(terminations(self.program, needs))
+            .collect()
     }
 
     /// What is left of the needs of a branch.

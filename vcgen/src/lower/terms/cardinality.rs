@@ -279,7 +279,11 @@ impl Lowering<'_> {
             let set = set.clone();
             next += 1;
             for part in parts(&set) {
-                let is_known = matches!(part.kind, ExprKind::SetEnum(_) | ExprKind::Builtin(_));
+                let is_factor = matches!(
+                    set.kind,
+                    ExprKind::Product(_) | ExprKind::RecordSet(..) | ExprKind::FunctionSet(..)
+                );
+                let is_known = !is_factor && matches!(part.kind, ExprKind::SetEnum(_) | ExprKind::Builtin(_));
                 let is_union = matches!(
                     set.kind,
                     ExprKind::Union(..) | ExprKind::Intersect(..) | ExprKind::Minus(..) | ExprKind::If(..)

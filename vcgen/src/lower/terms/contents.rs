@@ -44,7 +44,10 @@ impl Lowering<'_> {
         let id = *id;
         let sort = &self.program.module.sorts.records[id];
         let is_named = |this: &mut Self, shape: &[usize]| {
-            let names = shape.iter().map(|field| this.string(&sort.fields[*field].name));
+            let names = shape
+                .iter()
+                .filter(|field| Some(**field) != sort.further())
+                .map(|field| this.string(&sort.fields[*field].name));
             Term::Or(names.map(|name| equal(own.clone(), name)).collect())
         };
         if let Some(shape) = self.single_shape(id) {
@@ -57,6 +60,14 @@ impl Lowering<'_> {
                 let has_it = self.domain_is(id, number, &terms);
                 cases.push(Term::And(vec![has_it, is_named(self, shape)]));
             }
+        }
+        if let Some(further) = sort.further() {
+            // What has none of the shapes that the module writes down may have any other field.
+            let closed = sort.shapes.iter().enumerate().filter(|(_, shape)| !shape.contains(&further));
+            let is_closed = Term::Or(closed.map(|(number, _)| self.domain_is(id, number, &terms)).collect());
+            let name = format!("further:Record{}", id.index());
+            let has_it = self.predicate(&name, &[Sort::Str, Sort::Record(id)], [element, &terms].concat());
+            cases.push(Term::And(vec![Term::Not(Box::new(is_closed)), has_it]));
         }
         Term::Or(cases)
     }

@@ -9,7 +9,7 @@ use super::{Lowering, NAME, Polarity, equal, implies};
 use crate::alpha::key_with;
 use crate::expr;
 use crate::rewrite::rewrite_closed;
-use crate::values::{is_beside, is_plain};
+use crate::values::{holds_anything, is_beside, is_plain};
 use crate::vc::Term;
 
 /// A description with its symbol.
@@ -180,7 +180,7 @@ impl Lowering<'_> {
             Term::And(parts)
         };
         let chosen = property(self, own, Polarity::Asserted);
-        if is_plain(&sort) && is_beside(binder, body) {
+        if (is_plain(&sort) || holds_anything(self.program, &sort)) && is_beside(binder, body) {
             return chosen;
         }
         if let Sort::Set(_) = sort {

@@ -6,6 +6,7 @@ use std::cell::RefCell;
 use indexmap::{IndexMap, IndexSet};
 use lang::ids::Id;
 use lang::sort::{RecordId, Sort};
+use lang::typed::ConstantId;
 use lang::typed::Expr;
 
 use super::{Lowering, STRING};
@@ -158,6 +159,16 @@ impl<'p> Lowering<'p> {
         };
         self.symbols.touch(Touch::Symbol(id));
         id
+    }
+
+    /// What an operator without a definition is called. That of `NEW F(_)` is known in one theorem only, so that something
+    /// else may have its name.
+    pub(super) fn declared_operator(&self, id: ConstantId) -> String {
+        let module = &self.program.module;
+        let name = &module.constants[id].name;
+        let is_shared =
+            module.constants.iter().chain(&module.variables).filter(|own| own.name == *name).count() > 1;
+        if is_shared { format!("{name}#of{}", id.index()) } else { name.clone() }
     }
 
     /// The symbol of that name. Its sorts are looked at if there is none yet.
