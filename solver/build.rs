@@ -15,6 +15,9 @@ use std::process::Command;
 const PINNED: &str = "4.16.0";
 /// Nothing older has all that the bindings call.
 const OLDEST_SYSTEM: [u32; 3] = [4, 13, 3];
+/// The hash of a text of the encoding, and that of an earlier one which gave Z3 the same terms for all stages without a depth:
+/// what users have kept stays of use. Any other change to the text makes a new encoding.
+const SAME_ENCODING: (&str, &str) = ("7ab13ee1a1456bf9", "dd93ff4b85443fb7");
 
 fn main() {
     println!("cargo::rerun-if-changed=build.rs");
@@ -55,7 +58,9 @@ fn encoding() -> std::io::Result<String> {
         hasher.update(&text);
     }
     println!("cargo::rerun-if-changed=src/z3");
-    Ok(hasher.finalize().to_hex().as_str()[..16].to_owned())
+    let hash = hasher.finalize().to_hex();
+    let (text, known_as) = SAME_ENCODING;
+    Ok(if hash.starts_with(text) { known_as } else { &hash[..16] }.to_owned())
 }
 
 /// Fails the build with what went wrong and what else can be tried.

@@ -1,9 +1,9 @@
-//! Invariants that are found: for the protocols in `infer/`, which claim what no induction proves by itself; a false claim,
-//! and a search that is interrupted.
+//! Invariants that are found: for the protocols in `infer/`, which claim what no induction proves by itself, and for specs whose
+//! invariants are taken away; false claims, and searches that are interrupted or narrowed.
 //!
-//! `PAXPROVE_INFER=S` takes the invariants away from all specs, too, gives S seconds for each, and prints a table.
+//! `PAXPROVE_INFER=S` takes all specs, the broken ones too, gives S seconds for each, and prints tables.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 use engine::attempt::Solving;
@@ -12,7 +12,7 @@ use engine::exit::ExitStatus;
 use engine::stop::{Reason, Stop};
 use infer::answer::{Answer, Broken, Found};
 use infer::{Options, infer};
-use tests::stripped::stripped;
+use tests::stripped::{Stripped, stripped};
 use tests::{Setup, files, here, prove, read, root, specs, text};
 
 /// A lock that a process takes in one step.
@@ -57,7 +57,7 @@ fn a_lock_needs_one_more_conjunct_and_is_proved_with_it() {
     let answer = found(LOCK, &Stop::default(), MINUTE);
     let Found::Invariant(invariant) = answer.found else { panic!("{:?}", answer.found) };
     let texts: Vec<&str> = invariant.conjuncts.iter().map(|conjunct| conjunct.text.as_str()).collect();
-    assert_eq!(texts, [r#"\A p \in Proc : pc[p] = "critical" => lock"#]);
+    assert_eq!(texts, [r#"\A p \in Proc : ~lock => pc[p] = "idle""#]);
     let need = invariant.conjuncts[0].need.as_ref().expect("a step that only it excludes");
     assert_eq!(need.broken, Broken::Claim("Mutex".to_owned()));
     assert_eq!(need.label.as_ref().expect("a step").action, "Acquire");
@@ -110,25 +110,108 @@ fn an_interrupted_search_says_so() {
     assert!(start.elapsed() < MINUTE / 4, "it goes on for {:?}", start.elapsed());
 }
 
+/// The time for each spec, if all are wanted.
+fn wanted() -> Option<Duration> {
+    std::env::var("PAXPROVE_INFER").ok()?.parse().ok().map(Duration::from_secs)
+}
+
+/// More than a slow machine takes for what has to be found.
+const PATIENCE: Duration = Duration::from_secs(600);
+
 #[test]
 fn protocols_get_invariants() {
-    let wanted = std::env::var("PAXPROVE_INFER").ok().and_then(|seconds| seconds.parse::<u64>().ok());
-    println!("| protocol | result | conjuncts | seconds |\n| --- | --- | ---: | ---: |");
-    let own = files(&root().join("tests/infer"), "tla").into_iter();
-    let own = own.map(|(name, path)| (name, text(&path), Vec::new()));
-    let specs = specs().into_iter().filter(|_| wanted.is_some()).filter_map(|(name, path)| {
-        let folders = vec![path.parent().expect("a folder").to_owned()];
-        let text = stripped(&read(&name, &text(&path), &folders))?;
-        Some((format!("specs/{name}"), text, folders))
-    });
-    for (name, text, folders) in own.chain(specs) {
-        let time = wanted.map_or(MINUTE, Duration::from_secs);
+    println!("\n| protocol | result | conjuncts | seconds |\n| --- | --- | ---: | ---: |");
+    for (name, path) in files(&root().join("tests/infer"), "tla") {
+        let start = Instant::now();
+        let (result, n_conjuncts) = again(&name, &text(&path), &[], PATIENCE);
+        println!("| `{name}` | {result} | {n_conjuncts} | {:.1} |", start.elapsed().as_secs_f64());
+        assert_eq!(result, "found", "{name}");
+    }
+}
+
+#[test]
+fn specs_get_invariants_again() {
+    const FOUND: [&str; 3] = ["paxos", "classics/raft_elections", "classics/two_phase_commit"];
+    println!("\n| spec | result | conjuncts | written | seconds |\n| --- | --- | ---: | ---: | ---: |");
+    let mut missing = FOUND.to_vec();
+    for (name, path) in specs() {
+        let Some(time) = FOUND.contains(&name.as_str()).then_some(PATIENCE).or_else(wanted) else { continue };
+        let folders = [path.parent().expect("a folder").to_owned()];
+        let Some(Stripped { text, n_written }) = stripped(&read(&name, &text(&path), &folders)) else {
+            continue;
+        };
+        // For whoever wants to see why nothing is found.
+        let copy =
+            Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("stripped-{}.tla", name.replace('/', "-")));
+        std::fs::write(copy, &text).expect("a file");
         let start = Instant::now();
         let (result, n_conjuncts) = again(&name, &text, &folders, time);
-        println!("| `{name}` | {result} | {n_conjuncts} | {:.1} |", start.elapsed().as_secs_f64());
+        println!(
+            "| `{name}` | {result} | {n_conjuncts} | {n_written} | {:.1} |",
+            start.elapsed().as_secs_f64()
+        );
         assert_ne!(result, "violated", "{name} is true\n{text}");
-        assert!(wanted.is_some() || result == "found", "{name}\n{text}");
+        missing.retain(|own| *own != name || result != "found");
     }
+    assert!(missing.is_empty(), "nothing is found for {missing:?}");
+}
+
+#[test]
+fn broken_specs_get_behaviours() {
+    const VIOLATED: [&str; 5] = [
+        "paxos_any_value",
+        "refinement_guard_missing",
+        "refinement_node_decides_twice",
+        "refinement_starts_decided",
+        "timeout_lock_slow_clock",
+    ];
+    println!("\n| broken spec | result | seconds |\n| --- | --- | ---: |");
+    let folders = [root().join("specs/broken")];
+    for (name, path) in files(&folders[0], "pax") {
+        let is_violated = VIOLATED.contains(&name.as_str());
+        let Some(time) = is_violated.then_some(PATIENCE).or_else(wanted) else { continue };
+        let start = Instant::now();
+        let (result, _) = again(&name, &text(&path), &folders, time);
+        println!("| `{name}` | {result} | {:.1} |", start.elapsed().as_secs_f64());
+        assert!(!is_violated || result == "violated", "{name}: {result}");
+    }
+}
+
+/// The conjuncts that are found for one of the protocols, if they are proved.
+fn conjuncts(name: &str, options: Options) -> Option<Vec<String>> {
+    let front = read(name, &text(&root().join("tests/infer").join(name)), &[]);
+    let answer = infer(&front, &here(&Stop::default()), options, &|_| {}).expect("a claim and states");
+    let Found::Invariant(invariant) = answer.found else { return None };
+    Some(invariant.conjuncts.into_iter().map(|conjunct| conjunct.text).collect())
+}
+
+#[test]
+fn a_seed_finds_the_same_each_time() {
+    for seed in 1..=2 {
+        let options = Options { seed, time: PATIENCE, ..Options::default() };
+        let first = conjuncts("two_phase_commit.tla", options).expect("an invariant");
+        assert_eq!(conjuncts("two_phase_commit.tla", options), Some(first));
+    }
+}
+
+#[test]
+fn a_search_that_is_too_narrow_finds_nothing() {
+    let narrow = Options { n_names: 1, n_literals: 1, ..Options::default() };
+    assert_eq!(conjuncts("lock_server.tla", narrow), None);
+}
+
+/// The evaluator cannot list these steps: some are drawn.
+#[test]
+fn a_step_may_choose_among_infinitely_many() {
+    let tickets = r"---- MODULE Tickets ----
+EXTENDS Naturals
+VARIABLES last, given, twice
+Init == last \in Nat /\ given = {} /\ twice = FALSE
+Next == last' \in {n \in Nat : n > last} /\ given' = given \cup {last'} /\ twice' = (last' \in given)
+THEOREM Safe == Init /\ [][Next]_<<last, given, twice>> => [](~twice)
+====";
+    assert_eq!(again("Tickets.tla", tickets, &[], MINUTE), ("found", 1));
+    assert_eq!(again("Tickets.tla", &tickets.replace("n > last", "n >= last"), &[], MINUTE).0, "violated");
 }
 
 /// What comes of a spec without its invariant, and how many conjuncts it is.

@@ -601,6 +601,12 @@ pub struct Infer {
     /// How many elements each constant set has in the states that are looked at
     #[arg(long, value_name = "N", default_value_t = 3, value_parser = clap::value_parser!(u32).range(1..=6))]
     pub size: u32,
+    /// How many names a conjunct binds at most
+    #[arg(long, value_name = "N", default_value_t = 5, value_parser = clap::value_parser!(u8).range(0..=5))]
+    pub names: u8,
+    /// How many conditions a conjunct joins at most
+    #[arg(long, value_name = "N", default_value_t = 6, value_parser = clap::value_parser!(u8).range(1..=6))]
+    pub literals: u8,
     /// Seed of the random walks to states
     #[arg(long, value_name = "N", default_value_t = 0)]
     pub seed: u64,

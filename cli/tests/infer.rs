@@ -21,7 +21,7 @@ Mutex == \A p, q \in Proc : pc[p] = "critical" /\ pc[q] = "critical" => p = q
 ====
 "#;
 /// What it lacks.
-const MISSING: &str = r#"\A p \in Proc : pc[p] = "critical" => lock"#;
+const MISSING: &str = r#"\A p \in Proc : ~lock => pc[p] = "idle""#;
 
 /// The module with its configuration in a folder of its own.
 fn lock(name: &str, text: &str) -> String {
@@ -92,4 +92,14 @@ fn a_module_that_claims_nothing_is_told_what_to_say() {
     assert_eq!(run(&["infer", &file]).0, 2);
     assert_eq!(run(&["infer", &file, "--invariant", "Mutex"]).0, 0);
     assert_eq!(run(&["infer", &file, "--invariant", "Absent"]).0, 2);
+}
+
+#[test]
+fn theorems_that_are_not_looked_at_are_named() {
+    let file = lock(
+        "infer-others",
+        &LOCK.replace("====", "THEOREM Safe == Spec => []Mutex\nTHEOREM Wrong == Spec => <>lock\n===="),
+    );
+    let (_, shown) = run(&["infer", &file]);
+    assert!(shown.ends_with("PROVED: with 1 more conjunct; not looked at: `Wrong`\n"), "{shown}");
 }

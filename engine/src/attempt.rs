@@ -106,6 +106,8 @@ pub struct Solving<'a> {
     pub search: Option<Duration>,
     /// Whether the module's other predicates are tried as invariants before a theorem is given up.
     pub strengthens: bool,
+    /// Whether the few conditions that a theorem lacks are tried in other ways.
+    pub persists: bool,
     /// Where conditions are written, if anywhere.
     pub dump_smt: Option<&'a Path>,
     /// Answers that were kept, if they are to be used or kept.
@@ -126,6 +128,7 @@ impl<'a> Solving<'a> {
             stop,
             search: None,
             strengthens: true,
+            persists: true,
             dump_smt: None,
             cache: None,
             tell: &unwatched,

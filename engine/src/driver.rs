@@ -43,7 +43,7 @@ use crate::vacuity::contradiction::{self, Contradiction};
 use crate::verdict::{self, Choice, Standing, Verdicts};
 use crate::words::listed;
 use choice::{best_choice, first_choice, next_choice};
-use persist::{LONG, SHALLOW, Way, persist};
+use persist::{GLANCE, LONG, SHALLOW, Way, persist};
 use strengthen::strengthen;
 use unsaid::{assume_unsaid, tell_assumed};
 use withdraw::{used_untried, withdraw_failed};
@@ -285,6 +285,10 @@ pub fn prove(mut front: Front, selection: &Selection, solving: &Solving<'_>) -> 
     }
     let (decomposition, settled) =
         assume_unsaid(&mut front, selection, solving, (decomposition, settled), &mut times)?;
+    // A search for counterexamples to what is true takes ten times as long as this.
+    let ways: &[Way] = if solving.search.is_some() { &[GLANCE] } else { &[] };
+    let (decomposition, settled) =
+        persist(&front, selection, solving, (decomposition, settled), ways, &mut times)?;
     let (settled, early) = seek_early(&front, &decomposition, selection, solving, settled, &mut times);
     let n_before = n_proved(&settled.verdicts);
     // What only goes too deep is proved in a second, where other invariants are looked for much longer.

@@ -69,6 +69,8 @@ impl Session {
             search: self.options.search_time(),
             depth: None,
             strengthens: true,
+            // Who says what may be spent gets just that.
+            persists: self.options.rlimit.is_none(),
             dump_smt: self.options.dump_smt.as_deref(),
             cache: self.answers.as_ref(),
             tell,

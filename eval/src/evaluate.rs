@@ -165,23 +165,6 @@ impl<'m> Evaluator<'m> {
         })
     }
 
-    /// The same for many formulas about the same names and states at once; nothing for those that are stuck.
-    pub fn formulas_with(
-        &self,
-        formulas: &[&Expr],
-        names: &[(LocalId, Value)],
-        moment: Moment<'_>,
-    ) -> Vec<Option<bool>> {
-        self.run(moment, |run| {
-            run.bind_all(names);
-            let truth = |formula: &&Expr| {
-                self.n_steps.set(0);
-                run.truth(formula).ok()
-            };
-            formulas.iter().map(truth).collect()
-        })
-    }
-
     /// Like [`Evaluator::value`], where names of the module have values.
     pub fn value_with(
         &self,

@@ -3,11 +3,11 @@
 use std::hash::{BuildHasherDefault, Hasher};
 
 /// Builds hashers of [`Fast`].
-pub(crate) type FastHash = BuildHasherDefault<Fast>;
+pub type FastHash = BuildHasherDefault<Fast>;
 
 /// Multiplies and rotates, word by word.
-#[derive(Default)]
-pub(crate) struct Fast(u64);
+#[derive(Debug, Default)]
+pub struct Fast(u64);
 
 impl Fast {
     fn add(&mut self, word: u64) {

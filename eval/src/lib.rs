@@ -17,10 +17,11 @@
 #![warn(clippy::disallowed_methods)]
 
 pub mod behaviour;
+mod dice;
 pub mod env;
 pub mod evaluate;
 pub mod explain;
-mod hash;
+pub mod hash;
 pub mod image;
 pub mod instance;
 pub mod replay;

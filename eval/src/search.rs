@@ -16,6 +16,7 @@ mod predicates;
 mod reach;
 mod refines;
 mod sample;
+mod swarm;
 pub mod symmetry;
 mod walks;
 pub mod worlds;
@@ -28,15 +29,16 @@ use lang::typed::Expr;
 
 use crate::evaluate::Stuck;
 use crate::instance::Instance;
-use crate::successors::{ActionId, Label, Steps, Trouble};
+use crate::successors::{ActionId, Label, Stepper, Steps, Trouble};
 use crate::value::State;
 
 pub use breadth::search;
 pub use confirm::{Confirmation, confirm};
 pub use predicates::{conjuncts, default_predicates};
 pub use reach::{Reach, is_reachable};
-pub use refines::violating_step;
+pub use refines::{violating_step, violating_walk};
 pub use sample::{Sample, sample};
+pub use swarm::Swarm;
 pub use walks::{Walks, walk};
 
 /// What is expected to hold in every state.
@@ -117,6 +119,15 @@ pub struct Trace {
     pub states: Vec<State>,
     /// The step after each state but the last.
     pub labels: Vec<Label>,
+}
+
+impl Trace {
+    /// These states with the steps between them; nothing if there is no step from one to the next.
+    pub fn through(stepper: &Stepper<'_>, states: Vec<State>) -> Option<Self> {
+        let label = |pair: &[State]| Some(stepper.steps().label(&stepper.step_to(&pair[0], &pair[1])?));
+        let labels = states.windows(2).map(label).collect::<Option<_>>()?;
+        Some(Self { states, labels })
+    }
 }
 
 /// What came of a search.

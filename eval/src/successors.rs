@@ -8,6 +8,7 @@
 //! the formula allows infinitely many, and that is an error ([`Trouble::NotAssigned`]), not a state. Only where
 //! names range over infinite sets ([`Stepper::bounded_at`]) the states are those for the instance's integers.
 
+mod draw;
 mod enabled;
 mod plan;
 mod reads;

@@ -10,7 +10,7 @@ use eval::instance::{Instance, Sizes, instances};
 use eval::replay::{Counterexample, Part, Replay, Subject, earlier_invariants, replay};
 use eval::search::symmetry::Symmetry;
 use eval::search::{
-    Confirmation, End, Found, Limit, Limits, Predicate, Reach, Task, Trace, Walks, confirm,
+    Confirmation, End, Found, Limit, Limits, Predicate, Reach, Swarm, Task, Trace, Walks, confirm,
     default_predicates, is_reachable, search, walk,
 };
 use eval::show::Names;
@@ -629,4 +629,19 @@ fn predicates_are_conjuncts_with_names() {
         .map(|Predicate { name, .. }| name)
         .collect();
     assert_eq!(names, ["TypeOK.1", "TypeOK.2", "TypeOK.3", "TypeOK.4", "Consistent"]);
+}
+
+/// A walk that takes both actions alike comes to 20 once in a million times.
+#[test]
+fn a_swarm_gets_past_an_action_that_undoes_all() {
+    let world = World::small(
+        "VARIABLE x\nInit == x = 0\nUp == x < 20 /\\ x' = x + 1\nReset == x' = 0\nNext == Up \\/ Reset",
+    );
+    let steps = Steps::new(&world.module, &world.behaviour);
+    let stepper = Stepper::new(&steps, &world.instance);
+    let mut swarm = Swarm::new(Vec::new(), 0);
+    swarm.grow(&stepper, 1_000, &|| false);
+    assert!(swarm.is_spent());
+    assert_eq!(swarm.states().len(), 21);
+    assert_eq!(swarm.trace(&stepper, 20).expect("a behaviour").labels.len(), 20);
 }

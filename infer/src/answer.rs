@@ -91,8 +91,10 @@ pub struct Violation {
 /// How far a search came that proved nothing.
 #[derive(Clone, Debug, Default)]
 pub struct Partial {
-    /// Conjuncts that make the claims inductive on a small instance, but are not proved for all.
+    /// Conjuncts that the claims rest on in a small instance, but that are not proved.
     pub candidates: Vec<Conjunct>,
+    /// Those of them, by position, for which nothing was found that keeps them even there.
+    pub unkept: Vec<usize>,
     /// What the prover did not prove of them.
     pub open: Vec<String>,
     /// Actions that can never happen. If there are some, and nothing is open, that alone keeps the proof from counting.

@@ -1,50 +1,32 @@
-//! From the claim backwards: which candidates does a step need to keep it, which do these need, and so on.
+//! From the claim backwards: which candidates does a step need to keep it, which do these need, and so on. Where a step
+//! breaks something although all candidates hold, one more is made that excludes the state before it.
 //!
-//! Invariant: what is chosen is inductive on the instance, as far as its circuit says what TLA+ says; whether it is so on
-//! all of them is for the prover to find out.
+//! Invariant: what is chosen is inductive on some instances, as far as their circuits say what TLA+ says; whether it is
+//! so on all of them is for the prover to find out.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-use refute::Gate;
+use eval::value::State;
+use lang::typed::Expr;
+use refute::{Case, Gate, OneStep};
 
-use crate::circuit::Circuit;
+use crate::pool::{CandidateId, Pool};
+use crate::protocol::is_place;
+use crate::states::WorldId;
 
-/// Conflicts for a question about all candidates at once, about what one conjunct needs, and for each attempt to do
-/// without something.
-const BROAD: u64 = 1_000;
+/// Conflicts for the question whether something is kept, and for each attempt to do without a candidate.
 const NARROW: u64 = 300_000;
 const WITHOUT: u64 = 20_000;
-/// How many candidates are offered first, and then ever more.
-const FIRST_OFFER: usize = 8;
-/// How many are too many to be left out one by one.
-const MANY: usize = 40;
+/// Conflicts for a look at another instance: a step that breaks something is found soon, or there is none.
+const GLANCE: u64 = 1_500;
 
 /// Something that is to hold after each step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Goal {
-    /// A claim.
+    /// A claim about states, or after these one about steps.
     Claim(usize),
-    /// A candidate.
-    Candidate(usize),
-}
-
-/// How claims are taken.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum Claims {
-    /// They hold before a step, too.
-    Inductive,
-    /// They have to follow from what is chosen, but for these, by position.
-    Implied(Vec<bool>),
-}
-
-impl Claims {
-    fn is_inductive(&self, claim: usize) -> bool {
-        match self {
-            Self::Inductive => true,
-            Self::Implied(but_for) => but_for[claim],
-        }
-    }
+    Candidate(CandidateId),
 }
 
 /// Why nothing is chosen.
@@ -56,111 +38,80 @@ pub(crate) enum Unsupported {
     Budget,
 }
 
+/// What is said of a goal where some candidates hold.
+enum Kept {
+    /// These of them keep it.
+    By(Vec<CandidateId>),
+    /// This circuit has a step that breaks it.
+    Not(usize),
+    Unknown,
+}
+
+/// What candidates are chosen for.
+#[derive(Clone, Copy)]
+pub(crate) struct Claims<'a> {
+    pub(crate) init: &'a Expr,
+    pub(crate) of_states: &'a [Expr],
+    pub(crate) of_steps: &'a [(String, Expr)],
+}
+
 /// Chooses among candidates.
-#[derive(Debug)]
 pub(crate) struct Chooser<'a> {
-    pub(crate) circuit: Circuit<'a>,
-    /// How much there is to read of each candidate.
-    costs: Vec<usize>,
-    /// Those that nothing speaks against yet, the cheapest first.
-    alive: Vec<usize>,
+    pub(crate) pool: Pool<'a>,
+    claims: Claims<'a>,
+    /// One step of each instance that is asked, the smallest first.
+    circuits: Vec<(WorldId, OneStep<'a>)>,
+    /// What keeps each goal, as far as it is known.
+    supports: BTreeMap<Goal, Vec<CandidateId>>,
+    /// Whether claims have to follow from what is chosen, rather than hold before a step, too.
+    are_implied: bool,
 }
 
 impl<'a> Chooser<'a> {
-    /// Leaves out what says nothing about typed states, and what steps break easily.
-    pub(crate) fn new(circuit: Circuit<'a>, costs: Vec<usize>) -> Self {
-        let mut chooser = Self { circuit, costs, alive: Vec::new() };
-        chooser.drop_silent();
-        chooser.drop_broken();
-        chooser
+    pub(crate) fn new(pool: Pool<'a>, claims: Claims<'a>, circuit: (WorldId, OneStep<'a>)) -> Self {
+        Self { pool, claims, circuits: vec![circuit], supports: BTreeMap::new(), are_implied: false }
     }
 
-    /// Leaves a candidate out from now on.
-    pub(crate) fn ban(&mut self, candidate: usize) {
-        self.alive.retain(|other| *other != candidate);
-    }
-
-    fn cost(&self, candidate: usize) -> (usize, usize) {
-        (self.costs[candidate], candidate)
-    }
-
-    fn drop_silent(&mut self) {
-        let Circuit { step, candidates, .. } = &mut self.circuit;
-        let mut silent: Vec<usize> =
-            (0..candidates.len()).filter(|at| !candidates[*at].before.is_true()).collect();
-        loop {
-            let items: Vec<Gate> = silent.iter().map(|at| candidates[*at].before).collect();
-            let switch = step.one_false(&items);
-            if step.is_possible(&[switch], WITHOUT) != Some(true) {
-                break;
-            }
-            let (telling, rest): (Vec<usize>, Vec<usize>) =
-                silent.iter().partition(|at| step.is_false(candidates[**at].before));
-            if telling.is_empty() {
-                break;
-            }
-            self.alive.extend(telling);
-            silent = rest;
+    /// Says how claims are taken from now on; gives how they were.
+    pub(crate) fn imply(&mut self, are_implied: bool) -> bool {
+        if self.are_implied != are_implied {
+            self.supports.clear();
         }
-        self.alive.sort_by_key(|at| (self.costs[*at], *at));
+        std::mem::replace(&mut self.are_implied, are_implied)
     }
 
-    fn drop_broken(&mut self) {
-        let Circuit { step, candidates, claims } = &mut self.circuit;
+    pub(crate) fn claims(&self) -> impl Iterator<Item = Goal> + use<> {
+        (0..self.claims.of_states.len() + self.claims.of_steps.len()).map(Goal::Claim)
+    }
+
+    /// Whether a goal is about a step, rather than about any state.
+    pub(crate) fn is_after_step(&self, goal: Goal) -> bool {
+        let Goal::Claim(at) = goal else { return true };
+        !self.are_implied || self.claims.of_states.get(at).is_none_or(is_place)
+    }
+
+    /// A small set of candidates that keeps the claims and itself.
+    pub(crate) fn choose(&mut self) -> Result<Vec<CandidateId>, Unsupported> {
         loop {
-            let items: Vec<Gate> = self.alive.iter().map(|at| candidates[*at].after_some).collect();
-            let mut assumed = vec![step.step_to_one_false(&items)];
-            assumed.extend(claims.iter().map(|(before, _)| *before));
-            assumed.extend(self.alive.iter().map(|at| candidates[*at].before));
-            if step.is_possible(&assumed, BROAD) != Some(true) {
-                break;
-            }
-            let n_before = self.alive.len();
-            self.alive.retain(|at| !step.is_false(candidates[*at].after));
-            if self.alive.len() == n_before {
-                break;
+            let (chosen, open) = self.so_far();
+            let Some(goal) = open.first().copied() else { return Ok(self.without_needless(chosen)) };
+            if let Some(support) = self.support(goal, &chosen)? {
+                self.supports.insert(goal, support);
             }
         }
     }
 
-    /// A small set of candidates that keeps the claims and itself. What nothing keeps is left out from now on.
-    pub(crate) fn choose(&mut self, how: &Claims) -> Result<Vec<usize>, Unsupported> {
-        let mut supports: BTreeMap<Goal, Vec<usize>> = BTreeMap::new();
-        let chosen = loop {
-            let (chosen, open) = self.closure(&supports);
-            let Some(goal) = open else { break chosen };
-            match (self.support(goal, &chosen, how)?, goal) {
-                (Some(support), _) => {
-                    supports.insert(goal, support);
-                }
-                (None, Goal::Claim(claim)) => return Err(Unsupported::Claim(claim)),
-                (None, Goal::Candidate(unkept)) => {
-                    let Circuit { step, candidates, .. } = &mut self.circuit;
-                    self.alive.retain(|at| *at != unkept && !step.is_false(candidates[*at].after));
-                    let is_alive = |at: &usize| self.alive.contains(at);
-                    supports.retain(|goal, support| {
-                        let is_open = matches!(goal, Goal::Candidate(at) if !is_alive(at));
-                        !is_open && support.iter().all(is_alive)
-                    });
-                }
-            }
-        };
-        Ok(self.without_needless(chosen, how))
-    }
-
-    /// What the claims rest on as far as it is known, and the first of it of which it is not known.
-    fn closure(&self, supports: &BTreeMap<Goal, Vec<usize>>) -> (Vec<usize>, Option<Goal>) {
-        let mut chosen: Vec<usize> = Vec::new();
-        let mut work: Vec<Goal> = (0..self.circuit.claims.len()).map(Goal::Claim).collect();
+    /// What the claims rest on as far as it is known, and the goals of which it is not known.
+    pub(crate) fn so_far(&self) -> (Vec<CandidateId>, Vec<Goal>) {
+        let (mut chosen, mut open) = (Vec::new(), Vec::new());
+        let mut work: Vec<Goal> = self.claims().collect();
         let mut position = 0;
-        let mut open = None;
         while let Some(goal) = work.get(position).copied() {
             position += 1;
-            let Some(support) = supports.get(&goal) else {
-                open = open.or(Some(goal));
-                continue;
-            };
-            for candidate in support {
+            let support =
+                self.supports.get(&goal).filter(|own| own.iter().all(|id| self.pool.alive().contains(id)));
+            open.extend(support.is_none().then_some(goal));
+            for candidate in support.into_iter().flatten() {
                 if !chosen.contains(candidate) {
                     chosen.push(*candidate);
                     work.push(Goal::Candidate(*candidate));
@@ -170,102 +121,192 @@ impl<'a> Chooser<'a> {
         (chosen, open)
     }
 
-    /// What is assumed where something is to go wrong with a goal.
-    pub(crate) fn against(&mut self, goal: Goal, how: &Claims) -> Vec<Gate> {
-        let Circuit { step, candidates, claims } = &mut self.circuit;
-        let switch = match goal {
-            Goal::Claim(at) if !how.is_inductive(at) => step.one_false(&[claims[at].0]),
-            Goal::Claim(at) => step.step_to_one_false(&[claims[at].1]),
-            Goal::Candidate(at) => step.step_to_one_false(&[candidates[at].after_some]),
-        };
-        let mut assumed = vec![switch];
-        let known = claims.iter().enumerate().filter(|(at, _)| how.is_inductive(*at));
-        assumed.extend(known.map(|(_, (before, _))| *before));
-        if let Goal::Candidate(at) = goal {
-            assumed.push(candidates[at].before);
-        }
-        assumed
+    /// Whether these candidates keep themselves without the claims, which follow from them.
+    pub(crate) fn implies(&mut self, chosen: &[CandidateId]) -> bool {
+        let were_implied = std::mem::replace(&mut self.are_implied, true);
+        let mut goals = self.claims().chain(chosen.iter().copied().map(Goal::Candidate));
+        let is_so = goals.all(|goal| matches!(self.kept(goal, chosen, WITHOUT), Kept::By(_)));
+        self.are_implied = were_implied;
+        is_so
     }
 
-    /// Whether a goal is about the state after a step, rather than about any.
-    pub(crate) fn is_after_step(goal: Goal, how: &Claims) -> bool {
-        match goal {
-            Goal::Claim(at) => how.is_inductive(at),
-            Goal::Candidate(_) => true,
-        }
+    /// Whether the steps of an instance are asked about.
+    pub(crate) fn asks(&self, world: WorldId) -> bool {
+        self.circuits.iter().any(|(own, _)| *own == world)
     }
 
-    /// Few candidates that keep a goal; nothing if all together do not. Those that are chosen already cost nothing.
+    /// Asks about the steps of one more instance from now on, if what is chosen does not keep one of these goals there.
+    pub(crate) fn widen(
+        &mut self,
+        circuit: (WorldId, OneStep<'a>),
+        goals: &[Goal],
+        chosen: &[CandidateId],
+    ) -> bool {
+        let known = std::mem::replace(&mut self.circuits, vec![circuit]);
+        let is_needed = goals.iter().any(|goal| matches!(self.kept(*goal, chosen, GLANCE), Kept::Not(_)));
+        let new = std::mem::replace(&mut self.circuits, known);
+        if is_needed {
+            self.circuits.extend(new);
+            self.supports.clear();
+        }
+        is_needed
+    }
+
+    /// Few candidates that keep a goal; nothing if it is a candidate that has to go. Those that are chosen cost nothing.
     fn support(
         &mut self,
         goal: Goal,
-        chosen: &[usize],
-        how: &Claims,
-    ) -> Result<Option<Vec<usize>>, Unsupported> {
-        let base = self.against(goal, how);
-        let others = self.alive.iter().copied().filter(|at| !chosen.contains(at));
-        let order: Vec<usize> = chosen.iter().copied().chain(others).collect();
-        let mut n_offered = chosen.len();
-        let core: Vec<usize> = loop {
-            let offered = &order[..n_offered.min(order.len())];
-            match self.is_possible(&base, offered, NARROW) {
-                // A solver's reasons are as good as others, not as cheap; of many, they are the quicker way.
-                Some(false) if offered.len() > MANY => break self.reasons(offered),
-                Some(false) => break offered.to_vec(),
-                Some(true) if n_offered >= order.len() => return Ok(None),
-                Some(true) => n_offered = n_offered * 2 + FIRST_OFFER,
-                None => return Err(Unsupported::Budget),
+        chosen: &[CandidateId],
+    ) -> Result<Option<Vec<CandidateId>>, Unsupported> {
+        self.forget();
+        if let Some((world, state)) = self.false_at_first(goal) {
+            return self.give_up(goal, Some((world, state))).map(|()| None);
+        }
+        let mut offered = chosen.to_vec();
+        loop {
+            if self.pool.is_over() {
+                return Err(Unsupported::Budget);
             }
-        };
-        // The costliest are left out first, those that are chosen already last.
-        let mut core = core;
-        core.sort_by_key(|at| (chosen.contains(at), Reverse(self.cost(*at))));
-        let mut position = 0;
-        while position < core.len() {
-            let mut fewer = core.clone();
-            fewer.remove(position);
-            if self.is_possible(&base, &fewer, WITHOUT) == Some(false) {
-                core = fewer;
-            } else {
-                position += 1;
+            if matches!(goal, Goal::Candidate(own) if !self.pool.alive().contains(&own)) {
+                return Ok(None);
+            }
+            offered.retain(|id| self.pool.alive().contains(id));
+            let breach = match self.kept(goal, &offered, NARROW) {
+                Kept::By(core) => return Ok(Some(self.fewest(goal, core, chosen))),
+                Kept::Not(circuit) => self.breach_in(circuit, goal, &offered),
+                Kept::Unknown if self.pool.is_over() => return Err(Unsupported::Budget),
+                Kept::Unknown => None,
+            };
+            let Some((world, case)) = breach else { return self.give_up(goal, None).map(|()| None) };
+            match self.pool.exclude(world, &case, &offered) {
+                Some(candidate) => offered.push(candidate),
+                None if self.pool.is_over() => return Err(Unsupported::Budget),
+                None => return self.give_up(goal, Some((world, case.after))).map(|()| None),
             }
         }
-        Ok(Some(core))
     }
 
-    /// Whether the worst can happen although these hold before the step.
-    pub(crate) fn is_possible(&mut self, base: &[Gate], held: &[usize], conflicts: u64) -> Option<bool> {
-        let Circuit { step, candidates, .. } = &mut self.circuit;
-        let assumed: Vec<Gate> =
-            base.iter().copied().chain(held.iter().map(|at| candidates[*at].before)).collect();
-        step.is_possible(&assumed, conflicts)
+    /// Gives up a goal, which may be false in a state that cannot be excluded.
+    fn give_up(&mut self, goal: Goal, state: Option<(WorldId, State)>) -> Result<(), Unsupported> {
+        match goal {
+            Goal::Claim(claim) => Err(Unsupported::Claim(claim)),
+            Goal::Candidate(own) => {
+                if let Some(claim) = state.and_then(|(world, state)| self.pool.presume(world, state)) {
+                    return Err(Unsupported::Claim(claim));
+                }
+                self.pool.ban(own);
+                Ok(())
+            }
+        }
     }
 
-    fn reasons(&mut self, held: &[usize]) -> Vec<usize> {
-        let Circuit { step, candidates, .. } = &mut self.circuit;
-        held.iter().copied().filter(|at| step.is_reason(candidates[*at].before)).collect()
+    /// An initial state that walks have missed, and in which a candidate is false.
+    fn false_at_first(&mut self, goal: Goal) -> Option<(WorldId, State)> {
+        let Goal::Candidate(own) = goal else { return None };
+        let (world, step) = &mut self.circuits[0];
+        let assumed = [step.before(self.claims.init), step.is_taken(), !step.before(self.pool.formula(own))];
+        let found = (step.is_possible(&assumed, WITHOUT) == Some(true)).then(|| step.states());
+        step.forget();
+        Some((*world, found??.0))
+    }
+
+    /// Leaves out of what keeps a goal as much as can be, the costliest first; those that are chosen stay.
+    fn fewest(&mut self, goal: Goal, mut core: Vec<CandidateId>, chosen: &[CandidateId]) -> Vec<CandidateId> {
+        let alive = chosen.iter().copied().filter(|id| self.pool.alive().contains(id));
+        let chosen: Vec<CandidateId> = alive.collect();
+        for needless in self.costliest_first(&core) {
+            if core.contains(&needless) && !chosen.contains(&needless) {
+                let new = core.iter().filter(|id| **id != needless && !chosen.contains(id));
+                let fewer: Vec<CandidateId> = chosen.iter().chain(new).copied().collect();
+                if let Kept::By(smaller) = self.kept(goal, &fewer, WITHOUT) {
+                    core = smaller;
+                }
+            }
+        }
+        core
+    }
+
+    fn costliest_first(&self, all: &[CandidateId]) -> Vec<CandidateId> {
+        let mut order = all.to_vec();
+        order.sort_by_key(|id| (Reverse(self.pool.candidate(*id).cost), *id));
+        order
     }
 
     /// Leaves out one after the other what the rest does without, the costliest first.
-    fn without_needless(&mut self, mut chosen: Vec<usize>, how: &Claims) -> Vec<usize> {
-        let mut order = chosen.clone();
-        order.sort_by_key(|at| Reverse(self.cost(*at)));
-        for needless in order {
-            let rest: Vec<usize> = chosen.iter().copied().filter(|at| *at != needless).collect();
-            if self.is_enough(&rest, how) {
-                chosen = rest;
+    fn without_needless(&mut self, mut chosen: Vec<CandidateId>) -> Vec<CandidateId> {
+        for needless in self.costliest_first(&chosen) {
+            let rest: Vec<CandidateId> = chosen.iter().copied().filter(|id| *id != needless).collect();
+            let goals = self.claims().chain(rest.iter().copied().map(Goal::Candidate));
+            let users: Vec<Goal> = goals.filter(|goal| self.supports[goal].contains(&needless)).collect();
+            self.forget();
+            let otherwise = |goal: Goal| match self.kept(goal, &rest, WITHOUT) {
+                Kept::By(core) => Some((goal, core)),
+                Kept::Not(_) | Kept::Unknown => None,
+            };
+            if let Some(supports) = users.into_iter().map(otherwise).collect::<Option<Vec<_>>>() {
+                self.supports.extend(supports);
+                chosen = self.so_far().0;
             }
         }
         chosen
     }
 
-    /// Whether candidates keep themselves and the claims.
-    fn is_enough(&mut self, chosen: &[usize], how: &Claims) -> bool {
-        let claims = (0..self.circuit.claims.len()).map(Goal::Claim);
-        let goals: Vec<Goal> = claims.chain(chosen.iter().copied().map(Goal::Candidate)).collect();
-        goals.into_iter().all(|goal| {
-            let base = self.against(goal, how);
-            self.is_possible(&base, chosen, WITHOUT) == Some(false)
-        })
+    /// The candidates that keep a goal.
+    pub(crate) fn rests_on(&self, goal: Goal) -> &[CandidateId] {
+        self.supports.get(&goal).map_or(&[], Vec::as_slice)
+    }
+
+    /// A step that breaks a goal although these hold before it.
+    pub(crate) fn breach(&mut self, goal: Goal, held: &[CandidateId]) -> Option<(WorldId, Case)> {
+        self.forget();
+        let Kept::Not(circuit) = self.kept(goal, held, WITHOUT) else { return None };
+        self.breach_in(circuit, goal, held)
+    }
+
+    fn breach_in(&mut self, circuit: usize, goal: Goal, held: &[CandidateId]) -> Option<(WorldId, Case)> {
+        let assumed = self.against(circuit, goal, held);
+        let n_reasons = 1 + usize::from(self.is_after_step(goal));
+        let (world, step) = &mut self.circuits[circuit];
+        Some((*world, step.small_case(&assumed, &assumed[..n_reasons])?))
+    }
+
+    fn forget(&mut self) {
+        self.circuits.iter_mut().for_each(|(_, step)| step.forget());
+    }
+
+    fn kept(&mut self, goal: Goal, held: &[CandidateId], conflicts: u64) -> Kept {
+        let mut core = Vec::new();
+        for circuit in 0..self.circuits.len() {
+            let assumed = self.against(circuit, goal, held);
+            let step = &mut self.circuits[circuit].1;
+            match step.is_possible(&assumed, conflicts).filter(|_| !step.is_incomplete()) {
+                Some(true) => return Kept::Not(circuit),
+                Some(false) => {
+                    let gates = held.iter().zip(&assumed[assumed.len() - held.len()..]);
+                    core.extend(gates.filter(|(_, gate)| step.is_reason(**gate)).map(|(id, _)| *id));
+                }
+                None => return Kept::Unknown,
+            }
+        }
+        Kept::By(held.iter().copied().filter(|id| core.contains(id)).collect())
+    }
+
+    /// What is assumed where something is to go wrong with a goal: that it does, by a step; the claims; and last what is
+    /// `held`.
+    fn against(&mut self, circuit: usize, goal: Goal, held: &[CandidateId]) -> Vec<Gate> {
+        let Claims { of_states, of_steps, .. } = self.claims;
+        let is_after_step = self.is_after_step(goal);
+        let step = &mut self.circuits[circuit].1;
+        let broken = match goal {
+            Goal::Claim(at) if at >= of_states.len() => step.before(&of_steps[at - of_states.len()].1),
+            Goal::Claim(at) if !is_after_step => step.before(&of_states[at]),
+            Goal::Claim(at) => step.after(&of_states[at]),
+            Goal::Candidate(own) => step.after(self.pool.formula(own)),
+        };
+        let mut assumed = vec![!broken];
+        assumed.extend(is_after_step.then(|| step.is_taken()));
+        let known = of_states.iter().filter(|claim| !self.are_implied || is_place(claim));
+        assumed.extend(known.chain(held.iter().map(|id| self.pool.formula(*id))).map(|own| step.before(own)));
+        assumed
     }
 }

@@ -8,8 +8,8 @@ use lang::print_typed::expr as print;
 use lang::sort::Sort;
 use lang::typed::{Expr, ExprKind as K, Module};
 
-use crate::candidates::Candidate;
-use crate::expr::formula;
+use crate::candidate::{Candidate, Name};
+use crate::expr::{formula, is_literal};
 
 /// A candidate that stands for several of the chosen ones.
 #[derive(Clone, Debug)]
@@ -21,24 +21,36 @@ pub(crate) struct Merged {
 
 /// Puts together what belongs together, in the order of what was chosen.
 pub(crate) fn merged(module: &Module, chosen: &[&Candidate]) -> Vec<Merged> {
-    let mut all: Vec<Merged> = Vec::new();
-    for (position, candidate) in chosen.iter().enumerate() {
-        let joined =
-            all.iter_mut().find_map(|known| Some((both(module, &known.candidate, candidate)?, known)));
-        match joined {
-            Some((both, known)) => {
-                known.candidate = both;
-                known.of.push(position);
+    let single =
+        |(position, own): (usize, &&Candidate)| Merged { candidate: (*own).clone(), of: vec![position] };
+    let mut all: Vec<Merged> = chosen.iter().enumerate().map(single).collect();
+    // What was put together may differ from something else in one value again.
+    loop {
+        let n_before = all.len();
+        for own in std::mem::take(&mut all) {
+            match all
+                .iter_mut()
+                .find_map(|known| Some((both(module, &known.candidate, &own.candidate)?, known)))
+            {
+                Some((both, known)) => {
+                    known.candidate = both;
+                    known.of.extend(own.of);
+                }
+                None => all.push(own),
             }
-            None => all.push(Merged { candidate: (*candidate).clone(), of: vec![position] }),
+        }
+        if all.len() == n_before {
+            return all;
         }
     }
-    all
 }
 
 /// Two candidates as one, if they differ in the value of one term.
 fn both(module: &Module, one: &Candidate, other: &Candidate) -> Option<Candidate> {
-    if one.names != other.names || one.literals.len() != other.literals.len() {
+    let head = |name: &Name| (name.local, print(module, &name.set));
+    if one.names.iter().map(head).ne(other.names.iter().map(head))
+        || one.literals.len() != other.literals.len()
+    {
         return None;
     }
     let text = |(literal, sign): &(Expr, bool)| (print(module, literal), *sign);
@@ -55,15 +67,21 @@ fn both(module: &Module, one: &Candidate, other: &Candidate) -> Option<Candidate
         return None;
     }
     let mut found = one.clone();
-    found.literals[left].0 = cases(module, left_is, right_is).or_else(|| forms(module, left_is, right_is))?;
+    found.literals[left].0 = cases(module, left_is, right_is)?;
     Some(found)
 }
 
 /// `x = "a"` or `x = "b"` as `x \in {"a", "b"}`.
 fn cases(module: &Module, one: &Expr, other: &Expr) -> Option<Expr> {
     let parts = |literal: &Expr| match &literal.kind {
-        K::Equal(term, value) => Some((term.clone(), values(value)?)),
-        K::In(term, set) => Some((term.clone(), values(set)?)),
+        K::Equal(term, value) if is_literal(value) => Some((term.clone(), vec![value.clone()])),
+        K::In(term, set) => {
+            if let K::SetEnum(items) = &set.kind {
+                Some((term.clone(), items.clone()))
+            } else {
+                None
+            }
+        }
         _ => None,
     };
     let ((term, mut all), (same, more)) = (parts(one)?, parts(other)?);
@@ -71,42 +89,8 @@ fn cases(module: &Module, one: &Expr, other: &Expr) -> Option<Expr> {
         return None;
     }
     all.extend(more);
-    Some(formula(K::In(term.clone(), set(all, &term.sort)), &term))
-}
-
-/// `[type |-> "a", by |-> x] \in msgs` or the same with `"b"`, as one record that has a set in that field. Such a record
-/// is no value; it is only written, as what a message of a name may have there.
-fn forms(module: &Module, one: &Expr, other: &Expr) -> Option<Expr> {
-    let (K::In(left, set_of), K::In(right, same)) = (&one.kind, &other.kind) else { return None };
-    let (K::Record(id, shape, items), K::Record(other_id, other_shape, others)) = (&left.kind, &right.kind)
-    else {
-        return None;
-    };
-    if (id, shape) != (other_id, other_shape) || print(module, set_of) != print(module, same) {
-        return None;
-    }
-    let differs = |at: &usize| print(module, &items[*at]) != print(module, &others[*at]);
-    let [at] = (0..items.len()).filter(differs).collect::<Vec<_>>()[..] else { return None };
-    let mut all = values(&items[at])?;
-    all.extend(values(&others[at])?);
-    let mut items = items.clone();
-    items[at] = set(all, &items[at].sort);
-    let record = Expr::new(K::Record(*id, *shape, items), left.sort.clone(), left.span);
-    Some(formula(K::In(record, set_of.clone()), one))
-}
-
-/// A value that is written out, or all of a set of such.
-fn values(e: &Expr) -> Option<Vec<Expr>> {
-    match &e.kind {
-        K::Str(_) | K::Int(_) | K::Constant(_) => Some(vec![e.clone()]),
-        K::SetEnum(items) => Some(items.clone()),
-        _ => None,
-    }
-}
-
-fn set(items: Vec<Expr>, element: &Sort) -> Expr {
-    let span = items[0].span;
-    let sort =
-        if matches!(element, Sort::Set(_)) { element.clone() } else { Sort::Set(Arc::new(element.clone())) };
-    Expr::new(K::SetEnum(items), sort, span)
+    all.sort_by_cached_key(|value| print(module, value));
+    all.dedup_by_key(|value| print(module, value));
+    let set = Expr::new(K::SetEnum(all), Sort::Set(Arc::new(term.sort.clone())), term.span);
+    Some(formula(K::In(term.clone(), set), &term))
 }

@@ -9,6 +9,8 @@ use engine::load::Loaded;
 use engine::resources::StageTimes;
 use engine::select::{Selection, glob_of};
 use engine::verdict::{ObligationVerdict, Standing, VacuityVerdict};
+use indexmap::IndexSet;
+use lang::diag::Severity;
 use lang::resolve::Lost;
 use lang::source::Span;
 use lang::{ast, parse};
@@ -16,8 +18,10 @@ use vcgen::obligation::{ObligationIdx, ObligationKind, VacuitySubject};
 
 use crate::text::Change;
 
-/// The largest budget for what mostly fails: the module as it is.
-const BRIEF: u32 = 200_000;
+/// The largest budget for what may well fail.
+const BRIEF: u32 = 300_000;
+/// The same for what no small instance speaks against.
+const FULL: u32 = 2_000_000;
 
 /// The prover, with the module that is to be changed.
 #[derive(Clone, Copy)]
@@ -26,11 +30,16 @@ pub(crate) struct Prover<'a> {
     pub(crate) solving: Solving<'a>,
 }
 
-/// What the prover says of a change.
+/// How hard the prover tries.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Effort {
+    Brief,
+    Full,
+}
+
+/// What the prover did not prove of a change.
 #[derive(Debug)]
-pub(crate) struct Tried {
-    pub(crate) run: Run,
-    pub(crate) is_proved: bool,
+pub(crate) struct Missing {
     /// The conjuncts that were not proved, by position.
     pub(crate) failed: BTreeSet<usize>,
     /// What was not proved, by the names of obligations.
@@ -39,17 +48,28 @@ pub(crate) struct Tried {
     pub(crate) dead: Vec<String>,
 }
 
+impl Missing {
+    /// Whether all is proved, and counts for nothing. Other conjuncts would not change that.
+    pub(crate) fn is_hollow(&self) -> bool {
+        self.open.is_empty() && !self.dead.is_empty()
+    }
+}
+
 impl Prover<'_> {
+    fn trying(&self, effort: Effort) -> Self {
+        let rlimit = Some(if effort == Effort::Brief { BRIEF } else { FULL });
+        Self { solving: Solving { rlimit, ..self.solving }, ..*self }
+    }
+
     /// Proves the module as it is, with the predicates that it defines.
     pub(crate) fn as_it_is(&self, theorems: &[String]) -> Result<Option<Run>> {
         let Front { sources, ast, .. } = self.front;
-        let briefly = Self { solving: Solving { rlimit: Some(BRIEF), ..self.solving }, ..*self };
-        let run = briefly.prove(sources, ast, theorems, true)?;
+        let run = self.trying(Effort::Brief).prove(sources, ast, theorems, true)?;
         Ok(is_proved(&run, theorems).then_some(run))
     }
 
     /// Proves the module with a change.
-    pub(crate) fn with(&self, change: &Change) -> Result<Tried> {
+    pub(crate) fn with(&self, change: &Change, effort: Effort) -> Result<Result<Run, Missing>> {
         let Front { sources, ast, .. } = self.front;
         let mut sources = sources.clone();
         let old = &sources.files[ast.span.file];
@@ -57,26 +77,23 @@ impl Prover<'_> {
         let file = sources.add(name, text.as_str());
         let mut modules = parse::parse_all(file, &text).value;
         let position = modules.iter().position(|module| module.name.text == ast.name.text).unwrap_or(0);
-        let run = self.prove(&sources, &modules.swap_remove(position), &change.theorems, false)?;
-        let is_proved = is_proved(&run, &change.theorems);
-        if run.front.has_errors() {
-            let errors = run.front.diagnostics.iter().map(|found| found.message.clone()).collect();
-            return Ok(Tried {
-                run,
-                is_proved: false,
-                failed: BTreeSet::new(),
-                open: errors,
-                dead: Vec::new(),
-            });
-        }
-        let open = unproved(&run);
+        let run =
+            self.trying(effort).prove(&sources, &modules.swap_remove(position), &change.theorems, false)?;
+        let open = if run.front.has_errors() {
+            let errors = run.front.diagnostics.iter().filter(|found| found.severity == Severity::Error);
+            errors.map(|found| (found.message.clone(), found.primary.span)).collect()
+        } else if is_proved(&run, &change.theorems) {
+            return Ok(Ok(run));
+        } else {
+            unproved(&run)
+        };
         let of_conjunct = |span: Span| {
             let holds = |place: &std::ops::Range<usize>| place.contains(&(span.start as usize));
             change.places.iter().position(holds).filter(|_| span.file == file)
         };
         let failed = open.iter().filter_map(|(_, span)| of_conjunct(*span)).collect();
         let dead = dead(&run);
-        Ok(Tried { run, is_proved, failed, open: open.into_iter().map(|(id, _)| id).collect(), dead })
+        Ok(Err(Missing { failed, open: open.into_iter().map(|(id, _)| id).collect(), dead }))
     }
 
     fn prove(
@@ -136,6 +153,7 @@ fn unproved(run: &Run) -> Vec<(String, Span)> {
         return Vec::new();
     };
     let mut found = Vec::new();
+    let needed = driver::needed(proof);
     for (idx, verdict) in &proof.verdicts.obligations {
         let has_failed = match verdict {
             ObligationVerdict::Proved(_) | ObligationVerdict::Blocked { .. } => false,
@@ -146,7 +164,7 @@ fn unproved(run: &Run) -> Vec<(String, Span)> {
         };
         let obligation = &decomposition.tree.obligations[*idx];
         // A vacuity check is one that must not be provable.
-        if has_failed && obligation.kind != ObligationKind::Vacuity {
+        if has_failed && obligation.kind != ObligationKind::Vacuity && needed.contains(idx) {
             found.push((obligation.id.clone(), conjunct_span(run, *idx).unwrap_or(obligation.span)));
         }
     }
@@ -165,7 +183,7 @@ fn dead(run: &Run) -> Vec<String> {
         VacuitySubject::Assumptions => "the assumptions".to_owned(),
         VacuitySubject::Initial { .. } => "the initial states".to_owned(),
     });
-    subjects.collect()
+    subjects.collect::<IndexSet<_>>().into_iter().collect()
 }
 
 /// The place of the conjunct that an obligation proves.

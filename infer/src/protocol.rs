@@ -4,10 +4,12 @@ use std::collections::BTreeSet;
 
 use eval::behaviour::{self, Behaviour, Claim, Refinement};
 use eval::search::{Predicate, conjuncts};
-use eval::successors::formulas;
+use eval::substitute::substitute;
+use eval::successors::{Reads, formulas};
 use lang::print_typed::expr as print;
 use lang::sort::Sort;
-use lang::typed::{Expr, ExprKind as K, Fact, FactKind, Module};
+use lang::typed::{Binder, Expr, ExprKind as K, Fact, FactKind, Module, Quantifier, Time, is_about_states};
+use vcgen::expr::{free_locals, quantifier};
 
 /// A behaviour with claims about all its states.
 #[derive(Clone, Debug)]
@@ -39,7 +41,7 @@ struct Claimed {
 
 impl Claimed {
     fn by(module: &Module, fact: &Fact) -> Option<Self> {
-        if !fact.root || fact.kind != FactKind::Theorem {
+        if !fact.root || fact.kind != FactKind::Theorem || premise(module, fact).is_none() {
             return None;
         }
         if let Some(Claim { behaviour, invariants }) = behaviour::claim(module, fact) {
@@ -47,10 +49,12 @@ impl Claimed {
         }
         let refinement = behaviour::refinement(module, fact)?;
         let name = print(module, &refinement.conclusion);
-        let steps = behaviour::behaviour(module, &refinement.conclusion)?.next;
+        let (binders, specification) = for_all(&refinement.conclusion);
+        let steps = behaviour::behaviour(module, &applied(module, specification))?.next;
         let steps = steps.into_iter().map(|(action, subscript)| {
             let span = action.span;
-            (name.clone(), Expr::new(K::ActionBox(action, subscript), Sort::Bool, span))
+            let step = Expr::new(K::ActionBox(action, subscript), Sort::Bool, span);
+            (name.clone(), quantifier(Quantifier::Forall, binders.to_vec(), step))
         });
         let refined = steps.collect();
         let behaviour = refinement.behaviour.clone();
@@ -108,6 +112,26 @@ impl Protocol {
         told
     }
 
+    /// Whether a module says more of states than its behaviour and its claims do.
+    pub(crate) fn leaves_out_some(&self, module: &Module) -> bool {
+        let mut used = BTreeSet::new();
+        let mut work: Vec<&Expr> =
+            self.theorems.iter().map(|position| &module.facts[*position].statement).collect();
+        while let Some(e) = work.pop() {
+            if let K::Apply(id, ..) = e.kind
+                && used.insert(id)
+            {
+                work.push(&module.operators[id].body);
+            }
+            e.for_each_child(&mut |child| work.push(child));
+        }
+        let is_unused = |own: &Expr| matches!(own.kind, K::Apply(id, ..) if !used.contains(&id));
+        let about_states = module.facts.iter().filter(|fact| is_about_states(module, &fact.statement));
+        state_predicates(module).iter().any(is_unused)
+            || about_states.count() > self.theorems.len()
+            || !module.inherited.is_empty()
+    }
+
     /// What a claim is called: by its name if it has one, else by what it says.
     pub(crate) fn claim_text(&self, module: &Module, claim: usize) -> String {
         let claim = &self.claims[claim];
@@ -116,12 +140,27 @@ impl Protocol {
     }
 }
 
+/// The predicates about states that a module defines, each as its name.
+pub(crate) fn state_predicates(module: &Module) -> Vec<Expr> {
+    let reads = Reads::new(module);
+    let own = module.operators.iter_enumerated().filter(|(_, operator)| {
+        operator.params.is_empty()
+            && operator.body.sort == Sort::Bool
+            && !operator.name.contains(['.', '!'])
+            && !reads.of(&operator.body, Time::Now).is_empty()
+            && reads.of(&operator.body, Time::Next).is_empty()
+            && !behaviour::is_temporal(module, &operator.body)
+    });
+    own.map(|(id, operator)| Expr::new(K::Apply(id, Vec::new(), Time::Now), Sort::Bool, operator.span))
+        .collect()
+}
+
 /// Whether a formula says where a variable lies.
 pub(crate) fn is_place(formula: &Expr) -> bool {
     matches!(&formula.kind, K::In(place, _) | K::SubsetEq(place, _) if matches!(place.kind, K::Variable(..)))
 }
 
-/// What stands before `=>`.
+/// What stands before `=>`, if it is one behaviour.
 fn premise(module: &Module, fact: &Fact) -> Option<String> {
     let mut statement = &fact.statement;
     while let K::Apply(operator, args, _) = &statement.kind
@@ -129,7 +168,24 @@ fn premise(module: &Module, fact: &Fact) -> Option<String> {
     {
         statement = &module.operators[*operator].body;
     }
-    if let K::Implies(premise, _) = &statement.kind { Some(print(module, premise)) } else { None }
+    let K::Implies(premise, _) = &for_all(statement).1.kind else { return None };
+    free_locals(premise).is_empty().then(|| print(module, premise))
+}
+
+/// The names for all of whose values something is claimed, and that.
+fn for_all(formula: &Expr) -> (&[Binder], &Expr) {
+    if let K::Quantifier(Quantifier::Forall, binders, body) = &formula.kind {
+        (binders, body)
+    } else {
+        (&[], formula)
+    }
+}
+
+/// What a specification with parameters says of its arguments: `M(n)!Spec`.
+fn applied(module: &Module, specification: &Expr) -> Expr {
+    let K::Apply(id, args, Time::Now) = &specification.kind else { return specification.clone() };
+    let operator = &module.operators[*id];
+    substitute(&operator.body, &operator.params.iter().copied().zip(args.iter().cloned()).collect())
 }
 
 fn parts(formula: &Expr) -> Vec<&Expr> {

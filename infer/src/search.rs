@@ -3,6 +3,7 @@
 //!
 //! Invariant: it ends soon after the time is up or the user wants no more, with the best that is known by then.
 
+use std::panic::resume_unwind;
 use std::sync::mpsc::{self, RecvTimeoutError};
 use std::thread;
 use std::time::{Duration, Instant};
@@ -12,48 +13,41 @@ use engine::attempt::Solving;
 use engine::driver::Front;
 use engine::stop::{Reason, Stop};
 use eval::search::conjuncts;
-use eval::search::worlds::World;
 use eval::successors::Steps;
+use lang::typed::{Expr, FactKind};
+use refute::{OneStep, StepOf};
 use solver::backend::Limits;
 
 use crate::answer::{Answer, Found, Partial};
-use crate::atoms::Speaker;
-use crate::candidates::Stage;
+use crate::choose::{Chooser, Claims};
+use crate::pool::Pool;
 use crate::proof::Prover;
 use crate::protocol::protocol;
+use crate::separate::{Language, Separator};
 use crate::stage::{Bench, Ending};
-use crate::states::{Explorer, Searched};
-use crate::truths::Truths;
+use crate::states::{Explorer, WorldId, Worlds};
 use crate::typing::typing;
+use crate::violation::Searched;
+use crate::vocabulary::unused::{predicates, with_uses};
 use crate::vocabulary::{Vocabulary, vocabulary};
-use crate::words::with_uses;
 
 /// How often it is looked whether the search is to end.
 const TICK: Duration = Duration::from_millis(20);
 /// How long the prover may take for one condition: there are others to try.
 const CONDITION: Duration = Duration::from_secs(5);
-/// How many states are searched for a violation at first, and how many times more after each stage.
-const FIRST_STATES: usize = 3_000;
-const MORE_STATES: usize = 8;
-/// The time for each of these searches: one part of so many. What is left after all stages is for a last one.
+/// How many of the nearest states are searched for a violation at first, in one part of so many of the time. What is left
+/// after all stages is for all others.
+const FIRST_STATES: usize = 1_000;
 const SHARE_FOR_VIOLATIONS: u32 = 20;
-/// How many instances are tried whose steps are asked about.
-const N_WORLDS: usize = 2;
-
-const fn stage(alike: usize, names: usize, with_quantifiers: bool, longest: usize) -> Stage {
-    Stage { alike, names, with_quantifiers, longest }
-}
+/// After one part of so many of the time, a second thread looks for violations far from the initial states.
+const SHARE_BEFORE_DOUBT: u32 = 6;
+const STACK_BYTES: usize = 256 << 20;
 
 /// What is said, from little to much.
-const STAGES: [Stage; 8] = [
-    stage(2, 3, false, 3),
-    stage(2, 4, false, 3),
-    stage(2, 5, false, 3),
-    stage(4, 4, false, 3),
-    stage(2, 3, true, 3),
-    stage(3, 3, true, 3),
-    stage(2, 2, true, 4),
-    stage(3, 4, true, 3),
+const STAGES: [Language; 3] = [
+    Language { cost: 13, n_names: 3, n_literals: 4, n_scopes: 200, n_atoms: 400 },
+    Language { cost: 17, n_names: 4, n_literals: 4, n_scopes: 300, n_atoms: 1_200 },
+    Language { cost: 24, n_names: 5, n_literals: 6, n_scopes: 600, n_atoms: 3_000 },
 ];
 
 /// How to search.
@@ -63,6 +57,10 @@ pub struct Options {
     pub time: Duration,
     /// How many elements constant sets have on the small instance.
     pub size: u32,
+    /// How many names a conjunct binds at most.
+    pub n_names: usize,
+    /// How many conditions it joins at most.
+    pub n_literals: usize,
     /// The seed of random walks.
     pub seed: u64,
     /// Whether the prover has tried the module as it is, and found no behaviour that violates a claim.
@@ -71,7 +69,7 @@ pub struct Options {
 
 impl Default for Options {
     fn default() -> Self {
-        Self { time: Duration::from_secs(60), size: 3, seed: 0, is_tried: false }
+        Self { time: Duration::from_secs(60), size: 3, n_names: 5, n_literals: 6, seed: 0, is_tried: false }
     }
 }
 
@@ -124,14 +122,19 @@ fn answer(
     spoken.extend(unused);
     spoken.extend(protocol.claims.iter().map(|claim| claim.formula.clone()));
     spoken.extend(protocol.refined.iter().map(|(_, step)| step.clone()));
-    let vocabulary = vocabulary(&mut module, &spoken, std::slice::from_ref(&protocol.init));
+    spoken.extend(predicates(prover.front, &module, &protocol));
+    let assumed =
+        module.facts.iter().filter(|fact| fact.kind != FactKind::Theorem).map(|fact| &fact.statement);
+    let silent: Vec<Expr> = assumed.chain([&protocol.init]).cloned().collect();
+    let vocabulary = vocabulary(&mut module, &spoken, &silent);
+    let says_more = protocol.leaves_out_some(&module);
     let claims = protocol.told(&module);
     let found = {
         let steps = Steps::new(&module, &protocol.behaviour);
         let n_workers = prover.solving.n_workers;
         let explorer =
             Explorer { module: &module, protocol: &protocol, steps: &steps, options, stop, n_workers };
-        Search { prover, explorer, deadline, tell }.run(&vocabulary)?
+        Search { prover, explorer, deadline, says_more, tell }.run(&vocabulary)?
     };
     Ok(Answer { module, claims, found })
 }
@@ -141,99 +144,129 @@ struct Search<'a> {
     prover: Prover<'a>,
     explorer: Explorer<'a>,
     deadline: Instant,
+    /// Whether the module has predicates or theorems beside its claims, with which the prover may do.
+    says_more: bool,
     tell: &'a (dyn Fn(&str) + Sync),
 }
 
 impl Search<'_> {
     fn run(&self, vocabulary: &Vocabulary) -> Result<Found> {
-        let Explorer { module, protocol, .. } = self.explorer;
-        (self.tell)("looking at reachable states");
-        let mut worlds = self.explorer.worlds(&self.prover.front.sources)?;
-        if !self.explorer.options.is_tried {
-            let brief = self.explorer.options.time / SHARE_FOR_VIOLATIONS;
-            if let Searched::Violated(violation) =
-                self.explorer.violation(&worlds[0].instance, FIRST_STATES, brief)
-            {
-                return Ok(Found::Violation(violation));
-            }
-            (self.tell)("proving the module as it is");
-            let facts = protocol.theorems.iter().map(|position| module.facts[*position].name.clone());
-            if let Some(run) = self.prover.as_it_is(&facts.collect::<Vec<_>>())? {
-                return Ok(Found::Nothing(Box::new(run)));
-            }
+        let Self { prover, explorer, tell, .. } = *self;
+        let Explorer { options, stop, .. } = explorer;
+        tell("looking at reachable states");
+        let worlds = &match explorer.worlds(&prover.front.sources) {
+            Ok(worlds) => worlds,
+            Err(no_states) => return self.as_it_is()?.ok_or(no_states),
+        };
+        let Some((first, instance)) = worlds.instances.iter_enumerated().next() else {
+            return Ok(self.partial(Partial::default()));
+        };
+        if options.is_tried {
+            return self.conjuncts(vocabulary, worlds, first);
         }
-        let sample = &worlds[0].sample;
-        let mut best = Partial { n_states: sample.states.len(), is_all: sample.is_all, ..Partial::default() };
-        for n_left in (0..N_WORLDS.min(worlds.len())).rev() {
-            match self.stages(vocabulary, &worlds, n_left > 0, &mut best)? {
-                Some(found) => return Ok(found),
-                // The next one has its turn.
-                None => worlds.rotate_left(1),
-            }
+        if let Searched::Violated(violation) =
+            explorer.violation(instance, FIRST_STATES, options.time / SHARE_FOR_VIOLATIONS)
+        {
+            return Ok(Found::Violation(violation));
         }
-        best.stopped = self.explorer.stop.reason();
-        Ok(Found::Partial(Box::new(best)))
+        // The longer no invariant is found, the likelier there is none.
+        let (done, is_done) = mpsc::channel::<()>();
+        let doubt = move || {
+            let _ = is_done.recv_timeout(options.time / SHARE_BEFORE_DOUBT);
+            explorer.far_violation(instance).inspect(|_| stop.set(Reason::Time))
+        };
+        thread::scope(|scope| {
+            let doubt = thread::Builder::new().stack_size(STACK_BYTES).spawn_scoped(scope, doubt)?;
+            let found = self.conjuncts(vocabulary, worlds, first);
+            if !matches!(&found, Ok(Found::Partial(partial)) if partial.is_too_large) {
+                stop.set(Reason::Time);
+            }
+            drop(done);
+            let violation = doubt.join().unwrap_or_else(|panic| resume_unwind(panic));
+            violation.map_or(found, |violation| Ok(Found::Violation(violation)))
+        })
     }
 
-    /// All stages on the first of these instances; nothing if that has too little to show, and another one may be tried.
-    fn stages(
-        &self,
-        vocabulary: &Vocabulary,
-        worlds: &[World],
-        may_give_up: bool,
-        best: &mut Partial,
-    ) -> Result<Option<Found>> {
-        let Explorer { module, protocol, steps, stop, options, .. } = self.explorer;
-        let [World { instance, sample }, others @ ..] = worlds else { return Ok(None) };
-        let typing = typing(module, protocol, vocabulary, (instance, sample));
+    /// Looks for conjuncts, on the steps of one instance first.
+    fn conjuncts(&self, vocabulary: &Vocabulary, worlds: &Worlds, first: WorldId) -> Result<Found> {
+        let Self { prover, explorer, tell, deadline, .. } = *self;
+        let Explorer { module, protocol, stop, .. } = explorer;
+        let is_over = || stop.is_set();
+        let pool =
+            Pool::new(explorer, worlds, Separator::new(module, vocabulary, &worlds.instances, &is_over));
+        if let Some(violation) = pool.violation {
+            return Ok(Found::Violation(violation));
+        }
+        let typing = &typing(module, protocol, vocabulary, (worlds, &pool.reached()));
         let mut claims = protocol.claims.clone();
         claims.extend(typing.added.iter().flat_map(|added| conjuncts(module, "typing", added)));
-        let bench = Bench {
-            prover: self.prover,
-            stop,
-            deadline: self.deadline,
-            tell: self.tell,
-            module,
-            protocol,
-            steps,
-            typing: &typing,
-            claims: &claims,
-            instance,
-            others,
+        let claims: &[Expr] = &claims.into_iter().map(|claim| claim.formula).collect::<Vec<_>>();
+        let circuit = &|world: WorldId| {
+            let (instance, next) = (&worlds.instances[world], &protocol.next);
+            let of = StepOf { module, instance, typing: &typing.places, next, is_exhaustive: true };
+            let step = OneStep::new(&of, (stop.flag(), deadline), &is_over);
+            (!step.is_incomplete()).then_some((world, step))
         };
-        let speaker = Speaker::new(module, vocabulary);
-        let mut truths = Truths::new(module, vocabulary, instance, &sample.states);
-        let mut n_states = FIRST_STATES;
-        let mut has_more = !sample.is_all;
-        for (number, stage) in STAGES.into_iter().enumerate() {
+        let best = Partial { n_states: pool.reached().len(), ..Partial::default() };
+        let Some(step) = circuit(first) else {
+            return Ok(self
+                .as_it_is()?
+                .unwrap_or_else(|| self.partial(Partial { is_too_large: !is_over(), ..best })));
+        };
+        let mut chooser = Chooser::new(
+            pool,
+            Claims { init: &protocol.init, of_states: claims, of_steps: &protocol.refined },
+            step,
+        );
+        // A failing proof is slow, so it is not tried where a step breaks the claims and the module has nothing to add.
+        if (self.says_more || chooser.claims().all(|claim| chooser.breach(claim, &[]).is_none()))
+            && let Some(found) = self.as_it_is()?
+        {
+            return Ok(found);
+        }
+        self.stages(
+            Bench { prover, explorer, tell, vocabulary, typing, claims, worlds, circuit, chooser, best },
+            first,
+        )
+    }
+
+    /// The proof of the module as it is, if there is one.
+    fn as_it_is(&self) -> Result<Option<Found>> {
+        let Explorer { module, protocol, options, .. } = self.explorer;
+        if options.is_tried {
+            return Ok(None);
+        }
+        (self.tell)("proving the module as it is");
+        let facts: Vec<String> =
+            protocol.theorems.iter().map(|position| module.facts[*position].name.clone()).collect();
+        Ok(self.prover.as_it_is(&facts)?.map(|run| Found::Nothing(Box::new(run))))
+    }
+
+    /// All stages, and if they find nothing, a violation on the first instance.
+    fn stages(&self, mut bench: Bench<'_>, first: WorldId) -> Result<Found> {
+        let Options { n_names, n_literals, time, .. } = self.explorer.options;
+        for (number, own) in STAGES.into_iter().enumerate() {
             (self.tell)(&format!("looking for conjuncts, stage {} of {}", number + 1, STAGES.len()));
-            match bench.stage(stage, &speaker, &mut truths, best)? {
-                Ending::Proved(invariant) => return Ok(Some(Found::Invariant(invariant))),
-                Ending::TooSmall if may_give_up && !stop.is_set() => return Ok(None),
-                Ending::Hollow => return Ok(Some(Found::Partial(Box::new(std::mem::take(best))))),
-                Ending::TooSmall | Ending::Nothing => {}
-            }
-            if stop.is_set() {
-                break;
-            }
-            if has_more {
-                n_states *= MORE_STATES;
-                (self.tell)("looking for a behaviour that violates a claim");
-                match self.explorer.violation(instance, n_states, options.time / SHARE_FOR_VIOLATIONS) {
-                    Searched::Violated(violation) => return Ok(Some(Found::Violation(violation))),
-                    Searched::All => has_more = false,
-                    Searched::Some => {}
-                }
+            let (n_names, n_literals) = (own.n_names.min(n_names), own.n_literals.min(n_literals));
+            bench.chooser.pool.speak(Language { n_names, n_literals, ..own });
+            match bench.stage()? {
+                Ending::Proved(invariant) => return Ok(Found::Invariant(invariant)),
+                Ending::Hollow => return Ok(self.partial(bench.best)),
+                Ending::Nothing if bench.chooser.pool.is_over() => break,
+                Ending::Nothing => bench.chooser.pool.grow(),
             }
         }
-        if has_more && !stop.is_set() {
-            (self.tell)("looking for a behaviour that violates a claim");
-            if let Searched::Violated(violation) = self.explorer.violation(instance, usize::MAX, options.time)
-            {
-                return Ok(Some(Found::Violation(violation)));
-            }
-        }
-        best.stopped = stop.reason();
-        Ok(Some(Found::Partial(Box::new(std::mem::take(best)))))
+        let best = Partial { n_states: bench.chooser.pool.reached().len(), ..bench.best };
+        (self.tell)("looking for a behaviour that violates a claim");
+        let search = || self.explorer.violation(&bench.worlds.instances[first], usize::MAX, time);
+        Ok(match bench.chooser.pool.violation.map_or_else(search, Searched::Violated) {
+            Searched::Violated(violation) => Found::Violation(violation),
+            Searched::All => self.partial(Partial { is_all: true, ..best }),
+            Searched::Some => self.partial(best),
+        })
+    }
+
+    fn partial(&self, best: Partial) -> Found {
+        Found::Partial(Box::new(Partial { stopped: self.explorer.stop.reason(), ..best }))
     }
 }

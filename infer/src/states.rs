@@ -1,32 +1,46 @@
-//! Reachable states of small instances: a few of them to learn from, and many in search of one that violates a claim.
+//! Reachable states of small instances, to learn from.
 
-use std::time::{Duration, Instant};
+use std::cell::Cell;
+use std::time::Instant;
 
 use anyhow::{Result, bail};
 use engine::stop::Stop;
-use eval::instance::Instance;
-use eval::search::symmetry::Symmetry;
-use eval::search::worlds::{Look, World};
-use eval::search::{Confirmation, End, Limit, Limits, Task, confirm, search, violating_step};
-use eval::successors::{Steps, Trouble};
-use lang::print_typed::expr as print;
+use eval::evaluate::Moment;
+use eval::instance::{Constant, Instance, Sizes, instances_until};
+use eval::search::Swarm;
+use eval::successors::{Stepper, Steps, Trouble};
+use eval::value::Value;
+use lang::ids::{IdVec, define_id};
+use lang::sort::Sort;
 use lang::source::SourceMap;
-use lang::typed::{Expr, Module};
+use lang::typed::Module;
 
-use crate::answer::Violation;
 use crate::protocol::Protocol;
 use crate::search::Options;
 
 /// The time to look at the states of one size: one part of so many.
-const SHARE: u32 = 10;
+pub(crate) const SHARE: u32 = 15;
+/// How many instances of each size are looked at, among how many values of constants, and how many states of each.
+const N_INSTANCES: usize = 5;
+const MAX_TRIES: u32 = 20_000;
+const PROBE: usize = 60;
+/// So many instances in which a declared set is empty are passed over.
+const MAX_HOLLOW: usize = 200;
+/// The most natural instance of a further size gets so many times fewer states than the first, and any other so many.
+const FEWER_IF_NATURAL: usize = 2;
+const FEWER: usize = 16;
 
-/// What came of a search for a violation.
+define_id! {
+    /// A small instance.
+    pub(crate) struct WorldId;
+}
+
+/// Small instances that have states. The first is the smallest that has enough to show.
 #[derive(Debug)]
-pub(crate) enum Searched {
-    Violated(Box<Violation>),
-    /// There are no more states.
-    All,
-    Some,
+pub(crate) struct Worlds {
+    pub(crate) instances: IdVec<WorldId, Instance>,
+    /// How many times fewer states of each are worth looking at than of the first.
+    pub(crate) fewer: IdVec<WorldId, usize>,
 }
 
 /// A protocol whose states are looked at.
@@ -41,79 +55,103 @@ pub(crate) struct Explorer<'a> {
 }
 
 impl Explorer<'_> {
-    /// Some instances with states, of which the first has most to show.
-    pub(crate) fn worlds(&self, sources: &SourceMap) -> Result<Vec<World>> {
-        let Options { time, size, seed, .. } = self.options;
-        let (formulas, is_over) = (self.formulas(), || self.stop.is_set());
-        let look = Look {
-            steps: self.steps,
-            formulas: &formulas,
-            size,
-            seed,
-            time: time / SHARE,
-            is_over: &is_over,
-        };
-        match look.worlds() {
-            Ok(worlds) => Ok(worlds),
-            Err(Some(Trouble::NotAssigned { variable, .. })) => {
-                let name = &self.module.variables[variable].name;
-                bail!("no states were found: a step says nothing of `{name}`")
+    /// Instances of several sizes: what is true of one size alone is no invariant.
+    pub(crate) fn worlds(&self, sources: &SourceMap) -> Result<Worlds> {
+        let (module, size) = (self.module, self.options.size);
+        let mut has_numbers = false;
+        for symbol in module.variables.iter().chain(&module.constants) {
+            module.sorts.visit(&symbol.sort, &mut |part| has_numbers |= *part == Sort::Int);
+        }
+        let mut found: Vec<(usize, Instance)> = Vec::new();
+        let mut trouble = None;
+        // A constant that is a number mostly says how many processes there are, and two are too few.
+        let [first, second] =
+            if module.constants.iter().any(|own| own.sort == Sort::Int) { [3, 2] } else { [2, 3] };
+        for (own, highest) in [(size, first), (size, second), (size + 1, 4), (2, 2), (1, 2)] {
+            let sizes = Sizes::all(module, own, -1..=if has_numbers { highest } else { 2 });
+            let probed = self.probed(&sizes, &mut trouble);
+            // The first instances are the most natural ones, unless much less happens in them.
+            let most = probed.iter().map(|(_, score)| *score).max();
+            let natural = probed.iter().position(|(_, score)| most.is_some_and(|most| 3 * score > 2 * most));
+            for (position, (instance, _)) in probed.into_iter().enumerate() {
+                let is_natural = natural == Some(position) && (own >= size || found.is_empty());
+                let is_like = |known: &Instance| {
+                    (&known.constants, &known.sizes) == (&instance.constants, &instance.sizes)
+                };
+                if !found.iter().any(|(_, known)| *known == instance || !is_natural && is_like(known)) {
+                    found.push((if is_natural { FEWER_IF_NATURAL } else { FEWER }, instance));
+                }
             }
-            Err(Some(Trouble::Stuck(stuck))) => {
+        }
+        found.sort_by_key(|(fewer, _)| *fewer);
+        match (found.first_mut(), trouble) {
+            (Some((fewer, _)), _) => *fewer = 1,
+            (None, _) if self.stop.is_set() => {}
+            (None, Some(Trouble::NotAssigned { variable, .. })) => {
+                bail!("no states were found: a step says nothing of `{}`", module.variables[variable].name)
+            }
+            (None, Some(Trouble::Stuck(stuck))) => {
                 bail!("no states were found: of `{}`, {}", sources.text(stuck.span), stuck.why)
             }
-            Err(None) => bail!("no small instance of the module has initial states"),
-        }
-    }
-
-    /// What tells elements apart.
-    fn formulas(&self) -> Vec<&Expr> {
-        let Protocol { init, next, claims, .. } = self.protocol;
-        claims.iter().map(|claim| &claim.formula).chain([init, next]).collect()
-    }
-
-    /// Looks for a behaviour that comes to a state in which a claim is false, or that takes a step which refines nothing,
-    /// among so many states.
-    pub(crate) fn violation(&self, instance: &Instance, n_states: usize, time: Duration) -> Searched {
-        let until = Instant::now() + time;
-        let found = self.false_claim(instance, n_states, until);
-        let refinements = &self.protocol.refinements;
-        if matches!(found, Searched::Violated(_)) || refinements.is_empty() {
-            return found;
-        }
-        let is_enough = |n: usize| n > n_states || Instant::now() >= until || self.stop.is_set();
-        for refinement in refinements {
-            if let Some(trace) = violating_step(self.module, refinement, instance, &is_enough) {
-                let claim = print(self.module, &refinement.conclusion);
-                return Searched::Violated(Box::new(Violation { claim, instance: instance.clone(), trace }));
+            (None, None) => {
+                bail!("no small instance was found that satisfies the assumptions and has initial states")
             }
         }
-        Searched::Some
+        let fewer = found.iter().map(|(fewer, _)| *fewer).collect();
+        Ok(Worlds { instances: found.into_iter().map(|(_, instance)| instance).collect(), fewer })
     }
 
-    fn false_claim(&self, instance: &Instance, n_states: usize, until: Instant) -> Searched {
-        let claims = &self.protocol.claims;
-        if claims.is_empty() {
-            return Searched::Some;
-        }
-        let task = Task { steps: self.steps, instance, predicates: claims };
-        let stop = || {
-            let is_late = (Instant::now() >= until).then_some(Limit::Time);
-            is_late.or(self.stop.is_set().then_some(Limit::Interrupted))
+    /// The first instances of a size that have states, each with how much happens in it.
+    fn probed(&self, sizes: &Sizes, trouble: &mut Option<Trouble>) -> Vec<(Instance, usize)> {
+        let until = Instant::now() + self.options.time / SHARE;
+        let is_over = || self.stop.is_set() || Instant::now() >= until;
+        let n_tries = Cell::new(0);
+        let half_way = Instant::now() + self.options.time / SHARE / 2;
+        let is_enough = || {
+            n_tries.replace(n_tries.get() + 1) > MAX_TRIES || self.stop.is_set() || Instant::now() >= half_way
         };
-        let limits = Limits { states: n_states, depth: usize::MAX, stop: &stop };
-        let symmetry = Symmetry::of(self.module, instance, &self.formulas());
-        let found = search(task, &symmetry, limits, self.n_workers);
-        let (predicate, trace) = match found.end {
-            End::Violated { predicate, trace } => (predicate, trace),
-            End::Exhausted => return Searched::All,
-            End::Limited(_) | End::Failed { .. } => return Searched::Some,
+        let instances = instances_until(self.module, sizes, &is_enough).map(|found| found.instance);
+        let probe = |instance: Instance| {
+            let mut swarm = Swarm::new(Vec::new(), self.options.seed);
+            swarm.grow(&Stepper::new(self.steps, &instance).until(&is_over), PROBE, &is_over);
+            let is_stuck = swarm.trouble.is_some() && swarm.n_actions() == 0;
+            *trouble = trouble.take().or(swarm.trouble.take());
+            let score = swarm.states().len().min(PROBE) * (swarm.n_actions() + 4);
+            (score > 0 && !is_stuck).then_some((instance, score))
         };
-        let claim = &claims[predicate];
-        if confirm(task, &self.protocol.behaviour, &trace, claim) != Confirmation::Confirmed {
-            return Searched::Some;
-        }
-        let claim = self.protocol.claim_text(self.module, predicate);
-        Searched::Violated(Box::new(Violation { claim, instance: instance.clone(), trace }))
+        // Where declared sets have nothing in common, the first instances give all elements to one of them.
+        let mut hollow = Vec::new();
+        let instances = instances
+            .take_while(|instance| instance.keeps_apart(self.module))
+            .take(MAX_HOLLOW)
+            .filter(|instance| {
+                let is_hollow = instance.constants.iter().any(|own| *own == Constant::Value(Value::set([])));
+                hollow.extend(is_hollow.then(|| instance.clone()));
+                !is_hollow
+            });
+        let instances: Vec<Instance> = instances.take(N_INSTANCES).collect();
+        instances.into_iter().chain(hollow).take(N_INSTANCES).filter_map(probe).collect()
+    }
+
+    /// Walks on until about `n` states are known. Gives a new one in which a claim is false, and that claim.
+    pub(crate) fn walk(&self, instance: &Instance, swarm: &mut Swarm, n: usize) -> Option<(usize, usize)> {
+        let until = Instant::now() + self.options.time / SHARE;
+        let is_over = || self.stop.is_set() || Instant::now() >= until;
+        let stepper = Stepper::new(self.steps, instance).until(&is_over);
+        let n_known = swarm.states().len();
+        swarm.grow(&stepper, n, &is_over);
+        // A claim costs more than a step, and what is broken mostly stays so for some steps.
+        let stride = if n_known == 0 { 1 } else { 4 };
+        swarm.states().enumerate().skip(n_known).step_by(stride).take_while(|_| !is_over()).find_map(
+            |(position, state)| {
+                let moment = Moment { now: Some(state), next: None };
+                let mut claims = self.protocol.claims.iter();
+                Some((
+                    position,
+                    claims
+                        .position(|claim| stepper.evaluator().formula(&claim.formula, moment) == Ok(false))?,
+                ))
+            },
+        )
     }
 }

@@ -1,161 +1,95 @@
-//! Conjuncts as people write them: what is negated is a premise, messages have a name, names are those of the module.
+//! Conjuncts as people write them: what is negated is a premise, and names are those of the module.
 #![allow(clippy::wildcard_enum_match_arm, reason = "few forms are written in a way of their own")]
 
-use std::collections::{BTreeMap, BTreeSet};
+mod names;
+
+use std::collections::BTreeMap;
+use std::mem::discriminant;
 
 use eval::substitute::substitute;
+use indexmap::IndexMap;
 use lang::print_typed::expr as print;
-use lang::sort::{RecordId, Sort};
-use lang::typed::{Comparison, Expr, ExprKind as K, LocalId, Module, Quantifier, Symbol};
-use vcgen::expr::free_locals;
+use lang::typed::{Binder, Comparison, Expr, ExprKind as K, LocalId, Module, Quantifier};
+use vcgen::expr::{conjuncts, map_children, mentions_free};
 
-use crate::candidates::Candidate;
-use crate::expr::{bound, formula, name};
-use crate::vocabulary::Vocabulary;
+use crate::candidate::Candidate;
+use crate::expr::{formula, is_literal, name};
+use crate::vocabulary::{Usage, Vocabulary};
+use names::Namer;
 
 /// The text of a candidate.
 pub(crate) fn wording(module: &Module, vocabulary: &Vocabulary, candidate: &Candidate) -> String {
     let mut module = module.clone();
-    let mut parts = Parts::default();
+    let binders = candidate.names.iter().map(|own| (own.local, own.set.clone())).collect();
+    let mut parts = Parts { binders, premises: Vec::new(), conclusions: Vec::new() };
     for (literal, sign) in &candidate.literals {
-        if *sign { parts.conclusions.push(literal.clone()) } else { parts.premises.push(literal.clone()) }
+        if *sign { &mut parts.conclusions } else { &mut parts.premises }
+            .push(pushed_in(&in_order(literal, candidate)));
     }
-    let mut binders: Vec<(LocalId, Expr)> = candidate
-        .names
-        .iter()
-        .filter_map(|name| {
-            Some((*name, vocabulary.domains.iter().find(|it| it.names.contains(name))?.set.clone()))
-        })
-        .collect();
-    parts.name_messages(&mut module, vocabulary, &mut binders);
-    parts.lift(&mut module, &mut binders);
-    parts.narrow(&mut binders);
-    let body = parts.body();
-    let mut order = Vec::new();
-    in_order(&body, &mut order);
-    binders.sort_by_key(|(name, _)| order.iter().position(|other| other == name));
-    name_all(&mut module, vocabulary, &binders, &body);
-    if binders.is_empty() {
-        return print(&module, &body);
+    parts.lift(&mut module);
+    let is_only_set =
+        |set: &Expr| vocabulary.all(Usage::Domain).filter(|(_, own)| own.body.sort == set.sort).count() == 1;
+    parts.narrow(&is_only_set);
+    let binders = std::mem::take(&mut parts.binders);
+    let Some(body) = parts.body().or_else(|| Some(formula(K::Bool(false), &binders.last()?.1))) else {
+        return "FALSE".to_owned();
+    };
+    let mut namer = Namer::new(&mut module, vocabulary);
+    for (local, set) in &binders {
+        namer.give(*local, set, candidate.names.iter().find(|own| own.local == *local).map(|own| own.role));
     }
+    let binders: Vec<(LocalId, Expr)> =
+        binders.iter().map(|(local, set)| (*local, namer.within(set))).collect();
+    let body = namer.within(&body);
     // `\A x \in S : x \in T`
-    if let ([(name, set)], K::In(element, other)) = (&binders[..], &body.kind)
+    if let ([outer @ .., (name, set)], K::In(element, other)) = (&binders[..], &body.kind)
         && matches!(element.kind, K::Local(local) if local == *name)
-        && !free_locals(other).contains(name)
+        && !mentions_free(other, *name)
     {
-        return print(&module, &formula(K::SubsetEq(set.clone(), other.clone()), &body));
+        return heads(&module, outer)
+            + &print(&module, &formula(K::SubsetEq(set.clone(), other.clone()), &body));
     }
-    format!("\\A {} : {}", heads(&module, &binders), print(&module, &body))
+    heads(&module, &binders) + &print(&module, &body)
 }
 
-/// The names in an expression, in the order in which one reads them.
-fn in_order(e: &Expr, into: &mut Vec<LocalId>) {
-    if let K::Local(local) = e.kind {
-        into.push(local);
-    }
-    e.for_each_child(&mut |child| in_order(child, into));
-}
-
-/// Formulas that imply that one of others is true.
-#[derive(Default)]
+/// Formulas that imply that one of others is true, for all members of some sets.
 struct Parts {
+    binders: Vec<(LocalId, Expr)>,
     premises: Vec<Expr>,
     conclusions: Vec<Expr>,
 }
 
 impl Parts {
-    /// `[type |-> "a", by |-> x] \in msgs => P(x)` is `\A m \in msgs : m.type = "a" => P(m.by)`.
-    fn name_messages(
-        &mut self,
-        module: &mut Module,
-        vocabulary: &Vocabulary,
-        binders: &mut Vec<(LocalId, Expr)>,
-    ) {
-        let mut position = 0;
-        while position < self.premises.len() {
-            let premise = self.premises[position].clone();
-            let K::In(record, set) = &premise.kind else {
-                position += 1;
-                continue;
-            };
-            let K::Record(id, shape, items) = &record.kind else {
-                position += 1;
-                continue;
-            };
-            let symbol = Symbol { name: "m".to_owned(), sort: record.sort.clone(), span: record.span };
-            let message = module.locals.push(symbol);
-            let message_is = Expr::new(K::Local(message), record.sort.clone(), record.span);
-            let mut values: BTreeMap<LocalId, Expr> = BTreeMap::new();
-            let mut own = Vec::new();
-            let sort = &module.sorts.records[*id];
-            let has_more = self.premises.len() + self.conclusions.len() > 1;
-            for (place, (field, item)) in sort.shapes[*shape].iter().zip(items).enumerate() {
-                if has_more && is_same_in_all(module, vocabulary, *id, place) {
-                    continue;
-                }
-                let part = K::Field(message_is.clone(), *field);
-                let part = Expr::new(part, sort.fields[*field].sort.clone(), record.span);
-                match &item.kind {
-                    K::Local(name)
-                        if !values.contains_key(name) && binders.iter().any(|(it, _)| it == name) =>
-                    {
-                        values.insert(*name, part);
-                    }
-                    // Several values, each of which would do.
-                    K::SetEnum(_) if !matches!(part.sort, Sort::Set(_)) => {
-                        own.push(formula(K::In(part, item.clone()), record));
-                    }
-                    _ => own.push(formula(K::Equal(part, item.clone()), record)),
-                }
-            }
-            let n_own = own.len();
-            self.premises.splice(position..=position, own);
-            for part in self.premises.iter_mut().chain(&mut self.conclusions) {
-                *part = substitute(part, &values);
-            }
-            binders.retain(|(name, _)| !values.contains_key(name));
-            binders.push((message, set.clone()));
-            position += n_own;
-        }
-    }
-
     /// `(\E x \in S : P(x)) => Q` is `\A x \in S : P(x) => Q`.
-    fn lift(&mut self, module: &mut Module, binders: &mut Vec<(LocalId, Expr)>) {
-        let mut position = 0;
-        while position < self.premises.len() {
-            let K::Quantifier(Quantifier::Exists, own, body) = &self.premises[position].kind else {
-                position += 1;
-                continue;
-            };
-            let sets: Option<Vec<Expr>> = own.iter().map(|binder| binder.domain.clone()).collect();
-            let Some(sets) = sets else {
-                position += 1;
-                continue;
-            };
-            // Two premises may come from one formula, and bind the same name.
-            let mut values = BTreeMap::new();
-            for (binder, set) in own.iter().zip(sets) {
-                let fresh = module.locals.push(module.locals[binder.local].clone());
-                values.insert(binder.local, name(module, fresh));
-                binders.push((fresh, set));
+    fn lift(&mut self, module: &mut Module) {
+        for premise in std::mem::take(&mut self.premises) {
+            match &premise.kind {
+                K::Quantifier(Quantifier::Exists, own, body) if own.iter().all(|it| it.domain.is_some()) => {
+                    // Two premises may come from one formula, and bind the same name.
+                    let mut values = BTreeMap::new();
+                    for Binder { local, domain } in own {
+                        let fresh = module.locals.push(module.locals[*local].clone());
+                        values.insert(*local, name(module, fresh));
+                        self.binders.extend(domain.clone().map(|set| (fresh, set)));
+                    }
+                    self.premises.extend(conjuncts(&substitute(body, &values)));
+                }
+                _ => self.premises.push(premise),
             }
-            let body = substitute(body, &values);
-            let parts = if let K::And(items) = &body.kind { items.clone() } else { vec![body] };
-            self.premises.splice(position..=position, parts);
         }
     }
 
-    /// `\A x \in T : x \in S => P(x)` is `\A x \in S : P(x)`, where `S` is a part of `T`.
-    fn narrow(&mut self, binders: &mut [(LocalId, Expr)]) {
+    /// `\A x \in T : x \in S => P(x)` is `\A x \in S : P(x)`, where `S` is a part of `T`, as it is of the only
+    /// constant set of its sort.
+    fn narrow(&mut self, is_only_set: &dyn Fn(&Expr) -> bool) {
         let mut n_parts = self.premises.len() + self.conclusions.len();
         self.premises.retain(|premise| {
             let K::In(element, set) = &premise.kind else { return true };
             let K::Local(name) = element.kind else { return true };
-            let is_variable = |set: &Expr| matches!(set.kind, K::Variable(..));
-            let own = binders.iter_mut().find(|(it, domain)| *it == name && !is_variable(domain));
-            match own {
+            let is_constant = |domain: &Expr| matches!(domain.kind, K::Constant(_)) && is_only_set(domain);
+            match self.binders.iter_mut().find(|(it, domain)| *it == name && is_constant(domain)) {
                 // Something has to be left to say.
-                Some((_, domain)) if is_variable(set) && n_parts > 1 => {
+                Some((_, domain)) if matches!(set.kind, K::Variable(..)) && n_parts > 1 => {
                     *domain = set.clone();
                     n_parts -= 1;
                     false
@@ -166,32 +100,41 @@ impl Parts {
     }
 
     /// An implication, if there is more than one part.
-    fn body(mut self) -> Expr {
-        if self.conclusions.is_empty()
-            && let Some(last) = self.premises.pop()
-        {
-            self.conclusions.push(negated(&last));
+    fn body(mut self) -> Option<Expr> {
+        // Tags and program counters say what the rest is about.
+        self.premises.sort_by_key(|own| match &own.kind {
+            K::Equal(_, value) => !is_literal(value),
+            K::In(_, set) => !matches!(set.kind, K::SetEnum(_)),
+            _ => true,
+        });
+        if self.conclusions.is_empty() {
+            self.conclusions.push(negated(&self.premises.pop()?));
         }
         if self.premises.is_empty() && self.conclusions.len() > 1 {
             self.premises.push(negated(&self.conclusions.remove(0)));
         }
-        let conclusion = joined(self.conclusions, K::Or).expect("a clause has a literal");
-        match joined(self.premises, K::And) {
+        let conclusion = joined(self.conclusions, K::Or)?;
+        Some(match joined(self.premises, K::And) {
             Some(premise) => formula(K::Implies(premise, conclusion.clone()), &conclusion),
             None => conclusion,
-        }
+        })
     }
 }
 
-/// Whether all records of a sort are alike, and have the same value in this place: then it says nothing.
-fn is_same_in_all(module: &Module, vocabulary: &Vocabulary, id: RecordId, place: usize) -> bool {
-    if module.sorts.records[id].shapes.len() > 1 {
-        return false;
-    }
-    let forms = vocabulary.forms.iter().filter(|form| form.record == id);
-    let mut fixed = forms.map(|form| form.fixed[place].as_ref().map(|value| print(module, value)));
-    let first = fixed.next().flatten();
-    first.is_some() && fixed.all(|other| other == first)
+/// An equation with the name first that is bound first: `f[p] = f[q]`.
+fn in_order(e: &Expr, candidate: &Candidate) -> Expr {
+    let K::Equal(left, right) = &e.kind else { return e.clone() };
+    let first = |side: &Expr| candidate.names.iter().position(|own| mentions_free(side, own.local));
+    let is_turned = discriminant(&left.kind) == discriminant(&right.kind)
+        && first(right).is_some()
+        && first(right) < first(left);
+    if is_turned { formula(K::Equal(right.clone(), left.clone()), e) } else { e.clone() }
+}
+
+/// The formula with its negations as far inside as one would write them.
+fn pushed_in(e: &Expr) -> Expr {
+    let e = map_children(e, &mut pushed_in);
+    if let K::Not(inner) = &e.kind { negated(inner) } else { e }
 }
 
 /// A conjunction or disjunction, if there is something to join.
@@ -223,51 +166,18 @@ fn negated(e: &Expr) -> Expr {
     }
 }
 
-/// `p, q \in Proc, m \in msgs`
+/// `\A p, q \in Proc : \A m \in inbox[p] : `
 fn heads(module: &Module, binders: &[(LocalId, Expr)]) -> String {
-    let mut heads: Vec<(String, Vec<&str>)> = Vec::new();
-    for (name, set) in binders {
-        let (name, set) = (module.locals[*name].name.as_str(), print(module, set));
-        match heads.iter_mut().find(|(known, _)| *known == set) {
-            Some((_, names)) => names.push(name),
-            None => heads.push((set, vec![name])),
-        }
+    let is_free = |at: &usize| binders[..*at].iter().all(|(name, _)| !mentions_free(&binders[*at].1, *name));
+    let (own, inner) = binders.split_at((0..binders.len()).take_while(is_free).count());
+    if own.is_empty() {
+        return String::new();
     }
-    let heads = heads.into_iter().map(|(set, names)| format!("{} \\in {set}", names.join(", ")));
-    heads.collect::<Vec<_>>().join(", ")
-}
-
-/// Gives names of the module to what is bound, each once.
-fn name_all(module: &mut Module, vocabulary: &Vocabulary, binders: &[(LocalId, Expr)], body: &Expr) {
-    let operators = module.operators.iter().map(|operator| operator.name.clone());
-    let symbols = module.constants.iter().chain(&module.variables).map(|symbol| symbol.name.clone());
-    let mut taken: BTreeSet<String> = operators.chain(symbols).collect();
-    taken.extend(bound(body).into_iter().map(|name| module.locals[name].name.clone()));
-    for (name, set) in binders {
-        let set = print(module, set);
-        let domain =
-            vocabulary.domains.iter().find(|domain| domain.names.contains(name) || domain.text == set);
-        let is_message = matches!(module.locals[*name].sort, Sort::Record(_));
-        let mut written: Vec<String> = domain.map(|domain| domain.written.clone()).unwrap_or_default();
-        if written.is_empty() {
-            written.push(if is_message { "m" } else { "x" }.to_owned());
-        }
-        let stem = written[0].trim_end_matches(|c: char| c.is_ascii_digit()).to_owned();
-        let stem = if stem.is_empty() { "x".to_owned() } else { stem };
-        // `p` is followed by `q`, as people do, where that is free.
-        let next = match stem.as_bytes() {
-            [letter @ b'a'..=b'y'] => vec![char::from(letter + 1).to_string()],
-            _ => Vec::new(),
-        };
-        let numbered = (2..).map(|number| format!("{stem}{number}"));
-        let name_of = written.into_iter().chain(next).chain(numbered).find(|name| !taken.contains(name));
-        if let Some(found) = name_of {
-            taken.insert(found.clone());
-            module.locals[*name].name = found;
-        }
+    let mut groups: IndexMap<String, Vec<&str>> = IndexMap::new();
+    for (name, set) in own {
+        groups.entry(print(module, set)).or_default().push(&module.locals[*name].name);
     }
-    debug_assert!(
-        free_locals(body).iter().all(|name| binders.iter().any(|(own, _)| own == name)),
-        "all are bound"
-    );
+    let groups: Vec<String> =
+        groups.iter().map(|(set, names)| format!("{} \\in {set}", names.join(", "))).collect();
+    format!("\\A {} : {}", groups.join(", "), heads(module, inner))
 }

@@ -3,6 +3,7 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
+use eval::hash::FastHash;
 use indexmap::{IndexMap, IndexSet};
 use lang::ids::IdVec;
 use lang::sort::{RecordId, Sort, SortId};
@@ -78,7 +79,7 @@ pub(crate) struct Builder<'m> {
     pub(crate) strings: IndexSet<Arc<str>>,
     pub(crate) circuit: Circuit,
     pub(crate) values: Values,
-    pub(crate) locals: IndexMap<LocalId, V>,
+    pub(crate) locals: IndexMap<LocalId, V, FastHash>,
     pub(crate) constants: IdVec<ConstantId, Option<V>>,
     pub(crate) tables: Table,
     /// Constant operators that are known.
@@ -95,13 +96,13 @@ pub(crate) struct Builder<'m> {
     /// Whether variables are read in the next state.
     pub(crate) is_primed: bool,
     pub(crate) closures: Vec<Closure>,
-    pub(crate) truths_known: IndexMap<Key, Truth>,
-    pub(crate) values_known: IndexMap<Key, V>,
-    pub(crate) equal_known: IndexMap<(V, V), Truth>,
-    pub(crate) member_known: IndexMap<(V, V), Truth>,
+    pub(crate) truths_known: IndexMap<Key, Truth, FastHash>,
+    pub(crate) values_known: IndexMap<Key, V, FastHash>,
+    pub(crate) equal_known: IndexMap<(V, V), Truth, FastHash>,
+    pub(crate) member_known: IndexMap<(V, V), Truth, FastHash>,
     pub(crate) dependencies: Dependencies,
     /// Formulas about the state before that the free values satisfy by how they were made.
-    pub(crate) granted: IndexSet<usize>,
+    pub(crate) granted: IndexSet<usize, FastHash>,
     pub(crate) choices: Vec<Choice>,
     pub(crate) of_nothing: IndexMap<Sort, V>,
     /// Guards of presence of what should rather be absent, most important last.
@@ -110,6 +111,9 @@ pub(crate) struct Builder<'m> {
     pub(crate) ranks: Vec<(u64, Lit)>,
     /// Whether what is made is part of the state or a constant.
     pub(crate) is_state: bool,
+    /// Whether the circuit is to show that there is no counterexample, rather than to find one soon. Then sets have a guard
+    /// for each possible element, and `CHOOSE` takes the first candidate, so that equal choices are equal.
+    pub(crate) is_exhaustive: bool,
     /// Whether sets may have families.
     pub(crate) has_families: bool,
     /// The families that sets may have.
@@ -156,7 +160,7 @@ impl<'m> Builder<'m> {
             strings: literals.strings.clone(),
             circuit: Circuit::new(),
             values: Values::default(),
-            locals: IndexMap::new(),
+            locals: IndexMap::default(),
             constants: none,
             tables: IndexMap::new(),
             operators: IndexMap::new(),
@@ -168,17 +172,18 @@ impl<'m> Builder<'m> {
             n_versions: 0,
             is_primed: false,
             closures: Vec::new(),
-            truths_known: IndexMap::new(),
-            values_known: IndexMap::new(),
-            equal_known: IndexMap::new(),
-            member_known: IndexMap::new(),
+            truths_known: IndexMap::default(),
+            values_known: IndexMap::default(),
+            equal_known: IndexMap::default(),
+            member_known: IndexMap::default(),
             dependencies: Dependencies::default(),
-            granted: IndexSet::new(),
+            granted: IndexSet::default(),
             choices: Vec::new(),
             of_nothing: IndexMap::new(),
             presence: Vec::new(),
             ranks: Vec::new(),
             is_state: false,
+            is_exhaustive: false,
             has_families: false,
             families: Vec::new(),
             is_choosing: false,

@@ -43,6 +43,14 @@ impl Builder<'_> {
         let total = candidates.iter().all(|(_, holds)| holds.is_total());
         let guards: Vec<Lit> = if let [(_, only)] = &candidates[..] {
             vec![only.yes]
+        } else if self.is_exhaustive {
+            let mut none_before = Lit::TRUE;
+            let is_first = |(_, holds): &(V, Truth)| {
+                let guard = self.circuit.both(none_before, holds.yes);
+                none_before = self.circuit.both(none_before, holds.no);
+                guard
+            };
+            candidates.iter().map(is_first).collect()
         } else {
             let guards: Vec<Lit> = candidates.iter().map(|_| self.circuit.input()).collect();
             self.circuit.at_most_one(&guards);

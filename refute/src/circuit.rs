@@ -3,6 +3,7 @@
 //! Invariants: a gate mentions only gates made before it; equal conjunctions are one gate; constants, repeated
 //! and complementary inputs are folded away.
 
+use eval::hash::FastHash;
 use indexmap::IndexSet;
 
 /// A gate or its negation.
@@ -84,16 +85,18 @@ pub(crate) enum Gate {
 /// A circuit, and what must hold of its inputs.
 #[derive(Debug)]
 pub(crate) struct Circuit {
-    gates: IndexSet<Gate>,
+    gates: IndexSet<Gate, FastHash>,
     n_inputs: u32,
     /// Clauses that hold: they define inputs and never contradict each other.
     pub(crate) clauses: Vec<Vec<Lit>>,
+    /// Inputs of which exactly one is true.
+    pub(crate) cases: Vec<Vec<Lit>>,
 }
 
 impl Circuit {
     /// The circuit without inputs.
     pub(crate) fn new() -> Self {
-        Self { gates: IndexSet::from([Gate::True]), n_inputs: 0, clauses: Vec::new() }
+        Self { gates: IndexSet::from_iter([Gate::True]), n_inputs: 0, clauses: Vec::new(), cases: Vec::new() }
     }
 
     /// How many gates there are.
@@ -125,6 +128,7 @@ impl Circuit {
         }
         let lits: Vec<Lit> = (0..n).map(|_| self.input()).collect();
         self.clauses.push(lits.clone());
+        self.cases.push(lits.clone());
         self.at_most_one(&lits);
         lits
     }

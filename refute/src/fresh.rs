@@ -10,6 +10,8 @@ use crate::value::{Atom, Node, V};
 
 /// Sets of at most so many composite elements get a presence guard for each, for each slot that they would get.
 const LISTED_ONE_BY_ONE: usize = 4;
+/// The same for any number of slots, where all cases are to be excluded.
+pub(crate) const MAX_LISTED: usize = 700;
 /// How deep records lie in records of their own sort.
 const MAX_DEPTH: usize = 2;
 
@@ -132,7 +134,8 @@ impl Builder<'_> {
                     // What is expanded into some of its elements only is not listed one by one.
                     let is_bounded = !self.has_families && self.is_bounded(of);
                     let is_whole = is_exact || is_scalar || is_bounded;
-                    (is_whole && (is_scalar || items.len() <= LISTED_ONE_BY_ONE * n)).then_some(items)
+                    let most = if self.is_exhaustive { MAX_LISTED } else { LISTED_ONE_BY_ONE * n };
+                    (is_whole && (is_scalar || items.len() <= most)).then_some(items)
                 }
                 None => None,
             },

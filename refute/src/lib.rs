@@ -32,9 +32,10 @@ mod symmetry;
 mod unknowns;
 mod unroll;
 mod value;
+mod vary;
 
 pub use builder::Size;
-pub use one_step::{Gate, OneStep, StepOf};
+pub use one_step::{Case, Gate, OneStep, StepOf};
 pub use question::{Budget, Outcome, Question, Why};
 pub use replay::{failing, replay};
 pub use search::refute;

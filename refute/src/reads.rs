@@ -5,6 +5,7 @@
 use std::collections::BTreeSet;
 use std::rc::Rc;
 
+use eval::hash::FastHash;
 use indexmap::IndexMap;
 use lang::typed::{ConstantId, Expr, ExprKind, LocalId, Module, OperatorId, Time, VariableId};
 
@@ -29,7 +30,7 @@ impl Reads {
 /// Dependencies of the expressions of one module, by address: it lives no longer than they do.
 #[derive(Debug, Default)]
 pub(crate) struct Dependencies {
-    known: IndexMap<usize, Rc<Reads>>,
+    known: IndexMap<usize, Rc<Reads>, FastHash>,
     operators: IndexMap<OperatorId, Rc<Reads>>,
 }
 

@@ -4,12 +4,16 @@
 //! so a model of the clauses is a model of what was required.
 
 use std::cell::Cell;
+use std::collections::BTreeSet;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Instant;
 
 use batsat::{Callbacks, Solver, SolverInterface, SolverOpts, lbool};
 
 use crate::circuit::{Circuit, Gate, Lit};
+
+/// Disjunctions with more parts than these get a variable.
+const LONGEST_CLAUSE: usize = 6;
 
 /// What a solver said.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -23,7 +27,7 @@ pub(crate) enum Answer {
 }
 
 /// When to give up: asked often by the solver.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(crate) struct Watch<'a> {
     stop: &'a AtomicBool,
     deadline: Instant,
@@ -66,13 +70,20 @@ pub(crate) struct Sat<'a> {
     solver: Solver<Watch<'a>>,
     /// For each gate: its variable, and which directions of its definition the solver has.
     gates: Vec<Option<(batsat::Var, [bool; 2])>>,
+    /// Gates that were written into clauses once: what is shared gets a variable.
+    spelt_out: BTreeSet<usize>,
     n_clauses_seen: usize,
 }
 
 impl<'a> Sat<'a> {
     /// A solver without requirements.
     pub(crate) fn new(watch: Watch<'a>) -> Self {
-        Self { solver: Solver::new(SolverOpts::default(), watch), gates: Vec::new(), n_clauses_seen: 0 }
+        Self {
+            solver: Solver::new(SolverOpts::default(), watch),
+            gates: Vec::new(),
+            spelt_out: BTreeSet::new(),
+            n_clauses_seen: 0,
+        }
     }
 
     /// Requires that one of these holds.
@@ -102,6 +113,34 @@ impl<'a> Sat<'a> {
                 Gate::And(_) | Gate::True | Gate::Input(_) => literals.push(self.literal(circuit, *lit)),
             }
         }
+        self.solver.add_clause_reuse(&mut literals);
+    }
+
+    /// Requires that `lit` holds unless one of `others` does. Quantified disjunctions become clauses as they stand, without
+    /// a variable for each.
+    pub(crate) fn require_unless(&mut self, circuit: &Circuit, others: &mut Vec<Lit>, lit: Lit) {
+        let n_others = others.len();
+        match circuit.gate(lit.gate()) {
+            Gate::And(inputs) if !lit.is_negated() => {
+                inputs.iter().for_each(|input| self.require_unless(circuit, others, *input));
+            }
+            // The latest gate is the innermost part of a formula.
+            Gate::And(inputs) if n_others + inputs.len() <= LONGEST_CLAUSE => {
+                let (last, rest) = inputs.split_last().expect("a conjunction has parts");
+                others.extend(rest.iter().map(|input| !*input));
+                if self.spelt_out.insert(last.gate()) {
+                    self.require_unless(circuit, others, !*last);
+                } else {
+                    self.clause(circuit, others, !*last);
+                }
+            }
+            Gate::And(_) | Gate::True | Gate::Input(_) => self.clause(circuit, others, lit),
+        }
+        others.truncate(n_others);
+    }
+
+    fn clause(&mut self, circuit: &Circuit, others: &[Lit], last: Lit) {
+        let mut literals = others.iter().chain([&last]).map(|lit| self.literal(circuit, *lit)).collect();
         self.solver.add_clause_reuse(&mut literals);
     }
 
@@ -192,31 +231,38 @@ impl<'a> Sat<'a> {
 
     /// The values of all gates in the last model.
     pub(crate) fn model(&self, circuit: &Circuit) -> Model {
-        let mut values: Vec<bool> = Vec::with_capacity(circuit.len());
-        for position in 0..circuit.len() {
-            let value = match circuit.gate(position) {
-                Gate::True => true,
-                Gate::Input(_) => self
-                    .gates
-                    .get(position)
-                    .copied()
-                    .flatten()
-                    .is_some_and(|(var, _)| self.solver.value_var(var) == lbool::TRUE),
-                Gate::And(inputs) => inputs.iter().all(|input| values[input.gate()] != input.is_negated()),
-            };
-            values.push(value);
-        }
-        Model { values }
+        self.model_of_first(circuit, circuit.len())
+    }
+
+    /// The same of so many gates, from the first on.
+    pub(crate) fn model_of_first(&self, circuit: &Circuit, n_gates: usize) -> Model {
+        Model::of(circuit, n_gates, |input| {
+            let known = self.gates.get(input).copied().flatten();
+            known.is_some_and(|(var, _)| self.solver.value_var(var) == lbool::TRUE)
+        })
     }
 }
 
 /// The values of the gates that the inputs of one model give.
 #[derive(Clone, Debug)]
 pub(crate) struct Model {
-    values: Vec<bool>,
+    pub(crate) values: Vec<bool>,
 }
 
 impl Model {
+    /// The first so many gates, where the inputs at these positions are true.
+    pub(crate) fn of(circuit: &Circuit, n_gates: usize, is_true: impl Fn(usize) -> bool) -> Self {
+        let mut values: Vec<bool> = Vec::with_capacity(n_gates);
+        for position in 0..n_gates {
+            values.push(match circuit.gate(position) {
+                Gate::True => true,
+                Gate::Input(_) => is_true(position),
+                Gate::And(inputs) => inputs.iter().all(|input| values[input.gate()] != input.is_negated()),
+            });
+        }
+        Self { values }
+    }
+
     /// Whether a literal is true; gates made later than the model are unknown, and said to be false.
     pub(crate) fn holds(&self, lit: Lit) -> bool {
         self.values.get(lit.gate()).is_some_and(|value| *value != lit.is_negated())

@@ -5,6 +5,7 @@ use lang::typed::Expr;
 
 use crate::builder::{Builder, MAX_EXPANSION};
 use crate::circuit::{Lit, Truth};
+use crate::fresh::MAX_LISTED;
 use crate::value::{Atom, Node, V};
 
 /// One element of each of several sets, and what says that they are in them.
@@ -435,6 +436,7 @@ impl Builder<'_> {
     }
 
     fn expand_rows(&mut self, sets: &[V]) -> Option<(Vec<Row>, bool)> {
+        let most = if self.is_exhaustive { MAX_LISTED + 1 } else { MAX_EXPANSION * 4 };
         let mut rows: Vec<Row> = vec![(Vec::new(), Truth::TRUE)];
         let mut is_exact = true;
         for set in sets {
@@ -443,7 +445,7 @@ impl Builder<'_> {
             let mut longer = Vec::new();
             for (row, present) in &rows {
                 for (item, inside) in &items {
-                    if longer.len() >= MAX_EXPANSION * 4 {
+                    if longer.len() >= most {
                         is_exact = false;
                         break;
                     }

@@ -5,6 +5,7 @@
 //! element of a slot, a value at a key) has a meaning only where the guard holds.
 #![allow(clippy::wildcard_enum_match_arm, reason = "an operation is about few kinds of value")]
 
+use eval::hash::FastHash;
 use indexmap::IndexSet;
 use lang::sort::{RecordId, SortId};
 
@@ -72,7 +73,7 @@ pub(crate) enum Node {
 /// All values made so far.
 #[derive(Debug, Default)]
 pub(crate) struct Values {
-    nodes: IndexSet<Node>,
+    nodes: IndexSet<Node, FastHash>,
 }
 
 impl Values {

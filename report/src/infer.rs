@@ -4,6 +4,7 @@ use std::fmt::Write as _;
 
 use engine::driver::Run;
 use engine::exit::ExitStatus;
+use engine::verdict::Standing;
 use engine::words::{counted, listed};
 use eval::search::Trace;
 use eval::show::Names;
@@ -151,20 +152,32 @@ fn behaviour(module: &Module, names: &Names<'_>, trace: &Trace) -> Vec<String> {
 
 fn partial(out: &mut String, answer: &Answer, found: &Partial) {
     let states = counted(found.n_states, "reachable state");
-    let all = if found.is_all { "all" } else { "the" };
-    let _ = writeln!(out, "nothing violates {} in {all} {states} that were looked at\n", claimed(answer));
-    if found.candidates.is_empty() {
-        if found.is_too_large {
-            let _ = writeln!(
-                out,
-                "a step of the module is too large for the search; fewer elements may help (`--size`)\n"
-            );
-        } else if let Some(claim) = &found.unsupported {
-            let _ = writeln!(out, "nothing was found that keeps this true in every step: {claim}\n");
+    let all = if found.is_all { ", nor in any other of a small instance" } else { "" };
+    let _ = writeln!(out, "nothing violates {} in the {states} that were looked at{all}\n", claimed(answer));
+    if found.is_too_large {
+        let _ = writeln!(
+            out,
+            "a step of the module is too large for the search; fewer elements may help (`--size`)\n"
+        );
+    } else if let Some(claim) = &found.unsupported {
+        let _ = writeln!(out, "nothing was found that keeps this true in every step: {claim}\n");
+    }
+    if found.open.is_empty() && found.dead.is_empty() {
+        if !found.candidates.is_empty() {
+            let _ = writeln!(out, "candidates so far, which hold in these states, but do not suffice yet:\n");
+            reasons(out, &answer.module, &found.candidates);
+        }
+        if !found.unkept.is_empty() {
+            let numbers: Vec<String> = found.unkept.iter().map(|at| (at + 1).to_string()).collect();
+            let _ = writeln!(out, "what keeps {} true in every step is not known\n", listed_plain(&numbers));
         }
         return;
     }
-    let _ = writeln!(out, "candidates, which suffice on a small instance, but are not proved:\n");
+    if found.candidates.is_empty() {
+        let _ = writeln!(out, "on small instances the claims need no more conjuncts\n");
+    } else {
+        let _ = writeln!(out, "candidates, which suffice on a small instance, but are not proved:\n");
+    }
     reasons(out, &answer.module, &found.candidates);
     if found.open.is_empty() && !found.dead.is_empty() {
         let dead = listed(&found.dead);
@@ -177,12 +190,28 @@ fn partial(out: &mut String, answer: &Answer, found: &Partial) {
     }
 }
 
+/// The module's own theorems of which a proof of the claims says nothing.
+fn left_out(answer: &Answer) -> Vec<String> {
+    let run = match &answer.found {
+        Found::Nothing(run) => run,
+        Found::Invariant(found) => &found.run,
+        Found::Violation(_) | Found::Partial(_) => return Vec::new(),
+    };
+    let is_own = |name: &str| answer.module.facts.iter().any(|fact| fact.root && fact.name == name);
+    let plans = run.front.decomposition.iter().flat_map(|it| &it.tree.theorems);
+    let theorems = plans.zip(run.proof.iter().flat_map(|proof| &proof.verdicts.theorems));
+    let left = theorems.filter(|(plan, verdict)| verdict.standing != Standing::Proved && is_own(&plan.name));
+    left.map(|(plan, _)| plan.name.clone()).collect()
+}
+
 /// The last line.
 fn conclusion(answer: &Answer) -> String {
+    let left = left_out(answer);
+    let but = if left.is_empty() { String::new() } else { format!("; not looked at: {}", listed(&left)) };
     match &answer.found {
-        Found::Nothing(_) => "PROVED: nothing has to be added".to_owned(),
+        Found::Nothing(_) => format!("PROVED: nothing has to be added{but}"),
         Found::Invariant(found) => {
-            format!("PROVED: with {}", counted(found.conjuncts.len(), "more conjunct"))
+            format!("PROVED: with {}{but}", counted(found.conjuncts.len(), "more conjunct"))
         }
         Found::Violation(found) => format!("VIOLATED: {}", found.claim),
         Found::Partial(found) if found.open.is_empty() && !found.dead.is_empty() => {
@@ -226,6 +255,8 @@ pub struct Report<'a> {
     result: &'static str,
     /// What the module claims of all states.
     claims: &'a [String],
+    /// Other theorems of the module, of which a proof of the claims says nothing.
+    left_out: Vec<String>,
     /// Conjuncts that were found; they are proved only if `result` is `proved`.
     conjuncts: Vec<OneConjunct<'a>>,
     /// The change to the module, if it is proved.
@@ -300,6 +331,7 @@ pub fn json(told: Told<'_>) -> serde_json::Result<String> {
         exit_code: status(answer).code(),
         result,
         claims: &answer.claims,
+        left_out: left_out(answer),
         conjuncts: conjuncts.collect(),
         change: None,
         open: &[],

@@ -9,6 +9,8 @@ use std::collections::BTreeSet;
 use lang::ids::Id;
 use vcgen::vc::{ArithOp, Quant, Stage, Term, VarId, Vc, VcSort};
 
+use crate::depth::{thresholds, weight};
+
 /// The text of what `stage` asserts: hypotheses up to its tier and the negated goal. `unsat` means proved.
 ///
 /// What is not in the standard, such as the stage's budget and tactics, stands in comments. A condition that breaks
@@ -18,6 +20,8 @@ pub fn print(vc: &Vc, stage: &Stage) -> String {
     let mut symbol_names = Names::new('$');
     let mut labels = Names::new('%');
     let mut printer = Printer {
+        vc,
+        stage,
         sorts: vc.sorts.iter().map(|name| sort_names.fresh(name)).collect(),
         symbols: vc.symbols.iter().map(|symbol| symbol_names.fresh(&symbol.name)).collect(),
         quants: Names::new('&'),
@@ -25,7 +29,7 @@ pub fn print(vc: &Vc, stage: &Stage) -> String {
         n_vars: 0,
         out: String::new(),
     };
-    printer.header(vc, stage);
+    printer.header();
     for hypothesis in vc.hypotheses.iter().filter(|hypothesis| stage.sees(hypothesis)) {
         printer.out.push_str("(assert (! ");
         printer.term(&hypothesis.formula);
@@ -73,7 +77,9 @@ impl Names {
     }
 }
 
-struct Printer {
+struct Printer<'a> {
+    vc: &'a Vc,
+    stage: &'a Stage,
     sorts: Vec<String>,
     symbols: Vec<String>,
     quants: Names,
@@ -83,11 +89,14 @@ struct Printer {
     out: String,
 }
 
-impl Printer {
-    fn header(&mut self, vc: &Vc, stage: &Stage) {
+impl Printer<'_> {
+    fn header(&mut self) {
+        let Self { vc, stage, .. } = *self;
         let Stage { tier, rlimit, mbqi, is_close, depth } = stage;
         let which = if *is_close { "close hypotheses" } else { "hypotheses" };
-        let depth = depth.map(|it| format!(" smt.qi.eager_threshold={it} smt.qi.lazy_threshold={it}"));
+        let depth = depth
+            .map(thresholds)
+            .map(|[eager, lazy]| format!(" smt.qi.eager_threshold={eager} smt.qi.lazy_threshold={lazy}"));
         self.line(&format!(
             "; {which} up to tier {tier}; for Z3: auto_config=false smt.case_split=3 smt.mbqi={mbqi} rlimit={rlimit}{}",
             depth.unwrap_or_default()
@@ -200,7 +209,7 @@ impl Printer {
             self.n_vars += 1;
         }
         self.out.push_str(") ");
-        let annotated = !quant.triggers.is_empty() || name.is_some();
+        let annotated = !quant.triggers.is_empty() || name.is_some() || self.stage.depth.is_some();
         if annotated {
             self.out.push_str("(! ");
         }
@@ -212,6 +221,9 @@ impl Printer {
                 self.term(term);
             }
             self.out.push(')');
+        }
+        if self.stage.depth.is_some() {
+            self.out.extend([" :weight ", &weight(self.vc, self.stage, quant).to_string()]);
         }
         if let Some(name) = name {
             self.out.extend([" :qid ", &name]);

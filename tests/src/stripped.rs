@@ -10,9 +10,18 @@ use lang::ast::{Unit, UnitKind};
 use lang::print_typed::expr as print;
 use lang::typed::{Expr, ExprKind, Fact, Module};
 
-/// The text of a module with nothing but its last claim about all states, of which only the last conjunct is kept, and
+/// A spec without its invariant.
+#[derive(Debug)]
+pub struct Stripped {
+    /// The module.
+    pub text: String,
+    /// How many conjuncts were taken away.
+    pub n_written: usize,
+}
+
+/// A module with nothing but its last claim about all states, of which only the last conjunct is kept, and
 /// the conjuncts that say where variables lie. None if it claims nothing of that kind, or if nothing is taken away.
-pub fn stripped(front: &Front) -> Option<String> {
+pub fn stripped(front: &Front) -> Option<Stripped> {
     let module = front.typed.as_ref()?;
     let claims = |fact: &Fact| fact.root.then(|| behaviour::claim(module, fact)).flatten();
     let last = module.facts.iter().rev().find(|fact| claims(fact).is_some())?;
@@ -29,10 +38,12 @@ pub fn stripped(front: &Front) -> Option<String> {
     let of_last = claims(last)?.invariants;
     let claim = of_last.iter().flat_map(|invariant| parts(module, invariant));
     kept.push(print(module, &claim.filter(|part| !is_typing(module, part)).last()?));
-    let n_conjuncts = all.iter().map(|part| print(module, part)).collect::<BTreeSet<_>>().len();
     let theorem =
         format!("THEOREM OnlyClaim == {} => [](({}))", print(module, premise), kept.join(") /\\ ("));
-    (n_conjuncts > kept.len()).then(|| without_the_rest(front, &theorem))
+    let taken = all.iter().filter(|part| !kept.contains(&print(module, part)));
+    let taken = taken.flat_map(|part| conjuncts(module, "part", part));
+    let n_written = taken.map(|part| print(module, &part.formula)).collect::<BTreeSet<_>>().len();
+    (n_written > 0).then(|| Stripped { text: without_the_rest(front, &theorem), n_written })
 }
 
 /// The conjuncts of an invariant, through definitions that hold several of them.

@@ -175,7 +175,18 @@ fn differential(n: &str) -> Result<(), Problem> {
 
 /// Takes the invariants away from the specs, and looks for them.
 fn infer(seconds: &str) -> Result<(), Problem> {
-    let test = ["test", "--release", "-p", "tests", "--test", "infer", "protocols", "--", "--nocapture"];
+    let test = [
+        "test",
+        "--release",
+        "-p",
+        "tests",
+        "--test",
+        "infer",
+        "_get_",
+        "--",
+        "--nocapture",
+        "--test-threads=1",
+    ];
     cargo(&test, &[("PAXPROVE_INFER", seconds)])
 }
 

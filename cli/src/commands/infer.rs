@@ -56,6 +56,8 @@ pub fn run(args: &Infer, style: Style, user: &User) -> Result<Output> {
     let search = infer::Options {
         time: Duration::from_secs(args.seconds.into()),
         size: args.size,
+        n_names: args.names.into(),
+        n_literals: args.literals.into(),
         seed: args.seed,
         is_tried: false,
     };

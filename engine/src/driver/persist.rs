@@ -2,7 +2,7 @@
 //! a solver may spend.
 //!
 //! Mostly the solver went deeper and deeper: two majorities have a member in common, which has voted, for which there was a
-//! majority, and so on. So it is to look at all that a few steps lead to, and at nothing beyond; and in the end it has
+//! majority, and so on. So it is to look at all that a few steps lead to, before it looks beyond; and in the end it has
 //! twice the time.
 //!
 //! Invariant: nothing here decides a verdict. Conditions are tried again like any others, with more to spend, and theorems
@@ -27,7 +27,7 @@ use crate::verdict::{self, Chosen, Standing, TheoremVerdict};
 /// How to try again.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Way {
-    /// How deep instances of quantifiers may lead.
+    /// How deep instances of quantifiers lead at once.
     depth: Option<u8>,
     /// What the last stage may spend.
     rlimit: u32,
@@ -36,8 +36,10 @@ pub(super) struct Way {
     few_of_all: usize,
 }
 
-/// Whatever a few steps lead to, and nothing beyond.
-pub(super) const SHALLOW: Way = Way { depth: Some(4), rlimit: 4_000_000, few: 4, few_of_all: 12 };
+/// Whatever a few steps lead to, and only then what lies beyond.
+pub(super) const SHALLOW: Way = Way { depth: Some(1), rlimit: 4_000_000, few: 4, few_of_all: 12 };
+/// The same with what mostly suffices.
+pub(super) const GLANCE: Way = Way { rlimit: 1_000_000, ..SHALLOW };
 /// As usual, with twice as much to spend.
 pub(super) const LONG: Way = Way { depth: None, rlimit: 8_000_000, few: 2, few_of_all: 4 };
 
@@ -50,9 +52,10 @@ pub(super) fn persist(
     ways: &[Way],
     times: &mut StageTimes,
 ) -> Result<Outcome> {
-    // Who says what may be spent, or shares the work with others, gets just that.
-    let is_free = solving.rlimit.is_none() && solving.strengthens && !selection.is_of_shards();
-    for way in ways {
+    // Who shares the work with others gets just that share.
+    let is_free = solving.persists && !selection.is_of_shards();
+    // Within a given budget only another depth is another way.
+    for way in ways.iter().filter(|way| solving.rlimit.is_none() || way.depth.is_some()) {
         if !is_free || solving.stop.is_set() {
             break;
         }
@@ -61,7 +64,11 @@ pub(super) fn persist(
             continue;
         }
         (solving.tell)(Event::Phase(Phase::Persist));
-        let patient = Solving { rlimit: Some(way.rlimit), depth: way.depth, ..*solving };
+        let patient = Solving {
+            rlimit: Some(solving.rlimit.map_or(way.rlimit, |given| given.max(GLANCE.rlimit))),
+            depth: way.depth,
+            ..*solving
+        };
         let mut attempts = settled.attempts.clone();
         attempts.retain(|idx, _| !missing.contains(idx));
         attempt(&decomposition, &missing, &settled.withdrawn, (&patient, None), &mut attempts, times)?;

@@ -100,14 +100,20 @@ impl Small<'_> {
         let (_, next) = formulas(self.module, behaviour);
         let deadline = Instant::now() + TIME_FOR_STEPS;
         let is_over = || self.stop.is_set() || Instant::now() >= deadline;
-        let of = StepOf { module: self.module, instance: &world.instance, typing: &typing, next: &next };
+        let of = StepOf {
+            module: self.module,
+            instance: &world.instance,
+            typing: &typing,
+            next: &next,
+            is_exhaustive: false,
+        };
         let mut step = OneStep::new(&of, (self.stop.flag(), deadline), &is_over);
         let with_gates = |(name, own): (String, Expr)| {
-            let gates = step.formula(&own, &[]);
+            let gates = (step.before(&own), step.after(&own));
             (name, own, gates)
         };
         let mut left: Vec<(String, Expr, (Gate, Gate))> = left.into_iter().map(with_gates).collect();
-        let known: Vec<Gate> = known.iter().map(|own| step.formula(own, &[]).0).collect();
+        let known: Vec<Gate> = known.iter().map(|own| step.before(own)).collect();
         if step.is_incomplete() {
             return broken;
         }
@@ -118,7 +124,7 @@ impl Small<'_> {
         };
         while !left.is_empty() && !is_over() {
             let after: Vec<Gate> = left.iter().map(|(_, _, (_, after))| *after).collect();
-            let mut assumed = vec![step.step_to_one_false(&after)];
+            let mut assumed = vec![step.is_taken(), !step.all(&after)];
             assumed.extend(left.iter().map(|(_, _, (before, _))| *before).chain(known.iter().copied()));
             if step.is_possible(&assumed, CONFLICTS) != Some(true) {
                 break;

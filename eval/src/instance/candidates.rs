@@ -13,6 +13,8 @@ use crate::value::{Infinite, Value};
 
 /// More candidates than these are not listed.
 const MAX: usize = 4096;
+/// How long sequences are.
+const MAX_LENGTH: usize = 4;
 /// How deep records lie in records of their own sort.
 const MAX_DEPTH: usize = 2;
 
@@ -54,7 +56,15 @@ impl Material<'_> {
                 | Sort::Tuple(_)
                 | Sort::Record(_) => self.sets(element),
             },
-            Sort::Function(from, to) => functions(&self.members(from), &self.values(to)),
+            Sort::Function(from, to) => {
+                let (domain, values) = (self.members(from), self.values(to));
+                let mut all = functions(&domain, &values);
+                if **from == Sort::Int {
+                    all.truncate(MAX / 2);
+                    all.extend(sequences(domain.len().min(MAX_LENGTH), &values));
+                }
+                all
+            }
             Sort::Tuple(parts) => {
                 let parts: Vec<Vec<Value>> = parts.iter().map(|part| self.values(part)).collect();
                 product(&parts).into_iter().map(|items| Value::Tuple(items.into())).collect()
@@ -178,6 +188,12 @@ fn functions(domain: &[Value], values: &[Value]) -> Vec<Value> {
         .map(|row| Value::function(domain.iter().cloned().zip(row).collect::<Vec<_>>()));
     let unique: indexmap::IndexSet<Value> = constant.chain(others).collect();
     unique.into_iter().take(MAX).collect()
+}
+
+/// Sequences of some values, the longest first.
+fn sequences(longest: usize, values: &[Value]) -> impl Iterator<Item = Value> {
+    let values = &values[..values.len().min(MAX_LENGTH + 1)];
+    (0..=longest).rev().flat_map(move |length| product(&vec![values.to_vec(); length])).map(Value::sequence)
 }
 
 /// One value out of each column, in all ways, as far as they are not too many.

@@ -104,6 +104,13 @@ pub fn instances_until<'m>(
     })
 }
 
+impl Instance {
+    /// Whether the constants that a module takes to be values of their own are so.
+    pub fn keeps_apart(&self, module: &Module) -> bool {
+        apart(module).into_iter().all(|pair| are_apart(&self.constants, pair))
+    }
+}
+
 /// Whether an element is none of a set, or not another element.
 fn are_apart(constants: &IdVec<ConstantId, Constant>, (one, other): (ConstantId, ConstantId)) -> bool {
     let (Constant::Value(one), Constant::Value(other)) = (&constants[one], &constants[other]) else {

@@ -6,7 +6,7 @@ use super::breadth::{Seen, insert, trace};
 use super::confirm::{ask, stepping};
 use super::fingerprint::fingerprint;
 use super::symmetry::Symmetry;
-use super::{Confirmation, Trace};
+use super::{Confirmation, Swarm, Trace};
 use crate::behaviour::Refinement;
 use crate::evaluate::behaviours::View;
 use crate::evaluate::{Bounds, Evaluator, Moment};
@@ -64,4 +64,24 @@ pub fn violating_step(
         frontier = next;
     }
     None
+}
+
+/// A walk whose first state or last step is none that the conclusion of a refinement allows, confirmed in the same way.
+pub fn violating_walk(
+    steps: &Steps<'_>,
+    refinement: &Refinement,
+    (instance, swarm): (&Instance, &Swarm),
+    is_over: &dyn Fn() -> bool,
+) -> Option<Trace> {
+    let module = steps.module();
+    let evaluator = Evaluator::new(module, instance, Bounds::Strict);
+    let position = swarm.states().enumerate().take_while(|_| !is_over()).position(|(position, state)| {
+        let (view, moment) = match swarm.before(position) {
+            Some(before) => (View::Step, Moment { now: Some(before), next: Some(state) }),
+            None => (View::First, Moment { now: Some(state), next: None }),
+        };
+        evaluator.seen(&refinement.conclusion, view, moment) == Ok(false)
+    })?;
+    let found = swarm.trace(&Stepper::new(steps, instance), position)?;
+    (ask(module, instance, &refinement.behaviour, &found, None) == Confirmation::Confirmed).then_some(found)
 }

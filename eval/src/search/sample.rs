@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use super::Task;
 use super::fingerprint::{Fingerprint, fingerprint};
 use super::symmetry::Symmetry;
-use super::walks::Dice;
+use crate::dice::Dice;
 use crate::successors::{Stepper, Trouble};
 use crate::value::State;
 
@@ -52,7 +52,7 @@ pub fn sample(
     if position == states.len() {
         return Ok(Sample { states, is_all: true });
     }
-    let mut dice = Dice(seed);
+    let dice = Dice::new(seed);
     let mut n_in_vain = 0;
     while states.len() < n_initial + n && n_in_vain < WALKS_IN_VAIN && !is_over() {
         let n_before = states.len();

@@ -2,6 +2,7 @@
 
 use super::breadth::check;
 use super::{End, Found, Limits, Task, Trace};
+use crate::dice::Dice;
 use crate::evaluate::{Bounds, Evaluator};
 use crate::successors::{Stepper, Transition};
 
@@ -30,10 +31,10 @@ pub fn walk(task: Task<'_>, walks: Walks, limits: Limits<'_>) -> Found {
     };
     for number in 0..walks.count {
         // A walk's dice begin where no other walk's dice come by.
-        let mut dice = Dice(Dice(walks.seed).roll() ^ Dice(!number).roll());
+        let dice = Dice::new(Dice::new(walks.seed).roll() ^ Dice::new(!number).roll());
         let Some(start) = dice.pick(&initial) else { break };
         let mut trace = Trace { states: vec![start.clone()], labels: Vec::new() };
-        if let Some(end) = one(task, &stepper, &strict, walks.depth, &mut dice, &mut trace, &mut found) {
+        if let Some(end) = one(task, &stepper, &strict, walks.depth, &dice, &mut trace, &mut found) {
             found.end = end;
             break;
         }
@@ -52,7 +53,7 @@ fn one(
     stepper: &Stepper<'_>,
     strict: &Evaluator<'_>,
     depth: usize,
-    dice: &mut Dice,
+    dice: &Dice,
     trace: &mut Trace,
     found: &mut Found,
 ) -> Option<End> {
@@ -83,23 +84,5 @@ fn one(
         trace.labels.push(task.steps.label(step));
         trace.states.push(step.state.clone());
         found.depth = found.depth.max(trace.labels.len());
-    }
-}
-
-/// A sequence of numbers that looks random (splitmix64).
-pub(super) struct Dice(pub(super) u64);
-
-impl Dice {
-    fn roll(&mut self) -> u64 {
-        self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
-        let mut x = self.0;
-        x = (x ^ (x >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
-        x = (x ^ (x >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
-        x ^ (x >> 31)
-    }
-
-    pub(super) fn pick<'i, T>(&mut self, items: &'i [T]) -> Option<&'i T> {
-        let count = u64::try_from(items.len()).ok().filter(|count| *count > 0)?;
-        items.get(usize::try_from(self.roll() % count).ok()?)
     }
 }

@@ -65,7 +65,7 @@ impl Enabling {
             if evaluator.is_exhausted() { ControlFlow::Break(false) } else { ControlFlow::Continue(()) }
         };
         let mut context = Context { target: Time::Next, span: self.action.span, now, ending: &mut ending };
-        let walker = Walker { evaluator, is_counted: true, patience: None };
+        let walker = Walker { evaluator, is_counted: true, patience: None, dice: None };
         let end = walker.walk(walker.start(&self.plan, names.clone()), &mut context);
         if end == ControlFlow::Break(true) { Ok(true) } else { open.map_or(Ok(false), Err) }
     }

@@ -13,8 +13,10 @@ use lang::sort::Sort;
 use lang::source::Span;
 use lang::typed::{Expr, LocalId, Time, VariableId};
 
+use super::draw::Draw;
 use super::plan::{ActionId, Range, Step, Term};
 use super::{Steps, Transition, Trouble};
+use crate::dice::Dice;
 use crate::env::Env;
 use crate::evaluate::{Bounds, Evaluator, MORE_STACK, Moment, RED_ZONE, Stuck, Why};
 use crate::instance::Instance;
@@ -25,6 +27,11 @@ const MAX_INTEGERS: i64 = 1 << 16;
 
 /// How many steps of a walk are taken between two questions whether that is enough.
 const PATIENCE: u32 = 256;
+
+/// How many ways without a value a random step passes over.
+const MAX_TROUBLES: usize = 32;
+/// How often it draws from a set that cannot be listed.
+const DRAWS: usize = 12;
 
 /// Steps through a behaviour on an instance.
 pub struct Stepper<'m> {
@@ -65,6 +72,8 @@ pub(super) struct Walker<'w, 'm> {
     pub(super) is_counted: bool,
     /// Asked now and then; ends the walk.
     pub(super) patience: Option<Patience<'w>>,
+    /// What puts choices in another order than that of the text.
+    pub(super) dice: Option<&'w Dice>,
 }
 
 /// Somebody who may want no more.
@@ -129,13 +138,13 @@ impl<'m> Stepper<'m> {
         let mut visit = |transition: Transition| {
             found.insert(transition.state);
         };
-        self.walk(&self.steps.init, Time::Now, None, &mut visit)?;
+        self.all(None, &mut visit)?;
         Ok(found.into_iter().collect())
     }
 
     /// The steps from a state, in the order in which they are found; one state may be reached in several ways.
     pub fn transitions(&self, state: &State, found: &mut dyn FnMut(Transition)) -> Result<(), Trouble> {
-        self.walk(&self.steps.next, Time::Next, Some(state), found)
+        self.all(Some(state), found)
     }
 
     /// The steps from a state, one for each next state.
@@ -161,41 +170,59 @@ impl<'m> Stepper<'m> {
         };
         let mut context =
             Context { target: Time::Next, span: self.steps.next_span, now: Some(state), ending: &mut ending };
-        let walker = Walker { evaluator: &self.evaluator, is_counted: false, patience: None };
+        let walker = Walker { evaluator: &self.evaluator, is_counted: false, patience: None, dice: None };
         let mut walk = walker.start(&self.steps.next, Env::default());
         walk.values = next.iter().cloned().map(Some).collect();
         walker.walk(walk, &mut context).break_value()
     }
 
-    fn walk(
+    /// Offers the steps from a state, or the initial states, in a random order until one `is_taken`. A way through the
+    /// action that has no value is in the way of no other: it is an error only if nothing is taken.
+    pub(crate) fn at_random(
         &self,
-        plan: &Step,
-        target: Time,
         now: Option<&State>,
-        found: &mut dyn FnMut(Transition),
+        dice: &Dice,
+        is_taken: &mut dyn FnMut(Transition) -> bool,
     ) -> Result<(), Trouble> {
-        let mut ending = |end: Result<Walk<'_>, Stuck>| match end
-            .map_err(Trouble::from)
-            .and_then(|walk| self.transition(walk, target))
-        {
-            Ok(transition) => {
-                found(transition);
+        let mut troubles = Vec::new();
+        let ended = self.walk(now, Some(dice), &mut |end| match end.map(&mut *is_taken) {
+            Ok(true) => ControlFlow::Break(Ok(())),
+            Ok(false) => ControlFlow::Continue(()),
+            Err(trouble) if troubles.len() == MAX_TROUBLES => ControlFlow::Break(Err(trouble)),
+            Err(trouble) => {
+                troubles.push(trouble);
                 ControlFlow::Continue(())
             }
-            Err(trouble) => ControlFlow::Break(trouble),
+        });
+        ended.break_value().unwrap_or_else(|| troubles.pop().map_or(Ok(()), Err))
+    }
+
+    fn all(&self, now: Option<&State>, found: &mut dyn FnMut(Transition)) -> Result<(), Trouble> {
+        let mut ending = |end: Result<Transition, Trouble>| {
+            end.map(&mut *found).map_or_else(ControlFlow::Break, ControlFlow::Continue)
         };
-        let span = match target {
-            Time::Now => self.steps.init_span,
-            Time::Next => self.steps.next_span,
+        self.walk(now, None, &mut ending).break_value().map_or(Ok(()), Err)
+    }
+
+    /// Walks the next-state action from a state, or without one the initial predicate.
+    fn walk<B>(
+        &self,
+        now: Option<&State>,
+        dice: Option<&Dice>,
+        found: &mut dyn FnMut(Result<Transition, Trouble>) -> ControlFlow<B>,
+    ) -> ControlFlow<B> {
+        let (plan, target, span) = match now {
+            None => (&self.steps.init, Time::Now, self.steps.init_span),
+            Some(_) => (&self.steps.next, Time::Next, self.steps.next_span),
+        };
+        let mut ending = |end: Result<Walk<'_>, Stuck>| {
+            found(end.map_err(Trouble::from).and_then(|walk| self.transition(walk, target)))
         };
         let mut context = Context { target, span, now, ending: &mut ending };
         let n_steps = Cell::new(0);
         let patience = self.is_over.map(|is_over| Patience { is_over, n_steps: &n_steps });
-        let walker = Walker { evaluator: &self.evaluator, is_counted: false, patience };
-        match walker.walk(walker.start(plan, Env::default()), &mut context) {
-            ControlFlow::Continue(()) => Ok(()),
-            ControlFlow::Break(trouble) => Err(trouble),
-        }
+        let walker = Walker { evaluator: &self.evaluator, is_counted: false, patience, dice };
+        walker.walk(walker.start(plan, Env::default()), &mut context)
     }
 
     /// The end of a walk as a state, unless a variable has no value.
@@ -257,7 +284,7 @@ impl Walker<'_, '_> {
             match step {
                 Step::All(items) => walk.todo.extend(items.iter().rev().map(|item| (item, env.clone()))),
                 Step::Any(items) => {
-                    for item in items {
+                    for item in self.in_turn(items) {
                         let mut fork = walk.clone();
                         fork.todo.push((item, env.clone()));
                         self.walk(fork, context)?;
@@ -305,7 +332,7 @@ impl Walker<'_, '_> {
                         }
                         Err(stuck) => return self.doomed(walk, stuck, context),
                     };
-                    for item in items.iter() {
+                    for item in self.in_turn(&items) {
                         let mut fork = walk.clone();
                         fork.assign(*variable, item.clone());
                         self.walk(fork, context)?;
@@ -361,10 +388,13 @@ impl Walker<'_, '_> {
                     walk.todo.extend(ways.into_iter().rev().map(|(env, _)| (&**body, env)));
                 }
                 Step::Exists(ranges, body) => {
-                    let bindings = match self.bindings(ranges, &env, &walk, context) {
+                    let mut bindings = match self.bindings(ranges, &env, &walk, context) {
                         Ok(bindings) => bindings,
                         Err(stuck) => return self.doomed(walk, stuck, context),
                     };
+                    if let Some(dice) = self.dice {
+                        dice.shuffle(&mut bindings.ways);
+                    }
                     for (env, taken) in bindings.ways {
                         let mut fork = walk.clone();
                         for (local, value) in taken {
@@ -381,6 +411,16 @@ impl Walker<'_, '_> {
             }
         }
         (context.ending)(Ok(walk))
+    }
+
+    /// Choices in the order in which they are tried.
+    fn in_turn<'i, T>(&self, items: &'i [T]) -> impl Iterator<Item = &'i T> {
+        let mut order = Vec::new();
+        if let Some(dice) = self.dice {
+            order.extend(0..items.len());
+            dice.shuffle(&mut order);
+        }
+        (0..items.len()).map(move |at| &items[order.get(at).copied().unwrap_or(at)])
     }
 
     /// A part has no value. That matters unless another conjunct is false, for `FALSE /\ p` is false whatever `p`.
@@ -453,8 +493,30 @@ impl Walker<'_, '_> {
         self.evaluator.value_with(arg, &env.names(), moment(context, None))
     }
 
-    /// The elements of a set; of an infinite one those among the instance's integers.
+    /// The elements of a set; a random walk does with some, where they cannot be listed.
     fn items<B>(
+        &self,
+        term: &Term,
+        env: &Env,
+        walk: &Walk<'_>,
+        context: &Context<'_, B>,
+    ) -> Result<Items, Stuck> {
+        let listed = self.listed(term, env, walk, context);
+        let (Some(dice), Err(_) | Ok(Items { is_all: false, .. })) = (self.dice, &listed) else {
+            return listed;
+        };
+        let (partial, names) = (partial(term, walk), env.names());
+        let draw = Draw { evaluator: self.evaluator, moment: moment(context, partial.as_ref()), dice };
+        let drawn: BTreeSet<Value> = (0..DRAWS).filter_map(|_| draw.member(&term.expr, &names)).collect();
+        if drawn.is_empty() {
+            listed
+        } else {
+            Ok(Items { values: drawn.into_iter().collect(), is_all: true })
+        }
+    }
+
+    /// The elements of a set; of an infinite one those among the instance's integers.
+    fn listed<B>(
         &self,
         term: &Term,
         env: &Env,

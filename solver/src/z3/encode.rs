@@ -11,6 +11,7 @@ use z3::ast::{Ast, Bool, Dynamic, Int, quantifier_const};
 use z3::{FuncDecl, Pattern, Solver, Sort, Symbol};
 
 use crate::backend::SolverError;
+use crate::depth;
 
 /// What a check asserts, and the declarations met on the way.
 pub(super) struct Encoded {
@@ -60,6 +61,7 @@ impl Encoded {
 pub(super) fn encode(vc: &Vc, stage: &Stage) -> Result<Encoded, SolverError> {
     let mut encoder = Encoder {
         vc,
+        stage,
         sorts: Table::default(),
         symbols: Table::default(),
         scope: Vec::new(),
@@ -106,6 +108,7 @@ impl<I: Copy + Ord, T> Table<I, T> {
 
 struct Encoder<'a> {
     vc: &'a Vc,
+    stage: &'a Stage,
     sorts: Table<VcSortId, Sort>,
     symbols: Table<SymbolId, FuncDecl>,
     /// Bound variables, innermost last, as the constants that Z3 turns into bound variables.
@@ -248,8 +251,8 @@ impl Encoder<'_> {
         let bound = self.scope.split_off(n_outer);
         let bound: Vec<&dyn Ast> = bound.iter().map(|(_, constant)| -> &dyn Ast { constant }).collect();
         let patterns: Vec<&Pattern> = patterns.iter().collect();
-        // The weight is the one that an SMT-LIB text without `:weight` has.
-        Ok(quantifier_const(quant.forall, 1, name.clone(), name, &bound, &patterns, &[], &body))
+        let weight = depth::weight(self.vc, self.stage, quant);
+        Ok(quantifier_const(quant.forall, weight, name.clone(), name, &bound, &patterns, &[], &body))
     }
 }
 

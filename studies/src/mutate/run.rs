@@ -148,7 +148,8 @@ pub fn subject(file: &Path, loaded: Loaded, judging: &Judging<'_>) -> Result<Sub
     let record = |worker_idx: usize| -> Box<dyn Backend + Send> {
         Box::new(Recorder { inner: backend(judging, worker_idx), table: table.clone() })
     };
-    let solving = Solving { backends: &record, search: None, strengthens: false, ..judging.solving };
+    let solving =
+        Solving { backends: &record, search: None, strengthens: false, persists: false, ..judging.solving };
     let run = driver::prove(front, &Selection::default(), &solving)?;
     let mut subject = Subject { run, mutants: Vec::new(), n_no_spec: 0, n_same: 0, material };
     find_mutants(&mut subject, judging);
@@ -241,8 +242,14 @@ fn judge_one(material: &Material, mutant: &Mutant, judging: &Judging<'_>) -> Opt
     };
     let tell = |event: Event<'_>| watch.see(event);
     // Of a mutant that some other invariant would save, the first failure would say nothing.
-    let solving =
-        Solving { n_workers: 1, backends: &make_backend, tell: &tell, strengthens: false, ..judging.solving };
+    let solving = Solving {
+        n_workers: 1,
+        backends: &make_backend,
+        tell: &tell,
+        strengthens: false,
+        persists: false,
+        ..judging.solving
+    };
     let run = match driver::prove(front, &Selection::default(), &solving) {
         Ok(run) => run,
         Err(error) => return Some(Judged { fate: Fate::NoSpec, because: format!("{error:#}") }),

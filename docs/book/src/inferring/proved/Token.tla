@@ -30,8 +30,8 @@ IndInv ==
   /\ holders \subseteq Node
   /\ msgs \subseteq [type : {"token"}, to : Node]
   /\ OneHolder
-  /\ msgs # {} => holders = {}
-  /\ \A m, n \in msgs : m.to = n.to
+  /\ holders # {} => msgs = {}
+  /\ \A m, m2 \in msgs : m = m2
 
 THEOREM Inductive == Spec => []IndInv
 =============================================================================

@@ -12,8 +12,11 @@ use engine::load::Loaded;
 use engine::resources::StageTimes;
 use lang::ast::{Bound, Expr, ExprKind, OperatorDef, Pattern, Unit, UnitKind};
 use lang::parse;
+use lang::print_typed::expr as print;
 use lang::resolve::Lost;
 use lang::typed::{self, Module};
+
+use crate::protocol::{Protocol, state_predicates};
 
 /// What names of definitions that are made here begin with.
 const PREFIX: &str = "Unused_";
@@ -41,6 +44,20 @@ pub(crate) fn with_uses(front: &Front, typed: &Module) -> (Module, Vec<typed::Ex
     let made = best.operators.iter().filter(|operator| operator.name.starts_with(PREFIX));
     let made = made.map(|operator| operator.body.clone()).collect();
     (best, made)
+}
+
+/// The predicates without parameters that a conjunct may mention: those that stand before the theorems that it serves.
+pub(crate) fn predicates(front: &Front, module: &Module, protocol: &Protocol) -> Vec<typed::Expr> {
+    let file = front.ast.span.file;
+    let theorems = protocol.theorems.iter().map(|position| module.facts[*position].span);
+    let end = theorems.filter(|span| span.file == file).map(|span| span.start).min().unwrap_or(u32::MAX);
+    let known: Vec<String> =
+        protocol.behaviour.init.iter().chain(&protocol.written).map(|own| print(module, own)).collect();
+    let is_new = |own: &typed::Expr| {
+        let name = print(module, own);
+        (own.span.file != file || own.span.start < end) && !name.starts_with(PREFIX) && !known.contains(&name)
+    };
+    state_predicates(module).into_iter().filter(is_new).collect()
 }
 
 fn has_same_sorts(one: &Module, other: &Module) -> bool {

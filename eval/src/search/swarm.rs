@@ -1,0 +1,165 @@
+//! Many different states, quickly: random walks, each of which is reluctant to take some of the actions.
+//!
+//! A walk that takes all steps alike mostly times out and starts over, and hardly ever gets a protocol to its end. One
+//! that shuns some actions does, and so does one that goes on from where a rare action was taken.
+//!
+//! Invariant: each state is a first one, or follows from its parent by a step; the same seed gives the same states.
+
+use indexmap::IndexMap;
+use lang::ids::Id;
+
+use super::Trace;
+use crate::dice::Dice;
+use crate::hash::FastHash;
+use crate::successors::{Stepper, Transition, Trouble};
+use crate::value::State;
+
+/// How many steps a walk takes at most, and how far it may get from a first state.
+const WALK: usize = 40;
+const MAX_DEPTH: usize = 80;
+/// A walk takes a step of an action once in so many times that it is offered.
+const RELUCTANCE: [usize; 5] = [1, 1, 2, 8, 32];
+/// After so many steps that were offered, the least unwelcome one is taken.
+const MAX_OFFERS: usize = 24;
+/// After so many walks that met nothing new there are no more.
+const WALKS_IN_VAIN: usize = 30;
+
+/// How a state was first met.
+#[derive(Clone, Copy, Debug, Default)]
+struct Origin {
+    parent: Option<usize>,
+    depth: usize,
+}
+
+/// The states that walks have met so far.
+#[derive(Debug)]
+pub struct Swarm {
+    states: IndexMap<State, Origin, FastHash>,
+    /// For each action that was taken, the states that it led to.
+    after: IndexMap<usize, Vec<usize>>,
+    /// Where walks begin, if not in initial states.
+    starts: Vec<State>,
+    dice: Dice,
+    n_in_vain: usize,
+    /// Why a walk could not go on, if one could not.
+    pub trouble: Option<Trouble>,
+}
+
+impl Swarm {
+    /// Walks from these states; without any, from initial states.
+    pub fn new(starts: Vec<State>, seed: u64) -> Self {
+        let (states, after) = Default::default();
+        Self { states, after, starts, dice: Dice::new(seed), n_in_vain: 0, trouble: None }
+    }
+
+    /// The states, in the order in which they were met.
+    pub fn states(&self) -> impl ExactSizeIterator<Item = &State> {
+        self.states.keys()
+    }
+
+    /// How many different actions have led to a new state.
+    pub fn n_actions(&self) -> usize {
+        self.after.len()
+    }
+
+    /// Whether walks have stopped meeting new states.
+    pub fn is_spent(&self) -> bool {
+        self.n_in_vain >= WALKS_IN_VAIN
+    }
+
+    /// Walks until about `n` states are known, or nothing new is met, or `is_over`.
+    pub fn grow(&mut self, stepper: &Stepper<'_>, n: usize, is_over: &dyn Fn() -> bool) {
+        while self.states.len() < n && !self.is_spent() && !is_over() {
+            let n_before = self.states.len();
+            if let Err(trouble) = self.walk(stepper, is_over) {
+                self.trouble = Some(trouble);
+            }
+            self.n_in_vain = match self.states.len() {
+                0 => WALKS_IN_VAIN,
+                n if n == n_before => self.n_in_vain + 1,
+                _ => 0,
+            };
+        }
+    }
+
+    /// The behaviour by which the state at this position was first met.
+    pub fn trace(&self, stepper: &Stepper<'_>, position: usize) -> Option<Trace> {
+        let positions = std::iter::successors(Some(position), |at| self.states[*at].parent);
+        let mut states: Vec<State> = positions.map(|at| self.states.keys()[at].clone()).collect();
+        states.reverse();
+        Trace::through(stepper, states)
+    }
+
+    /// The state from which the one at this position was first met; nothing for a first state.
+    pub(super) fn before(&self, position: usize) -> Option<&State> {
+        Some(self.states.get_index(self.states[position].parent?)?.0)
+    }
+
+    fn walk(&mut self, stepper: &Stepper<'_>, is_over: &dyn Fn() -> bool) -> Result<(), Trouble> {
+        let Some(mut at) = self.start(stepper)? else { return Ok(()) };
+        let actions = stepper.steps().actions.iter();
+        let reluctance: Vec<usize> = actions.map(|_| RELUCTANCE[self.dice.below(RELUCTANCE.len())]).collect();
+        for _ in 0..WALK {
+            let depth = self.states[at].depth + 1;
+            if depth > MAX_DEPTH || is_over() {
+                break;
+            }
+            let Some(step) = self.step(stepper, &self.states.keys()[at], &reluctance)? else { break };
+            let n_before = self.states.len();
+            at = self.note(step.state, Origin { parent: Some(at), depth });
+            if at == n_before {
+                self.after.entry(step.action.index()).or_default().push(at);
+            }
+        }
+        Ok(())
+    }
+
+    /// Every other walk goes on from a state after some action, a rare one as often as any.
+    fn start(&mut self, stepper: &Stepper<'_>) -> Result<Option<usize>, Trouble> {
+        if self.dice.below(2) == 0
+            && let Some((_, states)) = self.after.get_index(self.dice.below(self.after.len()))
+        {
+            // Early states have more of their life before them.
+            let some = (0..3).filter_map(|_| self.dice.pick(states).copied());
+            return Ok(some.min_by_key(|at| self.states[*at].depth));
+        }
+        let mut first = self.dice.pick(&self.starts).cloned();
+        if first.is_none() {
+            stepper.at_random(None, &self.dice, &mut |step| first.replace(step.state).is_none())?;
+        }
+        Ok(first.map(|state| self.note(state, Origin::default())))
+    }
+
+    /// A step that changes something.
+    fn step(
+        &self,
+        stepper: &Stepper<'_>,
+        from: &State,
+        reluctance: &[usize],
+    ) -> Result<Option<Transition>, Trouble> {
+        let mut best: Option<(usize, Transition)> = None;
+        let mut n_offers = 0;
+        let ended = stepper.at_random(Some(from), &self.dice, &mut |step| {
+            if step.state == *from {
+                return false;
+            }
+            n_offers += 1;
+            let dislike = self.dice.below(reluctance[step.action.index()]);
+            if best.as_ref().is_none_or(|(least, _)| dislike < *least) {
+                best = Some((dislike, step));
+            }
+            dislike == 0 || n_offers == MAX_OFFERS
+        });
+        best.map_or(ended.map(|()| None), |(_, step)| Ok(Some(step)))
+    }
+
+    fn note(&mut self, state: State, origin: Origin) -> usize {
+        let entry = self.states.entry(state);
+        let position = entry.index();
+        let known = entry.or_insert(origin);
+        if origin.depth < known.depth {
+            *known = origin;
+        }
+        position
+    }
+}

@@ -1,0 +1,71 @@
+//! Some member of a set that cannot be listed, for a random step: of `{n \in Nat : n > last}`, of `Seq(S)`, of
+//! `[S -> Nat]`.
+//!
+//! Invariant: what is drawn is a member; that nothing is drawn says nothing.
+#![allow(clippy::wildcard_enum_match_arm, reason = "other sets are listed, or give nothing")]
+
+use lang::typed::{Expr, ExprKind as K, LocalId, Time};
+
+use crate::dice::Dice;
+use crate::evaluate::{Evaluator, Moment};
+use crate::value::{Infinite, Value};
+
+/// Sequences and subsets have fewer items than these.
+const ITEMS: usize = 4;
+/// How far numbers go beyond those of the instance: a larger one than all so far is often asked for.
+const BEYOND: i64 = 3;
+
+/// Draws in one state.
+pub(super) struct Draw<'a, 'm> {
+    pub(super) evaluator: &'a Evaluator<'m>,
+    pub(super) moment: Moment<'a>,
+    pub(super) dice: &'a Dice,
+}
+
+impl Draw<'_, '_> {
+    /// A member of a set, where these names have these values.
+    pub(super) fn member(&self, set: &Expr, names: &[(LocalId, Value)]) -> Option<Value> {
+        let Self { evaluator, moment, dice } = *self;
+        let value = |e: &Expr| evaluator.value_with(e, names, moment).ok();
+        let one = |of: &Expr| self.member(of, names);
+        let some = |of| (0..dice.below(ITEMS)).filter_map(move |_| one(of));
+        Some(match &set.kind {
+            K::SetFilter(binder, condition) => {
+                let drawn = one(binder.domain.as_ref()?)?;
+                let names = [names, &[(binder.local, drawn.clone())]].concat();
+                evaluator.formula_with(condition, &names, moment).ok()?.then_some(drawn)?
+            }
+            K::Minus(whole, others) => {
+                let Value::Set(others) = value(others)? else { return None };
+                one(whole).filter(|drawn| !others.contains(drawn))?
+            }
+            K::Union(left, right) => one([left, right][dice.below(2)])?,
+            K::Powerset(of) => Value::set(some(of)),
+            K::SequenceSet(of) => Value::sequence(some(of)),
+            K::Product(sets) => Value::Tuple(sets.iter().map(one).collect::<Option<_>>()?),
+            K::RecordSet(id, shape, sets) => {
+                Value::Record(*id, *shape, sets.iter().map(one).collect::<Option<_>>()?)
+            }
+            K::FunctionSet(from, to) => {
+                let Value::Set(keys) = value(from)? else { return None };
+                Value::Function(keys.iter().map(|key| Some((key.clone(), one(to)?))).collect::<Option<_>>()?)
+            }
+            K::Apply(id, args, Time::Now) if !evaluator.module().operators[*id].recursive => {
+                let operator = &evaluator.module().operators[*id];
+                let args = operator.params.iter().zip(args).map(|(param, arg)| Some((*param, value(arg)?)));
+                self.member(&operator.body, &args.collect::<Option<Vec<_>>>()?)?
+            }
+            _ => match value(set)? {
+                Value::Set(items) => dice.pick(&items)?.clone(),
+                Value::Whole(Infinite::Nat) => self.number(0)?,
+                Value::Whole(Infinite::Int) => self.number(*evaluator.instance().integers.start())?,
+                _ => return None,
+            },
+        })
+    }
+
+    fn number(&self, least: i64) -> Option<Value> {
+        let mut all = least..=self.evaluator.instance().integers.end().saturating_add(BEYOND);
+        all.nth(self.dice.below(all.size_hint().0)).map(Value::Int)
+    }
+}

@@ -1,0 +1,177 @@
+//! The candidates that were made so far, and the states that they have to be true in.
+//!
+//! Invariant: a candidate that is alive is true in all states that were met or presumed.
+
+use std::collections::BTreeSet;
+use std::panic::resume_unwind;
+use std::thread;
+
+use eval::search::Swarm;
+use eval::value::State;
+use indexmap::IndexMap;
+use lang::ids::{Id, define_id};
+use lang::typed::Expr;
+use refute::Case;
+
+use crate::answer::Violation;
+use crate::candidate::Candidate;
+use crate::separate::{Clause, Language, Separator};
+use crate::states::{Explorer, WorldId, Worlds};
+
+/// How many states the first instance has at first, and at most.
+const FIRST_STATES: usize = 400;
+const MAX_STATES: usize = 25_600;
+/// How many states are looked at after one that is presumed.
+const FOLLOWING: usize = 40;
+
+define_id! {
+    /// A candidate that was made.
+    pub(crate) struct CandidateId;
+}
+
+/// Candidates and states.
+pub(crate) struct Pool<'a> {
+    explorer: Explorer<'a>,
+    worlds: &'a Worlds,
+    /// The walks of each instance.
+    swarms: Vec<Swarm>,
+    n_states: usize,
+    separator: Separator<'a>,
+    made: IndexMap<Clause, (Candidate, Expr)>,
+    alive: BTreeSet<CandidateId>,
+    /// A behaviour that violates a claim, once a walk was one.
+    pub(crate) violation: Option<Box<Violation>>,
+}
+
+impl<'a> Pool<'a> {
+    /// No candidates, and the first states.
+    pub(crate) fn new(explorer: Explorer<'a>, worlds: &'a Worlds, separator: Separator<'a>) -> Self {
+        let swarms = worlds.instances.iter().map(|_| Swarm::new(Vec::new(), explorer.options.seed)).collect();
+        let (made, alive, violation) = Default::default();
+        let mut pool = Self { explorer, worlds, swarms, n_states: 0, separator, made, alive, violation };
+        pool.grow_to(FIRST_STATES);
+        pool
+    }
+
+    /// The states that walks have met.
+    pub(crate) fn reached(&self) -> Vec<(WorldId, &State)> {
+        let swarms = self.worlds.instances.ids().zip(&self.swarms);
+        swarms.flat_map(|(world, own)| own.states().map(move |state| (world, state))).collect()
+    }
+
+    pub(crate) fn candidate(&self, id: CandidateId) -> &Candidate {
+        &self.made[id.index()].0
+    }
+
+    pub(crate) fn formula(&self, id: CandidateId) -> &Expr {
+        &self.made[id.index()].1
+    }
+
+    /// Those that nothing speaks against yet.
+    pub(crate) fn alive(&self) -> &BTreeSet<CandidateId> {
+        &self.alive
+    }
+
+    /// Goes on with another language.
+    pub(crate) fn speak(&mut self, language: Language) {
+        self.separator.speak(language);
+    }
+
+    /// Leaves a candidate out from now on.
+    pub(crate) fn ban(&mut self, id: CandidateId) {
+        if self.alive.remove(&id) {
+            self.separator.ban(self.made.keys()[id.index()].clone());
+        }
+    }
+
+    /// Whether there is no more to look for.
+    pub(crate) fn is_over(&self) -> bool {
+        self.violation.is_some() || self.explorer.stop.is_set()
+    }
+
+    /// A candidate that is false in a state which those that are `held` let pass: the cheapest that is alive, or else a new
+    /// one, if the language has any.
+    pub(crate) fn exclude(
+        &mut self,
+        world: WorldId,
+        case: &Case,
+        held: &[CandidateId],
+    ) -> Option<CandidateId> {
+        let state = &case.before;
+        let mut known: Vec<CandidateId> =
+            self.alive.iter().copied().filter(|id| !held.contains(id)).collect();
+        known.sort_by_key(|id| self.candidate(*id).cost);
+        let clauses = known.iter().filter_map(|id| Some(self.made.get_index(id.index())?.0));
+        if let Some(position) = self.separator.first_false(world, state, clauses) {
+            return Some(known[position]);
+        }
+        // Where many candidates are made, most of them are false, and more states are the cheapest way to tell.
+        if self.made.len().pow(2) > self.n_states {
+            self.grow();
+        }
+        let found = self.separator.separate(world, state, &case.alike);
+        let (clause, candidate) = found?;
+        let entry = self.made.entry(clause);
+        let id = CandidateId::from_index(entry.index());
+        let formula = candidate.formula(self.explorer.protocol.next.span);
+        entry.or_insert((candidate, formula));
+        // A circuit that lets a state pass which a candidate excludes reads that candidate in another way.
+        if !self.alive.insert(id) {
+            self.ban(id);
+        }
+        Some(id)
+    }
+
+    /// Takes note of a state that no invariant in this language excludes; then none excludes what follows it either.
+    /// Gives a claim that is false in one of these, if there is one: this language does not prove it.
+    pub(crate) fn presume(&mut self, world: WorldId, state: State) -> Option<usize> {
+        let instance = &self.worlds.instances[world];
+        let mut swarm = Swarm::new(vec![state], self.explorer.options.seed);
+        let broken = self.explorer.walk(instance, &mut swarm, FOLLOWING);
+        let n_good = self.separator.n_good();
+        swarm.states().for_each(|state| self.separator.allow(world, state, false));
+        if broken.is_none() {
+            self.drop_false(n_good);
+        }
+        broken.map(|(_, claim)| claim)
+    }
+
+    /// Looks at twice as many states.
+    pub(crate) fn grow(&mut self) {
+        self.grow_to(MAX_STATES.min(2 * self.n_states));
+    }
+
+    /// Looks at so many states of the first instance, and at as many of the others as are their share.
+    pub(crate) fn grow_to(&mut self, n_states: usize) {
+        if self.n_states >= n_states {
+            return;
+        }
+        self.n_states = n_states;
+        let n_good = self.separator.n_good();
+        let (explorer, worlds) = (self.explorer, self.worlds);
+        let walked: Vec<_> = thread::scope(|scope| {
+            let threads = worlds.instances.ids().zip(self.swarms.iter_mut()).map(|(world, swarm)| {
+                let n_known = swarm.states().len();
+                scope.spawn(move || {
+                    (n_known, explorer.walk(&worlds.instances[world], swarm, n_states / worlds.fewer[world]))
+                })
+            });
+            let threads: Vec<_> = threads.collect();
+            threads.into_iter().map(|own| own.join().unwrap_or_else(|panic| resume_unwind(panic))).collect()
+        });
+        for ((world, instance), (n_known, broken)) in worlds.instances.iter_enumerated().zip(walked) {
+            let swarm = &self.swarms[world.index()];
+            if let (Some((state, claim)), None) = (broken, &self.violation) {
+                self.violation = self.explorer.walked_into(instance, swarm, state, claim);
+            }
+            swarm.states().skip(n_known).for_each(|state| self.separator.allow(world, state, true));
+        }
+        self.drop_false(n_good);
+    }
+
+    fn drop_false(&mut self, n_good: usize) {
+        self.alive.retain(|id| {
+            self.explorer.stop.is_set() || self.separator.holds_since(&self.made.keys()[id.index()], n_good)
+        });
+    }
+}

@@ -1,0 +1,293 @@
+//! Atoms: what can be said of a few names in one breath, from the cheapest on.
+#![allow(clippy::wildcard_enum_match_arm, reason = "few sorts have atoms of their own")]
+
+use indexmap::IndexSet;
+use lang::sort::Sort;
+
+use super::grammar::{Grammar, Variant};
+use super::terms::{Literal, Op, Term, positions};
+use super::truths::MAX_ARGS;
+use crate::expr::is_scalar;
+
+/// How much an atom costs at most, and one that is made of the module's words.
+const MAX_COST: u32 = 8;
+const MAX_COST_OF_CALLS: u32 = 5;
+/// What it costs to compare values that the module keeps apart, and to bind a name inside of an atom.
+const UNRELATED: u32 = 4;
+const QUANTIFIER: u32 = 2;
+/// Sums are made of so many numbers.
+const MAX_SUMMANDS: usize = 10;
+
+impl Grammar<'_> {
+    /// The cheapest atoms about these names, no more than `most`, and their negations, by ascending cost.
+    pub(crate) fn literals(&mut self, names: &[Term], most: usize) -> Vec<(Literal, u32)> {
+        let mut all = Vec::new();
+        for atom in self.atoms(names, most) {
+            let (cost, (op, args)) = (self.terms[atom].cost, self.terms.node(atom));
+            // That there is no such message is better said of all messages.
+            let more = match (op, args.first().map(|set| &self.terms[*set].sort)) {
+                (Op::Has(fields), Some(Sort::Set(of))) if matches!(**of, Sort::Record(_)) => {
+                    fields.count_ones()
+                }
+                (Op::Exists, _) => 1,
+                _ => 0,
+            };
+            all.extend([((atom, true), cost), ((atom, false), cost + more)]);
+        }
+        all.sort_by_key(|(_, cost)| *cost);
+        all
+    }
+
+    fn atoms(&mut self, names: &[Term], most: usize) -> Vec<Term> {
+        let values = self.values(names);
+        let mut later = self.comparisons(&values);
+        let mut all: IndexSet<Term> = IndexSet::new();
+        for cost in 0..=MAX_COST {
+            if all.len() >= most {
+                break;
+            }
+            if cost == QUANTIFIER + 1 {
+                later.extend(self.arithmetic(names, &values));
+                later.extend(self.quantified(names));
+            }
+            all.extend(later.extract_if(.., |atom| self.terms[*atom].cost <= cost));
+            if cost <= MAX_COST_OF_CALLS {
+                all.extend(self.conditions(&values, cost));
+            }
+        }
+        all.sort_by_cached_key(|atom| self.terms[*atom].cost);
+        all.into_iter().take(most).collect()
+    }
+
+    /// A formula that costs so much more than its parts.
+    fn atom(&mut self, op: Op, args: &[Term], more: u32) -> Term {
+        let cost = more + args.iter().map(|arg| self.terms[*arg].cost).sum::<u32>();
+        self.terms.make(op, args, (Sort::Bool, self.terms[args[0]].role), cost)
+    }
+
+    fn is_constant(&self, term: Term) -> bool {
+        self.terms[term].slots == 0 && !self.terms[term].reads_state
+    }
+
+    /// What is said of one value or of two.
+    fn comparisons(&mut self, values: &[Term]) -> Vec<Term> {
+        let mut all = Vec::new();
+        for (position, &one) in values.iter().enumerate() {
+            let about = self.terms[one].clone();
+            let is_sequence = self.terms.vocabulary.sequences.contains(&about.role);
+            if about.sort == Sort::Bool {
+                all.push(one);
+                continue;
+            }
+            if about.reads_state && (is_sequence || matches!(about.sort, Sort::Set(_))) {
+                all.push(self.atom(Op::IsEmpty, &[one], 0));
+            }
+            if let Some((sort, role)) = self.element(one) {
+                for member in self.fitting(values, &sort, role) {
+                    let is_own =
+                        matches!(self.terms.node(member), (Op::Name { .. }, [set, ..]) if *set == one);
+                    if !(is_own || self.is_constant(member) && self.is_constant(one)) {
+                        all.push(self.atom(Op::In, &[member, one], self.is_constant(one).into()));
+                    }
+                }
+            }
+            let related = self.fitting(&values[..position], &about.sort, about.role);
+            for &other in &values[..position] {
+                let are_constant = [one, other].map(|term| self.is_constant(term));
+                let pair = if are_constant[0] { [other, one] } else { [one, other] };
+                if related.contains(&other) && are_constant != [true; 2] {
+                    self.compare(pair, 0, &mut all);
+                } else if are_constant == [false; 2]
+                    && self.terms[other].sort == about.sort
+                    && !matches!(about.sort, Sort::Str | Sort::Function(..))
+                {
+                    self.compare(pair, UNRELATED, &mut all);
+                }
+            }
+        }
+        all
+    }
+
+    fn compare(&mut self, [one, other]: [Term; 2], more: u32, all: &mut Vec<Term>) {
+        let order = match self.terms[one].sort {
+            Sort::Int => Some(Op::Less),
+            Sort::Set(_) => Some(Op::Subset),
+            _ => None,
+        };
+        let more = more + u32::from(order == Some(Op::Subset));
+        // What lies on one side of a constant is often true of small instances alone.
+        let is_bound = self.is_constant(other);
+        all.push(self.atom(Op::Equal, &[one, other], more));
+        for pair in [[one, other], [other, one]] {
+            all.extend(order.map(|order| self.atom(order, &pair, more + u32::from(is_bound))));
+        }
+    }
+
+    /// What the module says of such values, and that there is a message with them, as far as it costs just so much.
+    fn conditions(&mut self, values: &[Term], cost: u32) -> Vec<Term> {
+        let words =
+            self.terms.vocabulary.words.iter_enumerated().filter(|(_, word)| word.body.sort == Sort::Bool);
+        let mut all: Vec<Term> = words.flat_map(|(id, _)| self.calls(id, values, cost)).collect();
+        for &set in values {
+            let Some((sort, role)) = self.element(set).filter(|_| self.terms[set].cost <= cost.min(1)) else {
+                continue;
+            };
+            let columns = self.columns(values, &sort, role);
+            if (1..=64).contains(&columns.len()) {
+                for variant in self.variants(&sort, role) {
+                    self.members_with(set, &variant, &columns, cost, &mut all);
+                }
+            }
+        }
+        all
+    }
+
+    /// That a set has a member with some of these values in its fields; those that say more come first.
+    fn members_with(
+        &mut self,
+        set: Term,
+        variant: &Variant,
+        columns: &[Vec<Term>],
+        cost: u32,
+        all: &mut Vec<Term>,
+    ) {
+        let usable = variant.fields.iter().copied().filter(|at| !columns[*at].is_empty());
+        let usable: Vec<usize> = usable.take(MAX_ARGS - 2).collect();
+        for choice in (u64::from(variant.tag.is_none())..1 << usable.len()).rev() {
+            let fields: Vec<usize> = positions(choice).map(|at| usable[at]).collect();
+            let own = self.terms[set].cost + u32::from(fields.len() < variant.fields.len());
+            let Some(left) = cost.checked_sub(own) else { continue };
+            let chosen: Vec<Vec<Term>> = fields.iter().map(|at| columns[*at].clone()).collect();
+            for values in self.arguments(&chosen, left) {
+                let mut parts: Vec<(usize, Term)> =
+                    fields.iter().copied().zip(values).chain(variant.tag).collect();
+                parts.sort_unstable();
+                let op = Op::Has(parts.iter().map(|(at, _)| 1 << at).sum());
+                let args: Vec<Term> =
+                    [set].into_iter().chain(parts.iter().map(|(_, value)| *value)).collect();
+                all.push(self.terms.make(op, &args, (Sort::Bool, self.terms[set].role), cost));
+            }
+        }
+    }
+
+    /// What counting adds: that a number is one more than another, how many members sets have, and that two numbers make
+    /// up a third.
+    fn arithmetic(&mut self, names: &[Term], values: &[Term]) -> Vec<Term> {
+        let vocabulary = self.terms.vocabulary;
+        let mut all = Vec::new();
+        let cheap: Vec<Term> = values.iter().copied().filter(|term| self.terms[*term].cost <= 1).collect();
+        let is_counter = |term: &Term| vocabulary.counters.contains(&self.terms[*term].role);
+        let (constants, mut numbers): (Vec<Term>, Vec<Term>) =
+            cheap.iter().copied().filter(is_counter).partition(|term| self.is_constant(*term));
+        for &number in &numbers {
+            let about = self.terms[number].clone();
+            let next = self.terms.make(Op::Successor, &[number], (Sort::Int, about.role), about.cost + 1);
+            for &other in numbers.iter().filter(|other| **other != number) {
+                let more = if self.terms[other].role == about.role { 0 } else { UNRELATED };
+                all.extend([
+                    self.atom(Op::Equal, &[other, next], more),
+                    self.atom(Op::Less, &[next, other], more),
+                ]);
+            }
+        }
+        if names.len() > 1 || numbers.is_empty() {
+            return all;
+        }
+        numbers.truncate(MAX_SUMMANDS);
+        let counters = numbers.clone();
+        for size in if vocabulary.has_sizes { self.sizes(names, &cheap) } else { Vec::new() } {
+            for number in &counters {
+                self.compare([size, *number], UNRELATED, &mut all);
+            }
+            numbers.push(size);
+        }
+        for (position, &one) in counters.iter().enumerate() {
+            for &other in numbers[position + 1..].iter().take(MAX_SUMMANDS) {
+                let cost = self.terms[one].cost + self.terms[other].cost + UNRELATED;
+                let sum = self.terms.make(Op::Sum, &[one, other], (Sort::Int, self.terms[one].role), cost);
+                for &total in counters.iter().chain(&constants).filter(|total| ![one, other].contains(total))
+                {
+                    all.extend([
+                        self.atom(Op::Equal, &[sum, total], 0),
+                        self.atom(Op::Less, &[total, sum], 0),
+                    ]);
+                }
+            }
+        }
+        all
+    }
+
+    /// How many members these sets have, and of how many members of a constant set something is true.
+    fn sizes(&mut self, names: &[Term], values: &[Term]) -> Vec<Term> {
+        let number = (Sort::Int, self.roles.fresh());
+        let mut all = Vec::new();
+        for &set in values {
+            if self.terms[set].reads_state && self.element(set).is_some() {
+                all.push(self.terms.make(Op::Size, &[set], number.clone(), 1));
+            }
+        }
+        for set in if names.is_empty() { self.domains.clone() } else { Vec::new() } {
+            for (name, atoms) in self.said_of_members(names, set, 0) {
+                all.extend(
+                    atoms
+                        .into_iter()
+                        .map(|atom| self.terms.make(Op::Count, &[name, atom], number.clone(), 2)),
+                );
+            }
+        }
+        all
+    }
+
+    /// That something is true of some member of a constant set, of all of them, or of all members of some quorum.
+    fn quantified(&mut self, names: &[Term]) -> Vec<Term> {
+        let mut all = Vec::new();
+        for set in self.domains.clone() {
+            for (name, atoms) in self.said_of_members(names, set, names.len()) {
+                let is_bound = |atom: &Term| matches!(self.terms.node(*atom), (Op::Less, sides) if sides.contains(&name));
+                let simple = atoms.iter().copied().filter(|atom| self.terms[*atom].cost == 1);
+                let (bounds, others): (Vec<Term>, Vec<Term>) = simple.partition(is_bound);
+                // Numbered processes take turns: one of those up to some number has done something.
+                for (bound, other) in
+                    bounds.iter().flat_map(|bound| others.iter().map(move |other| (*bound, *other)))
+                {
+                    let within = self.atom(Op::Not, &[bound], 0);
+                    all.push(self.atom(Op::Exists, &[name, within, other], QUANTIFIER));
+                }
+                for atom in atoms {
+                    let denied = self.atom(Op::Not, &[atom], 0);
+                    all.extend([atom, denied].map(|body| self.atom(Op::Exists, &[name, body], QUANTIFIER)));
+                }
+            }
+            for quorum in self.names_in(set, names.len()) {
+                for (member, atoms) in self.said_of_members(names, quorum, names.len() + 1) {
+                    for atom in atoms {
+                        for exception in [self.atom(Op::Not, &[atom], 0), atom] {
+                            let some = self.atom(Op::Exists, &[member, exception], 0);
+                            let none = self.atom(Op::Not, &[some], 0);
+                            all.push(self.atom(Op::Exists, &[quorum, none], QUANTIFIER + 1));
+                        }
+                    }
+                }
+            }
+        }
+        all
+    }
+
+    /// A name for the members of a set of scalars, and the cheap atoms that are about it and the state.
+    fn said_of_members(&mut self, names: &[Term], set: Term, slot: usize) -> Vec<(Term, Vec<Term>)> {
+        let mut members = self.names_in(set, slot);
+        members.retain(|name| is_scalar(&self.terms[*name].sort));
+        let said = |name: Term| {
+            let mut values = self.values(&[names, &[name]].concat());
+            values.retain(|term| self.terms[*term].cost <= 1);
+            let mut atoms = self.comparisons(&values);
+            atoms.extend([1, 2].into_iter().flat_map(|cost| self.conditions(&values, cost)));
+            atoms.retain(|atom| {
+                let about = &self.terms[*atom];
+                about.reads_state && about.depth() == slot + 1 && (1..=2).contains(&about.cost)
+            });
+            (name, atoms)
+        };
+        members.into_iter().map(said).collect()
+    }
+}

@@ -1,0 +1,121 @@
+//! The cheapest few literals of which one is true in each row of a table: a hitting set, by branch and bound.
+
+use super::terms::positions;
+
+/// So many branches are followed for one question.
+const MAX_BRANCHES: usize = 3_000;
+
+/// What a cover may be.
+#[derive(Clone, Copy)]
+pub(crate) struct Limits<'a> {
+    /// The cost of each literal, ascending.
+    pub(crate) costs: &'a [u32],
+    pub(crate) cost: u32,
+    pub(crate) n_literals: usize,
+    /// Whether these literals will not do, though they cover all rows.
+    pub(crate) is_banned: &'a dyn Fn(&[usize]) -> bool,
+}
+
+/// Why there is no cover.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum NoCover {
+    /// Some row has none of the literals.
+    AtAll,
+    WithinLimits,
+}
+
+/// The cheapest of the `allowed` literals that cover all `rows`, ascending. Both have a bit for each literal.
+pub(crate) fn cover(rows: &[Vec<u64>], allowed: &[u64], limits: Limits<'_>) -> Result<Vec<usize>, NoCover> {
+    let mut counted = Vec::with_capacity(rows.len());
+    for row in rows.iter().rev() {
+        match row.iter().zip(allowed).map(|(own, allowed)| (own & allowed).count_ones()).sum::<u32>() {
+            0 => return Err(NoCover::AtAll),
+            count => counted.push((count, row.as_slice())),
+        }
+    }
+    // The row with the fewest literals leaves the fewest choices.
+    counted.sort_by_key(|(count, _)| *count);
+    let rows: Vec<&[u64]> = counted.into_iter().map(|(_, row)| row).collect();
+    let mut search = Search { limits, below: limits.cost + 1, chosen: Vec::new(), best: None, n_branches: 0 };
+    search.extend(&rows, allowed, 0);
+    search.best.ok_or(NoCover::WithinLimits)
+}
+
+struct Search<'a> {
+    limits: Limits<'a>,
+    /// Only what costs less is of interest.
+    below: u32,
+    chosen: Vec<usize>,
+    best: Option<Vec<usize>>,
+    n_branches: usize,
+}
+
+impl Search<'_> {
+    /// Adds literals to those that are chosen, which cost `spent` and leave these rows `open`.
+    fn extend(&mut self, open: &[&[u64]], allowed: &[u64], spent: u32) {
+        let Limits { costs, n_literals, .. } = self.limits;
+        let Some(first) = open.first() else { return self.found(spent) };
+        self.n_branches += 1;
+        let n_affordable = costs.partition_point(|cost| spent + cost < self.below);
+        let allowed = &allowed[..n_affordable.div_ceil(64).min(allowed.len())];
+        for (word, bits) in allowed.iter().enumerate() {
+            let in_all =
+                open.iter().try_fold(*bits, |bits, row| Some(bits & row[word]).filter(|bits| *bits != 0));
+            for literal in positions(in_all.unwrap_or(0)).map(|bit| 64 * word + bit) {
+                self.chosen.push(literal);
+                self.found(spent + costs[literal]);
+                self.chosen.pop();
+            }
+        }
+        if self.chosen.len() + 2 > n_literals {
+            return;
+        }
+        let (mut untried, mut rest) = (allowed.to_vec(), Vec::new());
+        for (word, bits) in allowed.iter().enumerate() {
+            for bit in positions(bits & first[word]) {
+                let spent = spent + costs[64 * word + bit];
+                if spent + costs[0] >= self.below || self.n_branches > MAX_BRANCHES {
+                    return;
+                }
+                untried[word] &= !(1 << bit);
+                rest.clear();
+                rest.extend(open.iter().filter(|row| row[word] >> bit & 1 == 0));
+                self.chosen.push(64 * word + bit);
+                self.extend(&rest, &untried, spent);
+                self.chosen.pop();
+            }
+        }
+    }
+
+    fn found(&mut self, cost: u32) {
+        if cost < self.below && !(self.limits.is_banned)(&self.chosen) {
+            self.below = cost;
+            self.best.insert(self.chosen.clone()).sort_unstable();
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const ANY: Limits<'_> = Limits { costs: &[2, 2, 3, 5], cost: 9, n_literals: 3, is_banned: &|_| false };
+
+    fn covered(allowed: u64, limits: Limits<'_>) -> Result<Vec<usize>, NoCover> {
+        cover(&[vec![0b1001], vec![0b1110]], &[allowed], limits)
+    }
+
+    #[test]
+    fn the_cheapest_is_taken_of_what_is_allowed() {
+        assert_eq!(covered(0b1111, ANY), Ok(vec![0, 1]));
+        assert_eq!(covered(0b0101, ANY), Ok(vec![0, 2]));
+        assert_eq!(covered(0b1111, Limits { n_literals: 1, ..ANY }), Ok(vec![3]));
+        assert_eq!(covered(0b1111, Limits { is_banned: &|own| own.contains(&0), ..ANY }), Ok(vec![3]));
+    }
+
+    #[test]
+    fn it_is_told_whether_wider_limits_would_help() {
+        assert_eq!(covered(0b1111, Limits { cost: 3, ..ANY }), Err(NoCover::WithinLimits));
+        assert_eq!(covered(0b0110, ANY), Err(NoCover::AtAll));
+    }
+}

@@ -1,0 +1,265 @@
+//! What terms say of states. The evaluator is asked about the module's own words only, once for each case that a word can
+//! tell apart.
+//!
+//! Invariant: a term has the value of the expression that it is written as, or none; but names over `Nat` take the numbers
+//! that the state holds, and a few more.
+
+use std::collections::BTreeSet;
+use std::hash::{Hash, Hasher};
+use std::ops::ControlFlow;
+use std::rc::Rc;
+
+use eval::evaluate::{Bounds, Evaluator, Moment};
+use eval::hash::{Fast, FastHash};
+use eval::instance::Instance;
+use eval::value::{Infinite, State, Value};
+use indexmap::IndexMap;
+use lang::ids::{Id, IdVec};
+use lang::typed::{Module, VariableId};
+
+use super::terms::{Clause, Literal, Op, Term, Terms, positions};
+use super::values::{Val, Values};
+use crate::states::WorldId;
+use crate::vocabulary::{N_SLOTS, WordId};
+
+/// How many arguments a term has at most.
+pub(crate) const MAX_ARGS: usize = 8;
+
+/// A state, ready to be asked about.
+#[derive(Debug)]
+pub(crate) struct Seen {
+    world: WorldId,
+    state: State,
+    variables: IdVec<VariableId, Val>,
+    /// What `Int` and `Nat` are read as.
+    integers: Rc<[Val]>,
+    naturals: Rc<[Val]>,
+}
+
+/// Evaluates terms.
+pub(crate) struct Truths<'m> {
+    evaluators: IdVec<WorldId, Evaluator<'m>>,
+    values: Values<'m>,
+    /// What words were found to be, by a hash of all that it depends on; a collision misleads the search, no more.
+    words: Vec<IndexMap<u64, Val, FastHash>>,
+    names: [Val; N_SLOTS],
+    /// For each number of names, when the state or one of these names was last given a value.
+    stamps: [u64; N_SLOTS + 1],
+    /// The value that each term last had, and when.
+    last: Vec<(u64, Val)>,
+}
+
+/// The terms of one state.
+pub(crate) struct Look<'a, 'm> {
+    truths: &'a mut Truths<'m>,
+    terms: &'a Terms<'m>,
+    seen: &'a Seen,
+}
+
+impl<'m> Truths<'m> {
+    pub(crate) fn new(module: &'m Module, instances: &'m IdVec<WorldId, Instance>) -> Self {
+        Self {
+            evaluators: instances.iter().map(|own| Evaluator::new(module, own, Bounds::Bounded)).collect(),
+            values: Values::new(&module.sorts),
+            words: Vec::new(),
+            names: [Val::NONE; N_SLOTS],
+            stamps: [0; N_SLOTS + 1],
+            last: Vec::new(),
+        }
+    }
+
+    pub(crate) fn see(&mut self, world: WorldId, state: &State) -> Seen {
+        let variables: IdVec<VariableId, Val> = state.iter().map(|value| self.values.id(value)).collect();
+        let own = &self.evaluators[world].instance().integers;
+        let mut numbers: BTreeSet<i64> = (*own.start()..=own.end() + 1).collect();
+        for value in &variables {
+            self.values.numbers(*value, &mut |number| numbers.extend([number]));
+        }
+        let mut from =
+            |least: i64| numbers.range(least..).map(|own| self.values.id(&Value::Int(*own))).collect();
+        Seen { world, state: state.clone(), variables, integers: from(i64::MIN), naturals: from(0) }
+    }
+
+    pub(crate) fn look<'a>(&'a mut self, terms: &'a Terms<'m>, seen: &'a Seen) -> Look<'a, 'm> {
+        self.last.resize(terms.len(), (0, Val::NONE));
+        self.words.resize_with(terms.vocabulary.words.len(), IndexMap::default);
+        self.stamps = [self.stamps[N_SLOTS] + 1; N_SLOTS + 1];
+        Look { truths: self, terms, seen }
+    }
+}
+
+impl Look<'_, '_> {
+    /// Whether a clause fails to be true; then names keep the values for which it does.
+    pub(crate) fn violates(&mut self, clause: &Clause) -> bool {
+        self.violates_from(clause, 0).is_break()
+    }
+
+    fn violates_from(&mut self, clause: &Clause, depth: usize) -> ControlFlow<()> {
+        for (atom, sign) in &clause.literals {
+            if self.terms[*atom].depth() == depth && self.value(*atom) == Val::from(*sign) {
+                return ControlFlow::Continue(());
+            }
+        }
+        let Some(name) = clause.names.get(depth) else { return ControlFlow::Break(()) };
+        self.each(*name, |look| look.violates_from(clause, depth + 1)).unwrap_or(ControlFlow::Continue(()))
+    }
+
+    /// Visits each way to give these names values; names that are alike get ascending ones.
+    pub(crate) fn cases(&mut self, names: &[Term], depth: usize, visit: &mut dyn FnMut(&mut Self)) {
+        let Some(name) = names.get(depth) else { return visit(self) };
+        let is_alike = depth > 0
+            && self.terms.node(names[depth - 1]).1 == self.terms.node(*name).1
+            && names[depth + 1..].iter().all(|later| self.terms[*later].slots.is_power_of_two());
+        let _ = self.each(*name, |look| {
+            if !is_alike || look.truths.names[depth - 1] < look.truths.names[depth] {
+                look.cases(names, depth + 1, visit);
+            }
+            ControlFlow::Continue(())
+        });
+    }
+
+    /// The values that names have.
+    pub(crate) fn names(&self) -> [Val; N_SLOTS] {
+        self.truths.names
+    }
+
+    /// Gives names these values; whether they can have them in this state.
+    pub(crate) fn give(&mut self, names: &[Term], values: [Val; N_SLOTS]) -> bool {
+        names.iter().enumerate().all(|(slot, name)| {
+            let is_it = |look: &mut Self| {
+                if look.truths.names[slot] == values[slot] {
+                    ControlFlow::Break(())
+                } else {
+                    ControlFlow::Continue(())
+                }
+            };
+            self.each(*name, is_it).is_some_and(|ended| ended.is_break())
+        })
+    }
+
+    /// Which literals have this truth value, a bit for each.
+    pub(crate) fn row(&mut self, literals: &[Literal], truth: bool) -> Vec<u64> {
+        let mut row = vec![0; literals.len().div_ceil(64)];
+        for (position, (atom, sign)) in literals.iter().enumerate() {
+            row[position / 64] |= u64::from(self.value(*atom) == (*sign == truth).into()) << (position % 64);
+        }
+        row
+    }
+
+    /// Gives a name each of its values; nothing if its set has none.
+    fn each(
+        &mut self,
+        name: Term,
+        mut visit: impl FnMut(&mut Self) -> ControlFlow<()>,
+    ) -> Option<ControlFlow<()>> {
+        let (Op::Name { slot, tag }, args) = self.terms.node(name) else { return None };
+        let set = self.value(args[0]);
+        let tag = tag.map(|at| (at, self.value(args[1])));
+        let members = match (self.truths.values.members(set), self.truths.values.value(set)?) {
+            (Some(members), _) => members,
+            (None, Value::Whole(Infinite::Nat)) => &self.seen.naturals,
+            (None, Value::Whole(Infinite::Int)) => &self.seen.integers,
+            (None, _) => return None,
+        };
+        Some(Rc::clone(members).iter().try_for_each(|member| {
+            if tag.is_some_and(|(at, value)| self.truths.values.part(*member, at) != value) {
+                return ControlFlow::Continue(());
+            }
+            self.truths.names[slot] = *member;
+            let now = self.truths.stamps[N_SLOTS] + 1;
+            self.truths.stamps[slot + 1..].fill(now);
+            visit(self)
+        }))
+    }
+
+    pub(crate) fn value(&mut self, term: Term) -> Val {
+        let now = self.truths.stamps[self.terms[term].depth()];
+        if self.truths.last[term.index()].0 != now {
+            self.truths.last[term.index()] = (now, self.evaluated(term).unwrap_or(Val::NONE));
+        }
+        self.truths.last[term.index()].1
+    }
+
+    fn evaluated(&mut self, term: Term) -> Option<Val> {
+        let (op, terms) = self.terms.node(term);
+        let mut args = [Val::NONE; MAX_ARGS];
+        if !matches!(op, Op::Name { .. } | Op::Exists | Op::Count) {
+            for (arg, term) in args.iter_mut().zip(terms) {
+                *arg = Some(self.value(*term)).filter(|value| *value != Val::NONE)?;
+            }
+        }
+        let [a, b, ..] = args;
+        let values = &mut self.truths.values;
+        let size = |values: &Values<'_>| {
+            Some(values.members(a).or_else(|| values.members(values.part(a, 0)))?.len())
+        };
+        Some(match op {
+            Op::Name { slot, .. } => self.truths.names[slot],
+            Op::Variable(id) => self.seen.variables[id],
+            Op::Word(word) => self.word(word, &args[..terms.len()]),
+            Op::Index => {
+                values.part(a, 1 + values.members(values.part(a, 0))?.iter().position(|key| *key == b)?)
+            }
+            Op::Tuple => {
+                let items = args[..terms.len()]
+                    .iter()
+                    .map(|arg| values.value(*arg).cloned())
+                    .collect::<Option<_>>()?;
+                values.id(&Value::Tuple(items))
+            }
+            Op::Part(at) => values.part(a, at),
+            Op::Domain => values.part(a, 0),
+            Op::Size => values.id(&Value::Int(size(values)?.try_into().ok()?)),
+            Op::Successor => values.id(&Value::Int(values.number(a)?.checked_add(1)?)),
+            Op::Sum => values.id(&Value::Int(values.number(a)?.checked_add(values.number(b)?)?)),
+            Op::Not => (a == Val::FALSE).into(),
+            Op::Equal => (a == b).into(),
+            Op::Less => (values.number(a)? < values.number(b)?).into(),
+            Op::In => values.members(b)?.contains(&a).into(),
+            Op::Subset => {
+                let larger = values.members(b)?;
+                values.members(a)?.iter().all(|member| larger.contains(member)).into()
+            }
+            Op::IsEmpty => (size(values)? == 0).into(),
+            Op::Has(fields) => {
+                let fits = |member: &Val| {
+                    positions(fields).zip(&args[1..]).all(|(at, own)| values.part(*member, at) == *own)
+                };
+                values.members(a)?.iter().any(fits).into()
+            }
+            Op::Exists => (self.count(terms, 1)? > 0).into(),
+            Op::Count => {
+                let count = self.count(terms, i64::MAX)?;
+                self.truths.values.id(&Value::Int(count))
+            }
+        })
+    }
+
+    /// For how many values of a name the formulas after it are true, up to `enough`.
+    fn count(&mut self, terms: &[Term], enough: i64) -> Option<i64> {
+        let (mut count, mut is_open) = (0, false);
+        let ended = self.each(terms[0], |look| {
+            match terms[1..].iter().map(|part| look.value(*part)).find(|value| *value != Val::TRUE) {
+                Some(value) => is_open |= value == Val::NONE,
+                None => count += 1,
+            }
+            if count == enough { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
+        })?;
+        (ended.is_break() || !is_open).then_some(count)
+    }
+
+    fn word(&mut self, id: WordId, args: &[Val]) -> Val {
+        let word = &self.terms.vocabulary.words[id];
+        let Truths { evaluators, values, words, .. } = self.truths;
+        let mut case = Fast::default();
+        (1, self.seen.world, args).hash(&mut case);
+        word.variables.iter().for_each(|variable| self.seen.variables[*variable].hash(&mut case));
+        *words[id.index()].entry(case.finish()).or_insert_with(|| {
+            let args = args.iter().filter_map(|arg| values.value(*arg).cloned());
+            let names: Vec<_> = word.params.iter().map(|(param, _)| *param).zip(args).collect();
+            let moment = Moment { now: Some(&self.seen.state), next: None };
+            let value = evaluators[self.seen.world].value_with(&word.body, &names, moment);
+            value.map_or(Val::NONE, |value| values.id(&value))
+        })
+    }
+}

@@ -1,0 +1,100 @@
+//! Values as numbers, so that comparing them and taking them apart costs next to nothing.
+//!
+//! Invariant: equal values have equal ids.
+
+use std::rc::Rc;
+
+use eval::hash::FastHash;
+use eval::value::Value;
+use indexmap::IndexMap;
+use lang::ids::{Id, define_id};
+use lang::sort::SortTable;
+
+define_id! {
+    /// A value, or none.
+    pub(crate) struct Val;
+}
+
+impl Val {
+    pub(crate) const FALSE: Self = Self(0);
+    pub(crate) const TRUE: Self = Self(1);
+    /// What TLA+ leaves open.
+    pub(crate) const NONE: Self = Self(u32::MAX);
+}
+
+impl From<bool> for Val {
+    fn from(truth: bool) -> Self {
+        Self(truth.into())
+    }
+}
+
+/// All values that were met, with their parts.
+pub(crate) struct Values<'m> {
+    sorts: &'m SortTable,
+    all: IndexMap<Value, Rc<[Val]>, FastHash>,
+}
+
+impl<'m> Values<'m> {
+    pub(crate) fn new(sorts: &'m SortTable) -> Self {
+        Self {
+            sorts,
+            all: [false, true].into_iter().map(|truth| (Value::Bool(truth), Rc::default())).collect(),
+        }
+    }
+
+    pub(crate) fn id(&mut self, value: &Value) -> Val {
+        if let Some(position) = self.all.get_index_of(value) {
+            return Val::from_index(position);
+        }
+        let parts: Vec<Val> = match value {
+            Value::Set(items) | Value::Tuple(items) => items.iter().map(|item| self.id(item)).collect(),
+            Value::Function(entries) => {
+                let domain = self.id(&Value::Set(entries.iter().map(|(key, _)| key.clone()).collect()));
+                [domain].into_iter().chain(entries.iter().map(|(_, result)| self.id(result))).collect()
+            }
+            Value::Record(id, shape, items) => {
+                let record = &self.sorts.records[*id];
+                let mut fields = vec![Val::NONE; record.fields.len()];
+                for (at, item) in record.shapes[*shape].iter().zip(items.iter()) {
+                    fields[*at] = self.id(item);
+                }
+                fields
+            }
+            Value::Bool(_)
+            | Value::Int(_)
+            | Value::Str(_)
+            | Value::Element(..)
+            | Value::Whole(_)
+            | Value::Families(_) => Vec::new(),
+        };
+        Val::from_index(self.all.insert_full(value.clone(), parts.into()).0)
+    }
+
+    pub(crate) fn value(&self, id: Val) -> Option<&Value> {
+        self.all.get_index(id.index()).map(|(value, _)| value)
+    }
+
+    /// The members of a finite set.
+    pub(crate) fn members(&self, id: Val) -> Option<&Rc<[Val]>> {
+        let (value, parts) = self.all.get_index(id.index())?;
+        matches!(value, Value::Set(_)).then_some(parts)
+    }
+
+    /// A field of a record or a component of a tuple; of a function its domain, and then its values.
+    pub(crate) fn part(&self, id: Val, at: usize) -> Val {
+        self.all.get_index(id.index()).and_then(|(_, parts)| parts.get(at).copied()).unwrap_or(Val::NONE)
+    }
+
+    pub(crate) fn number(&self, id: Val) -> Option<i64> {
+        if let Value::Int(number) = self.value(id)? { Some(*number) } else { None }
+    }
+
+    /// Visits each number in a value.
+    pub(crate) fn numbers(&self, id: Val, visit: &mut impl FnMut(i64)) {
+        match self.all.get_index(id.index()) {
+            Some((Value::Int(number), _)) => visit(*number),
+            Some((_, parts)) => parts.iter().for_each(|part| self.numbers(*part, visit)),
+            None => {}
+        }
+    }
+}

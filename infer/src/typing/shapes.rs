@@ -1,0 +1,217 @@
+//! A set in the module's words around the values that states hold at some place, on all instances.
+#![allow(clippy::wildcard_enum_match_arm, reason = "the values at a place are of its sort")]
+
+use std::collections::BTreeSet;
+
+use eval::evaluate::{Evaluator, Moment};
+use eval::value::Value;
+use indexmap::{IndexMap, IndexSet};
+use lang::ids::IdVec;
+use lang::print_typed::expr as print;
+use lang::sort::{RecordId, Sort};
+use lang::source::Span;
+use lang::typed::{BuiltinSet, Expr, ExprKind as K, Module};
+
+use crate::states::WorldId;
+use crate::vocabulary::roles::{Part, Role, Roles};
+use crate::vocabulary::{Usage, Vocabulary};
+
+/// Values, each with its instance.
+pub(super) type Held<'v> = IndexSet<(WorldId, &'v Value)>;
+
+/// Finds sets around values.
+pub(super) struct Shapes<'m> {
+    pub(super) module: &'m Module,
+    pub(super) vocabulary: &'m Vocabulary,
+    pub(super) evaluators: &'m IdVec<WorldId, Evaluator<'m>>,
+    pub(super) roles: Roles,
+    pub(super) span: Span,
+}
+
+/// A constant set with its members on each instance.
+type Known = (Expr, IdVec<WorldId, Vec<Value>>);
+
+impl Shapes<'_> {
+    fn set(&self, kind: K, element: &Sort) -> Expr {
+        Expr::new(kind, Sort::Set(element.clone().into()), self.span)
+    }
+
+    /// A set that has these values, and all that are like them.
+    pub(super) fn around(&mut self, sort: &Sort, role: Role, held: &Held<'_>) -> Option<Expr> {
+        let kind = match sort {
+            Sort::Bool => K::Builtin(BuiltinSet::Boolean),
+            Sort::Int | Sort::Str | Sort::Uninterpreted(_) => return self.scalars(sort, role, held),
+            Sort::Set(element) => K::Powerset(self.around_part(element, (role, Part::Element), held)?),
+            Sort::Function(from, to) => return self.functions(sort, (from, to), role, held),
+            Sort::Tuple(parts) => {
+                let column = |(at, part)| self.around_part(part, (role, Part::Field(at)), held);
+                K::Product(parts.iter().enumerate().map(column).collect::<Option<_>>()?)
+            }
+            Sort::Record(id) => return self.records(*id, sort, role, held),
+        };
+        Some(self.set(kind, sort))
+    }
+
+    fn around_part(&mut self, sort: &Sort, (whole, part): (Role, Part), held: &Held<'_>) -> Option<Expr> {
+        let role = self.roles.part(whole, part);
+        self.around(sort, role, &self.parts(held, part))
+    }
+
+    fn parts<'v>(&self, held: &Held<'v>, part: Part) -> Held<'v> {
+        let of = |value: &'v Value| -> Vec<&'v Value> {
+            match (value, part) {
+                (Value::Set(items), _) => items.iter().collect(),
+                (Value::Function(entries), Part::Argument) => entries.iter().map(|(key, _)| key).collect(),
+                (Value::Function(entries), _) => entries.iter().map(|(_, result)| result).collect(),
+                (Value::Tuple(items), Part::Field(at)) => Vec::from_iter(items.get(at)),
+                (Value::Record(id, shape, items), Part::Field(at)) => {
+                    let fields = self.module.sorts.records[*id].shapes[*shape].iter().zip(items.iter());
+                    fields.filter(|(own, _)| **own == at).map(|(_, item)| item).collect()
+                }
+                _ => Vec::new(),
+            }
+        };
+        held.iter().flat_map(|(world, value)| of(value).into_iter().map(|part| (*world, part))).collect()
+    }
+
+    /// The finite constant sets with members of a role, the smallest first.
+    fn known(&mut self, sort: &Sort, role: Role) -> Vec<Known> {
+        let sets = self.vocabulary.words.iter().filter(|word| {
+            word.params.is_empty()
+                && word.variables.is_empty()
+                && matches!(&word.body.sort, Sort::Set(of) if **of == *sort)
+                && self.roles.part(word.role, Part::Element) == role
+        });
+        let sets: Vec<Expr> = sets.map(|word| word.body.clone()).collect();
+        let mut found: Vec<Known> = sets.into_iter().filter_map(|set| self.listed(set)).collect();
+        found.sort_by_key(|(_, members)| members.iter().map(Vec::len).sum::<usize>());
+        found
+    }
+
+    fn listed(&self, set: Expr) -> Option<Known> {
+        let members = |evaluator: &Evaluator<'_>| match evaluator.value(&set, Moment::default()) {
+            Ok(Value::Set(items)) => Some(items.to_vec()),
+            _ => None,
+        };
+        let members = self.evaluators.iter().map(members).collect::<Option<_>>()?;
+        Some((set, members))
+    }
+
+    /// A set of the module, the literals that flow there, or both: `Node \cup {None}`.
+    fn scalars(&mut self, sort: &Sort, role: Role, held: &Held<'_>) -> Option<Expr> {
+        let literals =
+            self.vocabulary.all(Usage::Literal).filter(|(_, own)| own.role == role && own.body.sort == *sort);
+        let literals: Vec<Expr> = literals.map(|(_, own)| own.body.clone()).collect();
+        let is_counter = self.vocabulary.counters.contains(&role);
+        let has_all =
+            |(_, members): &Known| held.iter().all(|(world, value)| members[*world].contains(value));
+        let known = self.known(sort, role);
+        let mut tried = known.clone();
+        for (set, members) in &known {
+            let is_needed = |literal: &&Expr| {
+                let mut outside = held.iter().filter(|(world, value)| !members[*world].contains(value));
+                outside.any(|(world, value)| {
+                    self.evaluators[*world].value(literal, Moment::default()).as_ref() == Ok(value)
+                })
+            };
+            let beside: Vec<Expr> = literals.iter().filter(is_needed).cloned().collect();
+            if !is_counter || beside.len() == 1 {
+                tried.extend(
+                    self.listed(self.set(K::Union(set.clone(), self.set(K::SetEnum(beside), sort)), sort)),
+                );
+            }
+        }
+        // A string that no walk has met may well be met.
+        let at = if *sort == Sort::Str { 0 } else { tried.len() };
+        if !is_counter && !literals.is_empty() {
+            tried.splice(at..at, self.listed(self.set(K::SetEnum(literals.clone()), sort)));
+        }
+        let all = known
+            .into_iter()
+            .map(|(set, _)| set)
+            .chain((!literals.is_empty()).then(|| self.set(K::SetEnum(literals), sort)));
+        tried.into_iter().find(has_all).map(|(set, _)| set).or_else(|| match sort {
+            Sort::Int => Some(self.numbers(held)),
+            _ => all.reduce(|others, own| self.set(K::Union(others, own), sort)),
+        })
+    }
+
+    /// `Nat`, `Nat \cup {-1}` or `Int`; but a bit that is flipped is no counter.
+    fn numbers(&self, held: &Held<'_>) -> Expr {
+        let set = |kind| self.set(kind, &Sort::Int);
+        let number = |own: i128| Expr::new(K::Int(own), Sort::Int, self.span);
+        let all: BTreeSet<&Value> = held.iter().map(|(_, value)| *value).collect();
+        match (all.first(), all.last()) {
+            (Some(Value::Int(0)), Some(Value::Int(1))) => set(K::SetEnum(vec![number(0), number(1)])),
+            (Some(Value::Int(..-1)), _) => set(K::Builtin(BuiltinSet::Int)),
+            (Some(Value::Int(-1)), _) => {
+                set(K::Union(set(K::Builtin(BuiltinSet::Nat)), set(K::SetEnum(vec![number(-1)]))))
+            }
+            _ => set(K::Builtin(BuiltinSet::Nat)),
+        }
+    }
+
+    /// `[S -> T]`, where all have one domain, or `Seq(T)`.
+    fn functions(
+        &mut self,
+        sort: &Sort,
+        (from, to): (&Sort, &Sort),
+        role: Role,
+        held: &Held<'_>,
+    ) -> Option<Expr> {
+        type Entries = [(Value, Value)];
+        let range = self.around_part(to, (role, Part::Result), held)?;
+        let all = |fits: &dyn Fn(WorldId, &Entries) -> bool| {
+            held.iter()
+                .all(|(world, value)| matches!(value, Value::Function(entries) if fits(*world, entries)))
+        };
+        let key = self.roles.part(role, Part::Argument);
+        let mut known = self.known(from, key);
+        known.extend(self.around_part(from, (role, Part::Argument), held).and_then(|set| self.listed(set)));
+        let is_domain = |(_, members): &Known| {
+            all(&|world, entries| entries.iter().map(|(key, _)| key).eq(&members[world]))
+        };
+        if let Some((domain, _)) = known.into_iter().find(is_domain) {
+            return Some(self.set(K::FunctionSet(domain, range), sort));
+        }
+        let are_sequences =
+            all(&|_, entries| entries.iter().zip(1..).all(|((key, _), at)| *key == Value::Int(at)));
+        (*from == Sort::Int && are_sequences).then(|| self.set(K::SequenceSet(range), sort))
+    }
+
+    /// `[type : {"a", "b"}, by : S] \cup [type : {"c"}]`: a set for each shape that the module makes, or that is met.
+    fn records(&mut self, id: RecordId, sort: &Sort, role: Role, held: &Held<'_>) -> Option<Expr> {
+        let (record, vocabulary) = (&self.module.sorts.records[id], self.vocabulary);
+        let mut sets = Vec::new();
+        for (shape, fields) in record.shapes.iter().enumerate() {
+            let own: Held<'_> = held
+                .iter()
+                .copied()
+                .filter(|(_, value)| matches!(value, Value::Record(_, own, _) if *own == shape))
+                .collect();
+            let forms =
+                vocabulary.forms.iter().filter(|form| form.role == role && form.fields.keys().eq(fields));
+            // Records may hold records of their own sort, without end.
+            if own.is_empty() && (held.is_empty() || forms.clone().count() == 0) {
+                continue;
+            }
+            let column = |at: &usize| {
+                let of = &record.fields[*at].sort;
+                let tags = forms.clone().map(|form| Some(&vocabulary.words[form.fields[at]?].body));
+                let tags: Option<IndexMap<_, _>> =
+                    tags.map(|tag| Some((print(self.module, tag?), tag?.clone()))).collect();
+                let tags = tags
+                    .filter(|tags| !tags.is_empty())
+                    .and_then(|tags| self.listed(self.set(K::SetEnum(tags.into_values().collect()), of)));
+                let parts = self.parts(&own, Part::Field(*at));
+                let tags = tags.filter(|(_, members)| {
+                    parts.iter().all(|(world, value)| members[*world].contains(value))
+                });
+                tags.map(|(set, _)| set).or_else(|| self.around_part(of, (role, Part::Field(*at)), &own))
+            };
+            let columns = fields.iter().map(column).collect::<Option<_>>()?;
+            sets.push(self.set(K::RecordSet(id, shape, columns), sort));
+        }
+        sets.into_iter().reduce(|others, own| self.set(K::Union(others, own), sort))
+    }
+}

@@ -1,0 +1,248 @@
+//! One walk through the formulas of a module and what they call: which values flow into which, and which expressions
+//! are met on the way.
+//!
+//! Invariant: an operator is read anew for arguments of other roles, so that `Max` and `Append` mix nothing up.
+#![allow(clippy::wildcard_enum_match_arm, reason = "through formulas nothing flows")]
+
+use std::collections::BTreeMap;
+
+use eval::successors::Reads;
+use lang::ids::IdVec;
+use lang::sort::Sort;
+use lang::typed::{
+    Arithmetic, Binder, ConstantId, Expr, ExprKind as K, LocalId, Module, OperatorId, Time, VariableId,
+};
+use vcgen::expr::free_locals;
+
+use super::Usage;
+use super::roles::{Part, Role, Roles};
+use crate::expr::is_scalar;
+
+/// After so many calls no more definitions are opened.
+const MAX_CALLS: usize = 5_000;
+/// Larger expressions are no words.
+pub(super) const MAX_PARTS: u32 = 50;
+
+/// An expression, where it was met.
+#[derive(Clone, Debug)]
+pub(super) struct Met {
+    pub(super) expr: Expr,
+    pub(super) usage: Usage,
+    pub(super) role: Role,
+    /// The roles of its direct parts, and of the names that are free in it.
+    pub(super) parts: Vec<Role>,
+    pub(super) free: BTreeMap<LocalId, Role>,
+}
+
+/// What a walk found.
+#[derive(Debug, Default)]
+pub(super) struct Notes {
+    pub(super) roles: Roles,
+    pub(super) variables: IdVec<VariableId, Role>,
+    pub(super) met: Vec<Met>,
+    pub(super) records: Vec<(Expr, Role)>,
+    pub(super) binders: Vec<(Binder, Role)>,
+    pub(super) counters: Vec<Role>,
+    pub(super) sequences: Vec<Role>,
+    pub(super) partial: Vec<Role>,
+    pub(super) has_sizes: bool,
+}
+
+/// A walk.
+pub(super) struct Flow<'m> {
+    module: &'m Module,
+    reads: Reads,
+    constants: IdVec<ConstantId, Role>,
+    locals: BTreeMap<LocalId, Role>,
+    calls: BTreeMap<(OperatorId, Vec<Role>), Role>,
+    pub(super) notes: Notes,
+}
+
+impl<'m> Flow<'m> {
+    pub(super) fn new(module: &'m Module) -> Self {
+        let mut notes = Notes::default();
+        notes.variables = module.variables.iter().map(|_| notes.roles.fresh()).collect();
+        let constants = module.constants.iter().map(|_| notes.roles.fresh()).collect();
+        let (locals, calls) = Default::default();
+        Self { module, reads: Reads::new(module), constants, locals, calls, notes }
+    }
+
+    /// The role of an expression. Only what `is_spoken` gives phrases.
+    pub(super) fn read(&mut self, e: &Expr, is_spoken: bool) -> Role {
+        if self.is_literal(e) {
+            // That two things begin with 0 does not make them alike.
+            let role = self.notes.roles.fresh();
+            self.note(e, Usage::Literal, role, Vec::new());
+            return role;
+        }
+        let mut parts: Vec<Role> = e.binders().iter().map(|binder| self.bind(binder, is_spoken)).collect();
+        let mut children = Vec::new();
+        e.for_each_child(&mut |child| children.push(child));
+        let n_domains = e.binders().iter().filter(|binder| binder.domain.is_some()).count();
+        let n_counters = self.notes.counters.len();
+        for child in &children[n_domains..] {
+            // The 1 of `x + 1` and of `1..n` is no value that anything has.
+            let is_operand = matches!((&e.kind, &child.kind), (K::Arithmetic(..) | K::Range(..), K::Int(_)));
+            parts.push(if is_operand { self.notes.roles.fresh() } else { self.read(child, is_spoken) });
+        }
+        if let K::Range(..) = e.kind {
+            // Nor does `0..n - 1` count anything.
+            self.notes.counters.truncate(n_counters);
+        }
+        let role = match &e.kind {
+            K::Apply(operator, ..) => self.call(*operator, &parts, is_spoken),
+            _ => self.combined(e, &parts),
+        };
+        match &e.kind {
+            K::FunctionSet(from, _) => self.domain(from, parts[0]),
+            K::Constant(_) => self.domain(e, role),
+            _ => {}
+        }
+        if is_spoken && e.n_parts() <= MAX_PARTS && self.reads.of(e, Time::Next).is_empty() {
+            self.note(e, Usage::Phrase, role, parts);
+        }
+        role
+    }
+
+    fn is_rigid(&self, e: &Expr) -> bool {
+        [Time::Now, Time::Next].iter().all(|time| self.reads.of(e, *time).is_empty())
+    }
+
+    fn is_literal(&self, e: &Expr) -> bool {
+        match &e.kind {
+            K::Int(_) | K::Str(_) => true,
+            K::Negate(inner) => self.is_literal(inner),
+            K::Constant(_) => is_scalar(&e.sort),
+            K::Apply(_, args, _) => args.is_empty() && is_scalar(&e.sort) && self.is_rigid(e),
+            _ => false,
+        }
+    }
+
+    fn note(&mut self, e: &Expr, usage: Usage, role: Role, parts: Vec<Role>) {
+        let free = free_locals(e).into_iter().map(|local| (local, self.local(local))).collect();
+        self.notes.met.push(Met { expr: e.clone(), usage, role, parts, free });
+    }
+
+    fn local(&mut self, local: LocalId) -> Role {
+        *self.locals.entry(local).or_insert_with(|| self.notes.roles.fresh())
+    }
+
+    fn bind(&mut self, binder: &Binder, is_spoken: bool) -> Role {
+        let role = self.notes.roles.fresh();
+        if let Some(domain) = &binder.domain {
+            let set = self.read(domain, is_spoken);
+            self.domain(domain, set);
+            self.notes.roles.put(set, Part::Element, role);
+        }
+        self.locals.insert(binder.local, role);
+        self.notes.binders.push((binder.clone(), role));
+        role
+    }
+
+    fn domain(&mut self, set: &Expr, role: Role) {
+        if matches!(set.sort, Sort::Set(_)) && self.is_rigid(set) && free_locals(set).is_empty() {
+            self.note(set, Usage::Domain, role, Vec::new());
+        }
+    }
+
+    fn call(&mut self, id: OperatorId, args: &[Role], is_spoken: bool) -> Role {
+        let operator = &self.module.operators[id];
+        let roots = args.iter().filter(|_| !operator.recursive).map(|arg| self.notes.roles.root(*arg));
+        let key = (id, roots.collect());
+        if let Some(known) = self.calls.get(&key) {
+            return *known;
+        }
+        let role = self.notes.roles.fresh();
+        if self.calls.len() >= MAX_CALLS {
+            return role;
+        }
+        self.calls.insert(key, role);
+        self.locals.extend(operator.params.iter().copied().zip(args.iter().copied()));
+        // How `Max` is defined says nothing of a protocol.
+        let body = self.read(&operator.body, is_spoken && !self.is_rigid(&operator.body));
+        self.notes.roles.unify(role, body)
+    }
+
+    /// The role of an expression, from those of the names that it binds and of its other parts.
+    fn combined(&mut self, e: &Expr, parts: &[Role]) -> Role {
+        let Notes { roles, variables, counters, sequences, partial, records, has_sizes, .. } =
+            &mut self.notes;
+        let set_of = |roles: &mut Roles, element| roles.made_of([(Part::Element, element)]);
+        let all = |part: Part| parts.iter().map(move |role| (part, *role));
+        let places: Vec<Part> = match &e.kind {
+            K::Record(id, shape, _) | K::RecordSet(id, shape, _) => {
+                self.module.sorts.records[*id].shapes[*shape].iter().copied().map(Part::Field).collect()
+            }
+            K::Function(..) | K::FunctionSet(..) => vec![Part::Argument, Part::Result],
+            K::Sequence(_) | K::SequenceSet(_) => vec![Part::Result; parts.len()],
+            _ => (0..parts.len()).map(Part::Field).collect(),
+        };
+        match (&e.kind, parts) {
+            (K::Local(local), _) => self.local(*local),
+            (K::Variable(id, _), _) => variables[*id],
+            (K::Constant(id), _) => self.constants[*id],
+            (K::ConstantApply(id, _), _) => {
+                let args = roles.made_of(places.into_iter().zip(parts.iter().copied()));
+                let whole = roles.unify(self.constants[*id], args);
+                roles.part(whole, Part::Result)
+            }
+            (K::Equal(..) | K::SubsetEq(..) | K::Compare(..), &[a, b]) => {
+                roles.unify(a, b);
+                roles.fresh()
+            }
+            (K::In(..), &[element, set]) => {
+                roles.put(set, Part::Element, element);
+                roles.fresh()
+            }
+            (K::Arithmetic(Arithmetic::Add | Arithmetic::Subtract, ..), &[a, b]) => {
+                counters.push(a);
+                roles.unify(a, b)
+            }
+            (K::If(..) | K::Union(..) | K::Intersect(..) | K::Minus(..) | K::Arithmetic(..), &[.., a, b]) => {
+                roles.unify(a, b)
+            }
+            (K::Choose(..) | K::Negate(_), &[first, ..]) => first,
+            (K::SetEnum(_) | K::Range(..) | K::Powerset(_), _) => roles.made_of(all(Part::Element)),
+            (K::SetFilter(..), &[element, _]) | (K::SetMap(..), &[.., element]) => set_of(roles, element),
+            (K::BigUnion(_), &[sets]) => roles.part(sets, Part::Element),
+            (K::Record(..) | K::Tuple(_) | K::Function(..) | K::Sequence(_), _) => {
+                let role = roles.made_of(places.into_iter().zip(parts.iter().copied()));
+                records.extend(matches!(e.kind, K::Record(..)).then(|| (e.clone(), role)));
+                role
+            }
+            (K::RecordSet(..) | K::Product(_) | K::FunctionSet(..) | K::SequenceSet(_), _) => {
+                let elements: Vec<Role> = parts.iter().map(|set| roles.part(*set, Part::Element)).collect();
+                let element = roles.made_of(places.into_iter().zip(elements));
+                set_of(roles, element)
+            }
+            (K::Field(_, at) | K::Component(_, at), &[whole]) => roles.part(whole, Part::Field(*at)),
+            (K::FieldUpdate(_, at, _), &[whole, value]) => {
+                roles.put(whole, Part::Field(*at), value);
+                whole
+            }
+            (K::Index(..), &[function, key]) => {
+                roles.put(function, Part::Argument, key);
+                roles.part(function, Part::Result)
+            }
+            (K::Except(..), &[function, key, value]) => {
+                roles.put(function, Part::Argument, key);
+                roles.put(function, Part::Result, value);
+                function
+            }
+            (K::Domain(_), &[function]) => {
+                partial.push(function);
+                let key = roles.part(function, Part::Argument);
+                set_of(roles, key)
+            }
+            (K::Len(_), &[sequence]) => {
+                sequences.push(sequence);
+                roles.part(sequence, Part::Argument)
+            }
+            (K::Cardinality(_) | K::IsFinite(_), _) => {
+                *has_sizes = true;
+                roles.fresh()
+            }
+            _ => roles.fresh(),
+        }
+    }
+}

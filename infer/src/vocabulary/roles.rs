@@ -1,0 +1,100 @@
+//! Roles are finer than sorts: ballots, indices and processes may all be numbers, but a module that never compares them or
+//! puts one in the place of another has an invariant that hardly does so either.
+//!
+//! Invariant: the parts of values of one role have one role each.
+
+use std::collections::BTreeMap;
+
+use lang::ids::{IdVec, define_id};
+
+define_id! {
+    /// Values that flow into each other.
+    pub(crate) struct Role;
+}
+
+/// A part of a composite value.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Part {
+    Element,
+    Argument,
+    Result,
+    /// Of a record or a tuple, by position.
+    Field(usize),
+}
+
+/// Which roles are one.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Roles {
+    parents: IdVec<Role, Role>,
+    parts: IdVec<Role, BTreeMap<Part, Role>>,
+}
+
+impl Roles {
+    pub(crate) fn fresh(&mut self) -> Role {
+        self.parents.push(self.parts.push(BTreeMap::new()))
+    }
+
+    /// The oldest of all that are one with it.
+    pub(crate) fn root(&self, mut role: Role) -> Role {
+        while self.parents[role] != role {
+            role = self.parents[role];
+        }
+        role
+    }
+
+    pub(crate) fn part(&mut self, whole: Role, part: Part) -> Role {
+        let whole = self.root(whole);
+        if let Some(known) = self.parts[whole].get(&part) {
+            return self.root(*known);
+        }
+        let fresh = self.fresh();
+        self.parts[whole].insert(part, fresh);
+        fresh
+    }
+
+    /// A role with these parts.
+    pub(crate) fn made_of(&mut self, parts: impl IntoIterator<Item = (Part, Role)>) -> Role {
+        let whole = self.fresh();
+        for (part, role) in parts {
+            self.put(whole, part, role);
+        }
+        whole
+    }
+
+    /// Takes note of what flows into a part.
+    pub(crate) fn put(&mut self, whole: Role, part: Part, role: Role) {
+        let own = self.part(whole, part);
+        self.unify(own, role);
+    }
+
+    pub(crate) fn unify(&mut self, one: Role, other: Role) -> Role {
+        let (one, other) = (self.root(one), self.root(other));
+        let (older, younger) = (one.min(other), one.max(other));
+        if older != younger {
+            self.parents[younger] = older;
+            for (part, role) in std::mem::take(&mut self.parts[younger]) {
+                let whole = self.root(older);
+                let own = *self.parts[whole].entry(part).or_insert(role);
+                self.unify(own, role);
+            }
+        }
+        older
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn parts_follow_their_wholes_also_in_circles() {
+        let mut roles = Roles::default();
+        let [a, b, other] = [(); 3].map(|()| roles.fresh());
+        let [one, two] = [a, b].map(|element| roles.made_of([(Part::Element, element)]));
+        roles.put(one, Part::Result, one);
+        roles.put(two, Part::Result, two);
+        roles.unify(one, two);
+        assert_eq!(roles.root(a), roles.root(b));
+        assert_ne!(roles.root(a), roles.root(other));
+    }
+}
