@@ -461,7 +461,9 @@ impl<'p> Values<'p> {
                 for arg in args {
                     self.add(arg, true, out);
                 }
-                out.extend(recursion::needs(self.program, e).into_iter().flatten().filter(|_| whole));
+                if whole {
+                    out.extend(recursion::needs(self.program, e));
+                }
                 self.application(*operator, args, *time, whole, out);
             }
             K::ConstantApply(_, args) => args.iter().for_each(|arg| self.add(arg, true, out)),

@@ -13,13 +13,20 @@ use crate::program::Program;
 /// What a call of a recursive operator needs: arguments for which its equation holds, and that there is such an equation.
 /// The second is no formula; `F(x) = F(x)` stands for it, which [`terminations`] looks for. A recursive function needs
 /// neither, since nothing is known to lie in its domain without them.
-pub(super) fn needs(program: &Program, call: &Expr) -> Option<[Expr; 2]> {
-    let ExprKind::Apply(operator, args, time) = &call.kind else { return None };
-    let equation = program.recursion(*operator).filter(|own| !own.is_function)?.equations.first()?;
+pub(super) fn needs(program: &Program, call: &Expr) -> Vec<Expr> {
+    let ExprKind::Apply(operator, args, time) = &call.kind else { return Vec::new() };
+    if !program.is_recursive(*operator) {
+        return Vec::new();
+    }
+    // Without a measure it is known to end nowhere.
+    let Some(recursion) = program.recursion(*operator) else { return vec![expr::bool(false, call.span)] };
+    let Some(equation) = recursion.equations.first().filter(|_| !recursion.is_function) else {
+        return Vec::new();
+    };
     let guard =
         if *time == Time::Next { expr::prime(program, &equation.guard) } else { equation.guard.clone() };
     let map = equation.binders.iter().map(|binder| binder.local).zip(args.iter().cloned()).collect();
-    Some([expr::substitute(program, &guard, &map), expr::equal(call, call)])
+    vec![expr::substitute(program, &guard, &map), expr::equal(call, call)]
 }
 
 /// The obligations that the recursions end whose values are needed.
