@@ -52,3 +52,8 @@ pub(crate) fn is_literal(e: &Expr) -> bool {
     let is_name = matches!(&e.kind, K::Apply(_, args, _) if args.is_empty());
     is_scalar(&e.sort) && (is_name || matches!(e.kind, K::Str(_) | K::Int(_) | K::Constant(_)))
 }
+
+/// Whether an operator can be called by this name: it is no symbol, and of no `LET` or instance.
+pub(crate) fn is_plain_name(name: &str) -> bool {
+    name.chars().all(|c| c.is_alphanumeric() || c == '_')
+}

@@ -109,8 +109,7 @@ impl<'a> Pool<'a> {
         if self.made.len().pow(2) > self.n_states {
             self.grow();
         }
-        let found = self.separator.separate(world, state, &case.alike);
-        let (clause, candidate) = found?;
+        let (clause, candidate) = self.separator.separate(world, state, &case.alike)?;
         let entry = self.made.entry(clause);
         let id = CandidateId::from_index(entry.index());
         let formula = candidate.formula(self.explorer.protocol.next.span);

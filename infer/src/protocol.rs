@@ -4,12 +4,13 @@ use std::collections::BTreeSet;
 
 use eval::behaviour::{self, Behaviour, Claim, Refinement};
 use eval::search::{Predicate, conjuncts};
-use eval::substitute::substitute;
 use eval::successors::{Reads, formulas};
 use lang::print_typed::expr as print;
 use lang::sort::Sort;
 use lang::typed::{Binder, Expr, ExprKind as K, Fact, FactKind, Module, Quantifier, Time, is_about_states};
 use vcgen::expr::{free_locals, quantifier};
+
+use crate::expr::opened;
 
 /// A behaviour with claims about all its states.
 #[derive(Clone, Debug)]
@@ -50,7 +51,7 @@ impl Claimed {
         let refinement = behaviour::refinement(module, fact)?;
         let name = print(module, &refinement.conclusion);
         let (binders, specification) = for_all(&refinement.conclusion);
-        let steps = behaviour::behaviour(module, &applied(module, specification))?.next;
+        let steps = behaviour::behaviour(module, &opened(module, specification))?.next;
         let steps = steps.into_iter().map(|(action, subscript)| {
             let span = action.span;
             let step = Expr::new(K::ActionBox(action, subscript), Sort::Bool, span);
@@ -71,9 +72,10 @@ pub(crate) fn protocol(module: &Module) -> Option<Protocol> {
         .find_map(|fact| Claimed::by(module, fact).map(|claimed| (fact, claimed)))?;
     let behaviour = claimed.behaviour;
     let name = premise(module, last)?;
+    let (init, next) = formulas(module, &behaviour);
     let mut found = Protocol {
-        init: formulas(module, &behaviour).0,
-        next: formulas(module, &behaviour).1,
+        init,
+        next,
         behaviour,
         name,
         theorems: Vec::new(),
@@ -179,13 +181,6 @@ fn for_all(formula: &Expr) -> (&[Binder], &Expr) {
     } else {
         (&[], formula)
     }
-}
-
-/// What a specification with parameters says of its arguments: `M(n)!Spec`.
-fn applied(module: &Module, specification: &Expr) -> Expr {
-    let K::Apply(id, args, Time::Now) = &specification.kind else { return specification.clone() };
-    let operator = &module.operators[*id];
-    substitute(&operator.body, &operator.params.iter().copied().zip(args.iter().cloned()).collect())
 }
 
 fn parts(formula: &Expr) -> Vec<&Expr> {

@@ -127,14 +127,13 @@ fn answer(
         module.facts.iter().filter(|fact| fact.kind != FactKind::Theorem).map(|fact| &fact.statement);
     let silent: Vec<Expr> = assumed.chain([&protocol.init]).cloned().collect();
     let vocabulary = vocabulary(&mut module, &spoken, &silent);
-    let says_more = protocol.leaves_out_some(&module);
     let claims = protocol.told(&module);
     let found = {
         let steps = Steps::new(&module, &protocol.behaviour);
         let n_workers = prover.solving.n_workers;
         let explorer =
             Explorer { module: &module, protocol: &protocol, steps: &steps, options, stop, n_workers };
-        Search { prover, explorer, deadline, says_more, tell }.run(&vocabulary)?
+        Search { prover, explorer, deadline, tell }.run(&vocabulary)?
     };
     Ok(Answer { module, claims, found })
 }
@@ -144,8 +143,6 @@ struct Search<'a> {
     prover: Prover<'a>,
     explorer: Explorer<'a>,
     deadline: Instant,
-    /// Whether the module has predicates or theorems beside its claims, with which the prover may do.
-    says_more: bool,
     tell: &'a (dyn Fn(&str) + Sync),
 }
 
@@ -219,7 +216,8 @@ impl Search<'_> {
             step,
         );
         // A failing proof is slow, so it is not tried where a step breaks the claims and the module has nothing to add.
-        if (self.says_more || chooser.claims().all(|claim| chooser.breach(claim, &[]).is_none()))
+        if (protocol.leaves_out_some(module)
+            || chooser.claims().all(|claim| chooser.breach(claim, &[]).is_none()))
             && let Some(found) = self.as_it_is()?
         {
             return Ok(found);

@@ -32,7 +32,7 @@ pub(crate) use terms::Clause;
 use terms::{Literal, Term, Terms};
 use truths::{Seen, Truths};
 
-/// What a literal costs on top if the step fails whatever its value is.
+/// What a clause costs on top if it does not exclude the states that are bad for the same reason, too.
 const BESIDE_THE_POINT: u32 = 3;
 
 /// What each literal costs beside its atom.

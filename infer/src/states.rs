@@ -8,6 +8,7 @@ use engine::stop::Stop;
 use eval::evaluate::Moment;
 use eval::instance::{Constant, Instance, Sizes, instances_until};
 use eval::search::Swarm;
+use eval::search::worlds::speaks_of_integers;
 use eval::successors::{Stepper, Steps, Trouble};
 use eval::value::Value;
 use lang::ids::{IdVec, define_id};
@@ -58,10 +59,8 @@ impl Explorer<'_> {
     /// Instances of several sizes: what is true of one size alone is no invariant.
     pub(crate) fn worlds(&self, sources: &SourceMap) -> Result<Worlds> {
         let (module, size) = (self.module, self.options.size);
-        let mut has_numbers = false;
-        for symbol in module.variables.iter().chain(&module.constants) {
-            module.sorts.visit(&symbol.sort, &mut |part| has_numbers |= *part == Sort::Int);
-        }
+        let has_numbers =
+            module.variables.iter().chain(&module.constants).any(|own| speaks_of_integers(module, &own.sort));
         let mut found: Vec<(usize, Instance)> = Vec::new();
         let mut trouble = None;
         // A constant that is a number mostly says how many processes there are, and two are too few.

@@ -82,7 +82,7 @@ impl Small<'_> {
         let is_over = || self.stop.is_set();
         let (steps, formulas) = (self.steps, [&init, &next]);
         let look = Look { steps, formulas: &formulas, size: SIZE, seed: 0, time: TIME, is_over: &is_over };
-        look.worlds().unwrap_or_default()
+        look.worlds()
     }
 
     /// The names of what some step makes false although all that is left was true before it: each such step is looked at by

@@ -19,8 +19,6 @@ const WALKS_IN_VAIN: usize = 20;
 pub struct Sample {
     /// The states, the nearest first.
     pub states: Vec<State>,
-    /// Whether there are no others.
-    pub is_all: bool,
 }
 
 /// Collects about `n` states beside the initial ones, the same ones for the same seed. Once `is_over`, it stops early.
@@ -50,7 +48,7 @@ pub fn sample(
         position += 1;
     }
     if position == states.len() {
-        return Ok(Sample { states, is_all: true });
+        return Ok(Sample { states });
     }
     let dice = Dice::new(seed);
     let mut n_in_vain = 0;
@@ -65,5 +63,5 @@ pub fn sample(
         }
         n_in_vain = if states.len() == n_before { n_in_vain + 1 } else { 0 };
     }
-    Ok(Sample { states, is_all: false })
+    Ok(Sample { states })
 }

@@ -11,7 +11,7 @@ use super::symmetry::Symmetry;
 use super::{Sample, Task, sample};
 use crate::evaluate::{Bounds, Evaluator, Moment};
 use crate::instance::{Instance, Sizes, instances_until};
-use crate::successors::{Steps, Trouble};
+use crate::successors::Steps;
 
 /// How many states a sample has, and one that only confirms what others say.
 const N_STATES: usize = 300;
@@ -55,10 +55,9 @@ pub struct Look<'a> {
 }
 
 impl Look<'_> {
-    /// Some instances with states, of which the first has most to show. If there is none, what stood in the way of one.
-    pub fn worlds(&self) -> Result<Vec<World>, Option<Trouble>> {
+    /// Some instances with states, of which the first has most to show.
+    pub fn worlds(&self) -> Vec<World> {
         let module = self.steps.module();
-        let mut trouble = None;
         let mut worlds: Vec<World> = Vec::new();
         // The last ones only where the others have no states at all.
         let sizes = [(self.size, INTEGERS), (self.size, MORE_INTEGERS), (2, INTEGERS), (4, INTEGERS)];
@@ -67,17 +66,17 @@ impl Look<'_> {
             if has_enough || (number > 1 && !worlds.is_empty()) {
                 break;
             }
-            self.collect(&Sizes::all(module, size, integers), &mut worlds, &mut trouble);
+            self.collect(&Sizes::all(module, size, integers), &mut worlds);
         }
         if worlds.is_empty() {
-            return Err(trouble);
+            return worlds;
         }
         let n_most = worlds.iter().map(|world| world.sample.states.len()).max().unwrap_or(0);
         let main = worlds.iter().position(|world| world.sample.states.len() * FEWER > n_most).unwrap_or(0);
         worlds[..=main].rotate_right(1);
         let larger = self.with_more_integers(&worlds[0].instance);
         worlds.splice(1..1, larger);
-        Ok(worlds)
+        worlds
     }
 
     /// The same instance with more numbers, if variables have any: some things are true only where these end soon.
@@ -96,7 +95,7 @@ impl Look<'_> {
     }
 
     /// Samples the instances of some sizes.
-    fn collect(&self, sizes: &Sizes, worlds: &mut Vec<World>, trouble: &mut Option<Trouble>) {
+    fn collect(&self, sizes: &Sizes, worlds: &mut Vec<World>) {
         let until = Cell::new(Instant::now() + self.time);
         let mut n_states = N_STATES;
         let is_over = || (self.is_over)() || Instant::now() >= until.get();
@@ -111,8 +110,7 @@ impl Look<'_> {
                     }
                     worlds.push(World { instance: found.instance, sample });
                 }
-                Ok(_) => {}
-                Err(found) => *trouble = Some(found),
+                Ok(_) | Err(_) => {}
             }
         }
     }
@@ -122,7 +120,8 @@ impl Look<'_> {
     }
 }
 
-fn speaks_of_integers(module: &Module, sort: &Sort) -> bool {
+/// Whether values of a sort hold numbers.
+pub fn speaks_of_integers(module: &Module, sort: &Sort) -> bool {
     let mut found = false;
     module.sorts.visit(sort, &mut |part| found |= *part == Sort::Int);
     found

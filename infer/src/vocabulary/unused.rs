@@ -16,6 +16,7 @@ use lang::print_typed::expr as print;
 use lang::resolve::Lost;
 use lang::typed::{self, Module};
 
+use crate::expr::is_plain_name;
 use crate::protocol::{Protocol, state_predicates};
 
 /// What names of definitions that are made here begin with.
@@ -102,8 +103,8 @@ fn used(def: &OperatorDef, sets: &BTreeMap<String, String>) -> Option<String> {
         Some(format!("{param} \\in {set}"))
     };
     let binders: Vec<String> = params.iter().map(binder).collect::<Option<_>>()?;
-    let is_plain = name.chars().all(|c| c.is_alphanumeric() || c == '_');
-    is_plain.then(|| format!("{PREFIX}{name} == \\A {} : {name}({})", binders.join(", "), params.join(", ")))
+    is_plain_name(name)
+        .then(|| format!("{PREFIX}{name} == \\A {} : {name}({})", binders.join(", "), params.join(", ")))
 }
 
 /// Takes note of which named set each name ranges over.

@@ -16,7 +16,7 @@ use super::flow::{MAX_PARTS, Met, Notes};
 use super::roles::{Part, Role};
 use super::weaken::weakened;
 use super::{Form, Usage, Vocabulary, Word, WordId};
-use crate::expr::{is_literal, is_scalar, name, opened};
+use crate::expr::{is_literal, is_plain_name, is_scalar, name, opened};
 use crate::protocol::is_place;
 
 /// How many parameters a word has at most.
@@ -312,7 +312,6 @@ fn is_listed(module: &Module, set: &Expr) -> bool {
 
 /// The expression without operators that cannot be called by their name; nothing if that is too long.
 fn written_out(module: &Module, e: &Expr) -> Option<Expr> {
-    let is_plain_name = |name: &str| name.chars().all(|c| c.is_alphanumeric() || c == '_');
     if let K::Apply(id, ..) = &e.kind
         && !is_plain_name(&module.operators[*id].name)
     {

@@ -6,8 +6,7 @@ use std::cell::RefCell;
 use indexmap::{IndexMap, IndexSet};
 use lang::ids::Id;
 use lang::sort::{RecordId, Sort};
-use lang::typed::ConstantId;
-use lang::typed::Expr;
+use lang::typed::{ConstantId, Expr};
 
 use super::{Lowering, STRING};
 use crate::lower::templates::{Table, Touch};
