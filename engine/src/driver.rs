@@ -46,7 +46,7 @@ use choice::{best_choice, first_choice, next_choice};
 use persist::{GLANCE, LONG, SHALLOW, Way, persist};
 use strengthen::strengthen;
 use unsaid::{assume_unsaid, tell_assumed};
-use withdraw::{used_untried, withdraw_failed};
+use withdraw::{untried_ends, used_untried, withdraw_failed};
 
 /// A module up to its obligations, as far as it went without errors.
 #[derive(Debug)]
@@ -372,6 +372,7 @@ fn settle(
         for (theorem_idx, chosen) in choice.iter().enumerate() {
             wanted.extend(verdict::selected(decomposition, selection, theorem_idx, chosen));
         }
+        wanted.extend(untried_ends(decomposition, selection, &wanted, &attempts));
         attempt(decomposition, &wanted, &withdrawn, (solving, memo), &mut attempts, times)?;
         let mut time = Duration::ZERO;
         timed(&mut time, || elsewhere::prove(front, decomposition, &attempts, solving, &mut others))?;

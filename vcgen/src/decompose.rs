@@ -53,6 +53,7 @@ use goal::leaves;
 pub use inheritance::with_images;
 use output::Output;
 pub use recheck::{ACROSS, equation};
+pub(crate) use recursion::descent::{self, Descent};
 pub(crate) use recursion::summands::{Adds, Sum, adds_after};
 pub(crate) use specification::Specification;
 pub use unsaid::with_unsaid;

@@ -11,6 +11,7 @@ pub mod budget;
 pub mod decompose;
 mod enabled;
 pub mod expr;
+mod extremes;
 pub mod graph;
 mod growth;
 pub mod lower;

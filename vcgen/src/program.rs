@@ -27,7 +27,7 @@ use lang::typed::{
 };
 
 use crate::budget::Budget;
-use crate::decompose::Adds;
+use crate::decompose::{Adds, Descent};
 use crate::enabled::without_enabled;
 use crate::expr;
 use crate::growth::{Size, Sizes};
@@ -89,6 +89,8 @@ pub struct Recursion {
     pub(crate) adds: Option<Adds>,
     /// The positions of the arguments that the measure speaks of.
     pub measured: Vec<usize>,
+    /// The calls that a call may lead to.
+    pub(crate) descent: Descent,
     /// The obligations on which the equations rest: each recursive call decreases a measure.
     pub sources: Vec<Source>,
 }

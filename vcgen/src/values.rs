@@ -11,6 +11,7 @@
 //! an implication is decided by its other parts, a part need not have a value (Kleene, *Introduction to
 //! Metamathematics*, 1952, § 64): what it needs is asked under the premise that they do not decide.
 
+mod choices;
 mod elsewhere;
 mod recursion;
 mod shapes;
@@ -22,14 +23,15 @@ use std::collections::{BTreeMap, BTreeSet};
 use indexmap::IndexSet;
 use lang::sort::Sort;
 use lang::typed::{
-    Arithmetic, AssumedAbout, Binder, Comparison, ConstantId, Expr, ExprKind, Form, LocalId, OperatorId,
-    Quantifier, Symbol, Time, VariableId,
+    Arithmetic, AssumedAbout, Binder, BuiltinSet, Comparison, ConstantId, Expr, ExprKind, FactKind, Form,
+    LocalId, OperatorId, Quantifier, Symbol, Time, VariableId,
 };
 
 use crate::alpha::{Alike, alike};
-use crate::decompose::may_be_alike;
 use crate::expr;
 use crate::program::Program;
+use choices::is_of_extreme;
+pub(crate) use choices::{is_beside, sets_beside};
 pub(crate) use elsewhere::cases;
 pub(crate) use recursion::terminations;
 pub(crate) use shapes::Shapes;
@@ -47,7 +49,7 @@ enum About {
     Steps,
     /// What a step gives to variables.
     Next,
-    /// The conclusion of a lemma, whose opaque operators are taken for what they are: truth values and elements.
+    /// The conclusion of a lemma, whose opaque predicates are taken for truth values.
     Lemma,
     /// The premises of a lemma, where its conclusion is false, or whether it is or not.
     Premises { is_conclusion_open: bool },
@@ -59,6 +61,10 @@ pub(crate) struct Values<'p> {
     /// Variables that may have any value, whatever their sort.
     open: BTreeSet<VariableId>,
     about: About,
+    /// The recursive operators whose bodies are asked about.
+    inside: Vec<OperatorId>,
+    /// Operators that premises speak of, which may be how a lemma knows that they have values.
+    in_premises: RefCell<BTreeSet<OperatorId>>,
     /// Choices that are taken to have witnesses.
     taken: RefCell<IndexSet<Alike>>,
     /// Constants of which only their use says what they are.
@@ -112,6 +118,8 @@ impl<'p> Values<'p> {
             program,
             open,
             about: About::Claims,
+            inside: Vec::new(),
+            in_premises: RefCell::default(),
             taken: RefCell::default(),
             unbounded: RefCell::default(),
             params: RefCell::default(),
@@ -147,10 +155,13 @@ impl<'p> Values<'p> {
     /// What has to hold for a lemma to say in TLA+ what it says here: that its conclusion has values where its
     /// premises hold.
     ///
-    /// What opaque operators are defined to be is not asked about: a lemma is there to be used in states of which
+    /// What opaque predicates are defined to be is not asked about: a lemma is there to be used in states of which
     /// invariants say more, and these are asked about all of it.
     pub(crate) fn of_lemma(program: &'p Program, formula: &Expr) -> Vec<Expr> {
         let values = Self { about: About::Lemma, ..Self::new(program, BTreeSet::new()) };
+        for assumed in program.module.facts.iter().filter(|fact| fact.kind != FactKind::Theorem) {
+            values.note_premise(&assumed.statement);
+        }
         let mut needs = Vec::new();
         values.add_claim(formula, &mut needs);
         needs
@@ -167,6 +178,17 @@ impl<'p> Values<'p> {
             needs
         };
         of(false).into_iter().zip(of(true)).collect()
+    }
+
+    fn note_premise(&self, premise: &Expr) {
+        expr::any(premise, &mut |part| {
+            if let ExprKind::Apply(operator, ..) = part.kind
+                && self.in_premises.borrow_mut().insert(operator)
+            {
+                self.note_premise(&self.program.module.operators[operator].body);
+            }
+            false
+        });
     }
 
     fn add_claim(&self, e: &Expr, out: &mut Vec<Expr>) {
@@ -189,6 +211,7 @@ impl<'p> Values<'p> {
                         if is_conclusion_open { need } else { expr::implies(&where_false, &need) }
                     }));
                 }
+                self.note_premise(premise);
                 let mut own = Vec::new();
                 self.apart(|| {
                     self.place(premise, true);
@@ -202,6 +225,9 @@ impl<'p> Values<'p> {
             ExprKind::Apply(operator, args, time) if !self.program.is_opaque(*operator) => {
                 self.add_claim(&self.program.unfold(*operator, args, *time), out);
             }
+            // Who says that two names stand for one text says nothing of its value.
+            ExprKind::Equal(left, right) | ExprKind::Iff(left, right)
+                if alike(&self.unfolded(left), &self.unfolded(right)) => {}
             _ if matches!(self.about, About::Premises { .. }) => {}
             _ => self.add(e, true, out),
         }
@@ -438,13 +464,8 @@ impl<'p> Values<'p> {
                     out.extend(shapes::has_field(self.program, record, *id, *field));
                 }
             }
-            K::Index(function, argument) => {
-                self.add(function, whole, out);
-                self.add(argument, whole, out);
-                if whole {
-                    out.push(is_in_domain(&self.updated(function), argument));
-                }
-            }
+            K::Index(function, argument) => self.lookup(function, argument, whole, out),
+            K::Except(function, argument, value) => self.update(function, argument, value, whole, out),
             K::Len(sequence) => {
                 self.add(sequence, whole, out);
                 if whole {
@@ -457,13 +478,14 @@ impl<'p> Values<'p> {
                     out.push(expr::formula(K::IsFinite(set.clone()), e.span));
                 }
             }
+            K::Apply(operator, ..) if self.program.is_recursive(*operator) => {
+                self.add_call(e, None, whole, out);
+            }
             K::Apply(operator, args, time) => {
                 for arg in args {
                     self.add(arg, true, out);
                 }
-                if whole {
-                    out.extend(recursion::needs(self.program, e));
-                }
+
                 self.application(*operator, args, *time, whole, out);
             }
             K::ConstantApply(_, args) => args.iter().for_each(|arg| self.add(arg, true, out)),
@@ -481,7 +503,6 @@ impl<'p> Values<'p> {
             | K::FieldUpdate(..)
             | K::Tuple(_)
             | K::Component(..)
-            | K::Except(..)
             | K::Domain(_)
             | K::IsFinite(_)
             | K::Sequence(_)
@@ -496,6 +517,36 @@ impl<'p> Values<'p> {
             | K::Str(_)
             | K::Builtin(_)
             | K::Constant(_) => {}
+        }
+    }
+
+    /// `[f EXCEPT ![x] = e]` is `f` where `x` is outside of its domain, whatever `e` is: so `@` needs nothing more.
+    fn update(&self, function: &Expr, argument: &Expr, value: &Expr, whole: bool, out: &mut Vec<Expr>) {
+        self.add(function, whole, out);
+        self.add(argument, whole, out);
+        let mut own = Vec::new();
+        self.add(value, whole, &mut own);
+        let is_inside = is_in_domain(&self.updated(function), argument);
+        out.extend(own.into_iter().filter(|need| !(whole && alike(need, &is_inside))));
+    }
+
+    /// `f[x]`
+    fn lookup(&self, function: &Expr, argument: &Expr, whole: bool, out: &mut Vec<Expr>) {
+        match function.kind {
+            ExprKind::Apply(own, ..)
+                if self.program.recursion(own).is_some_and(|known| known.is_function) =>
+            {
+                self.add_call(function, Some(argument), whole, out);
+                // That its own calls lie in its domain is shown where its recursion is shown to end.
+                if self.inside.contains(&own) {
+                    return self.add(argument, true, out);
+                }
+            }
+            _ => self.add(function, whole, out),
+        }
+        self.add(argument, whole, out);
+        if whole {
+            out.push(is_in_domain(&self.updated(function), argument));
         }
     }
 
@@ -625,33 +676,6 @@ impl<'p> Values<'p> {
         }
     }
 
-    /// A choice has a value of its sort if something has the property, and all that has it lies in a set.
-    fn choice(&self, e: &Expr, binder: &Binder, body: &Expr, whole: bool, out: &mut Vec<Expr>) {
-        if holds_anything(self.program, &e.sort) && is_beside(binder, body) {
-            return;
-        }
-        let own = std::slice::from_ref(binder);
-        self.add_domains(own, whole, out);
-        // The name is of the kind of what it is compared with, then.
-        let has_kind = self.has_kinds && may_be_alike(&self.program.module, e);
-        if !has_kind {
-            self.within(own, body, true, out);
-        }
-        if !whole || has_kind {
-            return;
-        }
-        if binder.domain.is_some() || is_placed(binder.local, body) {
-            if matches!(self.about, About::Lemma | About::Premises { .. } | About::Next) {
-                out.push(expr::quantifier(Quantifier::Exists, own.to_vec(), body.clone()));
-            } else {
-                // That an invariant's choices have witnesses is often as hard to show as all the rest.
-                self.taken.borrow_mut().insert(Alike(e.clone()));
-            }
-        } else {
-            out.push(expr::bool(false, e.span));
-        }
-    }
-
     /// `e \in {a, b}` are equations; what else a set holds is of its sort, and so must `e` be.
     fn membership(&self, element: &Expr, set: &Expr, out: &mut Vec<Expr>) {
         match &set.kind {
@@ -659,6 +683,11 @@ impl<'p> Values<'p> {
             ExprKind::Union(left, right) => {
                 self.membership(element, left, out);
                 self.membership(element, right, out);
+            }
+            // This is true by its sort, so that all it says is that there is a value.
+            ExprKind::Builtin(BuiltinSet::Int | BuiltinSet::String) if self.about == About::Lemma => {
+                Self { unbounded: self.unbounded.clone(), ..Self::of_next(self.program) }
+                    .add(element, true, out);
             }
             _ => {
                 let is_param =
@@ -709,17 +738,24 @@ impl<'p> Values<'p> {
     }
 
     fn application(&self, operator: OperatorId, args: &[Expr], time: Time, whole: bool, out: &mut Vec<Expr>) {
-        if self.program.is_recursive(operator)
-            || (matches!(self.about, About::Lemma | About::Premises { .. })
-                && self.program.is_opaque(operator))
-        {
+        let is_taken = match self.about {
+            About::Lemma => {
+                self.program.module.operators[operator].body.sort == Sort::Bool
+                    || self.in_premises.borrow().contains(&operator)
+            }
+            About::Premises { .. } => true,
+            About::Claims | About::Steps | About::Next => false,
+        };
+        if is_taken && self.program.is_opaque(operator) {
             return;
         }
         let (needs, missing) = self.of_operator(operator, whole);
         self.missing.borrow_mut().extend(missing);
         let params = self.program.module.operators[operator].params.iter().copied();
         let map: BTreeMap<LocalId, Expr> = params.zip(args.iter().cloned()).collect();
-        for need in needs {
+        // That a set has a greatest member is as hard to show as the lemmas that are there to say so.
+        let takes_extremes = self.about == About::Lemma && self.program.is_opaque(operator);
+        for need in needs.into_iter().filter(|need| !(takes_extremes && is_of_extreme(need))) {
             let need = if time == Time::Next { expr::prime(self.program, &need) } else { need };
             out.push(expr::substitute(self.program, &need, &map));
         }
@@ -739,22 +775,6 @@ impl<'p> Values<'p> {
         let found = (needs, self.missing.replace(outer.0));
         self.needs.borrow_mut().insert((operator, whole), found.clone());
         found
-    }
-}
-
-/// Whether a formula says of a name in which set it is, or to what it is equal, as a `CASE` does whose guards may hold
-/// together.
-fn is_placed(name: LocalId, formula: &Expr) -> bool {
-    let is_name = |side: &Expr| matches!(side.kind, ExprKind::Local(id) if id == name);
-    match &formula.kind {
-        ExprKind::And(items) => items.iter().any(|item| is_placed(name, item)),
-        ExprKind::Or(items) => !items.is_empty() && items.iter().all(|item| is_placed(name, item)),
-        ExprKind::In(element, _) | ExprKind::SubsetEq(element, _) => is_name(element),
-        ExprKind::Equal(left, right) => {
-            (is_name(left) && !expr::mentions_free(right, name))
-                || (is_name(right) && !expr::mentions_free(left, name))
-        }
-        _ => false,
     }
 }
 
@@ -810,24 +830,6 @@ fn second_operand(op: Arithmetic, operand: &Expr) -> Option<Expr> {
         (Arithmetic::Divide | Arithmetic::Modulo, _) => compare(Comparison::Less),
         (Arithmetic::Power, _) => compare(Comparison::LessEqual),
     }
-}
-
-/// Whether something is chosen that is in none of some sets: there is such a value, as no set holds all, and a plain sort
-/// may be taken to hold it.
-pub(crate) fn is_beside(binder: &Binder, body: &Expr) -> bool {
-    sets_beside(binder, body).is_some()
-}
-
-/// The sets, if all that is said of what is chosen is that it is in none of them.
-pub(crate) fn sets_beside(binder: &Binder, body: &Expr) -> Option<Vec<Expr>> {
-    let beside = |part: &Expr| {
-        let ExprKind::Not(inner) = &part.kind else { return None };
-        let ExprKind::In(element, set) = &inner.kind else { return None };
-        let is_own = matches!(element.kind, ExprKind::Local(id) if id == binder.local)
-            && !expr::mentions_free(set, binder.local);
-        is_own.then(|| set.clone())
-    };
-    if binder.domain.is_some() { None } else { expr::conjuncts(body).iter().map(beside).collect() }
 }
 
 /// Whether something is needed that nothing can give: a value of a sort that the expression need not be of.

@@ -30,6 +30,22 @@ pub(super) fn used_untried(
         .collect()
 }
 
+/// That the recursions end on which these obligations rest: a run that is stopped early would prove nothing without.
+pub(super) fn untried_ends(
+    decomposition: &Decomposition,
+    selection: &Selection,
+    wanted: &BTreeSet<ObligationIdx>,
+    attempts: &BTreeMap<ObligationIdx, Attempt>,
+) -> Vec<ObligationIdx> {
+    let all = &decomposition.tree.obligations;
+    let ends = wanted.iter().flat_map(|user| obligations_of(&all[*user].rests_on));
+    ends.filter(|end| matches!(all[*end].kind, ObligationKind::Termination { .. }))
+        .filter(|end| {
+            !attempts.contains_key(end) && verdict::is_selected_with_owner(decomposition, selection, *end)
+        })
+        .collect()
+}
+
 /// Withdraws obligations that failed from those that used them, and returns the users, which may be proved
 /// without them. What decomposition closed has no other way and stays as it is; what needs a recursion that
 /// was not shown to end is tried without once, and else waits for it.

@@ -1,6 +1,7 @@
 //! What is proved without induction over steps: lemmas, and invariants that follow from earlier ones.
 //! A lemma about all naturals is tried by induction, too.
 
+mod inner;
 mod sequences;
 
 use lang::sort::Sort;
@@ -57,11 +58,18 @@ pub(crate) fn alternatives(
     let natural = over_naturals(program, formula);
     let finite = over_finite_sets(program, formula);
     let sequential = over_sequences(program, formula);
+    let is_plain = natural.is_some() || finite.is_some() || sequential.is_some();
+    let (natural, finite) =
+        if is_plain || program.recursive().next().is_none() || !mentions_recursion(program, formula) {
+            (natural, finite)
+        } else {
+            (inner::natural(program, formula), inner::finite(program, formula))
+        };
     let inductive = natural.is_some() || finite.is_some() || sequential.is_some();
     // What a recursive operator applies itself to need not be one less, nor have one element less.
     let is_recursive = inductive && mentions_recursion(program, formula);
     if !(demanded && inductive) {
-        let own = if inductive { out.child(node, "direct", "without induction", fact.span) } else { node };
+        let own = if is_plain { out.child(node, "direct", "without induction", fact.span) } else { node };
         let obligations = by_leaves(
             program,
             out,

@@ -9,6 +9,7 @@
 //! these obligations.
 
 mod calls;
+pub(crate) mod descent;
 mod measures;
 pub(crate) mod summands;
 
@@ -170,6 +171,7 @@ fn termination(
         is_function: definition.domain.is_some(),
         adds: summands::adds(program, operator),
         measured: measure.positions(&definition.arguments),
+        descent: descent::descent(program, &definition, &measure),
         sources,
     })
 }

@@ -5,7 +5,6 @@ mod cardinality;
 mod contents;
 pub(super) mod declared;
 mod equality;
-mod extremes;
 mod instances;
 mod membership;
 mod names;

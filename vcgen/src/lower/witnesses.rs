@@ -138,7 +138,9 @@ impl Seeker<'_> {
         let parts = expr::conjuncts(body);
         let said: Vec<Said<'_>> = parts.iter().map(Said::of).collect();
         match &sort {
-            Sort::Set(_) => said.iter().find_map(|said| Self::set(binder, &sort, said)),
+            Sort::Set(_) => said
+                .iter()
+                .find_map(|said| Self::set(binder, &sort, said).or_else(|| self.unlike(binder, &sort, said))),
             Sort::Function(from, _) => self.function(binder, (&sort, from), &said),
             _ => None,
         }
@@ -173,6 +175,23 @@ impl Seeker<'_> {
         let is_closed =
             !expr::mentions_free(&set, binder.local) && !expr::free_locals(&set).iter().any(others);
         is_closed.then_some(set)
+    }
+
+    /// `\A x \in S : T # F(x)`: the set that differs from each `F(x)` in whether it has `x`.
+    fn unlike(&self, binder: &Binder, sort: &Sort, said: &Said<'_>) -> Option<Expr> {
+        use ExprKind as K;
+        let ([each], K::Not(same)) = (said.binders, &said.formula.kind) else { return None };
+        let K::Equal(left, right) = &same.kind else { return None };
+        let is_own = |side: &Expr| matches!(side.kind, K::Local(id) if id == binder.local);
+        let (_, other) = [(left, right), (right, left)].into_iter().find(|(own, _)| is_own(own))?;
+        let element = self.program.named(each.local);
+        let fits = each.domain.as_ref()?.sort == *sort;
+        let set = Expr::new(
+            K::SetFilter(each.clone(), expr::not(&expr::is_in(&element, other))),
+            sort.clone(),
+            same.span,
+        );
+        (fits && !expr::mentions_free(&set, binder.local)).then_some(set)
     }
 
     /// `\A x \in S : g[x] = e`, `g[1] = e`, several of these.

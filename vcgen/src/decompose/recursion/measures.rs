@@ -64,6 +64,17 @@ impl Measure {
         (0..arguments.len()).filter(|position| free.contains(&arguments[*position])).collect()
     }
 
+    /// That the measure is no greater than `at_first`.
+    pub(super) fn at_most(&self, at_first: &dyn Fn(&Expr) -> Expr) -> Option<Expr> {
+        Some(match &self.order {
+            Order::Numbers(numbers) => {
+                let own = numbers.first()?;
+                expr::formula(ExprKind::Compare(Comparison::LessEqual, own.clone(), at_first(own)), own.span)
+            }
+            Order::Set(set, _) => expr::formula(ExprKind::SubsetEq(set.clone(), at_first(set)), set.span),
+        })
+    }
+
     /// That the measure decreases from the caller to the callee.
     pub(super) fn decrease(&self, program: &Program, call: &Call, at_call: &dyn Fn(&Expr) -> Expr) -> Expr {
         let span = call.span;

@@ -225,8 +225,7 @@ impl Lowering<'_> {
         // A later hypothesis may say what bounds a set that was measured before.
         self.measure_noticed();
         let seen = (self.measured.closed.len(), self.measured.open.len());
-        let sums = self.state_sums();
-        into.extend(sums.map(|(label, known)| (label, tier, Stated::Plain(known))));
+        into.extend(self.state_sums(tier));
         if seen == self.measured.stated {
             self.flush(tier, into);
             return;

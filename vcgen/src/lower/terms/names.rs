@@ -167,6 +167,18 @@ impl Lowering<'_> {
         }
     }
 
+    /// What suffices for `\E x \in S : P` if it asks for a greatest or least element.
+    pub(super) fn has_extreme(&mut self, binder: &Binder, body: &Expr) -> Option<Term> {
+        let [has_some, is_bounded] = crate::extremes::suffices(self.program, binder, body)?;
+        let is_made = binder
+            .domain
+            .as_ref()
+            .is_some_and(|set| matches!(set.kind, ExprKind::SetMap(..) | ExprKind::Union(..)));
+        let has_some = if is_made { rewrite_closed(self.program, &has_some) } else { has_some };
+        let parts = [has_some, rewrite_closed(self.program, &is_bounded)];
+        Some(Term::And(parts.map(|part| self.formula(&part, Polarity::Refuted)).into()))
+    }
+
     /// What is chosen has the property if anything has it. For sets the empty set is tried as a witness by
     /// rewriting: if it has the property, no solver need look for one.
     pub(super) fn choice(&mut self, own: &[Term], binder: &Binder, body: &Expr) -> Term {

@@ -32,7 +32,7 @@ pub(super) enum Area {
 pub(super) struct Region {
     pub(super) mask: usize,
     pub(super) size: Term,
-    finite: Term,
+    pub(super) finite: Term,
 }
 
 /// What a diagram is about: the sets that are not made of others, and all that are made of these.

@@ -20,6 +20,7 @@ use super::{arith, at_most};
 use crate::alpha::{Key, alike, key};
 use crate::decompose::{Adds, Sum, adds_after, definition_label};
 use crate::expr;
+use crate::lower::clauses::Stated;
 use crate::lower::terms::{Lowering, equal, implies, not};
 use crate::obligation::Obligation;
 use crate::rewrite::rewrite_closed;
@@ -30,6 +31,9 @@ const MAX_SUMS: usize = 12;
 
 /// Of more summands than that only those are compared that speak of the same function.
 const MAX_COMPARED: usize = 3;
+
+/// The tier of what is known of single elements.
+const LATE: u8 = 2;
 
 /// How a hypothesis about sums is labelled.
 const LABEL: &str = "background:sums";
@@ -43,6 +47,8 @@ pub(super) struct Sums {
     met: IndexMap<Key, Sum>,
     /// How many of them were seen to.
     n_stated: usize,
+    /// What is known of single elements, which few proofs need.
+    of_elements: Vec<Term>,
 }
 
 /// What is added up for each element, and the sum of it over each region.
@@ -121,9 +127,9 @@ impl Lowering<'_> {
     }
 
     /// States what is known of the sums, if there are new ones.
-    pub(super) fn state_sums(&mut self) -> Option<(String, Term)> {
+    pub(super) fn state_sums(&mut self, tier: u8) -> Vec<(String, u8, Stated)> {
         if self.measured.sums.met.len() == self.measured.sums.n_stated {
-            return None;
+            return Vec::new();
         }
         let sums: Vec<Sum> = self.measured.sums.met.values().cloned().collect();
         let mut sorts: Vec<Sort> = Vec::new();
@@ -138,7 +144,10 @@ impl Lowering<'_> {
             self.sums_of(&sort, &own, &mut out);
         }
         self.measured.sums.n_stated = self.measured.sums.met.len();
-        Some((LABEL.to_owned(), Term::And(out)))
+        let later = std::mem::take(&mut self.measured.sums.of_elements);
+        [(tier, out), (tier.max(LATE), later)]
+            .map(|(tier, known)| (LABEL.to_owned(), tier, Stated::Plain(Term::And(known))))
+            .into()
     }
 
     fn sums_of(&mut self, sort: &Sort, sums: &[&Sum], out: &mut Vec<Term>) {
@@ -243,7 +252,13 @@ impl Lowering<'_> {
                 let (element, inside) = self.some_element(inner, atoms, region);
                 let value = self.with_local(sum.element, &element, |this| this.one(&sum.summand));
                 let beyond = if is_below { at_most(&zero, &value) } else { at_most(&value, &zero) };
-                out.push(Term::Or(vec![bound, Term::And(vec![inside, not(beyond)])]));
+                let exception = Term::And(vec![inside, not(beyond)]);
+                if is_below {
+                    self.each_at_most((inner, atoms, region), total, &exception, |this, element| {
+                        this.with_local(sum.element, element, |this| this.one(&sum.summand))
+                    });
+                }
+                out.push(Term::Or(vec![bound, exception]));
             }
         }
         over
@@ -266,8 +281,32 @@ impl Lowering<'_> {
             let here = self.with_local(left.element, &element, |this| this.one(&left.value));
             let there = self.with_local(right.element, &element, |this| this.one(&right.value));
             let more = Term::And(vec![inside, Term::Lt(there.into(), here.into())]);
+            let gap = arith(ArithOp::Sub, right.over[position].clone(), left.over[position].clone());
+            self.each_at_most((inner, atoms, region), &gap, &more, |this, element| {
+                let [here, there] = [left, right]
+                    .map(|own| this.with_local(own.element, element, |this| this.one(&own.value)));
+                arith(ArithOp::Sub, there, here)
+            });
             out.push(Term::Or(vec![at_most(&left.over[position], &right.over[position]), more]));
         }
+    }
+
+    /// What is `added` for an element of a finite region is at most the total, unless for some element it `is_negative`.
+    fn each_at_most(
+        &mut self,
+        (inner, atoms, region): (&Sort, &[Expr], &Region),
+        total: &Term,
+        is_negative: &Term,
+        added: impl FnOnce(&mut Self, &[Term]) -> Term,
+    ) {
+        let (vars, element) = self.element_variable(inner);
+        let inside = self.inside(region.mask, inner, &element, atoms);
+        let each = Self::quant(true, vars, implies(inside, at_most(&added(self, &element), total)));
+        self.measured.sums.of_elements.push(Term::Or(vec![
+            not(region.finite.clone()),
+            is_negative.clone(),
+            each,
+        ]));
     }
 
     fn some_element(&mut self, inner: &Sort, atoms: &[Expr], region: &Region) -> (Vec<Term>, Term) {

@@ -1,0 +1,108 @@
+//! Greatest and least elements.
+//!
+//! `\E m \in S : \A x \in S : e(x) =< e(m)` is true of every finite set that has elements, and with `>=` of every set
+//! that has elements for which `e` is not negative, too. So where such a formula is to be proved, or a `CHOOSE` waits
+//! for it, the one or the other will do: the formula is equivalent to itself or that.
+
+use lang::sort::Sort;
+use lang::typed::{Binder, Comparison, Expr, ExprKind, Quantifier};
+
+use crate::alpha::alike;
+use crate::expr;
+use crate::program::Program;
+use crate::rewrite::rewrite_closed;
+
+/// An element of a set that is greatest or least by some number.
+struct Extreme {
+    set: Expr,
+    /// The name of an element, and its number.
+    element: Binder,
+    number: Expr,
+    is_least: bool,
+}
+
+/// Two formulas that suffice for `\E x \in S : P` if it asks for a greatest or least element.
+pub(crate) fn suffices(program: &Program, binder: &Binder, body: &Expr) -> Option<[Expr; 2]> {
+    let Extreme { set, element, number, is_least } =
+        extreme(program, binder, body).or_else(|| rewritten(program, binder, body))?;
+    let span = body.span;
+    let has_some = expr::quantifier(Quantifier::Exists, vec![element.clone()], expr::bool(true, span));
+    let finite = expr::formula(ExprKind::IsFinite(set.clone()), span);
+    // Of a set that depends on a bound name little is known, and more of those that it is made of.
+    let of_sources = Some(has_finite_sources(&set))
+        .filter(|own| expr::free_locals(own).len() < expr::free_locals(&set).len());
+    let mut suffices = vec![finite];
+    suffices.extend(of_sources);
+    if is_least {
+        let zero = Expr::new(ExprKind::Int(0), Sort::Int, span);
+        let natural = expr::formula(ExprKind::Compare(Comparison::LessEqual, zero, number), span);
+        suffices.push(expr::quantifier(Quantifier::Forall, vec![element], natural));
+    }
+    Some([has_some, expr::or(suffices, span)])
+}
+
+/// That the sets are finite of which a set is a part, an image or a union.
+fn has_finite_sources(set: &Expr) -> Expr {
+    match (&set.kind, set.binders()) {
+        (ExprKind::SetEnum(_), _) => expr::bool(true, set.span),
+        (ExprKind::Minus(of, _), _)
+        | (ExprKind::SetMap(..) | ExprKind::SetFilter(..), [Binder { domain: Some(of), .. }]) => {
+            has_finite_sources(of)
+        }
+        (ExprKind::Union(left, right), _) => expr::and([left, right].map(has_finite_sources), set.span),
+        _ => expr::formula(ExprKind::IsFinite(set.clone()), set.span),
+    }
+}
+
+fn extreme(program: &Program, binder: &Binder, body: &Expr) -> Option<Extreme> {
+    let is = |e: &Expr, of: &Binder| matches!(e.kind, ExprKind::Local(id) if id == of.local);
+    let mut domain = binder.domain.clone();
+    let mut others = Vec::new();
+    for part in expr::conjuncts(body) {
+        match &part.kind {
+            ExprKind::In(element, set) if domain.is_none() && is(element, binder) => {
+                domain = Some(set.clone());
+            }
+            _ => others.push(part),
+        }
+    }
+    let (Some(set), [all]) = (domain, others.as_slice()) else { return None };
+    let ExprKind::Quantifier(Quantifier::Forall, inner, compared) = &all.kind else { return None };
+    let [element] = inner.as_slice() else { return None };
+    let ExprKind::Compare(Comparison::LessEqual, low, high) = &compared.kind else { return None };
+    if !element.domain.as_ref().is_some_and(|own| alike(own, &set)) || expr::mentions_free(&set, binder.local)
+    {
+        return None;
+    }
+    let (own, number, is_least) =
+        match (expr::mentions_free(low, binder.local), expr::mentions_free(high, binder.local)) {
+            (true, false) => (low, high, true),
+            (false, true) => (high, low, false),
+            _ => return None,
+        };
+    let name = expr::local(binder.local, program.sort_of(binder.local), body.span);
+    let same = expr::substitute_one(program, number, element.local, &name);
+    alike(&same, own).then(|| Extreme { set, element: element.clone(), number: number.clone(), is_least })
+}
+
+/// A greatest or least number, where rewriting has taken `\A x \in S` apart since `S` is an image or a union.
+fn rewritten(program: &Program, binder: &Binder, body: &Expr) -> Option<Extreme> {
+    let (set, own) = (binder.domain.as_ref()?, program.named(binder.local));
+    if own.sort != Sort::Int
+        || !matches!(
+            set.kind,
+            ExprKind::SetMap(..) | ExprKind::SetFilter(..) | ExprKind::Union(..) | ExprKind::Minus(..)
+        )
+    {
+        return None;
+    }
+    let element = Binder { local: program.fresh_like(binder.local), domain: Some(set.clone()) };
+    let number = program.named(element.local);
+    let says = |low: &Expr, high: &Expr| {
+        let compared =
+            expr::formula(ExprKind::Compare(Comparison::LessEqual, low.clone(), high.clone()), body.span);
+        alike(&rewrite_closed(program, &expr::for_all(std::slice::from_ref(&element), compared)), body)
+    };
+    let is_least = says(&own, &number);
+    (is_least || says(&number, &own)).then(|| Extreme { set: set.clone(), element, number, is_least })
+}
