@@ -158,11 +158,16 @@ fn specs_get_invariants_again() {
 
 #[test]
 fn broken_specs_get_behaviours() {
-    const VIOLATED: [&str; 5] = [
+    const VIOLATED: [&str; 8] = [
+        // A solver has to choose its constants.
+        "byzantine_vote_twice",
+        // `CHOOSE` has to take another set than the least.
+        "multipaxos_bound_strict",
         "paxos_any_value",
         "refinement_guard_missing",
         "refinement_node_decides_twice",
         "refinement_starts_decided",
+        "refinement_variable_forgotten",
         "timeout_lock_slow_clock",
     ];
     println!("\n| broken spec | result | seconds |\n| --- | --- | ---: |");
@@ -250,4 +255,46 @@ fn unused_predicates_are_words() {
     let answer = found(&LOCK.replace("Mutex ==", owns), &Stop::default(), MINUTE);
     assert!(answer.module.operators.iter().any(|operator| operator.name == "Owns"));
     assert!(matches!(answer.found, Found::Invariant(_)));
+}
+
+#[test]
+fn a_function_on_all_numbers_has_states() {
+    let rounds = r"---- MODULE Rounds ----
+EXTENDS Naturals
+VARIABLE votes
+Init == votes = [r \in Nat |-> 0]
+Next == \E r \in Nat : votes[r] < 2 /\ votes' = [votes EXCEPT ![r] = @ + 1]
+THEOREM Safe == Init /\ [][Next]_votes => [](votes \in [Nat -> 0..1])
+====";
+    let answer = found(rounds, &Stop::default(), MINUTE);
+    let Found::Violation(violation) = answer.found else { panic!("{:?}", answer.found) };
+    let last = violation.trace.states.last().expect("a state");
+    let shown = eval::show::Names::new(&answer.module, &violation.instance).state(last);
+    assert_eq!(shown, [r"/\ votes = [[x \in Nat |-> 0] EXCEPT ![0] = 2]"]);
+    assert_eq!(again("Rounds.tla", &rounds.replace("< 2", "< 1"), &[], MINUTE).0, "nothing needed");
+}
+
+#[test]
+fn standard_modules_that_conjuncts_need_come_with_them() {
+    let lock = LOCK.replace("lock = FALSE", "lock = <<>>").replace("~lock", "lock = <<>>");
+    let lock = lock.replace("lock' = TRUE", "lock' = <<p>>").replace("lock' = FALSE", "lock' = <<>>");
+    let answer = found(&lock, &Stop::default(), MINUTE);
+    let Found::Invariant(invariant) = answer.found else { panic!("{:?}", answer.found) };
+    assert!(invariant.change.text.contains("LOCAL INSTANCE Sequences"), "{}", invariant.change.text);
+    let run = prove(read("Example.tla", &invariant.change.applied(&lock), &[]), &Setup::default());
+    assert_eq!(exit(&run), ExitStatus::Proved);
+}
+
+#[test]
+fn a_claim_that_lacks_only_an_assumption_is_violated() {
+    let cell = r"---- MODULE Cell ----
+CONSTANTS Value, None
+VARIABLES cell, full
+Init == cell = None /\ full = FALSE
+Next == cell' \in Value /\ full' = TRUE
+THEOREM Safe == Init /\ [][Next]_<<cell, full>> => [](cell \in Value \cup {None} /\ (full => cell # None))
+====";
+    assert_eq!(again("Cell.tla", cell, &[], MINUTE).0, "violated");
+    let said = cell.replace("VARIABLES", r"ASSUME None \notin Value VARIABLES");
+    assert_eq!(again("Cell.tla", &said, &[], MINUTE).0, "nothing needed");
 }

@@ -71,8 +71,11 @@ fn a_solver_finds_what_a_search_finds_and_no_later() {
         if let Some(expected) = steps(&path, &["--max-states", "20000", "--depth", "7"]) {
             assert!(expected <= DEPTH);
             let unrolled = steps(&path, &["--unroll", "7"]);
-            // A known limit: of this claim, a sum over a set, the solver proposes nothing that is confirmed.
-            if unrolled.is_none() && path.ends_with("transfer_account_at_least_once.pax") {
+            // Known limits: of a sum over a set, and of a function on all numbers, the solver proposes nothing that is
+            // confirmed.
+            let limits = ["transfer_account_at_least_once.pax", "sraft_early_reconfig.pax"];
+            if limits.iter().any(|name| path.ends_with(name)) {
+                assert_eq!(unrolled, None, "{}", path.display());
                 continue;
             }
             assert_eq!(unrolled, Some(expected), "{}", path.display());

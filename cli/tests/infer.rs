@@ -95,11 +95,13 @@ fn a_module_that_claims_nothing_is_told_what_to_say() {
 }
 
 #[test]
-fn theorems_that_are_not_looked_at_are_named() {
+fn theorems_that_stay_unproved_are_named() {
     let file = lock(
         "infer-others",
-        &LOCK.replace("====", "THEOREM Safe == Spec => []Mutex\nTHEOREM Wrong == Spec => <>lock\n===="),
+        &LOCK.replace("====", "THEOREM Safe == Spec => []Mutex\nLEMMA Right == Init => ~lock\nTHEOREM Wrong == Spec => <>lock\n===="),
     );
-    let (_, shown) = run(&["infer", &file]);
-    assert!(shown.ends_with("PROVED: with 1 more conjunct; not looked at: `Wrong`\n"), "{shown}");
+    let (code, shown) = run(&["infer", &file]);
+    let last = "PARTIAL: the claims are proved (with 1 more conjunct), but not `Wrong`; `prove` says more\n";
+    assert!(shown.ends_with(last), "{shown}");
+    assert_eq!(code, 3);
 }

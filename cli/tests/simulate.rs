@@ -328,7 +328,7 @@ fn a_trace_is_drawn() {
     let (code, text) = simulate("drawn", &wrong(), &["--picture", file, "--draw", "Ask"]);
     assert_eq!(code, 2, "{text}");
     assert!(text.contains("no operator without parameters is named `Ask`"), "{text}");
-    let endless = wrong().replace("THEOREM", "Lost == [n \\in Int |-> holder]\nTHEOREM");
+    let endless = wrong().replace("THEOREM", "Lost == [n \\in Int |-> n]\nTHEOREM");
     let (code, text) = simulate("endless", &endless, &["--picture", file, "--draw", "Lost"]);
     assert_eq!(code, 2, "{text}");
     assert!(text.contains("line 20, column 9: `Lost` cannot be evaluated"), "{text}");

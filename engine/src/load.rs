@@ -300,6 +300,14 @@ fn elsewhere(
     Some(Checked { value: module, diagnostics })
 }
 
+/// Adds a built-in module to those that a module may refer to, unless one of that name is there.
+pub fn add_standard(name: &str, sources: &mut SourceMap, library: &mut Vec<ast::Module>) {
+    if let Some(text) = stdlib::module(name).filter(|_| library.iter().all(|known| known.name.text != name)) {
+        let modules = parse::parse_all(sources.add(format!("stdlib/{name}.pax"), text), text).value;
+        library.extend(modules.into_iter().map(|module| ast::Module { standard: true, ..module }));
+    }
+}
+
 /// A note on which of two modules was taken.
 fn taken(message: String, at: Span, help: &str) -> Diagnostic {
     let note = Diagnostic::error(Code("standard-module"), message, at, "").help(help);

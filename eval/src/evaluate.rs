@@ -95,7 +95,6 @@ type Known<K, T> = IndexMap<K, (Expr, T)>;
 type Fragments = Known<(usize, usize), Option<Rc<Fragment>>>;
 
 /// Evaluates the expressions of a module on an instance.
-#[derive(Debug)]
 pub struct Evaluator<'m> {
     module: &'m Module,
     instance: &'m Instance,
@@ -118,6 +117,8 @@ pub struct Evaluator<'m> {
     n_steps: Cell<u64>,
     /// How many actions are being asked about: one asks about the next state, in which another one may be asked about.
     n_actions: Cell<u32>,
+    /// Whether nobody waits for an answer any more.
+    is_over: &'m dyn Fn() -> bool,
 }
 
 impl<'m> Evaluator<'m> {
@@ -137,9 +138,16 @@ impl<'m> Evaluator<'m> {
             actions: RefCell::default(),
             n_steps: Cell::new(0),
             n_actions: Cell::new(0),
+            is_over: &|| false,
         };
         evaluator.constants = integers::of_constants(&evaluator);
         evaluator
+    }
+
+    /// The same, but once `is_over`, what takes long is [`Why::TooLarge`].
+    #[must_use]
+    pub fn until(self, is_over: &'m dyn Fn() -> bool) -> Self {
+        Self { is_over, ..self }
     }
 
     /// Whether a formula is true. `FALSE /\ p` is false and `TRUE \/ p` true even where `p` is stuck.
@@ -243,7 +251,9 @@ impl<'m> Evaluator<'m> {
 
     /// Counts a step.
     pub(crate) fn charge(&self, span: Span) -> Result<(), Stuck> {
-        self.n_steps.set(self.n_steps.get() + 1);
+        let n_steps = self.n_steps.get() + 1;
+        let gives_up = n_steps.is_multiple_of(PATIENCE) && (self.is_over)();
+        self.n_steps.set(if gives_up { n_steps + MAX_STEPS } else { n_steps });
         if self.is_exhausted() { stuck(Why::TooLarge, span) } else { Ok(()) }
     }
 
@@ -321,6 +331,8 @@ struct Endless;
 const MAX_CALLS: u32 = 5_000;
 /// How many values may be tried, and operators applied, for one expression.
 const MAX_STEPS: u64 = 20_000_000;
+/// How many steps lie between two questions whether that is enough.
+const PATIENCE: u64 = 1 << 14;
 /// After so many steps the value of an operator is kept.
 const COSTLY_STEPS: u64 = 1_000;
 /// How many elements a set may have that is written out.

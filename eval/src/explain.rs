@@ -76,7 +76,6 @@ const MAX_PARTS: usize = 8;
 const MAX_DEPTH: usize = 24;
 
 /// Explains formulas.
-#[derive(Debug)]
 pub struct Explainer<'e, 'm> {
     module: &'m Module,
     evaluator: &'e Evaluator<'m>,

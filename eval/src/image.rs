@@ -278,6 +278,9 @@ fn integers(value: &Value, into: &mut BTreeSet<i64>) {
         Value::Set(items) | Value::Tuple(items) | Value::Record(_, _, items) => {
             items.iter().for_each(|item| integers(item, into));
         }
+        Value::Sparse(own) => {
+            own.exceptions().keys().chain(own.values()).for_each(|item| integers(item, into));
+        }
         Value::Function(entries) => {
             for (argument, value) in entries.iter() {
                 integers(argument, into);

@@ -4,6 +4,7 @@
 //! an uninterpreted sort, the constants, and what `CHOOSE` takes where the definition leaves several.
 
 mod candidates;
+mod drawn;
 mod enumerate;
 
 use std::collections::BTreeMap;
@@ -15,6 +16,7 @@ use lang::typed::ConstantId;
 
 use crate::value::Value;
 
+pub use drawn::drawn;
 pub use enumerate::{Found, Sizes, instances, instances_until};
 
 /// A finite instance of a module.

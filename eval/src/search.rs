@@ -33,7 +33,7 @@ use crate::successors::{ActionId, Label, Stepper, Steps, Trouble};
 use crate::value::State;
 
 pub use breadth::search;
-pub use confirm::{Confirmation, confirm};
+pub use confirm::{Confirmation, confirm, confirm_until};
 pub use predicates::{conjuncts, default_predicates};
 pub use reach::{Reach, is_reachable};
 pub use refines::{violating_step, violating_walk};

@@ -10,7 +10,7 @@ use lang::sort::SortId;
 use lang::typed::{LocalId, Module};
 
 use crate::instance::{Constant, Instance};
-use crate::value::{Families, Infinite, State, Value};
+use crate::value::{Families, Infinite, Sparse, State, Value};
 
 /// The names of a module's elements on an instance.
 #[derive(Clone, Debug)]
@@ -127,6 +127,7 @@ impl<'m> Names<'m> {
             Value::Whole(Infinite::Int) => out.push_str("Int"),
             Value::Whole(Infinite::Str) => out.push_str("STRING"),
             Value::Families(set) => self.families(set, out),
+            Value::Sparse(own) => out.push_str(&self.sparse(own)),
             Value::Function(entries) => {
                 let is_sequence = entries.iter().zip(1_i64..).all(|((at, _), i)| *at == Value::Int(i));
                 if is_sequence {
@@ -165,6 +166,14 @@ impl<'m> Names<'m> {
                 out.push(']');
             }
         }
+    }
+
+    fn sparse(&self, function: &Sparse) -> String {
+        let usual =
+            format!("[x \\in {} |-> {}]", self.value(&function.domain()), self.value(function.usual()));
+        let one = |(at, value)| format!("![{}] = {}", self.value(at), self.value(value));
+        let exceptions: Vec<String> = function.exceptions().iter().map(one).collect();
+        if exceptions.is_empty() { usual } else { format!("[{usual} EXCEPT {}]", exceptions.join(", ")) }
     }
 
     /// `{<<0, 1>>} \cup {<<a, n>> : n \in Nat}`

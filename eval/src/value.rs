@@ -5,6 +5,7 @@
 //! [`Value::Whole`] can say. `family` has the normal form of [`Value::Families`].
 
 mod family;
+mod sparse;
 
 use std::sync::Arc;
 
@@ -13,6 +14,7 @@ use lang::sort::{RecordId, SortId};
 use lang::typed::VariableId;
 
 pub use self::family::{Families, Family};
+pub use self::sparse::Sparse;
 
 /// A value of some sort.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -34,6 +36,8 @@ pub enum Value {
     /// A function with a finite domain: arguments and values, ascending by argument. A sequence is the function
     /// on `1..n`.
     Function(Arc<[(Value, Value)]>),
+    /// A function on an infinite set that has one value nearly everywhere.
+    Sparse(Arc<Sparse>),
     /// A tuple.
     Tuple(Arc<[Value]>),
     /// A record: its sort, its shape, and a value for each field of the shape, in order.
@@ -49,6 +53,16 @@ pub enum Infinite {
     Int,
     /// `STRING`
     Str,
+}
+
+impl Infinite {
+    /// Whether a value is in it.
+    pub fn contains(self, value: &Value) -> bool {
+        matches!(
+            (self, value),
+            (Self::Nat, Value::Int(0..)) | (Self::Int, Value::Int(_)) | (Self::Str, Value::Str(_))
+        )
+    }
 }
 
 /// The values of all variables.

@@ -53,7 +53,7 @@ pub struct Conjunct {
     pub need: Option<Need>,
 }
 
-/// A step that only this conjunct excludes.
+/// A step that breaks something, so that a conjunct has to exclude it.
 #[derive(Clone, Debug)]
 pub struct Need {
     /// What is false after the step.
@@ -101,11 +101,15 @@ pub struct Partial {
     pub dead: Vec<String>,
     /// The claim for which nothing was found, if it was that.
     pub unsupported: Option<String>,
+    /// A step that breaks a claim although all claims hold before it.
+    pub breach: Option<Need>,
+    /// A variable that holds a function on an infinite set: then no conjuncts are looked for.
+    pub endless: Option<String>,
     /// Whether a step of the module is too large to be asked about.
     pub is_too_large: bool,
     /// Why the search ended early, if it did.
     pub stopped: Option<engine::stop::Reason>,
-    /// How many reachable states were looked at, in which the claims hold.
+    /// How many reachable states walks have met.
     pub n_states: usize,
     /// Whether these are all states of that instance.
     pub is_all: bool,

@@ -23,13 +23,23 @@ pub(crate) fn need(
     });
     claims.chain(rest).find_map(|(goal, broken)| {
         chooser.rests_on(goal).iter().find(|id| conjuncts[position].contains(id))?;
-        let (world, Case { before, after, .. }) = chooser.breach(goal, &held)?;
-        let instance = &worlds.instances[world];
-        let label = if chooser.is_after_step(goal) {
-            Some(steps.label(&Stepper::new(steps, instance).step_to(&before, &after)?))
-        } else {
-            None
-        };
-        Some(Need { broken, label, instance: instance.clone(), before, after })
+        breach(chooser, (goal, broken), &held, (steps, worlds))
     })
+}
+
+/// A step that breaks a goal although these candidates are `held`.
+pub(crate) fn breach(
+    chooser: &mut Chooser<'_>,
+    (goal, broken): (Goal, Broken),
+    held: &[CandidateId],
+    (steps, worlds): (&Steps<'_>, &Worlds),
+) -> Option<Need> {
+    let (world, Case { before, after, .. }) = chooser.breach(goal, held)?;
+    let instance = &worlds.instances[world];
+    let label = if chooser.is_after_step(goal) {
+        Some(steps.label(&Stepper::new(steps, instance).step_to(&before, &after)?))
+    } else {
+        None
+    };
+    Some(Need { broken, label, instance: instance.clone(), before, after })
 }

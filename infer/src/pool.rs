@@ -7,7 +7,7 @@ use std::panic::resume_unwind;
 use std::thread;
 
 use eval::search::Swarm;
-use eval::value::State;
+use eval::value::{State, Value};
 use indexmap::IndexMap;
 use lang::ids::{Id, define_id};
 use lang::typed::Expr;
@@ -16,7 +16,7 @@ use refute::Case;
 use crate::answer::Violation;
 use crate::candidate::Candidate;
 use crate::separate::{Clause, Language, Separator};
-use crate::states::{Explorer, WorldId, Worlds};
+use crate::states::{Explorer, STACK_BYTES, WorldId, Worlds};
 
 /// How many states the first instance has at first, and at most.
 const FIRST_STATES: usize = 400;
@@ -57,6 +57,13 @@ impl<'a> Pool<'a> {
     pub(crate) fn reached(&self) -> Vec<(WorldId, &State)> {
         let swarms = self.worlds.instances.ids().zip(&self.swarms);
         swarms.flat_map(|(world, own)| own.states().map(move |state| (world, state))).collect()
+    }
+
+    /// A variable that has a function on an infinite set, which no circuit holds.
+    pub(crate) fn endless(&self) -> Option<String> {
+        let first = self.swarms.first()?.states().next()?;
+        let (id, _) = first.iter_enumerated().find(|(_, value)| is_endless(value))?;
+        Some(self.explorer.module.variables[id].name.clone())
     }
 
     pub(crate) fn candidate(&self, id: CandidateId) -> &Candidate {
@@ -151,12 +158,15 @@ impl<'a> Pool<'a> {
         let walked: Vec<_> = thread::scope(|scope| {
             let threads = worlds.instances.ids().zip(self.swarms.iter_mut()).map(|(world, swarm)| {
                 let n_known = swarm.states().len();
-                scope.spawn(move || {
+                thread::Builder::new().stack_size(STACK_BYTES).spawn_scoped(scope, move || {
                     (n_known, explorer.walk(&worlds.instances[world], swarm, n_states / worlds.fewer[world]))
                 })
             });
             let threads: Vec<_> = threads.collect();
-            threads.into_iter().map(|own| own.join().unwrap_or_else(|panic| resume_unwind(panic))).collect()
+            threads
+                .into_iter()
+                .map(|own| own.expect("a thread starts").join().unwrap_or_else(|panic| resume_unwind(panic)))
+                .collect()
         });
         for ((world, instance), (n_known, broken)) in worlds.instances.iter_enumerated().zip(walked) {
             let swarm = &self.swarms[world.index()];
@@ -172,5 +182,15 @@ impl<'a> Pool<'a> {
         self.alive.retain(|id| {
             self.explorer.stop.is_set() || self.separator.holds_since(&self.made.keys()[id.index()], n_good)
         });
+    }
+}
+
+fn is_endless(value: &Value) -> bool {
+    if let Value::Function(entries) = value {
+        entries.iter().any(|(_, value)| is_endless(value))
+    } else if let Value::Record(_, _, items) | Value::Tuple(items) = value {
+        items.iter().any(is_endless)
+    } else {
+        matches!(value, Value::Sparse(_))
     }
 }

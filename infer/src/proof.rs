@@ -5,14 +5,15 @@ use std::collections::BTreeSet;
 use anyhow::Result;
 use engine::attempt::Solving;
 use engine::driver::{self, Front, Run, Until};
-use engine::load::Loaded;
+use engine::load::{Loaded, add_standard};
 use engine::resources::StageTimes;
 use engine::select::{Selection, glob_of};
 use engine::verdict::{ObligationVerdict, Standing, VacuityVerdict};
 use indexmap::IndexSet;
 use lang::diag::Severity;
 use lang::resolve::Lost;
-use lang::source::Span;
+use lang::source::{SourceMap, Span};
+use lang::typed::FactKind;
 use lang::{ast, parse};
 use vcgen::obligation::{ObligationIdx, ObligationKind, VacuitySubject};
 
@@ -23,11 +24,21 @@ const BRIEF: u32 = 300_000;
 /// The same for what no small instance speaks against.
 const FULL: u32 = 2_000_000;
 
+/// The words of standard modules that conjuncts may have though the module does not.
+const STANDARD: [(&str, &[&str]); 4] = [
+    ("Naturals", &["Nat", "..", "+", "<", "=<", ">", ">="]),
+    ("Integers", &["Int", "-", "-."]),
+    ("Sequences", &["Seq", "Len"]),
+    ("FiniteSets", &["Cardinality"]),
+];
+
 /// The prover, with the module that is to be changed.
 #[derive(Clone, Copy)]
 pub(crate) struct Prover<'a> {
     pub(crate) front: &'a Front,
     pub(crate) solving: Solving<'a>,
+    /// Whether the module's other theorems are tried, too, once the claims are proved.
+    pub(crate) wants_all: bool,
 }
 
 /// How hard the prover tries.
@@ -49,6 +60,12 @@ pub(crate) struct Missing {
 }
 
 impl Missing {
+    /// The standard modules of whose words the prover complains.
+    pub(crate) fn modules(&self) -> Vec<&'static str> {
+        let is_unknown = |word: &&str| self.open.iter().any(|error| error.contains(&format!("`{word}`")));
+        STANDARD.iter().filter(|(_, words)| words.iter().any(is_unknown)).map(|(name, _)| *name).collect()
+    }
+
     /// Whether all is proved, and counts for nothing. Other conjuncts would not change that.
     pub(crate) fn is_hollow(&self) -> bool {
         self.open.is_empty() && !self.dead.is_empty()
@@ -62,9 +79,9 @@ impl Prover<'_> {
     }
 
     /// Proves the module as it is, with the predicates that it defines.
-    pub(crate) fn as_it_is(&self, theorems: &[String]) -> Result<Option<Run>> {
+    pub(crate) fn as_it_is(&self, theorems: &[String], effort: Effort) -> Result<Option<Run>> {
         let Front { sources, ast, .. } = self.front;
-        let run = self.trying(Effort::Brief).prove(sources, ast, theorems, true)?;
+        let run = self.trying(effort).prove(sources, ast, theorems, true)?;
         Ok(is_proved(&run, theorems).then_some(run))
     }
 
@@ -96,17 +113,39 @@ impl Prover<'_> {
         Ok(Err(Missing { failed, open: open.into_iter().map(|(id, _)| id).collect(), dead }))
     }
 
+    /// Proves some theorems, and if that succeeds the others that are wanted.
     fn prove(
         &self,
-        sources: &lang::source::SourceMap,
+        sources: &SourceMap,
+        root: &ast::Module,
+        theorems: &[String],
+        strengthens: bool,
+    ) -> Result<Run> {
+        let run = self.prove_only(sources, root, theorems, strengthens)?;
+        let facts = run.front.typed.iter().flat_map(|module| &module.facts);
+        let own = facts.filter(|fact| fact.root && fact.kind == FactKind::Theorem);
+        let all: Vec<String> = own.map(|fact| fact.name.clone()).collect();
+        if !self.wants_all || !is_proved(&run, theorems) || is_proved(&run, &all) {
+            return Ok(run);
+        }
+        let whole = self.prove_only(sources, root, &all, strengthens)?;
+        Ok(if is_proved(&whole, theorems) { whole } else { run })
+    }
+
+    fn prove_only(
+        &self,
+        sources: &SourceMap,
         root: &ast::Module,
         theorems: &[String],
         strengthens: bool,
     ) -> Result<Run> {
         let mut wanted = theorems.to_vec();
         loop {
-            let library = self.front.library.clone();
-            let (sources, root) = (sources.clone(), root.clone());
+            let mut library = self.front.library.clone();
+            let (mut sources, root) = (sources.clone(), root.clone());
+            for (name, _) in STANDARD {
+                add_standard(name, &mut sources, &mut library);
+            }
             let (diagnostics, lost) = (Vec::new(), Lost::default());
             let beside = self.front.beside.clone();
             let loaded = Loaded { sources, root, library, diagnostics, lost, beside };

@@ -7,8 +7,10 @@ use eval::search::{Predicate, conjuncts};
 use eval::successors::{Reads, formulas};
 use lang::print_typed::expr as print;
 use lang::sort::Sort;
-use lang::typed::{Binder, Expr, ExprKind as K, Fact, FactKind, Module, Quantifier, Time, is_about_states};
-use vcgen::expr::{free_locals, quantifier};
+use lang::typed::{
+    Binder, Expr, ExprKind as K, Fact, FactKind, Module, Quantifier, Time, apart, is_about_states,
+};
+use vcgen::expr::{and, equal, free_locals, is_in, not, quantifier};
 
 use crate::expr::opened;
 
@@ -28,7 +30,9 @@ pub(crate) struct Protocol {
     pub(crate) claims: Vec<Predicate>,
     /// What it refines, and what each step has to be for that: `[Next]_vars` of the abstract specification.
     pub(crate) refined: Vec<(String, Expr)>,
-    /// The same as claimed.
+    /// That constants which are values of their own are apart, as far as the module does not say it.
+    pub(crate) unsaid: Option<Expr>,
+    /// The refinements as they are claimed.
     pub(crate) refinements: Vec<Refinement>,
 }
 
@@ -82,6 +86,7 @@ pub(crate) fn protocol(module: &Module) -> Option<Protocol> {
         written: Vec::new(),
         claims: Vec::new(),
         refined: Vec::new(),
+        unsaid: unsaid(module),
         refinements: Vec::new(),
     };
     let mut known = BTreeSet::new();
@@ -140,6 +145,18 @@ impl Protocol {
         let is_named = module.operators.iter().any(|operator| operator.name == claim.name);
         if is_named { claim.name.clone() } else { print(module, &claim.formula) }
     }
+}
+
+fn unsaid(module: &Module) -> Option<Expr> {
+    let said = |pair| {
+        let constant =
+            |id| Expr::new(K::Constant(id), module.constants[id].sort.clone(), module.constants[id].span);
+        let [one, other] = <[_; 2]>::from(pair).map(constant);
+        not(&if one.sort == other.sort { equal(&one, &other) } else { is_in(&one, &other) })
+    };
+    let all: Vec<Expr> = apart(module).into_iter().map(said).collect();
+    let span = all.first()?.span;
+    Some(and(all, span))
 }
 
 /// The predicates about states that a module defines, each as its name.

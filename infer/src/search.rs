@@ -21,11 +21,11 @@ use solver::backend::Limits;
 use crate::answer::{Answer, Found, Partial};
 use crate::choose::{Chooser, Claims};
 use crate::pool::Pool;
-use crate::proof::Prover;
+use crate::proof::{Effort, Prover};
 use crate::protocol::protocol;
 use crate::separate::{Language, Separator};
 use crate::stage::{Bench, Ending};
-use crate::states::{Explorer, WorldId, Worlds};
+use crate::states::{Explorer, STACK_BYTES, WorldId, Worlds};
 use crate::typing::typing;
 use crate::violation::Searched;
 use crate::vocabulary::unused::{predicates, with_uses};
@@ -39,9 +39,8 @@ const CONDITION: Duration = Duration::from_secs(5);
 /// after all stages is for all others.
 const FIRST_STATES: usize = 1_000;
 const SHARE_FOR_VIOLATIONS: u32 = 20;
-/// After one part of so many of the time, a second thread looks for violations far from the initial states.
-const SHARE_BEFORE_DOUBT: u32 = 6;
-const STACK_BYTES: usize = 256 << 20;
+/// After this time a second thread looks for violations far from the initial states.
+const BEFORE_DOUBT: Duration = Duration::from_secs(2);
 
 /// What is said, from little to much.
 const STAGES: [Language; 3] = [
@@ -97,7 +96,11 @@ pub fn infer(
         });
         let timeout = solving.limits.timeout.min(CONDITION);
         let limits = Limits { timeout, ..solving.limits };
-        let prover = Prover { front, solving: Solving { stop: &stop, limits, ..*solving } };
+        let prover = Prover {
+            front,
+            solving: Solving { stop: &stop, limits, ..*solving },
+            wants_all: !options.is_tried,
+        };
         let answer = answer(prover, options, (&stop, deadline), tell);
         drop(done);
         answer
@@ -151,41 +154,50 @@ impl Search<'_> {
         let Self { prover, explorer, tell, .. } = *self;
         let Explorer { options, stop, .. } = explorer;
         tell("looking at reachable states");
-        let worlds = &match explorer.worlds(&prover.front.sources) {
-            Ok(worlds) => worlds,
-            Err(no_states) => return self.as_it_is()?.ok_or(no_states),
-        };
-        let Some((first, instance)) = worlds.instances.iter_enumerated().next() else {
-            return Ok(self.partial(Partial::default()));
+        let worlds = explorer.worlds(&prover.front.sources);
+        let natural = worlds.as_ref().ok().and_then(|worlds| worlds.instances.iter().next().cloned());
+        let search = || match worlds {
+            Ok(worlds) => self.conjuncts(vocabulary, &worlds),
+            Err(no_states) => self.as_it_is(Effort::Full)?.ok_or(no_states),
         };
         if options.is_tried {
-            return self.conjuncts(vocabulary, worlds, first);
+            return search();
         }
-        if let Searched::Violated(violation) =
-            explorer.violation(instance, FIRST_STATES, options.time / SHARE_FOR_VIOLATIONS)
-        {
+        let near = |instance| explorer.violation(instance, FIRST_STATES, options.time / SHARE_FOR_VIOLATIONS);
+        if let Some(Searched::Violated(violation)) = natural.as_ref().map(near) {
             return Ok(Found::Violation(violation));
         }
         // The longer no invariant is found, the likelier there is none.
-        let (done, is_done) = mpsc::channel::<()>();
+        let (searching, search_ends) = mpsc::channel::<()>();
+        let (doubting, doubt_ends) = mpsc::channel::<()>();
         let doubt = move || {
-            let _ = is_done.recv_timeout(options.time / SHARE_BEFORE_DOUBT);
-            explorer.far_violation(instance).inspect(|_| stop.set(Reason::Time))
+            let _ = search_ends.recv_timeout(BEFORE_DOUBT);
+            let violation = explorer.far_violation(natural.as_ref());
+            stop.set(Reason::Time);
+            drop(doubting);
+            violation
         };
         thread::scope(|scope| {
             let doubt = thread::Builder::new().stack_size(STACK_BYTES).spawn_scoped(scope, doubt)?;
-            let found = self.conjuncts(vocabulary, worlds, first);
-            if !matches!(&found, Ok(Found::Partial(partial)) if partial.is_too_large) {
-                stop.set(Reason::Time);
-            }
-            drop(done);
+            let found = search();
+            let patience = match &found {
+                Ok(Found::Partial(partial)) if partial.is_too_large || partial.endless.is_some() => {
+                    options.time
+                }
+                Ok(Found::Partial(_)) | Err(_) => options.time / SHARE_FOR_VIOLATIONS,
+                Ok(Found::Nothing(_) | Found::Invariant(_) | Found::Violation(_)) => Duration::ZERO,
+            };
+            drop(searching);
+            let _ = doubt_ends.recv_timeout(patience);
+            stop.set(Reason::Time);
             let violation = doubt.join().unwrap_or_else(|panic| resume_unwind(panic));
             violation.map_or(found, |violation| Ok(Found::Violation(violation)))
         })
     }
 
     /// Looks for conjuncts, on the steps of one instance first.
-    fn conjuncts(&self, vocabulary: &Vocabulary, worlds: &Worlds, first: WorldId) -> Result<Found> {
+    fn conjuncts(&self, vocabulary: &Vocabulary, worlds: &Worlds) -> Result<Found> {
+        let Some(first) = worlds.instances.ids().next() else { return Ok(self.partial(Partial::default())) };
         let Self { prover, explorer, tell, deadline, .. } = *self;
         let Explorer { module, protocol, stop, .. } = explorer;
         let is_over = || stop.is_set();
@@ -193,6 +205,10 @@ impl Search<'_> {
             Pool::new(explorer, worlds, Separator::new(module, vocabulary, &worlds.instances, &is_over));
         if let Some(violation) = pool.violation {
             return Ok(Found::Violation(violation));
+        }
+        let best = Partial { n_states: pool.reached().len(), endless: pool.endless(), ..Partial::default() };
+        if best.endless.is_some() {
+            return Ok(self.as_it_is(Effort::Full)?.unwrap_or_else(|| self.partial(best)));
         }
         let typing = &typing(module, protocol, vocabulary, (worlds, &pool.reached()));
         let mut claims = protocol.claims.clone();
@@ -204,10 +220,9 @@ impl Search<'_> {
             let step = OneStep::new(&of, (stop.flag(), deadline), &is_over);
             (!step.is_incomplete()).then_some((world, step))
         };
-        let best = Partial { n_states: pool.reached().len(), ..Partial::default() };
         let Some(step) = circuit(first) else {
             return Ok(self
-                .as_it_is()?
+                .as_it_is(Effort::Full)?
                 .unwrap_or_else(|| self.partial(Partial { is_too_large: !is_over(), ..best })));
         };
         let mut chooser = Chooser::new(
@@ -216,11 +231,18 @@ impl Search<'_> {
             step,
         );
         // A failing proof is slow, so it is not tried where a step breaks the claims and the module has nothing to add.
-        if (protocol.leaves_out_some(module)
-            || chooser.claims().all(|claim| chooser.breach(claim, &[]).is_none()))
-            && let Some(found) = self.as_it_is()?
+        let is_inductive = chooser.claims().all(|claim| chooser.breach(claim, &[]).is_none());
+        if (is_inductive || protocol.leaves_out_some(module))
+            && let Some(found) = self.as_it_is(if is_inductive { Effort::Full } else { Effort::Brief })?
         {
             return Ok(found);
+        }
+        // No conjunct is missing then, but an assumption.
+        let is_asked = is_inductive && !explorer.options.is_tried;
+        if is_asked
+            && let Some(violation) = explorer.where_alike(explorer.options.time / SHARE_FOR_VIOLATIONS)
+        {
+            return Ok(Found::Violation(violation));
         }
         self.stages(
             Bench { prover, explorer, tell, vocabulary, typing, claims, worlds, circuit, chooser, best },
@@ -229,7 +251,7 @@ impl Search<'_> {
     }
 
     /// The proof of the module as it is, if there is one.
-    fn as_it_is(&self) -> Result<Option<Found>> {
+    fn as_it_is(&self, effort: Effort) -> Result<Option<Found>> {
         let Explorer { module, protocol, options, .. } = self.explorer;
         if options.is_tried {
             return Ok(None);
@@ -237,12 +259,13 @@ impl Search<'_> {
         (self.tell)("proving the module as it is");
         let facts: Vec<String> =
             protocol.theorems.iter().map(|position| module.facts[*position].name.clone()).collect();
-        Ok(self.prover.as_it_is(&facts)?.map(|run| Found::Nothing(Box::new(run))))
+        Ok(self.prover.as_it_is(&facts, effort)?.map(|run| Found::Nothing(Box::new(run))))
     }
 
     /// All stages, and if they find nothing, a violation on the first instance.
     fn stages(&self, mut bench: Bench<'_>, first: WorldId) -> Result<Found> {
         let Options { n_names, n_literals, time, .. } = self.explorer.options;
+        bench.note_breach();
         for (number, own) in STAGES.into_iter().enumerate() {
             (self.tell)(&format!("looking for conjuncts, stage {} of {}", number + 1, STAGES.len()));
             let (n_names, n_literals) = (own.n_names.min(n_names), own.n_literals.min(n_literals));

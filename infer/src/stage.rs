@@ -8,10 +8,10 @@ use lang::print_typed::expr as print;
 use lang::typed::Expr;
 use refute::OneStep;
 
-use crate::answer::{Conjunct, Invariant, Partial};
+use crate::answer::{Broken, Conjunct, Invariant, Partial};
 use crate::candidate::Candidate;
 use crate::choose::{Chooser, Goal, Unsupported};
-use crate::examples::need;
+use crate::examples::{breach, need};
 use crate::merge::{Merged, merged};
 use crate::pool::CandidateId;
 use crate::proof::{Effort, Missing, Prover};
@@ -148,6 +148,14 @@ impl Bench<'_> {
         })
     }
 
+    /// Keeps a step that shows why the claims need more, in case that nothing is found.
+    pub(crate) fn note_breach(&mut self) {
+        self.best.breach = self.chooser.claims().enumerate().find_map(|(at, goal)| {
+            let broken = Broken::Claim(self.claim_text(at));
+            breach(&mut self.chooser, (goal, broken), &[], (self.explorer.steps, self.worlds))
+        });
+    }
+
     /// Keeps candidates that the prover has seen, if less is open of them than of any before.
     fn note_unproved(&mut self, worded: &Worded, missing: &Missing) {
         let is_first = self.best.open.is_empty();
@@ -221,7 +229,13 @@ impl Bench<'_> {
         let is_typing: Vec<bool> = protocol.written.iter().map(is_typing).collect();
         let material =
             Material { front: self.prover.front, module, protocol, typing: &added, is_typing: &is_typing };
-        let change = material.change(texts, form);
-        Ok(self.prover.with(&change, effort)?.map(|run| (change, run)))
+        let with = |modules: &[&str]| {
+            let change = material.change(texts, form, modules);
+            Ok(self.prover.with(&change, effort)?.map(|run| (change, run)))
+        };
+        match with(&[])? {
+            Err(missing) if !missing.modules().is_empty() => with(&missing.modules()),
+            said => Ok(said),
+        }
     }
 }

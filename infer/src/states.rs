@@ -20,7 +20,9 @@ use crate::protocol::Protocol;
 use crate::search::Options;
 
 /// The time to look at the states of one size: one part of so many.
-pub(crate) const SHARE: u32 = 15;
+const SHARE: u32 = 15;
+/// The stack of a thread that evaluates: formulas are deep.
+pub(crate) const STACK_BYTES: usize = 256 << 20;
 /// How many instances of each size are looked at, among how many values of constants, and how many states of each.
 const N_INSTANCES: usize = 5;
 const MAX_TRIES: u32 = 20_000;
@@ -103,12 +105,10 @@ impl Explorer<'_> {
     /// The first instances of a size that have states, each with how much happens in it.
     fn probed(&self, sizes: &Sizes, trouble: &mut Option<Trouble>) -> Vec<(Instance, usize)> {
         let until = Instant::now() + self.options.time / SHARE;
-        let is_over = || self.stop.is_set() || Instant::now() >= until;
+        let is_over = || self.is_past(until);
         let n_tries = Cell::new(0);
         let half_way = Instant::now() + self.options.time / SHARE / 2;
-        let is_enough = || {
-            n_tries.replace(n_tries.get() + 1) > MAX_TRIES || self.stop.is_set() || Instant::now() >= half_way
-        };
+        let is_enough = || n_tries.replace(n_tries.get() + 1) > MAX_TRIES || self.is_past(half_way);
         let instances = instances_until(self.module, sizes, &is_enough).map(|found| found.instance);
         let probe = |instance: Instance| {
             let mut swarm = Swarm::new(Vec::new(), self.options.seed);
@@ -134,23 +134,39 @@ impl Explorer<'_> {
 
     /// Walks on until about `n` states are known. Gives a new one in which a claim is false, and that claim.
     pub(crate) fn walk(&self, instance: &Instance, swarm: &mut Swarm, n: usize) -> Option<(usize, usize)> {
-        let until = Instant::now() + self.options.time / SHARE;
-        let is_over = || self.stop.is_set() || Instant::now() >= until;
+        self.walk_until(instance, swarm, n, Instant::now() + self.options.time / SHARE)
+    }
+
+    /// The same, for no longer than this.
+    pub(crate) fn walk_until(
+        &self,
+        instance: &Instance,
+        swarm: &mut Swarm,
+        n: usize,
+        until: Instant,
+    ) -> Option<(usize, usize)> {
+        let is_over = || self.is_past(until);
         let stepper = Stepper::new(self.steps, instance).until(&is_over);
         let n_known = swarm.states().len();
         swarm.grow(&stepper, n, &is_over);
+        let broken = |(position, state)| {
+            let moment = Moment { now: Some(state), next: None };
+            let mut claims = self.protocol.claims.iter();
+            Some((
+                position,
+                claims.position(|claim| stepper.evaluator().formula(&claim.formula, moment) == Ok(false))?,
+            ))
+        };
         // A claim costs more than a step, and what is broken mostly stays so for some steps.
         let stride = if n_known == 0 { 1 } else { 4 };
-        swarm.states().enumerate().skip(n_known).step_by(stride).take_while(|_| !is_over()).find_map(
-            |(position, state)| {
-                let moment = Moment { now: Some(state), next: None };
-                let mut claims = self.protocol.claims.iter();
-                Some((
-                    position,
-                    claims
-                        .position(|claim| stepper.evaluator().formula(&claim.formula, moment) == Ok(false))?,
-                ))
-            },
-        )
+        let new = || swarm.states().enumerate().skip(n_known);
+        let to_last = new().len().saturating_sub(1) % stride;
+        let some = new().skip(to_last).step_by(stride).take_while(|_| !is_over()).find_map(broken)?;
+        new().find_map(broken).or(Some(some))
+    }
+
+    /// Whether a time has come, or the search is to end.
+    pub(crate) fn is_past(&self, time: Instant) -> bool {
+        self.stop.is_set() || Instant::now() >= time
     }
 }

@@ -10,8 +10,7 @@ use std::ops::Range;
 use engine::driver::Front;
 use lang::ast::{Unit, UnitKind};
 use lang::print_typed::expr as print;
-use lang::sort::Sort;
-use lang::typed::{ConstantId, Expr, ExprKind, Fact, Module, apart};
+use lang::typed::{Expr, ExprKind, Fact, Module};
 
 use crate::protocol::Protocol;
 
@@ -29,6 +28,8 @@ pub struct Change {
     pub text: String,
     /// The name of the invariant.
     pub invariant: String,
+    /// What it assumes that the module does not.
+    pub assumed: Option<String>,
     /// The theorems that have to be proved: the new ones, then those of the module.
     pub theorems: Vec<String>,
     /// Where each of the conjuncts stands in the changed text.
@@ -65,8 +66,8 @@ pub(crate) struct Material<'a> {
 }
 
 impl Material<'_> {
-    /// The change that adds these conjuncts.
-    pub(crate) fn change(&self, conjuncts: &[String], form: Form) -> Change {
+    /// The change that adds these conjuncts, and the standard `modules` that they need.
+    pub(crate) fn change(&self, conjuncts: &[String], form: Form, modules: &[&str]) -> Change {
         let Self { module, protocol, .. } = self;
         let own = protocol.theorems.iter().map(|position| &module.facts[*position]);
         let standing: Vec<(&Fact, &Unit)> = own.filter_map(|fact| Some((fact, self.unit(fact)?))).collect();
@@ -82,8 +83,11 @@ impl Material<'_> {
         let claims: Vec<String> = claims.map(|(claim, _)| print(module, claim)).collect();
         // A line is left free before it, and after it where something follows.
         let gap = if self.text()[..at].ends_with("\n\n") { "" } else { "\n" };
-        let assumed = apart_text(module).map(|said| format!("ASSUME {said}\n\n")).unwrap_or_default();
-        let mut text = format!("{gap}{assumed}{invariant} ==\n");
+        let assumed = protocol.unsaid.as_ref().map(|unsaid| print(module, unsaid));
+        let mut text = gap.to_owned();
+        let instances = modules.iter().map(|name| format!("LOCAL INSTANCE {name}\n\n"));
+        text.extend(instances.chain(assumed.iter().map(|said| format!("ASSUME {said}\n\n"))));
+        let _ = writeln!(text, "{invariant} ==");
         let mut places = Vec::new();
         for part in self.typing.iter().chain(&claims).chain(conjuncts) {
             text.push_str("  /\\ ");
@@ -110,7 +114,7 @@ impl Material<'_> {
         }
         let before = &self.text()[..at];
         let line = before.matches('\n').count() + 1;
-        Change { at, line, text, invariant, theorems, places }
+        Change { at, line, text, invariant, assumed, theorems, places }
     }
 
     fn text(&self) -> &str {
@@ -155,18 +159,6 @@ impl Material<'_> {
         }
         at
     }
-}
-
-/// That constants which are values of their own are apart, as far as the module does not say it: states were looked at in
-/// which they are.
-fn apart_text(module: &Module) -> Option<String> {
-    let said = |(one, other): (ConstantId, ConstantId)| {
-        let (one, other) = (&module.constants[one], &module.constants[other]);
-        let relation = if matches!(other.sort, Sort::Set(_)) { "\\notin" } else { "#" };
-        format!("{} {relation} {}", one.name, other.name)
-    };
-    let pairs: Vec<String> = apart(module).into_iter().map(said).collect();
-    (!pairs.is_empty()).then(|| pairs.join(" /\\ "))
 }
 
 /// All names that a definition must not have.

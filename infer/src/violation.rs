@@ -5,23 +5,38 @@
 use std::time::{Duration, Instant};
 
 use eval::behaviour::Refinement;
-use eval::instance::Instance;
+use eval::instance::{Instance, drawn};
 use eval::search::symmetry::Symmetry;
 use eval::search::{
-    Confirmation, End, Limit, Limits, Swarm, Task, Trace, confirm, search, violating_step, violating_walk,
+    Confirmation, End, Limit, Limits, Swarm, Task, Trace, confirm_until, search, violating_step,
+    violating_walk,
 };
 use eval::successors::Stepper;
 use lang::print_typed::expr as print;
 use lang::typed::Expr;
-use refute::{Behaviours, Bound, unroll};
+use refute::{Behaviours, Bound, Ending, On, Size, unroll};
+use vcgen::expr::{and, not};
 
 use crate::answer::Violation;
 use crate::protocol::Protocol;
-use crate::states::{Explorer, SHARE};
+use crate::states::Explorer;
 
 /// How many states walks meet for a first look, and in each round of a long search.
 const FEW_STATES: usize = 50;
-const MANY_STATES: usize = 2_000;
+const MANY_STATES: usize = 20_000;
+/// How many random instances a turn looks at, and for how long in the first one.
+const N_DRAWN: u32 = 16;
+const GLANCE: Duration = Duration::from_millis(60);
+/// The sizes at which a solver chooses the constants.
+static SIZES: [Size; 3] = [
+    Size { elements: 1, few: 1, highest: 1, slots: 8, inner_slots: 2 },
+    Size { elements: 2, few: 3, highest: 2, slots: 8, inner_slots: 2 },
+    Size { elements: 3, few: 2, highest: 3, slots: 8, inner_slots: 2 },
+];
+/// How long the evaluator may take to confirm a behaviour: of assumptions about infinite sets it may never be sure.
+const CONFIRMING: Duration = Duration::from_secs(3);
+/// How long a shorter behaviour is looked for than one that a walk took.
+const SHORTENING: Duration = Duration::from_secs(1);
 /// How many steps the solver is asked about.
 const MAX_DEPTH: usize = 30;
 
@@ -35,43 +50,68 @@ pub(crate) enum Searched {
 }
 
 impl Explorer<'_> {
-    /// Looks far from the initial states, until the search ends: by walks and by a solver in turns, each turn longer.
-    pub(crate) fn far_violation(&self, instance: &Instance) -> Option<Box<Violation>> {
-        let (mut seed, mut depth) = (self.options.seed, 0);
+    /// Looks far from the initial states, until the search ends, in turns of which each is longer. Walks take random
+    /// instances and the `natural` one; a solver takes that, and finds constants that no list has among its first.
+    pub(crate) fn far_violation(&self, natural: Option<&Instance>) -> Option<Box<Violation>> {
+        let mut seeds = (1..).map(|number| self.options.seed.wrapping_add(number));
+        let asked = SIZES.iter().map(On::Size).chain(natural.map(On::Instance));
+        let mut asked: Vec<(On<'_>, usize)> = asked.map(|on| (on, 0)).collect();
         (1..).take_while(|_| !self.stop.is_set()).find_map(|turn| {
-            let time = self.options.time / SHARE * turn;
-            let until = Instant::now() + time;
-            while Instant::now() < until && !self.stop.is_set() {
-                seed = seed.wrapping_add(1);
-                if let found @ Some(_) = self.on_walks(instance, seed, MANY_STATES) {
-                    return found;
-                }
-            }
-            self.unrolled(instance, &mut depth, time)
+            let short = GLANCE * turn * turn;
+            let long = short * N_DRAWN / 4;
+            let on_drawn = |seed| {
+                let until = Instant::now() + short;
+                let instance = drawn(self.module, seed, &|| self.is_past(until));
+                self.on_walks(&instance.filter(|own| own.keeps_apart(self.module))?, seed, MANY_STATES, short)
+            };
+            let found = seeds.by_ref().take(N_DRAWN as usize).find_map(on_drawn);
+            found
+                .or_else(|| self.on_walks(natural?, seeds.next()?, MANY_STATES, long))
+                .or_else(|| asked.iter_mut().find_map(|(on, depth)| self.unrolled(*on, depth, long)))
         })
     }
 
-    /// A violation that walks to so many states meet.
-    fn on_walks(&self, instance: &Instance, seed: u64, n_states: usize) -> Option<Box<Violation>> {
+    /// A violation where constants are alike that look as if they were apart, such as `None` and a value.
+    pub(crate) fn where_alike(&self, time: Duration) -> Option<Box<Violation>> {
+        let protocol =
+            &Protocol { unsaid: Some(not(self.protocol.unsaid.as_ref()?)), ..self.protocol.clone() };
+        Explorer { protocol, ..*self }.unrolled(On::Size(&SIZES[0]), &mut 0, time)
+    }
+
+    /// A violation that walks to so many states meet in this time.
+    fn on_walks(
+        &self,
+        instance: &Instance,
+        seed: u64,
+        n_states: usize,
+        time: Duration,
+    ) -> Option<Box<Violation>> {
+        let until = Instant::now() + time;
         let mut swarm = Swarm::new(Vec::new(), seed);
-        if let Some((state, claim)) = self.walk(instance, &mut swarm, n_states) {
-            return self.walked_into(instance, &swarm, state, claim);
+        while swarm.states().len() < n_states && !swarm.is_spent() && !self.is_past(until) {
+            let n_known = swarm.states().len();
+            if let Some((state, claim)) = self.walk_until(instance, &mut swarm, n_known + 1, until) {
+                return self.walked_into(instance, &swarm, state, claim);
+            }
+            for refinement in &self.protocol.refinements {
+                let walks = (instance, &swarm, n_known);
+                if let Some(trace) = violating_walk(self.steps, refinement, walks, &|| self.is_past(until)) {
+                    return Some(self.not_refining(refinement, instance, trace));
+                }
+            }
         }
-        self.protocol.refinements.iter().find_map(|refinement| {
-            let trace = violating_walk(self.steps, refinement, (instance, &swarm), &|| self.stop.is_set())?;
-            Some(self.not_refining(refinement, instance, trace))
-        })
+        None
     }
 
     /// A violation after `depth` steps or more, as a solver finds it; `depth` becomes the first that is not searched.
-    fn unrolled(&self, instance: &Instance, depth: &mut usize, time: Duration) -> Option<Box<Violation>> {
-        let Protocol { init, next, claims, .. } = self.protocol;
-        if claims.is_empty() || *depth > MAX_DEPTH {
+    fn unrolled(&self, on: On<'_>, depth: &mut usize, time: Duration) -> Option<Box<Violation>> {
+        let Protocol { init, next, claims, unsaid, .. } = self.protocol;
+        if claims.is_empty() || *depth > MAX_DEPTH || self.stop.is_set() {
             return None;
         }
         let claims = claims.iter().map(|claim| claim.formula.clone()).collect();
-        let behaviours =
-            Behaviours { module: self.module, instance, init: init.clone(), next: next.clone(), claims };
+        let init = and(unsaid.iter().chain([init]).cloned(), init.span);
+        let behaviours = Behaviours { module: self.module, on, init, next: next.clone(), claims };
         let bound =
             Bound { depths: *depth..=MAX_DEPTH, deadline: Instant::now() + time, stop: self.stop.flag() };
         let mut found = None;
@@ -83,7 +123,9 @@ impl Explorer<'_> {
             found = Some(own);
             true
         });
-        *depth = unrolled.searched.map_or(*depth, |searched| searched + 1);
+        // More time would not help what ended otherwise.
+        let next = unrolled.searched.map_or(*depth, |searched| searched + 1);
+        *depth = if unrolled.end == Ending::Stopped { next } else { MAX_DEPTH + 1 };
         found
     }
 
@@ -105,7 +147,7 @@ impl Explorer<'_> {
     ) -> Option<Box<Violation>> {
         let walked =
             self.confirmed(instance, swarm.trace(&Stepper::new(self.steps, instance), state)?, claim)?;
-        match self.false_claim(instance, usize::MAX, Instant::now() + self.options.time / SHARE) {
+        match self.false_claim(instance, usize::MAX, Instant::now() + SHORTENING) {
             Searched::Violated(shortest) => Some(shortest),
             Searched::All | Searched::Some => Some(walked),
         }
@@ -126,13 +168,14 @@ impl Explorer<'_> {
         if matches!(found, Searched::Violated(_)) || refinements.is_empty() {
             return found;
         }
-        let is_enough = |n: usize| n > n_states || Instant::now() >= until || self.stop.is_set();
+        let is_enough = |n: usize| n > n_states || self.is_past(until);
         for refinement in refinements {
             if let Some(trace) = violating_step(self.module, refinement, instance, &is_enough) {
                 return Searched::Violated(self.not_refining(refinement, instance, trace));
             }
         }
-        self.on_walks(instance, self.options.seed, FEW_STATES).map_or(Searched::Some, Searched::Violated)
+        self.on_walks(instance, self.options.seed, FEW_STATES, time)
+            .map_or(Searched::Some, Searched::Violated)
     }
 
     fn false_claim(&self, instance: &Instance, n_states: usize, until: Instant) -> Searched {
@@ -160,7 +203,9 @@ impl Explorer<'_> {
     fn confirmed(&self, instance: &Instance, trace: Trace, claim: usize) -> Option<Box<Violation>> {
         let Protocol { claims, behaviour, .. } = self.protocol;
         let task = Task { steps: self.steps, instance, predicates: claims };
-        let is_confirmed = confirm(task, behaviour, &trace, &claims[claim]) == Confirmation::Confirmed;
+        let until = Instant::now() + CONFIRMING;
+        let is_confirmed = confirm_until(task, behaviour, &trace, &claims[claim], &|| self.is_past(until))
+            == Confirmation::Confirmed;
         let claim = self.protocol.claim_text(self.module, claim);
         is_confirmed.then(|| Box::new(Violation { claim, instance: instance.clone(), trace }))
     }

@@ -65,7 +65,7 @@ impl Builder<'_> {
             Value::Whole(Infinite::Nat) => self.values.intern(Node::Naturals),
             Value::Whole(Infinite::Int) => self.values.intern(Node::Integers),
             Value::Whole(Infinite::Str) => self.values.intern(Node::Strings),
-            Value::Families(_) => self.undefined(),
+            Value::Families(_) | Value::Sparse(_) => self.undefined(),
         }
     }
 

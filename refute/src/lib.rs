@@ -39,4 +39,4 @@ pub use one_step::{Case, Gate, OneStep, StepOf};
 pub use question::{Budget, Outcome, Question, Why};
 pub use replay::{failing, replay};
 pub use search::refute;
-pub use unroll::{Behaviours, Bound, Ending, Run, Unrolled, unroll};
+pub use unroll::{Behaviours, Bound, Ending, On, Run, Unrolled, unroll};

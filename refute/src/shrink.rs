@@ -48,6 +48,7 @@ fn count(value: &Value, used: &mut IdVec<SortId, u32>) {
             let patterns = set.families().iter().map(Family::pattern);
             set.others().iter().chain(patterns).for_each(|item| count(item, used));
         }
+        Value::Sparse(own) => own.values().for_each(|item| count(item, used)),
         Value::Function(entries) => entries.iter().for_each(|(key, value)| {
             count(key, used);
             count(value, used);

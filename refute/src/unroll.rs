@@ -1,4 +1,4 @@
-//! Bounded model checking: the states of a behaviour, step after step, as one circuit over one instance.
+//! Bounded model checking: the states of a behaviour, step after step, as one circuit.
 //!
 //! ```text
 //! Init ─step→ state 0 ─step→ state 1 ─step→ … ; after each: is there a model in which the claim is false?
@@ -15,7 +15,7 @@ use eval::instance::Instance;
 use eval::search::symmetry::interchangeable;
 use eval::value::State;
 use lang::ids::IdVec;
-use lang::typed::{Expr, Module, VariableId};
+use lang::typed::{Expr, FactKind, Module, VariableId};
 
 use crate::builder::{Builder, Size};
 use crate::circuit::Lit;
@@ -41,13 +41,22 @@ pub struct Behaviours<'m> {
     /// Operators, names, constants, variables.
     pub module: &'m Module,
     /// What constants are, how many elements there are, and which integers.
-    pub instance: &'m Instance,
+    pub on: On<'m>,
     /// True of the first state.
     pub init: Expr,
     /// True of each step.
     pub next: Expr,
     /// One of these is to be false in the last state.
     pub claims: Vec<Expr>,
+}
+
+/// The instances whose behaviours are searched.
+#[derive(Clone, Copy, Debug)]
+pub enum On<'m> {
+    /// This one.
+    Instance(&'m Instance),
+    /// Those of a size that satisfy the module's assumptions.
+    Size(&'m Size),
 }
 
 /// When a search ends.
@@ -130,22 +139,35 @@ struct Unrolling<'a> {
 
 impl<'a> Unrolling<'a> {
     fn new(behaviours: &'a Behaviours<'a>, bound: &'a Bound<'a>, is_over: &'a dyn Fn() -> bool) -> Self {
-        let Behaviours { module, instance, init, next, claims } = behaviours;
-        let literals = literals_among(module, claims.iter().chain([init, next]).cloned().collect());
-        let size = Size {
-            elements: 0,
-            few: 0,
-            highest: *instance.integers.end(),
-            slots: SLOTS,
-            inner_slots: INNER_SLOTS,
+        let Behaviours { module, on, init, next, claims } = behaviours;
+        let formulas: Vec<&Expr> = claims.iter().chain([init, next]).collect();
+        let (size, assumed) = match *on {
+            On::Instance(instance) => {
+                let highest = *instance.integers.end();
+                (Size { elements: 0, few: 0, highest, slots: SLOTS, inner_slots: INNER_SLOTS }, Vec::new())
+            }
+            On::Size(size) => {
+                let assumed = module.facts.iter().filter(|fact| fact.kind != FactKind::Theorem);
+                (size.clone(), assumed.map(|fact| fact.statement.clone()).collect())
+            }
         };
+        let literals = literals_among(module, formulas.iter().copied().chain(&assumed).cloned().collect());
         let mut builder = Builder::new(module, size, &literals, is_over);
+        let mut sat = Sat::new(Watch::new(bound.stop, bound.deadline));
+        let order = if let On::Instance(instance) = on {
+            builder.fix(instance);
+            neighbours(&interchangeable(module, instance, &formulas))
+        } else {
+            let mut required = vec![builder.make_unknowns(&assumed, &[])];
+            required.extend(assumed.iter().map(|own| builder.formula(own, Want::YES).yes));
+            for own in required {
+                sat.require(&builder.circuit, &[own]);
+            }
+            Vec::new()
+        };
         // All that is chosen is remembered.
         builder.is_state = true;
-        builder.fix(instance);
-        let formulas: Vec<&Expr> = claims.iter().chain([init, next]).collect();
-        let order = neighbours(&interchangeable(module, instance, &formulas));
-        Self { builder, sat: Sat::new(Watch::new(bound.stop, bound.deadline)), states: Vec::new(), order }
+        Self { builder, sat, states: Vec::new(), order }
     }
 
     /// One more state: the first one, or the next.
@@ -221,7 +243,10 @@ impl<'a> Unrolling<'a> {
         for values in self.states.clone() {
             states.push(self.builder.decode_state(model, &values)?);
         }
-        let mut instance = behaviours.instance.clone();
+        let mut instance = match behaviours.on {
+            On::Instance(instance) => instance.clone(),
+            On::Size(_) => self.builder.decode_all(model, false, false)?.instance,
+        };
         self.builder.decode_choices(model, &mut instance.choices);
         Some(Run { instance, states, claim })
     }

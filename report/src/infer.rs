@@ -8,7 +8,7 @@ use engine::verdict::Standing;
 use engine::words::{counted, listed};
 use eval::search::Trace;
 use eval::show::Names;
-use infer::answer::{Answer, Broken, Conjunct, Found, Invariant, Partial, Violation};
+use infer::answer::{Answer, Broken, Conjunct, Found, Invariant, Need, Partial, Violation};
 use lang::typed::Module;
 use schemars::JsonSchema;
 use serde::Serialize;
@@ -30,10 +30,10 @@ pub struct Told<'a> {
 /// How a search ends.
 pub fn status(answer: &Answer) -> ExitStatus {
     match answer.found {
-        Found::Nothing(_) | Found::Invariant(_) => ExitStatus::Proved,
+        Found::Nothing(_) | Found::Invariant(_) if left_out(answer).is_empty() => ExitStatus::Proved,
         Found::Violation(_) => ExitStatus::Refuted,
         Found::Partial(ref found) if found.open.is_empty() && !found.dead.is_empty() => ExitStatus::Vacuous,
-        Found::Partial(_) => ExitStatus::Undecided,
+        Found::Nothing(_) | Found::Invariant(_) | Found::Partial(_) => ExitStatus::Undecided,
     }
 }
 
@@ -96,19 +96,22 @@ fn reasons(out: &mut String, module: &Module, conjuncts: &[Conjunct]) {
     for (position, conjunct) in conjuncts.iter().enumerate() {
         let _ = writeln!(out, "{}. {}", position + 1, conjunct.text);
         if let Some(need) = &conjunct.need {
-            let names = Names::new(module, &need.instance);
-            let _ = match &need.label {
-                Some(label) => {
-                    let (step, broken) = (call(&names, label), broken(&need.broken));
-                    writeln!(out, "   else {step} could break {broken} in a state such as")
-                }
-                None => writeln!(out, "   else {} could be false in a state such as", broken(&need.broken)),
-            };
-            for line in names.state(&need.before) {
-                let _ = writeln!(out, "     {line}");
-            }
+            out.push_str("   else ");
+            breach(out, module, need);
         }
         out.push('\n');
+    }
+}
+
+/// What goes wrong, and in which state.
+fn breach(out: &mut String, module: &Module, need: &Need) {
+    let (names, broken) = (Names::new(module, &need.instance), broken(&need.broken));
+    let _ = match &need.label {
+        Some(label) => writeln!(out, "{} could break {broken} in a state such as", call(&names, label)),
+        None => writeln!(out, "{broken} could be false in a state such as"),
+    };
+    for line in names.state(&need.before) {
+        let _ = writeln!(out, "     {line}");
     }
 }
 
@@ -152,9 +155,19 @@ fn behaviour(module: &Module, names: &Names<'_>, trace: &Trace) -> Vec<String> {
 
 fn partial(out: &mut String, answer: &Answer, found: &Partial) {
     let states = counted(found.n_states, "reachable state");
-    let all = if found.is_all { ", nor in any other of a small instance" } else { "" };
-    let _ = writeln!(out, "nothing violates {} in the {states} that were looked at{all}\n", claimed(answer));
-    if found.is_too_large {
+    let all = if found.is_all { ", and a small instance has none" } else { "" };
+    let _ = writeln!(out, "walks through {states} met no violation of {}{all}\n", claimed(answer));
+    if let Some(need) = &found.breach {
+        out.push_str("an induction needs more, since ");
+        breach(out, &answer.module, need);
+        out.push('\n');
+    }
+    if let Some(name) = &found.endless {
+        let _ = writeln!(
+            out,
+            "no conjuncts were looked for, since `{name}` holds a function on an infinite set; a constant set would do\n"
+        );
+    } else if found.is_too_large {
         let _ = writeln!(
             out,
             "a step of the module is too large for the search; fewer elements may help (`--size`)\n"
@@ -190,7 +203,7 @@ fn partial(out: &mut String, answer: &Answer, found: &Partial) {
     }
 }
 
-/// The module's own theorems of which a proof of the claims says nothing.
+/// The module's own theorems that are not proved although the claims are.
 fn left_out(answer: &Answer) -> Vec<String> {
     let run = match &answer.found {
         Found::Nothing(run) => run,
@@ -207,11 +220,16 @@ fn left_out(answer: &Answer) -> Vec<String> {
 /// The last line.
 fn conclusion(answer: &Answer) -> String {
     let left = left_out(answer);
-    let but = if left.is_empty() { String::new() } else { format!("; not looked at: {}", listed(&left)) };
+    let proved = |how: &str| match left[..] {
+        [] => format!("PROVED: {how}"),
+        _ => format!("PARTIAL: the claims are proved ({how}), but not {}; `prove` says more", listed(&left)),
+    };
     match &answer.found {
-        Found::Nothing(_) => format!("PROVED: nothing has to be added{but}"),
+        Found::Nothing(_) => proved("nothing has to be added"),
         Found::Invariant(found) => {
-            format!("PROVED: with {}{but}", counted(found.conjuncts.len(), "more conjunct"))
+            let assumed =
+                found.change.assumed.as_ref().map(|said| format!(" and `ASSUME {said}`")).unwrap_or_default();
+            proved(&format!("with {}{assumed}", counted(found.conjuncts.len(), "more conjunct")))
         }
         Found::Violation(found) => format!("VIOLATED: {}", found.claim),
         Found::Partial(found) if found.open.is_empty() && !found.dead.is_empty() => {

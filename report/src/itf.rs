@@ -47,7 +47,9 @@ pub fn value(module: &Module, names: &Names<'_>, value: &Value) -> Json {
         Value::Element(..) => json!(names.value(value)),
         Value::Set(items) => json!({ "#set": all(items) }),
         // The format has no infinite sets: what it has for them is their text.
-        Value::Whole(_) | Value::Families(_) => json!({ "#unserializable": names.value(value) }),
+        Value::Whole(_) | Value::Families(_) | Value::Sparse(_) => {
+            json!({ "#unserializable": names.value(value) })
+        }
         Value::Function(entries) => {
             if is_sequence(entries) {
                 return json!(entries.iter().map(|(_, value)| one(value)).collect::<Vec<Json>>());

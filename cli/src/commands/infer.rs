@@ -108,10 +108,13 @@ pub fn offer(run: &Run, session: &Session, stop: &Stop, seconds: u32) -> Option<
         return None;
     }
     let conjuncts: Vec<String> = found.conjuncts.iter().map(|conjunct| conjunct.text.clone()).collect();
+    let assumed =
+        found.change.assumed.as_ref().map(|said| format!(", given `ASSUME {said}`")).unwrap_or_default();
     if conjuncts.is_empty() {
-        let note = "what is claimed is proved once the module says where its variables lie; `paxprove infer --write` \
-                    puts that into it";
-        return Some(note.to_owned());
+        return Some(format!(
+            "what is claimed is proved once the module says where its variables lie{assumed}; `paxprove infer --write` \
+             puts that into it"
+        ));
     }
     let (these, it) =
         if conjuncts.len() == 1 { ("this conjunct", "it") } else { ("these conjuncts", "them") };
@@ -121,7 +124,7 @@ pub fn offer(run: &Run, session: &Session, stop: &Stop, seconds: u32) -> Option<
         format!("{these} it is proved: {}", listed(&conjuncts))
     };
     Some(format!(
-        "what is claimed is not inductive by itself; with {shown}; `paxprove infer --write` puts {it} into the module"
+        "what is claimed is not inductive by itself; with {shown}{assumed}; `paxprove infer --write` puts {it} into the module"
     ))
 }
 

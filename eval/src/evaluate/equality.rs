@@ -99,7 +99,7 @@ impl Run<'_> {
                 if lacks(items, others) || lacks(others, items) { Some(false) } else { None }
             }
             // Members of the one may be equal to members of the other though they differ.
-            (Value::Families(_), Value::Families(_)) => None,
+            (Value::Families(_), Value::Families(_)) | (Value::Sparse(_), Value::Sparse(_)) => None,
             (Value::Function(entries), Value::Function(others)) => {
                 let domain = |entries: &[(Value, Value)]| {
                     Value::Set(entries.iter().map(|(argument, _)| argument.clone()).collect())
@@ -142,6 +142,7 @@ impl Run<'_> {
             Val::Is(Value::Function(entries)) => {
                 Val::Is(Value::Set(entries.iter().map(|(argument, _)| argument.clone()).collect()))
             }
+            Val::Is(Value::Sparse(own)) => own.domain().into(),
             Val::Lazy(lazy) => match &**lazy {
                 Lazy::Function(domain, ..) => domain.clone(),
                 _ => return stuck(Why::Unspecified, span),

@@ -233,6 +233,7 @@ impl<'a> Analysis<'a> {
             | Value::Element(..)
             | Value::Set(_)
             | Value::Function(_)
+            | Value::Sparse(_)
             | Value::Tuple(_)
             | Value::Record(..) => self.found.known.add_value(value).then_some(Facts::CONSTANT),
         }

@@ -89,7 +89,7 @@ impl Hull {
                 true
             }
             Value::Bool(_) | Value::Str(_) | Value::Element(..) => true,
-            Value::Whole(_) | Value::Families(_) => false,
+            Value::Whole(_) | Value::Families(_) | Value::Sparse(_) => false,
             Value::Set(items) | Value::Tuple(items) | Value::Record(_, _, items) => {
                 items.iter().all(|item| self.add_value(item))
             }

@@ -46,12 +46,11 @@ impl Run<'_> {
                 return self.is_member_of(&value, items, span);
             }
             Val::Is(Value::Whole(whole)) => {
-                return Ok(match (whole, val) {
-                    (Infinite::Nat, Val::Is(Value::Int(number))) => *number >= 0,
-                    (Infinite::Int, Val::Is(Value::Int(_))) | (Infinite::Str, Val::Is(Value::Str(_))) => true,
-                    (_, Val::Open(reason)) => return Err(reason.clone()),
-                    _ => false,
-                });
+                return match val {
+                    Val::Is(value) => Ok(whole.contains(value)),
+                    Val::Lazy(_) => Ok(false),
+                    Val::Open(reason) => Err(reason.clone()),
+                };
             }
             Val::Is(Value::Families(families)) => {
                 let value = self.force(val.clone(), span)?;
@@ -188,6 +187,9 @@ impl Run<'_> {
                     (Ok(same), Ok(within)) => Ok(same && within),
                 }
             }
+            Val::Is(Value::Sparse(own)) => Ok(self.equal(&own.domain().into(), domain, span)?
+                && self
+                    .all(own.values(), |this, value| this.is_member(&value.clone().into(), range, span))?),
             Val::Is(_) => Ok(false),
             Val::Open(reason) => Err(reason.clone()),
             Val::Lazy(lazy) => {

@@ -14,7 +14,7 @@ use lang::typed::{Arithmetic, Binder, BuiltinSet, Expr, ExprKind};
 use super::lazy::{Lazy, Val};
 use super::{MAX_ELEMENTS, Run, Stuck, Why, stuck};
 use crate::instance::Constant;
-use crate::value::{Infinite, Value};
+use crate::value::{Infinite, Sparse, Value};
 
 impl Run<'_> {
     /// The value of an expression where it is at hand.
@@ -209,22 +209,7 @@ impl Run<'_> {
             }
             ExprKind::Function(binder, body) => return self.function(binder, body, e.span),
             ExprKind::Index(function, argument) => return self.index(function, argument, e.span),
-            ExprKind::Except(function, argument, value) => {
-                let Value::Function(entries) = self.value(function)? else {
-                    return stuck(Why::TooLarge, e.span);
-                };
-                let argument = self.value(argument)?;
-                match self.position(&entries, &argument, e.span)? {
-                    Some(position) => {
-                        let mut entries = entries.to_vec();
-                        if let Some(entry) = entries.get_mut(position) {
-                            entry.1 = self.value(value)?;
-                        }
-                        Value::Function(entries.into())
-                    }
-                    None => Value::Function(entries),
-                }
-            }
+            ExprKind::Except(function, argument, value) => self.except(function, argument, value, e.span)?,
             ExprKind::Domain(function) => return self.domain_of(function, e.span),
             ExprKind::Cardinality(set) => {
                 let val = self.eval(set)?;
@@ -277,6 +262,21 @@ impl Run<'_> {
         }
     }
 
+    /// `[f EXCEPT ![x] = e]`
+    fn except(&mut self, function: &Expr, argument: &Expr, value: &Expr, span: Span) -> Result<Value, Stuck> {
+        let (function, argument) = (self.value(function)?, self.value(argument)?);
+        match &function {
+            Value::Function(entries) => {
+                let Some(position) = self.position(entries, &argument, span)? else { return Ok(function) };
+                let mut entries = entries.to_vec();
+                entries[position].1 = self.value(value)?;
+                Ok(Value::Function(entries.into()))
+            }
+            Value::Sparse(own) => Ok(Sparse::clone(own).except(argument, self.value(value)?).into()),
+            _ => stuck(Why::TooLarge, span),
+        }
+    }
+
     /// `f[x]`
     fn index(&mut self, function: &Expr, argument: &Expr, span: Span) -> Result<Val, Stuck> {
         let argument = self.eval(argument)?;
@@ -300,6 +300,10 @@ impl Run<'_> {
                     None => stuck(Why::Unspecified, span),
                 }
             }
+            Val::Is(Value::Sparse(own)) => match own.at(&self.force(argument, span)?) {
+                Some(value) => Ok(value.clone().into()),
+                None => stuck(Why::Unspecified, span),
+            },
             Val::Lazy(lazy) => match &**lazy {
                 Lazy::Function(domain, closure, memo) => {
                     if let Val::Is(argument) = &argument
@@ -342,6 +346,12 @@ impl Run<'_> {
     fn function(&mut self, binder: &Binder, body: &Expr, span: Span) -> Result<Val, Stuck> {
         let Some(domain) = &binder.domain else { return stuck(Why::Infinite, span) };
         let domain = self.eval(domain)?;
+        if let Val::Is(Value::Whole(whole)) = domain
+            && !self.evaluator.free_locals(body).contains(&binder.local)
+            && let Ok(usual) = self.value(body)
+        {
+            return Ok(Val::Is(Sparse::constant(whole, usual).into()));
+        }
         let list = match self.members(&domain, span) {
             Ok(list) if list.len() <= MAX_ELEMENTS => list,
             Ok(_) | Err(Stuck { why: Why::Infinite | Why::TooLarge, .. }) => {
@@ -373,6 +383,7 @@ impl Run<'_> {
             Val::Is(Value::Function(entries)) => {
                 Val::Is(Value::Set(entries.iter().map(|(argument, _)| argument.clone()).collect()))
             }
+            Val::Is(Value::Sparse(own)) => own.domain().into(),
             Val::Is(Value::Record(sort, shape, _)) => {
                 let record = &self.module.sorts.records[sort];
                 let fields = record.shapes.get(shape).into_iter().flatten();

@@ -269,6 +269,7 @@ impl Run<'_> {
                     values.extend(items.iter());
                 }
                 Value::Function(entries) => values.extend(entries.iter().flat_map(|(a, b)| [a, b])),
+                Value::Sparse(own) => values.extend(own.exceptions().keys().chain(own.values())),
                 Value::Families(set) => {
                     values.extend(set.others());
                     values.extend(set.families().iter().map(Family::pattern));

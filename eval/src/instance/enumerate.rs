@@ -287,7 +287,7 @@ impl<'m> Instances<'m> {
 
     fn values_by_definition(&self, constant: ConstantId) -> Option<Vec<Value>> {
         let (definition, is_equal) = self.defined.get(&constant)?;
-        let evaluator = Evaluator::new(self.module, &self.draft, Bounds::Strict);
+        let evaluator = Evaluator::new(self.module, &self.draft, Bounds::Strict).until(self.is_over);
         let value = evaluator.value(definition, Moment::default()).ok()?;
         match (is_equal, value) {
             (true, value) => Some(vec![value]),
@@ -305,6 +305,7 @@ impl<'m> Instances<'m> {
                     | Value::Set(_)
                     | Value::Whole(_)
                     | Value::Families(_)
+                    | Value::Sparse(_)
                     | Value::Function(_)
                     | Value::Tuple(_)
                     | Value::Record(..) => (false, 0),
@@ -329,8 +330,8 @@ impl<'m> Instances<'m> {
         if !known.clone().all(|pair| are_apart(&self.draft.constants, *pair)) {
             return false;
         }
-        let evaluator = Evaluator::new(self.module, &self.draft, Bounds::Bounded);
-        let strict = Evaluator::new(self.module, &self.draft, Bounds::Strict);
+        let evaluator = Evaluator::new(self.module, &self.draft, Bounds::Bounded).until(self.is_over);
+        let strict = Evaluator::new(self.module, &self.draft, Bounds::Strict).until(self.is_over);
         self.checks.get(&constant).into_iter().flatten().all(|position| {
             let statement = &self.module.facts[*position].statement;
             // What is false strictly is false; what is not settled strictly should not be false as bounded.
@@ -352,7 +353,7 @@ impl<'m> Instances<'m> {
 
     fn found(&self) -> Found {
         let instance = self.draft.clone();
-        let strict = Evaluator::new(self.module, &instance, Bounds::Strict);
+        let strict = Evaluator::new(self.module, &instance, Bounds::Strict).until(self.is_over);
         let unsettled = assumptions(self.module)
             .into_iter()
             .filter(|(_, statement)| strict.formula(statement, Moment::default()) != Ok(true))
@@ -393,7 +394,10 @@ impl Iterator for Instances<'_> {
                 continue;
             }
             match self.order.get(self.levels.len()).copied() {
-                None => return Some(self.found()),
+                // An assumption that was given up on may be false.
+                None => {
+                    return Some(self.found()).filter(|own| own.unsettled.is_empty() || !(self.is_over)());
+                }
                 Some(next) => {
                     let candidates = self.candidates(next).into_iter();
                     self.levels.push(Level { constant: next, candidates });

@@ -4,12 +4,11 @@
 //! initial predicate, each step is one of `[Next]_v`, and the predicate is false in the last state, all in the
 //! strict reading, in which `Nat` has no end. The evaluator knows nothing of plans and walks.
 
-use lang::typed::{Expr, ExprKind, FactKind, Module};
+use lang::typed::{Expr, ExprKind, FactKind};
 
 use super::{Predicate, Task, Trace};
 use crate::behaviour::Behaviour;
 use crate::evaluate::{Bounds, Evaluator, Moment, Stuck};
-use crate::instance::Instance;
 use crate::successors::{Stepper, Transition};
 use crate::value::State;
 
@@ -26,20 +25,30 @@ pub enum Confirmation {
 
 /// Asks about a trace that should violate a predicate.
 pub fn confirm(task: Task<'_>, behaviour: &Behaviour, trace: &Trace, predicate: &Predicate) -> Confirmation {
-    ask(task.steps.module(), task.instance, behaviour, trace, Some(predicate))
+    confirm_until(task, behaviour, trace, predicate, &|| false)
 }
 
-/// Asks about a trace, and about what should be false in its last state, if anything.
+/// The same; once `is_over`, what takes long stays open.
+pub fn confirm_until(
+    task: Task<'_>,
+    behaviour: &Behaviour,
+    trace: &Trace,
+    predicate: &Predicate,
+    is_over: &dyn Fn() -> bool,
+) -> Confirmation {
+    let evaluator = Evaluator::new(task.steps.module(), task.instance, Bounds::Strict).until(is_over);
+    ask(&evaluator, behaviour, trace, Some(predicate))
+}
+
+/// Asks a strict evaluator about a trace, and about what should be false in its last state, if anything.
 pub(super) fn ask(
-    module: &Module,
-    instance: &Instance,
+    evaluator: &Evaluator<'_>,
     behaviour: &Behaviour,
     trace: &Trace,
     predicate: Option<&Predicate>,
 ) -> Confirmation {
-    let evaluator = Evaluator::new(module, instance, Bounds::Strict);
     let mut questions: Vec<(&Expr, Moment<'_>, bool)> = Vec::new();
-    for fact in &module.facts {
+    for fact in &evaluator.module().facts {
         if matches!(fact.kind, FactKind::Assumption | FactKind::Axiom) {
             questions.push((&fact.statement, Moment::default(), true));
         }

@@ -90,6 +90,14 @@ fn of(value: &Value, permutation: &Permutation) -> Lanes {
                 hash.and(way.then(least).then(of(family.pattern(), permutation)))
             })
         }
+        Value::Sparse(own) => {
+            let pair = |at: &Value, value: &Value| {
+                Lanes::of(15, 0).then(of(at, permutation)).then(of(value, permutation))
+            };
+            own.exceptions()
+                .iter()
+                .fold(pair(&own.domain(), own.usual()), |hash, (at, value)| hash.and(pair(at, value)))
+        }
         Value::Function(entries) => {
             entries.iter().fold(Lanes::of(8, length(entries.len())), |hash, (argument, value)| {
                 hash.and(Lanes::of(9, 0).then(of(argument, permutation)).then(of(value, permutation)))

@@ -8,6 +8,7 @@ use super::confirm::ask;
 use super::fingerprint::fingerprint;
 use super::symmetry::Symmetry;
 use crate::behaviour::Behaviour;
+use crate::evaluate::{Bounds, Evaluator};
 use crate::evaluate::{Stuck, Why};
 use crate::instance::Instance;
 use crate::successors::{Stepper, Steps, Trouble};
@@ -72,12 +73,13 @@ pub fn is_reachable(
     for steps in 0..=depth {
         if let Some(idx) = seen.get_index_of(&wanted).and_then(|idx| u32::try_from(idx).ok()) {
             let found = trace(&stepper, &seen, &symmetry, idx);
-            let trouble = match ask(module, instance, behaviour, &found, None) {
-                Confirmation::Confirmed => return Reach::Reached { steps },
-                Confirmation::Open(stuck) => stuck,
-                // The step is one only if infinite sets end.
-                Confirmation::Denied(span) => Stuck { why: Why::Infinite, span },
-            };
+            let trouble =
+                match ask(&Evaluator::new(module, instance, Bounds::Strict), behaviour, &found, None) {
+                    Confirmation::Confirmed => return Reach::Reached { steps },
+                    Confirmation::Open(stuck) => stuck,
+                    // The step is one only if infinite sets end.
+                    Confirmation::Denied(span) => Stuck { why: Why::Infinite, span },
+                };
             return Reach::GaveUp { steps, states: seen.len(), trouble: Some(trouble.into()) };
         }
         if steps == depth {

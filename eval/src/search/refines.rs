@@ -24,8 +24,9 @@ pub fn violating_step(
 ) -> Option<Trace> {
     let behaviour = &refinement.behaviour;
     let steps = Steps::new(module, behaviour);
+    let is_over = || stop(0);
     let stepper = Stepper::new(&steps, instance);
-    let evaluator = Evaluator::new(module, instance, Bounds::Strict);
+    let evaluator = Evaluator::new(module, instance, Bounds::Strict).until(&is_over);
     let actions = behaviour.next.iter().map(|(action, _)| action);
     let formulas: Vec<&Expr> =
         behaviour.init.iter().chain(actions).chain(std::iter::once(&refinement.conclusion)).collect();
@@ -57,7 +58,7 @@ pub fn violating_step(
                 let transition = stepping(&stepper, &last, |after| violates(&last, after))?;
                 found.labels.push(steps.label(&transition));
                 found.states.push(transition.state);
-                let confirmed = ask(module, instance, behaviour, &found, None) == Confirmation::Confirmed;
+                let confirmed = ask(&evaluator, behaviour, &found, None) == Confirmation::Confirmed;
                 return confirmed.then_some(found);
             }
         }
@@ -67,15 +68,17 @@ pub fn violating_step(
 }
 
 /// A walk whose first state or last step is none that the conclusion of a refinement allows, confirmed in the same way.
+/// The first `n_known` states were looked at before.
 pub fn violating_walk(
     steps: &Steps<'_>,
     refinement: &Refinement,
-    (instance, swarm): (&Instance, &Swarm),
+    (instance, swarm, n_known): (&Instance, &Swarm, usize),
     is_over: &dyn Fn() -> bool,
 ) -> Option<Trace> {
     let module = steps.module();
-    let evaluator = Evaluator::new(module, instance, Bounds::Strict);
-    let position = swarm.states().enumerate().take_while(|_| !is_over()).position(|(position, state)| {
+    let evaluator = Evaluator::new(module, instance, Bounds::Strict).until(is_over);
+    let mut new = swarm.states().enumerate().skip(n_known).take_while(|_| !is_over());
+    let (position, _) = new.find(|&(position, state)| {
         let (view, moment) = match swarm.before(position) {
             Some(before) => (View::Step, Moment { now: Some(before), next: Some(state) }),
             None => (View::First, Moment { now: Some(state), next: None }),
@@ -83,5 +86,5 @@ pub fn violating_walk(
         evaluator.seen(&refinement.conclusion, view, moment) == Ok(false)
     })?;
     let found = swarm.trace(&Stepper::new(steps, instance), position)?;
-    (ask(module, instance, &refinement.behaviour, &found, None) == Confirmation::Confirmed).then_some(found)
+    (ask(&evaluator, &refinement.behaviour, &found, None) == Confirmation::Confirmed).then_some(found)
 }

@@ -45,6 +45,7 @@ impl Permutation {
             ),
             Value::Element(sort, element) => Value::Element(*sort, self.apply(*sort, *element)),
             Value::Set(items) => Value::set(items.iter().map(|item| self.of(item))),
+            Value::Sparse(own) => own.map(|value| self.of(value)).into(),
             Value::Function(entries) => {
                 Value::function(entries.iter().map(|(argument, value)| (self.of(argument), self.of(value))))
             }

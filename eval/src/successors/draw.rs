@@ -4,6 +4,7 @@
 //! Invariant: what is drawn is a member; that nothing is drawn says nothing.
 #![allow(clippy::wildcard_enum_match_arm, reason = "other sets are listed, or give nothing")]
 
+use lang::sort::Sort;
 use lang::typed::{Expr, ExprKind as K, LocalId, Time};
 
 use crate::dice::Dice;
@@ -61,6 +62,30 @@ impl Draw<'_, '_> {
                 Value::Whole(Infinite::Int) => self.number(*evaluator.instance().integers.start())?,
                 _ => return None,
             },
+        })
+    }
+
+    /// Some value of a sort, for a variable of which a step says nothing.
+    pub(super) fn anything(&self, sort: &Sort, depth: usize) -> Option<Value> {
+        let one = |of: &Sort| self.anything(of, depth.checked_sub(1)?);
+        let some = |of| (0..self.dice.below(ITEMS)).filter_map(move |_| one(of));
+        Some(match sort {
+            Sort::Bool => Value::Bool(self.dice.below(2) == 0),
+            Sort::Int => self.number(-1)?,
+            Sort::Str => Value::Str("anything".into()),
+            Sort::Uninterpreted(id) => {
+                let element = self.dice.below(self.evaluator.instance().sizes[*id] as usize);
+                Value::Element(*id, element.try_into().ok()?)
+            }
+            Sort::Set(of) => Value::set(some(of)),
+            Sort::Function(from, to) => Value::function(some(from).filter_map(|key| Some((key, one(to)?)))),
+            Sort::Tuple(parts) => Value::Tuple(parts.iter().map(one).collect::<Option<_>>()?),
+            Sort::Record(id) => {
+                let record = &self.evaluator.module().sorts.records[*id];
+                let shape = self.dice.below(record.shapes.len());
+                let fields = record.shapes.get(shape)?.iter().map(|at| one(&record.fields[*at].sort));
+                Value::Record(*id, shape, fields.collect::<Option<_>>()?)
+            }
         })
     }
 

@@ -32,6 +32,8 @@ const PATIENCE: u32 = 256;
 const MAX_TROUBLES: usize = 32;
 /// How often it draws from a set that cannot be listed.
 const DRAWS: usize = 12;
+/// How deep the parts of a value lie that is drawn for its sort alone.
+const MAX_NESTING: usize = 4;
 
 /// Steps through a behaviour on an instance.
 pub struct Stepper<'m> {
@@ -114,7 +116,7 @@ impl<'m> Stepper<'m> {
     /// The same, but once `is_over`, looking for states ends with [`Why::TooLarge`].
     #[must_use]
     pub fn until(self, is_over: &'m dyn Fn() -> bool) -> Self {
-        Self { is_over: Some(is_over), ..self }
+        Self { is_over: Some(is_over), evaluator: self.evaluator.until(is_over), ..self }
     }
 
     /// The behaviour.
@@ -410,7 +412,19 @@ impl Walker<'_, '_> {
                 }
             }
         }
-        (context.ending)(Ok(walk))
+        self.end(walk, context)
+    }
+
+    /// All is read. A variable of which nothing was said may be anything, and a random walk draws a value for it.
+    fn end<B>(&self, mut walk: Walk<'_>, context: &mut Context<'_, B>) -> ControlFlow<B> {
+        let drawn = self.dice.and_then(|dice| {
+            let variable = VariableId::from_index(walk.values.iter().position(Option::is_none)?);
+            let draw = Draw { evaluator: self.evaluator, moment: Moment::default(), dice };
+            Some((variable, draw.anything(&self.evaluator.module().variables[variable].sort, MAX_NESTING)?))
+        });
+        let Some((variable, value)) = drawn else { return (context.ending)(Ok(walk)) };
+        walk.assign(variable, value);
+        self.walk(walk, context)
     }
 
     /// Choices in the order in which they are tried.
@@ -547,6 +561,7 @@ impl Walker<'_, '_> {
             | Value::Str(_)
             | Value::Element(..)
             | Value::Function(_)
+            | Value::Sparse(_)
             | Value::Tuple(_)
             | Value::Record(..) => Err(Stuck { why: Why::Unspecified, span }),
         }

@@ -180,6 +180,7 @@ fn at<'v>(value: &'v Value, place: &[usize]) -> Option<&'v Value> {
         | Value::Set(_)
         | Value::Whole(_)
         | Value::Families(_)
+        | Value::Sparse(_)
         | Value::Function(_) => None,
     }
 }
@@ -201,6 +202,7 @@ fn with(value: &Value, place: &[usize], item: &Value) -> Value {
         | Value::Set(_)
         | Value::Whole(_)
         | Value::Families(_)
+        | Value::Sparse(_)
         | Value::Function(_) => value.clone(),
     }
 }

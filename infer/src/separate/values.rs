@@ -65,7 +65,8 @@ impl<'m> Values<'m> {
             | Value::Str(_)
             | Value::Element(..)
             | Value::Whole(_)
-            | Value::Families(_) => Vec::new(),
+            | Value::Families(_)
+            | Value::Sparse(_) => Vec::new(),
         };
         Val::from_index(self.all.insert_full(value.clone(), parts.into()).0)
     }

@@ -207,6 +207,7 @@ impl<'m> Flow<'m> {
             (K::BigUnion(_), &[sets]) => roles.part(sets, Part::Element),
             (K::Record(..) | K::Tuple(_) | K::Function(..) | K::Sequence(_), _) => {
                 let role = roles.made_of(places.into_iter().zip(parts.iter().copied()));
+                sequences.extend(matches!(e.kind, K::Sequence(_)).then_some(role));
                 records.extend(matches!(e.kind, K::Record(..)).then(|| (e.clone(), role)));
                 role
             }

@@ -39,7 +39,6 @@ pub enum Undrawn {
 }
 
 /// Draws the states of a module on an instance.
-#[derive(Debug)]
 pub struct Artist<'m> {
     module: &'m Module,
     names: &'m Names<'m>,
@@ -215,6 +214,7 @@ fn is_pictorial(value: &Value) -> bool {
         | Value::Str(_)
         | Value::Element(..)
         | Value::Whole(_)
-        | Value::Families(_) => false,
+        | Value::Families(_)
+        | Value::Sparse(_) => false,
     }
 }

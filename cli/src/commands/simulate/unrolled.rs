@@ -4,7 +4,7 @@ use eval::behaviour::Behaviour;
 use eval::instance::Choices;
 use eval::search::{Confirmation, End, Found, Limit, Task, Trace, confirm};
 use eval::successors::{ActionId, Stepper, Transition, formulas};
-use refute::{Behaviours, Bound, Ending, Run, Unrolled, unroll};
+use refute::{Behaviours, Bound, Ending, On, Run, Unrolled, unroll};
 
 /// What a solver says of a search.
 pub(super) struct Solved {
@@ -19,7 +19,7 @@ pub(super) fn search(task: Task<'_>, behaviour: &Behaviour, bound: &Bound<'_>) -
     let module = task.steps.module();
     let (init, next) = formulas(module, behaviour);
     let claims = task.predicates.iter().map(|predicate| predicate.formula.clone()).collect();
-    let behaviours = Behaviours { module, instance: task.instance, init, next, claims };
+    let behaviours = Behaviours { module, on: On::Instance(task.instance), init, next, claims };
     let mut best: Option<Replayed> = None;
     let unrolled = unroll(&behaviours, bound, &mut |run| {
         let Some(replayed) = replayed(task, run) else { return false };
