@@ -84,6 +84,13 @@ impl Explorer<'_> {
                 }
             }
         }
+        // Where all numbers are processes, states show nothing that could be listed.
+        let is_finite = |(_, own): &(usize, Instance)| {
+            !own.constants.iter().any(|it| matches!(it, Constant::Value(Value::Whole(_))))
+        };
+        if found.iter().any(is_finite) {
+            found.retain(is_finite);
+        }
         found.sort_by_key(|(fewer, _)| *fewer);
         match (found.first_mut(), trouble) {
             (Some((fewer, _)), _) => *fewer = 1,

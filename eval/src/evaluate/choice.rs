@@ -20,6 +20,17 @@ impl Run<'_> {
         if let ExprKind::Bool(false) = body.kind {
             return self.taken(&[], e);
         }
+        if let Some(arms) = self.arms(binder, body) {
+            let mut candidates = Vec::new();
+            for (guards, value) in arms {
+                if self.all(guards.into_iter(), Self::truth)? {
+                    candidates.push(self.value(value)?);
+                }
+            }
+            candidates.sort_unstable();
+            candidates.dedup();
+            return self.taken(&candidates, e);
+        }
         let mut beyond = None;
         let tried = match &binder.domain {
             Some(domain) => {
@@ -64,6 +75,21 @@ impl Run<'_> {
             return infinite(&candidates).ok_or(Stuck { why: Why::Unspecified, span: e.span });
         }
         self.taken(&candidates, e)
+    }
+
+    /// The guards and values of `CHOOSE x : (p /\ x = a) \/ (q /\ x = b)`, which is what a `CASE` means: nothing else can be
+    /// chosen, though the name has no set.
+    fn arms<'b>(&self, binder: &Binder, body: &'b Expr) -> Option<Vec<(Vec<&'b Expr>, &'b Expr)>> {
+        let (ExprKind::Or(cases), None) = (&body.kind, &binder.domain) else { return None };
+        let is_apart = |part: &&Expr| !self.evaluator.free_locals(part).contains(&binder.local);
+        let arm = |case: &'b Expr| {
+            let ExprKind::And(parts) = &case.kind else { return None };
+            let (guards, said): (Vec<&Expr>, Vec<&Expr>) = parts.iter().partition(is_apart);
+            let [said] = said[..] else { return None };
+            let ExprKind::Equal(name, value) = &said.kind else { return None };
+            (matches!(name.kind, ExprKind::Local(_)) && is_apart(&value)).then_some((guards, value))
+        };
+        cases.iter().map(arm).collect()
     }
 
     /// What is taken from candidates, which are ascending.
