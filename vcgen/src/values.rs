@@ -686,8 +686,8 @@ impl<'p> Values<'p> {
             }
             // This is true by its sort, so that all it says is that there is a value.
             ExprKind::Builtin(BuiltinSet::Int | BuiltinSet::String) if self.about == About::Lemma => {
-                Self { unbounded: self.unbounded.clone(), ..Self::of_next(self.program) }
-                    .add(element, true, out);
+                let (unbounded, of_unplaced) = (self.unbounded.clone(), self.of_unplaced.clone());
+                Self { of_unplaced, unbounded, ..Self::of_next(self.program) }.add(element, true, out);
             }
             _ => {
                 let is_param =
