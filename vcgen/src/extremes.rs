@@ -88,7 +88,9 @@ fn extreme(program: &Program, binder: &Binder, body: &Expr) -> Option<Extreme> {
 /// A greatest or least number, where rewriting has taken `\A x \in S` apart since `S` is an image or a union.
 fn rewritten(program: &Program, binder: &Binder, body: &Expr) -> Option<Extreme> {
     let (set, own) = (binder.domain.as_ref()?, program.named(binder.local));
+    // Of an empty set that is `TRUE`, as in what says that there is an element: it would suffice for itself without end.
     if own.sort != Sort::Int
+        || !expr::mentions_free(body, binder.local)
         || !matches!(
             set.kind,
             ExprKind::SetMap(..) | ExprKind::SetFilter(..) | ExprKind::Union(..) | ExprKind::Minus(..)
