@@ -140,12 +140,12 @@ impl Prover<'_> {
         strengthens: bool,
     ) -> Result<Run> {
         let mut wanted = theorems.to_vec();
+        let (mut sources, mut library) = (sources.clone(), self.front.library.clone());
+        for (name, _) in STANDARD {
+            add_standard(name, &mut sources, &mut library);
+        }
         loop {
-            let mut library = self.front.library.clone();
-            let (mut sources, root) = (sources.clone(), root.clone());
-            for (name, _) in STANDARD {
-                add_standard(name, &mut sources, &mut library);
-            }
+            let (sources, root, library) = (sources.clone(), root.clone(), library.clone());
             let (diagnostics, lost) = (Vec::new(), Lost::default());
             let beside = self.front.beside.clone();
             let loaded = Loaded { sources, root, library, diagnostics, lost, beside };

@@ -90,6 +90,12 @@ pub fn is_in(element: &Expr, set: &Expr) -> Expr {
     formula(ExprKind::In(element.clone(), set.clone()), element.span)
 }
 
+/// `DOMAIN f`, if it is a function.
+pub(crate) fn domain(function: &Expr) -> Option<Expr> {
+    let Sort::Function(from, _) = &function.sort else { return None };
+    Some(Expr::new(ExprKind::Domain(function.clone()), Sort::Set(from.clone()), function.span))
+}
+
 /// A quantified formula; its body itself if nothing is bound.
 pub fn quantifier(quantifier: Quantifier, binders: Vec<Binder>, body: Expr) -> Expr {
     if binders.is_empty() {

@@ -225,10 +225,10 @@ impl<'p> Values<'p> {
             ExprKind::Apply(operator, args, time) if !self.program.is_opaque(*operator) => {
                 self.add_claim(&self.program.unfold(*operator, args, *time), out);
             }
+            _ if matches!(self.about, About::Premises { .. }) => {}
             // Who says that two names stand for one text says nothing of its value.
             ExprKind::Equal(left, right) | ExprKind::Iff(left, right)
                 if alike(&self.unfolded(left), &self.unfolded(right)) => {}
-            _ if matches!(self.about, About::Premises { .. }) => {}
             _ => self.add(e, true, out),
         }
     }

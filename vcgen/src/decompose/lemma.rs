@@ -59,15 +59,14 @@ pub(crate) fn alternatives(
     let finite = over_finite_sets(program, formula);
     let sequential = over_sequences(program, formula);
     let is_plain = natural.is_some() || finite.is_some() || sequential.is_some();
-    let (natural, finite) =
-        if is_plain || program.recursive().next().is_none() || !mentions_recursion(program, formula) {
-            (natural, finite)
-        } else {
-            (inner::natural(program, formula), inner::finite(program, formula))
-        };
-    let inductive = natural.is_some() || finite.is_some() || sequential.is_some();
     // What a recursive operator applies itself to need not be one less, nor have one element less.
-    let is_recursive = inductive && mentions_recursion(program, formula);
+    let is_recursive = program.recursive().next().is_some() && mentions_recursion(program, formula);
+    let (natural, finite) = if is_recursive && !is_plain {
+        (inner::natural(program, formula), inner::finite(program, formula))
+    } else {
+        (natural, finite)
+    };
+    let inductive = natural.is_some() || finite.is_some() || sequential.is_some();
     if !(demanded && inductive) {
         let own = if is_plain { out.child(node, "direct", "without induction", fact.span) } else { node };
         let obligations = by_leaves(

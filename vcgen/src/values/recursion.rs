@@ -10,8 +10,8 @@ use lang::typed::{Binder, Expr, ExprKind, OperatorId, Quantifier, Time};
 
 use super::{About, Values};
 use crate::alpha::alike;
-use crate::decompose::descent::{domain, is_sequence};
-use crate::expr;
+use crate::decompose::descent::is_sequence;
+use crate::expr::{self, domain};
 use crate::obligation::{ObligationIdx, Source};
 use crate::program::Program;
 

@@ -9,7 +9,7 @@ use lang::typed::{Binder, Expr, ExprKind as K, LocalId, Quantifier};
 use super::measures::Measure;
 use super::{Definition, guard};
 use crate::alpha::alike;
-use crate::expr;
+use crate::expr::{self, domain};
 use crate::program::Program;
 
 /// What is known of the arguments of later calls.
@@ -73,12 +73,6 @@ fn given_anew(program: &Program, [own, first]: [&Expr; 2], values: &[&Expr]) -> 
         _ => None,
     });
     Some(expr::or(ways.chain([Some(expr::equal(own, first))]).collect::<Option<Vec<_>>>()?, own.span))
-}
-
-/// `DOMAIN f`, if it is a function.
-pub(crate) fn domain(function: &Expr) -> Option<Expr> {
-    let Sort::Function(from, _) = &function.sort else { return None };
-    Some(Expr::new(K::Domain(function.clone()), Sort::Set(from.clone()), function.span))
 }
 
 /// A name for the arguments of a function, and its value there.
