@@ -158,12 +158,17 @@ fn specs_get_invariants_again() {
 
 #[test]
 fn broken_specs_get_behaviours() {
-    const VIOLATED: [&str; 8] = [
+    const VIOLATED: [&str; 11] = [
         // A solver has to choose its constants.
         "byzantine_vote_twice",
+        // The abstract step takes one of all sequences.
+        "chain_without_history",
         // `CHOOSE` has to take another set than the least.
         "multipaxos_bound_strict",
         "paxos_any_value",
+        // It takes three ballots.
+        "paxos_lowest_vote",
+        "paxos_none_is_a_value",
         "refinement_guard_missing",
         "refinement_node_decides_twice",
         "refinement_starts_decided",

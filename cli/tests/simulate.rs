@@ -378,7 +378,7 @@ fn an_assumption_without_an_instance_is_named() {
 EXTENDS Integers
 CONSTANTS Client, leader
 ASSUME Some == Client # {}
-ASSUME Leaders == leader \in [Int -> Client]
+ASSUME Leaders == leader \in [Int -> Client] /\ leader[0] # leader[1]
 VARIABLE x
 Spec == x \in Client /\ [][FALSE]_x
 THEOREM Spec => [](x \in Client)

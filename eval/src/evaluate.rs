@@ -17,6 +17,7 @@ mod fragment;
 mod integers;
 mod lazy;
 mod members;
+mod narrow;
 mod sets;
 mod sizes;
 mod terms;
@@ -511,14 +512,18 @@ impl<'e> Run<'e> {
         vals: impl IntoIterator<Item = Val>,
         evaluate: impl FnOnce(&mut Self) -> R,
     ) -> R {
-        let mut before: Vec<(LocalId, Option<Val>)> = Vec::with_capacity(closure.captured.len() + 1);
-        for (local, val) in &closure.captured {
-            before.push((*local, self.bind(*local, val.clone())));
-        }
-        for (local, val) in closure.locals.iter().zip(vals) {
-            before.push((*local, self.bind(*local, val)));
-        }
-        let result = stacker::maybe_grow(RED_ZONE, MORE_STACK, || self.shifted(closure.shifted, evaluate));
+        let names = closure.captured.iter().cloned().chain(closure.locals.iter().copied().zip(vals));
+        self.with(names, |this| this.shifted(closure.shifted, evaluate))
+    }
+
+    /// Evaluates while names stand for values.
+    fn with<R>(
+        &mut self,
+        names: impl IntoIterator<Item = (LocalId, Val)>,
+        evaluate: impl FnOnce(&mut Self) -> R,
+    ) -> R {
+        let before: Vec<_> = names.into_iter().map(|(local, val)| (local, self.bind(local, val))).collect();
+        let result = stacker::maybe_grow(RED_ZONE, MORE_STACK, || evaluate(self));
         for (local, before) in before.into_iter().rev() {
             self.unbind(local, before);
         }

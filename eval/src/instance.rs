@@ -16,7 +16,7 @@ use lang::typed::ConstantId;
 
 use crate::value::Value;
 
-pub use drawn::drawn;
+pub use drawn::{SUPPLY, drawn, roomy};
 pub use enumerate::{Found, Sizes, instances, instances_until};
 
 /// A finite instance of a module.

@@ -12,6 +12,7 @@
 mod breadth;
 mod confirm;
 mod fingerprint;
+mod novelty;
 mod predicates;
 mod reach;
 mod refines;

@@ -49,6 +49,21 @@ fn check(table: &[(&str, &str)]) {
 }
 
 #[test]
+fn a_formula_leaves_few_of_infinitely_many_values() {
+    check(&[
+        (r"\E l \in Seq(Nat) : {<<>>, <<9, 9, 9, 9>>} = {<<>>} \cup {l}", "TRUE"),
+        (r"\E l \in Seq(Nat) : {<<1>>, <<2, 3>>} = {<<>>} \cup {l}", "FALSE"),
+        (r"\E l \in Seq(Nat) : l = <<-1>>", "FALSE"),
+        (r"\A l \in Seq(Nat) : (\E k \in {<<1>>, <<2, 3>>} : k = l) => Len(l) < 3", "TRUE"),
+        (r"\A l \in Seq(Nat) : l = <<1>> \/ l \in {<<9, 9, 9, 9>>} => Len(l) < 3", "FALSE"),
+        (r"\A l \in Seq(Nat) : l = <<1>> \/ Len(l) = 9 => Len(l) < 3", "infinite"),
+        (r"\A l \in Seq(Nat) : l # <<1>> => Len(l) < 9", "infinite"),
+        (r"\E l \in Seq(Nat) : l = SubSeq(l, 1, Len(l)) /\ Len(l) = 9", "infinite"),
+        (r"\E l, k \in Seq({1}) : l = k /\ Len(k) = 9", "infinite"),
+    ]);
+}
+
+#[test]
 fn logic() {
     check(&[
         ("TRUE", "TRUE"),

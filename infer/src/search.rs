@@ -230,19 +230,19 @@ impl Search<'_> {
             Claims { init: &protocol.init, of_states: claims, of_steps: &protocol.refined },
             step,
         );
-        // A failing proof is slow, so it is not tried where a step breaks the claims and the module has nothing to add.
         let is_inductive = chooser.claims().all(|claim| chooser.breach(claim, &[]).is_none());
-        if (is_inductive || protocol.leaves_out_some(module))
-            && let Some(found) = self.as_it_is(if is_inductive { Effort::Full } else { Effort::Brief })?
-        {
-            return Ok(found);
-        }
-        // No conjunct is missing then, but an assumption.
+        // No conjunct is missing then, but perhaps an assumption.
         let is_asked = is_inductive && !explorer.options.is_tried;
         if is_asked
             && let Some(violation) = explorer.where_alike(explorer.options.time / SHARE_FOR_VIOLATIONS)
         {
             return Ok(Found::Violation(violation));
+        }
+        // A failing proof is slow, so it is not tried where a step breaks the claims and the module has nothing to add.
+        if (is_inductive || protocol.leaves_out_some(module))
+            && let Some(found) = self.as_it_is(if is_inductive { Effort::Full } else { Effort::Brief })?
+        {
+            return Ok(found);
         }
         self.stages(
             Bench { prover, explorer, tell, vocabulary, typing, claims, worlds, circuit, chooser, best },

@@ -2,10 +2,13 @@
 //!
 //! Invariant: the strict evaluator has confirmed each step of what is given out.
 
+mod far;
+
+use std::ops::RangeInclusive;
 use std::time::{Duration, Instant};
 
 use eval::behaviour::Refinement;
-use eval::instance::{Instance, drawn};
+use eval::instance::Instance;
 use eval::search::symmetry::Symmetry;
 use eval::search::{
     Confirmation, End, Limit, Limits, Swarm, Task, Trace, confirm_until, search, violating_step,
@@ -21,24 +24,15 @@ use crate::answer::Violation;
 use crate::protocol::Protocol;
 use crate::states::Explorer;
 
-/// How many states walks meet for a first look, and in each round of a long search.
+/// How many states walks meet for a first look.
 const FEW_STATES: usize = 50;
-const MANY_STATES: usize = 20_000;
-/// How many random instances a turn looks at, and for how long in the first one.
-const N_DRAWN: u32 = 16;
-const GLANCE: Duration = Duration::from_millis(60);
-/// The sizes at which a solver chooses the constants.
-static SIZES: [Size; 3] = [
-    Size { elements: 1, few: 1, highest: 1, slots: 8, inner_slots: 2 },
-    Size { elements: 2, few: 3, highest: 2, slots: 8, inner_slots: 2 },
-    Size { elements: 3, few: 2, highest: 3, slots: 8, inner_slots: 2 },
-];
+/// The smallest instances, and how far a solver looks on them for what constants that are alike do.
+const SMALLEST: Size = Size { elements: 1, few: 1, highest: 1, slots: 8, inner_slots: 2 };
+const FEW_STEPS: usize = 8;
 /// How long the evaluator may take to confirm a behaviour: of assumptions about infinite sets it may never be sure.
 const CONFIRMING: Duration = Duration::from_secs(3);
 /// How long a shorter behaviour is looked for than one that a walk took.
 const SHORTENING: Duration = Duration::from_secs(1);
-/// How many steps the solver is asked about.
-const MAX_DEPTH: usize = 30;
 
 /// What came of a search for a violation.
 #[derive(Debug)]
@@ -50,51 +44,29 @@ pub(crate) enum Searched {
 }
 
 impl Explorer<'_> {
-    /// Looks far from the initial states, until the search ends, in turns of which each is longer. Walks take random
-    /// instances and the `natural` one; a solver takes that, and finds constants that no list has among its first.
-    pub(crate) fn far_violation(&self, natural: Option<&Instance>) -> Option<Box<Violation>> {
-        let mut seeds = (1..).map(|number| self.options.seed.wrapping_add(number));
-        let asked = SIZES.iter().map(On::Size).chain(natural.map(On::Instance));
-        let mut asked: Vec<(On<'_>, usize)> = asked.map(|on| (on, 0)).collect();
-        (1..).take_while(|_| !self.stop.is_set()).find_map(|turn| {
-            let short = GLANCE * turn * turn;
-            let long = short * N_DRAWN / 4;
-            let on_drawn = |seed| {
-                let until = Instant::now() + short;
-                let instance = drawn(self.module, seed, &|| self.is_past(until));
-                self.on_walks(&instance.filter(|own| own.keeps_apart(self.module))?, seed, MANY_STATES, short)
-            };
-            let found = seeds.by_ref().take(N_DRAWN as usize).find_map(on_drawn);
-            found
-                .or_else(|| self.on_walks(natural?, seeds.next()?, MANY_STATES, long))
-                .or_else(|| asked.iter_mut().find_map(|(on, depth)| self.unrolled(*on, depth, long)))
-        })
-    }
-
     /// A violation where constants are alike that look as if they were apart, such as `None` and a value.
     pub(crate) fn where_alike(&self, time: Duration) -> Option<Box<Violation>> {
         let protocol =
             &Protocol { unsaid: Some(not(self.protocol.unsaid.as_ref()?)), ..self.protocol.clone() };
-        Explorer { protocol, ..*self }.unrolled(On::Size(&SIZES[0]), &mut 0, time)
+        Explorer { protocol, ..*self }.unrolled(On::Size(&SMALLEST), &mut (0..=FEW_STEPS), time)
     }
 
     /// A violation that walks to so many states meet in this time.
     fn on_walks(
         &self,
         instance: &Instance,
-        seed: u64,
+        swarm: &mut Swarm,
         n_states: usize,
         time: Duration,
     ) -> Option<Box<Violation>> {
         let until = Instant::now() + time;
-        let mut swarm = Swarm::new(Vec::new(), seed);
         while swarm.states().len() < n_states && !swarm.is_spent() && !self.is_past(until) {
             let n_known = swarm.states().len();
-            if let Some((state, claim)) = self.walk_until(instance, &mut swarm, n_known + 1, until) {
-                return self.walked_into(instance, &swarm, state, claim);
+            if let Some((state, claim)) = self.walk_until(instance, swarm, n_known + 1, until) {
+                return self.walked_into(instance, swarm, state, claim);
             }
             for refinement in &self.protocol.refinements {
-                let walks = (instance, &swarm, n_known);
+                let walks = (instance, &*swarm, n_known);
                 if let Some(trace) = violating_walk(self.steps, refinement, walks, &|| self.is_past(until)) {
                     return Some(self.not_refining(refinement, instance, trace));
                 }
@@ -103,17 +75,21 @@ impl Explorer<'_> {
         None
     }
 
-    /// A violation after `depth` steps or more, as a solver finds it; `depth` becomes the first that is not searched.
-    fn unrolled(&self, on: On<'_>, depth: &mut usize, time: Duration) -> Option<Box<Violation>> {
+    /// A violation after so many steps, as a solver finds it; the `depths` that are left are worth more time.
+    fn unrolled(
+        &self,
+        on: On<'_>,
+        depths: &mut RangeInclusive<usize>,
+        time: Duration,
+    ) -> Option<Box<Violation>> {
         let Protocol { init, next, claims, unsaid, .. } = self.protocol;
-        if claims.is_empty() || *depth > MAX_DEPTH || self.stop.is_set() {
+        if claims.is_empty() || depths.is_empty() || self.stop.is_set() {
             return None;
         }
         let claims = claims.iter().map(|claim| claim.formula.clone()).collect();
         let init = and(unsaid.iter().chain([init]).cloned(), init.span);
         let behaviours = Behaviours { module: self.module, on, init, next: next.clone(), claims };
-        let bound =
-            Bound { depths: *depth..=MAX_DEPTH, deadline: Instant::now() + time, stop: self.stop.flag() };
+        let bound = Bound { depths: depths.clone(), deadline: Instant::now() + time, stop: self.stop.flag() };
         let mut found = None;
         let unrolled = unroll(&behaviours, &bound, &mut |run| {
             let trace = Trace::through(&Stepper::new(self.steps, &run.instance), run.states.clone());
@@ -124,8 +100,8 @@ impl Explorer<'_> {
             true
         });
         // More time would not help what ended otherwise.
-        let next = unrolled.searched.map_or(*depth, |searched| searched + 1);
-        *depth = if unrolled.end == Ending::Stopped { next } else { MAX_DEPTH + 1 };
+        let next = unrolled.searched.map_or(*depths.start(), |searched| searched + 1);
+        *depths = if unrolled.end == Ending::Stopped { next } else { usize::MAX }..=*depths.end();
         found
     }
 
@@ -174,7 +150,7 @@ impl Explorer<'_> {
                 return Searched::Violated(self.not_refining(refinement, instance, trace));
             }
         }
-        self.on_walks(instance, self.options.seed, FEW_STATES, time)
+        self.on_walks(instance, &mut Swarm::new(Vec::new(), self.options.seed), FEW_STATES, time)
             .map_or(Searched::Some, Searched::Violated)
     }
 

@@ -162,6 +162,12 @@ fn partial(out: &mut String, answer: &Answer, found: &Partial) {
         breach(out, &answer.module, need);
         out.push('\n');
     }
+    if found.breach.is_none() && found.open.is_empty() && found.dead.is_empty() {
+        let _ = writeln!(
+            out,
+            "`paxprove prove` says which conditions fail, and looks for a counterexample to each\n"
+        );
+    }
     if let Some(name) = &found.endless {
         let _ = writeln!(
             out,

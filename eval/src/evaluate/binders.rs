@@ -1,7 +1,7 @@
 //! Quantifiers.
 //!
 //! Invariant: a quantifier over a set that was not tried as a whole is settled by a witness or counterwitness,
-//! or by what `integers` says of the integers that were not tried.
+//! or by what `integers` and `narrow` say of the members that were not tried.
 
 use std::rc::Rc;
 
@@ -102,7 +102,7 @@ impl Run<'_> {
             base = inner;
         }
         let tried = match base {
-            Domain::Set(set) => match self.tried_for(e, all, body, set, *sort == Sort::Int) {
+            Domain::Set(set) => match self.tried_for(e, all, (body, decided), set, *sort == Sort::Int) {
                 Ok(tried) => tried,
                 Err(reason) => {
                     open.get_or_insert(reason);
@@ -207,7 +207,7 @@ impl Run<'_> {
         &mut self,
         e: &Expr,
         binders: &[Binder],
-        body: &Expr,
+        (body, decided): (&Expr, bool),
         set: &Val,
         of_integers: bool,
     ) -> Result<Tried, Stuck> {
@@ -217,6 +217,13 @@ impl Run<'_> {
         {
             let list = self.between(set, low, high, e.span)?;
             return Ok(Tried { list, missing: None });
+        }
+        if !of_integers
+            && matches!(set, Val::Lazy(_))
+            && self.is_finite(set, e.span) == Ok(Some(false))
+            && let Some(few) = self.narrowed(binders, set, body, decided)
+        {
+            return Ok(Tried { list: List::Vec(few), missing: None });
         }
         self.tried(set, e.span)
     }

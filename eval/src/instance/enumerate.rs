@@ -17,7 +17,7 @@ use lang::typed::{ConstantId, Expr, ExprKind, FactKind, Module, apart};
 use super::candidates::Material;
 use super::{Choices, Constant, Instance};
 use crate::evaluate::{Bounds, Evaluator, Moment};
-use crate::value::Value;
+use crate::value::{Sparse, Value};
 
 /// How large instances are.
 #[derive(Clone, Debug, PartialEq)]
@@ -288,6 +288,13 @@ impl<'m> Instances<'m> {
     fn values_by_definition(&self, constant: ConstantId) -> Option<Vec<Value>> {
         let (definition, is_equal) = self.defined.get(&constant)?;
         let evaluator = Evaluator::new(self.module, &self.draft, Bounds::Strict).until(self.is_over);
+        // Of the functions on all numbers, those that have one value.
+        if let (ExprKind::FunctionSet(from, to), false) = (&definition.kind, is_equal)
+            && let [Ok(Value::Whole(all)), Ok(Value::Set(values))] =
+                [from, to].map(|set| evaluator.value(set, Moment::default()))
+        {
+            return Some(values.iter().map(|value| Sparse::constant(all, value.clone()).into()).collect());
+        }
         let value = evaluator.value(definition, Moment::default()).ok()?;
         match (is_equal, value) {
             (true, value) => Some(vec![value]),
@@ -497,7 +504,7 @@ fn constants_in(module: &Module, expr: &Expr) -> BTreeSet<ConstantId> {
 }
 
 /// Every expression of a module.
-fn all_expressions(module: &Module) -> impl Iterator<Item = &Expr> {
+pub(super) fn all_expressions(module: &Module) -> impl Iterator<Item = &Expr> {
     let bodies = module.operators.iter().map(|operator| &operator.body);
     let mut todo: Vec<&Expr> = bodies.chain(module.facts.iter().map(|fact| &fact.statement)).collect();
     std::iter::from_fn(move || {

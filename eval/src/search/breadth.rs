@@ -219,7 +219,8 @@ impl Level<'_> {
     fn work(&self, job: &AtomicUsize, is_over: &AtomicBool, send: &mpsc::Sender<Message>) {
         let is_enough = || is_over.load(Ordering::Relaxed) || (self.limits.stop)().is_some();
         let stepper = Stepper::new(self.task.steps, self.task.instance).until(&is_enough);
-        let strict = Evaluator::new(self.task.steps.module(), self.task.instance, Bounds::Strict);
+        let strict =
+            Evaluator::new(self.task.steps.module(), self.task.instance, Bounds::Strict).until(&is_enough);
         while !is_over.load(Ordering::Relaxed) {
             let number = job.fetch_add(1, Ordering::Relaxed);
             let states = self.frontier.iter().skip(number * JOB).take(JOB);

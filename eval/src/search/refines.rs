@@ -25,7 +25,7 @@ pub fn violating_step(
     let behaviour = &refinement.behaviour;
     let steps = Steps::new(module, behaviour);
     let is_over = || stop(0);
-    let stepper = Stepper::new(&steps, instance);
+    let stepper = Stepper::new(&steps, instance).until(&is_over);
     let evaluator = Evaluator::new(module, instance, Bounds::Strict).until(&is_over);
     let actions = behaviour.next.iter().map(|(action, _)| action);
     let formulas: Vec<&Expr> =

@@ -9,6 +9,7 @@ use indexmap::IndexMap;
 use lang::ids::Id;
 
 use super::Trace;
+use super::novelty::Novelty;
 use crate::dice::Dice;
 use crate::hash::FastHash;
 use crate::successors::{Stepper, Transition, Trouble};
@@ -17,6 +18,8 @@ use crate::value::State;
 /// How many steps a walk takes at most, and how far it may get from a first state.
 const WALK: usize = 40;
 const MAX_DEPTH: usize = 80;
+/// How many a curious one takes.
+const SHORT_WALK: usize = 8;
 /// A walk takes a step of an action once in so many times that it is offered.
 const RELUCTANCE: [usize; 5] = [1, 1, 2, 8, 32];
 /// After so many steps that were offered, the least unwelcome one is taken.
@@ -39,6 +42,8 @@ pub struct Swarm {
     after: IndexMap<usize, Vec<usize>>,
     /// Where walks begin, if not in initial states.
     starts: Vec<State>,
+    /// What is rare, if walks are to look for that.
+    novelty: Option<Novelty>,
     dice: Dice,
     n_in_vain: usize,
     /// Why a walk could not go on, if one could not.
@@ -49,7 +54,12 @@ impl Swarm {
     /// Walks from these states; without any, from initial states.
     pub fn new(starts: Vec<State>, seed: u64) -> Self {
         let (states, after) = Default::default();
-        Self { states, after, starts, dice: Dice::new(seed), n_in_vain: 0, trouble: None }
+        Self { states, after, starts, novelty: None, dice: Dice::new(seed), n_in_vain: 0, trouble: None }
+    }
+
+    /// Short walks that go on from states in which something rare has happened: for those who look for a mistake.
+    pub fn curious(seed: u64) -> Self {
+        Self { novelty: Some(Novelty::default()), ..Self::new(Vec::new(), seed) }
     }
 
     /// The states, in the order in which they were met.
@@ -99,16 +109,19 @@ impl Swarm {
         let Some(mut at) = self.start(stepper)? else { return Ok(()) };
         let actions = stepper.steps().actions.iter();
         let reluctance: Vec<usize> = actions.map(|_| RELUCTANCE[self.dice.below(RELUCTANCE.len())]).collect();
-        for _ in 0..WALK {
+        for _ in 0..if self.novelty.is_some() { SHORT_WALK } else { WALK } {
             let depth = self.states[at].depth + 1;
             if depth > MAX_DEPTH || is_over() {
                 break;
             }
             let Some(step) = self.step(stepper, &self.states.keys()[at], &reluctance)? else { break };
-            let n_before = self.states.len();
+            let (n_before, from) = (self.states.len(), at);
             at = self.note(step.state, Origin { parent: Some(at), depth });
             if at == n_before {
                 self.after.entry(step.action.index()).or_default().push(at);
+                if let Some(novelty) = &mut self.novelty {
+                    novelty.note((&self.states.keys()[from], &self.states.keys()[at]), at, depth);
+                }
             }
         }
         Ok(())
@@ -116,6 +129,12 @@ impl Swarm {
 
     /// Every other walk goes on from a state after some action, a rare one as often as any.
     fn start(&mut self, stepper: &Stepper<'_>) -> Result<Option<usize>, Trouble> {
+        if let Some(novelty) = &mut self.novelty
+            && self.dice.below(4) != 0
+            && let Some(rare) = novelty.rare(&self.dice)
+        {
+            return Ok(Some(rare));
+        }
         if self.dice.below(2) == 0
             && let Some((_, states)) = self.after.get_index(self.dice.below(self.after.len()))
         {

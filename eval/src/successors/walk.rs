@@ -3,6 +3,8 @@
 //! A walk holds what is still to be read (`todo`), what waits for a variable to get its value (`waiting`), and the
 //! values given so far. A choice forks the walk. A walk ends with a state when nothing is left to be read.
 
+mod ahead;
+
 use std::cell::Cell;
 use std::collections::BTreeSet;
 use std::ops::{ControlFlow, RangeInclusive};
@@ -11,7 +13,7 @@ use std::sync::Arc;
 use lang::ids::{Id, IdVec};
 use lang::sort::Sort;
 use lang::source::Span;
-use lang::typed::{Expr, LocalId, Time, VariableId};
+use lang::typed::{Expr, ExprKind, LocalId, Time, VariableId};
 
 use super::draw::Draw;
 use super::plan::{ActionId, Range, Step, Term};
@@ -27,6 +29,9 @@ const MAX_INTEGERS: i64 = 1 << 16;
 
 /// How many steps of a walk are taken between two questions whether that is enough.
 const PATIENCE: u32 = 256;
+
+/// So many values of a name are tried sooner than guards are asked whether any will do.
+const FEW: usize = 4;
 
 /// How many ways without a value a random step passes over.
 const MAX_TROUBLES: usize = 32;
@@ -365,24 +370,14 @@ impl Walker<'_, '_> {
                         Err(stuck) => return self.doomed(walk, stuck, context),
                     }
                 }
-                Step::Call(args, body) => {
-                    let mut inner = env.clone();
-                    for (param, arg) in args {
-                        // An argument without a value matters only where the body reads it.
-                        inner = match self.plain(arg, &env, context) {
-                            Ok(value) => inner.with(*param, value),
-                            Err(_) => inner.without(*param),
-                        };
-                    }
-                    walk.todo.push((body, inner));
-                }
+                Step::Call(args, body) => walk.todo.push((body, self.called(args, &env, context))),
                 Step::Named(action, body) => {
                     walk.action = *action;
                     walk.at = env.clone();
                     walk.todo.push((body, env));
                 }
                 Step::Forall(ranges, body) => {
-                    let ways = match self.bindings(ranges, &env, &walk, context) {
+                    let ways = match self.bindings(ranges, None, &env, &walk, context) {
                         Ok(Bindings { ways, is_all: true }) => ways,
                         Ok(_) => return self.doomed(walk, endless(ranges, context), context),
                         Err(stuck) => return self.doomed(walk, stuck, context),
@@ -390,7 +385,7 @@ impl Walker<'_, '_> {
                     walk.todo.extend(ways.into_iter().rev().map(|(env, _)| (&**body, env)));
                 }
                 Step::Exists(ranges, body) => {
-                    let mut bindings = match self.bindings(ranges, &env, &walk, context) {
+                    let mut bindings = match self.bindings(ranges, Some(body), &env, &walk, context) {
                         Ok(bindings) => bindings,
                         Err(stuck) => return self.doomed(walk, stuck, context),
                     };
@@ -502,9 +497,17 @@ impl Walker<'_, '_> {
         self.evaluator.value_with(expr, &env.names(), moment(context, partial.as_ref()))
     }
 
-    /// The value of an argument, which reads nothing that is to be assigned.
-    fn plain<B>(&self, arg: &Expr, env: &Env, context: &Context<'_, B>) -> Result<Value, Stuck> {
-        self.evaluator.value_with(arg, &env.names(), moment(context, None))
+    /// The names in the body of an operator. Arguments read nothing that is to be assigned, and one without a value
+    /// matters only where the body reads it.
+    fn called<B>(&self, args: &[(LocalId, Expr)], env: &Env, context: &Context<'_, B>) -> Env {
+        args.iter().fold(env.clone(), |inner, (param, arg)| {
+            let value = if let ExprKind::Local(name) = arg.kind {
+                env.get(name).cloned()
+            } else {
+                self.evaluator.value_with(arg, &env.names(), moment(context, None)).ok()
+            };
+            value.map_or_else(|| inner.without(*param), |value| inner.with(*param, value))
+        })
     }
 
     /// The elements of a set; a random walk does with some, where they cannot be listed.
@@ -575,22 +578,30 @@ impl Walker<'_, '_> {
         Ok(Items { values: range.map(Value::Int).collect(), is_all })
     }
 
-    /// The ways to bind these names.
+    /// The ways to bind these names, without some in which a step that is `wanted` cannot be taken.
     fn bindings<B>(
         &self,
         ranges: &[Range],
+        wanted: Option<&Step>,
         env: &Env,
         walk: &Walk<'_>,
         context: &Context<'_, B>,
     ) -> Result<Bindings, Stuck> {
         let mut ways = vec![(env.clone(), Vec::new())];
         let mut is_all = true;
-        for range in ranges {
+        for (position, range) in ranges.iter().enumerate() {
             let items = match &range.domain {
                 Some(domain) => self.items(domain, env, walk, context)?,
                 None => self.sort(range)?,
             };
             is_all &= items.is_all;
+            if let Some(step) = wanted
+                && (items.values.len() > FEW || position + 1 < ranges.len())
+            {
+                ways.retain(|(env, _)| {
+                    env.iter().next().is_none() || !self.rules_out(&ranges[position..], step, env, context)
+                });
+            }
             let mut longer = Vec::with_capacity(ways.len() * items.values.len());
             for (env, taken) in ways {
                 for item in items.values.iter() {

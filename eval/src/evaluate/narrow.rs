@@ -1,0 +1,109 @@
+//! Of infinitely many values a formula may leave few: `\E l \in Seq(S) : logs' = logs \cup {l}` is about members of `logs'`.
+//!
+//! Soundness: at every value that is not listed the formula does not decide its quantifier. The quantifier's names stand
+//! for nothing meanwhile, so that what has a value has it whatever they are.
+#![allow(clippy::wildcard_enum_match_arm, reason = "other forms leave any value possible")]
+
+use lang::typed::{Binder, Expr, ExprKind as K, LocalId, Quantifier, Time};
+
+use super::lazy::Val;
+use super::tried::all_of;
+use super::{Run, Stuck, Why};
+use crate::value::Value;
+
+impl Run<'_> {
+    /// The members of its `set` that the first of these names may be where `body` is `decided`, if that says so.
+    pub(super) fn narrowed(
+        &mut self,
+        binders: &[Binder],
+        set: &Val,
+        body: &Expr,
+        decided: bool,
+    ) -> Option<Vec<Value>> {
+        let unknown =
+            |binder: &Binder| (binder.local, Val::Open(Stuck { why: Why::Infinite, span: body.span }));
+        let name = binders.first()?.local;
+        let mut possible =
+            self.with(binders.iter().map(unknown), |this| this.possible(name, body, decided))?;
+        possible.sort_unstable();
+        possible.dedup();
+        let mut members = Vec::new();
+        for value in possible {
+            if self.is_member(&Val::Is(value.clone()), set, body.span).ok()? {
+                members.push(value);
+            }
+        }
+        Some(members)
+    }
+
+    /// Values among which a name is wherever a formula has this truth value.
+    fn possible(&mut self, name: LocalId, formula: &Expr, truth: bool) -> Option<Vec<Value>> {
+        self.step(formula.span).ok()?;
+        if !self.evaluator.free_locals(formula).contains(&name) {
+            return None;
+        }
+        match (&formula.kind, truth) {
+            (K::Not(inner), _) => self.possible(name, inner, !truth),
+            (K::And(items), true) | (K::Or(items), false) => {
+                items.iter().find_map(|item| self.possible(name, item, truth))
+            }
+            (K::Or(items), true) | (K::And(items), false) => {
+                let each: Option<Vec<_>> =
+                    items.iter().map(|item| self.possible(name, item, truth)).collect();
+                Some(each?.concat())
+            }
+            (K::Implies(premise, _), false) => self.possible(name, premise, true),
+            (K::In(element, set), true) if is_name(element, name) => self.all_members(set),
+            (K::Equal(left, right), true) => {
+                [(left, right), (right, left)].into_iter().find_map(|(own, other)| {
+                    if is_name(own, name) {
+                        return Some(vec![self.value(other).ok()?]);
+                    }
+                    lists(own, name).then(|| self.all_members(other))?
+                })
+            }
+            (K::Quantifier(Quantifier::Exists, binders, body), true) => self.for_some(name, binders, body),
+            (K::Apply(operator, args, Time::Now), _) if !self.module.operators[*operator].recursive => {
+                let definition = &self.module.operators[*operator];
+                let param = definition.params[args.iter().position(|arg| is_name(arg, name))?];
+                let vals: Vec<Val> =
+                    args.iter().map(|arg| self.eval(arg).unwrap_or_else(Val::Open)).collect();
+                self.with(definition.params.iter().copied().zip(vals), |this| {
+                    this.possible(param, &definition.body, truth)
+                })
+            }
+            _ => None,
+        }
+    }
+
+    /// The same where a formula is true for some values of other names; of an infinite set that is any value.
+    fn for_some(&mut self, name: LocalId, others: &[Binder], body: &Expr) -> Option<Vec<Value>> {
+        let Some((first, rest)) = others.split_first() else { return self.possible(name, body, true) };
+        let vals = match first.domain.as_ref().and_then(|set| self.all_members(set)) {
+            Some(members) => members.into_iter().map(Val::Is).collect(),
+            None => vec![Val::Open(Stuck { why: Why::Infinite, span: body.span })],
+        };
+        let each = vals
+            .into_iter()
+            .map(|val| self.with([(first.local, val)], |this| this.for_some(name, rest, body)));
+        Some(each.collect::<Option<Vec<_>>>()?.concat())
+    }
+
+    fn all_members(&mut self, set: &Expr) -> Option<Vec<Value>> {
+        let val = self.eval(set).ok()?;
+        Some(all_of(&self.members(&val, set.span).ok()?))
+    }
+}
+
+fn is_name(e: &Expr, name: LocalId) -> bool {
+    matches!(e.kind, K::Local(own) if own == name)
+}
+
+/// Whether a set has a name as a member by its form.
+fn lists(set: &Expr, name: LocalId) -> bool {
+    match &set.kind {
+        K::SetEnum(items) => items.iter().any(|item| is_name(item, name)),
+        K::Union(left, right) => lists(left, name) || lists(right, name),
+        _ => false,
+    }
+}

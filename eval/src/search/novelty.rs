@@ -1,0 +1,117 @@
+//! Which states have something that few others have, so that it is worth going on from them.
+//!
+//! A state is taken for a set of facts: this message is sent, that process has this value. What is counted are pairs of
+//! facts, up to the names of elements (Lipovetzky and Geffner, *Width and serialization of classical planning problems*,
+//! 2012). Two votes for different values are such a pair: walks seldom come there, and mistakes lie a few steps beyond.
+//!
+//! Invariant: this only says where to look. Two pairs may be taken for one.
+
+use std::hash::{BuildHasher, Hash};
+
+use indexmap::IndexMap;
+use lang::sort::SortId;
+
+use crate::dice::Dice;
+use crate::hash::FastHash;
+use crate::value::{State, Value};
+
+/// Of how many pairs the rarest is taken.
+const AMONG: usize = 12;
+/// More pairs than these are not told apart.
+const MAX_PAIRS: u64 = 1 << 20;
+
+/// The pairs of facts that steps have brought about.
+#[derive(Debug, Default)]
+pub(super) struct Novelty(IndexMap<u64, Met, FastHash>);
+
+/// How often a pair came about or was gone on from, and the nearest state that has it.
+#[derive(Clone, Copy, Debug)]
+struct Met {
+    n_times: usize,
+    position: usize,
+    depth: usize,
+}
+
+/// A member of a set, or a value, with where it lies in a state.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+struct Fact {
+    /// A hash of all but the elements.
+    form: u64,
+    elements: Vec<(SortId, u32)>,
+}
+
+impl Novelty {
+    /// Counts what a step has brought about; the state after it has this position, and is so far from a first one.
+    pub(super) fn note(&mut self, (before, after): (&State, &State), position: usize, depth: usize) {
+        let (old, all) = (facts(before), facts(after));
+        for new in all.iter().filter(|fact| !old.contains(fact)) {
+            for other in &all {
+                let met = self.0.entry(pair(new, other)).or_insert(Met { n_times: 0, position, depth });
+                met.n_times += 1;
+                if depth <= met.depth {
+                    (met.position, met.depth) = (position, depth);
+                }
+            }
+        }
+    }
+
+    /// The position of a state with a rare pair.
+    pub(super) fn rare(&mut self, dice: &Dice) -> Option<usize> {
+        let some = (0..AMONG.min(self.0.len())).map(|_| dice.below(self.0.len()));
+        let rarest = some.min_by_key(|at| self.0[*at].n_times * self.0[*at].depth.pow(2))?;
+        self.0[rarest].n_times += 1;
+        Some(self.0[rarest].position)
+    }
+}
+
+fn hashed(parts: impl Hash) -> u64 {
+    FastHash::default().hash_one(parts)
+}
+
+/// The forms of two facts, and which of their elements are the same.
+fn pair(one: &Fact, other: &Fact) -> u64 {
+    let elements = || one.elements.iter().chain(&other.elements);
+    let firsts = elements().map(|own| elements().position(|first| first == own));
+    firsts.fold(hashed((one.form, other.form)), |hash, first| hashed((hash, first))) % MAX_PAIRS
+}
+
+fn facts(state: &State) -> Vec<Fact> {
+    let mut facts = Vec::new();
+    for (variable, value) in state.iter().enumerate() {
+        Fact::default().marked(variable).of(value, &mut facts);
+    }
+    facts
+}
+
+impl Fact {
+    /// Adds the facts of the value that lies here.
+    fn of(self, value: &Value, facts: &mut Vec<Self>) {
+        if let Value::Set(items) = value {
+            facts.extend(items.iter().map(|item| self.clone().with(item)));
+        } else if let Value::Function(entries) = value {
+            entries.iter().for_each(|(at, value)| self.clone().with(at).of(value, facts));
+        } else {
+            facts.push(self.with(value));
+        }
+    }
+
+    fn marked(self, mark: impl Hash) -> Self {
+        Self { form: hashed((self.form, mark)), ..self }
+    }
+
+    fn with(mut self, value: &Value) -> Self {
+        match value {
+            Value::Element(sort, element) => {
+                self.elements.push((*sort, *element));
+                self
+            }
+            Value::Set(items) => self.marked(items.len()),
+            Value::Function(entries) => self.marked(entries.len()),
+            Value::Sparse(function) => self.marked(function.exceptions().len()),
+            Value::Tuple(items) | Value::Record(_, _, items) => items.iter().fold(self, Self::with),
+            Value::Bool(_) | Value::Int(_) | Value::Str(_) | Value::Whole(_) | Value::Families(_) => {
+                self.marked(value)
+            }
+        }
+    }
+}
