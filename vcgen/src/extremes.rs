@@ -41,6 +41,25 @@ pub(crate) fn suffices(program: &Program, binder: &Binder, body: &Expr) -> Optio
     Some([has_some, expr::or(suffices, span)])
 }
 
+/// `\E x \in S : P` as a solver proves it best. Of a greatest element that is a bound: who denies that there is one makes a
+/// greater one of each element, without end.
+pub(crate) fn exists(program: &Program, binder: &Binder, body: &Expr) -> Expr {
+    let plain = expr::quantifier(Quantifier::Exists, vec![binder.clone()], body.clone());
+    let Some([has_some, is_finite]) = suffices(program, binder, body) else { return plain };
+    let otherwise = is_bounded(program, binder, body).unwrap_or(plain);
+    expr::and([has_some, expr::or([is_finite, otherwise], body.span)], body.span)
+}
+
+/// That the numbers among which a greatest or least is asked for have a bound, which will do as well as that they are few.
+fn is_bounded(program: &Program, binder: &Binder, body: &Expr) -> Option<Expr> {
+    let Extreme { element, number, is_least, .. } = extreme(program, binder, body)?;
+    let bound = Binder { local: program.fresh("bound", Sort::Int, body.span), domain: None };
+    let name = program.named(bound.local);
+    let (low, high) = if is_least { (name, number) } else { (number, name) };
+    let within = expr::formula(ExprKind::Compare(Comparison::LessEqual, low, high), body.span);
+    Some(expr::quantifier(Quantifier::Exists, vec![bound], expr::for_all(&[element], within)))
+}
+
 /// That the sets are finite of which a set is a part, an image or a union.
 fn has_finite_sources(set: &Expr) -> Expr {
     match (&set.kind, set.binders()) {

@@ -13,6 +13,7 @@
 
 mod choices;
 mod elsewhere;
+mod placed;
 mod recursion;
 mod shapes;
 mod steps;
@@ -23,14 +24,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use indexmap::IndexSet;
 use lang::sort::Sort;
 use lang::typed::{
-    Arithmetic, AssumedAbout, Binder, BuiltinSet, Comparison, ConstantId, Expr, ExprKind, FactKind, Form,
-    LocalId, OperatorId, Quantifier, Symbol, Time, VariableId,
+    Arithmetic, AssumedAbout, Binder, Comparison, ConstantId, Expr, ExprKind, Form, LocalId, OperatorId,
+    Quantifier, Symbol, Time, VariableId,
 };
 
 use crate::alpha::{Alike, alike};
 use crate::expr;
 use crate::program::Program;
-use choices::is_of_extreme;
 pub(crate) use choices::{is_beside, sets_beside};
 pub(crate) use elsewhere::cases;
 pub(crate) use recursion::terminations;
@@ -47,10 +47,10 @@ enum About {
     /// Steps that a specification has: a sum in an equation is a term like any other there, equal to itself whatever
     /// its operands are.
     Steps,
-    /// What a step gives to variables.
-    Next,
-    /// The conclusion of a lemma, whose opaque predicates are taken for truth values.
-    Lemma,
+    /// What a step gives to variables, and the conclusion of a lemma: nothing is taken for granted.
+    Whole,
+    /// The same, but opaque predicates about states are taken for truth values.
+    Surface,
     /// The premises of a lemma, where its conclusion is false, or whether it is or not.
     Premises { is_conclusion_open: bool },
 }
@@ -63,8 +63,8 @@ pub(crate) struct Values<'p> {
     about: About,
     /// The recursive operators whose bodies are asked about.
     inside: Vec<OperatorId>,
-    /// Operators that premises speak of, which may be how a lemma knows that they have values.
-    in_premises: RefCell<BTreeSet<OperatorId>>,
+    /// The premises of the conclusion that is asked about.
+    premises: RefCell<Vec<Expr>>,
     /// Choices that are taken to have witnesses.
     taken: RefCell<IndexSet<Alike>>,
     /// Constants of which only their use says what they are.
@@ -119,7 +119,8 @@ impl<'p> Values<'p> {
             open,
             about: About::Claims,
             inside: Vec::new(),
-            in_premises: RefCell::default(),
+
+            premises: RefCell::default(),
             taken: RefCell::default(),
             unbounded: RefCell::default(),
             params: RefCell::default(),
@@ -144,7 +145,7 @@ impl<'p> Values<'p> {
 
     /// The same for what a step gives to variables, whose choices have to have witnesses: typing invariants rest on it.
     pub(crate) fn of_next(program: &'p Program) -> Self {
-        Self { about: About::Next, ..Self::new(program, BTreeSet::new()) }
+        Self { about: About::Whole, ..Self::new(program, BTreeSet::new()) }
     }
 
     /// The choices that were taken to have witnesses.
@@ -153,42 +154,27 @@ impl<'p> Values<'p> {
     }
 
     /// What has to hold for a lemma to say in TLA+ what it says here: that its conclusion has values where its
-    /// premises hold.
-    ///
-    /// What opaque predicates are defined to be is not asked about: a lemma is there to be used in states of which
-    /// invariants say more, and these are asked about all of it.
-    pub(crate) fn of_lemma(program: &'p Program, formula: &Expr) -> Vec<Expr> {
-        let values = Self { about: About::Lemma, ..Self::new(program, BTreeSet::new()) };
-        for assumed in program.module.facts.iter().filter(|fact| fact.kind != FactKind::Theorem) {
-            values.note_premise(&assumed.statement);
-        }
-        let mut needs = Vec::new();
-        values.add_claim(formula, &mut needs);
-        needs
+    /// premises hold. What opaque predicates ask of states comes second: a lemma is there to be used in states of which
+    /// invariants say more.
+    pub(crate) fn of_lemma(program: &'p Program, formula: &Expr) -> (Vec<Expr>, Vec<Expr>) {
+        let surface = Self::of_claim(program, About::Surface, formula);
+        let mut inner = Self::of_claim(program, About::Whole, formula);
+        inner.retain(|need| !surface.iter().any(|known| alike(known, need)));
+        (surface, inner)
     }
 
     /// The same of its premises, where the conclusion is false: a premise that is false only by the sort of something
     /// without a value may be true in TLA+. With each comes what it needs wherever the premises before it hold.
     pub(crate) fn of_premises(program: &'p Program, formula: &Expr) -> Vec<(Expr, Expr)> {
-        let of = |is_conclusion_open| {
-            let about = About::Premises { is_conclusion_open };
-            let values = Self { about, ..Self::new(program, BTreeSet::new()) };
-            let mut needs = Vec::new();
-            values.add_claim(formula, &mut needs);
-            needs
-        };
+        let of =
+            |is_conclusion_open| Self::of_claim(program, About::Premises { is_conclusion_open }, formula);
         of(false).into_iter().zip(of(true)).collect()
     }
 
-    fn note_premise(&self, premise: &Expr) {
-        expr::any(premise, &mut |part| {
-            if let ExprKind::Apply(operator, ..) = part.kind
-                && self.in_premises.borrow_mut().insert(operator)
-            {
-                self.note_premise(&self.program.module.operators[operator].body);
-            }
-            false
-        });
+    fn of_claim(program: &'p Program, about: About, formula: &Expr) -> Vec<Expr> {
+        let mut needs = Vec::new();
+        Self { about, ..Self::new(program, BTreeSet::new()) }.add_claim(formula, &mut needs);
+        needs
     }
 
     fn add_claim(&self, e: &Expr, out: &mut Vec<Expr>) {
@@ -211,11 +197,12 @@ impl<'p> Values<'p> {
                         if is_conclusion_open { need } else { expr::implies(&where_false, &need) }
                     }));
                 }
-                self.note_premise(premise);
                 let mut own = Vec::new();
                 self.apart(|| {
                     self.place(premise, true);
+                    self.premises.borrow_mut().push(premise.clone());
                     self.add_claim(conclusion, &mut own);
+                    self.premises.borrow_mut().pop();
                 });
                 if !own.is_empty() {
                     let premise = self.told(premise);
@@ -486,7 +473,14 @@ impl<'p> Values<'p> {
                     self.add(arg, true, out);
                 }
 
-                self.application(*operator, args, *time, whole, out);
+                let placed = if whole { self.where_placed(e) } else { Vec::new() };
+                if !placed.is_empty() {
+                    self.application(*operator, args, *time, false, out);
+                }
+                let mut own = Vec::new();
+                self.application(*operator, args, *time, whole, &mut own);
+                let elsewhere = expr::and(placed.iter().map(expr::not), e.span);
+                out.extend(own.iter().map(|need| expr::implies(&elsewhere, need)));
             }
             K::ConstantApply(_, args) => args.iter().for_each(|arg| self.add(arg, true, out)),
             K::Union(..)
@@ -684,11 +678,6 @@ impl<'p> Values<'p> {
                 self.membership(element, left, out);
                 self.membership(element, right, out);
             }
-            // This is true by its sort, so that all it says is that there is a value.
-            ExprKind::Builtin(BuiltinSet::Int | BuiltinSet::String) if self.about == About::Lemma => {
-                let (unbounded, of_unplaced) = (self.unbounded.clone(), self.of_unplaced.clone());
-                Self { of_unplaced, unbounded, ..Self::of_next(self.program) }.add(element, true, out);
-            }
             _ => {
                 let is_param =
                     matches!(element.kind, ExprKind::Local(id) if self.params.borrow().contains(&id));
@@ -738,24 +727,16 @@ impl<'p> Values<'p> {
     }
 
     fn application(&self, operator: OperatorId, args: &[Expr], time: Time, whole: bool, out: &mut Vec<Expr>) {
-        let is_taken = match self.about {
-            About::Lemma => {
-                self.program.module.operators[operator].body.sort == Sort::Bool
-                    || self.in_premises.borrow().contains(&operator)
-            }
-            About::Premises { .. } => true,
-            About::Claims | About::Steps | About::Next => false,
-        };
-        if is_taken && self.program.is_opaque(operator) {
+        let is_state_predicate = self.program.module.operators[operator].body.sort == Sort::Bool
+            && !self.program.support(operator, Time::Now).is_empty();
+        if self.about == About::Surface && is_state_predicate && self.program.is_opaque(operator) {
             return;
         }
         let (needs, missing) = self.of_operator(operator, whole);
         self.missing.borrow_mut().extend(missing);
         let params = self.program.module.operators[operator].params.iter().copied();
         let map: BTreeMap<LocalId, Expr> = params.zip(args.iter().cloned()).collect();
-        // That a set has a greatest member is as hard to show as the lemmas that are there to say so.
-        let takes_extremes = self.about == About::Lemma && self.program.is_opaque(operator);
-        for need in needs.into_iter().filter(|need| !(takes_extremes && is_of_extreme(need))) {
+        for need in needs {
             let need = if time == Time::Next { expr::prime(self.program, &need) } else { need };
             out.push(expr::substitute(self.program, &need, &map));
         }
@@ -767,7 +748,9 @@ impl<'p> Values<'p> {
         }
         let outer = (self.missing.replace(BTreeSet::new()), self.unbounded.replace(Vec::new()));
         let mut needs = Vec::new();
+        let premises = self.premises.take();
         self.add(&self.program.module.operators[operator].body, whole, &mut needs);
+        self.premises.replace(premises);
         self.unbounded.replace(outer.1);
         // What is needed twice is needed once: else it doubles with each definition that uses the one before twice.
         let distinct: IndexSet<Alike> = needs.into_iter().map(Alike).collect();

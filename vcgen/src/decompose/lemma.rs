@@ -7,7 +7,7 @@ mod sequences;
 use lang::sort::Sort;
 use lang::typed::{Arithmetic, Binder, BuiltinSet, Comparison, Expr, ExprKind, Proof, Quantifier};
 
-use self::sequences::{over_sequences, sequence_induction};
+use self::sequences::{ENDS, by_end, over_sequences, sequence_induction};
 use super::Specification;
 use super::facts::Library;
 use super::implication::by_leaves;
@@ -106,6 +106,22 @@ pub(crate) fn alternatives(
         let own = out.child(node, "shorter", "induction over sequences", fact.span);
         let obligations = sequence_induction(program, out, library, index, own, &binder, &body);
         into.push(Alternative::of("sequence induction", own, obligations));
+        for (name, end) in ENDS {
+            let own = out.child(node, name, "induction over sequences, with all else fixed", fact.span);
+            let (premises, goal) = by_end(program, &binder, &body, end);
+            let obligations = by_leaves(
+                program,
+                out,
+                library,
+                index,
+                own,
+                &goal,
+                &premises,
+                &ObligationKind::Induction,
+                &[].into(),
+            );
+            into.push(Alternative::of("sequence induction", own, obligations));
+        }
     }
 }
 

@@ -19,7 +19,7 @@ use lang::diag::Diagnostic;
 use lang::sort::Sort;
 use lang::typed::{Binder, Expr, ExprKind, FactKind, LocalId, OperatorId, Quantifier, Time};
 
-use self::calls::{Call, calls};
+use self::calls::{Call, with_dropped};
 use self::measures::{Measure, measure};
 use super::errors::DecomposeError;
 use super::facts::{Library, definitions};
@@ -182,9 +182,9 @@ fn take_apart(
     operator: OperatorId,
 ) -> Result<Definition, (lang::source::Span, &'static str)> {
     let params = program.module.operators[operator].params.clone();
-    let body = program.rewritten_body(operator);
+    let (written, body) = (&program.module.operators[operator].body, program.rewritten_body(operator));
     if let ExprKind::Function(Binder { local, domain: Some(domain) }, inner) = &body.kind
-        && let Some(calls) = calls(inner, operator, Some(&params))
+        && let Some(calls) = with_dropped(inner, &value_at(program, written, *local), operator, Some(&params))
         && !expr::any(domain, &mut |node| matches!(node.kind, ExprKind::Apply(own, _, _) if own == operator))
     {
         return Ok(Definition {
@@ -196,11 +196,17 @@ fn take_apart(
         });
     }
     let span = program.module.operators[operator].span;
-    let found = calls(&body, operator, None).unwrap_or_default();
+    let found = with_dropped(&body, written, operator, None).unwrap_or_default();
     if params.is_empty() {
         return Err((span, "it is used as a whole, not only its values at arguments"));
     }
     Ok(Definition { operator, arguments: params, domain: None, body, calls: found })
+}
+
+/// The body of a function, with this name for its argument.
+fn value_at(program: &Program, function: &Expr, name: LocalId) -> Expr {
+    let ExprKind::Function(own, value) = &function.kind else { return function.clone() };
+    expr::substitute_one(program, value, own.local, &program.named(name))
 }
 
 /// Where the equation is to hold: nowhere else is the operator known.

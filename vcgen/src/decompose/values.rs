@@ -36,7 +36,7 @@ use crate::expr;
 use crate::obligation::{Alternative, Hypothesis, NodeId, ObligationIdx, ObligationKind, Role, Source};
 use crate::print;
 use crate::program::Program;
-use crate::rewrite::{Known, rewrite, typing};
+use crate::rewrite::{Known, rewrite, rewrite_closed, typing};
 use crate::values::{Shapes, Values, cases, is_impossible, may_be_impossible, terminations};
 pub(super) use steps::NextValues;
 
@@ -308,9 +308,8 @@ pub(crate) fn secure(
     // Where the premises say what the domain is, it is shown that the argument is in it.
     let mut taken: IndexSet<String> = IndexSet::new();
     for (position, (need, wherever)) in of_states.into_iter().enumerate() {
-        let left =
-            rewrite(program, &known, &open_needs(program, &shapes, std::slice::from_ref(&need), &known, &[]));
-        if expr::any(&left, &mut is_of_part) {
+        let left = where_typed(program, &shapes, &known, &need);
+        if expr::any(&left, &mut is_of_part) || (!expr::is_bool(&left, true) && extreme_of(&need).is_some()) {
             taken.insert(without_value(program, &need));
             // Of other states nothing is said, so that this is known of what is left to show.
             premises.push(Hypothesis {
@@ -380,21 +379,24 @@ fn owed<'c>(program: &Program, out: &mut Output, index: usize, claim: &'c Claim)
                 expr::reads(program, need, Time::Next, &mut read);
                 !read.is_empty()
             };
-            let mut of_premises = Values::of_premises(program, formula);
-            let mut needs = Values::of_lemma(program, formula);
-            let is_hopeless =
-                needs.iter().chain(of_premises.iter().map(|(need, _)| need)).any(may_be_impossible);
+            let of = |lemma: &Expr| {
+                let (needs, inner) = Values::of_lemma(program, lemma);
+                let mut granted = Values::of_premises(program, lemma);
+                granted.extend(inner.into_iter().map(|need| (need.clone(), need)));
+                (needs, granted)
+            };
+            let (mut needs, mut granted) = of(formula);
+            let is_hopeless = needs.iter().chain(granted.iter().map(|(need, _)| need)).any(may_be_impossible);
             if let (true, Some((within, elsewhere))) = (is_hopeless, cases(program, formula)) {
-                of_premises = Values::of_premises(program, &within);
-                needs = Values::of_lemma(program, &within);
-                for own in &elsewhere {
-                    of_premises.extend(Values::of_premises(program, own));
-                    needs.extend(Values::of_lemma(program, own));
+                (needs, granted) = of(&within);
+                for (more, also) in elsewhere.iter().map(of) {
+                    needs.extend(more);
+                    granted.extend(also);
                 }
                 needs.extend(elsewhere);
             }
             let (of_states, of_constants): (Vec<_>, Vec<_>) =
-                of_premises.into_iter().partition(|(need, _)| is_of_state(need));
+                granted.into_iter().partition(|(need, _)| is_of_state(need));
             needs.extend(of_constants.into_iter().map(|(need, _)| need));
             Some(Owed { needs, of_states, claimed: Some(formula), specification: None })
         }
@@ -427,6 +429,30 @@ fn owed<'c>(program: &Program, out: &mut Output, index: usize, claim: &'c Claim)
     }
 }
 
+/// What is left of a need where its premises, too, say where variables lie.
+fn where_typed(program: &Program, shapes: &Shapes, known: &Known, need: &Expr) -> Expr {
+    let mut premises = Vec::new();
+    let rest = without_premises(&shapes.left_of(program, need, &[]), &mut premises);
+    let premises: Vec<Expr> = premises.iter().map(|own| rewrite_closed(program, own)).collect();
+    rewrite(program, &with_typing(known.clone(), &premises), &rest)
+}
+
+/// A formula without those of its premises that speak of no bound name.
+fn without_premises(formula: &Expr, premises: &mut Vec<Expr>) -> Expr {
+    match &formula.kind {
+        ExprKind::Quantifier(Quantifier::Forall, names, inner) => {
+            expr::for_all(names, without_premises(inner, premises))
+        }
+        ExprKind::Implies(premise, inner) => {
+            let (closed, others): (Vec<_>, Vec<_>) =
+                expr::conjuncts(premise).into_iter().partition(|own| expr::free_locals(own).is_empty());
+            premises.extend(closed);
+            expr::implies(&expr::and(others, premise.span), &without_premises(inner, premises))
+        }
+        _ => formula.clone(),
+    }
+}
+
 /// Whether a formula says that an argument is in a domain, or which fields a record has.
 fn is_of_part(part: &Expr) -> bool {
     match &part.kind {
@@ -436,9 +462,26 @@ fn is_of_part(part: &Expr) -> bool {
     }
 }
 
+/// The set whose greatest or least member is needed, as [`crate::extremes::exists`] says it. Premises are mostly invariants, of
+/// which that is not asked either.
+fn extreme_of(need: &Expr) -> Option<&Expr> {
+    match &need.kind {
+        ExprKind::Implies(_, inner) | ExprKind::Quantifier(Quantifier::Forall, _, inner) => extreme_of(inner),
+        ExprKind::And(parts)
+            if parts.len() == 2 && matches!(parts[0].kind, ExprKind::Quantifier(Quantifier::Exists, ..)) =>
+        {
+            parts[0].binders().first()?.domain.as_ref()
+        }
+        _ => None,
+    }
+}
+
 /// The part that has a value if a need is met, as the reader would write it.
 fn without_value(program: &Program, need: &Expr) -> String {
     let text = |part: &Expr| print::formula(program, part);
+    if let Some(set) = extreme_of(need) {
+        return format!("what is chosen from `{}`", text(set));
+    }
     match &need.kind {
         ExprKind::Implies(_, inner) | ExprKind::Quantifier(_, _, inner) => without_value(program, inner),
         ExprKind::In(argument, set) => match &set.kind {
@@ -477,8 +520,11 @@ fn told_by_assumptions(program: &Program, before: usize) -> Vec<Hypothesis> {
 
 /// What rewriting knows where these hold.
 fn known_by(premises: &[Hypothesis]) -> Known {
-    let parts: Vec<Expr> = premises.iter().flat_map(|premise| expr::conjuncts(&premise.formula)).collect();
-    let mut known = Known::default();
+    with_typing(Known::default(), premises.iter().map(|premise| &premise.formula))
+}
+
+fn with_typing<'e>(mut known: Known, premises: impl IntoIterator<Item = &'e Expr>) -> Known {
+    let parts: Vec<Expr> = premises.into_iter().flat_map(expr::conjuncts).collect();
     for (part, _) in parts.iter().zip(typing(&parts)).filter(|(_, is_typing)| *is_typing) {
         known.assume(part);
     }

@@ -14,10 +14,10 @@ use lang::ids::Id;
 use lang::sort::Sort;
 use lang::typed::{Binder, Expr, ExprKind, LocalId, OperatorId, Quantifier, Time};
 
-use crate::alpha::{Key, key};
+use crate::alpha::{Key, alike, key};
 use crate::decompose::definition_label;
 use crate::expr;
-use crate::obligation::{Hypothesis, Obligation};
+use crate::obligation::{Hypothesis, Obligation, ObligationKind};
 use crate::program::Program;
 use crate::rewrite::rewrite_closed;
 
@@ -31,6 +31,8 @@ const LAST: u8 = 3;
 const MAX_COMPUTED: usize = 200;
 /// Values at sets and functions that come up after more instances than this are not computed.
 const MAX_DEPTH: usize = 1;
+/// Where an induction mentions no more values than these, their arguments are compared.
+const MAX_COMPARED: usize = 6;
 
 /// A hypothesis as it is lowered: its label, its tier, and the formula.
 pub(super) type Leveled = (String, u8, Expr);
@@ -202,6 +204,8 @@ fn computed(
         values(program, formula, 0, &mut seen, &mut todo);
     }
     let mut out: BTreeMap<String, Vec<Expr>> = BTreeMap::new();
+    let compares = obligation.kind == ObligationKind::Induction && todo.len() <= MAX_COMPARED;
+    let mut mentioned: Vec<Expr> = Vec::new();
     let mut n_computed = 0;
     while let Some(Value { value, depth }) = todo.pop_front() {
         if n_computed >= MAX_COMPUTED {
@@ -212,11 +216,31 @@ fn computed(
                 let Some(instance) = instance(program, &equation, &value, *operator, *time) else { continue };
                 n_computed += 1;
                 values(program, &instance, depth + 1, &mut seen, &mut todo);
-                out.entry(hypothesis.label.clone()).or_default().push(instance);
+                let same = mentioned.iter().filter_map(|other| same_if_equal(&value, other));
+                out.entry(hypothesis.label.clone())
+                    .or_default()
+                    .extend(std::iter::once(instance).chain(same));
             }
         }
+        mentioned.extend((compares && depth == 0).then_some(value));
     }
     out
+}
+
+/// `s = t => Op(s) = Op(t)`, which is true anyway. It makes a solver compare two sequences item by item, such as
+/// `Tail(Append(s, x))` in a goal and `Append(Tail(s), x)` in the hypothesis of an induction.
+fn same_if_equal(one: &Expr, other: &Expr) -> Option<Expr> {
+    let (ExprKind::Apply(own, args, time), ExprKind::Apply(its, others, when)) = (&one.kind, &other.kind)
+    else {
+        return None;
+    };
+    if (own, time) != (its, when) {
+        return None;
+    }
+    let different: Vec<_> = args.iter().zip(others).filter(|(left, right)| !alike(left, right)).collect();
+    let [(left, right)] = different[..] else { return None };
+    matches!(left.sort, Sort::Function(..))
+        .then(|| expr::implies(&expr::equal(left, right), &expr::equal(one, other)))
 }
 
 /// A value of a recursive operator, and after how many instances it came up.

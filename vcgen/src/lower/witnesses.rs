@@ -1,4 +1,4 @@
-//! Sets, functions and sequences that a goal seeks and describes.
+//! Sets, functions, sequences and bounds that a goal seeks and describes.
 //!
 //! A solver makes no sets. But what is said of the set that is sought often is its definition:
 //! `\E T \in SUBSET S : \A x \in S : x \in T <=> P(x)` seeks `{x \in S : P(x)}`, and
@@ -23,6 +23,10 @@ pub(super) fn offer(program: &Program, premises: &[&Expr], goal: &Expr) -> Expr 
     use ExprKind as K;
     let within = |part: &Expr| offer(program, premises, part);
     match &goal.kind {
+        K::Quantifier(Quantifier::Exists, binders, body) if seeks_bound(program, binders, body) => {
+            let at = |bound: &Expr| expr::substitute_one(program, body, binders[0].local, bound);
+            expr::or(bounds(program, premises, goal).iter().map(at).chain([goal.clone()]), goal.span)
+        }
         K::Quantifier(Quantifier::Exists, binders, body) => {
             let seeker = Seeker { program, equations: equations(premises) };
             let found = binders.iter().enumerate().find_map(|(position, binder)| {
@@ -47,6 +51,34 @@ pub(super) fn offer(program: &Program, premises: &[&Expr], goal: &Expr) -> Expr 
         K::Or(items) => expr::or(items.iter().map(within), goal.span),
         _ => goal.clone(),
     }
+}
+
+/// `\E n : \A x \in S : ...` for a number `n`.
+fn seeks_bound(program: &Program, binders: &[Binder], body: &Expr) -> bool {
+    matches!(binders, [Binder { local, domain: None }] if program.sort_of(*local) == Sort::Int)
+        && matches!(body.kind, ExprKind::Quantifier(Quantifier::Forall, ..))
+}
+
+/// What premises compare all members of a set with, said of the names in the goal.
+fn bounds(program: &Program, premises: &[&Expr], goal: &Expr) -> Vec<Expr> {
+    let names = expr::free_locals(goal);
+    let like = |own: LocalId| names.iter().find(|name| program.sort_of(**name) == program.sort_of(own));
+    let mut found = Vec::new();
+    for premise in premises {
+        let (mut inner, mut bound) = (*premise, Vec::new());
+        while let ExprKind::Quantifier(Quantifier::Forall, _, body) | ExprKind::Implies(_, body) = &inner.kind
+        {
+            bound.extend(inner.binders().iter().map(|binder| binder.local));
+            inner = body;
+        }
+        let (ExprKind::Compare(_, low, high), Some(member)) = (&inner.kind, bound.last()) else { continue };
+        for side in [low, high].into_iter().filter(|side| !expr::mentions_free(side, *member)) {
+            let used = bound.iter().filter(|own| expr::mentions_free(side, **own));
+            let map: Option<_> = used.map(|own| Some((*own, program.named(*like(*own)?)))).collect();
+            found.extend(map.map(|map| expr::substitute(program, side, &map)));
+        }
+    }
+    found
 }
 
 /// What an operator hides, if it says that there is a number, a set or a function: no term that is there already need

@@ -1,6 +1,6 @@
 //! What `CHOOSE` needs: something that has the property.
 
-use lang::typed::{Binder, Expr, ExprKind, Form, LocalId, Quantifier};
+use lang::typed::{Binder, Expr, ExprKind, LocalId};
 
 use super::{About, Values, holds_anything};
 use crate::alpha::Alike;
@@ -24,15 +24,8 @@ impl Values<'_> {
             return;
         }
         if binder.domain.is_some() || is_placed(binder.local, body) {
-            if matches!(self.about, About::Lemma | About::Premises { .. } | About::Next) {
-                let exists = expr::quantifier(Quantifier::Exists, own.to_vec(), body.clone());
-                // Once rewriting has taken a union apart, nobody sees that its greatest member is asked for.
-                let extreme =
-                    extremes::suffices(self.program, binder, body).map(|parts| expr::and(parts, e.span));
-                out.push(match extreme {
-                    Some(suffices) => expr::or([exists, suffices], body.span),
-                    None => exists,
-                });
+            if matches!(self.about, About::Whole | About::Surface | About::Premises { .. }) {
+                out.push(extremes::exists(self.program, binder, body));
             } else {
                 // That an invariant's choices have witnesses is often as hard to show as all the rest.
                 self.taken.borrow_mut().insert(Alike(e.clone()));
@@ -55,18 +48,6 @@ fn is_placed(name: LocalId, formula: &Expr) -> bool {
             (is_name(left) && !expr::mentions_free(right, name))
                 || (is_name(right) && !expr::mentions_free(left, name))
         }
-        _ => false,
-    }
-}
-
-/// Whether what is needed is a member that compares in some way with all others.
-pub(super) fn is_of_extreme(need: &Expr) -> bool {
-    match &need.kind {
-        ExprKind::Quantifier(Quantifier::Forall, _, inner) | ExprKind::Implies(_, inner) => {
-            is_of_extreme(inner)
-        }
-        ExprKind::Or(ways) => ways.iter().any(is_of_extreme),
-        ExprKind::Quantifier(Quantifier::Exists, _, property) => property.has(Form::Binder),
         _ => false,
     }
 }

@@ -58,7 +58,7 @@ impl Values<'_> {
     /// What the body of a recursive operator needs if the calls in it have values.
     fn of_body(&self, operator: OperatorId, body: &Expr, changing: &[Binder]) -> Vec<Expr> {
         let inside = [&self.inside[..], &[operator]].concat();
-        let values = Self { about: About::Next, inside, ..Self::new(self.program, self.open.clone()) };
+        let values = Self { about: About::Whole, inside, ..Self::new(self.program, self.open.clone()) };
         let (needs, missing) = values.of(body);
         self.missing.borrow_mut().extend(missing);
         let is_call = |e: &Expr| e.sort == body.sort && is_of(operator, e);

@@ -12,6 +12,16 @@ use crate::obligation::{Hypothesis, NodeId, ObligationIdx, ObligationKind};
 use crate::program::Program;
 use crate::rewrite::rewrite_closed;
 
+/// An end of a sequence.
+#[derive(Clone, Copy, Debug)]
+pub(super) enum End {
+    First,
+    Last,
+}
+
+/// Both ends, by what is left without them.
+pub(super) const ENDS: [(&str, End); 2] = [("tail", End::First), ("front", End::Last)];
+
 /// `\A s \in Seq(S) : P(s)`, the first binder over sequences taken: binders of one list do not see each other.
 pub(super) fn over_sequences(program: &Program, formula: &Expr) -> Option<(Binder, Expr)> {
     let ExprKind::Quantifier(Quantifier::Forall, binders, body) = &formula.kind else { return None };
@@ -48,25 +58,8 @@ pub(super) fn sequence_induction(
     let less = expr::formula(ExprKind::Compare(Comparison::Less, length(&part), length(&sequence)), span);
     let shorter = Binder { local, domain: Some(domain.clone()) };
     let held = expr::quantifier(Quantifier::Forall, vec![shorter], expr::implies(&less, &at(&part)));
-    let one = int(ExprKind::Int(1));
-    let has_some =
-        expr::formula(ExprKind::Compare(Comparison::LessEqual, one.clone(), length(&sequence)), span);
-    let ends = [1, 0].map(|skipped| {
-        let local = program.fresh("i", Sort::Int, span);
-        let place = expr::local(local, Sort::Int, span);
-        let place = match skipped {
-            0 => place,
-            _ => int(ExprKind::Arithmetic(Arithmetic::Add, place, one.clone())),
-        };
-        let last = int(ExprKind::Arithmetic(Arithmetic::Subtract, length(&sequence), one.clone()));
-        let places = Expr::new(ExprKind::Range(one.clone(), last), Sort::Set(Sort::Int.into()), span);
-        let value = match &sort {
-            Sort::Function(_, value) => value.as_ref().clone(),
-            other => other.clone(),
-        };
-        let value = Expr::new(ExprKind::Index(sequence.clone(), place), value, span);
-        Expr::new(ExprKind::Function(Binder { local, domain: Some(places) }, value), sort.clone(), span)
-    });
+    let has_some = has_some(&sequence);
+    let ends = ENDS.map(|(_, end)| without(program, &sequence, end));
     let premises = [
         Hypothesis::near("sequence", rewrite_closed(program, &expr::is_in(&sequence, domain))),
         Hypothesis::near("induction", flat(&rewrite_closed(program, &held))),
@@ -90,4 +83,55 @@ pub(super) fn sequence_induction(
         &ObligationKind::Induction,
         &[].into(),
     )
+}
+
+/// Premises and goal of the plainest induction: other names stand for the same all along, and the claim holds of the
+/// sequence without one end. No premise binds a name then, so that a solver has few sequences to compare.
+pub(super) fn by_end(program: &Program, binder: &Binder, body: &Expr, end: End) -> (Vec<Hypothesis>, Expr) {
+    let (others, mut claim) = match &body.kind {
+        ExprKind::Quantifier(Quantifier::Forall, others, claim) => (&others[..], claim.clone()),
+        _ => (&[][..], body.clone()),
+    };
+    let sequence = program.rigid(binder.local);
+    let mut placed: Vec<Expr> = binder.domain.iter().map(|set| expr::is_in(&sequence, set)).collect();
+    // What ranges over a part of the sequence changes with it.
+    let is_fixed = |own: &Binder| own.domain.iter().all(|set| !expr::mentions_free(set, binder.local));
+    let (fixed, changing): (Vec<Binder>, Vec<Binder>) = others.iter().cloned().partition(is_fixed);
+    for own in fixed {
+        let name = program.rigid(own.local);
+        placed.extend(own.domain.map(|set| expr::is_in(&name, &set)));
+        claim = expr::substitute_one(program, &claim, own.local, &name);
+    }
+    let claim = expr::for_all(&changing, claim);
+    let at = |value: &Expr| expr::substitute_one(program, &claim, binder.local, value);
+    let held = expr::implies(&has_some(&sequence), &at(&without(program, &sequence, end)));
+    let premises = [("sequence", expr::and(placed, body.span)), ("induction", held)];
+    (
+        premises.map(|(label, own)| Hypothesis::near(label, rewrite_closed(program, &own))).into(),
+        at(&sequence),
+    )
+}
+
+fn has_some(sequence: &Expr) -> Expr {
+    let [one, length] = [ExprKind::Int(1), ExprKind::Len(sequence.clone())]
+        .map(|kind| Expr::new(kind, Sort::Int, sequence.span));
+    expr::formula(ExprKind::Compare(Comparison::LessEqual, one, length), sequence.span)
+}
+
+/// A sequence without the item at one end.
+fn without(program: &Program, sequence: &Expr, end: End) -> Expr {
+    let (Sort::Function(_, item), span) = (&sequence.sort, sequence.span) else {
+        unreachable!("sequences are functions")
+    };
+    let int = |kind| Expr::new(kind, Sort::Int, span);
+    let (one, local) = (int(ExprKind::Int(1)), program.fresh("i", Sort::Int, span));
+    let place = match end {
+        End::First => int(ExprKind::Arithmetic(Arithmetic::Add, program.named(local), one.clone())),
+        End::Last => program.named(local),
+    };
+    let last =
+        int(ExprKind::Arithmetic(Arithmetic::Subtract, int(ExprKind::Len(sequence.clone())), one.clone()));
+    let places = Expr::new(ExprKind::Range(one, last), Sort::Set(Sort::Int.into()), span);
+    let value = Expr::new(ExprKind::Index(sequence.clone(), place), (**item).clone(), span);
+    Expr::new(ExprKind::Function(Binder { local, domain: Some(places) }, value), sequence.sort.clone(), span)
 }

@@ -47,6 +47,20 @@ impl Call {
     }
 }
 
+/// The calls in a body that is rewritten, and those that rewriting has dropped: `F(n) - F(n)` is 0 only if `F(n)` has a
+/// value.
+pub(super) fn with_dropped(
+    body: &Expr,
+    written: &Expr,
+    operator: OperatorId,
+    function: Option<&[LocalId]>,
+) -> Option<Vec<Call>> {
+    let kept = calls(body, operator, function)?;
+    let mut dropped = calls(written, operator, function).unwrap_or_default();
+    dropped.retain(|own| kept.iter().all(|other| other.span != own.span));
+    Some([kept, dropped].concat())
+}
+
 /// The calls of an operator in its body. For a function, given by its operator's own parameters, `None` if
 /// it is mentioned otherwise than applied to an argument.
 pub(super) fn calls(body: &Expr, operator: OperatorId, function: Option<&[LocalId]>) -> Option<Vec<Call>> {
