@@ -202,8 +202,12 @@ fn parse_heading(number: usize, line: &str) -> Result<Option<Theorem>, Malformed
 }
 
 fn parse_entry(number: usize, line: &str, place: &str) -> Result<Entry, Malformed> {
-    let words: Vec<&str> = line.split_whitespace().collect();
-    let [id, digest, word, costs @ ..] = words.as_slice() else {
+    let line = line.trim_start();
+    // An id may name the operators that another one is given, `Fold[+, F]`; nothing after it has a comma.
+    let is_end = |&(at, own): &(usize, char)| own.is_whitespace() && !line[..at].ends_with(',');
+    let (id, rest) = line.split_at(line.char_indices().find(is_end).map_or(line.len(), |(at, _)| at));
+    let words: Vec<&str> = rest.split_whitespace().collect();
+    let [digest, word, costs @ ..] = words.as_slice() else {
         return Err(at(number, "expected an obligation, a digest, and what closed it"));
     };
     let about = match *digest {
@@ -233,7 +237,7 @@ fn parse_entry(number: usize, line: &str, place: &str) -> Result<Entry, Malforme
             ));
         }
     };
-    Ok(Entry { id: (*id).to_owned(), about, closed })
+    Ok(Entry { id: id.to_owned(), about, closed })
 }
 
 fn hexadecimal(number: usize, text: &str, n_digits: usize) -> Result<(), Malformed> {
@@ -275,7 +279,7 @@ mod tests {
                         entry("T.base.1", None, z3.clone()),
                         entry("T.1", about(""), By::Rewriting),
                         entry("T.init.1#2", about("init"), By::Frame),
-                        entry("T.step.A.then.continuity.X", None, z3.clone()),
+                        entry("T.step.A.then.continuity.X[+, F]", None, z3.clone()),
                         entry("T.step.A.then.1", about("A.then"), By::Increment),
                         entry("T.2", about(""), z3),
                     ],
