@@ -664,8 +664,17 @@ impl<'p> Values<'p> {
         });
         for need in own {
             let free = expr::free_locals(&need);
-            let used: Vec<Binder> =
-                binders.iter().filter(|binder| free.contains(&binder.local)).cloned().collect();
+            // `\A x \in S` tells that there is something to choose from `S`.
+            let is_sought = |set: &Expr| {
+                expr::any(
+                    &need,
+                    &mut |part| matches!(&part.kind, ExprKind::Quantifier(Quantifier::Exists, own, _) if own.iter().filter_map(|it| it.domain.as_ref()).any(|it| alike(it, set))),
+                )
+            };
+            let is_used = |binder: &&Binder| {
+                free.contains(&binder.local) || binder.domain.as_ref().is_some_and(is_sought)
+            };
+            let used: Vec<Binder> = binders.iter().filter(is_used).cloned().collect();
             out.push(expr::quantifier(Quantifier::Forall, used, need));
         }
     }

@@ -309,7 +309,14 @@ pub(crate) fn secure(
     let mut taken: IndexSet<String> = IndexSet::new();
     for (position, (need, wherever)) in of_states.into_iter().enumerate() {
         let left = where_typed(program, &shapes, &known, &need);
-        if expr::any(&left, &mut is_of_part) || (!expr::is_bool(&left, true) && extreme_of(&need).is_some()) {
+        if expr::is_bool(&left, true) {
+            continue;
+        }
+        // Premises are mostly some invariants among others, and those others may say where an argument lies.
+        let is_of_premise = !need.same_node(&wherever);
+        let asked =
+            if is_of_premise { rewrite(program, &known, &shapes.left_of(program, &need, &[])) } else { left };
+        if expr::any(&asked, &mut is_of_part) || extreme_of(&need).is_some() {
             taken.insert(without_value(program, &need));
             // Of other states nothing is said, so that this is known of what is left to show.
             premises.push(Hypothesis {
@@ -319,7 +326,7 @@ pub(crate) fn secure(
                 sources: Vec::new(),
                 tier: tier::FACTS,
             });
-        } else if !expr::is_bool(&left, true) {
+        } else {
             needs.push(need);
         }
     }
