@@ -56,6 +56,34 @@ fn what_is_written_is_proved_and_what_was_there_is_kept() {
     }
 }
 
+/// A property of a configuration is no theorem of the module, until the text that is found makes it one.
+#[test]
+fn a_property_that_a_configuration_claims_is_proved_too() {
+    let alone = r#"Inside == {p \in Proc : pc[p] = "critical"}
+Alone == Inside = {} /\ [][Inside = {} \/ Inside' = {}]_Inside
+===="#;
+    let file = lock("infer-property", &LOCK.replace("====", alone));
+    fs::write(file.replace(".tla", ".cfg"), "SPECIFICATION Spec\nPROPERTY Alone\n").expect("a file");
+    let (code, shown) = run(&["infer", &file, "--write"]);
+    assert_eq!(code, 0, "{shown}");
+    assert!(fs::read_to_string(&file).expect("the module").contains("THEOREM Refines == Spec => Alone\n"));
+    let (code, shown) = run(&[&file]);
+    assert_eq!((code, shown.lines().last()), (0, Some("PROVED: 2 theorems")), "{shown}");
+
+    // No small instance comes to where this is false.
+    let counting = LOCK.replace("CONSTANT", "EXTENDS Integers CONSTANT").replace("pc, lock", "pc, lock, n");
+    let counting = counting.replace("/\\ lock = FALSE", r"/\ lock = FALSE /\ n = 0");
+    let counting = counting.replace("Next ==", r"Next == n' = n + 1 /\");
+    let file = lock(
+        "infer-false-property",
+        &counting.replace("====", "Small == n = 0 /\\ [][n * n # 1000 * 1000]_n\n===="),
+    );
+    let config = "SPECIFICATION Spec\nINVARIANT Mutex\nPROPERTY Small\n";
+    fs::write(file.replace(".tla", ".cfg"), config).expect("a file");
+    let (code, shown) = run(&["infer", &file, "--seconds", "5"]);
+    assert!(matches!(code, 1 | 3) && !shown.contains("PROVED"), "{shown}");
+}
+
 #[test]
 fn programs_are_told_the_same() {
     let file = lock("infer-json", LOCK);

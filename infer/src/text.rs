@@ -101,12 +101,17 @@ impl Material<'_> {
         let _ = writeln!(text, "\nTHEOREM {theorem} == {spec} => []{invariant}");
         let mut theorems = vec![theorem];
         theorems.extend(standing.iter().map(|(fact, _)| fact.name.clone()));
-        if !is_all && form == Form::Apart {
+        if !is_all && form == Form::Apart && self.is_typing.contains(&false) {
             let name = fresh(&mut taken, "Claimed");
             let claims = protocol.written.iter().zip(self.is_typing).filter(|(_, is_typing)| !**is_typing);
             let claims: Vec<String> =
                 claims.map(|(claim, _)| format!("({})", print(module, claim))).collect();
             let _ = writeln!(text, "THEOREM {name} == {spec} => []({})", claims.join(" /\\ "));
+            theorems.push(name);
+        }
+        for refinement in protocol.refinements.iter().filter(|_| !is_all) {
+            let name = fresh(&mut taken, "Refines");
+            let _ = writeln!(text, "THEOREM {name} == {spec} => {}", print(module, &refinement.conclusion));
             theorems.push(name);
         }
         if !standing.is_empty() {
@@ -131,7 +136,8 @@ impl Material<'_> {
             }
             _ => false,
         };
-        !protocol.written.iter().any(|claim| vcgen::expr::any(claim, &mut { is_later }))
+        let refined = protocol.refinements.iter().map(|refinement| &refinement.conclusion);
+        !protocol.written.iter().chain(refined).any(|claim| vcgen::expr::any(claim, &mut { is_later }))
     }
 
     /// The declaration of a theorem, if it stands in the module rather than in a configuration or on the command line.
