@@ -131,7 +131,8 @@ fn protocols_get_invariants() {
 
 #[test]
 fn specs_get_invariants_again() {
-    const FOUND: [&str; 3] = ["paxos", "classics/raft_elections", "classics/two_phase_commit"];
+    const FOUND: [&str; 4] =
+        ["paxos", "classics/raft_elections", "classics/ring_buffer", "classics/two_phase_commit"];
     println!("\n| spec | result | conjuncts | written | seconds |\n| --- | --- | ---: | ---: | ---: |");
     let mut missing = FOUND.to_vec();
     for (name, path) in specs() {
@@ -277,6 +278,24 @@ THEOREM Safe == Init /\ [][Next]_votes => [](votes \in [Nat -> 0..1])
     let shown = eval::show::Names::new(&answer.module, &violation.instance).state(last);
     assert_eq!(shown, [r"/\ votes = [[x \in Nat |-> 0] EXCEPT ![0] = 2]"]);
     assert_eq!(again("Rounds.tla", &rounds.replace("< 2", "< 1"), &[], MINUTE).0, "nothing needed");
+}
+
+/// Processes that stand beside a string are strings that the module does not have.
+#[test]
+fn processes_beside_a_string_have_instances() {
+    let lock = LOCK.replace("lock = FALSE", r#"lock = "free""#).replace("~lock", r#"lock = "free""#);
+    let lock = lock.replace("lock' = TRUE", "lock' = p").replace("lock' = FALSE", r#"lock' = "free""#);
+    let lock = lock
+        .replace("VARIABLES", r#"ASSUME Proc # {} /\ Proc \cap {"free", "idle", "critical"} = {} VARIABLES"#);
+    assert_eq!(again("Lock.tla", &lock, &[], MINUTE).0, "found");
+}
+
+#[test]
+fn the_initial_predicate_may_say_what_constants_are() {
+    let lock = LOCK.replace("CONSTANT Proc", "EXTENDS Integers CONSTANT Proc");
+    let lock =
+        lock.replace("Init ==", r"Init == Proc \subseteq Nat /\ Proc \cap {0, 1} = {} /\ Proc # {} /\");
+    assert_eq!(again("Lock.tla", &lock, &[], MINUTE).0, "found");
 }
 
 #[test]

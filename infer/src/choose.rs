@@ -279,7 +279,7 @@ impl<'a> Chooser<'a> {
         for circuit in 0..self.circuits.len() {
             let assumed = self.against(circuit, goal, held);
             let step = &mut self.circuits[circuit].1;
-            match step.is_possible(&assumed, conflicts).filter(|_| !step.is_incomplete()) {
+            match step.is_possible(&assumed, conflicts) {
                 Some(true) => return Kept::Not(circuit),
                 Some(false) => {
                     let gates = held.iter().zip(&assumed[assumed.len() - held.len()..]);

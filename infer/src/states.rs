@@ -102,7 +102,9 @@ impl Explorer<'_> {
                 bail!("no states were found: of `{}`, {}", sources.text(stuck.span), stuck.why)
             }
             (None, None) => {
-                bail!("no small instance was found that satisfies the assumptions and has initial states")
+                bail!(
+                    "no small instance was found that satisfies the assumptions and has initial states; `paxprove simulate` says more"
+                )
             }
         }
         let fewer = found.iter().map(|(fewer, _)| *fewer).collect();
@@ -117,7 +119,7 @@ impl Explorer<'_> {
         let half_way = Instant::now() + self.options.time / SHARE / 2;
         let is_enough = || n_tries.replace(n_tries.get() + 1) > MAX_TRIES || self.is_past(half_way);
         let instances = instances_until(self.module, sizes, &is_enough).map(|found| found.instance);
-        let probe = |instance: Instance| {
+        let mut probe = |instance: Instance| {
             let mut swarm = Swarm::new(Vec::new(), self.options.seed);
             swarm.grow(&Stepper::new(self.steps, &instance).until(&is_over), PROBE, &is_over);
             let is_stuck = swarm.trouble.is_some() && swarm.n_actions() == 0;
@@ -127,7 +129,7 @@ impl Explorer<'_> {
         };
         // Where declared sets have nothing in common, the first instances give all elements to one of them.
         let mut hollow = Vec::new();
-        let instances = instances
+        let mut instances = instances
             .take_while(|instance| instance.keeps_apart(self.module))
             .take(MAX_HOLLOW)
             .filter(|instance| {
@@ -135,8 +137,15 @@ impl Explorer<'_> {
                 hollow.extend(is_hollow.then(|| instance.clone()));
                 !is_hollow
             });
-        let instances: Vec<Instance> = instances.take(N_INSTANCES).collect();
-        instances.into_iter().chain(hollow).take(N_INSTANCES).filter_map(probe).collect()
+        let first: Vec<Instance> = instances.by_ref().take(N_INSTANCES).collect();
+        let n_left = N_INSTANCES - first.len();
+        let mut probed: Vec<_> = first.into_iter().filter_map(&mut probe).collect();
+        if probed.is_empty() {
+            // The initial predicate may say more of constants than assumptions do.
+            probed.extend(instances.find_map(&mut probe));
+        }
+        probed.extend(hollow.into_iter().take(n_left).filter_map(probe));
+        probed
     }
 
     /// Walks on until about `n` states are known. Gives a new one in which a claim is false, and that claim.

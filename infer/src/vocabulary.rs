@@ -7,6 +7,7 @@ mod flow;
 pub(crate) mod roles;
 pub(crate) mod unused;
 mod weaken;
+mod windows;
 mod words;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -46,6 +47,8 @@ pub(crate) enum Usage {
     Literal,
     /// A set that names range over, the same in all states.
     Domain,
+    /// The numbers between two counters, which names range over, too.
+    Window,
     /// Any other condition or term.
     Phrase,
 }

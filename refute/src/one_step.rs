@@ -156,6 +156,10 @@ impl<'a> OneStep<'a> {
 
     /// Whether all of these can be true at once; nothing if that is not found out within so many conflicts.
     pub fn is_possible(&mut self, assumed: &[Gate], conflicts: u64) -> Option<bool> {
+        // Making clauses of a circuit that was too large to finish would take longer than making it did.
+        if self.is_incomplete() {
+            return None;
+        }
         let switches = self.switches(assumed);
         match self.sat.solve(&self.builder.circuit, &switches, conflicts) {
             Answer::Satisfiable => Some(true),

@@ -18,6 +18,9 @@ const MAX_LENGTH: usize = 4;
 /// How deep records lie in records of their own sort.
 const MAX_DEPTH: usize = 2;
 
+/// How many strings of its own a set has.
+const MAX_OWN: i64 = 4;
+
 /// What candidates are made of.
 pub(super) struct Material<'m> {
     pub(super) module: &'m Module,
@@ -90,6 +93,18 @@ impl Material<'_> {
         };
         values.truncate(MAX);
         values
+    }
+
+    /// For a constant that stands beside strings, as processes do where a lock is `"free"` or one of them: strings that the
+    /// module does not have, and that are called after the constant.
+    pub(super) fn own_strings(&self, name: &str, sort: &Sort) -> Option<Value> {
+        let text = |text: String| Some(Value::Str(text.into())).filter(|own| !self.strings.contains(own));
+        if *sort == Sort::Str {
+            return text(name.to_owned());
+        }
+        let members =
+            (1..=(*self.integers.end()).clamp(1, MAX_OWN)).filter_map(|n| text(format!("{name}{n}")));
+        (*sort == Sort::Set(Sort::Str.into())).then(|| Value::set(members))
     }
 
     /// The values that a set of this sort has if it has as many as it can.

@@ -280,7 +280,8 @@ impl<'m> Instances<'m> {
         }
         let arities = applications(self.module, constant);
         let Some(args) = arities else {
-            return material.values(sort).into_iter().map(Constant::Value).collect();
+            let own = material.own_strings(&self.module.constants[constant].name, sort);
+            return own.into_iter().chain(material.values(sort)).map(Constant::Value).collect();
         };
         operators(&material, &args, result_of(self.module, constant).as_ref().unwrap_or(sort))
     }

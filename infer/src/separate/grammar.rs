@@ -146,12 +146,14 @@ impl<'m> Grammar<'m> {
         self.terms.make(Op::Domain, &[function], set, self.terms[function].cost)
     }
 
-    /// The names that can be bound after these: to members of constant sets, to messages, and to places in sequences.
+    /// The names that can be bound after these: to members of constant sets, to messages, and to places in sequences and
+    /// between counters.
     pub(crate) fn next_names(&mut self, names: &[Term]) -> Vec<Term> {
         let vocabulary = self.terms.vocabulary;
         let mut sets = self.domains.clone();
         let covered: Vec<Role> =
             sets.iter().map(|set| self.roles.part(self.terms[*set].role, Part::Element)).collect();
+        sets.extend(vocabulary.all(Usage::Window).map(|(id, _)| self.word(id, &[])));
         for term in self.values(names) {
             let about = self.terms[term].clone();
             if !about.reads_state || about.cost > 1 || matches!(self.terms.node(term).0, Op::Word(_)) {

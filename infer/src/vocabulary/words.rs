@@ -15,6 +15,7 @@ use vcgen::expr::{any, conjuncts, free_locals, map_children, quantifier};
 use super::flow::{MAX_PARTS, Met, Notes};
 use super::roles::{Part, Role};
 use super::weaken::weakened;
+use super::windows::{anywhere, window};
 use super::{Form, Usage, Vocabulary, Word, WordId};
 use crate::expr::{is_literal, is_plain_name, is_scalar, name, opened};
 use crate::protocol::is_place;
@@ -37,6 +38,7 @@ pub(super) fn of(module: &mut Module, mut notes: Notes) -> Vocabulary {
     for usage in [Usage::Literal, Usage::Domain, Usage::Phrase] {
         met.iter().filter(|own| own.usage == usage).for_each(|own| words.take(own));
     }
+    words.windows(&met);
     let all = words.found.words.clone();
     for word in &all {
         for body in weakened(words.module, &mut words.notes, word, &all) {
@@ -66,8 +68,28 @@ impl Words<'_> {
                 self.general(if is_whole { e } else { &naturals }, met);
             }
             (Usage::Domain, _) if is_listed(self.module, e) => self.general(e, met),
-            (Usage::Domain, _) => {}
+            (Usage::Domain | Usage::Window, _) => {}
             (Usage::Phrase, _) => self.phrase(met),
+        }
+    }
+
+    /// Adds the windows at whose first counter something is looked up.
+    fn windows(&mut self, met: &[Met]) {
+        let phrases = || met.iter().filter(|own| own.usage == Usage::Phrase);
+        for (counter, between) in phrases().filter_map(|guard| window(&guard.expr)) {
+            let of_counter = self.notes.variables[counter];
+            for lookup in phrases() {
+                let mut free = lookup.free.clone();
+                let mut named = |like: &Expr| {
+                    let param = self.param(like);
+                    free.insert(param, of_counter);
+                    name(self.module, param)
+                };
+                let Some(anywhere) = anywhere(&lookup.expr, counter, &mut named) else { continue };
+                self.general(&anywhere, &Met { free, ..lookup.clone() });
+                let role = self.notes.roles.made_of([(Part::Element, of_counter)]);
+                self.general(&between, &Met { usage: Usage::Window, role, ..lookup.clone() });
+            }
         }
     }
 
@@ -177,7 +199,7 @@ impl Words<'_> {
         };
         let cost = match met.usage {
             Usage::Phrase => (1 + body.n_parts() / PARTS_PER_COST).max(1 + u32::from(!is_short)),
-            Usage::Literal | Usage::Domain => 0,
+            Usage::Literal | Usage::Domain | Usage::Window => 0,
         };
         let (params, role) = (params.into_values().collect(), self.notes.roles.root(met.role));
         self.add(Word { body, params, role, usage: met.usage, variables: Vec::new(), cost });

@@ -1,0 +1,39 @@
+//! Two counters of which one stays behind the other, as in a queue: what lies between them, and what the module looks up at
+//! one of them, looked up anywhere there.
+
+use lang::sort::Sort;
+use lang::typed::{Arithmetic, Comparison, Expr, ExprKind as K, VariableId};
+use vcgen::expr::{any, map_children};
+
+/// Of a guard `a < b` between variables: the first, and `a..b - 1`.
+pub(super) fn window(guard: &Expr) -> Option<(VariableId, Expr)> {
+    let K::Compare(Comparison::Less, low, high) = &guard.kind else { return None };
+    let (K::Variable(behind, _), K::Variable(..)) = (&low.kind, &high.kind) else { return None };
+    let int = |kind| Expr::new(kind, Sort::Int, guard.span);
+    let last = int(K::Arithmetic(Arithmetic::Subtract, high.clone(), int(K::Int(1))));
+    Some((*behind, Expr::new(K::Range(low.clone(), last), Sort::Set(Sort::Int.into()), guard.span)))
+}
+
+/// Of `f[e]`, where `e` is computed from a counter: the same with a name in the counter's place.
+pub(super) fn anywhere(
+    lookup: &Expr,
+    counter: VariableId,
+    name: &mut dyn FnMut(&Expr) -> Expr,
+) -> Option<Expr> {
+    let K::Index(_, key) = &lookup.kind else { return None };
+    let mut found = None;
+    any(key, &mut |part| {
+        found = is_counter(part, counter).then(|| part.clone());
+        found.is_some()
+    });
+    let name = name(&found.filter(|_| !is_counter(key, counter))?);
+    Some(replaced(lookup, counter, &name))
+}
+
+fn is_counter(e: &Expr, counter: VariableId) -> bool {
+    matches!(e.kind, K::Variable(own, _) if own == counter)
+}
+
+fn replaced(e: &Expr, counter: VariableId, by: &Expr) -> Expr {
+    if is_counter(e, counter) { by.clone() } else { map_children(e, &mut |part| replaced(part, counter, by)) }
+}
