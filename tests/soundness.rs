@@ -61,6 +61,7 @@ chapters!(
     shorter,
     slips,
     specifications,
+    steps,
     sums,
     temporal,
     vacuity,

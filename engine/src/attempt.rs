@@ -22,6 +22,7 @@ use vcgen::vc::{Stage, Vc};
 
 use crate::cache::Cache;
 use crate::cache::asking::answers;
+use crate::cache::failures::Failures;
 use crate::cache::memo::Memo;
 use crate::event::{Done, Event, Phase, Tell, unwatched};
 use crate::resources::{StageTimes, timed};
@@ -112,6 +113,8 @@ pub struct Solving<'a> {
     pub dump_smt: Option<&'a Path>,
     /// Answers that were kept, if they are to be used or kept.
     pub cache: Option<&'a Cache>,
+    /// What stayed undecided in this run, if that is not to be asked again.
+    pub failures: Option<&'a Failures>,
     /// Told of each batch of work, and of each condition that begins and that is done.
     pub tell: Tell<'a>,
 }
@@ -131,6 +134,7 @@ impl<'a> Solving<'a> {
             persists: true,
             dump_smt: None,
             cache: None,
+            failures: None,
             tell: &unwatched,
         }
     }

@@ -13,6 +13,7 @@
 pub mod archive;
 pub mod asking;
 pub mod entry;
+pub mod failures;
 pub mod folder;
 pub mod memo;
 #[cfg(feature = "shared-cache")]

@@ -16,6 +16,7 @@ use lang::source::{FileId, SourceMap};
 use lang::typed::Module;
 
 use crate::load::Loaded;
+use crate::words::listed;
 
 /// The configuration beside a module.
 #[derive(Clone, Debug)]
@@ -89,12 +90,22 @@ pub(crate) fn with_values(module: &Module, beside: Option<&Beside>) -> Option<Mo
     (assuming.facts.len() > module.facts.len()).then_some(assuming)
 }
 
-/// What a configuration puts in the place of definitions, which the claims it makes are not about: a sentence for each.
-pub(crate) fn replaced(
+/// What the reader is to know of claims that do not stand in the module.
+pub(crate) fn notes(
     root: &lang::ast::Module,
     library: &[lang::ast::Module],
     sources: &SourceMap,
 ) -> Vec<String> {
+    let origins = origins(root, sources);
+    if origins.is_empty() {
+        return Vec::new();
+    }
+    let from = format!("what is claimed comes from {}", listed(&origins));
+    std::iter::once(from).chain(replaced(root, library, sources)).collect()
+}
+
+/// What a configuration puts in the place of definitions, which the claims it makes are not about: a sentence for each.
+fn replaced(root: &lang::ast::Module, library: &[lang::ast::Module], sources: &SourceMap) -> Vec<String> {
     let theorems = root.units.iter().filter(|unit| matches!(unit.kind, UnitKind::Theorem(_)));
     let files = theorems.map(|unit| unit.span.file).filter(|file| *file != root.span.file);
     let files: BTreeSet<FileId> = files.collect();
@@ -119,7 +130,7 @@ pub(crate) fn replaced(
 }
 
 /// Where the claims of a module come from, if not from itself: the names of the files.
-pub(crate) fn origins(root: &lang::ast::Module, sources: &SourceMap) -> Vec<String> {
+fn origins(root: &lang::ast::Module, sources: &SourceMap) -> Vec<String> {
     let theorems = root.units.iter().filter(|unit| matches!(unit.kind, UnitKind::Theorem(_)));
     let elsewhere = theorems.filter(|unit| unit.span.file != root.span.file);
     let mut names: Vec<String> = elsewhere.map(|unit| sources.files[unit.span.file].name.clone()).collect();

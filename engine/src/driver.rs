@@ -5,6 +5,7 @@
 mod choice;
 mod persist;
 mod reached;
+mod steps;
 mod strengthen;
 mod unsaid;
 mod withdraw;
@@ -26,6 +27,7 @@ use vcgen::obligation::ObligationIdx;
 
 use crate::attempt::{Attempt, Finding, Solving, Withdrawn, attempt};
 use crate::cache::Cache;
+use crate::cache::failures::Failures;
 use crate::cache::memo::{Identity, Memo};
 use crate::claims::{self, Beside};
 use crate::elsewhere::{self, Others};
@@ -41,9 +43,9 @@ use crate::saved::texts;
 use crate::select::Selection;
 use crate::vacuity::contradiction::{self, Contradiction};
 use crate::verdict::{self, Choice, Standing, Verdicts};
-use crate::words::listed;
 use choice::{best_choice, first_choice, next_choice};
 use persist::{GLANCE, LONG, SHALLOW, Way, persist};
+use steps::follow_steps;
 use strengthen::strengthen;
 use unsaid::{assume_unsaid, tell_assumed};
 use withdraw::{untried_ends, used_untried, withdraw_failed};
@@ -218,10 +220,8 @@ pub fn front(file: &Path, loaded: Loaded, mut times: StageTimes, until: Until) -
         let decomposed = timed(&mut times.decompose, || decompose::decompose_again(typed, extras, &guidance));
         diagnostics.extend(decomposed.diagnostics);
         decomposition = (!has_errors(&diagnostics)).then_some(decomposed.value);
-        let origins = claims::origins(&root, &sources);
-        if let (Some(decomposition), false) = (&mut decomposition, origins.is_empty()) {
-            decomposition.tree.notes.push(format!("what is claimed comes from {}", listed(&origins)));
-            decomposition.tree.notes.extend(claims::replaced(&root, &library, &sources));
+        if let Some(decomposition) = &mut decomposition {
+            decomposition.tree.notes.extend(claims::notes(&root, &library, &sources));
         }
     }
     diagnostics.extend(refused.into_iter().flat_map(|refused| refused.diagnostics));
@@ -278,13 +278,15 @@ pub fn prove(mut front: Front, selection: &Selection, solving: &Solving<'_>) -> 
             has_hints: cache.has_hints(),
         })
     });
+    let failures = Failures::default();
+    let solving = &Solving { failures: Some(&failures), ..*solving };
     let with = (solving, memo.as_ref());
     let settled = settle(&front, &decomposition, selection, with, Before::default(), &mut times)?;
     if let (Some(cache), Some(memo)) = (solving.cache, &memo) {
         cache.keep_memo(memo);
     }
-    let (decomposition, settled) =
-        assume_unsaid(&mut front, selection, solving, (decomposition, settled), &mut times)?;
+    let best = follow_steps(&mut front, selection, solving, (decomposition, settled), &mut times)?;
+    let (decomposition, settled) = assume_unsaid(&mut front, selection, solving, best, &mut times)?;
     // A search for counterexamples to what is true takes ten times as long as this.
     let ways: &[Way] = if solving.search.is_some() { &[GLANCE] } else { &[] };
     let (decomposition, settled) =

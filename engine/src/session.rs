@@ -73,6 +73,7 @@ impl Session {
             persists: self.options.rlimit.is_none(),
             dump_smt: self.options.dump_smt.as_deref(),
             cache: self.answers.as_ref(),
+            failures: None,
             tell,
         }
     }

@@ -8,9 +8,11 @@ mod emit;
 mod endless;
 mod errors;
 mod fields;
+mod functions;
 mod infer;
 mod needs;
 mod said;
+mod steps;
 mod truths;
 mod unify;
 
@@ -40,7 +42,7 @@ pub fn check_sorts(module: &resolved::Module) -> Checked<typed::Module> {
     define_all(&mut infer, &reached);
     let facts: Vec<InstanceId> = kept_facts().map(|fact| infer.fact(&fact.statement)).collect();
     infer.settle();
-    if !infer.errors.is_empty() || infer.instances.iter().any(|instance| instance.broken) {
+    if infer.is_broken() {
         // Where a part is missing, what nothing decides might have been decided by it.
         let errors = infer.errors.drain(..).filter(|error| !(broken && error.is_of_ignorance()));
         diagnostics.extend(errors.map(Diagnostic::from));
@@ -51,6 +53,8 @@ pub fn check_sorts(module: &resolved::Module) -> Checked<typed::Module> {
     diagnostics.extend(errors);
     let spoken_of = said::spoken_of(&infer, &kept);
     let (infer, extra) = add_unneeded(infer, &spoken_of, &mut reached);
+    let proofs: Vec<_> = kept_facts().map(|fact| &fact.steps).collect();
+    let (infer, walks) = steps::add_steps(infer, &proofs, reached);
     let mut emit = Emit::new(infer);
     let statements: Vec<typed::Expr> =
         kept_facts().zip(facts).map(|(fact, id)| emit.body(&fact.statement, id)).collect();
@@ -62,6 +66,9 @@ pub fn check_sorts(module: &resolved::Module) -> Checked<typed::Module> {
         kind: fact.kind,
         statement,
         proof: proof(&fact.proof, &kept, &emit),
+        steps: fact
+            .steps
+            .filter_map(&mut |step| Some(emit.body(&step.formula, *walks.get(&steps::place(step))?))),
         root: fact.root,
         span: fact.span,
     });
@@ -118,7 +125,10 @@ fn add_unneeded<'a>(
         .iter_enumerated()
         .filter(|(def, definition)| {
             let says_something = !matches!(definition.body.kind, ExprKind::Error);
-            definition.params.is_empty() && says_something && !reached[def.index()]
+            definition.params.is_empty()
+                && says_something
+                && !reached[def.index()]
+                && !infer.module.of_steps.contains(def)
         })
         .map(|(def, _)| def)
         .collect();
@@ -174,10 +184,9 @@ fn attempt<'a>(
     define_all(&mut infer, &reached);
     let added = defs.iter().map(|def| (*def, infer.root_instance(*def))).collect();
     infer.settle();
-    let broken = !infer.errors.is_empty() || infer.instances.iter().any(|instance| instance.broken);
     let narrows = spoken_of.iter().any(|sort| said::is_of_few(&infer.store, *sort));
     let merges = !may_merge && n_sorts(&infer) < n_before;
-    (!broken && !narrows && !merges).then_some((infer, added, reached))
+    (!infer.is_broken() && !narrows && !merges).then_some((infer, added, reached))
 }
 
 /// A proof whose citations are positions among the facts that are kept; what it cites is kept.

@@ -18,8 +18,10 @@ mod prime;
 mod recursion;
 mod scope;
 mod select;
+mod steps;
 mod template;
 
+use std::collections::BTreeSet;
 use std::rc::Rc;
 
 use indexmap::{IndexMap, IndexSet};
@@ -38,14 +40,25 @@ use crate::resolved::{
     Binder, Constant, Def, DefId, Expr, ExprKind, Fact, Hints, Inherited, Level, LocalId, Module, Name, Proof,
 };
 use crate::source::Span;
+use crate::steps::Steps;
 use crate::typed::{FactKind, Quantifier, Strategy, Time};
 
 /// Resolves a module together with all that it extends and instantiates; `library` holds the modules to
 /// be found, and `lost` the names that declarations which could not be read may have declared.
 pub fn resolve(root: &ast::Module, library: &[ast::Module], lost: Lost) -> Checked<Module> {
+    resolve_with_steps(root, library, lost, BTreeSet::new())
+}
+
+/// The same, with the steps of the proofs of these theorems.
+pub fn resolve_with_steps(
+    root: &ast::Module,
+    library: &[ast::Module],
+    lost: Lost,
+    followed: BTreeSet<String>,
+) -> Checked<Module> {
     let mut errors = Vec::new();
     let modules = modules::order(root, library, &mut errors);
-    let mut ctx = Ctx::new(root, library, lost, errors);
+    let mut ctx = Ctx { followed, ..Ctx::new(root, library, lost, errors) };
     ctx.number_facts(&modules);
     for module in &modules {
         ctx.own(module);
@@ -97,6 +110,8 @@ struct Ctx<'a> {
     beside: Vec<&'a str>,
     /// How deep the expression at hand is nested.
     depth: usize,
+    /// The theorems of whose proofs the steps are wanted.
+    followed: BTreeSet<String>,
 }
 
 impl<'a> Ctx<'a> {
@@ -115,6 +130,7 @@ impl<'a> Ctx<'a> {
                 locals: IdVec::new(),
                 facts: Vec::new(),
                 inherited: Vec::new(),
+                of_steps: BTreeSet::new(),
             },
             is_param: Vec::new(),
             scope: Scope::new(0, Role::Own { facts: false }, String::new()),
@@ -136,6 +152,7 @@ impl<'a> Ctx<'a> {
             at: Vec::new(),
             beside: Vec::new(),
             depth: 0,
+            followed: BTreeSet::new(),
         }
     }
 
@@ -431,18 +448,24 @@ impl<'a> Ctx<'a> {
         self.no_placeholder(&statement);
         let span = assume.name.as_ref().map_or(assume.body.span, |name| name.span);
         let root = self.is_root();
-        self.fact(Fact { name, kind, statement, proof: Proof::None, root, span }, assume.name.as_ref(), unit);
+        let fact = Fact { name, kind, statement, proof: Proof::None, steps: Steps::default(), root, span };
+        self.fact(fact, assume.name.as_ref(), unit);
     }
 
     fn theorem(&mut self, theorem: &'a ast::Theorem, unit: &ast::Unit) {
         let inner = self.out.defs.len();
         let name = self.fact_name(theorem.name.as_ref(), &theorem.keyword);
         self.defining.push(name.clone());
-        let (statement, place) = match &theorem.statement {
-            ast::Statement::Formula(formula) => (self.expr(formula), formula.span),
-            ast::Statement::AssumeProve(sequent) => (self.assume_prove(sequent), sequent.span),
-        };
+        let mark = self.scope.enter();
+        let (statement, n_assumed) = self.statement(&theorem.statement);
+        let is_followed = self.has_facts() && self.followed.contains(&name);
+        let outermost = if is_followed { self.steps_of(theorem, &statement) } else { Vec::new() };
+        self.scope.leave(mark);
         self.defining.pop();
+        let place = match &theorem.statement {
+            ast::Statement::Formula(formula) => formula.span,
+            ast::Statement::AssumeProve(sequent) => sequent.span,
+        };
         if !self.has_facts() {
             return self.formula(FactKind::Theorem, theorem.name.as_ref(), (statement, place), inner, unit);
         }
@@ -450,7 +473,8 @@ impl<'a> Ctx<'a> {
         let proof = self.proof(&theorem.proof);
         let span = theorem.name.as_ref().map_or(place, |name| name.span);
         let root = self.is_root();
-        let fact = Fact { name, kind: FactKind::Theorem, statement, proof, root, span };
+        let steps = Steps { n_assumed, outermost };
+        let fact = Fact { name, kind: FactKind::Theorem, statement, proof, steps, root, span };
         self.fact(fact, theorem.name.as_ref(), unit);
     }
 
@@ -521,17 +545,25 @@ impl<'a> Ctx<'a> {
         format!("{prefix}{}", before + 1)
     }
 
-    /// `ASSUME NEW x \in S, P PROVE Q` is `\A x \in S : P => Q`.
-    fn assume_prove(&mut self, sequent: &'a ast::AssumeProve) -> Expr {
+    /// What a theorem or a step says, and how many of its quantifiers and premises were written as `ASSUME`. The names of
+    /// these stay bound.
+    fn statement(&mut self, statement: &'a ast::Statement) -> (Expr, usize) {
+        match statement {
+            ast::Statement::Formula(formula) => (self.expr(formula), 0),
+            ast::Statement::AssumeProve(sequent) => self.assume_prove(sequent),
+        }
+    }
+
+    /// The same of `ASSUME NEW x \in S, P PROVE Q`, which is `\A x \in S : P => Q`.
+    fn assume_prove(&mut self, sequent: &'a ast::AssumeProve) -> (Expr, usize) {
         /// One step from the inside out.
         enum Part {
             New(Vec<Binder>),
             Premise(Vec<Expr>),
         }
         if sequent.boxed {
-            return unsupported("`[]ASSUME ... []PROVE`", sequent.span, "state it as a formula");
+            return (unsupported("`[]ASSUME ... []PROVE`", sequent.span, "state it as a formula"), 0);
         }
-        let mark = self.scope.enter();
         let mut parts: Vec<Part> = Vec::new();
         let mut states: Vec<LocalId> = Vec::new();
         for assumption in &sequent.assumptions {
@@ -544,7 +576,9 @@ impl<'a> Ctx<'a> {
                     }
                 }
                 ast::Assumption::Sequent(inner) => {
-                    let premise = self.assume_prove(inner);
+                    let mark = self.scope.enter();
+                    let (premise, _) = self.assume_prove(inner);
+                    self.scope.leave(mark);
                     match parts.last_mut() {
                         Some(Part::Premise(premises)) => premises.push(premise),
                         Some(Part::New(_)) | None => parts.push(Part::Premise(vec![premise])),
@@ -582,8 +616,7 @@ impl<'a> Ctx<'a> {
                 }
             }
         }
-        let mut formula = self.expr(&sequent.goal);
-        self.scope.leave(mark);
+        let (mut formula, n_assumed) = (self.expr(&sequent.goal), parts.len());
         for part in parts.into_iter().rev() {
             let kind = match part {
                 Part::New(binders) => ExprKind::Quantifier(Quantifier::Forall, binders, formula),
@@ -598,9 +631,9 @@ impl<'a> Ctx<'a> {
             formula.level == Level::Temporal || self.primed_params(&formula, &states).contains(&true);
         if !states.is_empty() && changes {
             let help = "in a formula about one state, `NEW STATE x` can be used";
-            return unsupported("`NEW STATE` in a formula about several states", sequent.span, help);
+            return (unsupported("`NEW STATE` in a formula about several states", sequent.span, help), 0);
         }
-        formula
+        (formula, n_assumed)
     }
 
     fn proof(&mut self, proof: &'a ast::Proof) -> Proof {

@@ -9,11 +9,13 @@
 //! - `EXCEPT` has one step, with `@` replaced; tuple patterns are components of a fresh local;
 //! - every expression knows its level.
 
+use std::collections::BTreeSet;
 use std::ops::Deref;
 use std::sync::Arc;
 
 use crate::ids::{IdVec, define_id};
 use crate::source::Span;
+use crate::steps::Steps;
 use crate::typed::{
     Arithmetic, BuiltinSet, Comparison, ConstantId, FactKind, Quantifier, Strategy, Time, VariableId,
 };
@@ -44,6 +46,24 @@ pub struct Module {
     pub facts: Vec<Fact>,
     /// Assumptions and theorems of instantiated modules, as formulas.
     pub inherited: Vec<Inherited>,
+    /// Definitions that were made for the steps of structured proofs.
+    pub of_steps: BTreeSet<DefId>,
+}
+
+impl Module {
+    /// The module with something else for each body of a definition, and for what each fact and step says.
+    #[must_use]
+    pub fn map_formulas(&self, map: &mut dyn FnMut(&Expr) -> Expr) -> Self {
+        let mut module = self.clone();
+        for def in self.defs.ids() {
+            module.defs[def].body = map(&self.defs[def].body);
+        }
+        for fact in &mut module.facts {
+            fact.statement = map(&fact.statement);
+            fact.steps = fact.steps.filter_map(&mut |step| Some(map(&step.formula)));
+        }
+        module
+    }
 }
 
 /// An assumption or a theorem of an instantiated module, without parameters: a formula about the substituted
@@ -114,6 +134,8 @@ pub struct Fact {
     pub statement: Expr,
     /// Its proof text.
     pub proof: Proof,
+    /// The steps of that text, if they were asked for.
+    pub steps: Steps<Expr>,
     /// Whether it comes from the root module.
     pub root: bool,
     /// Its name, or its statement if it has none.

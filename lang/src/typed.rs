@@ -19,6 +19,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use crate::ids::{IdVec, define_id};
 use crate::sort::{RecordId, Sort, SortTable};
 use crate::source::Span;
+use crate::steps::Steps;
 pub use apart::{apart, is_about_states};
 pub use summary::Form;
 use summary::Summary;
@@ -154,6 +155,8 @@ pub struct Fact {
     pub statement: Expr,
     /// Its proof text; `None` for assumptions.
     pub proof: Proof,
+    /// The steps of that text, if they were asked for.
+    pub steps: Steps<Expr>,
     /// Whether it comes from the root module.
     pub root: bool,
     /// Its name, or its statement if it has none.
@@ -181,7 +184,7 @@ pub enum Proof {
     Omitted(Span),
     /// `BY ...`.
     By(Hints),
-    /// A structured proof, skipped with a note.
+    /// A structured proof.
     Structured(Span),
 }
 

@@ -54,7 +54,7 @@ fn without(block: &str, names: &[String]) -> String {
     let mut out = String::new();
     let mut is_dropped = false;
     for line in block.lines() {
-        let goes_on = line.starts_with(' ') || line.starts_with("PROOF");
+        let goes_on = [" ", "PROOF", "BY ", "<"].iter().any(|start| line.starts_with(start));
         is_dropped = (is_dropped && goes_on)
             || ["LEMMA ", "THEOREM "].iter().any(|keyword| {
                 let name = line.strip_prefix(keyword).and_then(|rest| rest.split_once(" =="));

@@ -26,7 +26,9 @@ mod refinement;
 mod specification;
 mod splitting;
 mod step;
+mod steps;
 mod transition;
+mod unfolding;
 mod unsaid;
 mod vacuity;
 mod values;
@@ -56,6 +58,8 @@ pub use recheck::{ACROSS, equation};
 pub(crate) use recursion::descent::{self, Descent};
 pub(crate) use recursion::summands::{Adds, Sum, adds_after};
 pub(crate) use specification::Specification;
+pub use steps::{BY_STEPS, may_follow_steps};
+pub(crate) use unfolding::unfolding;
 pub use unsaid::with_unsaid;
 pub use vacuity::as_written;
 pub use values::{assumed_by_use, assumed_of_constants};
@@ -229,9 +233,12 @@ fn theorem(
         }
         Proof::None | Proof::Omitted(_) => None,
         Proof::Structured(_) => {
-            out.tree
-                .notes
-                .push(format!("the structured proof of `{}` is skipped: it is proved afresh", fact.name));
+            let how = if fact.steps.is_empty() {
+                "is skipped: it is proved afresh"
+            } else {
+                "is followed: it was not proved afresh"
+            };
+            out.tree.notes.push(format!("the structured proof of `{}` {how}", fact.name));
             None
         }
     };
@@ -283,6 +290,11 @@ fn theorem(
             let worth = &mut out.tree.obligations[obligation].worth;
             *worth = (*worth).min(Worth::Tentative);
         }
+    }
+    // Steps are read where the other ways have failed.
+    if let ([claim], Some(usual)) = (claims.as_slice(), alternatives.last()) {
+        let by_steps = steps::by_steps(program, out, library, (index, node), claim, usual);
+        alternatives.splice(0..0, by_steps);
     }
     for claim in &claims {
         values::secure(program, out, library, index, node, claim, &mut alternatives);
@@ -414,6 +426,9 @@ fn is_of_unknown(sort: &Sort) -> bool {
 fn is_cited(program: &Program, index: usize) -> bool {
     program.module.facts.iter().any(|fact| match &fact.proof {
         Proof::By(hints) => fact.root && hints.facts.contains(&index),
-        Proof::None | Proof::Omitted(_) | Proof::Structured(_) => false,
+        Proof::Structured(_) => {
+            fact.steps.all().iter().any(|step| step.cited.facts.contains(&program.module.facts[index].name))
+        }
+        Proof::None | Proof::Omitted(_) => false,
     })
 }

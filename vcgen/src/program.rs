@@ -13,7 +13,8 @@
 //! NOTE(recursion): a recursive operator is opaque, whatever its sort, and nothing unfolds it: that it equals
 //! its body is a hypothesis like others, which rests on its termination (`decompose/recursion.rs`). It has two
 //! *twins*, other names of the same operator, which stand for it where lowering wants to unfold it no further
-//! (`lower/levels.rs`); no obligation mentions them.
+//! (`lower/levels.rs`); no obligation mentions them. A *mask* is another name of any operator, and counts as recursive so
+//! that nothing unfolds it (`decompose/steps/masks.rs`).
 
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -23,7 +24,8 @@ use lang::ids::{Id, IdVec};
 use lang::sort::{RecordId, RecordSort, Sort};
 use lang::source::Span;
 use lang::typed::{
-    Binder, Expr, ExprKind, Form, LocalId, Module, Operator, OperatorId, Quantifier, Symbol, Time, VariableId,
+    Binder, Expr, ExprKind, Form, LocalId, Module, Operator, OperatorId, Proof, Quantifier, Symbol, Time,
+    VariableId,
 };
 
 use crate::budget::Budget;
@@ -52,6 +54,8 @@ pub struct Program {
     recursion: BTreeMap<OperatorId, Recursion>,
     /// Other names of recursive operators, nearest first.
     twins: BTreeMap<OperatorId, [OperatorId; 2]>,
+    /// Other names of operators that proofs cite, of which nothing is known.
+    masks: BTreeMap<OperatorId, OperatorId>,
     /// Of each shape of each sort of records, the first one with the same field names, and whether there are others.
     domains: Vec<Vec<(usize, bool)>>,
     /// Rewritten bodies, once they were asked for.
@@ -95,6 +99,11 @@ pub struct Recursion {
     pub sources: Vec<Source>,
 }
 
+/// The name by which a proof cites a definition: without its operators, and of one inside another that of the outer one.
+pub(crate) fn written_name(operator: &Operator) -> &str {
+    operator.name.split(['.', '[']).next().unwrap_or_default()
+}
+
 impl Program {
     /// The operator's body, rewritten with nothing known.
     pub fn rewritten_body(&self, operator: OperatorId) -> Expr {
@@ -123,6 +132,7 @@ impl Program {
             images: IdVec::new(),
             recursion: BTreeMap::new(),
             twins: BTreeMap::new(),
+            masks: BTreeMap::new(),
             domains: module.sorts.records.iter().map(domains).collect(),
             rewritten: RefCell::default(),
             templates: RefCell::default(),
@@ -155,13 +165,17 @@ impl Program {
         let mut facts = std::mem::take(&mut program.module.facts);
         for fact in &mut facts {
             fact.statement = without_enabled(&program, &renumber(&fact.statement, &ids));
-            if let lang::typed::Proof::By(hints) = &mut fact.proof {
+            fact.steps = fact
+                .steps
+                .filter_map(&mut |step| Some(without_enabled(&program, &renumber(&step.formula, &ids))));
+            if let Proof::By(hints) = &mut fact.proof {
                 for def in &mut hints.defs {
                     *def = ids[def];
                 }
             }
         }
         program.module.facts = facts;
+        program.add_masks();
         program
     }
 
@@ -323,6 +337,44 @@ impl Program {
         self.twins.iter().find_map(|(operator, twins)| {
             twins.iter().position(|own| *own == twin).map(|position| (*operator, position))
         })
+    }
+
+    /// Another name of an operator, which nothing unfolds; there is one if some proof cites the definition.
+    pub(crate) fn mask(&self, operator: OperatorId) -> Option<OperatorId> {
+        self.masks.get(&operator).copied()
+    }
+
+    /// Whether an operator multiplies where it is unfolded.
+    pub(crate) fn multiplies(&self, operator: OperatorId) -> bool {
+        let Operator { params, body, .. } = &self.module.operators[operator];
+        Size::of(&self.sizes, params, body).multiplies(&self.sizes)
+    }
+
+    /// Where steps are to be followed, gives masks to the definitions that any proof cites. Those that none does are taken
+    /// for granted by who wrote them, as `Append` is.
+    fn add_masks(&mut self) {
+        let Module { facts, operators, .. } = &self.module;
+        if facts.iter().all(|fact| fact.steps.is_empty()) {
+            return;
+        }
+        let mut cited: BTreeSet<&str> = BTreeSet::new();
+        for fact in facts {
+            cited.extend(fact.steps.all().into_iter().flat_map(|step| &step.cited.defs).map(String::as_str));
+            if let Proof::By(hints) = &fact.proof {
+                cited.extend(hints.defs.iter().map(|def| written_name(&operators[*def])));
+            }
+        }
+        let is_wanted =
+            |id: &OperatorId| !self.is_temporal(*id) && cited.contains(written_name(&operators[*id]));
+        let wanted: Vec<OperatorId> = operators.ids().filter(is_wanted).collect();
+        for id in wanted {
+            let body = self.applied(id, Time::Now);
+            let mask = Operator { body, recursive: true, ..self.module.operators[id].clone() };
+            let mask = self.add_recursive(mask, None);
+            let reads = self.support[id].clone();
+            self.support[mask] = reads;
+            self.masks.insert(id, mask);
+        }
     }
 
     /// A recursive operator reads what its body reads besides the operator itself.

@@ -29,8 +29,10 @@ use lang::typed::{
 };
 
 use crate::alpha::{Alike, alike};
+use crate::decompose::unfolding;
 use crate::expr;
 use crate::program::Program;
+use crate::rewrite::Known;
 pub(crate) use choices::{is_beside, sets_beside};
 pub(crate) use elsewhere::cases;
 pub(crate) use recursion::terminations;
@@ -216,6 +218,10 @@ impl<'p> Values<'p> {
             // Who says that two names stand for one text says nothing of its value.
             ExprKind::Equal(left, right) | ExprKind::Iff(left, right)
                 if alike(&self.unfolded(left), &self.unfolded(right)) => {}
+            // What repeats the definition of a predicate is no more at the surface than that definition is.
+            ExprKind::Iff(..)
+                if self.about == About::Surface
+                    && unfolding(self.program, &Known::default(), e).is_some() => {}
             _ => self.add(e, true, out),
         }
     }

@@ -147,10 +147,21 @@ fn recall_all(cache: &Cache, jobs: &[Job], solving: &Solving<'_>) -> Vec<(Key, O
     })
 }
 
-/// What solvers say of the jobs at these positions.
+/// What solvers say of the jobs at these positions, or have said in this run.
 fn solved(jobs: &[Job], positions: Vec<usize>, solving: &Solving<'_>) -> Vec<Option<Discharged>> {
     let wanted: Vec<&Job> = positions.into_iter().map(|position| &jobs[position]).collect();
-    solving.discharge(&wanted)
+    let Some(failures) = solving.failures else { return solving.discharge(&wanted) };
+    let seed = solving.limits.seed;
+    let mut answers: Vec<Option<Discharged>> = wanted.iter().map(|job| failures.recall(job, seed)).collect();
+    let new: Vec<usize> = (0..wanted.len()).filter(|position| answers[*position].is_none()).collect();
+    let asked: Vec<&Job> = new.iter().map(|position| wanted[*position]).collect();
+    for (position, answer) in new.into_iter().zip(solving.discharge(&asked)) {
+        if let Some(answer) = &answer {
+            failures.remember(wanted[position], seed, answer);
+        }
+        answers[position] = answer;
+    }
+    answers
 }
 
 /// What is known, and nothing else: a job without an answer fails.

@@ -10,6 +10,7 @@ use std::sync::Arc;
 use lang::config::{Config, Value};
 use lang::ids::IdVec;
 use lang::sort::Sort;
+use lang::steps::Steps;
 use lang::typed::{
     AssumedAbout, AssumedSort, BuiltinSet, ConstantId, Expr, ExprKind, Fact, FactKind, Module, Proof, Symbol,
 };
@@ -31,6 +32,7 @@ pub(super) fn assume(module: &mut Module, config: &Config) {
             kind: FactKind::Assumption,
             statement: formula,
             proof: Proof::None,
+            steps: Steps::default(),
             // Nobody wrote it in the module.
             root: false,
             span,

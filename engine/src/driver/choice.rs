@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use vcgen::decompose::Decomposition;
+use vcgen::decompose::{BY_STEPS, Decomposition};
 use vcgen::obligation::{ObligationIdx, Part, ProofTree, TheoremPlan};
 
 use crate::attempt::{Attempt, Finding};
@@ -146,8 +146,10 @@ pub(super) fn best_choice(
         // What an induction over steps leaves open says more than that earlier invariants do not suffice.
         let distance = |chosen: &Chosen| {
             let selected = verdict::selected(decomposition, selection, theorem_idx, chosen);
-            let is_induction = !plan.alternatives[chosen.alternative].conjuncts.is_empty();
-            (!is_induction, n_failures(attempts, selected.iter()))
+            let alternative = &plan.alternatives[chosen.alternative];
+            let n_failures = n_failures(attempts, selected.iter());
+            // Of a step of a structured proof there is no counterexample to show.
+            (alternative.name == BY_STEPS, alternative.conjuncts.is_empty(), n_failures)
         };
         if let Some(best) = closest.min_by_key(distance) {
             choice[theorem_idx] = best;

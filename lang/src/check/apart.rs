@@ -5,7 +5,7 @@
 
 use std::collections::BTreeSet;
 
-use super::{check_sorts, truths};
+use super::{check_sorts, functions, truths};
 use crate::diag::{Checked, Code, Diagnostic, Severity};
 use crate::ids::Id;
 use crate::resolved::{ExprKind, Fact, Module, Proof};
@@ -33,20 +33,39 @@ pub struct Refused {
 /// Infers the sorts of a module, without the facts that stand in the way. If no theorem of its own is left, or if
 /// no fact is to blame, errors concern the whole module.
 pub fn check_apart(module: &Module) -> Apart {
+    let plain = with_truths_as_needed(module);
+    let places = mismatches(&plain);
+    if places.is_empty() {
+        return plain;
+    }
+    let other = functions::as_functions(module, &places).map(|module| with_truths_as_needed(&module));
+    other.filter(|other| other.is_better(&plain, 0)).unwrap_or(plain)
+}
+
+impl Apart {
+    /// Whether less is wrong with it than with another reading of the module, which has so many mistakes more.
+    fn is_better(&self, other: &Self, n_more: usize) -> bool {
+        !self.checked.has_errors()
+            && (other.checked.has_errors() || self.refused.len() < other.refused.len() + n_more)
+    }
+}
+
+/// The places at which sorts disagree.
+fn mismatches(apart: &Apart) -> Vec<Span> {
+    let refused = apart.refused.iter().flat_map(|refused| &refused.diagnostics);
+    let all =
+        apart.checked.diagnostics.iter().chain(refused).filter(|found| found.code == Code("sort-mismatch"));
+    all.flat_map(|found| found.secondary.iter().chain([&found.primary])).map(|label| label.span).collect()
+}
+
+fn with_truths_as_needed(module: &Module) -> Apart {
     let mut plain = without_what_is_refused(module);
     let mistaken = truths::mistaken(module, &plain.checked.value);
-    let refused = plain.refused.iter().flat_map(|refused| &refused.diagnostics);
-    let mut all = plain.checked.diagnostics.iter().chain(refused);
-    if mistaken.is_empty() && !all.any(|found| found.code == Code("sort-mismatch")) {
+    if mistaken.is_empty() && mismatches(&plain).is_empty() {
         return plain;
     }
     let beside = truths::as_elements(module).map(|module| without_what_is_refused(&module));
-    let is_better = |beside: &Apart| {
-        let is_whole = !beside.checked.has_errors();
-        is_whole
-            && (plain.checked.has_errors() || beside.refused.len() < plain.refused.len() + mistaken.len())
-    };
-    if let Some(beside) = beside.filter(is_better) {
+    if let Some(beside) = beside.filter(|beside| beside.is_better(&plain, mistaken.len())) {
         return beside;
     }
     let errors = mistaken.iter().map(|name| {

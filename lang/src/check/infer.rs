@@ -152,6 +152,11 @@ impl<'a> Infer<'a> {
         self.instances.push(instance)
     }
 
+    /// Whether something has no sorts.
+    pub(crate) fn is_broken(&self) -> bool {
+        !self.errors.is_empty() || self.instances.iter().any(|instance| instance.broken)
+    }
+
     /// Infers a definition by itself; all that it mentions must have been inferred.
     pub(crate) fn define(&mut self, def: DefId) {
         if self.schemes[def.index()].is_some() {

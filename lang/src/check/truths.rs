@@ -55,6 +55,7 @@ pub(super) fn as_elements(module: &Module) -> Option<Module> {
     let mut facts = module.facts.clone();
     for fact in &mut facts {
         fact.statement = truths.rewritten(&fact.statement, true);
+        fact.steps = fact.steps.filter_map(&mut |step| Some(truths.rewritten(&step.formula, true)));
     }
     Some(Module { defs, facts, ..module.clone() })
 }

@@ -110,10 +110,11 @@ pub(super) fn counted(module: &Module) -> Vec<ConstantId> {
             sorts.append(&mut counted.sorts);
         }
     }
-    // Of numbers an assumption may say that there is no end to them.
-    let is_plain = |sort: &Sort| matches!(sort, Sort::Set(of) if matches!(**of, Sort::Uninterpreted(_)));
+    // Of numbers an assumption may say that there is no end to them, unless one counts them.
+    let is_plain =
+        |sort: &Sort| matches!(sort, Sort::Set(of) if matches!(**of, Sort::Uninterpreted(_) | Sort::Str));
     let is_counted = |(id, own): &(ConstantId, &Symbol)| {
-        is_plain(&own.sort) && !named.contains(id) && (sorts.contains(&own.sort) || measured.contains(id))
+        !named.contains(id) && (is_plain(&own.sort) && sorts.contains(&own.sort) || measured.contains(id))
     };
     let needed = module.constants.iter_enumerated().filter(is_counted);
     let mut needed: Vec<ConstantId> = needed.map(|(id, _)| id).collect();

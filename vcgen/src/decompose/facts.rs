@@ -62,6 +62,8 @@ struct Invariant {
     /// What it rests on: of a theorem of the module itself, just that.
     sources: Vec<Source>,
     specification: Key,
+    /// As it is claimed, if it is.
+    claimed: Option<Expr>,
     leaves: Vec<Leaf>,
 }
 
@@ -126,7 +128,13 @@ impl Library {
     /// Adds invariants by their conjuncts.
     pub(crate) fn add_found(&mut self, leaves: Vec<Leaf>, source: Source, specification: &Key) {
         let (name, sources) = (FOUND.to_owned(), vec![source]);
-        self.invariants.push(Invariant { name, sources, specification: specification.clone(), leaves });
+        self.invariants.push(Invariant {
+            name,
+            sources,
+            specification: specification.clone(),
+            claimed: None,
+            leaves,
+        });
     }
 
     /// How much is known of specifications, so that what is added after it can be forgotten.
@@ -162,7 +170,13 @@ impl Library {
     ) {
         let leaves = leaves(program, invariant);
         let (name, specification) = (name.to_owned(), specification.clone());
-        self.invariants.push(Invariant { name, sources, specification, leaves });
+        self.invariants.push(Invariant {
+            name,
+            sources,
+            specification,
+            claimed: Some(invariant.clone()),
+            leaves,
+        });
     }
 
     /// Adds that one specification implies another.
@@ -252,6 +266,15 @@ impl Library {
         known.flat_map(|known| &known.leaves).map(|leaf| leaf.raw.clone())
     }
 
+    /// Those that are claimed, as they are, with what they rest on.
+    pub(crate) fn claimed_of(
+        &self,
+        specification: &Specification,
+    ) -> impl Iterator<Item = (&Expr, &[Source])> {
+        self.known_of(specification)
+            .filter_map(|known| Some((known.claimed.as_ref()?, known.sources.as_slice())))
+    }
+
     /// The same invariants as written, by their labels.
     pub(crate) fn written_invariants_of(&self, specification: &Specification) -> Vec<(String, Expr)> {
         let known = self.known_of(specification);
@@ -327,6 +350,11 @@ impl Library {
             }
         }
         out
+    }
+
+    /// The positions of all facts about constants, states and steps.
+    pub(crate) fn facts(&self) -> impl Iterator<Item = usize> {
+        self.formulas.iter().map(|formula| formula.fact)
     }
 
     /// The facts that are assumed, for the check that they do not contradict each other.

@@ -5,13 +5,14 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use lang::typed::{Expr, ExprKind, Proof, Quantifier, Time};
+use lang::typed::{Expr, ExprKind, Hints, Proof, Quantifier, Time};
 
 use super::facts::{Library, at_hand, definition_label, definitions};
 use super::goal::{Case, Leaf, cases, conjunct_keys, leaves};
 use super::output::{Draft, Output};
 use super::recheck::{Cases, Whole};
 use super::step::tier;
+use super::unfolding::unfolding;
 use crate::expr;
 use crate::obligation::{
     Claim, Closed, Goal, Hypothesis, Means, NodeId, ObligationIdx, ObligationKind, Source,
@@ -37,6 +38,22 @@ pub(crate) fn by_leaves(
         Proof::By(hints) => Some(hints),
         Proof::None | Proof::Omitted(_) | Proof::Structured(_) => None,
     };
+    by_leaves_citing(program, out, library, index, node, formula, (premises, hints), kind, before)
+}
+
+/// The same with other hints than those of the theorem.
+#[expect(clippy::too_many_arguments, reason = "context first, then what is to be proved, then from what")]
+pub(crate) fn by_leaves_citing(
+    program: &Program,
+    out: &mut Output,
+    library: &Library,
+    index: usize,
+    node: NodeId,
+    formula: &Expr,
+    (premises, hints): (&[Hypothesis], Option<&Hints>),
+    kind: &ObligationKind,
+    before: &Arc<[Expr]>,
+) -> Vec<ObligationIdx> {
     let cited = |fact: usize| hints.is_some_and(|hints| hints.facts.contains(&fact));
     let only = hints.is_some_and(|hints| hints.only);
     let unfolded: Vec<String> = hints
@@ -59,7 +76,14 @@ pub(crate) fn by_leaves(
             stated.extend(library.constant_facts(program, |_| tier::FACTS));
         }
         if let Some(held) = held(&leaf, &stated) {
-            obligations.push(repeated(program, out, node, &leaf, held, (kind, before, claim)));
+            // What stands in the text is rechecked as it stands there.
+            let is_given = |own: &&Hypothesis| {
+                premises.iter().any(|premise| premise.label == own.label)
+                    && (before.is_empty() || own.sources.is_empty())
+            };
+            let given = held.iter().filter(is_given).map(|own| own.formula.clone());
+            let before: Vec<Expr> = before.iter().cloned().chain(given).collect();
+            obligations.push(repeated(program, out, node, &leaf, held, (kind, &before, claim)));
             continue;
         }
         let found = cases(program, &Known::default(), None, &leaf.formula);
@@ -68,6 +92,7 @@ pub(crate) fn by_leaves(
             open_premises(program, case);
         }
         let mut made: Cases = Vec::new();
+        let mut equations = Vec::new();
         if found.is_empty() {
             let closed = Some(Closed { means: Means::Rewriting, used: Vec::new() });
             let goal = expr::bool(true, leaf.span);
@@ -115,7 +140,15 @@ pub(crate) fn by_leaves(
             }
             all.extend(definitions);
             let holds = expr::is_bool(&case.goal, true) || case.known.contradictory();
-            let closed = holds.then(|| Closed { means: Means::Rewriting, used: Vec::new() });
+            let unfolding =
+                program.recursive().next().and_then(|_| unfolding(program, &case.known, &case.goal));
+            let unfolding =
+                unfolding.filter(|own| expr::is_bool(&rewrite(program, &case.known, &own.guard), true));
+            let closed =
+                (holds || unfolding.is_some()).then(|| Closed { means: Means::Rewriting, used: Vec::new() });
+            equations.extend(
+                unfolding.iter().map(|own| (format!("equation.{}", made.len() + 1), own.equation.clone())),
+            );
             let segments: Vec<String> =
                 std::iter::once(leaf.name.clone()).chain(case.segments.iter().cloned()).collect();
             let stated = case.statement();
@@ -123,7 +156,7 @@ pub(crate) fn by_leaves(
                 kind: kind.clone(),
                 hypotheses: all,
                 goal: case.goal,
-                rests_on: Vec::new(),
+                rests_on: unfolding.map(|own| own.sources).unwrap_or_default(),
                 closed,
                 span: leaf.span,
                 action: None,
@@ -142,7 +175,7 @@ pub(crate) fn by_leaves(
             time: Time::Now,
             branch: None,
             templates: BTreeMap::new(),
-            before: Default::default(),
+            before: [equations, Vec::new()],
             cases: made,
             span: leaf.span,
         });
@@ -221,7 +254,7 @@ fn repeated(
     node: NodeId,
     leaf: &Leaf,
     held: Vec<Hypothesis>,
-    (kind, before, claim): (&ObligationKind, &Arc<[Expr]>, Arc<Claim>),
+    (kind, before, claim): (&ObligationKind, &[Expr], Arc<Claim>),
 ) -> ObligationIdx {
     let stated = held.iter().flat_map(|hypothesis| &hypothesis.sources).filter_map(|source| match source {
         Source::Fact(fact) => Some(program.module.facts[*fact].statement.clone()),

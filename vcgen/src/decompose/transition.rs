@@ -207,7 +207,7 @@ impl Aim {
 }
 
 /// `C`, for `C'`: the formula read in the state before, if it speaks of the state after alone.
-fn before(program: &Program, formula: &Expr) -> Option<Expr> {
+pub(super) fn before(program: &Program, formula: &Expr) -> Option<Expr> {
     let mut now = BTreeSet::new();
     expr::reads(program, formula, Time::Now, &mut now);
     if !now.is_empty() || expr::any(formula, &mut |node| is_of_both(program, node)) {

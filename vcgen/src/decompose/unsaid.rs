@@ -8,6 +8,7 @@
 //! That `Nil` is no `Value` is assumed only where a configuration says so: elsewhere, where it is one, a claim is false of
 //! behaviours that a reader can follow.
 
+use lang::steps::Steps;
 use lang::typed::{AssumedAbout, AssumedSort, Expr, ExprKind, Fact, FactKind, Module, Proof};
 
 use super::counted::counted;
@@ -33,6 +34,7 @@ pub fn with_unsaid(module: &Module) -> Option<Module> {
             kind: FactKind::Assumption,
             statement: expr::formula(ExprKind::IsFinite(set), constant.span),
             proof: Proof::None,
+            steps: Steps::default(),
             // Nobody wrote it.
             root: false,
             span: constant.span,

@@ -92,12 +92,41 @@ pub(super) fn choose(
                 if defined.is_none() && !found.iter().any(|trigger| trigger.iter().all(is_premise)) {
                     found.extend(of_numbered(vars, &candidates, wanted));
                 }
+                if defined.is_none() && found.iter().all(|trigger| trigger.iter().any(is_of_witness(vc))) {
+                    found.extend(of_operators(vc, &candidates, wanted));
+                }
                 found.extend(converse(vc, body, defined, &candidates, wanted));
                 return with_values(vc, found, values, &candidates);
             }
         }
     }
     Vec::new()
+}
+
+/// Whether a term speaks of a witness that its own clause makes, as the premise of `(\A x : P(f[x])) => Q(Sum(f))` does: it
+/// occurs only where the clause was used already.
+fn is_of_witness(vc: &Vc) -> impl Fn(&Term) -> bool {
+    move |term| {
+        has(
+            term,
+            &|part| matches!(part, Term::App(symbol, args) if vc.symbols[*symbol].name.starts_with(SKOLEM) && !args.is_empty()),
+        )
+    }
+}
+
+/// For a lemma about an operator that is no predicate: its value, with as few guards as it takes.
+fn of_operators(vc: &Vc, candidates: &[Candidate<'_>], wanted: VarSet) -> Vec<Vec<Term>> {
+    let is_operator = |own: &Candidate<'_>| own.flat && !own.predicate;
+    let is_guard = |own: &Candidate<'_>| own.premise && own.predicate && !is_of_witness(vc)(own.term);
+    let usable: Vec<&Candidate<'_>> =
+        candidates.iter().filter(|own| is_operator(own) || is_guard(own)).collect();
+    let has_operator =
+        |trigger: &Vec<Term>| usable.iter().any(|own| is_operator(own) && trigger.contains(own.term));
+    (1..=3)
+        .flat_map(|size| covers(&usable, wanted, size))
+        .filter(has_operator)
+        .take(MAX_ALTERNATIVES)
+        .collect()
 }
 
 /// For processes that are numbers: their values in some function, `pc[i]` and `pc[j]`.

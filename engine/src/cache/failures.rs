@@ -1,0 +1,36 @@
+//! What stayed undecided in one run, so that it is not asked again when the module is decomposed in another way.
+//!
+//! Invariant: only an answer that all stages would give again is remembered, and it is never a proof.
+
+use std::collections::BTreeMap;
+use std::sync::Mutex;
+
+use solver::backend::UnknownReason;
+use solver::canonical::Key;
+use solver::discharge::{Discharged, Job, NotProved, Outcome};
+
+use super::locked;
+
+/// The conditions that stayed undecided.
+#[derive(Debug, Default)]
+pub struct Failures(Mutex<BTreeMap<Key, Discharged>>);
+
+impl Failures {
+    /// What came of the same condition before, if it stayed undecided.
+    pub(super) fn recall(&self, job: &Job, seed: u32) -> Option<Discharged> {
+        let known = locked(&self.0);
+        if known.is_empty() { None } else { known.get(&Key::of(&job.vc, seed)).cloned() }
+    }
+
+    pub(super) fn remember(&self, job: &Job, seed: u32, answer: &Discharged) {
+        let is_undecided = matches!(
+            answer.outcome,
+            Outcome::NotProved(NotProved::Unknown(
+                UnknownReason::ResourceLimit | UnknownReason::Incomplete(_)
+            ))
+        );
+        if is_undecided && answer.stages.len() == job.vc.stages.len() {
+            locked(&self.0).insert(Key::of(&job.vc, seed), answer.clone());
+        }
+    }
+}

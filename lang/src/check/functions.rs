@@ -1,0 +1,121 @@
+//! Records and products that a module uses as the functions which they are in TLA+: `[alice |-> 5, bob |-> 0]` beside
+//! `[balance EXCEPT ![name] = 0]`, and `Node \X Node` beside `<<>>`.
+//!
+//! Sound whichever are taken: each is replaced by its definition. A record is a function of strings, `r.a` is `r["a"]`, and
+//! `S \X T` is `{<<s, t>> : s \in S, t \in T}`, whose members may be sequences.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use crate::ids::IdVec;
+use crate::resolved::{Binder, Expr, ExprKind as K, Level, LocalId, Module, Name};
+use crate::source::Span;
+use crate::stack::deeper;
+use crate::typed::Time;
+
+/// The module with functions for the records whose fields all have names that it writes as strings, too, and for the
+/// products at these places. Nothing if there are none.
+pub(super) fn as_functions(module: &Module, places: &[Span]) -> Option<Module> {
+    let mut reading =
+        Reading { fields: fields(module), places, locals: module.locals.clone(), is_changed: false };
+    let mut module = module.map_formulas(&mut |expr| reading.rewritten(expr));
+    module.locals = reading.locals;
+    reading.is_changed.then_some(module)
+}
+
+fn fields(module: &Module) -> BTreeSet<String> {
+    let (mut strings, mut shapes) = (BTreeSet::new(), Vec::new());
+    let bodies = module.defs.iter().map(|def| &def.body);
+    let mut waiting: Vec<&Expr> = bodies.chain(module.facts.iter().map(|fact| &fact.statement)).collect();
+    while let Some(expr) = waiting.pop() {
+        if let K::Str(text) = &expr.kind {
+            strings.insert(&**text);
+        } else if let K::Record(fields) | K::RecordSet(fields) = &expr.kind {
+            shapes.push(fields);
+        }
+        expr.kind.for_each_child(|child| waiting.push(child));
+    }
+    shapes.retain(|fields| fields.iter().all(|(name, _)| strings.contains(name.text.as_str())));
+    shapes.into_iter().flatten().map(|(name, _)| name.text.clone()).collect()
+}
+
+struct Reading<'a> {
+    /// The names of the fields of records that are functions.
+    fields: BTreeSet<String>,
+    places: &'a [Span],
+    locals: IdVec<LocalId, Name>,
+    is_changed: bool,
+}
+
+impl Reading<'_> {
+    #[expect(clippy::wildcard_enum_match_arm, reason = "all other forms stay as they are")]
+    fn rewritten(&mut self, expr: &Expr) -> Expr {
+        let make = |kind| Expr::new(kind, expr.level, expr.span);
+        let is_keyed = |own: &Self, fields: &[(Name, Expr)]| {
+            fields.iter().all(|(name, _)| own.fields.contains(&name.text))
+        };
+        let kind = deeper(|| expr.kind.map_children(|child| self.rewritten(child)));
+        let function = match kind {
+            K::Field(record, name) if self.fields.contains(&name.text) => K::Index(record, text(&name)),
+            K::FieldUpdate(record, name, value) if self.fields.contains(&name.text) => {
+                K::Except(record, text(&name), value)
+            }
+            K::Record(fields) if is_keyed(self, &fields) => self.function(&fields, &make),
+            K::RecordSet(fields) if is_keyed(self, &fields) => self.functions(&fields, &make),
+            K::Product(sets) if self.places.contains(&expr.span) => {
+                let binders: Vec<Binder> = sets.into_iter().map(|set| self.binder(set)).collect();
+                let parts = binders.iter().map(|binder| named(binder, expr.span)).collect();
+                K::SetMap(binders, make(K::Tuple(parts)))
+            }
+            kind => return make(kind),
+        };
+        self.is_changed = true;
+        make(function)
+    }
+
+    /// `[x \in {"a", "b"} |-> IF x = "a" THEN d ELSE e]`
+    fn function(&mut self, fields: &[(Name, Expr)], make: &dyn Fn(K) -> Expr) -> K {
+        let binder = self.binder(names(fields, make));
+        let case = |otherwise: Option<Expr>, (name, value): &(Name, Expr)| {
+            let is_it = make(K::Equal(named(&binder, name.span), text(name)));
+            Some(
+                otherwise
+                    .map_or_else(|| value.clone(), |otherwise| make(K::If(is_it, value.clone(), otherwise))),
+            )
+        };
+        fields.iter().rev().fold(None, case).map_or(K::Error, |value| K::Function(binder, value))
+    }
+
+    /// `{f \in [{"a", "b"} -> S \cup T] : f["a"] \in S /\ f["b"] \in T}`
+    fn functions(&mut self, fields: &[(Name, Expr)], make: &dyn Fn(K) -> Expr) -> K {
+        let sets = fields.iter().map(|(_, set)| set.clone());
+        let Some(values) = sets.reduce(|some, more| make(K::Union(some, more))) else { return K::Error };
+        let all = K::FunctionSet(names(fields, make), values);
+        if fields.len() == 1 {
+            return all;
+        }
+        let binder = self.binder(make(all));
+        let placed = |(name, set): &(Name, Expr)| {
+            make(K::In(make(K::Index(named(&binder, name.span), text(name))), set.clone()))
+        };
+        let placed = make(K::And(fields.iter().map(placed).collect()));
+        K::SetFilter(binder, placed)
+    }
+
+    fn binder(&mut self, set: Expr) -> Binder {
+        let local = self.locals.push(Name { text: "x".to_owned(), span: set.span });
+        Binder { local, domain: Some(set), arity: None }
+    }
+}
+
+fn names(fields: &[(Name, Expr)], make: &dyn Fn(K) -> Expr) -> Expr {
+    make(K::SetEnum(fields.iter().map(|(name, _)| text(name)).collect()))
+}
+
+fn text(name: &Name) -> Expr {
+    Expr::new(K::Str(Arc::from(name.text.as_str())), Level::Constant, name.span)
+}
+
+fn named(binder: &Binder, span: Span) -> Expr {
+    Expr::new(K::Local(binder.local, Time::Now), Level::Constant, span)
+}

@@ -1,0 +1,87 @@
+//! Sorts for the steps of structured proofs, as far as they have any beside those of the module.
+//!
+//! Invariant: a step decides nothing that the facts leave open. What they say of anything is not proved of numbers alone
+//! because a step took it for one; such a step is left out, like one without sorts.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use indexmap::IndexSet;
+
+use super::infer::{Infer, InstanceId};
+use super::unify::{Node, SortVar};
+use super::{close, define_all, reach};
+use crate::resolved::{Expr, Level};
+use crate::source::Span;
+use crate::steps::{Step, Steps};
+
+/// The walks over the formulas of steps that have sorts, by the places of the steps and of their formulas.
+pub(super) type Walks = BTreeMap<(Span, Span), InstanceId>;
+
+/// Where the walk over the formula of a step is found.
+pub(super) fn place(step: &Step<Expr>) -> (Span, Span) {
+    (step.span, step.formula.span)
+}
+
+/// Infers the sorts of the steps of these proofs, once all else is settled.
+pub(super) fn add_steps<'a>(
+    infer: Infer<'a>,
+    proofs: &[&Steps<Expr>],
+    reached: Vec<bool>,
+) -> (Infer<'a>, Walks) {
+    let mut sorted = Sorted { infer, reached, walks: Walks::new() };
+    if proofs.iter().any(|proof| !proof.is_empty()) {
+        let open = open_sorts(&sorted.infer);
+        for proof in proofs {
+            let mut steps = proof.all();
+            steps.retain(|step| step.formula.level < Level::Temporal);
+            sorted.add(&steps, &open);
+        }
+    }
+    (sorted.infer, sorted.walks)
+}
+
+#[derive(Clone)]
+struct Sorted<'a> {
+    infer: Infer<'a>,
+    reached: Vec<bool>,
+    walks: Walks,
+}
+
+impl Sorted<'_> {
+    /// Adds steps all at once, so that later ones tell what the names of earlier ones are; or else half by half.
+    fn add(&mut self, steps: &[&Step<Expr>], open: &BTreeSet<SortVar>) {
+        if let Some(more) = self.with(steps, open) {
+            *self = more;
+        } else if steps.len() > 1 {
+            let (first, second) = steps.split_at(steps.len() / 2);
+            self.add(first, open);
+            self.add(second, open);
+        }
+    }
+
+    fn with(&self, steps: &[&Step<Expr>], open: &BTreeSet<SortVar>) -> Option<Self> {
+        let Self { mut infer, mut reached, mut walks } = self.clone();
+        for step in steps {
+            reach(&step.formula, &mut reached);
+        }
+        close(infer.module, &mut reached);
+        define_all(&mut infer, &reached);
+        walks.extend(steps.iter().map(|step| (place(step), infer.fact(&step.formula))));
+        infer.settle();
+        let decides = open.iter().any(|sort| *infer.store.node(*sort) != Node::Free);
+        (!infer.is_broken() && !decides).then_some(Self { infer, reached, walks })
+    }
+}
+
+/// The sorts of which nothing is known.
+fn open_sorts(infer: &Infer<'_>) -> BTreeSet<SortVar> {
+    let of_constants = infer.constants.iter().flat_map(|(args, result)| args.iter().chain([result]));
+    let of_bodies = infer.instances.iter().flat_map(|instance| &instance.sorts);
+    let all = of_constants.chain(&infer.variables).chain(of_bodies);
+    let roots: BTreeSet<SortVar> = all.map(|sort| infer.store.root(*sort)).collect();
+    let mut leaves = IndexSet::new();
+    for root in roots {
+        infer.store.leaves(root, &mut leaves);
+    }
+    leaves.into_iter().filter(|leaf| *infer.store.node(*leaf) == Node::Free).collect()
+}

@@ -1,0 +1,176 @@
+//! Lemmas about all sets, functions or sequences, at the sorts of the step that cites them.
+//!
+//! Such a lemma is proved of a sort of which nothing is known: no constant or variable has it, no assumption speaks of it,
+//! and nothing is chosen of it beside a set. Sound: any set that is not empty may be that sort, so any other sort may.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use indexmap::IndexSet;
+use lang::sort::{Sort, SortId};
+use lang::typed::{Binder, Expr, ExprKind as K, FactKind, LocalId, Operator, OperatorId};
+
+use crate::expr;
+use crate::program::Program;
+
+/// At so many sorts a lemma is offered to one step.
+const MAX_SORTS: usize = 3;
+
+/// A sort of which nothing is known.
+#[derive(Clone, Copy)]
+pub(super) struct Generic<'p> {
+    program: &'p Program,
+    sort: SortId,
+}
+
+impl<'p> Generic<'p> {
+    /// That of a module, if it has one.
+    pub(super) fn of(program: &'p Program) -> Option<Self> {
+        program
+            .module
+            .sorts
+            .uninterpreted
+            .ids()
+            .map(|sort| Self { program, sort })
+            .find(|own| own.is_unknown())
+    }
+
+    fn is_unknown(self) -> bool {
+        let module = &self.program.module;
+        let fields = module.sorts.records.iter().flat_map(|record| &record.fields).map(|field| &field.sort);
+        let mut declared =
+            module.constants.iter().chain(&module.variables).map(|own| &own.sort).chain(fields);
+        let says_something = &mut |node: &Expr| match &node.kind {
+            K::ConstantApply(_, args) => args.iter().any(|arg| self.is_in(&arg.sort)),
+            K::Choose(binder, _) => binder.domain.is_none() && self.is_in(&node.sort),
+            _ => false,
+        };
+        let mut texts =
+            module.operators.iter().map(|own| &own.body).chain(module.facts.iter().map(|own| &own.statement));
+        let mut assumed = module.facts.iter().filter(|fact| fact.kind != FactKind::Theorem);
+        !declared.any(|sort| self.is_in(sort))
+            && !texts.any(|text| expr::any(text, says_something))
+            && !assumed.any(|fact| self.is_reached(&fact.statement, &mut BTreeSet::new()))
+    }
+
+    /// Whether it is a part of a sort; it is in no record.
+    fn is_in(self, sort: &Sort) -> bool {
+        self.replaced(sort, &Sort::Bool) != *sort
+    }
+
+    /// Whether a formula speaks of it, itself or through definitions.
+    fn is_reached(self, formula: &Expr, seen: &mut BTreeSet<OperatorId>) -> bool {
+        expr::any(formula, &mut |node| {
+            self.is_in(&node.sort)
+                || matches!(node.kind, K::Apply(id, ..) if seen.insert(id) && self.is_reached(&self.program.module.operators[id].body, seen))
+        })
+    }
+
+    fn replaced(self, sort: &Sort, by: &Sort) -> Sort {
+        let inner = |part: &Sort| self.replaced(part, by);
+        match sort {
+            Sort::Uninterpreted(own) if *own == self.sort => by.clone(),
+            Sort::Set(element) => Sort::Set(inner(element).into()),
+            Sort::Function(from, to) => Sort::Function(inner(from).into(), inner(to).into()),
+            Sort::Tuple(parts) => Sort::Tuple(parts.iter().map(inner).collect()),
+            Sort::Bool | Sort::Int | Sort::Str | Sort::Uninterpreted(_) | Sort::Record(_) => sort.clone(),
+        }
+    }
+
+    /// What would have to stand for it so that one sort is another.
+    fn matched(self, pattern: &Sort, sort: &Sort) -> Option<Sort> {
+        let found = match (pattern, sort) {
+            (Sort::Uninterpreted(own), _) if *own == self.sort => Some(sort.clone()),
+            (Sort::Set(own), Sort::Set(other)) => self.matched(own, other),
+            (Sort::Function(from, to), Sort::Function(other_from, other_to)) => {
+                self.matched(from, other_from).or_else(|| self.matched(to, other_to))
+            }
+            _ => None,
+        };
+        found.filter(|by| self.replaced(pattern, by) == *sort)
+    }
+
+    /// A lemma at the other sorts at which these formulas have something like the names that it binds.
+    pub(super) fn instances(self, lemma: &Expr, formulas: &[Expr]) -> Vec<Expr> {
+        let mut patterns = Vec::new();
+        expr::any(lemma, &mut |node| {
+            patterns.extend(node.binders().iter().map(|own| self.program.sort_of(own.local)));
+            false
+        });
+        patterns.retain(|sort| self.is_in(sort));
+        let Some(pattern) = patterns.iter().max_by_key(|sort| depth(sort)) else { return Vec::new() };
+        let mut sorts = IndexSet::new();
+        for formula in formulas {
+            expr::any(formula, &mut |node| {
+                sorts.extend(self.matched(pattern, &node.sort));
+                false
+            });
+        }
+        // Truth values are compared by another operator.
+        sorts.retain(|sort| *sort != Sort::Bool && *sort != Sort::Uninterpreted(self.sort));
+        sorts.iter().take(MAX_SORTS).filter_map(|by| self.at(lemma, by, &BTreeMap::new())).collect()
+    }
+
+    /// An expression with another sort in its place; `names` are the new ones for those that are bound around it.
+    fn at(self, e: &Expr, by: &Sort, names: &BTreeMap<LocalId, LocalId>) -> Option<Expr> {
+        let program = self.program;
+        let operator = match &e.kind {
+            K::Local(own) => return Some(program.named(*names.get(own)?)),
+            K::Apply(own, args, time) => match self.operator_at(*own, by) {
+                None if program.is_recursive(*own) => return None,
+                None => return self.at(&program.unfold(*own, args, *time), by, names),
+                found => found,
+            },
+            _ => None,
+        };
+        let mut names = names.clone();
+        for binder in e.binders() {
+            let old = program.local(binder.local);
+            names.insert(binder.local, program.fresh(&old.name, self.replaced(&old.sort, by), old.span));
+        }
+        let mut is_whole = true;
+        let mapped = expr::map_children(e, &mut |child| {
+            self.at(child, by, &names).unwrap_or_else(|| {
+                is_whole = false;
+                child.clone()
+            })
+        });
+        let mut kind = mapped.kind.clone();
+        let rename = |binder: &mut Binder| binder.local = names[&binder.local];
+        match &mut kind {
+            K::Quantifier(_, binders, _) | K::SetMap(_, binders) => binders.iter_mut().for_each(rename),
+            K::Choose(binder, _) | K::SetFilter(binder, _) | K::Function(binder, _) => rename(binder),
+            K::Apply(own, ..) => *own = operator?,
+            _ => {}
+        }
+        is_whole.then(|| Expr::new(kind, self.replaced(&e.sort, by), e.span))
+    }
+
+    /// The same definition at these sorts, if the module uses it at them.
+    fn operator_at(self, operator: OperatorId, by: &Sort) -> Option<OperatorId> {
+        let operators = &self.program.module.operators;
+        let sorts = |own: &Operator| -> Vec<Sort> {
+            own.params
+                .iter()
+                .map(|param| self.program.sort_of(*param))
+                .chain([own.body.sort.clone()])
+                .collect()
+        };
+        let own = &operators[operator];
+        let wanted: Vec<Sort> = sorts(own).iter().map(|sort| self.replaced(sort, by)).collect();
+        if wanted == sorts(own) {
+            // What it says of the sort inside would be about the old one.
+            return (!self.is_reached(&own.body, &mut BTreeSet::new())).then_some(operator);
+        }
+        let is_it =
+            |other: &Operator| other.name == own.name && other.span == own.span && sorts(other) == wanted;
+        operators.ids().find(|id| is_it(&operators[*id]))
+    }
+}
+
+fn depth(sort: &Sort) -> usize {
+    match sort {
+        Sort::Set(element) => 1 + depth(element),
+        Sort::Function(from, to) => 2 + depth(from).max(depth(to)),
+        Sort::Bool | Sort::Int | Sort::Str | Sort::Uninterpreted(_) | Sort::Tuple(_) | Sort::Record(_) => 0,
+    }
+}

@@ -1,0 +1,141 @@
+//! Inductions that a step asks for, by citing a theorem of the standard library about all predicates.
+//!
+//! Sound whichever predicate is taken: the premise of each principle implies its conclusion, since the naturals, and the
+//! finite sets by inclusion, are well-founded. What the predicate is, is guessed from the steps that are cited.
+
+use lang::sort::Sort;
+use lang::steps::Cited;
+use lang::typed::{Arithmetic, Binder, BuiltinSet, Expr, ExprKind as K, LocalId, Quantifier};
+
+use crate::expr;
+use crate::program::Program;
+
+/// An induction for one predicate.
+pub(super) struct Principle {
+    pub(super) premise: Expr,
+    pub(super) conclusion: Expr,
+}
+
+/// The names under which the standard library has inductions: whether over numbers, and whether from all that is smaller.
+const NAMES: [(&str, (bool, bool)); 4] = [
+    ("NatInduction", (true, false)),
+    ("GeneralNatInduction", (true, true)),
+    ("FS_Induction", (false, false)),
+    ("FS_WFInduction", (false, true)),
+];
+
+/// The induction that a step cites, for the predicate of which one of these steps is the inductive one.
+pub(super) fn cited(program: &Program, cited: &Cited, steps: &[Expr]) -> Option<Principle> {
+    let (_, (is_of_numbers, is_strong)) =
+        NAMES.into_iter().find(|(name, _)| cited.facts.iter().any(|own| own == name))?;
+    let is_fit = |sort: &Sort| if is_of_numbers { *sort == Sort::Int } else { matches!(sort, Sort::Set(_)) };
+    let predicate = steps.iter().find_map(|step| Predicate::of(program, step, &is_fit, is_strong))?;
+    if is_of_numbers {
+        Some(predicate.over_naturals(is_strong))
+    } else {
+        predicate.over_finite_sets(is_strong)
+    }
+}
+
+/// A formula with one name free.
+struct Predicate<'p> {
+    program: &'p Program,
+    binder: Binder,
+    body: Expr,
+}
+
+impl<'p> Predicate<'p> {
+    /// Of `\A n : ... /\ P(n) => Q(n)`: `P`, or for a strong induction `Q`.
+    fn of(
+        program: &'p Program,
+        step: &Expr,
+        is_fit: &dyn Fn(&Sort) -> bool,
+        is_strong: bool,
+    ) -> Option<Self> {
+        let (mut binders, mut premises, mut rest) = (Vec::new(), Vec::new(), step);
+        loop {
+            rest = match &rest.kind {
+                K::Quantifier(Quantifier::Forall, own, body) if !is_strong || premises.is_empty() => {
+                    binders.extend_from_slice(own);
+                    body
+                }
+                K::Implies(premise, conclusion) => {
+                    premises.extend(expr::conjuncts(premise));
+                    conclusion
+                }
+                _ => break,
+            };
+        }
+        let binder = binders.iter().find(|binder| is_fit(&program.sort_of(binder.local)))?.clone();
+        let is_other = |name: &LocalId| *name != binder.local && binders.iter().any(|own| own.local == *name);
+        let is_own = |part: &Expr| {
+            expr::mentions_free(part, binder.local) && !expr::free_locals(part).iter().any(is_other)
+        };
+        let candidates = if is_strong && !premises.is_empty() { vec![rest.clone()] } else { premises };
+        let own = candidates.into_iter().filter(|part| is_own(part) && !matches!(part.kind, K::IsFinite(_)));
+        let body = own.max_by_key(|part| (matches!(part.kind, K::Apply(..)), part.n_parts()))?;
+        Some(Self { program, binder, body })
+    }
+
+    fn at(&self, value: &Expr) -> Expr {
+        expr::substitute_one(self.program, &self.body, self.binder.local, value)
+    }
+
+    /// `\A x \in set : said(x)`, for a new name of the sort of the predicate's.
+    fn for_all(&self, set: Option<&Expr>, said: impl FnOnce(&Expr) -> Expr) -> Expr {
+        let local = self.program.fresh_like(self.binder.local);
+        expr::for_all(&[Binder { local, domain: set.cloned() }], said(&self.program.named(local)))
+    }
+
+    fn over_naturals(&self, is_strong: bool) -> Principle {
+        let span = self.body.span;
+        let int = |kind| Expr::new(kind, Sort::Int, span);
+        let set = |kind| Expr::new(kind, Sort::Set(Sort::Int.into()), span);
+        let beside = |op, n: &Expr| int(K::Arithmetic(op, n.clone(), int(K::Int(1))));
+        let naturals = set(K::Builtin(BuiltinSet::Nat));
+        let step = self.for_all(Some(&naturals), |n| {
+            if is_strong {
+                let below = set(K::Range(int(K::Int(0)), beside(Arithmetic::Subtract, n)));
+                expr::implies(&self.for_all(Some(&below), |m| self.at(m)), &self.at(n))
+            } else {
+                expr::implies(&self.at(n), &self.at(&beside(Arithmetic::Add, n)))
+            }
+        });
+        let base = (!is_strong).then(|| self.at(&int(K::Int(0))));
+        let premise = expr::and(base.into_iter().chain([step]), span);
+        Principle { premise, conclusion: self.for_all(Some(&naturals), |n| self.at(n)) }
+    }
+
+    /// Over all finite sets, or over the finite parts of one set, if the step speaks of its parts only.
+    fn over_finite_sets(&self, is_strong: bool) -> Option<Principle> {
+        let (span, sort) = (self.body.span, self.program.sort_of(self.binder.local));
+        let Sort::Set(element) = &sort else { return None };
+        let (parts, whole) = match self.binder.domain.as_ref().map(|domain| (domain, &domain.kind)) {
+            Some((parts, K::Powerset(whole))) => (Some(parts), Some(whole)),
+            _ => (None, None),
+        };
+        let set = |kind| Expr::new(kind, sort.clone(), span);
+        let sets = |kind| Expr::new(kind, Sort::Set(sort.clone().into()), span);
+        let finite = |of: &Expr| expr::formula(K::IsFinite(of.clone()), span);
+        let step = self.for_all(parts, |own| {
+            if is_strong {
+                let less =
+                    sets(K::Minus(sets(K::Powerset(own.clone())), sets(K::SetEnum(vec![own.clone()]))));
+                let held = self.for_all(Some(&less), |part| self.at(part));
+                return expr::implies(&expr::and([finite(own), held], span), &self.at(own));
+            }
+            let local = self.program.fresh("x", (**element).clone(), span);
+            let added = self.program.named(local);
+            let held = expr::and([finite(own), self.at(own), expr::not(&expr::is_in(&added, own))], span);
+            let larger = set(K::Union(own.clone(), set(K::SetEnum(vec![added]))));
+            expr::for_all(
+                &[Binder { local, domain: whole.cloned() }],
+                expr::implies(&held, &self.at(&larger)),
+            )
+        });
+        let base = (!is_strong).then(|| self.at(&set(K::SetEnum(Vec::new()))));
+        let premise = expr::and(base.into_iter().chain([step]), span);
+        let conclusion = self.for_all(parts, |own| expr::implies(&finite(own), &self.at(own)));
+        Some(Principle { premise, conclusion })
+    }
+}

@@ -1,0 +1,74 @@
+//! An invariant along its written proof, which as a rule has a step `Inv /\ [Next]_v => Inv'`, or cites such a lemma, and
+//! ends with a word about temporal logic.
+//!
+//! Sound: this is the usual induction, with its obligations about initial states and about values. In the place of those
+//! about each action and conjunct stands one formula about all steps, in which invariants that are proved above hold on both
+//! sides.
+
+use std::collections::BTreeSet;
+
+use lang::steps::{Cited, Step, StepKind};
+use lang::typed::{Expr, ExprKind};
+
+use super::Reader;
+use super::context::Context;
+use crate::decompose::Specification;
+use crate::expr;
+use crate::obligation::{Alternative, NodeId, ObligationIdx, ObligationKind, Source};
+
+impl Reader<'_> {
+    /// The obligations that prove an invariant by these steps, and by what is not about steps of its `usual` induction.
+    pub(super) fn invariant(
+        &mut self,
+        specification: &Specification,
+        invariant: &Expr,
+        usual: &Alternative,
+        steps: &[Step<Expr>],
+        node: NodeId,
+    ) -> Vec<ObligationIdx> {
+        let (program, span) = (self.program, invariant.span);
+        let boxes = specification.next.iter().map(|(action, subscript)| {
+            expr::formula(ExprKind::ActionBox(action.clone(), subscript.clone()), span)
+        });
+        let before = expr::and(boxes.chain([invariant.clone()]), span);
+        let goal = expr::implies(&before, &expr::prime(program, invariant));
+        let mut context = Context::new(program);
+        let mut cited = Cited::default();
+        for step in steps {
+            match step.kind {
+                StepKind::Assert(n_assumed) => {
+                    self.assert(&mut context, (step, n_assumed), None, node);
+                    cited.facts.push(step.name.clone());
+                }
+                StepKind::Use => context.always_cite(&step.cited),
+                StepKind::Qed => {
+                    cited.facts.extend_from_slice(&step.cited.facts);
+                    cited.defs.extend_from_slice(&step.cited.defs);
+                }
+                StepKind::Suffices(_)
+                | StepKind::Case
+                | StepKind::Have
+                | StepKind::Take
+                | StepKind::Witness
+                | StepKind::Pick => {}
+            }
+        }
+        for (known, sources) in self.library.claimed_of(specification) {
+            context.add(None, known, sources.to_vec());
+        }
+        context.know_after();
+        let cited = context.with_standing(&cited);
+        let of_steps = self.as_written(&context, &goal, &cited, node);
+
+        let all = &mut self.out.tree.obligations;
+        let is_of_step = |idx: &&ObligationIdx| matches!(all[**idx].kind, ObligationKind::Consecution { .. });
+        let replaced: BTreeSet<ObligationIdx> =
+            usual.conjuncts.iter().flat_map(|own| &own.obligations).filter(is_of_step).copied().collect();
+        // That guards have values may have been shown for a theorem above.
+        let ground: BTreeSet<Source> = replaced.iter().flat_map(|idx| all[*idx].rests_on.clone()).collect();
+        for own in &of_steps {
+            all[*own].rests_on.extend(ground.iter().cloned());
+        }
+        usual.all().filter(|idx| !replaced.contains(idx)).chain(of_steps).collect()
+    }
+}
