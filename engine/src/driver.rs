@@ -45,7 +45,7 @@ use crate::vacuity::contradiction::{self, Contradiction};
 use crate::verdict::{self, Choice, Standing, Verdicts};
 use choice::{best_choice, first_choice, next_choice};
 use persist::{GLANCE, LONG, SHALLOW, Way, persist};
-use steps::follow_steps;
+use steps::{follow_steps, spare};
 use strengthen::strengthen;
 use unsaid::{assume_unsaid, tell_assumed};
 use withdraw::{untried_ends, used_untried, withdraw_failed};
@@ -265,11 +265,13 @@ struct Settled {
 
 /// Proves what is selected of a module. An error means that a condition could not be written to a file.
 pub fn prove(mut front: Front, selection: &Selection, solving: &Solving<'_>) -> Result<Run> {
-    let Some(decomposition) = front.decomposition.take() else {
+    let Some(mut decomposition) = front.decomposition.take() else {
         return Ok(Run { front, proof: None });
     };
     let mut times = std::mem::take(&mut front.times);
-    let memo = solving.cache.and_then(|cache| {
+    // What is remembered of a whole module does not say what was spent on it.
+    let spares = spare(&mut decomposition, (selection, solving), &BTreeSet::new());
+    let memo = solving.cache.filter(|_| !spares).and_then(|cache| {
         cache.memo(&Identity {
             texts: &texts(&front.sources),
             module: &decomposition.program.module.name,

@@ -236,7 +236,7 @@ fn theorem(
             let how = if fact.steps.is_empty() {
                 "is skipped: it is proved afresh"
             } else {
-                "is followed: it was not proved afresh"
+                "is followed: no proof was found at once"
             };
             out.tree.notes.push(format!("the structured proof of `{}` {how}", fact.name));
             None
