@@ -1,7 +1,8 @@
 //! The SAT solver under a circuit: gates become clauses when something asks for them, in the direction asked.
 //!
 //! Invariant: a gate's variable implies (or is implied by) its definition once that direction was asked for;
-//! so a model of the clauses is a model of what was required.
+//! so a model of the clauses is a model of what was required. Once time is up, clauses are left unwritten and nothing is
+//! solved any more.
 
 use std::cell::Cell;
 use std::collections::BTreeSet;
@@ -45,7 +46,16 @@ impl<'a> Watch<'a> {
 
     /// Whether time is up.
     pub(crate) fn is_over(&self) -> bool {
-        self.stop.load(Ordering::Relaxed) || Instant::now() >= self.deadline
+        self.is_over.get() || self.stop.load(Ordering::Relaxed) || Instant::now() >= self.deadline
+    }
+
+    /// The same for inner loops: looks at the clock only now and then. Once true, both stay true.
+    fn is_over_by_a_glance(&self) -> bool {
+        self.n_asked.set(self.n_asked.get().wrapping_add(1));
+        if self.n_asked.get().is_multiple_of(256) {
+            self.is_over.set(self.is_over());
+        }
+        self.is_over.get()
     }
 }
 
@@ -57,11 +67,7 @@ impl Callbacks for Watch<'_> {
     }
 
     fn stop(&self) -> bool {
-        self.n_asked.set(self.n_asked.get().wrapping_add(1));
-        if self.n_asked.get().is_multiple_of(256) {
-            self.is_over.set(self.is_over());
-        }
-        self.is_over.get() || self.conflicts_left.get() <= 0
+        self.is_over_by_a_glance() || self.conflicts_left.get() <= 0
     }
 }
 
@@ -119,6 +125,9 @@ impl<'a> Sat<'a> {
     /// Requires that `lit` holds unless one of `others` does. Quantified disjunctions become clauses as they stand, without
     /// a variable for each.
     pub(crate) fn require_unless(&mut self, circuit: &Circuit, others: &mut Vec<Lit>, lit: Lit) {
+        if self.solver.cb_mut().is_over_by_a_glance() {
+            return;
+        }
         let n_others = others.len();
         match circuit.gate(lit.gate()) {
             Gate::And(inputs) if !lit.is_negated() => {
@@ -147,7 +156,9 @@ impl<'a> Sat<'a> {
     /// The solver's literal, with the definition of its gate in the direction in which it is used.
     pub(crate) fn literal(&mut self, circuit: &Circuit, lit: Lit) -> batsat::Lit {
         let mut work = vec![lit];
-        while let Some(lit) = work.pop() {
+        while let Some(lit) = work.pop()
+            && !self.solver.cb_mut().is_over_by_a_glance()
+        {
             let gate = circuit.gate(lit.gate());
             let (var, directions) = self.variable(lit.gate());
             let direction = usize::from(lit.is_negated());
@@ -266,5 +277,24 @@ impl Model {
     /// Whether a literal is true; gates made later than the model are unknown, and said to be false.
     pub(crate) fn holds(&self, lit: Lit) -> bool {
         self.values.get(lit.gate()).is_some_and(|value| *value != lit.is_negated())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use std::time::Duration;
+
+    #[test]
+    fn clauses_that_were_left_unwritten_give_no_model() {
+        let mut circuit = Circuit::new();
+        let inputs: Vec<Lit> = (0..1000).map(|_| circuit.input()).collect();
+        let all = circuit.and(inputs.iter().copied());
+        let stop = AtomicBool::new(true);
+        let mut sat = Sat::new(Watch::new(&stop, Instant::now() + Duration::from_secs(3600)));
+        sat.require_unless(&circuit, &mut Vec::new(), all);
+        assert!(sat.solver.num_vars() < 1000, "writing clauses ends early");
+        stop.store(false, Ordering::Relaxed);
+        assert_eq!(sat.solve(&circuit, &[!inputs[999]], 1000), Answer::Unknown);
     }
 }
