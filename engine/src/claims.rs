@@ -38,7 +38,7 @@ pub(crate) fn add(file: &Path, loaded: &mut Loaded, invariants: &[String]) {
         let mut other = SourceMap::default();
         let sources = if is_of_models { &mut loaded.sources } else { &mut other };
         let id = lang::read::read(sources, &path.display().to_string(), &bytes).value;
-        config = config::parse(id, &sources.files[id].text);
+        config = config::parse(id, &sources.files[id].text).value;
         loaded.beside = Some(Beside { config: config.clone(), is_of_models });
     }
     if !is_of_models {
@@ -48,7 +48,7 @@ pub(crate) fn add(file: &Path, loaded: &mut Loaded, invariants: &[String]) {
     if !invariants.is_empty() {
         let text = format!("INVARIANTS {}", invariants.join(" "));
         let id = loaded.sources.add("--invariant", text.as_str());
-        let named = config::parse(id, &text);
+        let named = config::parse(id, &text).value;
         named_alone = Some(Config { invariants: named.invariants.clone(), ..Config::default() });
         config = Config { invariants: named.invariants, properties: Vec::new(), ..config };
     }
@@ -116,7 +116,8 @@ fn replaced(root: &lang::ast::Module, library: &[lang::ast::Module], sources: &S
     let mut notes = Vec::new();
     for file in files {
         let source = &sources.files[file];
-        for (name, by) in config::parse(file, &source.text).replaced {
+        for config::Binding { name, to, .. } in config::parse(file, &source.text).value.bindings {
+            let config::Replacement::Definition(by) = to else { continue };
             if is_defined(&name.text) {
                 let (name, by) = (name.text, by.text);
                 notes.push(format!(

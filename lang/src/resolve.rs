@@ -12,28 +12,32 @@ mod expr;
 mod instance;
 mod modules;
 mod names;
+mod overrides;
 mod parts;
 mod path;
 mod prime;
 mod recursion;
+mod reorder;
 mod scope;
 mod select;
 mod steps;
 mod template;
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 use indexmap::{IndexMap, IndexSet};
 
 use self::errors::ResolveError;
 pub use self::names::Lost;
+use self::overrides::Overrides;
 use self::prime::unsupported;
 use self::recursion::Recursion;
 use self::scope::{Entry, Meaning, Role, Scope};
 use self::template::Templates;
 use crate::ast;
-use crate::diag::{Checked, Diagnostic};
+use crate::config::Binding;
+use crate::diag::{Checked, Diagnostic, Severity};
 use crate::ids::{Id, IdVec};
 use crate::print;
 use crate::resolved::{
@@ -46,28 +50,69 @@ use crate::typed::{FactKind, Quantifier, Strategy, Time};
 /// Resolves a module together with all that it extends and instantiates; `library` holds the modules to
 /// be found, and `lost` the names that declarations which could not be read may have declared.
 pub fn resolve(root: &ast::Module, library: &[ast::Module], lost: Lost) -> Checked<Module> {
-    resolve_with_steps(root, library, lost, BTreeSet::new())
+    resolve_with(root, library, lost, &Options::default())
 }
 
-/// The same, with the steps of the proofs of these theorems.
-pub fn resolve_with_steps(
+/// What the resolved module is used for.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Purpose {
+    /// Sort inference and proofs.
+    #[default]
+    Proof,
+    /// Evaluation as in TLC: `CASE` takes its first true arm, unused arguments are kept, recursion is unrestricted, and
+    /// the definitions of standard modules are marked as [`Def::builtin`].
+    ModelChecking,
+}
+
+/// How to resolve a module.
+#[derive(Clone, Debug, Default)]
+pub struct Options<'a> {
+    /// What the result is used for.
+    pub purpose: Purpose,
+    /// The theorems whose proof steps are resolved too.
+    pub followed: BTreeSet<String>,
+    /// The constants and definitions to replace.
+    pub bindings: &'a [Binding],
+}
+
+/// [`resolve`] with options.
+pub fn resolve_with(
     root: &ast::Module,
     library: &[ast::Module],
     lost: Lost,
-    followed: BTreeSet<String>,
+    options: &Options<'_>,
 ) -> Checked<Module> {
-    let mut errors = Vec::new();
-    let modules = modules::order(root, library, &mut errors);
-    let mut ctx = Ctx { followed, ..Ctx::new(root, library, lost, errors) };
-    ctx.number_facts(&modules);
-    for module in &modules {
-        ctx.own(module);
+    let run = |lost: Lost, plan: Option<_>| {
+        let mut errors = Vec::new();
+        let modules = modules::order(root, library, &mut errors);
+        let (purpose, followed) = (options.purpose, options.followed.clone());
+        let mut ctx = Ctx { purpose, followed, ..Ctx::new(root, library, lost, errors) };
+        if let Some(plan) = plan {
+            ctx.declare_stubs(plan);
+        }
+        ctx.number_facts(&modules);
+        for module in &modules {
+            ctx.own(module);
+        }
+        ctx
+    };
+    let plain = run(lost.clone(), None);
+    let has_errors =
+        plain.errors.iter().any(|error| Diagnostic::from(error.clone()).severity == Severity::Error);
+    if options.bindings.is_empty() || has_errors || lost.any {
+        return plain.finish(Vec::new());
     }
-    let mut diagnostics: Vec<Diagnostic> = ctx.errors.into_iter().map(Diagnostic::from).collect();
-    diagnostics.sort_by_key(Diagnostic::sort_key);
-    diagnostics.dedup();
-    ctx.out.inherited.retain(|inherited| !ctx.parametrised.contains(&inherited.prefix));
-    Checked { value: ctx.out, diagnostics }
+    let mut ctx = match plain.plan_overrides(options.bindings) {
+        Ok(plan) => run(lost, Some(plan)),
+        Err(errors) => return plain.finish(errors),
+    };
+    let errors = ctx.fill_stubs();
+    if options.purpose == Purpose::Proof
+        && let Err(cycle) = ctx.reorder_definitions()
+    {
+        return plain.finish(vec![*cycle]);
+    }
+    ctx.finish(errors)
 }
 
 /// The state of one run.
@@ -112,6 +157,10 @@ struct Ctx<'a> {
     depth: usize,
     /// The theorems of whose proofs the steps are wanted.
     followed: BTreeSet<String>,
+    purpose: Purpose,
+    overrides: Overrides<'a>,
+    /// The first scope in which each module was resolved, as itself or as an instance.
+    first_scopes: IndexMap<&'a str, usize>,
 }
 
 impl<'a> Ctx<'a> {
@@ -131,6 +180,8 @@ impl<'a> Ctx<'a> {
                 facts: Vec::new(),
                 inherited: Vec::new(),
                 of_steps: BTreeSet::new(),
+                model_values: BTreeSet::new(),
+                names: BTreeMap::new(),
             },
             is_param: Vec::new(),
             scope: Scope::new(0, Role::Own { facts: false }, String::new()),
@@ -153,6 +204,48 @@ impl<'a> Ctx<'a> {
             beside: Vec::new(),
             depth: 0,
             followed: BTreeSet::new(),
+            purpose: Purpose::Proof,
+            overrides: Overrides::default(),
+            first_scopes: IndexMap::new(),
+        }
+    }
+
+    fn finish(mut self, mut diagnostics: Vec<Diagnostic>) -> Checked<Module> {
+        if self.is_model_checking() {
+            self.export_names();
+        }
+        diagnostics.extend(self.errors.into_iter().map(Diagnostic::from));
+        diagnostics.sort_by_key(Diagnostic::sort_key);
+        diagnostics.dedup();
+        self.out.inherited.retain(|inherited| !self.parametrised.contains(&inherited.prefix));
+        Checked { value: self.out, diagnostics }
+    }
+
+    fn is_model_checking(&self) -> bool {
+        self.purpose == Purpose::ModelChecking
+    }
+
+    /// The scope of the root module, once it is resolved.
+    fn root_scope(&self) -> &Scope<'a> {
+        self.owned.get(self.out.name.as_str()).map_or(&self.scope, |id| self.scope_of(*id))
+    }
+
+    /// Fills in [`Module::names`].
+    fn export_names(&mut self) {
+        let scope = self.root_scope().clone();
+        for (text, entry) in scope.entries() {
+            let is_value = matches!(
+                entry.meaning,
+                Meaning::Def { arity: 0, .. }
+                    | Meaning::Constant { arity: 0, .. }
+                    | Meaning::Variable(_)
+                    | Meaning::Fact(_)
+            );
+            if let (true, Some(span)) = (is_value, entry.span) {
+                let value =
+                    self.with_args(&entry.meaning, &ast::Name { text: text.clone(), span }, Vec::new(), span);
+                self.out.names.insert(text.clone(), value);
+            }
         }
     }
 
@@ -219,6 +312,7 @@ impl<'a> Ctx<'a> {
     /// Resolves a module's declarations in a scope that may hold what is around it; gives the scope's id.
     fn in_scope(&mut self, scope: Scope<'a>, module: &'a ast::Module) -> usize {
         let id = scope.id;
+        self.first_scopes.entry(module.name.text.as_str()).or_insert(id);
         let outer = std::mem::replace(&mut self.scope, scope);
         self.suspended.push(outer);
         self.open_modules.push(module);
@@ -258,7 +352,8 @@ impl<'a> Ctx<'a> {
         match &unit.kind {
             ast::UnitKind::Constants(decls) => {
                 for decl in decls {
-                    if self.stands_for_something(&decl.name) {
+                    if self.stands_for_something(&decl.name) || self.declare_override(&decl.name, unit.local)
+                    {
                         continue;
                     }
                     let name = name(&decl.name);
@@ -275,6 +370,8 @@ impl<'a> Ctx<'a> {
                     self.declare(declared, Meaning::Variable(id), unit.local);
                 }
             }
+            ast::UnitKind::Operator(def) if self.declare_override(&def.name, unit.local) => {}
+            ast::UnitKind::Function(def) if self.declare_override(&def.name, unit.local) => {}
             ast::UnitKind::Operator(def) => {
                 if modules::primitives(module).iter().any(|(operator, _, _)| *operator == def.name.text) {
                     return;
@@ -283,7 +380,8 @@ impl<'a> Ctx<'a> {
                     self.declare(&def.name, Meaning::Pragma { strategy }, unit.local);
                     return;
                 }
-                if modules::gives_only_a_place(module, def) {
+                let is_place = modules::gives_only_a_place(module, def);
+                if is_place && (!self.is_model_checking() || def.params.iter().any(|param| param.arity > 0)) {
                     let name = Rc::from(def.name.text.as_str());
                     let (primitive, arity) = (modules::Primitive::Unsupported, def.params.len());
                     let module = Rc::from(module.name.text.as_str());
@@ -293,6 +391,16 @@ impl<'a> Ctx<'a> {
                 }
                 let prefix = self.scope.prefix.clone();
                 let (meaning, announced) = self.operator(def, &prefix);
+                if let (Meaning::Def { id, .. }, true) =
+                    (&meaning, module.standard && self.is_model_checking())
+                {
+                    let (name, module) = (&def.name.text, &module.name.text);
+                    self.out.defs[*id].builtin = Some(format!("{module}!{name}"));
+                    if is_place {
+                        let what = format!("`{name}` of the module `{module}`");
+                        self.out.defs[*id].body = unsupported(what, def.name.span, "");
+                    }
+                }
                 self.declare_definition(&def.name, meaning, announced, unit.local);
             }
             ast::UnitKind::Function(def) => {
@@ -311,11 +419,22 @@ impl<'a> Ctx<'a> {
             ast::UnitKind::Module(inner) => self.inner_module(inner),
             ast::UnitKind::Recursive(announced) => {
                 for declared in announced {
-                    self.announce(declared, unit.local);
+                    let definition = ast::Name {
+                        span: self.defined.get(&declared.name.text).copied().unwrap_or(declared.name.span),
+                        ..declared.name.clone()
+                    };
+                    if !self.declare_override(&definition, unit.local) {
+                        self.announce(declared, unit.local);
+                    }
                 }
             }
             ast::UnitKind::Use(used) => self.used(&used.citations),
         }
+    }
+
+    /// Declares the replacement of a name, if the configuration has one.
+    fn declare_override(&mut self, name: &ast::Name, local: bool) -> bool {
+        self.override_of_declaration(name).map(|meaning| self.declare(name, meaning, local)).is_some()
     }
 
     /// Gives a name the meaning that its definition has; one that was announced is declared already.
@@ -417,9 +536,11 @@ impl<'a> Ctx<'a> {
         let params: Vec<LocalId> = fresh.into_iter().chain(own).collect();
         let primed = self.primed_params(&body, &params);
         let mentioned = prime::free_locals(&body, &[]);
-        let is_unused = |param: &LocalId| placeholder.is_none() && !mentioned.contains(param);
+        let drops_arguments = placeholder.is_none() && !self.is_model_checking();
+        let is_unused = |param: &LocalId| drops_arguments && !mentioned.contains(param);
         let unused = params.iter().map(is_unused).collect();
-        let def = Def { name, owner: None, params, primed, unused, body, recursive: false, span };
+        let def =
+            Def { name, owner: None, params, primed, unused, body, recursive: false, builtin: None, span };
         let id = self.out.defs.push(def);
         for nested in (inner..id.index()).map(DefId::from_index) {
             if !self.templates.is_free_standing(nested) {

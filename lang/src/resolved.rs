@@ -8,8 +8,11 @@
 //!   parameter, and then every application passes an argument that no step changes;
 //! - `EXCEPT` has one step, with `@` replaced; tuple patterns are components of a fresh local;
 //! - every expression knows its level.
+//!
+//! For [`crate::resolve::Purpose::ModelChecking`], a body may also mention later definitions, and the levels of such
+//! bodies are lower bounds.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Deref;
 use std::sync::Arc;
 
@@ -48,6 +51,10 @@ pub struct Module {
     pub inherited: Vec<Inherited>,
     /// Definitions that were made for the steps of structured proofs.
     pub of_steps: BTreeSet<DefId>,
+    /// The constants that stand for the model values of a configuration.
+    pub model_values: BTreeSet<ConstantId>,
+    /// For model checking: the value of each name without parameters that is visible in the root module.
+    pub names: BTreeMap<String, Expr>,
 }
 
 impl Module {
@@ -119,6 +126,8 @@ pub struct Def {
     pub body: Expr,
     /// Whether the body mentions the definition itself.
     pub recursive: bool,
+    /// For model checking: `Module!Name`, if this is a definition of a standard module.
+    pub builtin: Option<String>,
     /// The name in its definition.
     pub span: Span,
 }

@@ -7,7 +7,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use lang::config::{Config, Value};
+use lang::config::{self, Replacement};
 use lang::ids::IdVec;
 use lang::sort::Sort;
 use lang::steps::Steps;
@@ -16,8 +16,34 @@ use lang::typed::{
 };
 use vcgen::expr;
 
+struct Config {
+    values: Vec<(lang::ast::Name, Value)>,
+}
+
+#[derive(PartialEq)]
+enum Value {
+    Number(i128),
+    Name(String),
+    Set(Vec<String>),
+}
+
 /// Adds what a configuration says of the constants of a module.
-pub(super) fn assume(module: &mut Module, config: &Config) {
+pub(super) fn assume(module: &mut Module, config: &config::Config) {
+    let name = |value: &config::Value| {
+        matches!(value, config::Value::Str(_) | config::Value::Model(_)).then(|| value.to_string())
+    };
+    let values = config.bindings.iter().filter_map(|binding| {
+        let value = match &binding.to {
+            Replacement::Value(config::Value::Int(number)) => Value::Number(*number),
+            Replacement::Value(config::Value::Set(items)) => {
+                Value::Set(items.iter().map(name).collect::<Option<_>>()?)
+            }
+            Replacement::Value(value) => Value::Name(name(value)?),
+            Replacement::Definition(_) | Replacement::Constant => return None,
+        };
+        Some((binding.name.clone(), value))
+    });
+    let config = &Config { values: values.collect() };
     let mut found = said(&module.constants, config);
     found.extend(no_strings(module, config));
     // Which theorems rest on it is known once they are proved.

@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 
 use anyhow::Result;
 use lang::check::check_apart;
-use lang::resolve::{Lost, resolve_with_steps};
+use lang::resolve::{Lost, Options, resolve_with};
 use lang::source::Span;
 use lang::typed::{Module, Proof};
 use vcgen::decompose::{Decomposition, Guidance, may_follow_steps};
@@ -117,7 +117,8 @@ fn open<'o>((decomposition, settled): &'o Outcome, run: (&Selection, &Solving<'_
 
 /// The module with the steps of the proofs of these theorems, if it has the same facts then.
 fn with_steps(front: &Front, theorems: BTreeSet<String>) -> Option<Module> {
-    let resolved = resolve_with_steps(&front.ast, &front.library, Lost::default(), theorems);
+    let options = Options { followed: theorems, ..Options::default() };
+    let resolved = resolve_with(&front.ast, &front.library, Lost::default(), &options);
     let checked = check_apart(&resolved.value).checked;
     if resolved.has_errors() || checked.has_errors() {
         return None;

@@ -202,20 +202,21 @@ impl<'a> Ctx<'a> {
             .iter()
             .enumerate()
             .all(|(i, (guard, _))| arms[..i].iter().all(|(earlier, _)| exclude(earlier, guard)));
-        if !exclusive {
+        if !exclusive && !self.is_model_checking() {
             return self.case_by_choice(arms, other, span);
         }
-        let last = if let Some(other) = other {
-            other
-        } else {
-            let local = self.fresh(&ast::Name { text: "unspecified".to_owned(), span }, false);
-            let never = self.make(ExprKind::Bool(false), span);
-            self.make(ExprKind::Choose(Binder { local, domain: None, arity: None }, never), span)
-        };
+        let last = other.unwrap_or_else(|| self.unspecified(span));
         arms.into_iter().rev().fold(last, |otherwise, (guard, value)| {
             let span = guard.span;
             self.make(ExprKind::If(guard, value, otherwise), span)
         })
+    }
+
+    /// `CHOOSE v : FALSE`, the value of a `CASE` in which no guard holds.
+    pub(super) fn unspecified(&mut self, span: Span) -> Expr {
+        let local = self.fresh(&ast::Name { text: "unspecified".to_owned(), span }, false);
+        let never = self.make(ExprKind::Bool(false), span);
+        self.make(ExprKind::Choose(Binder { local, domain: None, arity: None }, never), span)
     }
 
     /// `CHOOSE v : (p /\ v = a) \/ (q /\ v = b)`, with `OTHER` guarded by the negation of all guards.

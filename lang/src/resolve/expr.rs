@@ -157,7 +157,7 @@ impl<'a> Ctx<'a> {
     /// `ENABLED` quantifies over the next values of variables. Where an instance has put expressions in
     /// their place there is nothing left to quantify over, and substitution would change the meaning.
     fn enabled_of_substituted(&mut self, span: Span) -> Option<Expr> {
-        (!self.scope.plain).then(|| {
+        (!self.scope.plain && !self.is_model_checking()).then(|| {
             let what = "`ENABLED` in an instance that substitutes expressions for variables";
             unsupported(what, span, "state the refinement of the safety part by itself")
         })
@@ -282,6 +282,7 @@ impl<'a> Ctx<'a> {
             "\\" => ExprKind::Minus(a, b),
             "\\X" => ExprKind::Product(vec![a, b]),
             "~>" => ExprKind::Temporal("~>", vec![a, b]),
+            "-+->" if self.is_model_checking() => ExprKind::Temporal("-+->", vec![a, b]),
             symbol => return unsupported(format!("the operator `{symbol}`"), operator.span, ""),
         };
         self.make(kind, span)

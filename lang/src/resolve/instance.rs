@@ -18,6 +18,7 @@ use indexmap::{IndexMap, IndexSet};
 
 use super::Ctx;
 use super::errors::ResolveError;
+use super::overrides::Site;
 use super::prime::{free_locals, meaning_of, unsupported};
 use super::scope::{Entry, Inner, Instance, Meaning, Role};
 use crate::ast;
@@ -93,6 +94,7 @@ impl<'a> Ctx<'a> {
 
     /// Gives a name of another module its meaning here. Like other tools, it takes the first of two definitions.
     fn import(&mut self, name: &str, entry: Entry, at: Span) {
+        let entry = self.override_import(name, entry);
         let (second, is_defined) = (entry.span, entry.meaning.is_defined());
         let Err(first) = self.scope.declare(name, entry) else { return };
         let are_defined = is_defined && self.scope.get(name).is_some_and(|known| known.meaning.is_defined());
@@ -261,9 +263,15 @@ impl<'a> Ctx<'a> {
         let params: Vec<LocalId> = def.params.iter().map(|param| self.param(&param.name)).collect();
         let mut rigid_locals = Vec::new();
         let prefix = format!("{owner}{}!", def.name.text);
+        let site = Site::Export(prefix.clone());
         let made = self.instantiate(&def.instance, prefix, &mut rigid_locals);
         self.scope.leave(mark);
-        let Some((exports, open)) = made else { return Meaning::Broken };
+        let Some((mut exports, open)) = made else { return Meaning::Broken };
+        for (name, entry) in &mut exports {
+            if let Some(meaning) = self.override_at(&site, name, entry.span) {
+                entry.meaning = meaning;
+            }
+        }
         let rigid = params.iter().map(|param| rigid_locals.contains(param)).collect();
         Meaning::Instance(Rc::new(Instance { exports, params, rigid, open }))
     }

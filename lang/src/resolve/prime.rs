@@ -130,13 +130,13 @@ impl Ctx<'_> {
                 return unsupported("a prime on `ENABLED`", expr.span, "");
             }
             ExprKind::Apply(id, args, _) => {
-                if self.is_pending(*id) {
+                if self.is_pending(*id) && !self.is_model_checking() {
                     let what = format!("a prime on `{}` in its own definition", self.out.defs[*id].name);
                     return unsupported(what, expr.span, "");
                 }
                 let args: Vec<Expr> = args.iter().map(|arg| self.push_prime(arg)).collect();
                 let constant = self.out.defs[*id].body.level == Level::Constant;
-                let time = if constant { Time::Now } else { Time::Next };
+                let time = if constant && !self.is_model_checking() { Time::Now } else { Time::Next };
                 return self.apply(*id, args, time, expr.span);
             }
             other => other.map_children(|child| self.push_prime(child)),

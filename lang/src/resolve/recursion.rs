@@ -15,7 +15,7 @@ use indexmap::IndexMap;
 
 use super::Ctx;
 use super::errors::ResolveError;
-use super::prime::{error, unsupported};
+use super::prime::{error, free_locals, unsupported};
 use super::scope::{Entry, Meaning};
 use crate::ast;
 use crate::resolved::{Def, DefId, Expr, ExprKind, Level, LocalId};
@@ -31,6 +31,8 @@ pub(super) struct Pending {
     depth: usize,
     /// Whether its definition is being read.
     is_begun: bool,
+    /// Whether the placeholder stays, and calls the definition. Then any definitions may be mutually recursive.
+    forwards: bool,
 }
 
 /// What is not yet, or not only, a definition.
@@ -53,18 +55,43 @@ impl Ctx<'_> {
             unused: Vec::new(),
             body: error(name.span),
             recursive: false,
+            builtin: None,
             span: name.span,
         });
         let (name, span, depth) = (name.text.clone(), name.span, self.defining.len());
-        self.recursion.pending.insert(id, Pending { name, span, depth, is_begun: false });
+        self.recursion.pending.insert(id, Pending { name, span, depth, is_begun: false, forwards: false });
         id
     }
 
     /// `RECURSIVE Op(_)` at the level of the module.
     pub(super) fn announce(&mut self, declared: &ast::Param, local: bool) {
         let id = self.placeholder(&declared.name);
+        self.recursion.pending[&id].forwards = self.is_model_checking() && self.captures_nothing();
         let meaning = Meaning::Def { id, captured: Vec::new(), arity: declared.arity };
         self.declare(&declared.name, meaning, local);
+    }
+
+    /// Whether no definition made here can capture a bound name, or a parameter of an instance.
+    pub(super) fn captures_nothing(&self) -> bool {
+        let is_closed = |meaning: &Meaning| {
+            !matches!(meaning, Meaning::Local(_) | Meaning::Component { .. })
+                && !matches!(meaning, Meaning::Value(value) if !free_locals(value, &[]).is_empty())
+                && !matches!(meaning, Meaning::Def { captured, .. } if !captured.is_empty())
+        };
+        let bound = self.scope.bound().iter().map(|(_, entry)| entry);
+        bound.chain(self.scope.entries().map(|(_, entry)| entry)).all(|entry| is_closed(&entry.meaning))
+    }
+
+    /// Makes a placeholder call the definition that it stood for.
+    pub(super) fn forward(&mut self, placeholder: DefId, id: DefId) {
+        let def = self.out.defs[id].clone();
+        let args = def.params.iter().map(|param| local(*param, def.span)).collect();
+        let body = if def.primed.contains(&true) {
+            unsupported(format!("`{}`, which is recursive and primes a parameter,", def.name), def.span, "")
+        } else {
+            self.make(ExprKind::Apply(id, args, Time::Now), def.span)
+        };
+        self.out.defs[placeholder] = Def { body, ..def };
     }
 
     /// `RECURSIVE Op(_)` under `LET`.
@@ -183,8 +210,10 @@ impl Ctx<'_> {
     /// The definition `id` has its body, in which it is called `placeholder` itself, and its first parameters
     /// stand for the names `captured`. Gives the id that it has from now on.
     pub(super) fn complete(&mut self, id: DefId, placeholder: Option<DefId>, captured: &[LocalId]) -> DefId {
-        if let Some(placeholder) = placeholder {
-            self.recursion.pending.shift_remove(&placeholder);
+        let pending = placeholder.and_then(|placeholder| self.recursion.pending.shift_remove(&placeholder));
+        if let (Some(placeholder), true) = (placeholder, pending.is_some_and(|pending| pending.forwards)) {
+            self.forward(placeholder, id);
+        } else if let Some(placeholder) = placeholder {
             let partner = self.recursion.open.keys().copied().find(|open| {
                 let (own, other) = (&self.out.defs[id].body, &self.out.defs[*open]);
                 other.recursive && mentions(own, *open) && mentions(&other.body, placeholder)
@@ -198,7 +227,7 @@ impl Ctx<'_> {
             self.close_others(id, placeholder, captured);
         }
         let body = &self.out.defs[id].body;
-        if self.recursion.pending.keys().any(|pending| mentions(body, *pending)) {
+        if self.recursion.pending.iter().any(|(id, pending)| !pending.forwards && mentions(body, *id)) {
             self.recursion.open.insert(id, ());
         }
         id
@@ -250,6 +279,7 @@ impl Ctx<'_> {
             params,
             body,
             recursive: true,
+            builtin: None,
             span,
         };
         let mut ids = Vec::new();
@@ -281,7 +311,7 @@ impl Ctx<'_> {
         let def = &self.out.defs[id];
         let span = def.span;
         let (body, params) = (def.body.clone(), def.params.clone());
-        if body.level > Level::State || def.primed.contains(&true) {
+        if (body.level > Level::State && !self.is_model_checking()) || def.primed.contains(&true) {
             let what = format!("`{}`, a recursive action,", def.name);
             let help = "define the values recursively, and prime them where the action uses them";
             self.out.defs[id].body = unsupported(what, span, help);

@@ -339,6 +339,11 @@ impl<'a> Scope<'a> {
         self.bound.truncate(mark);
     }
 
+    /// The module-wide names, local ones included.
+    pub(crate) fn entries(&self) -> impl Iterator<Item = (&String, &Entry)> {
+        self.module.iter()
+    }
+
     /// What a module that extends this one sees.
     pub(crate) fn exports(&self) -> impl Iterator<Item = (&String, &Entry)> {
         self.module.iter().skip(self.around).filter(|(_, entry)| !entry.local)

@@ -66,6 +66,8 @@ pub(super) struct Templates<'a> {
     free_standing: IndexSet<DefId>,
     /// Where definitions came from.
     sources: IndexMap<DefId, Source<'a>>,
+    /// The templates that may apply themselves, to the same operators.
+    recursive: IndexSet<usize>,
     /// The templates that are being resolved.
     open: Vec<usize>,
     /// How many texts that were resolved before are being resolved again.
@@ -144,6 +146,19 @@ impl<'a> Ctx<'a> {
             scope: self.scope.id,
             bound: self.scope.bound().clone(),
         };
+        if let (Some(placeholder), true) = (announced, self.is_model_checking() && self.captures_nothing()) {
+            self.refuse(
+                placeholder,
+                unsupported("an operator that is used before its definition", def.name.span, ""),
+            );
+            self.templates.all.push(source.clone());
+            let template = self.templates.all.len() - 1;
+            self.templates.recursive.insert(template);
+            let meaning = Meaning::Template { template, arity: def.params.len(), values: Values::new() };
+            self.scope.redeclare(&def.name.text, meaning.clone(), def.name.span);
+            self.look_at(def, &source);
+            return meaning;
+        }
         if let Some(placeholder) = announced {
             let what = format!("`{}`, which is recursive and takes an operator,", def.name.text);
             let help = "write a recursive definition for each operator that is passed";
@@ -236,7 +251,9 @@ impl<'a> Ctx<'a> {
                 rest.push(self.expr(arg));
             }
         }
-        if self.templates.open.contains(&template) {
+        let key: Option<Vec<Passed>> = operators.iter().map(passed).collect();
+        let is_made = key.is_some_and(|passed| self.templates.made.contains_key(&(template, passed)));
+        if self.templates.open.contains(&template) && !is_made {
             let what = format!("the recursive definition of `{}`", source.name);
             return unsupported(what, span, "write a definition for each operator that is passed");
         }
@@ -277,6 +294,11 @@ impl<'a> Ctx<'a> {
         }
         let names: Vec<String> = key.1.iter().map(|passed| self.title(passed)).collect();
         let name = format!("{}[{}]", source.name, names.join(", "));
+        let placeholder = self.templates.recursive.contains(&template).then(|| {
+            let id = self.stub(&ast::Name { text: name.clone(), span: source.span }, 0, Level::Constant);
+            self.templates.made.insert(key.clone(), Made { id, captured: Vec::new() });
+            id
+        });
         let first = self.out.defs.len();
         self.templates.open.push(template);
         let result = Source { name: name.clone(), ..source.clone() };
@@ -300,6 +322,9 @@ impl<'a> Ctx<'a> {
         });
         self.templates.open.pop();
         let Meaning::Def { id, captured, .. } = meaning else { return None };
+        if let Some(placeholder) = placeholder {
+            self.forward(placeholder, id);
+        }
         self.templates.set_free(id.index(), id.index() + 1);
         self.templates.made.insert(key, Made { id, captured: captured.clone() });
         Some((id, captured))

@@ -1,0 +1,360 @@
+//! The bindings of a TLC configuration: `N = 3`, `Op(a) = 1`, `Step <- Faulty`, `Ballot <-[Voting] Few`.
+//!
+//! A replacement may be defined after the name that it replaces, so the module is resolved twice. The first pass
+//! finds the declaration that each binding means ([`Ctx::plan_overrides`]). The second declares a *stub* in its place,
+//! and fills in the stub's body at the end ([`Ctx::fill_stubs`]).
+//!
+//! As in TLC, a replaced definition is replaced in every instance of its module. Standard modules keep their own
+//! definitions: their theorems are about the real `Nat`.
+
+#![allow(clippy::wildcard_enum_match_arm, reason = "few meanings can take part in an override")]
+
+use indexmap::IndexMap;
+
+use super::Ctx;
+use super::scope::{Entry, Meaning, Role};
+use crate::ast;
+use crate::config::{Binding, Replacement, Value};
+use crate::diag::{Code, Diagnostic};
+use crate::resolved::{Constant, Def, DefId, Expr, ExprKind, Level, LocalId, Name};
+use crate::source::Span;
+use crate::typed::{ConstantId, Time};
+
+/// A name that is replaced.
+#[derive(Clone, Debug)]
+pub(super) struct Override<'a> {
+    /// One binding, or the entries `Op(a) = 1`, `Op(b) = 2` of a table.
+    bindings: Vec<&'a Binding>,
+    /// The name without the prefix of an instance.
+    name: &'a str,
+    /// Its declaration; primitives have none.
+    declared: Option<Span>,
+    site: Site,
+    arity: usize,
+    /// The level of the replacement.
+    level: Level,
+    /// The stub, or a constant; set in the second pass.
+    meaning: Meaning,
+}
+
+/// Where the replacement takes effect.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) enum Site {
+    /// At the declaration.
+    Declaration,
+    /// Wherever a user's module imports it from a standard module.
+    StandardImport,
+    /// Where an unnamed instance with substitutions exports it.
+    InstanceImport,
+    /// Where the named instance with this prefix exports it.
+    Export(String),
+}
+
+/// The overrides of the second pass.
+#[derive(Debug, Default)]
+pub(super) struct Overrides<'a> {
+    pub(super) all: Vec<Override<'a>>,
+    /// The constant for each model value.
+    model_values: IndexMap<String, ConstantId>,
+}
+
+/// The result of the first pass.
+pub(super) struct Plan<'a> {
+    overrides: Vec<Override<'a>>,
+    /// The names that the root module has.
+    taken: Vec<String>,
+}
+
+impl<'a> Ctx<'a> {
+    /// Finds the declaration that each binding replaces.
+    pub(super) fn plan_overrides(&self, bindings: &'a [Binding]) -> Result<Plan<'a>, Vec<Diagnostic>> {
+        let mut overrides: Vec<Override<'a>> = Vec::new();
+        let mut errors = Vec::new();
+        for binding in bindings {
+            let planned = self.plan_override(binding, bindings);
+            let table = overrides.iter_mut().find(|known| known.bindings[0].has_same_target(binding));
+            match (planned, table) {
+                (Ok(_), Some(table)) => table.bindings.push(binding),
+                (Ok(planned), None) => overrides.push(planned),
+                (Err(error), _) => errors.push(*error),
+            }
+        }
+        let taken = self.root_scope().exports().map(|(name, _)| name.clone()).collect();
+        if errors.is_empty() { Ok(Plan { overrides, taken }) } else { Err(errors) }
+    }
+
+    fn plan_override(&self, binding: &'a Binding, all: &[Binding]) -> Result<Override<'a>, Box<Diagnostic>> {
+        let Binding { name, module, args, to } = binding;
+        let (prefix, short) = name.text.rsplit_once('!').unwrap_or(("", &name.text));
+        let entry = self.configured_entry(name, module.as_ref())?;
+        let invalid = |message: String, at: &ast::Name| -> Box<Diagnostic> {
+            let error = Diagnostic::error(Code("invalid-configuration"), message, at.span, "");
+            entry.span.into_iter().fold(error, |error, span| error.because(span, "declared here")).into()
+        };
+        if !matches!(
+            entry.meaning,
+            Meaning::Constant { .. } | Meaning::Def { .. } | Meaning::Primitive { .. }
+        ) {
+            let message = format!(
+                "`{}` cannot be replaced: it is not a constant or a first-order definition",
+                name.text
+            );
+            return Err(invalid(message, name));
+        }
+        let arity = entry.meaning.arity();
+        let (given, level) = match to {
+            Replacement::Value(_) => (args.len(), Level::Constant),
+            Replacement::Constant => (arity, Level::Constant),
+            Replacement::Definition(by) => {
+                let is_replaced = |other: &Binding| {
+                    other.name.text == by.text
+                        && other.module.is_none()
+                        && matches!(other.to, Replacement::Definition(_))
+                };
+                if module.is_none() && all.iter().any(is_replaced) {
+                    return Err(invalid(format!("`{}` is on both sides of `<-`", by.text), by));
+                }
+                let meaning = self.configured_entry(by, None)?.meaning;
+                let level = match meaning {
+                    Meaning::Def { id, .. } => self.out.defs[id].body.level,
+                    Meaning::Constant { .. } | Meaning::Primitive { .. } => Level::Constant,
+                    _ => {
+                        return Err(invalid(
+                            format!("`{}` is not a constant or a first-order definition", by.text),
+                            by,
+                        ));
+                    }
+                };
+                if matches!(entry.meaning, Meaning::Constant { arity: 0, .. }) && level > Level::Constant {
+                    let message = format!(
+                        "the constant `{}` is replaced by `{}`, which depends on variables",
+                        name.text, by.text
+                    );
+                    return Err(invalid(message, by));
+                }
+                (meaning.arity(), level)
+            }
+        };
+        if given != arity {
+            return Err(invalid(
+                format!("`{}` takes {arity} arguments, but its replacement takes {given}", name.text),
+                name,
+            ));
+        }
+        let home = entry.span.and_then(|span| self.library.values().find(|known| contains(known.span, span)));
+        let site = match home {
+            _ if !prefix.is_empty() => Site::Export(format!("{prefix}!")),
+            _ if entry.span.is_none() => Site::StandardImport,
+            Some(home) if home.standard => Site::StandardImport,
+            Some(home) if module.is_none() && !self.owned.contains_key(home.name.text.as_str()) => {
+                Site::InstanceImport
+            }
+            Some(_) | None => Site::Declaration,
+        };
+        let meaning = Meaning::Broken;
+        Ok(Override {
+            bindings: vec![binding],
+            name: short,
+            declared: entry.span,
+            site,
+            arity,
+            level,
+            meaning,
+        })
+    }
+
+    /// Looks up a name of the configuration, in the root module or in the given one.
+    fn configured_entry(
+        &self,
+        name: &ast::Name,
+        module: Option<&ast::Name>,
+    ) -> Result<Entry, Box<Diagnostic>> {
+        let scope = match module {
+            None => self.root_scope(),
+            Some(module) => self.scope_of(*self.first_scopes.get(module.text.as_str()).ok_or_else(|| {
+                let known: Vec<String> = self.first_scopes.keys().map(|name| (*name).to_owned()).collect();
+                crate::config::unknown_name(module, "module", &known)
+            })?),
+        };
+        let mut path = name.text.split('!');
+        let first = path.next().and_then(|first| scope.get(first));
+        let found = path.fold(first, |entry, inner| match &entry?.meaning {
+            Meaning::Instance(instance) if instance.params.is_empty() => instance.exports.get(inner),
+            _ => None,
+        });
+        found.cloned().ok_or_else(|| {
+            let known: Vec<String> = scope.exports().map(|(name, _)| name.clone()).collect();
+            crate::config::unknown_name(name, "constant or definition", &known).into()
+        })
+    }
+
+    /// Declares the model values and the stubs, before the second pass.
+    pub(super) fn declare_stubs(&mut self, plan: Plan<'a>) {
+        let Plan { mut overrides, taken } = plan;
+        let is_own_value = |binding: &Binding| {
+            binding.args.is_empty()
+                && binding.to == Replacement::Value(Value::Model(binding.name.text.clone()))
+        };
+        let bindings: Vec<&Binding> = overrides.iter().flat_map(|planned| planned.bindings.clone()).collect();
+        let mut names = Vec::new();
+        for binding in &bindings {
+            let value = if let Replacement::Value(value) = &binding.to { Some(value) } else { None };
+            for value in binding.args.iter().chain(value) {
+                collect_model_values(value, binding.name.span, &mut names);
+            }
+        }
+        for (model_value, mut span) in names {
+            if self.overrides.model_values.contains_key(model_value) {
+                continue;
+            }
+            let own = overrides.iter().find(|it| it.name == model_value && is_own_value(it.bindings[0]));
+            span = own.and_then(|own| own.declared).unwrap_or(span);
+            // The prover identifies constants by their names.
+            let mut text = model_value.to_owned();
+            while !self.is_model_checking() && own.is_none() && taken.contains(&text) {
+                text.push('_');
+            }
+            let id = self.out.constants.push(Constant { name: Name { text, span }, arity: 0 });
+            self.out.model_values.insert(id);
+            self.overrides.model_values.insert(model_value.to_owned(), id);
+        }
+        for planned in &mut overrides {
+            let (binding, arity) = (planned.bindings[0], planned.arity);
+            let name = ast::Name {
+                text: binding.name.text.clone(),
+                span: planned.declared.unwrap_or(binding.name.span),
+            };
+            planned.meaning = if is_own_value(binding) {
+                Meaning::Constant { id: self.overrides.model_values[&name.text], arity }
+            } else if binding.to == Replacement::Constant {
+                Meaning::Constant {
+                    id: self.out.constants.push(Constant { name: super::name(&name), arity }),
+                    arity,
+                }
+            } else {
+                Meaning::Def { id: self.stub(&name, arity, planned.level), captured: Vec::new(), arity }
+            };
+        }
+        self.overrides.all = overrides;
+    }
+
+    /// A definition whose body is filled in later.
+    pub(super) fn stub(&mut self, name: &ast::Name, arity: usize, level: Level) -> DefId {
+        let param = |position| ast::Name { text: format!("arg{position}"), span: name.span };
+        let params = (1..=arity).map(|position| self.fresh(&param(position), true)).collect();
+        self.out.defs.push(Def {
+            name: name.text.clone(),
+            owner: None,
+            params,
+            primed: vec![false; arity],
+            unused: vec![false; arity],
+            body: Expr::new(ExprKind::Error, level, name.span),
+            recursive: false,
+            builtin: None,
+            span: name.span,
+        })
+    }
+
+    /// The replacement of the name that is declared here, if it has one.
+    pub(super) fn override_of_declaration(&self, name: &ast::Name) -> Option<Meaning> {
+        self.override_at(&Site::Declaration, &name.text, Some(name.span))
+    }
+
+    /// The entry as it is imported into the current module.
+    pub(super) fn override_import(&self, name: &str, entry: Entry) -> Entry {
+        let is_user_module = self.open_modules.last().is_some_and(|module| !module.standard);
+        let is_own = matches!(self.scope.role, Role::Own { .. });
+        let sites = [(is_user_module, Site::StandardImport), (is_own, Site::InstanceImport)];
+        let replaced = sites
+            .iter()
+            .filter(|(applies, _)| *applies)
+            .find_map(|(_, site)| self.override_at(site, name, entry.span));
+        replaced.map_or(entry.clone(), |meaning| Entry { meaning, ..entry })
+    }
+
+    pub(super) fn override_at(&self, site: &Site, name: &str, declared: Option<Span>) -> Option<Meaning> {
+        let matches = |it: &&Override<'_>| it.site == *site && it.name == name && it.declared == declared;
+        self.overrides.all.iter().rev().find(matches).map(|it| it.meaning.clone())
+    }
+
+    /// Gives each stub its body, after the second pass.
+    pub(super) fn fill_stubs(&mut self) -> Vec<Diagnostic> {
+        let mut errors = Vec::new();
+        for planned in self.overrides.all.clone() {
+            let Meaning::Def { id, .. } = planned.meaning else { continue };
+            let binding = planned.bindings[0];
+            let params = self.out.defs[id].params.clone();
+            let span = binding.name.span;
+            let body = match &binding.to {
+                Replacement::Definition(by) => {
+                    let meaning = self
+                        .root_scope()
+                        .get(&by.text)
+                        .map_or(Meaning::Broken, |entry| entry.meaning.clone());
+                    let args = params.iter().map(|param| local(*param, span)).collect();
+                    self.with_args(&meaning, by, args, by.span)
+                }
+                Replacement::Value(value) if params.is_empty() => self.literal(value, span),
+                Replacement::Value(_) | Replacement::Constant => self.table(&planned.bindings, &params, span),
+            };
+            if body.level > planned.level {
+                let message = format!(
+                    "the replacement of `{}` depends on variables only through another override",
+                    planned.name
+                );
+                let error = Diagnostic::error(Code("invalid-configuration"), message, span, "not supported");
+                errors.push(error.help("mention the variables in the replacement itself"));
+            }
+            self.out.defs[id].body = body;
+        }
+        errors
+    }
+
+    /// The body of an operator that is given by entries `Op(a) = 1`; it is unspecified for other arguments.
+    fn table(&mut self, entries: &[&Binding], params: &[LocalId], span: Span) -> Expr {
+        let mut body = self.unspecified(span);
+        for entry in entries.iter().rev() {
+            let Replacement::Value(value) = &entry.to else { continue };
+            let mut tests = Vec::new();
+            for (param, arg) in params.iter().zip(&entry.args) {
+                let arg = self.literal(arg, span);
+                tests.push(self.make(ExprKind::Equal(local(*param, span), arg), span));
+            }
+            let (test, value) = (self.junction(true, tests, span), self.literal(value, span));
+            body = self.make(ExprKind::If(test, value, body), span);
+        }
+        body
+    }
+
+    fn literal(&self, value: &Value, span: Span) -> Expr {
+        let kind = match value {
+            Value::Bool(truth) => ExprKind::Bool(*truth),
+            Value::Int(number) if *number < 0 => {
+                ExprKind::Negate(self.literal(&Value::Int(number.saturating_neg()), span))
+            }
+            Value::Int(number) => ExprKind::Int(*number),
+            Value::Str(text) => ExprKind::Str(text.as_str().into()),
+            Value::Model(name) => ExprKind::Constant(self.overrides.model_values[name], Vec::new()),
+            Value::Set(items) => {
+                ExprKind::SetEnum(items.iter().map(|item| self.literal(item, span)).collect())
+            }
+        };
+        Expr::new(kind, Level::Constant, span)
+    }
+}
+
+fn collect_model_values<'v>(value: &'v Value, span: Span, names: &mut Vec<(&'v str, Span)>) {
+    match value {
+        Value::Model(name) => names.push((name, span)),
+        Value::Set(items) => items.iter().for_each(|item| collect_model_values(item, span, names)),
+        Value::Bool(_) | Value::Int(_) | Value::Str(_) => {}
+    }
+}
+
+fn local(id: LocalId, span: Span) -> Expr {
+    Expr::new(ExprKind::Local(id, Time::Now), Level::Constant, span)
+}
+
+fn contains(outer: Span, inner: Span) -> bool {
+    outer.file == inner.file && outer.start <= inner.start && inner.end <= outer.end
+}
