@@ -12,6 +12,7 @@ const WITHOUT_EXAMPLE: &[&str] = &[
     "no-proof-rule",
     "not-assigned",
     "not-evaluated",
+    "other-configurations",
     "standard-module",
     "unreadable-file",
     "vacuity-unchecked",

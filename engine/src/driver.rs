@@ -192,7 +192,7 @@ pub fn assume_configured(front: &mut Front) {
 
 /// Takes a module that was parsed as far as `until`.
 pub fn front(file: &Path, loaded: Loaded, mut times: StageTimes, until: Until) -> Front {
-    let Loaded { sources, root, library, mut diagnostics, lost, beside } = loaded;
+    let Loaded { sources, root, library, mut diagnostics, lost, beside, configuration: _ } = loaded;
     let mut decomposition = None;
     // Each stage goes on with what is whole, so that one run tells all that is wrong.
     let resolved = timed(&mut times.resolve, || resolve::resolve(&root, &library, lost));

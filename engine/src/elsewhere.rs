@@ -97,6 +97,7 @@ fn module_of(front: &Front, module: &str, solving: &Solving<'_>) -> Result<Elsew
         diagnostics: Vec::new(),
         lost: Lost::default(),
         beside: None,
+        configuration: None,
     };
     let own = driver::front(&front.file, loaded, StageTimes::default(), Until::Obligations);
     let solving = Solving { search: None, dump_smt: None, ..*solving };

@@ -8,6 +8,7 @@
 pub mod attempt;
 pub mod cache;
 mod claims;
+pub mod configuration;
 pub mod driver;
 pub mod elsewhere;
 pub mod event;

@@ -10,7 +10,7 @@
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
-use anyhow::Result;
+use anyhow::{Result, ensure};
 use lang::ast;
 use lang::diag::{Checked, Code, Diagnostic, Severity};
 use lang::resolve::Lost;
@@ -18,6 +18,7 @@ use lang::source::{FileId, SourceMap, Span};
 use lang::{parse, pluscal, read};
 
 pub use crate::claims::Beside;
+use crate::configuration::{self, Configuration};
 use crate::stdlib;
 use crate::texts::{Folders, Text, Texts};
 
@@ -39,6 +40,28 @@ pub struct Loaded {
     pub lost: Lost,
     /// The model checker's configuration beside it, once claims were looked for.
     pub beside: Option<Beside>,
+    /// Its TLC configuration, if one was looked for and found.
+    pub configuration: Option<Configuration>,
+}
+
+/// Reads the module that a command-line argument names (see [`configuration::module_path`]) with its configuration.
+/// `config` is the argument of `--config`.
+pub fn load_configured(argument: &Path, include: &[PathBuf], config: Option<&Path>) -> Result<Loaded> {
+    let file = find_module(argument)?;
+    let mut loaded = load(&file, include)?;
+    configuration::attach(&mut loaded, &file, config);
+    Ok(loaded)
+}
+
+/// [`configuration::module_path`], or an error for a configuration without a module of its name.
+pub fn find_module(argument: &Path) -> Result<PathBuf> {
+    let file = configuration::module_path(argument);
+    ensure!(
+        !configuration::has_extension(&file, "cfg") || !file.is_file(),
+        "`{0}` is a configuration, and no module has its name: try `paxprove MODULE.tla --config {0}`",
+        file.display()
+    );
+    Ok(file)
 }
 
 /// Reads the main module of a file, which is the one that is named like it, or else the first.
@@ -69,6 +92,11 @@ pub(crate) fn without_claims(loaded: &mut Vec<Loaded>) {
     let of_file = main.diagnostics.iter().filter(|found| found.primary.span.file == next.root.span.file);
     next.diagnostics.extend(of_file.cloned());
     loaded.remove(0);
+}
+
+/// Whether a module states a theorem.
+pub(crate) fn has_theorem(module: &ast::Module) -> bool {
+    module.units.iter().any(is_theorem)
 }
 
 fn is_theorem(unit: &ast::Unit) -> bool {
@@ -213,7 +241,7 @@ impl<'t> File<'t> {
             lost::collect(&sources, &Checked { value, diagnostics }, &mut lost);
         }
         diagnostics.splice(0..0, of_file);
-        Loaded { sources, root, library, diagnostics, lost, beside: None }
+        Loaded { sources, root, library, diagnostics, lost, beside: None, configuration: None }
     }
 
     /// Whether something that was found in the file is told with the module at `position`, beside which those in

@@ -148,7 +148,7 @@ impl Prover<'_> {
             let (sources, root, library) = (sources.clone(), root.clone(), library.clone());
             let (diagnostics, lost) = (Vec::new(), Lost::default());
             let beside = self.front.beside.clone();
-            let loaded = Loaded { sources, root, library, diagnostics, lost, beside };
+            let loaded = Loaded { sources, root, library, diagnostics, lost, beside, configuration: None };
             let front = driver::front(&self.front.file, loaded, StageTimes::default(), Until::Obligations);
             let globs: Vec<String> = wanted.iter().map(|name| glob_of(name)).collect();
             let selection = Selection::new(&globs)?;

@@ -35,7 +35,7 @@ pub(crate) fn with_uses(front: &Front, typed: &Module) -> (Module, Vec<typed::Ex
         root.units.extend(used.iter().cloned().chain(parsed.value.units.clone()));
         let library = front.library.clone();
         let (diagnostics, lost, beside) = (parsed.diagnostics, Lost::default(), front.beside.clone());
-        let loaded = Loaded { sources, root, library, diagnostics, lost, beside };
+        let loaded = Loaded { sources, root, library, diagnostics, lost, beside, configuration: None };
         let tried = driver::front(Path::new("uses"), loaded, StageTimes::default(), Until::Typed);
         if let Some(module) = tried.typed.filter(|module| has_same_sorts(module, typed)) {
             best = module;

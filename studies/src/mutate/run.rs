@@ -205,6 +205,7 @@ fn mutated(material: &Material, mutant: &Mutant, until: Until) -> Front {
         diagnostics: Vec::new(),
         lost: Lost::default(),
         beside: material.beside.clone(),
+        configuration: None,
     };
     driver::front(&material.file, loaded, StageTimes::default(), until)
 }

@@ -1,0 +1,131 @@
+//! Finds and parses the TLC configuration of a module.
+//!
+//! The first of these is used: the file named by `--config`, `Foo.cfg` beside `Foo.tla`, a configuration inside the file.
+//!
+//! Invariant: a configuration that cannot be read or parsed is an error among the diagnostics, never skipped.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use lang::config::{self, Config};
+use lang::diag::{Checked, Code, Diagnostic, Severity};
+use lang::read;
+use lang::source::{FileId, Span};
+
+use crate::load::{Loaded, has_theorem};
+use crate::words::listed;
+
+/// The extensions of modules, in the order in which they are tried.
+const MODULE_EXTENSIONS: [&str; 2] = ["tla", "pax"];
+
+/// A parsed TLC configuration.
+#[derive(Clone, Debug)]
+pub struct Configuration {
+    /// The name of its file, for messages.
+    pub name: String,
+    /// The start of its file.
+    pub span: Span,
+    /// Its contents.
+    pub config: Config,
+}
+
+/// The module that a command-line argument names: `Foo` and `Foo.cfg` both mean `Foo.tla` or `Foo.pax`.
+pub fn module_path(argument: &Path) -> PathBuf {
+    let stem = if has_extension(argument, "cfg") {
+        argument.with_extension("")
+    } else if argument.is_file() || is_module(argument) || argument == Path::new("-") {
+        return argument.to_owned();
+    } else {
+        argument.to_owned()
+    };
+    let mut candidates = MODULE_EXTENSIONS.iter().map(|extension| append(&stem, extension));
+    candidates.find(|path| path.is_file()).unwrap_or_else(|| argument.to_owned())
+}
+
+/// Sets [`Loaded::configuration`] for the module in `file`; `explicit` is the argument of `--config`.
+pub fn attach(loaded: &mut Loaded, file: &Path, explicit: Option<&Path>) {
+    let path = match explicit {
+        Some(path) if !path.exists() && append(path, "cfg").is_file() => Some(append(path, "cfg")),
+        Some(path) => Some(path.to_owned()),
+        None => Some(file.with_extension("cfg")).filter(|path| path.is_file()),
+    };
+    let found = match path {
+        Some(path) => Some(read_file(loaded, &path)),
+        None => read_embedded(loaded),
+    };
+    let Some((id, parsed)) = found else {
+        loaded.diagnostics.extend(other_configurations(loaded, file));
+        return;
+    };
+    loaded.diagnostics.extend(parsed.diagnostics);
+    let name = loaded.sources.files[id].name.clone();
+    loaded.configuration = Some(Configuration { name, span: start_of(id), config: parsed.value });
+}
+
+/// Parses a configuration file, or the configuration inside a module's file.
+fn read_file(loaded: &mut Loaded, path: &Path) -> (FileId, Checked<Config>) {
+    let name = path.display().to_string();
+    let read = match fs::read(path) {
+        Ok(bytes) => read::read(&mut loaded.sources, &name, &bytes),
+        Err(error) => read::unreadable(&mut loaded.sources, &name, &error.to_string()),
+    };
+    let id = read.value;
+    if read.has_errors() {
+        return (id, Checked { value: Config::default(), diagnostics: read.diagnostics });
+    }
+    let text = &loaded.sources.files[id].text;
+    let embedded = is_module(path).then(|| config::embedded(id, text, &loaded.root.name.text)).flatten();
+    (id, embedded.unwrap_or_else(|| config::parse(id, text)))
+}
+
+/// Parses the configuration inside the module's file. The file is added again, so that the file of a span tells the
+/// module from its configuration.
+fn read_embedded(loaded: &mut Loaded) -> Option<(FileId, Checked<Config>)> {
+    let source = loaded.sources.files[loaded.root.span.file].clone();
+    config::embedded(loaded.root.span.file, &source.text, &loaded.root.name.text)?;
+    let id = loaded.sources.add(source.name, source.text.clone());
+    Some((id, config::embedded(id, &source.text, &loaded.root.name.text)?))
+}
+
+/// A note that lists the configurations beside a module that has none. Those that belong to other modules are listed only
+/// if the module has nothing to prove.
+fn other_configurations(loaded: &Loaded, file: &Path) -> Option<Diagnostic> {
+    let folder = file.parent().filter(|_| file.is_file())?;
+    let entries = fs::read_dir(if folder.as_os_str().is_empty() { Path::new(".") } else { folder }).ok()?;
+    let mut paths: Vec<PathBuf> = entries.flatten().map(|entry| folder.join(entry.file_name())).collect();
+    paths.retain(|path| has_extension(path, "cfg"));
+    paths.sort();
+    let (orphans, owned): (Vec<_>, Vec<_>) = paths.into_iter().partition(|path| module_path(path) == *path);
+    let help = match (orphans.first(), owned.first()) {
+        (Some(first), _) => format!("choose one with `--config {}`", first.display()),
+        (None, Some(first)) if !has_theorem(&loaded.root) => {
+            format!("each has a module of its own: try `paxprove {}`", first.display())
+        }
+        (None, _) => return None,
+    };
+    let paths = if orphans.is_empty() { owned } else { orphans };
+    let names: Vec<String> = paths.iter().map(|path| path.display().to_string()).collect();
+    let message = format!("no configuration is used; its folder has {}", listed(&names));
+    let note = Diagnostic::error(Code("other-configurations"), message, loaded.root.name.span, "").help(help);
+    Some(Diagnostic { severity: Severity::Note, ..note })
+}
+
+fn start_of(file: FileId) -> Span {
+    Span { file, start: 0, end: 0 }
+}
+
+/// Whether a path has this extension.
+pub(crate) fn has_extension(path: &Path, extension: &str) -> bool {
+    path.extension().is_some_and(|actual| actual == extension)
+}
+
+fn is_module(path: &Path) -> bool {
+    MODULE_EXTENSIONS.iter().any(|extension| has_extension(path, extension))
+}
+
+/// The path with one more extension.
+fn append(path: &Path, extension: &str) -> PathBuf {
+    let mut name = path.as_os_str().to_owned();
+    name.push(format!(".{extension}"));
+    name.into()
+}
