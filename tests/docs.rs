@@ -6,13 +6,17 @@ use tests::{examples, files, found_in, root, text};
 
 /// Errors that no small module shows.
 const WITHOUT_EXAMPLE: &[&str] = &[
+    "false-assumption",
     "file-encoding",
     "file-too-large",
+    "model-family",
     "module-name",
     "no-proof-rule",
     "not-assigned",
     "not-evaluated",
+    "not-honored",
     "other-configurations",
+    "outside-model",
     "standard-module",
     "unreadable-file",
     "vacuity-unchecked",

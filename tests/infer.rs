@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 use engine::attempt::Solving;
-use engine::driver::{Until, exit, read_claiming};
+use engine::driver::{Until, exit, read_main};
 use engine::exit::ExitStatus;
 use engine::stop::{Reason, Stop};
 use infer::answer::{Answer, Broken, Found};
@@ -247,7 +247,8 @@ fn again(name: &str, text: &str, folders: &[PathBuf], time: Duration) -> (&'stat
 fn the_book_shows_what_is_written() {
     let folder = root().join("docs/book/src/inferring");
     let before = text(&folder.join("Token.tla"));
-    let front = read_claiming(&folder.join("Token.tla"), &[], &[], Until::Typed).expect("a file");
+    let front = read_main(&folder.join("Token.tla"), &engine::options::Wanted::default(), Until::Typed)
+        .expect("a file");
     let stop = Stop::default();
     let answer = infer(&front, &here(&stop), Options::default(), &|_| {}).expect("a claim and states");
     let Found::Invariant(invariant) = answer.found else { panic!("{:?}", answer.found) };

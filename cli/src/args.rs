@@ -151,6 +151,9 @@ pub struct Input {
     /// Look here too for modules that are extended
     #[arg(short = 'I', long = "include", value_name = "DIR")]
     pub include: Vec<PathBuf>,
+    /// The TLC configuration; default: `FILE.cfg`, or a configuration inside FILE
+    #[arg(long, value_name = "FILE")]
+    pub config: Option<PathBuf>,
     /// Prove that this state predicate of the module is an invariant of its specification; may be repeated
     #[arg(long = "invariant", value_name = "NAME")]
     pub invariants: Vec<String>,
@@ -188,8 +191,8 @@ pub struct Solving {
 impl Input {
     /// These modules, and of them what these globs match.
     pub fn wanted(&self, only: &[String]) -> Wanted {
-        let Self { files, include, invariants } = self.clone();
-        Wanted { files, include, only: only.to_vec(), invariants }
+        let Self { files, include, config, invariants } = self.clone();
+        Wanted { files, include, only: only.to_vec(), invariants, config }
     }
 }
 
@@ -421,6 +424,9 @@ pub struct Explain {
     /// Look here too for modules that are extended
     #[arg(short = 'I', long = "include", value_name = "DIR")]
     pub include: Vec<PathBuf>,
+    /// The TLC configuration; default: `FILE.cfg`, or a configuration inside FILE
+    #[arg(long, value_name = "FILE")]
+    pub config: Option<PathBuf>,
     /// How.
     #[command(flatten)]
     pub solving: Solving,
@@ -589,6 +595,9 @@ pub struct Infer {
     /// Look here too for modules that are extended
     #[arg(short = 'I', long = "include", value_name = "DIR")]
     pub include: Vec<PathBuf>,
+    /// The TLC configuration; default: `FILE.cfg`, or a configuration inside FILE
+    #[arg(long, value_name = "FILE")]
+    pub config: Option<PathBuf>,
     /// Claim this state predicate of the module, rather than what the module claims; may be repeated
     #[arg(long = "invariant", value_name = "NAME")]
     pub invariants: Vec<String>,

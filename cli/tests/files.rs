@@ -77,7 +77,7 @@ fn standard_input_is_a_file() {
     assert!(text.contains("standard input:2:6"), "{text}");
 }
 
-/// Claims of a configuration are about the module as it is: what the configuration replaces is told of.
+/// The properties of a configuration are about the module with its overrides, which the report names.
 #[test]
 fn a_replaced_definition_is_told_of() {
     let folder = folder("replaced");
@@ -85,14 +85,14 @@ fn a_replaced_definition_is_told_of() {
     std::fs::write(
         &file,
         "---- MODULE Counter ----\nEXTENDS Naturals\nVARIABLE x\nInit == x = 0\nNext == x' = x + 1\n\
-         Short == x < 3 /\\ Next\nSpec == Init /\\ [][Next]_x\nInv == x \\in Nat\n====\n",
+         Short == x < 3 /\\ x' = x + 1\nSpec == Init /\\ [][Next]_x\nInv == x \\in Nat\n====\n",
     )
     .unwrap();
     std::fs::write(folder.join("Counter.cfg"), "SPECIFICATION Spec\nINVARIANT Inv\nCONSTANT Next <- Short\n")
         .unwrap();
     let (code, text) = run(&[file.to_str().unwrap()]);
     assert_eq!(code, 0, "{text}");
-    assert!(text.contains("`Next` is taken as the module defines it, and not as `Short`"), "{text}");
+    assert!(text.contains("with `Next <- Short`"), "{text}");
 }
 
 /// What a configuration gives names of their own is different, and the report says what rests on that.
@@ -114,9 +114,9 @@ fn what_a_configuration_says_of_constants_is_assumed() {
     assert!(text.contains("`Free` rests on `ASSUME Nil \\notin Server`"), "{text}");
     assert!(!text.contains("ASSUME N \\in"), "{text}");
     assert_eq!(configured("Nil = s1 Server = {s1, s2} N = 3", "Free").0, 1);
-    // The claim is about all numbers, not the one that was tried.
-    assert_eq!(configured("Nil = Nil Server = {s1, s2} N = 3", "Three").0, 1);
-    // What the module claims itself is tried without, and then with what stands beside it.
+    // No domain depends on `N`, so it may keep its value.
+    assert!(configured("Nil = Nil Server = {s1, s2} N = 3", "Three").1.ends_with("`N = 3`\n"));
+    // The module's own theorems are proved for the same family.
     let claimed = module.replace("====", "THEOREM Own == Spec => []Free\n====");
     std::fs::write(&file, claimed).unwrap();
     let (code, text) = configured("Nil = Nil Server = {s1, s2} N = 3", "Free");
@@ -142,9 +142,9 @@ fn a_configuration_names_what_an_instance_defines() {
     assert!(text.contains("PROVED: 1 theorem"), "{text}");
 }
 
-/// Configurations for one search or another lie about; what somebody asks for is proved all the same.
+/// `--invariant` replaces the properties of a configuration, but not its specification.
 #[test]
-fn a_configuration_that_fits_nothing_is_not_in_the_way_of_a_named_invariant() {
+fn a_configuration_that_fits_nothing_is_an_error_beside_a_named_invariant() {
     let folder = folder("unfit");
     let file = folder.join("Counter.tla");
     let module = "---- MODULE Counter ----\nEXTENDS Naturals\nVARIABLE x\nInit == x = 0\nNext == x' = x + 1\n\
@@ -153,8 +153,8 @@ fn a_configuration_that_fits_nothing_is_not_in_the_way_of_a_named_invariant() {
     std::fs::write(folder.join("Counter.cfg"), "INIT Generated\nNEXT Next\nINVARIANT Inv\n").unwrap();
     let file = file.to_str().unwrap();
     let (code, text) = run(&["--invariant", "Inv", file]);
-    assert_eq!(code, 0, "{text}");
-    assert!(text.contains("PROVED: 1 theorem") && text.contains("`Generated`"), "{text}");
+    assert_eq!(code, 2, "{text}");
+    assert!(text.contains("`Generated`"), "{text}");
     assert_eq!(run(&["--invariant", "Generated", file]).0, 2);
 }
 

@@ -49,7 +49,7 @@ fn what_is_written_is_proved_and_what_was_there_is_kept() {
         assert_eq!(written.matches('\n').count(), written.lines().count());
         assert_eq!(written.contains('\r'), text.contains('\r'));
         let (code, shown) = run(&[&file]);
-        assert_eq!((code, shown.lines().last()), (0, Some("PROVED: 1 theorem")), "{shown}");
+        assert_eq!((code, shown.lines().last()), (0, Some("PROVED: 2 theorems")), "{shown}");
         // There is nothing more to find, and nothing more to keep.
         assert_eq!(run(&["infer", &file, "--write"]).0, 0);
         assert_eq!(fs::read_to_string(&file).expect("the module"), written);
@@ -68,7 +68,7 @@ Alone == Inside = {} /\ [][Inside = {} \/ Inside' = {}]_Inside
     assert_eq!(code, 0, "{shown}");
     assert!(fs::read_to_string(&file).expect("the module").contains("THEOREM Refines == Spec => Alone\n"));
     let (code, shown) = run(&[&file]);
-    assert_eq!((code, shown.lines().last()), (0, Some("PROVED: 2 theorems")), "{shown}");
+    assert_eq!((code, shown.lines().last()), (0, Some("PROVED: 3 theorems")), "{shown}");
 
     // No small instance comes to where this is false.
     let counting = LOCK.replace("CONSTANT", "EXTENDS Integers CONSTANT").replace("pc, lock", "pc, lock, n");

@@ -3,6 +3,7 @@
 //! Invariant: nothing is decomposed that has an error, and nothing is judged that was not decomposed.
 
 mod choice;
+mod narrow;
 mod persist;
 mod reached;
 mod steps;
@@ -29,7 +30,7 @@ use crate::attempt::{Attempt, Finding, Solving, Withdrawn, attempt};
 use crate::cache::Cache;
 use crate::cache::failures::Failures;
 use crate::cache::memo::{Identity, Memo};
-use crate::claims::{self, Beside};
+use crate::configuration;
 use crate::elsewhere::{self, Others};
 use crate::event::{Event, Phase};
 use crate::evidence::Evidence;
@@ -37,6 +38,10 @@ use crate::evidence::cross::disagreements;
 use crate::evidence::seek::{Seeking, seek};
 use crate::exit::ExitStatus;
 use crate::load::{self, Loaded};
+use crate::model::assumptions::{self, Strength};
+use crate::model::outcome::ModelOutcome;
+use crate::model::{self, ConfiguredModel};
+use crate::options::Wanted;
 use crate::recheck::Rechecked;
 use crate::resources::{StageTimes, timed};
 use crate::saved::texts;
@@ -44,6 +49,7 @@ use crate::select::Selection;
 use crate::vacuity::contradiction::{self, Contradiction};
 use crate::verdict::{self, Choice, Standing, Verdicts};
 use choice::{best_choice, first_choice, next_choice};
+use narrow::narrow_family;
 use persist::{GLANCE, LONG, SHALLOW, Way, persist};
 use steps::{follow_steps, spare};
 use strengthen::strengthen;
@@ -63,8 +69,8 @@ pub struct Front {
     pub library: Vec<ast::Module>,
     /// The module with sorts, if nothing before was wrong.
     pub typed: Option<typed::Module>,
-    /// The model checker's configuration beside it, if there is one.
-    pub beside: Option<Beside>,
+    /// The model of its TLC configuration, if it has one.
+    pub model: Option<ConfiguredModel>,
     /// Its obligations, if nothing at all was wrong.
     pub decomposition: Option<Decomposition>,
     /// What was wanted beside these.
@@ -89,6 +95,8 @@ pub struct Run {
     pub front: Front,
     /// What came of it; none if it has errors.
     pub proof: Option<Proof>,
+    /// The result for its configured model; none without a configuration, or if that has errors.
+    pub model: Option<ModelOutcome>,
 }
 
 /// What came of a module's obligations.
@@ -110,15 +118,17 @@ pub struct Proof {
     pub recheck: Option<Rechecked>,
 }
 
-/// How a run of one module ends. Theorems that were refused count as what was wrong with them.
+/// How a run of one module ends. Refused theorems are errors of usage, unless the module's model could be checked: then
+/// the module is valid TLA+, and they only block the proof.
 pub fn exit(run: &Run) -> ExitStatus {
-    match &run.proof {
-        Some(proof) if run.front.has_errors() => proof.verdicts.exit().and(ExitStatus::Usage),
-        Some(proof) => proof.verdicts.exit(),
-        None if run.front.has_errors() => ExitStatus::Usage,
-        // It was stopped before.
-        None => ExitStatus::Undecided,
-    }
+    let is_model_checked = run.model.as_ref().is_some_and(|it| it.check.has_passed() || it.is_violated());
+    let of_errors = match (run.front.has_errors(), is_model_checked) {
+        (false, _) => ExitStatus::Proved,
+        (true, true) => ExitStatus::Undecided,
+        (true, false) => ExitStatus::Usage,
+    };
+    let of_proof = run.proof.as_ref().map_or(ExitStatus::Undecided, |proof| proof.verdicts.exit());
+    of_proof.and(of_errors).and(run.model.as_ref().map_or(ExitStatus::Proved, |it| it.status))
 }
 
 /// The obligations that the theorems of a module need, all together, in the order of the tree.
@@ -141,23 +151,31 @@ pub enum Until {
 
 /// Reads a module from a file and takes it as far as `until`. An error means that a file cannot be read.
 pub fn read(file: &Path, include: &[PathBuf], until: Until) -> Result<Front> {
-    read_claiming(file, include, &[], until)
+    read_main(file, &Wanted { include: include.to_vec(), ..Wanted::default() }, until)
 }
 
-/// The same, with these state predicates claimed to be invariants.
-pub fn read_claiming(file: &Path, include: &[PathBuf], invariants: &[String], until: Until) -> Result<Front> {
-    let mut times = StageTimes::default();
-    let mut loaded = timed(&mut times.parse, || load::load(file, include))?;
-    claims::add(file, &mut loaded, invariants);
-    Ok(front(file, loaded, times, until))
+/// Loads the main module of a file with the theorems of its configuration and of `--invariant`.
+pub fn load_main(file: &Path, wanted: &Wanted) -> Result<Loaded> {
+    let mut loaded = load::load_configured(file, &wanted.include, wanted.config.as_deref())?;
+    model::prepare(&mut loaded, &wanted.invariants);
+    Ok(loaded)
 }
 
-/// The same with each module of a file that has theorems; the main one comes first.
-pub fn read_all(file: &Path, include: &[PathBuf], invariants: &[String], until: Until) -> Result<Vec<Front>> {
+/// Reads the main module of a file as [`load_main`] does, and takes it as far as `until`.
+pub fn read_main(file: &Path, wanted: &Wanted, until: Until) -> Result<Front> {
     let mut times = StageTimes::default();
-    let mut loaded = timed(&mut times.parse, || load::load_all(file, include))?;
+    let loaded = timed(&mut times.parse, || load_main(file, wanted))?;
+    Ok(front(&configuration::module_path(file), loaded, times, until))
+}
+
+/// The same with each module of a file that has theorems; the main one comes first, and only it has a configuration.
+pub fn read_all(file: &Path, wanted: &Wanted, until: Until) -> Result<Vec<Front>> {
+    let file = &load::find_module(file)?;
+    let mut times = StageTimes::default();
+    let mut loaded = timed(&mut times.parse, || load::load_all(file, &wanted.include))?;
     if let Some(main) = loaded.first_mut() {
-        claims::add(file, main, invariants);
+        configuration::attach(main, file, wanted.config.as_deref());
+        model::prepare(main, &wanted.invariants);
     }
     load::without_claims(&mut loaded);
     Ok(loaded.into_iter().map(|loaded| front(file, loaded, std::mem::take(&mut times), until)).collect())
@@ -166,12 +184,11 @@ pub fn read_all(file: &Path, include: &[PathBuf], invariants: &[String], until: 
 /// The same, without those modules of a file in which nothing is selected while something is in another.
 pub fn read_selected(
     file: &Path,
-    include: &[PathBuf],
-    invariants: &[String],
+    wanted: &Wanted,
     selection: &Selection,
     until: Until,
 ) -> Result<Vec<Front>> {
-    let mut fronts = read_all(file, include, invariants, until)?;
+    let mut fronts = read_all(file, wanted, until)?;
     let is_wanted = |front: &Front| {
         let Some(own) = &front.decomposition else { return true };
         own.tree.obligations.ids().any(|idx| verdict::is_selected_with_owner(own, selection, idx))
@@ -182,20 +199,23 @@ pub fn read_selected(
     Ok(fronts)
 }
 
-/// Assumes what the configuration beside a module says of constants: who looks at states wants such as are meant. So does
-/// what is made of the module later, with the same configuration.
-pub fn assume_configured(front: &mut Front) {
-    if let (Some(typed), Some(beside)) = (&mut front.typed, &mut front.beside) {
-        claims::assume_all(typed, beside);
-    }
+/// Adds the assumptions up to `strength` that are true of the configured model, to this module and to those that are made
+/// from it with [`Front::model`]. Returns whether any is new.
+pub fn assume_configured(front: &mut Front, strength: Strength) -> bool {
+    let (Some(typed), Some(model)) = (&mut front.typed, &mut front.model) else { return false };
+    model.strength = strength;
+    assumptions::assume(typed, model, strength)
 }
 
 /// Takes a module that was parsed as far as `until`.
 pub fn front(file: &Path, loaded: Loaded, mut times: StageTimes, until: Until) -> Front {
-    let Loaded { sources, root, library, mut diagnostics, lost, beside, configuration: _ } = loaded;
+    let Loaded { sources, root, library, mut diagnostics, lost, configuration: _, mut model } = loaded;
+    model.take_if(|_| has_errors(&diagnostics));
     let mut decomposition = None;
     // Each stage goes on with what is whole, so that one run tells all that is wrong.
-    let resolved = timed(&mut times.resolve, || resolve::resolve(&root, &library, lost));
+    let options =
+        resolve::Options { bindings: model::bindings(model.as_ref()), ..resolve::Options::default() };
+    let resolved = timed(&mut times.resolve, || resolve::resolve_with(&root, &library, lost, &options));
     diagnostics.extend(resolved.diagnostics);
     let Apart { checked, refused } = timed(&mut times.check, || {
         if has_errors(&diagnostics) {
@@ -210,8 +230,8 @@ pub fn front(file: &Path, loaded: Loaded, mut times: StageTimes, until: Until) -
         diagnostics.extend(graph::circular_proofs(&checked.value));
     }
     let mut typed = (!has_errors(&diagnostics)).then_some(checked.value);
-    if let Some(typed) = &mut typed {
-        claims::assume_values(typed, beside.as_ref());
+    if let (Some(typed), Some(model)) = (&mut typed, &model) {
+        assumptions::assume(typed, model, model.strength);
     }
     let extras =
         Extras { rechecks: matches!(until, Until::Rechecks | Until::Trails), trails: until == Until::Trails };
@@ -221,7 +241,7 @@ pub fn front(file: &Path, loaded: Loaded, mut times: StageTimes, until: Until) -
         diagnostics.extend(decomposed.diagnostics);
         decomposition = (!has_errors(&diagnostics)).then_some(decomposed.value);
         if let Some(decomposition) = &mut decomposition {
-            decomposition.tree.notes.extend(claims::notes(&root, &library, &sources));
+            decomposition.tree.notes.extend(origin_note(&root, &sources));
         }
     }
     diagnostics.extend(refused.into_iter().flat_map(|refused| refused.diagnostics));
@@ -232,7 +252,7 @@ pub fn front(file: &Path, loaded: Loaded, mut times: StageTimes, until: Until) -
         sources,
         ast: root,
         library,
-        beside,
+        model,
         typed,
         decomposition,
         extras,
@@ -263,17 +283,63 @@ struct Settled {
     unproved_elsewhere: BTreeSet<usize>,
 }
 
-/// Proves what is selected of a module. An error means that a condition could not be written to a file.
-pub fn prove(mut front: Front, selection: &Selection, solving: &Solving<'_>) -> Result<Run> {
+/// Proves what is selected of a module, after a brief check of its configured model. An error means that a verification
+/// condition could not be written to a file.
+pub fn prove(front: Front, selection: &Selection, solving: &Solving<'_>) -> Result<Run> {
+    let mut run = check_model(front, solving);
+    let Some(mut outcome) = run.model.take() else { return prove_theorems(run.front, selection, solving) };
+    // A selection asks about particular obligations, whatever the model does.
+    let is_settled = selection.is_everything()
+        && (outcome.is_violated()
+            || run
+                .front
+                .typed
+                .as_ref()
+                .zip(run.front.model.as_ref())
+                .is_some_and(|(typed, model)| outcome.rejects_all_theorems(typed, model)));
+    if !is_settled {
+        run = prove_theorems(run.front, selection, solving)?;
+    }
+    if let Some(proof) = &mut run.proof {
+        outcome.conclude(&mut run.front, proof, solving);
+    }
+    Ok(Run { model: Some(outcome), ..run })
+}
+
+/// Checks the configured model of a module briefly, and proves nothing.
+pub fn check_model(mut front: Front, solving: &Solving<'_>) -> Run {
+    let model = front.model.clone().map(|model| {
+        let check = timed(&mut front.times.search, || model.check(solving));
+        ModelOutcome::of_check(&front, &model, check)
+    });
+    Run { front, proof: None, model }
+}
+
+/// The note that names the files from which theorems were added to a module.
+fn origin_note(root: &ast::Module, sources: &SourceMap) -> Option<String> {
+    let added = root
+        .units
+        .iter()
+        .filter(|unit| matches!(unit.kind, ast::UnitKind::Theorem(_)) && unit.span.file != root.span.file);
+    let mut names: Vec<String> = added.map(|unit| sources.files[unit.span.file].name.clone()).collect();
+    names.dedup();
+    (!names.is_empty()).then(|| format!("what is claimed comes from {}", crate::words::listed(&names)))
+}
+
+fn prove_theorems(mut front: Front, selection: &Selection, solving: &Solving<'_>) -> Result<Run> {
     let Some(mut decomposition) = front.decomposition.take() else {
-        return Ok(Run { front, proof: None });
+        return Ok(Run { front, proof: None, model: None });
     };
     let mut times = std::mem::take(&mut front.times);
     // What is remembered of a whole module does not say what was spent on it.
     let spares = spare(&mut decomposition, (selection, solving), &BTreeSet::new());
     let memo = solving.cache.filter(|_| !spares).and_then(|cache| {
+        // The same texts have other obligations under other assumptions about the model.
+        let assumed = decomposition.program.module.assumed_sorts.iter();
+        let assumed =
+            assumed.filter(|it| it.about == typed::AssumedAbout::Value).map(|it| it.statement.as_str());
         cache.memo(&Identity {
-            texts: &texts(&front.sources),
+            texts: &assumed.fold(texts(&front.sources), |all, statement| all + "\n" + statement),
             module: &decomposition.program.module.name,
             rlimit: solving.rlimit,
             seed: solving.limits.seed,
@@ -299,6 +365,7 @@ pub fn prove(mut front: Front, selection: &Selection, solving: &Solving<'_>) -> 
     let best = persist(&front, selection, solving, (decomposition, settled), &[SHALLOW], &mut times)?;
     let n_shallow = n_proved(&best.1.verdicts);
     let best = strengthen(&front, selection, solving, best, &mut times)?;
+    let best = narrow_family(&mut front, selection, solving, best, &mut times)?;
     let ways: &[Way] = if n_proved(&best.1.verdicts) > n_shallow { &[SHALLOW, LONG] } else { &[LONG] };
     let (decomposition, settled) = persist(&front, selection, solving, best, ways, &mut times)?;
     front.times = times;
@@ -430,7 +497,7 @@ fn judged(
     verdicts.internal.extend(elsewhere.map(|(module, problem)| format!("in `{module}`: {problem}")));
     let proof = Proof { attempts, verdicts, evidence, contradictions, withdrawn, others, recheck: None };
     front.decomposition = Some(decomposition);
-    Run { front, proof: Some(proof) }
+    Run { front, proof: Some(proof), model: None }
 }
 
 /// Facts of the root module that got lost without an error, which none ever should.

@@ -12,7 +12,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use anyhow::Result;
-use lang::resolve::Lost;
 use lang::sort::RecordSort;
 use lang::source::Span;
 use lang::typed::{self, FactKind};
@@ -90,15 +89,11 @@ fn module_of(front: &Front, module: &str, solving: &Solving<'_>) -> Result<Elsew
     let Some(root) = front.library.iter().find(|known| known.name.text == module) else {
         return Ok(Elsewhere::default());
     };
-    let loaded = Loaded {
-        sources: front.sources.clone(),
-        root: root.clone(),
-        library: front.library.clone(),
-        diagnostics: Vec::new(),
-        lost: Lost::default(),
-        beside: None,
-        configuration: None,
-    };
+    // The module is proved without the configuration's overrides, which must not change it.
+    if front.model.as_ref().is_some_and(|model| model.family().changes(root, &front.ast, &front.library)) {
+        return Ok(Elsewhere::default());
+    }
+    let loaded = Loaded::of_parsed(front.sources.clone(), root.clone(), front.library.clone(), None);
     let own = driver::front(&front.file, loaded, StageTimes::default(), Until::Obligations);
     let solving = Solving { search: None, dump_smt: None, ..*solving };
     let run = driver::prove(own, &Selection::default(), &solving)?;

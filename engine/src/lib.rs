@@ -7,7 +7,6 @@
 
 pub mod attempt;
 pub mod cache;
-mod claims;
 pub mod configuration;
 pub mod driver;
 pub mod elsewhere;
@@ -16,6 +15,7 @@ pub mod evidence;
 pub mod exit;
 pub mod identity;
 pub mod load;
+pub mod model;
 pub mod options;
 pub mod recheck;
 pub mod resources;

@@ -17,8 +17,8 @@ use lang::resolve::Lost;
 use lang::source::{FileId, SourceMap, Span};
 use lang::{parse, pluscal, read};
 
-pub use crate::claims::Beside;
 use crate::configuration::{self, Configuration};
+use crate::model::ConfiguredModel;
 use crate::stdlib;
 use crate::texts::{Folders, Text, Texts};
 
@@ -38,10 +38,30 @@ pub struct Loaded {
     pub diagnostics: Vec<Diagnostic>,
     /// What text that could not be read may have declared.
     pub lost: Lost,
-    /// The model checker's configuration beside it, once claims were looked for.
-    pub beside: Option<Beside>,
     /// Its TLC configuration, if one was looked for and found.
     pub configuration: Option<Configuration>,
+    /// The model of that configuration, after [`crate::model::prepare`].
+    pub model: Option<ConfiguredModel>,
+}
+
+impl Loaded {
+    /// Modules that were read without errors before, and may have been changed since.
+    pub fn of_parsed(
+        sources: SourceMap,
+        root: ast::Module,
+        library: Vec<ast::Module>,
+        model: Option<ConfiguredModel>,
+    ) -> Self {
+        Self {
+            sources,
+            root,
+            library,
+            diagnostics: Vec::new(),
+            lost: Lost::default(),
+            configuration: None,
+            model,
+        }
+    }
 }
 
 /// Reads the module that a command-line argument names (see [`configuration::module_path`]) with its configuration.
@@ -86,7 +106,7 @@ pub fn beside(sources: &SourceMap, root: &ast::Module) -> Vec<String> {
 pub(crate) fn without_claims(loaded: &mut Vec<Loaded>) {
     let [main, next, ..] = loaded.as_mut_slice() else { return };
     let is_error = |found: &Diagnostic| found.severity == Severity::Error;
-    if main.root.units.iter().any(is_theorem) || main.diagnostics.iter().any(is_error) {
+    if has_theorem(&main.root) || main.configuration.is_some() || main.diagnostics.iter().any(is_error) {
         return;
     }
     let of_file = main.diagnostics.iter().filter(|found| found.primary.span.file == next.root.span.file);
@@ -241,7 +261,7 @@ impl<'t> File<'t> {
             lost::collect(&sources, &Checked { value, diagnostics }, &mut lost);
         }
         diagnostics.splice(0..0, of_file);
-        Loaded { sources, root, library, diagnostics, lost, beside: None, configuration: None }
+        Loaded { sources, root, library, diagnostics, lost, configuration: None, model: None }
     }
 
     /// Whether something that was found in the file is told with the module at `position`, beside which those in

@@ -18,6 +18,8 @@ pub struct Wanted {
     pub only: Vec<String>,
     /// State predicates that are claimed to be invariants, beside what the modules claim.
     pub invariants: Vec<String>,
+    /// The TLC configuration, if not the one that is found by the module's name.
+    pub config: Option<PathBuf>,
 }
 
 /// How to solve.

@@ -14,10 +14,8 @@ use serde::{Deserialize, Serialize};
 use solver::canonical::{ENCODING, Key, solver_build};
 
 use crate::cache::entry::{self, Entry};
-use crate::claims;
-use crate::driver::Run;
+use crate::driver::{Run, load_main};
 use crate::identity;
-use crate::load::load;
 use crate::options::{Options, Wanted};
 use crate::shard::{Shard, Shards};
 
@@ -48,6 +46,9 @@ pub struct Asked {
     /// `--invariant`.
     #[serde(default)]
     pub invariants: Vec<String>,
+    /// `--config`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub config: Option<PathBuf>,
     /// `--only`.
     pub only: Vec<String>,
     /// `--rlimit`.
@@ -76,6 +77,7 @@ impl Asked {
             files,
             include: wanted.include.clone(),
             invariants: wanted.invariants.clone(),
+            config: wanted.config.clone(),
             only: wanted.only.clone(),
             rlimit: *rlimit,
             timeout: *timeout,
@@ -97,15 +99,15 @@ impl Asked {
             search: self.search,
             dump_smt: None,
         };
-        let Self { include, only, invariants, .. } = self.clone();
-        (Wanted { files, include, only, invariants }, options)
+        let Self { include, only, invariants, config, .. } = self.clone();
+        (Wanted { files, include, only, invariants, config }, options)
     }
 
     /// An error if the texts are no longer those that were proved.
     pub fn expect_same_texts(&self) -> Result<()> {
+        let (wanted, _) = self.again(None);
         for (file, hash) in &self.files {
-            let mut loaded = load(file, &self.include)?;
-            claims::add(file, &mut loaded, &self.invariants);
+            let loaded = load_main(file, &wanted)?;
             ensure!(
                 *hash == texts(&loaded.sources),
                 "`{}`, or a module that it extends, is not what these runs are about: prove it again, or check out \
@@ -200,6 +202,7 @@ fn difference(one: &Asked, other: &Asked) -> Option<&'static str> {
         ("their files", one.files.iter().map(|(file, _)| file).ne(other.files.iter().map(|(file, _)| file))),
         ("the texts of their files", one.files != other.files),
         ("`-I`", one.include != other.include),
+        ("`--config`", one.config != other.config),
         ("`--only`", one.only != other.only),
         ("`--rlimit`", one.rlimit != other.rlimit),
         ("`--seed`", one.seed != other.seed),
@@ -219,6 +222,7 @@ mod tests {
             solver: "2".to_owned(),
             files: vec![(PathBuf::from("a.pax"), "3".to_owned())],
             invariants: Vec::new(),
+            config: None,
             include: Vec::new(),
             only: Vec::new(),
             rlimit: None,

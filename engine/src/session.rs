@@ -15,7 +15,6 @@ use solver::worker::WorkerCommand;
 
 use crate::attempt::Solving;
 use crate::cache::Cache;
-use crate::claims;
 use crate::driver::{self, Front, Run, Until};
 use crate::event::Tell;
 use crate::load::load_from;
@@ -25,6 +24,7 @@ use crate::select::Selection;
 use crate::solvers::Solvers;
 use crate::stop::Stop;
 use crate::texts::{Text, Texts};
+use crate::{configuration, model};
 
 /// How to prove, by which solvers, with which answers from before.
 #[derive(Debug)]
@@ -42,13 +42,13 @@ impl Session {
     }
 
     /// Takes a module as far as `until`, without any solver. What is wrong with it is among the diagnostics; an error
-    /// means that a text is there and cannot be read. A module without a theorem claims what a configuration beside the
-    /// file of its name says.
+    /// means that a text is there and cannot be read. The properties of its configuration count as theorems.
     pub fn analyse(&self, root: Text, others: &dyn Texts, until: Until) -> Result<Front> {
         let mut times = StageTimes::default();
         let name = root.name.clone();
         let mut loaded = timed(&mut times.parse, || load_from(root, others))?;
-        claims::add(Path::new(&name), &mut loaded, &[]);
+        configuration::attach(&mut loaded, Path::new(&name), None);
+        model::prepare(&mut loaded, &[]);
         Ok(driver::front(Path::new(&name), loaded, times, until))
     }
 

@@ -25,6 +25,11 @@ pub fn counted(n: usize, noun: &str) -> String {
     if n == 1 { format!("{n} {noun}") } else { format!("{n} {noun}s") }
 }
 
+/// A number with commas between its thousands.
+pub fn grouped(n: u64) -> String {
+    if n < 1000 { n.to_string() } else { format!("{},{:03}", grouped(n / 1000), n % 1000) }
+}
+
 /// The word for a kind of obligation.
 pub fn kind_word(kind: &ObligationKind) -> &'static str {
     match kind {

@@ -18,6 +18,8 @@ pub struct Answer {
     pub claims: Vec<String>,
     /// What was found.
     pub found: Found,
+    /// The check of the configured model, which found no violation.
+    pub model: Option<engine::model::outcome::ModelOutcome>,
 }
 
 /// What was found.

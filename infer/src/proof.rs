@@ -11,7 +11,6 @@ use engine::select::{Selection, glob_of};
 use engine::verdict::{ObligationVerdict, Standing, VacuityVerdict};
 use indexmap::IndexSet;
 use lang::diag::Severity;
-use lang::resolve::Lost;
 use lang::source::{SourceMap, Span};
 use lang::typed::FactKind;
 use lang::{ast, parse};
@@ -94,9 +93,14 @@ impl Prover<'_> {
         let file = sources.add(name, text.as_str());
         let mut modules = parse::parse_all(file, &text).value;
         let position = modules.iter().position(|module| module.name.text == ast.name.text).unwrap_or(0);
-        let run =
-            self.trying(effort).prove(&sources, &modules.swap_remove(position), &change.theorems, false)?;
-        let open = if run.front.has_errors() {
+        let mut root = modules.swap_remove(position);
+        if let Some(model) = &self.front.model {
+            model.add_theorems(&mut root);
+        }
+        let run = self.trying(effort).prove(&sources, &root, &change.theorems, false)?;
+        // A property of the configuration may be refused alone, whatever the change is.
+        let is_refused = run.front.has_errors() && (run.proof.is_none() || !self.front.has_errors());
+        let open = if is_refused {
             let errors = run.front.diagnostics.iter().filter(|found| found.severity == Severity::Error);
             errors.map(|found| (found.message.clone(), found.primary.span)).collect()
         } else if is_proved(&run, &change.theorems) {
@@ -146,9 +150,7 @@ impl Prover<'_> {
         }
         loop {
             let (sources, root, library) = (sources.clone(), root.clone(), library.clone());
-            let (diagnostics, lost) = (Vec::new(), Lost::default());
-            let beside = self.front.beside.clone();
-            let loaded = Loaded { sources, root, library, diagnostics, lost, beside, configuration: None };
+            let loaded = Loaded::of_parsed(sources, root, library, self.front.model.clone());
             let front = driver::front(&self.front.file, loaded, StageTimes::default(), Until::Obligations);
             let globs: Vec<String> = wanted.iter().map(|name| glob_of(name)).collect();
             let selection = Selection::new(&globs)?;

@@ -11,6 +11,7 @@ use std::time::{Duration, Instant};
 use anyhow::{Result, bail};
 use engine::attempt::Solving;
 use engine::driver::Front;
+use engine::model::outcome::ModelOutcome;
 use engine::stop::{Reason, Stop};
 use eval::search::conjuncts;
 use eval::successors::Steps;
@@ -115,12 +116,19 @@ fn answer(
 ) -> Result<Answer> {
     let Some(typed) = &prover.front.typed else { bail!("the module has errors") };
     let (mut module, unused) = with_uses(prover.front, typed);
-    let Some(protocol) = protocol(&module) else {
+    let Some(mut protocol) = protocol(&module) else {
         bail!(
             "`{}` claims nothing of all states: state `THEOREM Spec => []Safe`, or name a predicate with `--invariant`",
             typed.name
         );
     };
+    // An `ASSUME` that the configured model violates must not be written into the module.
+    if let Some(model) = &prover.front.model {
+        protocol.unsaid.take_if(|assumed| {
+            let has_values = model.family().has_values();
+            has_values && model.evaluate(&[lang::print_typed::expr(&module, assumed)]) != [Some(true)]
+        });
+    }
     let mut spoken = vec![protocol.next.clone()];
     spoken.extend(unused);
     spoken.extend(protocol.claims.iter().map(|claim| claim.formula.clone()));
@@ -138,7 +146,12 @@ fn answer(
             Explorer { module: &module, protocol: &protocol, steps: &steps, options, stop, n_workers };
         Search { prover, explorer, deadline, tell }.run(&vocabulary)?
     };
-    Ok(Answer { module, claims, found })
+    let model = prover
+        .front
+        .model
+        .as_ref()
+        .map(|model| ModelOutcome::of_check(prover.front, model, model.check(&prover.solving)));
+    Ok(Answer { module, claims, found, model })
 }
 
 /// A search for one module.

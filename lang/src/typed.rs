@@ -62,6 +62,8 @@ pub struct Module {
     pub inherited: Vec<Inherited>,
     /// What is assumed of constants and variables because of their use alone.
     pub assumed_sorts: Vec<AssumedSort>,
+    /// Whether a configuration fixes or restricts constants, so that an action that is never enabled is no mistake.
+    pub may_disable_actions: bool,
 }
 
 /// That a constant lies in its sort, which no assumption of the module says; or that a variable does, in the states

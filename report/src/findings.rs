@@ -79,7 +79,8 @@ impl Finding {
 
 /// All that is wrong with a run: its own diagnostics, then what came of its proofs.
 pub fn all(run: &Run, request: &Request) -> Vec<Finding> {
-    let own = run.front.diagnostics.iter();
+    let family = super::model::family_note(run);
+    let own = run.front.diagnostics.iter().chain(&family);
     let own = own.map(|diagnostic| Finding::of(&diagnostic.message, None, diagnostic.clone()));
     own.chain(details(run, request).into_iter().map(|finding| finding.whole(request))).collect()
 }
@@ -99,6 +100,17 @@ pub fn findings(run: &Run, request: &Request) -> Vec<Diagnostic> {
 
 /// The same, each with what it is about, and with the counterexamples apart.
 pub fn details(run: &Run, request: &Request) -> Vec<Finding> {
+    let of_model = run.model.iter().flat_map(|outcome| {
+        let weight = if outcome.is_violated() { Weight::Refutation } else { Weight::Other };
+        outcome
+            .diagnostics
+            .iter()
+            .map(move |it| Finding { weight, ..Finding::of(&it.message, None, it.clone()) })
+    });
+    of_model.chain(of_proof(run, request)).collect()
+}
+
+fn of_proof(run: &Run, request: &Request) -> Vec<Finding> {
     let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) else {
         return Vec::new();
     };

@@ -30,11 +30,28 @@ pub struct Told<'a> {
 /// How a search ends.
 pub fn status(answer: &Answer) -> ExitStatus {
     match answer.found {
-        Found::Nothing(_) | Found::Invariant(_) if left_out(answer).is_empty() => ExitStatus::Proved,
+        Found::Nothing(_) | Found::Invariant(_) if left_out(answer).is_empty() => configured_run(answer)
+            .map_or(ExitStatus::Proved, |run| engine::driver::exit(run).min(ExitStatus::Undecided)),
+        Found::Violation(_) if passed_check(answer).is_some() => ExitStatus::Undecided,
         Found::Violation(_) => ExitStatus::Refuted,
         Found::Partial(ref found) if found.open.is_empty() && !found.dead.is_empty() => ExitStatus::Vacuous,
         Found::Nothing(_) | Found::Invariant(_) | Found::Partial(_) => ExitStatus::Undecided,
     }
+}
+
+/// The proof, if there is one and the module has a configuration.
+fn configured_run(answer: &Answer) -> Option<&Run> {
+    let run = match &answer.found {
+        Found::Nothing(run) => run,
+        Found::Invariant(found) => &found.run,
+        Found::Violation(_) | Found::Partial(_) => return None,
+    };
+    run.model.as_ref().map(|_| run)
+}
+
+/// The result of the model check, if it passed. A violation that inference finds is then one of another model.
+fn passed_check(answer: &Answer) -> Option<String> {
+    answer.model.as_ref().filter(|it| it.check.has_passed()).map(|it| it.check.summary())
 }
 
 /// The report for people.
@@ -226,8 +243,27 @@ fn left_out(answer: &Answer) -> Vec<String> {
 /// The last line.
 fn conclusion(answer: &Answer) -> String {
     let left = left_out(answer);
+    let run = configured_run(answer);
+    let outcome = run.and_then(|run| run.model.as_ref());
     let proved = |how: &str| match left[..] {
-        [] => format!("PROVED: {how}"),
+        [] if status(answer) != ExitStatus::Proved => {
+            let errors = run
+                .iter()
+                .flat_map(|run| &run.front.diagnostics)
+                .chain(outcome.iter().flat_map(|it| &it.diagnostics));
+            let first = errors
+                .filter(|it| it.severity == lang::diag::Severity::Error)
+                .map(|it| it.message.as_str())
+                .next();
+            format!(
+                "PARTIAL: the claims are proved ({how}), but {}; `prove` says more",
+                first.unwrap_or("not the whole configuration")
+            )
+        }
+        [] => {
+            let suffix = outcome.map(crate::model::proved_suffix).unwrap_or_default();
+            format!("PROVED: {how}{}{suffix}", if suffix.starts_with(' ') { "," } else { "" })
+        }
         _ => format!("PARTIAL: the claims are proved ({how}), but not {}; `prove` says more", listed(&left)),
     };
     match &answer.found {
@@ -237,7 +273,13 @@ fn conclusion(answer: &Answer) -> String {
                 found.change.assumed.as_ref().map(|said| format!(" and `ASSUME {said}`")).unwrap_or_default();
             proved(&format!("with {}{assumed}", counted(found.conjuncts.len(), "more conjunct")))
         }
-        Found::Violation(found) => format!("VIOLATED: {}", found.claim),
+        Found::Violation(found) => match passed_check(answer) {
+            Some(summary) => format!(
+                "NOT FOUND: {summary}, but `{}` is violated with other constants or beyond a constraint",
+                found.claim
+            ),
+            None => format!("VIOLATED: {}", found.claim),
+        },
         Found::Partial(found) if found.open.is_empty() && !found.dead.is_empty() => {
             format!("VACUOUS: {} can never happen", listed(&found.dead))
         }
@@ -291,6 +333,9 @@ pub struct Report<'a> {
     behaviour: Vec<String>,
     /// What is false after that behaviour.
     violated: Option<&'a str>,
+    /// The model of the module's TLC configuration.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    model: Option<crate::model::Model<'a>>,
 }
 
 /// What a search may come to.
@@ -361,6 +406,7 @@ pub fn json(told: Told<'_>) -> serde_json::Result<String> {
         open: &[],
         behaviour: Vec::new(),
         violated: None,
+        model: configured_run(answer).map_or(&answer.model, |run| &run.model).as_ref().map(Into::into),
     };
     match &answer.found {
         Found::Nothing(_) => {}
@@ -375,5 +421,28 @@ pub fn json(told: Told<'_>) -> serde_json::Result<String> {
         }
         Found::Partial(found) => report.open = &found.open,
     }
+    Ok(serde_json::to_string_pretty(&report)? + "\n")
+}
+
+/// The report for programs where the configured model ends the run before any search.
+pub fn json_of_model(file: &str, run: &Run) -> serde_json::Result<String> {
+    let violated = run.model.as_ref().filter(|it| it.is_violated());
+    let summary = violated.map(|it| it.check.summary());
+    let notes = violated.iter().flat_map(|it| &it.diagnostics).flat_map(|it| &it.notes);
+    let report = Report {
+        schema_version: 1,
+        file,
+        module: &run.front.ast.name.text,
+        exit_code: engine::driver::exit(run).code(),
+        result: if violated.is_some() { RESULTS[2] } else { RESULTS[3] },
+        claims: &[],
+        left_out: Vec::new(),
+        conjuncts: Vec::new(),
+        change: None,
+        open: &[],
+        behaviour: notes.flat_map(|note| note.lines()).map(str::to_owned).collect(),
+        violated: summary.as_deref(),
+        model: run.model.as_ref().map(Into::into),
+    };
     Ok(serde_json::to_string_pretty(&report)? + "\n")
 }

@@ -122,6 +122,9 @@ pub struct ModuleHead<'a> {
 /// What else there is to tell of a file.
 #[derive(Serialize, JsonSchema)]
 pub struct ModuleRest<'a> {
+    /// The model of the module's TLC configuration.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    model: Option<super::model::Model<'a>>,
     /// What is assumed of constants and variables because of their use alone.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     assumed_sorts: Vec<AssumedSort<'a>>,

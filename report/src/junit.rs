@@ -37,6 +37,11 @@ fn n_skipped(report: &quick_junit::Report) -> usize {
 fn suite(run: &Run, request: &Request) -> TestSuite {
     let mut suite = TestSuite::new(run.front.ast.name.text.as_str());
     suite.add_property(("file", run.front.file.display().to_string().as_str()));
+    if let Some(outcome) = &run.model {
+        suite.add_property(("configuration", outcome.configuration.as_str()));
+        suite.add_property(("model", outcome.check.summary().as_str()));
+        suite.add_property(("family", outcome.family_text().as_str()));
+    }
     let findings = findings::all(run, request);
     if let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) {
         suite.add_test_cases(obligations(run, proof, decomposition, &findings));

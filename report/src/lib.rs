@@ -14,6 +14,7 @@ pub mod itf;
 pub mod json;
 pub mod jsonl;
 pub mod junit;
+pub mod model;
 pub mod mutate;
 pub mod origins;
 pub mod palette;
@@ -50,6 +51,8 @@ pub struct Request {
     pub include: Vec<PathBuf>,
     /// State predicates that were claimed to be invariants.
     pub invariants: Vec<String>,
+    /// The configuration that `--config` names.
+    pub config: Option<PathBuf>,
     /// Globs of what was to be proved; everything, if there is none.
     pub only: Vec<String>,
     /// How to solve.
@@ -73,6 +76,9 @@ impl Request {
         let Options { jobs: _, rlimit, timeout, memory, seed, search, dump_smt: _ } = &self.options;
         for folder in &self.include {
             let _ = write!(command, " -I {}", quoted(&folder.display().to_string()));
+        }
+        if let Some(config) = &self.config {
+            let _ = write!(command, " --config {}", quoted(&config.display().to_string()));
         }
         for invariant in &self.invariants {
             let _ = write!(command, " --invariant {}", quoted(invariant));

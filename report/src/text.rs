@@ -13,6 +13,7 @@ use engine::driver::exit;
 use engine::driver::{Proof, Run};
 use engine::elsewhere;
 use engine::exit::ExitStatus;
+use engine::model::CheckEnd;
 use engine::recheck::{Opinion, Rechecked};
 use engine::verdict::{ObligationVerdict, Standing, TheoremVerdict, VacuityVerdict};
 use engine::words::{counted, listed, reason_text};
@@ -28,6 +29,7 @@ use vcgen::print;
 use super::digest::{Digest, digest};
 use super::findings::remarks;
 use super::json::standing_word;
+use super::model::{family_note, proved_suffix};
 use super::totals::{Totals, means_counts};
 use super::{Request, verdict_words};
 
@@ -67,6 +69,16 @@ pub fn render(run: &Run, request: &Request, style: Style) -> String {
             if let Some(start) = start {
                 let _ = writeln!(out, "start with `{start}`");
             }
+        } else if let Some(outcome) = &run.model {
+            out.push_str(&diagnostics(&run.front.sources, &outcome.diagnostics, style));
+        }
+        if let Some(outcome) = run.model.as_ref().filter(|outcome| !outcome.is_violated()) {
+            let values = if outcome.values.is_empty() {
+                String::new()
+            } else {
+                format!(" ({})", outcome.values.join(", "))
+            };
+            let _ = writeln!(out, "model `{}`{values}: {}", outcome.configuration, outcome.check.summary());
         }
     }
     if let Some(rechecked) = run.proof.as_ref().and_then(|proof| proof.recheck.as_ref()) {
@@ -81,6 +93,36 @@ pub fn render(run: &Run, request: &Request, style: Style) -> String {
 
 /// The last line: what became of the whole, in one sentence.
 pub fn conclusion(run: &Run, status: ExitStatus) -> String {
+    let of_proof = proof_conclusion(run, status);
+    let Some(outcome) = &run.model else { return of_proof };
+    let summary = outcome.check.summary();
+    match status {
+        ExitStatus::Refuted if matches!(outcome.check.end, CheckEnd::Violated(_)) => {
+            format!("VIOLATED: {summary}")
+        }
+        ExitStatus::Proved => of_proof + &proved_suffix(outcome),
+        ExitStatus::NothingSelected => format!("{of_proof} by a proof; {summary}"),
+        ExitStatus::Undecided if run.proof.is_none() => {
+            let mut errors = run.front.diagnostics.iter().chain(&outcome.diagnostics);
+            let first = errors.find(|it| it.severity == Severity::Error);
+            format!(
+                "NOT PROVED: {summary}; no proof: {}",
+                first.map_or("stopped before anything was tried", |it| &it.message)
+            )
+        }
+        ExitStatus::Undecided => {
+            let family = family_note(run).map(|note| format!("; {}", note.message)).unwrap_or_default();
+            format!("{of_proof}; {summary}{family}")
+        }
+        ExitStatus::Regressed
+        | ExitStatus::Vacuous
+        | ExitStatus::Refuted
+        | ExitStatus::Usage
+        | ExitStatus::Internal => of_proof,
+    }
+}
+
+fn proof_conclusion(run: &Run, status: ExitStatus) -> String {
     let is_error = |diagnostic: &&Diagnostic| diagnostic.severity == Severity::Error;
     let n_errors = run.front.diagnostics.iter().filter(is_error).count();
     let Some(proof) = &run.proof else {
@@ -274,8 +316,12 @@ fn totals(out: &mut String, run: &Run, proof: &Proof, decomposition: &Decomposit
         let _ = writeln!(out, "{heading:9}{id} [{}, {}]", units(attempt.rlimit), seconds(attempt.time));
     }
     let facts = &decomposition.program.module.facts;
+    // Most assumptions that were read off a model are not used; notes list the others.
+    let is_implicit =
+        |fact: &&lang::typed::Fact| run.model.is_some() && !fact.root && fact.name.contains(' ');
     let assumed: Vec<String> = facts
         .iter()
+        .filter(|fact| !is_implicit(fact))
         .filter(|fact| match fact.kind {
             FactKind::Assumption | FactKind::Axiom => true,
             FactKind::Theorem => false,

@@ -162,5 +162,8 @@ fn conclusion(run: &Run) -> String {
     let (n_all, n_proved) = theorems.fold((0, 0), |(n_all, n_proved), verdict| {
         (n_all + 1, n_proved + usize::from(verdict.standing == Standing::Proved))
     });
+    if run.model.is_some() {
+        return report::text::conclusion(run, engine::driver::exit(run));
+    }
     format!("{n_proved} of {} proved", counted(n_all, "theorem"))
 }

@@ -38,6 +38,8 @@ pub struct Baseline {
     pub encoding: String,
     /// The largest budget of a stage, if not what lowering chose.
     pub rlimit: Option<u32>,
+    /// The file name of the TLC configuration, if there is one.
+    pub configuration: Option<String>,
     /// The theorems that have obligations, in the order of the proof tree, and lemmas outside of them.
     pub theorems: Vec<Theorem>,
 }
@@ -124,6 +126,12 @@ impl By {
     }
 }
 
+/// The file name of a run's configuration, without its folder.
+pub fn configuration_name(run: &Run) -> Option<String> {
+    let path = std::path::Path::new(&run.front.model.as_ref()?.configuration().name);
+    Some(path.file_name()?.to_string_lossy().into_owned())
+}
+
 impl Baseline {
     /// All obligations.
     pub fn entries(&self) -> impl Iterator<Item = &Entry> {
@@ -162,8 +170,13 @@ pub fn observe(run: &Run, solving: &Solving<'_>) -> Option<(Baseline, BTreeMap<S
             None => theorems.push(Theorem { entries: vec![entry], ..owner }),
         }
     }
-    let baseline =
-        Baseline { solver: solver_build(), encoding: ENCODING.to_owned(), rlimit: solving.rlimit, theorems };
+    let baseline = Baseline {
+        solver: solver_build(),
+        encoding: ENCODING.to_owned(),
+        rlimit: solving.rlimit,
+        configuration: configuration_name(run),
+        theorems,
+    };
     let jobs = conditions.into_iter().map(|(idx, job)| (tree.obligations[idx].id.clone(), job)).collect();
     Some((baseline, jobs))
 }

@@ -132,7 +132,7 @@ fn decompose_all(
     extras: Extras,
     guidance: &Guidance,
 ) -> Checked<Decomposition> {
-    // What nobody wrote stands last, and is known first.
+    // Implicit assumptions stand last among the facts, and are known first.
     let is_written = |fact: &Fact| module.assumed_sorts.iter().all(|own| own.statement != fact.name);
     let n_written = module.facts.iter().rposition(is_written).map_or(0, |last| last + 1);
     let mut program = Program::with_budget(module, budget);

@@ -15,6 +15,7 @@ use report::Request;
 use report::baseline::{Checked, Outcome, json, text, written_text};
 use report::text::Style;
 use studies::baseline::compare::{Comparison, Thresholds, compare, wanted};
+use studies::baseline::configuration_name;
 use studies::baseline::{Baseline, add_medians, file, observe};
 
 use super::Output;
@@ -86,6 +87,16 @@ fn check(
             }
         };
         let (run, solving) = prove.run(subject.rlimit.or(old.rlimit))?;
+        if let Some(recorded) =
+            old.configuration.as_ref().filter(|name| configuration_name(&run).as_ref() != Some(name))
+        {
+            let problem = format!(
+                "`{}` was written with the configuration `{recorded}`: name it with `--config`",
+                path.display()
+            );
+            modules.push(Checked::without(prove.file, &problem));
+            return Ok(());
+        }
         let outcome = match comparison(&run, &old, &thresholds, &solving) {
             Some(comparison) => {
                 let status = judge(exit(&run), comparison.exit());
@@ -157,11 +168,14 @@ fn each(
             if !session.answers().is_some_and(|cache| cache.has_seen(file)) {
                 session.warm_up();
             }
-            let front = driver::read_claiming(file, &input.include, &input.invariants, Until::Obligations)?;
+            let front = driver::read_main(file, &input.wanted(&[]), Until::Obligations)?;
             super::tell_of_others(file, &front.sources, &front.ast)?;
             driver::prove(front, &Selection::default(), &solving(rlimit))
         };
-        let path: PathBuf = baseline.clone().unwrap_or_else(|| file::usual_path(file));
+        // Each configuration of a module has a baseline of its own.
+        let usual =
+            || file::usual_path(input.config.as_ref().filter(|_| input.files.len() == 1).unwrap_or(file));
+        let path: PathBuf = baseline.clone().unwrap_or_else(usual);
         work(&path, &Prove { file, run: &run, solving: &solving })?;
         if let Some(cache) = session.answers() {
             cache.note_seen(file);
@@ -178,6 +192,7 @@ fn each(
 fn request(subject: &Subject, style: Style) -> Request {
     Request {
         include: subject.input.include.clone(),
+        config: subject.input.config.clone(),
         options: subject.options(),
         is_whole: style.detail > 1,
         ..Request::default()

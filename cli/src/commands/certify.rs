@@ -22,7 +22,7 @@ use solver::cvc5::Cvc5;
 use studies::certify::{Certified, Second, certify, find_cvc5, version};
 
 use super::Output;
-use crate::args::{Certify, Input, TableFormat};
+use crate::args::{Certify, TableFormat};
 use crate::progress::Watcher;
 use crate::prover::session;
 use crate::user::User;
@@ -38,8 +38,8 @@ pub fn run(args: &Certify, style: Style, user: &User) -> Result<Output> {
     let solving = session.solving(&user.stop, &tell);
     let mut modules = Vec::new();
     for file in &args.input.files {
-        let Input { include, invariants, .. } = &args.input;
-        for front in driver::read_selected(file, include, invariants, &selection, Until::Rechecks)? {
+        let wanted = &args.input.wanted(&[]);
+        for front in driver::read_selected(file, wanted, &selection, Until::Rechecks)? {
             let mut run = driver::prove(front, &selection, &solving)?;
             recheck(&mut run, &solving)?;
             let certified = certify(&run, &cvc5, &solving)?;

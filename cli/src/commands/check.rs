@@ -20,8 +20,8 @@ pub fn run(args: &Check, style: Style) -> Result<Output> {
     emit::demand_different(&args.reporting.emit)?;
     let mut runs = Vec::new();
     for file in &args.input.files {
-        let fronts = driver::read_all(file, &args.input.include, &args.input.invariants, Until::Typed)?;
-        runs.extend(fronts.into_iter().map(|front| Run { front, proof: None }));
+        let fronts = driver::read_all(file, &args.input.wanted(&[]), Until::Typed)?;
+        runs.extend(fronts.into_iter().map(|front| Run { front, proof: None, model: None }));
     }
     let include = args.input.include.clone();
     let request = Request { include, is_check: true, ..Request::default() };

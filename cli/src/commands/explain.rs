@@ -66,7 +66,12 @@ fn obligation(args: &Explain, what: &str, file: &Path, style: Style, user: &User
     }
     let mut not_found = None;
     let mut found = None;
-    for front in driver::read_all(file, &args.include, &[], Until::Trails)? {
+    let wanted = engine::options::Wanted {
+        include: args.include.clone(),
+        config: args.config.clone(),
+        ..Default::default()
+    };
+    for front in driver::read_all(file, &wanted, Until::Trails)? {
         let Some(decomposition) = &front.decomposition else {
             let text = diagnostics(&front.sources, &front.diagnostics, style);
             return Ok(Output { text, status: ExitStatus::Usage });
@@ -87,8 +92,13 @@ fn obligation(args: &Explain, what: &str, file: &Path, style: Style, user: &User
     let session = session(user, options.clone(), None)?;
     session.warm_up();
     let solving = session.solving(&user.stop, &unwatched);
-    let request =
-        Request { include: args.include.clone(), options, is_whole: style.detail > 1, ..Request::default() };
+    let request = Request {
+        include: args.include.clone(),
+        config: args.config.clone(),
+        options,
+        is_whole: style.detail > 1,
+        ..Request::default()
+    };
     told(front, obligation_idx, &solving, &request, args.format, style)
 }
 

@@ -12,7 +12,8 @@ use anyhow::{Context as _, Result, bail};
 use engine::driver::{self, Run, Until, exit};
 use engine::event::{Event, unwatched};
 use engine::exit::ExitStatus;
-use engine::options::Options;
+use engine::model::assumptions::Strength;
+use engine::options::{Options, Wanted};
 use engine::session::Session;
 use engine::stop::Stop;
 use engine::verdict::{ObligationVerdict, Standing, TheoremVerdict};
@@ -35,10 +36,12 @@ const MEMORY: u32 = 4096;
 
 /// Searches, and reports.
 pub fn run(args: &Infer, style: Style, user: &User) -> Result<Output> {
-    let mut front = driver::read_claiming(&args.file, &args.include, &args.invariants, Until::Typed)?;
-    driver::assume_configured(&mut front);
+    let (include, invariants, config) = (args.include.clone(), args.invariants.clone(), args.config.clone());
+    let wanted = Wanted { include, invariants, config, ..Wanted::default() };
+    let mut front = driver::read_main(&args.file, &wanted, Until::Typed)?;
+    driver::assume_configured(&mut front, Strength::Relations);
     super::tell_of_others(&args.file, &front.sources, &front.ast)?;
-    if front.has_errors() {
+    if front.has_errors() && front.model.is_none() {
         let text = diagnostics(&front.sources, &front.diagnostics, style);
         return Ok(Output { text, status: ExitStatus::Usage });
     }
@@ -62,16 +65,31 @@ pub fn run(args: &Infer, style: Style, user: &User) -> Result<Output> {
         is_tried: false,
     };
     let solving = session.solving(&user.stop, &tell);
-    let answer = infer::infer(&front, &solving, search, &|what| watcher.turn_to(what))?;
+    let checked = driver::check_model(front, &solving);
+    if checked.front.typed.is_none()
+        || checked.model.as_ref().is_some_and(engine::model::outcome::ModelOutcome::is_violated)
+    {
+        watcher.finish();
+        return report_model(args, &checked, style);
+    }
+    let mut front = checked.front;
+    let mut answer = infer::infer(&front, &solving, search, &|what| watcher.turn_to(what))?;
+    // Other constants may violate what the configured ones satisfy: then a narrower family is tried.
+    for strength in [Strength::Bounds, Strength::Values] {
+        if matches!(answer.found, Found::Violation(_)) && driver::assume_configured(&mut front, strength) {
+            let narrower = infer::infer(&front, &solving, search, &|what| watcher.turn_to(what));
+            answer = narrower.ok().filter(|it| !matches!(it.found, Found::Partial(_))).unwrap_or(answer);
+        }
+    }
     watcher.finish();
     let copy = match &answer.found {
         Found::Invariant(found) if args.write => {
             let text = &front.sources.files[front.ast.span.file].text;
-            Some(replace(&args.file, &found.change.applied(text))?)
+            Some(replace(&front.file, &found.change.applied(text))?)
         }
         Found::Invariant(_) | Found::Nothing(_) | Found::Violation(_) | Found::Partial(_) => None,
     };
-    let file = args.file.display().to_string();
+    let file = front.file.display().to_string();
     let copy = copy.map(|copy| copy.display().to_string());
     let told = Told { file: &file, answer: &answer, written: copy.as_deref() };
     let text = match args.format {
@@ -80,6 +98,17 @@ pub fn run(args: &Infer, style: Style, user: &User) -> Result<Output> {
         Format::Json => json(told)?,
     };
     Ok(Output { text, status: status(&answer) })
+}
+
+/// Reports a module whose model is violated, or that has no sorts, as `prove` does.
+fn report_model(args: &Infer, run: &Run, style: Style) -> Result<Output> {
+    let render = |form| report::render(form, std::slice::from_ref(run), &report::Request::default(), style);
+    let text = match args.format {
+        Format::Human => render(report::Form::Human)?,
+        Format::Short => render(report::Form::Short)?,
+        Format::Json => report::infer::json_of_model(&run.front.file.display().to_string(), run)?,
+    };
+    Ok(Output { text, status: exit(run) })
 }
 
 /// More conjuncts than these are a page of their own.

@@ -20,12 +20,7 @@ pub fn run(args: &List, style: Style) -> Result<Output> {
     let mut n_listed = 0;
     let mut fronts = Vec::new();
     for file in &args.input.files {
-        fronts.extend(driver::read_all(
-            file,
-            &args.input.include,
-            &args.input.invariants,
-            Until::Obligations,
-        )?);
+        fronts.extend(driver::read_all(file, &args.input.wanted(&[]), Until::Obligations)?);
     }
     for front in &fronts {
         text.push_str(&diagnostics(&front.sources, &front.diagnostics, style));

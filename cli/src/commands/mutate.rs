@@ -9,7 +9,6 @@ use anyhow::{Context, Error, Result};
 use engine::driver::exit;
 use engine::event::unwatched;
 use engine::exit::ExitStatus;
-use engine::load;
 use engine::options::Options;
 use engine::select::Selection;
 use engine::stop::Reason;
@@ -37,7 +36,7 @@ pub fn run(args: &Mutate, style: Style, user: &User) -> Result<Output> {
     let log = Mutex::new(log);
     let mut subjects: Vec<Subject> = Vec::new();
     for file in &args.input.files {
-        let loaded = load::load(file, &args.input.include)?;
+        let loaded = engine::driver::load_main(file, &args.input.wanted(&[]))?;
         super::tell_of_others(file, &loaded.sources, &loaded.root)?;
         subjects.push(subject(file, loaded, &judging)?);
     }

@@ -93,22 +93,29 @@ fn write_bundle(bug_dir: &Path, run: &Run, request: &Request) -> Result<()> {
 
 /// Writes the counterexamples of a run as traces in the ITF format, one file for each obligation.
 fn write_counterexamples(folder: &Path, run: &Run) -> Result<()> {
+    if let Some(itf) = run.model.as_ref().and_then(|outcome| outcome.check.itf.as_ref()) {
+        write_trace(folder, &run.front.ast.name.text, itf)?;
+    }
     let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) else { return Ok(()) };
     for (obligation_idx, verdict) in &proof.verdicts.obligations {
         let Some(told) = counterexample(run, decomposition, *obligation_idx, verdict) else { continue };
         let id = &decomposition.tree.obligations[*obligation_idx].id;
-        let path = folder.join(attempt::file_name(id)).with_extension("itf.json");
-        fs::create_dir_all(folder).with_context(|| format!("cannot create `{}`", folder.display()))?;
-        let text = serde_json::to_string_pretty(&told.itf)? + "\n";
-        fs::write(&path, text).with_context(|| format!("cannot write `{}`", path.display()))?;
+        write_trace(folder, id, &told.itf)?;
     }
     Ok(())
 }
 
+fn write_trace(folder: &Path, name: &str, itf: &serde_json::Value) -> Result<()> {
+    let path = folder.join(attempt::file_name(name)).with_extension("itf.json");
+    fs::create_dir_all(folder).with_context(|| format!("cannot create `{}`", folder.display()))?;
+    let text = serde_json::to_string_pretty(itf)? + "\n";
+    fs::write(&path, text).with_context(|| format!("cannot write `{}`", path.display()))
+}
+
 /// What was asked for, as far as reports repeat it.
 pub fn request(wanted: &Wanted, options: &Options, is_whole: bool) -> Request {
-    let Wanted { files: _, include, invariants, only } = wanted.clone();
-    Request { include, invariants, only, options: options.clone(), is_whole, ..Request::default() }
+    let Wanted { files: _, include, invariants, config, only } = wanted.clone();
+    Request { include, invariants, config, only, options: options.clone(), is_whole, ..Request::default() }
 }
 
 /// How to prove, beside what the solver is told.
@@ -154,7 +161,7 @@ pub fn prove_so(session: &Session, wanted: &Wanted, how: &How, user: &User) -> R
         // Of what comes after an interrupt no more is said than that it was not tried.
         let until = if stop.is_set() { Until::Typed } else { until };
         let mut own = Vec::new();
-        for front in driver::read_all(file, &wanted.include, &wanted.invariants, until)? {
+        for front in driver::read_all(file, wanted, until)? {
             let mut run = session.prove(front, &selection, &stop, &tell)?;
             if *is_rechecked {
                 recheck(&mut run, &session.solving(&stop, &tell))?;

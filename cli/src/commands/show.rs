@@ -13,7 +13,7 @@ use vcgen::decompose::Decomposition;
 use vcgen::obligation::ObligationIdx;
 
 use super::Output;
-use crate::args::{Input, Show, Stage};
+use crate::args::{Show, Stage};
 
 /// Shows a stage of each file.
 pub fn run(args: &Show, style: Style) -> Result<Output> {
@@ -25,12 +25,12 @@ pub fn run(args: &Show, style: Style) -> Result<Output> {
     let mut text = String::new();
     let mut status = ExitStatus::Proved;
     for file in &args.input.files {
-        let Input { include, invariants, .. } = &args.input;
+        let wanted = &args.input.wanted(&[]);
         let fronts = match until {
             // The main module is shown whether it claims anything or not.
-            Until::Typed => vec![driver::read_claiming(file, include, invariants, until)?],
+            Until::Typed => vec![driver::read_main(file, wanted, until)?],
             Until::Obligations | Until::Rechecks | Until::Trails => {
-                driver::read_selected(file, include, invariants, &selection, until)?
+                driver::read_selected(file, wanted, &selection, until)?
             }
         };
         for front in fronts {

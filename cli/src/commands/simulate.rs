@@ -62,7 +62,7 @@ struct Simulation<'a> {
 /// Searches, and reports.
 pub fn run(args: &Simulate, style: Style, user: &User) -> Result<Output> {
     let mut front = driver::read(&args.file, &args.include, Until::Typed)?;
-    driver::assume_configured(&mut front);
+    driver::assume_configured(&mut front, engine::model::assumptions::Strength::Relations);
     super::tell_of_others(&args.file, &front.sources, &front.ast)?;
     let Some(module) = &front.typed else {
         let text = diagnostics(&front.sources, &front.diagnostics, style);

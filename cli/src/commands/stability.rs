@@ -16,7 +16,7 @@ use serde::Serialize;
 use studies::stability::{Stability, stability};
 
 use super::Output;
-use crate::args::{Input, Stability as Args, TableFormat};
+use crate::args::{Stability as Args, TableFormat};
 use crate::progress::Watcher;
 use crate::prover::session;
 use crate::user::User;
@@ -34,8 +34,8 @@ pub fn run(args: &Args, style: Style, user: &User) -> Result<Output> {
     let solving = Solving { search: None, ..session.solving(&user.stop, &tell) };
     let mut modules = Vec::new();
     for file in &args.input.files {
-        let Input { include, invariants, .. } = &args.input;
-        for front in driver::read_selected(file, include, invariants, &selection, Until::Obligations)? {
+        let wanted = &args.input.wanted(&[]);
+        for front in driver::read_selected(file, wanted, &selection, Until::Obligations)? {
             let run = driver::prove(front, &selection, &solving)?;
             let trials = stability(&run, args.seeds, &solving);
             modules.push(Tried { status: status(&run, trials.as_deref()), run, trials });

@@ -11,7 +11,7 @@ use report::vacuity::{Looked, human, json, short};
 use studies::vacuity;
 
 use super::Output;
-use crate::args::{Format, Input, Vacuity};
+use crate::args::{Format, Vacuity};
 use crate::progress::Watcher;
 use crate::prover::session;
 use crate::user::User;
@@ -27,8 +27,8 @@ pub fn run(args: &Vacuity, style: Style, user: &User) -> Result<Output> {
     let solving = Solving { search: None, ..session.solving(&user.stop, &tell) };
     let mut looked = Vec::new();
     for file in &args.input.files {
-        let Input { include, invariants, .. } = &args.input;
-        for front in driver::read_selected(file, include, invariants, &selection, Until::Obligations)? {
+        let wanted = &args.input.wanted(&[]);
+        for front in driver::read_selected(file, wanted, &selection, Until::Obligations)? {
             let run = driver::prove(front, &selection, &solving)?;
             let rows = vacuity::look(&run, &selection, &solving);
             looked.push(Looked { run, rows });

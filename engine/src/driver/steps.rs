@@ -14,9 +14,9 @@ use vcgen::decompose::{Decomposition, Guidance, may_follow_steps};
 use vcgen::obligation::{Alternative, ObligationIdx, TheoremPlan, Worth};
 
 use super::strengthen::{Outcome, again};
-use super::{Before, Front, settle};
+use super::{Before, Front, origin_note, settle};
 use crate::attempt::Solving;
-use crate::claims;
+use crate::model::{self, assumptions};
 use crate::resources::{StageTimes, timed};
 use crate::select::Selection;
 use crate::verdict::{Standing, TheoremVerdict, Verdicts};
@@ -69,7 +69,7 @@ pub(super) fn follow_steps(
     if n_held(&settled.verdicts) + usize::from(were_spared) <= n_held(&before.1.verdicts) {
         return Ok(before);
     }
-    decomposition.tree.notes.extend(claims::notes(&front.ast, &front.library, &front.sources));
+    decomposition.tree.notes.extend(origin_note(&front.ast, &front.sources));
     front.typed = Some(typed);
     Ok((decomposition, settled))
 }
@@ -117,14 +117,17 @@ fn open<'o>((decomposition, settled): &'o Outcome, run: (&Selection, &Solving<'_
 
 /// The module with the steps of the proofs of these theorems, if it has the same facts then.
 fn with_steps(front: &Front, theorems: BTreeSet<String>) -> Option<Module> {
-    let options = Options { followed: theorems, ..Options::default() };
+    let options =
+        Options { followed: theorems, bindings: model::bindings(front.model.as_ref()), ..Options::default() };
     let resolved = resolve_with(&front.ast, &front.library, Lost::default(), &options);
     let checked = check_apart(&resolved.value).checked;
     if resolved.has_errors() || checked.has_errors() {
         return None;
     }
     let mut typed = checked.value;
-    claims::assume_values(&mut typed, front.beside.as_ref());
+    if let Some(model) = &front.model {
+        assumptions::assume(&mut typed, model, model.strength);
+    }
     let places = |module: &Module| module.facts.iter().map(|fact| fact.span).collect::<Vec<Span>>();
     (places(&typed) == places(front.typed.as_ref()?)).then_some(typed)
 }

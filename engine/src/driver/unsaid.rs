@@ -1,6 +1,7 @@
-//! What a module means by its constants and does not say: assumed where something is not proved without.
+//! Implicit assumptions about constants, which are added when a proof fails without them: that counted sets are finite,
+//! and the relations that the configured model satisfies.
 //!
-//! Invariant: a theorem that rests on such an assumption is reported with it.
+//! Invariant: a theorem that depends on such an assumption is reported with it.
 
 use std::collections::BTreeSet;
 
@@ -11,13 +12,20 @@ use vcgen::decompose::{Decomposition, Guidance, assumed_of_constants, with_unsai
 use super::strengthen::{Outcome, again};
 use super::{Before, Front, n_proved, settle};
 use crate::attempt::Solving;
-use crate::claims::with_values;
+use crate::model::assumptions::{Strength, assume};
 use crate::resources::StageTimes;
 use crate::select::Selection;
 use crate::verdict::{Standing, Verdicts};
 
-/// What there is, or what comes of trying again with these assumptions. Then the search for counterexamples makes them,
-/// too.
+/// Whether some theorem has failed, or depends on one that has.
+pub(super) fn has_open_theorem(verdicts: &Verdicts) -> bool {
+    verdicts.theorems.iter().any(|it| {
+        matches!(it.standing, Standing::Failed(_) | Standing::Refuted(_) | Standing::Blocked { .. })
+    })
+}
+
+/// Proves again with implicit assumptions; keeps the new result unless it proves fewer theorems. The counterexample search
+/// then makes these assumptions too.
 pub(super) fn assume_unsaid(
     front: &mut Front,
     selection: &Selection,
@@ -25,13 +33,14 @@ pub(super) fn assume_unsaid(
     before: Outcome,
     times: &mut StageTimes,
 ) -> Result<Outcome> {
-    let is_open = |standing: &Standing| matches!(standing, Standing::Failed(_) | Standing::Blocked { .. });
-    let is_due = before.1.verdicts.theorems.iter().any(|verdict| is_open(&verdict.standing));
-    if !is_due || selection.is_of_shards() || solving.stop.is_set() {
+    if !has_open_theorem(&before.1.verdicts) || selection.is_of_shards() || solving.stop.is_set() {
         return Ok(before);
     }
     let Some(typed) = &front.typed else { return Ok(before) };
-    let valued = with_values(typed, front.beside.as_ref());
+    let valued = front.model.as_ref().and_then(|model| {
+        let mut module = typed.clone();
+        assume(&mut module, model, Strength::Relations).then_some(module)
+    });
     let Some(assuming) = with_unsaid(valued.as_ref().unwrap_or(typed)).or(valued) else { return Ok(before) };
     let Some(mut decomposition) = again(&assuming, front.extras, &Guidance::default(), solving, times) else {
         return Ok(before);
@@ -43,6 +52,9 @@ pub(super) fn assume_unsaid(
     }
     decomposition.tree.notes.clone_from(&before.0.tree.notes);
     front.typed = Some(assuming);
+    if let Some(model) = &mut front.model {
+        model.strength = model.strength.max(Strength::Relations);
+    }
     Ok((decomposition, settled))
 }
 

@@ -13,7 +13,6 @@ use engine::resources::StageTimes;
 use lang::ast::{Bound, Expr, ExprKind, OperatorDef, Pattern, Unit, UnitKind};
 use lang::parse;
 use lang::print_typed::expr as print;
-use lang::resolve::Lost;
 use lang::typed::{self, Module};
 
 use crate::expr::is_plain_name;
@@ -34,8 +33,10 @@ pub(crate) fn with_uses(front: &Front, typed: &Module) -> (Module, Vec<typed::Ex
         let mut root = front.ast.clone();
         root.units.extend(used.iter().cloned().chain(parsed.value.units.clone()));
         let library = front.library.clone();
-        let (diagnostics, lost, beside) = (parsed.diagnostics, Lost::default(), front.beside.clone());
-        let loaded = Loaded { sources, root, library, diagnostics, lost, beside, configuration: None };
+        let loaded = Loaded {
+            diagnostics: parsed.diagnostics,
+            ..Loaded::of_parsed(sources, root, library, front.model.clone())
+        };
         let tried = driver::front(Path::new("uses"), loaded, StageTimes::default(), Until::Typed);
         if let Some(module) = tried.typed.filter(|module| has_same_sorts(module, typed)) {
             best = module;

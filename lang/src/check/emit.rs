@@ -508,6 +508,7 @@ impl<'a> Emit<'a> {
             facts,
             inherited: Vec::new(),
             assumed_sorts: Vec::new(),
+            may_disable_actions: false,
         };
         for (name, sort, span) in constants {
             let sort = self.sort(sort);

@@ -32,7 +32,8 @@ pub(super) fn module<'a>(run: &'a Run, found: &'a [Diagnostic], request: &Reques
             file: run.front.file.display().to_string(),
             name: &run.front.ast.name.text,
             complete: proof.is_some_and(|proof| proof.verdicts.is_complete()),
-            verified: proof.is_some_and(|proof| proof.verdicts.is_verified()),
+            verified: proof.is_some_and(|proof| proof.verdicts.is_verified())
+                && (run.model.is_none() || engine::driver::exit(run) == engine::exit::ExitStatus::Proved),
             exit_code: status(run, request).code(),
             remarks: proof.map(remarks).unwrap_or_default(),
         },
@@ -47,6 +48,7 @@ pub(super) fn module<'a>(run: &'a Run, found: &'a [Diagnostic], request: &Reques
         obligations: proof.map(|proof| obligations(run, proof)).unwrap_or_default(),
         vacuity: proof.map(|proof| vacuity(run, proof)).unwrap_or_default(),
         rest: ModuleRest {
+            model: run.model.as_ref().map(Into::into),
             assumed_sorts: assumed_sorts(run),
             others: proof.map_or_else(Vec::new, others),
             recheck: proof.and_then(|proof| rechecked(run, proof.recheck.as_ref()?)),

@@ -345,7 +345,7 @@ mod tests {
         let (name, by) = ("T".to_owned(), "direct".to_owned());
         let theorem = Theorem { name, by, is_helper: false, entries: entries.collect() };
         let (solver, encoding) = ("Z3".to_owned(), "e".to_owned());
-        Baseline { solver, encoding, rlimit: None, theorems: vec![theorem] }
+        Baseline { solver, encoding, rlimit: None, configuration: None, theorems: vec![theorem] }
     }
 
     /// What is told of the change, and how a check ends.

@@ -74,10 +74,13 @@ pub fn write(path: &Path, baseline: &Baseline) -> Result<()> {
 
 /// The text of a baseline, whose medians are all known.
 pub fn print(baseline: &Baseline) -> String {
-    let Baseline { solver, encoding, rlimit, theorems } = baseline;
+    let Baseline { solver, encoding, rlimit, configuration, theorems } = baseline;
     let mut out = format!("{MAGIC} {VERSION}\n{REMARKS}solver {solver}\nencoding {encoding}\n");
     if let Some(rlimit) = rlimit {
         let _ = writeln!(out, "rlimit {rlimit}");
+    }
+    if let Some(name) = configuration {
+        let _ = writeln!(out, "configuration {name}");
     }
     for Theorem { name, by, is_helper, entries } in theorems {
         let _ = writeln!(out, "\n{} {name} by {by}", if *is_helper { HELPER } else { THEOREM });
@@ -135,8 +138,13 @@ pub fn parse(text: &str) -> Result<Baseline, Malformed> {
     if !is_whole {
         return Err(at(last, &format!("`{END}` does not follow: the file was cut short")));
     }
-    let mut baseline =
-        Baseline { solver: String::new(), encoding: String::new(), rlimit: None, theorems: Vec::new() };
+    let mut baseline = Baseline {
+        solver: String::new(),
+        encoding: String::new(),
+        rlimit: None,
+        configuration: None,
+        theorems: Vec::new(),
+    };
     let mut field = |name: &str| {
         let is_it = |(_, line): &(usize, &str)| line.split(' ').next() == Some(name);
         lines.next_if(is_it).map(|(number, line)| (number, line[name.len()..].trim()))
@@ -147,6 +155,7 @@ pub fn parse(text: &str) -> Result<Baseline, Malformed> {
     if let Some((number, rlimit)) = field("rlimit") {
         baseline.rlimit = Some(u32::try_from(digits(number, rlimit)?).map_err(|_| at(number, "too large"))?);
     }
+    baseline.configuration = field("configuration").map(|(_, name)| name.to_owned());
     let mut place = String::new();
     let mut ids = BTreeSet::new();
     for (number, line) in lines {
@@ -267,6 +276,7 @@ mod tests {
         let z3 = By::Z3(Cost { key: "0123456789abcdef".to_owned(), usual: 12, median: Some(u64::MAX - 1) });
         let entry = |id: &str, about: Option<About>, closed: By| Entry { id: id.to_owned(), about, closed };
         Baseline {
+            configuration: Some("Small.cfg".to_owned()),
             solver: "Z3 1.2 (own)".to_owned(),
             encoding: "ef01".to_owned(),
             rlimit: Some(7),

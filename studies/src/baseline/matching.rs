@@ -243,7 +243,13 @@ mod tests {
         });
         let theorem =
             Theorem { name: "T".to_owned(), by: by.to_owned(), is_helper: false, entries: entries.collect() };
-        Baseline { solver: String::new(), encoding: String::new(), rlimit: None, theorems: vec![theorem] }
+        Baseline {
+            solver: String::new(),
+            encoding: String::new(),
+            rlimit: None,
+            configuration: None,
+            theorems: vec![theorem],
+        }
     }
 
     fn told(old: &[&str], new: &[&str]) -> String {

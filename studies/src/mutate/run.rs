@@ -20,13 +20,13 @@ use engine::driver::{self, exit};
 use engine::driver::{Front, Run, Until};
 use engine::event::Event;
 use engine::exit::ExitStatus;
-use engine::load::{Beside, Loaded};
+use engine::load::Loaded;
+use engine::model::ConfiguredModel;
 use engine::resources::StageTimes;
 use engine::select::Selection;
 use engine::verdict::ObligationVerdict;
 use indexmap::IndexSet;
 use lang::ast;
-use lang::resolve::Lost;
 use lang::source::SourceMap;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -121,7 +121,7 @@ struct Material {
     file: PathBuf,
     table: Table,
     sources: SourceMap,
-    beside: Option<Beside>,
+    model: Option<ConfiguredModel>,
     /// The root, then the modules that it refers to.
     modules: Vec<ast::Module>,
 }
@@ -141,7 +141,7 @@ pub fn subject(file: &Path, loaded: Loaded, judging: &Judging<'_>) -> Result<Sub
         file: file.to_owned(),
         table: table.clone(),
         sources: loaded.sources.clone(),
-        beside: loaded.beside.clone(),
+        model: loaded.model.as_ref().map(ConfiguredModel::for_mutant),
         modules: std::iter::once(&loaded.root).chain(&loaded.library).cloned().collect(),
     };
     let front = driver::front(file, loaded, StageTimes::default(), Until::Obligations);
@@ -198,15 +198,7 @@ fn mutated(material: &Material, mutant: &Mutant, until: Until) -> Front {
     let mut all = material.modules.clone();
     all[own[position]] = changed;
     let root = all.remove(0);
-    let loaded = Loaded {
-        sources: material.sources.clone(),
-        root,
-        library: all,
-        diagnostics: Vec::new(),
-        lost: Lost::default(),
-        beside: material.beside.clone(),
-        configuration: None,
-    };
+    let loaded = Loaded::of_parsed(material.sources.clone(), root, all, material.model.clone());
     driver::front(&material.file, loaded, StageTimes::default(), until)
 }
 

@@ -49,7 +49,7 @@ pub(crate) fn action(
     hypotheses: Vec<Hypothesis>,
     node: NodeId,
 ) {
-    if is_left_over(&branch.name) {
+    if is_left_over(&branch.name) || program.module.may_disable_actions {
         return;
     }
     let subject = VacuitySubject::Action { theorem: theorem.to_owned(), branch: branch.name.clone() };

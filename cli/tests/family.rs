@@ -1,0 +1,138 @@
+//! The family of models that `prove` proves for a TLC configuration: each rule with a false twin.
+
+#[path = "support/program.rs"]
+mod program;
+
+use std::fs;
+
+use program::{folder, run};
+
+/// Writes the module `M` and its configuration into a folder of their own; returns the path without an extension.
+fn write(name: &str, body: &str, config: &str) -> String {
+    let stem = folder(&format!("family-{name}")).join("M").display().to_string();
+    let module = format!("---- MODULE M ----\nEXTENDS Integers, FiniteSets, TLC\n{body}\n====\n");
+    fs::write(format!("{stem}.tla"), module).expect("a module");
+    fs::write(format!("{stem}.cfg"), format!("INIT Init\nNEXT Next\nINVARIANT Inv\n{config}\n"))
+        .expect("a configuration");
+    stem
+}
+
+/// Expects a proof that lists `listed` with the constants `good`, and none with the constants `bad`.
+fn twins(name: &str, body: &str, [good, bad]: [&str; 2], listed: &str) {
+    let prove =
+        |constants| run(&[&write(name, body, &format!("CONSTANTS {constants}")), "--search", "0", "-q"]);
+    let (code, text) = prove(good);
+    assert!(code == 0 && text.contains(listed), "{name}: {text}");
+    let (code, text) = prove(bad);
+    assert!(matches!(code, 1 | 3), "{name}: {text}");
+}
+
+#[test]
+fn booleans_strings_and_overrides_keep_their_values() {
+    let counter = "CONSTANTS On, Mode\nVARIABLE x\nStep == 1\nUp == 2\nDown == -1\nInit == x = 0\n\
+                   Next == x' = IF On /\\ Mode = \"up\" THEN x + Step ELSE -1\nInv == x >= 0";
+    twins("flag", counter, ["On = TRUE Mode = \"up\"", "On = FALSE Mode = \"up\""], "`On = TRUE`");
+    twins("string", counter, ["On = TRUE Mode = \"up\"", "On = TRUE Mode = \"no\""], "`Mode = \"up\"`");
+    let [up, down] = ["Up", "Down"].map(|by| format!("On = TRUE Mode = \"up\" Step <- {by}"));
+    twins("override", counter, [&up, &down], "`Step <- Up`");
+}
+
+#[test]
+fn relations_are_read_off_the_model() {
+    let member =
+        "CONSTANTS Node, Boss\nVARIABLE x\nInit == x = Boss\nNext == x' \\in Node\nInv == x \\in Node";
+    twins(
+        "member",
+        member,
+        ["Node = {a, b} Boss = a", "Node = {a, b} Boss = c"],
+        "for any `Node`, with `Boss \\in Node`",
+    );
+    let quorums = "CONSTANTS Node, Quorum\nVARIABLE yes\nInit == yes = {}\nNext == yes' \\in SUBSET Node\n\
+                   Inv == ~ \\E P, Q \\in Quorum : P \\subseteq yes /\\ Q \\cap yes = {}";
+    twins(
+        "quorums",
+        quorums,
+        ["Node = {a, b} Quorum = {{a}, {a, b}}", "Node = {a, b} Quorum = {{a}, {b}}"],
+        "Q1 \\cap Q2",
+    );
+    let homes = "CONSTANTS Client, Home, c\nVARIABLE at\nAll == {c}\nNear == c :> 1\nFar == c :> 3\nInit == at = 1\n\
+                 Next == \\E k \\in Client : at' = Home[k]\nInv == at \\in 1..2";
+    twins(
+        "function",
+        homes,
+        ["c = c Client <- All Home <- Near", "c = c Client <- All Home <- Far"],
+        "`Home \\in [Client ->",
+    );
+}
+
+#[test]
+fn the_weakest_bound_is_listed() {
+    let body = "CONSTANT N\nVARIABLE x\nInit == x = 2\nNext == x' \\in 1..N\nInv == x \\in 1..N";
+    twins("bound", body, ["N = 5", "N = 1"], "for any `N`, with `N >= 2`\n");
+}
+
+#[test]
+fn a_number_keeps_its_value_only_if_no_domain_depends_on_it() {
+    let guard = "CONSTANT N\nVARIABLE x\nInit == x = 0\nNext == x < N /\\ x' = x + 1\nInv == x < 3";
+    twins("value", guard, ["N = 2", "N = 3"], "`N = 2`");
+    let range =
+        "CONSTANT N\nVARIABLE x\nUpTo(n) == 0..n\nInit == x = 0\nNext == x' \\in UpTo(N)\nInv == x < 3";
+    assert_eq!(run(&[&write("range", range, "CONSTANT N = 2"), "--search", "0"]).0, 3);
+}
+
+#[test]
+fn a_model_value_is_no_number_and_no_string() {
+    let numbers = "CONSTANT Nil\nVARIABLE x\nInit == x = Nil\nNext == x' = 1\nInv == x \\in Int";
+    twins("number", numbers, ["Nil = 0", "Nil = Nil"], "PROVED");
+    let strings = "CONSTANT Nil\nVARIABLE x\nInit == x = Nil\nNext == x' = \"a\"\nInv == x # \"b\"";
+    twins("beside-strings", strings, ["Nil = Nil", "Nil = \"b\""], "Nil \\notin");
+    twins("all-strings", &strings.replace("# \"b\"", "\\in STRING"), ["Nil = \"b\"", "Nil = Nil"], "PROVED");
+}
+
+#[test]
+fn properties_count_beside_theorems() {
+    let body = "VARIABLE x\nInit == x = 0\nNext == x' = 1\nInv == x = 0\nTHEOREM Init /\\ [][Next]_x => [](x \\in Nat)";
+    assert_eq!(run(&[&write("beside", body, "")]).0, 1);
+}
+
+#[test]
+fn no_line_is_passed_over() {
+    let body = "VARIABLE x\nInit == x = 0\nNext == x' = x + 1\nInv == x >= 0\nLive == <>(x < 0)";
+    for (line, code) in [
+        ("", 0),
+        ("PROPERTY Live", 3),
+        ("CHECK_DEADLOCK TRUE", 3),
+        ("CONSTRAINT Smal", 2),
+        ("CONSTANT Y = 1 INVARIENT Inv", 2),
+    ] {
+        let (actual, text) = run(&[&write("lines", body, line)]);
+        assert_eq!(actual, code, "{line}: {text}");
+    }
+}
+
+#[test]
+fn a_saved_run_carries_its_configuration() {
+    let stem = write(
+        "saved",
+        "CONSTANT On\nVARIABLE x\nInit == x = 0\nNext == On /\\ x' = 1\nInv == x = 0",
+        "CONSTANT On = TRUE",
+    );
+    let (other, saved) = (format!("{stem}Off.cfg"), format!("{stem}.run"));
+    fs::write(&other, "INIT Init NEXT Next INVARIANT Inv CONSTANT On = FALSE").expect("a configuration");
+    assert_eq!(run(&[&format!("{stem}.cfg")]).0, 1);
+    assert_eq!(run(&[&stem, "--config", &other, "--save", &saved]).0, 0);
+    let (code, text) = run(&["merge", &saved, "--format", "json"]);
+    assert!(code == 0 && text.contains("On = FALSE"), "{text}");
+}
+
+#[test]
+fn the_example_of_the_page_is_proved_as_shown() {
+    let page = include_str!("../../docs/proving-models.md");
+    let block =
+        |language| page.split(&format!("```{language}\n")).nth(1).and_then(|rest| rest.split("```").next());
+    let stem = folder("family-page").join("Gate").display().to_string();
+    for extension in ["tla", "cfg"] {
+        fs::write(format!("{stem}.{extension}"), block(extension).expect("an example")).expect("a file");
+    }
+    assert_eq!(run(&[&stem, "-q"]), (0, block("text").expect("its output").to_owned()));
+}

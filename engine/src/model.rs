@@ -1,0 +1,210 @@
+//! The model that a TLC configuration describes, as the prover sees it.
+//!
+//! ```text
+//! configuration ─prepare→ family, theorems ─check→ model check ─prove→ verdicts ─conclude→ outcome
+//! ```
+//!
+//! Invariant: the family that is proved includes the configured model. Constants either keep their configured values
+//! ([`family`]) or are left free under assumptions that were evaluated to `TRUE` on the model ([`assumptions`]).
+
+pub mod assumptions;
+mod backend;
+pub mod family;
+pub mod outcome;
+mod sizes;
+mod theorems;
+
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex, OnceLock, PoisonError};
+
+use lang::ast;
+use lang::config::{self, Binding, Config};
+use lang::diag::{Diagnostic, Severity};
+use lang::source::{SourceMap, Span};
+
+use self::assumptions::Strength;
+use self::family::Family;
+use crate::attempt::Solving;
+use crate::configuration::Configuration;
+use crate::load::Loaded;
+use crate::words::{counted, grouped};
+
+/// A configured model; cheap to clone. Clones share the model check and the evaluated assumptions.
+#[derive(Clone, Debug)]
+pub struct ConfiguredModel {
+    shared: Arc<Shared>,
+    /// The assumptions that a proof starts with.
+    pub(crate) strength: Strength,
+    /// Whether the module at hand still has the behaviors of the model; a mutant does not.
+    is_original: bool,
+}
+
+#[derive(Debug)]
+struct Shared {
+    configuration: Configuration,
+    spec: Spec,
+    family: Family,
+    /// Why there is no model to check, such as a constant without a value.
+    unavailable: Option<String>,
+    check: OnceLock<ModelCheck>,
+    truths: Mutex<BTreeMap<String, Option<bool>>>,
+}
+
+/// The module as it was read, without the theorems of its configuration.
+#[derive(Clone, Debug)]
+struct Spec {
+    sources: SourceMap,
+    root: ast::Module,
+    library: Vec<ast::Module>,
+}
+
+/// The result of the brief model check that precedes a proof.
+#[derive(Clone, Debug)]
+pub struct ModelCheck {
+    /// How it ended.
+    pub end: CheckEnd,
+    /// How many distinct states it found.
+    pub n_states: u64,
+    /// The violation or the evaluation error with its trace, and warnings.
+    pub diagnostics: Vec<Diagnostic>,
+    /// The trace of a violation, in the ITF format.
+    pub itf: Option<serde_json::Value>,
+}
+
+/// How a model check ended.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum CheckEnd {
+    /// All states were explored without a violation.
+    Complete,
+    /// A limit was reached without a violation.
+    Stopped,
+    /// The model violates a property, an assumption or an assertion; the message says which.
+    Violated(String),
+    /// An expression has no value in a reachable state.
+    EvaluationError(String),
+    /// There is no finite model to check, for this reason.
+    NotChecked(String),
+}
+
+impl ModelCheck {
+    fn not_checked(reason: String) -> Self {
+        Self { end: CheckEnd::NotChecked(reason), n_states: 0, diagnostics: Vec::new(), itf: None }
+    }
+
+    /// Whether states were explored and none violates anything.
+    pub fn has_passed(&self) -> bool {
+        matches!(self.end, CheckEnd::Complete | CheckEnd::Stopped)
+    }
+
+    /// The result as a clause.
+    pub fn summary(&self) -> String {
+        let states = if self.n_states == 1 {
+            counted(1, "state")
+        } else {
+            format!("{} states", grouped(self.n_states))
+        };
+        match &self.end {
+            CheckEnd::Complete => format!("every configured invariant holds in all {states} of the model"),
+            CheckEnd::Stopped => format!("the model check was cut short after {states}, without a violation"),
+            CheckEnd::Violated(message) => message.clone(),
+            CheckEnd::EvaluationError(message) => format!("the model cannot be evaluated: {message}"),
+            CheckEnd::NotChecked(reason) => format!("the model was not checked: {reason}"),
+        }
+    }
+}
+
+/// Adds the properties of a module's configuration to it as theorems, and sets [`Loaded::model`]. `invariants` are those
+/// of `--invariant`, which replace the properties of the configuration.
+pub fn prepare(loaded: &mut Loaded, invariants: &[String]) {
+    let mut config = loaded.configuration.as_ref().map(|it| it.config.clone()).unwrap_or_default();
+    if !invariants.is_empty() {
+        let text = format!("INVARIANTS {}", invariants.join(" "));
+        let named = config::parse(loaded.sources.add("--invariant", text.as_str()), &text);
+        loaded.diagnostics.extend(named.diagnostics);
+        config = Config { invariants: named.value.invariants, properties: Vec::new(), ..config };
+    }
+    let has_errors = loaded.diagnostics.iter().any(|found| found.severity == Severity::Error);
+    if let (Some(configuration), false) = (loaded.configuration.clone(), has_errors) {
+        let unavailable = backend::validate(loaded, &config);
+        let spec = Spec {
+            sources: loaded.sources.clone(),
+            root: loaded.root.clone(),
+            library: loaded.library.clone(),
+        };
+        let shared = Shared {
+            family: Family::of(&spec, &config),
+            configuration: Configuration { config: config.clone(), ..configuration },
+            spec,
+            unavailable,
+            check: OnceLock::new(),
+            truths: Mutex::default(),
+        };
+        loaded.model =
+            Some(ConfiguredModel { shared: Arc::new(shared), strength: Strength::Basic, is_original: true });
+    }
+    match config::theorems(&config, &loaded.root, &loaded.library) {
+        Ok(theorems) => loaded.root.units.extend(theorems),
+        Err(errors) => {
+            // The model checker has reported some of these names already.
+            loaded.diagnostics.retain(|old| errors.iter().all(|new| new.primary.span != old.primary.span));
+            loaded.diagnostics.extend(errors);
+        }
+    }
+}
+
+/// The bindings to resolve a module with: those that its family keeps.
+pub(crate) fn bindings(model: Option<&ConfiguredModel>) -> &[Binding] {
+    model.map_or(&[], |model| &model.family().bindings)
+}
+
+impl ConfiguredModel {
+    /// The configuration, with `--invariant` applied.
+    pub fn configuration(&self) -> &Configuration {
+        &self.shared.configuration
+    }
+
+    /// Which constants are generalized, and which keep their values.
+    pub fn family(&self) -> &Family {
+        &self.shared.family
+    }
+
+    /// The same family for a module whose behaviors differ, of which the model check says nothing.
+    #[must_use]
+    pub fn for_mutant(&self) -> Self {
+        Self { is_original: false, ..self.clone() }
+    }
+
+    /// Adds the configuration's theorems to a new parse of the module, to which only definitions and theorems were added.
+    pub fn add_theorems(&self, root: &mut ast::Module) {
+        let theorems = config::theorems(&self.configuration().config, root, &self.shared.spec.library);
+        root.units.extend(theorems.unwrap_or_default());
+    }
+
+    /// Checks the model within a small budget, once.
+    pub fn check(&self, solving: &Solving<'_>) -> ModelCheck {
+        if !self.is_original {
+            return ModelCheck::not_checked("the module was changed".to_owned());
+        }
+        let Shared { configuration, spec, unavailable, check, .. } = &*self.shared;
+        let run = || match unavailable {
+            Some(reason) => ModelCheck::not_checked(reason.clone()),
+            None => backend::check(spec, &configuration.config, solving),
+        };
+        check.get_or_init(run).clone()
+    }
+
+    /// The truth value of each formula about the constants on the configured model; none if it has none.
+    pub fn evaluate(&self, formulas: &[String]) -> Vec<Option<bool>> {
+        let mut truths = self.shared.truths.lock().unwrap_or_else(PoisonError::into_inner);
+        let new: Vec<String> = formulas.iter().filter(|text| !truths.contains_key(*text)).cloned().collect();
+        if !new.is_empty() {
+            let values = backend::evaluate_formulas(&self.family().values, &new);
+            truths.extend(new.into_iter().zip(values));
+        }
+        formulas.iter().map(|text| truths.get(text).copied().flatten()).collect()
+    }
+
+    fn span(&self) -> Span {
+        self.configuration().span
+    }
+}

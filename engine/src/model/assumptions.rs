@@ -1,0 +1,434 @@
+//! Assumptions that are read off the configured model: `Nil \notin Node`, `Boss \in Node`, `N >= 2`, `Room = 2`.
+//!
+//! Candidates are generated from the sorts and the configured values of the generalized constants.
+//!
+//! Sound: a candidate is assumed only if its text evaluates to `TRUE` on the configured model, so the family still includes
+//! that model. The rules below therefore decide only how much is proved. Theorems depend on these assumptions by name.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use lang::print_typed;
+use lang::sort::Sort;
+use lang::source::Span;
+use lang::steps::Steps;
+use lang::typed::{
+    Arithmetic, AssumedAbout, AssumedSort, Binder, BuiltinSet, Comparison, Expr, ExprKind, Fact, FactKind,
+    Module, Proof, Symbol,
+};
+use vcgen::alpha::alike;
+use vcgen::expr::{self, equal, is_in, not};
+
+use super::ConfiguredModel;
+use super::backend::Value;
+use super::family::has_model_value;
+use super::sizes::{sizing_constants, statements, visit_reachable};
+
+/// With more model values of one sort than these, one assumption says that all are distinct.
+const MAX_PAIRWISE: usize = 3;
+
+/// How much an assumption narrows the family. A proof tries the weaker ones first.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Strength {
+    /// Model values are distinct, sets are not empty, numbers are natural.
+    Basic,
+    /// Membership, inclusion, intersecting quorums, the types of functions, positive numbers.
+    Relations,
+    /// Larger lower bounds, and inequalities between numbers and cardinalities.
+    Bounds,
+    /// The configured values of numbers that determine no domain.
+    Values,
+}
+
+/// An assumption that may be true of the model.
+struct Candidate {
+    constant: String,
+    text: String,
+    formula: Expr,
+}
+
+/// A generalized constant that some fact mentions.
+struct Constant<'a> {
+    name: String,
+    expr: Expr,
+    value: &'a Value,
+    is_sizing: bool,
+}
+
+impl Constant<'_> {
+    fn number(&self) -> Option<i64> {
+        if let (Value::Int(number), Sort::Int) = (self.value, &self.expr.sort) { Some(*number) } else { None }
+    }
+
+    /// The sort of its elements, if it is a set.
+    fn element_sort(&self) -> Option<&Sort> {
+        if let (Value::Set(_), Sort::Set(element)) = (self.value, &self.expr.sort) {
+            Some(element)
+        } else {
+            None
+        }
+    }
+
+    fn is_model_value(&self) -> bool {
+        matches!(self.value, Value::Model(_))
+    }
+}
+
+/// Adds to a module the assumptions up to `strength` that are true of the model and that it does not have yet. Returns
+/// whether there are any.
+pub(crate) fn assume(module: &mut Module, model: &ConfiguredModel, strength: Strength) -> bool {
+    let constants = generalized_constants(module, model);
+    let mut generator = Generator { module, span: model.span(), strength, candidates: Vec::new() };
+    generator.generate(&constants);
+    let mut candidates = generator.candidates;
+    let stated = module.facts.iter().filter(|fact| fact.kind != FactKind::Theorem);
+    let stated: Vec<Expr> = stated.flat_map(|fact| expr::conjuncts(&fact.statement)).collect();
+    let mut names: BTreeSet<String> = module.facts.iter().map(|fact| fact.name.clone()).collect();
+    candidates
+        .retain(|it| names.insert(it.text.clone()) && !stated.iter().any(|known| alike(known, &it.formula)));
+    let texts: Vec<String> = candidates.iter().map(|candidate| candidate.text.clone()).collect();
+    let n_facts = module.facts.len();
+    for (candidate, truth) in candidates.into_iter().zip(model.evaluate(&texts)) {
+        if truth == Some(true) {
+            add(module, candidate);
+        }
+    }
+    let has_new = module.facts.len() > n_facts;
+    module.may_disable_actions |= !model.family().kept.is_empty() || (has_new && strength > Strength::Basic);
+    has_new
+}
+
+fn add(module: &mut Module, Candidate { constant, text, formula }: Candidate) {
+    // The theorems that use it are known only after the proof.
+    let facts = module.facts.iter().enumerate();
+    let theorems =
+        facts.filter(|(_, fact)| fact.kind == FactKind::Theorem && fact.root).map(|(idx, _)| idx).collect();
+    module.facts.push(Fact {
+        name: text.clone(),
+        kind: FactKind::Assumption,
+        span: formula.span,
+        statement: formula,
+        proof: Proof::None,
+        steps: Steps::default(),
+        root: false,
+    });
+    module.assumed_sorts.push(AssumedSort {
+        name: constant,
+        about: AssumedAbout::Value,
+        statement: text,
+        theorems,
+    });
+}
+
+/// The module without those assumptions of the model that `is_dropped` names. They follow all facts that proofs cite, so
+/// no position changes.
+pub(crate) fn without(module: &Module, is_dropped: impl Fn(&str) -> bool) -> Module {
+    let mut module = module.clone();
+    let all = std::mem::take(&mut module.assumed_sorts).into_iter();
+    let (dropped, kept): (Vec<_>, Vec<_>) =
+        all.partition(|it| it.about == AssumedAbout::Value && is_dropped(&it.statement));
+    module.assumed_sorts = kept;
+    module.facts.retain(|fact| dropped.iter().all(|it| it.statement != fact.name));
+    module
+}
+
+fn generalized_constants<'a>(module: &Module, model: &'a ConfiguredModel) -> Vec<Constant<'a>> {
+    let mut mentioned = BTreeSet::new();
+    visit_reachable(module, statements(module), |expr| {
+        if let ExprKind::Constant(id) = expr.kind {
+            mentioned.insert(id);
+        }
+    });
+    let sizing = sizing_constants(module);
+    let constant = |id| {
+        let Symbol { name, sort, span } = &module.constants[id];
+        // Assumptions are evaluated by name.
+        let is_unique = module.constants.iter().filter(|other| other.name == *name).count() == 1;
+        let value = model.family().values.get(name).filter(|_| is_unique)?;
+        let expr = Expr::new(ExprKind::Constant(id), sort.clone(), *span);
+        Some(Constant { name: name.clone(), expr, value, is_sizing: sizing.contains(&id) })
+    };
+    mentioned.into_iter().filter_map(constant).collect()
+}
+
+/// Collects candidates, the weaker of two related ones first.
+struct Generator<'m> {
+    module: &'m mut Module,
+    span: Span,
+    strength: Strength,
+    candidates: Vec<Candidate>,
+}
+
+impl Generator<'_> {
+    fn generate(&mut self, constants: &[Constant<'_>]) {
+        let (mut strings, mut has_cardinality) = (BTreeSet::new(), false);
+        visit_reachable(self.module, statements(self.module), |expr| {
+            if let ExprKind::Str(text) = &expr.kind {
+                strings.insert(Arc::clone(text));
+            }
+            has_cardinality |= matches!(expr.kind, ExprKind::Cardinality(_));
+        });
+        self.distinct_model_values(constants);
+        for (idx, left) in constants.iter().enumerate() {
+            self.no_string(left, &strings);
+            self.number(left);
+            self.set(left);
+            self.function(left, constants);
+            for (other_idx, right) in constants.iter().enumerate() {
+                if idx != other_idx {
+                    self.relation(left, right, idx < other_idx);
+                    self.inequality(left, right, has_cardinality);
+                }
+                if idx <= other_idx {
+                    self.intersection(left, right);
+                }
+            }
+        }
+    }
+
+    fn propose(&mut self, strength: Strength, about: &Constant<'_>, formula: Expr) {
+        let text = print_typed::expr(self.module, &formula);
+        self.propose_as(strength, about, text, formula);
+    }
+
+    /// Proposes a formula under an equivalent text that reads better than the printed one.
+    fn propose_as(&mut self, strength: Strength, about: &Constant<'_>, text: String, formula: Expr) {
+        if strength <= self.strength {
+            self.candidates.push(Candidate { constant: about.name.clone(), text, formula });
+        }
+    }
+
+    fn distinct_model_values(&mut self, constants: &[Constant<'_>]) {
+        let model_values = || constants.iter().filter(|constant| constant.is_model_value());
+        let sorts: BTreeSet<&Sort> = model_values().map(|constant| &constant.expr.sort).collect();
+        for sort in sorts {
+            let mut group: Vec<&Constant<'_>> = Vec::new();
+            for constant in model_values().filter(|constant| constant.expr.sort == *sort) {
+                match group.iter().find(|known| known.value == constant.value) {
+                    Some(same) => self.propose(Strength::Basic, same, equal(&same.expr, &constant.expr)),
+                    None => group.push(constant),
+                }
+            }
+            let pairs = group.iter().enumerate().flat_map(|(idx, left)| {
+                group[idx + 1..].iter().map(move |right| (*left, not(&equal(&left.expr, &right.expr))))
+            });
+            if group.len() > MAX_PAIRWISE {
+                let names: Vec<&str> = group.iter().map(|constant| constant.name.as_str()).collect();
+                let text = format!("Cardinality({{{}}}) = {}", names.join(", "), names.len());
+                let formula = expr::and(pairs.map(|(_, differ)| differ), group[0].expr.span);
+                self.propose_as(Strength::Basic, group[0], text, formula);
+            } else {
+                pairs.for_each(|(left, differ)| self.propose(Strength::Basic, left, differ));
+            }
+        }
+    }
+
+    /// Model values are none of the module's strings.
+    fn no_string(&mut self, constant: &Constant<'_>, strings: &BTreeSet<Arc<str>>) {
+        let strings = strings.iter().map(|text| self.make(ExprKind::Str(Arc::clone(text)), Sort::Str));
+        let strings = self.enumeration(strings.collect(), &Sort::Str);
+        if constant.expr.sort == Sort::Str {
+            self.propose(Strength::Basic, constant, not(&is_in(&constant.expr, &strings)));
+        } else if constant.element_sort() == Some(&Sort::Str) {
+            self.propose(Strength::Basic, constant, self.disjoint(&constant.expr, &strings));
+        }
+    }
+
+    fn number(&mut self, constant: &Constant<'_>) {
+        let Some(value) = constant.number() else { return };
+        let name = &constant.name;
+        self.propose(Strength::Basic, constant, is_in(&constant.expr, &self.naturals()));
+        for (strength, bound) in [(Strength::Relations, 1), (Strength::Bounds, 2), (Strength::Bounds, value)]
+        {
+            if bound != 0 {
+                let formula = self.compare(Comparison::LessEqual, &self.int(bound), &constant.expr);
+                self.propose_as(strength, constant, format!("{name} >= {bound}"), formula);
+            }
+        }
+        if !constant.is_sizing {
+            self.propose(Strength::Values, constant, equal(&constant.expr, &self.int(value)));
+        }
+    }
+
+    fn set(&mut self, constant: &Constant<'_>) {
+        let (Some(element), Value::Set(items)) = (constant.element_sort(), constant.value) else { return };
+        let set = &constant.expr;
+        self.propose(Strength::Basic, constant, not(&equal(set, &self.enumeration(Vec::new(), element))));
+        if *element == Sort::Int {
+            self.propose(Strength::Relations, constant, self.subset(set, &self.naturals()));
+            self.propose(Strength::Relations, constant, not(&is_in(&self.int(0), set)));
+            if let (Some(range), false) = (self.enclosing_set(items.iter(), element), constant.is_sizing) {
+                self.propose(Strength::Values, constant, self.subset(set, &range));
+            }
+        } else if items.iter().all(has_model_value) && matches!(element, Sort::Uninterpreted(_)) {
+            let (first, second) = (self.bind("e1", element, set), self.bind("e2", element, set));
+            let differ = not(&equal(&first.1, &second.1));
+            let formula = expr::quantifier(lang::typed::Quantifier::Exists, vec![first.0, second.0], differ);
+            self.propose(Strength::Bounds, constant, formula);
+        }
+    }
+
+    /// `Home \in [Client -> 1..2]`, for each set that may be its domain or hold its values.
+    fn function(&mut self, constant: &Constant<'_>, constants: &[Constant<'_>]) {
+        let (Value::Function(pairs), Sort::Function(from, to)) = (constant.value, &constant.expr.sort) else {
+            return;
+        };
+        let sets = |sort: &Sort| -> Vec<Expr> {
+            constants.iter().filter(|it| it.element_sort() == Some(sort)).map(|it| it.expr.clone()).collect()
+        };
+        let set_of = |sort: &Sort| Sort::Set(sort.clone().into());
+        let mut domains = sets(from);
+        if **from == Sort::Int {
+            domains.extend(
+                constants.iter().filter(|it| it.number().is_some()).map(|it| self.range(1, &it.expr)),
+            );
+        }
+        let mut ranges = sets(to);
+        if let Sort::Set(element) = &**to {
+            ranges
+                .extend(sets(element).into_iter().map(|set| self.make(ExprKind::Powerset(set), set_of(to))));
+        }
+        ranges.extend((**to == Sort::Int).then(|| self.naturals()));
+        ranges.extend(self.enclosing_set(pairs.iter().map(|(_, value)| value), to));
+        for domain in domains {
+            let actual = self.make(ExprKind::Domain(constant.expr.clone()), set_of(from));
+            self.propose(Strength::Relations, constant, equal(&actual, &domain));
+            for range in &ranges {
+                let functions = ExprKind::FunctionSet(domain.clone(), range.clone());
+                let functions = self.make(functions, set_of(&constant.expr.sort));
+                self.propose(Strength::Relations, constant, is_in(&constant.expr, &functions));
+            }
+        }
+    }
+
+    /// Membership, inclusion and disjointness of `left` and the set `right`.
+    fn relation(&mut self, left: &Constant<'_>, right: &Constant<'_>, is_first: bool) {
+        let Some(element) = right.element_sort() else { return };
+        let subsets =
+            self.make(ExprKind::Powerset(right.expr.clone()), Sort::Set(right.expr.sort.clone().into()));
+        if left.expr.sort == *element {
+            let member = is_in(&left.expr, &right.expr);
+            let strength = if left.is_model_value() { Strength::Basic } else { Strength::Bounds };
+            self.propose(strength, left, not(&member));
+            self.propose(strength.max(Strength::Relations), left, member);
+            if left.number().is_some() {
+                self.propose(Strength::Bounds, right, equal(&right.expr, &self.range(1, &left.expr)));
+            }
+        } else if left.element_sort() == Some(element) {
+            if is_first {
+                self.propose(Strength::Basic, left, self.disjoint(&left.expr, &right.expr));
+            }
+            self.propose(Strength::Relations, left, self.subset(&left.expr, &right.expr));
+        } else if left.is_model_value() && left.expr.sort == right.expr.sort {
+            self.propose(Strength::Basic, left, not(&is_in(&left.expr, &subsets)));
+        } else if left.element_sort() == Some(&right.expr.sort) {
+            self.propose(Strength::Relations, left, self.subset(&left.expr, &subsets));
+        }
+    }
+
+    /// Any two quorums intersect.
+    fn intersection(&mut self, left: &Constant<'_>, right: &Constant<'_>) {
+        let Some(quorum @ Sort::Set(_)) =
+            left.element_sort().filter(|sort| right.element_sort() == Some(sort))
+        else {
+            return;
+        };
+        let (first, second) = (self.bind("Q1", quorum, &left.expr), self.bind("Q2", quorum, &right.expr));
+        let meet = not(&self.disjoint(&first.1, &second.1));
+        self.propose(Strength::Relations, left, expr::for_all(&[first.0, second.0], meet));
+    }
+
+    /// How the number `left` compares with the number or the cardinality `right`: `N > 3 * F`, majorities.
+    fn inequality(&mut self, left: &Constant<'_>, right: &Constant<'_>, has_cardinality: bool) {
+        if left.number().is_none() {
+            return;
+        }
+        let is_set = has_cardinality && right.element_sort().is_some();
+        let size = match (right.number(), is_set) {
+            (Some(_), _) => right.expr.clone(),
+            (None, true) => self.make(ExprKind::Cardinality(right.expr.clone()), Sort::Int),
+            (None, false) => return,
+        };
+        let times = |factor| {
+            self.make(
+                ExprKind::Arithmetic(Arithmetic::Multiply, self.int(factor), left.expr.clone()),
+                Sort::Int,
+            )
+        };
+        let mut formulas = vec![self.compare(Comparison::LessEqual, &left.expr, &size)];
+        formulas.extend(
+            [left.expr.clone(), times(2), times(3)]
+                .iter()
+                .map(|it| self.compare(Comparison::Less, it, &size)),
+        );
+        // Beside the value of `left`, an upper bound would limit the size of the model.
+        if self.strength < Strength::Values || left.is_sizing || !(is_set || right.is_sizing) {
+            formulas.push(self.compare(Comparison::Less, &size, &times(2)));
+            formulas.extend(is_set.then(|| self.compare(Comparison::LessEqual, &size, &left.expr)));
+        }
+        for formula in formulas {
+            let finite = is_set.then(|| expr::formula(ExprKind::IsFinite(right.expr.clone()), self.span));
+            self.propose(Strength::Bounds, left, expr::and(finite.into_iter().chain([formula]), self.span));
+        }
+    }
+
+    /// The range of these numbers, or the set of these strings.
+    fn enclosing_set<'v>(&self, values: impl Iterator<Item = &'v Value>, sort: &Sort) -> Option<Expr> {
+        let (mut numbers, mut strings) = (BTreeSet::new(), BTreeSet::new());
+        for value in values {
+            match (value, sort) {
+                (Value::Int(number), Sort::Int) => numbers.insert(*number),
+                (Value::Str(text), Sort::Str) => strings.insert(text.as_str()),
+                _ => return None,
+            };
+        }
+        if let (Some(low), Some(high)) = (numbers.first(), numbers.last()) {
+            return Some(self.range(*low, &self.int(*high)));
+        }
+        let strings = strings.into_iter().map(|text| self.make(ExprKind::Str(text.into()), Sort::Str));
+        Some(self.enumeration(strings.collect(), sort))
+    }
+
+    /// A new bound variable that ranges over a set, with its binder.
+    fn bind(&mut self, name: &str, sort: &Sort, domain: &Expr) -> (Binder, Expr) {
+        let mut name = name.to_owned();
+        while self.module.constants.iter().any(|constant| constant.name == name) {
+            name.push('_');
+        }
+        let local = self.module.locals.push(Symbol { name, sort: sort.clone(), span: self.span });
+        (Binder { local, domain: Some(domain.clone()) }, expr::local(local, sort.clone(), self.span))
+    }
+
+    fn make(&self, kind: ExprKind, sort: Sort) -> Expr {
+        Expr::new(kind, sort, self.span)
+    }
+
+    fn int(&self, number: i64) -> Expr {
+        self.make(ExprKind::Int(number.into()), Sort::Int)
+    }
+
+    fn naturals(&self) -> Expr {
+        self.make(ExprKind::Builtin(BuiltinSet::Nat), Sort::Set(Sort::Int.into()))
+    }
+
+    fn range(&self, low: i64, high: &Expr) -> Expr {
+        self.make(ExprKind::Range(self.int(low), high.clone()), Sort::Set(Sort::Int.into()))
+    }
+
+    fn enumeration(&self, items: Vec<Expr>, element: &Sort) -> Expr {
+        self.make(ExprKind::SetEnum(items), Sort::Set(element.clone().into()))
+    }
+
+    fn compare(&self, comparison: Comparison, left: &Expr, right: &Expr) -> Expr {
+        expr::formula(ExprKind::Compare(comparison, left.clone(), right.clone()), self.span)
+    }
+
+    fn subset(&self, left: &Expr, right: &Expr) -> Expr {
+        expr::formula(ExprKind::SubsetEq(left.clone(), right.clone()), self.span)
+    }
+
+    fn disjoint(&self, left: &Expr, right: &Expr) -> Expr {
+        let common = self.make(ExprKind::Intersect(left.clone(), right.clone()), left.sort.clone());
+        equal(&common, &self.make(ExprKind::SetEnum(Vec::new()), left.sort.clone()))
+    }
+}

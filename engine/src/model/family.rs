@@ -1,0 +1,221 @@
+//! The family of models that is proved: which bindings of a configuration are kept, and which are generalized.
+//!
+//! Sound: a kept binding is substituted exactly as in the configured model, and a generalized one leaves a constant that
+//! may have any value, the configured one among them.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use lang::ast::{self, UnitKind};
+use lang::config::{self, Binding, Config, Replacement};
+use lang::resolve::{Lost, resolve};
+use lang::resolved::{self, ExprKind};
+
+use super::Spec;
+use super::backend::{self, Value};
+
+/// The bindings of a configuration, divided.
+#[derive(Clone, Debug, Default)]
+pub struct Family {
+    /// The bindings that the module is resolved with.
+    pub(crate) bindings: Vec<Binding>,
+    /// The configured value of each constant that stays a constant.
+    pub(super) values: BTreeMap<String, Value>,
+    /// The bindings that keep their values, as the configuration writes them.
+    pub kept: Vec<String>,
+    /// The definitions that are replaced, without the prefix of an instance.
+    overridden: BTreeSet<String>,
+}
+
+impl Family {
+    pub(super) fn of(spec: &Spec, config: &Config) -> Self {
+        let module = resolve(&spec.root, &spec.library, Lost::default()).value;
+        let is_declared = |name: &str| module.constants.iter().any(|constant| constant.name.text == name);
+        let literals = literal_replacements(spec, config, &module);
+        let mut family = Self::default();
+        for binding in &config.bindings {
+            let name = &binding.name.text;
+            let is_plain = binding.module.is_none() && binding.args.is_empty() && !name.contains('!');
+            let is_constant =
+                is_plain && module.constants.iter().any(|it| it.name.text == *name && it.arity == 0);
+            let value = match &binding.to {
+                Replacement::Value(value) if is_plain => convert(value),
+                Replacement::Definition(_) => literals.get(name).cloned(),
+                Replacement::Value(_) | Replacement::Constant => None,
+            };
+            if !is_declared(name) {
+                family.overridden.extend(name.rsplit('!').next().map(str::to_owned));
+            }
+            match value {
+                Some(value) if is_constant && (has_model_value(&value) || has_number(&value)) => {
+                    family.values.insert(name.clone(), value);
+                }
+                Some(value) if has_model_value(&value) && is_defined(&module, name) => {
+                    family.values.insert(name.clone(), value);
+                    family.bindings.push(Binding { to: Replacement::Constant, ..binding.clone() });
+                }
+                Some(_) | None => family.keep(binding),
+            }
+        }
+        // The resolver declares a constant for each model value in a kept binding.
+        let mut mentioned = Vec::new();
+        for binding in &family.bindings {
+            binding.args.iter().for_each(|arg| collect_model_values(arg, &mut mentioned));
+            if let Replacement::Value(value) = &binding.to {
+                collect_model_values(value, &mut mentioned);
+            }
+        }
+        for name in mentioned.into_iter().filter(|name| !is_declared(name)) {
+            family.values.entry(name.clone()).or_insert(Value::Model(name));
+        }
+        family
+    }
+
+    fn keep(&mut self, binding: &Binding) {
+        let args: Vec<String> = binding.args.iter().map(ToString::to_string).collect();
+        let args = if args.is_empty() { String::new() } else { format!("({})", args.join(", ")) };
+        let module = binding.module.as_ref().map(|module| format!("[{}]", module.text)).unwrap_or_default();
+        let name = &binding.name.text;
+        match &binding.to {
+            Replacement::Value(value) => self.kept.push(format!("{name}{args} ={module} {value}")),
+            Replacement::Definition(by) => self.kept.push(format!("{name} <-{module} {}", by.text)),
+            Replacement::Constant => {}
+        }
+        self.bindings.push(binding.clone());
+    }
+
+    /// Whether the configuration gives some generalized constant a value.
+    pub fn has_values(&self) -> bool {
+        !self.values.is_empty()
+    }
+
+    /// The configured value of a generalized constant, as `N = 3`.
+    pub fn configured_value(&self, name: &str) -> Option<String> {
+        self.values.get(name).map(|value| format!("{name} = {value}"))
+    }
+
+    /// Whether a generalized constant is a single model value, such as `Nil`.
+    pub(super) fn is_model_value(&self, name: &str) -> bool {
+        matches!(self.values.get(name), Some(Value::Model(_)))
+    }
+
+    /// Whether an override may change the meaning of an instantiated module. Its theorems are proved without the
+    /// overrides, and then say nothing about the instance.
+    pub(crate) fn changes(&self, module: &ast::Module, root: &ast::Module, library: &[ast::Module]) -> bool {
+        let mut reached = vec![module];
+        let mut position = 0;
+        while let Some(next) = reached.get(position) {
+            for name in next.referenced() {
+                let is_new = reached.iter().all(|known| known.name.text != name);
+                reached.extend(library.iter().find(|known| is_new && known.name.text == name));
+            }
+            position += 1;
+        }
+        // A name that no user's module defines is built in, and any module may mention it.
+        let is_users = |name: &str| library.iter().chain([root]).any(|it| !it.standard && defines(it, name));
+        self.overridden.iter().any(|name| !is_users(name) || reached.iter().any(|it| defines(it, name)))
+    }
+}
+
+fn defines(module: &ast::Module, name: &str) -> bool {
+    module.units.iter().any(|unit| match &unit.kind {
+        UnitKind::Operator(def) => def.name.text == name,
+        UnitKind::Function(def) => def.name.text == name,
+        UnitKind::Module(inner) => defines(inner, name),
+        UnitKind::Constants(_)
+        | UnitKind::Variables(_)
+        | UnitKind::Assume(_)
+        | UnitKind::Theorem(_)
+        | UnitKind::Recursive(_)
+        | UnitKind::Instance(_)
+        | UnitKind::InstanceDef(_)
+        | UnitKind::Use(_) => false,
+    })
+}
+
+fn is_defined(module: &resolved::Module, name: &str) -> bool {
+    module.defs.iter().any(|def| def.name == name && def.params.is_empty())
+}
+
+/// The values of the constants `C <- Def` whose `Def` is finite data that mentions no constant but model values. That is
+/// how the Toolbox writes `C = value`.
+fn literal_replacements(spec: &Spec, config: &Config, module: &resolved::Module) -> BTreeMap<String, Value> {
+    let is_model_value = |name: &str| {
+        let is_it = |it: &Binding| {
+            it.name.text == name && matches!(it.to, Replacement::Value(config::Value::Model(_)))
+        };
+        config.bindings.iter().any(is_it)
+    };
+    let is_literal = |by: &str| {
+        let mut seen = BTreeSet::new();
+        let defs = module.defs.iter().filter(|def| def.name == by && def.params.is_empty());
+        let mut pending: Vec<&resolved::Expr> = defs.map(|def| &def.body).collect();
+        let mut is_literal = !pending.is_empty();
+        while let Some(expr) = pending.pop() {
+            if let ExprKind::Constant(id, _) = &expr.kind {
+                is_literal &= is_model_value(&module.constants[*id].name.text);
+            } else if let ExprKind::Apply(def, ..) = &expr.kind
+                && seen.insert(*def)
+            {
+                pending.push(&module.defs[*def].body);
+            }
+            is_literal &= expr.level == resolved::Level::Constant;
+            expr.kind.for_each_child(|child| pending.push(child));
+        }
+        is_literal
+    };
+    let is_candidate = |binding: &&Binding| {
+        binding.module.is_none()
+            && module.constants.iter().any(|it| it.name.text == binding.name.text && it.arity == 0)
+            && matches!(&binding.to, Replacement::Definition(by) if is_literal(&by.text))
+    };
+    let names: Vec<String> =
+        config.bindings.iter().filter(is_candidate).map(|it| it.name.text.clone()).collect();
+    if names.is_empty() {
+        return BTreeMap::new();
+    }
+    let values = backend::evaluate(spec, config, &names);
+    let is_finite = |value: &Value| !contains(value, |part| matches!(part, Value::Symbolic(_)));
+    names.into_iter().zip(values).filter_map(|(name, value)| Some((name, value.filter(is_finite)?))).collect()
+}
+
+fn convert(value: &config::Value) -> Option<Value> {
+    Some(match value {
+        config::Value::Bool(truth) => Value::Bool(*truth),
+        config::Value::Int(number) => Value::Int(i64::try_from(*number).ok()?),
+        config::Value::Str(text) => Value::Str(text.clone()),
+        config::Value::Model(name) => Value::Model(name.clone()),
+        config::Value::Set(items) => Value::Set(items.iter().map(convert).collect::<Option<_>>()?),
+    })
+}
+
+fn collect_model_values(value: &config::Value, names: &mut Vec<String>) {
+    match value {
+        config::Value::Model(name) => names.push(name.clone()),
+        config::Value::Set(items) => items.iter().for_each(|item| collect_model_values(item, names)),
+        config::Value::Bool(_) | config::Value::Int(_) | config::Value::Str(_) => {}
+    }
+}
+
+pub(super) fn has_model_value(value: &Value) -> bool {
+    contains(value, |part| matches!(part, Value::Model(_)))
+}
+
+/// Whether a value holds a number; the indices of a tuple do not count.
+fn has_number(value: &Value) -> bool {
+    match value {
+        Value::Int(_) => true,
+        Value::Set(items) => items.iter().any(has_number),
+        Value::Bool(_) | Value::Str(_) | Value::Model(_) | Value::Function(_) | Value::Symbolic(_) => false,
+    }
+}
+
+fn contains(value: &Value, is_wanted: fn(&Value) -> bool) -> bool {
+    is_wanted(value)
+        || match value {
+            Value::Set(items) => items.iter().any(|item| contains(item, is_wanted)),
+            Value::Function(pairs) => {
+                pairs.iter().any(|(from, to)| contains(from, is_wanted) || contains(to, is_wanted))
+            }
+            Value::Bool(_) | Value::Int(_) | Value::Str(_) | Value::Model(_) | Value::Symbolic(_) => false,
+        }
+}

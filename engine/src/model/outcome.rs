@@ -1,0 +1,382 @@
+//! Combines the model check with the proof: the outcome table of `docs/proving-models.md`.
+//!
+//! Invariants: a theorem stays proved only if every implicit assumption that it depends on is true of the configured model;
+//! it stays refuted only if the configured model violates it, or there is no such model; and the status is not success
+//! while a line of the configuration was not honored.
+
+use std::collections::BTreeSet;
+
+use lang::diag::{Code, Diagnostic, Severity};
+use lang::source::Span;
+use lang::typed::{AssumedAbout, AssumedSort, BuiltinSet, ExprKind, FactKind, Module};
+use vcgen::decompose::Decomposition;
+use vcgen::obligation::{TheoremPlan, VacuitySubject};
+
+use super::sizes::{statements, visit_reachable};
+use super::{CheckEnd, ConfiguredModel, ModelCheck, theorems};
+use crate::attempt::Solving;
+use crate::driver::{Front, Proof};
+use crate::exit::ExitStatus;
+use crate::verdict::{ObligationVerdict, Standing, VacuityVerdict};
+use crate::words::listed;
+
+/// How many failed theorems of the module itself are model checked.
+const MAX_THEOREM_CHECKS: usize = 4;
+
+/// What a run says about the configured model.
+#[derive(Clone, Debug)]
+pub struct ModelOutcome {
+    /// The name of the configuration's file.
+    pub configuration: String,
+    /// The model check.
+    pub check: ModelCheck,
+    /// The configured values of the generalized constants, as `N = 3`.
+    pub values: Vec<String>,
+    /// The constants that range over sets of any size, or over numbers.
+    pub generalized: Vec<String>,
+    /// The bindings that keep their values.
+    pub kept: Vec<String>,
+    /// The implicit assumptions that proved theorems depend on, as TLA+; each is true of the model.
+    pub assumptions: Vec<String>,
+    /// What only the model check covers: `CHECK_DEADLOCK`, `POSTCONDITION`, `_POSSIBLE`, `Assert`.
+    pub model_only: Vec<String>,
+    /// Violations, lines that were not honored, and assumptions that are false of the model.
+    pub diagnostics: Vec<Diagnostic>,
+    /// What all this contributes to the exit code.
+    pub status: ExitStatus,
+}
+
+impl ModelOutcome {
+    /// The outcome of the model check alone.
+    pub fn of_check(front: &Front, model: &ConfiguredModel, check: ModelCheck) -> Self {
+        let family = model.family();
+        let mut outcome = Self {
+            configuration: model.configuration().name.clone(),
+            values: family
+                .values
+                .keys()
+                .filter(|name| !family.is_model_value(name))
+                .filter_map(|name| family.configured_value(name))
+                .collect(),
+            generalized: family.values.keys().filter(|name| !family.is_model_value(name)).cloned().collect(),
+            kept: family.kept.clone(),
+            assumptions: Vec::new(),
+            model_only: Vec::new(),
+            diagnostics: check.diagnostics.clone(),
+            status: match check.end {
+                CheckEnd::Violated(_) => ExitStatus::Refuted,
+                CheckEnd::EvaluationError(_) => ExitStatus::Undecided,
+                CheckEnd::Complete | CheckEnd::Stopped | CheckEnd::NotChecked(_) => ExitStatus::Proved,
+            },
+            check,
+        };
+        if outcome.status == ExitStatus::Proved && model.is_original {
+            outcome.require_complete_check(front, model);
+        }
+        outcome
+    }
+
+    /// Whether the configured model violates something.
+    pub fn is_violated(&self) -> bool {
+        self.status == ExitStatus::Refuted
+    }
+
+    /// The family that is proved, as the end of a sentence: ``for any `Node`, with `Room = 2` ``.
+    pub fn family_text(&self) -> String {
+        let conditions: Vec<String> = self.kept.iter().chain(&self.assumptions).cloned().collect();
+        let any = (!self.generalized.is_empty()).then(|| format!("for any {}", listed(&self.generalized)));
+        let with = (!conditions.is_empty()).then(|| format!("with {}", listed(&conditions)));
+        any.into_iter().chain(with).collect::<Vec<_>>().join(", ")
+    }
+
+    /// What a proof does not cover, as a clause.
+    pub fn model_only_text(&self) -> Option<String> {
+        let what = listed(&self.model_only);
+        (!self.model_only.is_empty()).then(|| match self.check.end {
+            CheckEnd::Complete => format!("{what} checked on the model only"),
+            CheckEnd::Stopped => format!("{what} checked on a part of the model only"),
+            CheckEnd::Violated(_) | CheckEnd::EvaluationError(_) | CheckEnd::NotChecked(_) => {
+                format!("{what} not checked")
+            }
+        })
+    }
+
+    /// Lines that no theorem stands for are honored only by a model check that ran to its end.
+    fn require_complete_check(&mut self, front: &Front, model: &ConfiguredModel) {
+        let config = &model.configuration().config;
+        let deadlock = config.check_deadlock.filter(|(is_checked, _)| *is_checked);
+        let mut lines: Vec<(String, Span)> = Vec::new();
+        lines.extend(deadlock.map(|(_, span)| ("CHECK_DEADLOCK TRUE".to_owned(), span)));
+        lines.extend(
+            config.postconditions.iter().map(|name| (format!("POSTCONDITION {}", name.text), name.span)),
+        );
+        lines.extend(config.possible.iter().map(|name| (format!("_POSSIBLE {}", name.text), name.span)));
+        for (line, span) in lines {
+            if self.check.end != CheckEnd::Complete {
+                let message = format!("`{line}` was not checked: {}", self.check.summary());
+                let error =
+                    Diagnostic::error(Code("not-honored"), message, span, "needs all states of the model");
+                self.fail(error.help(
+                    "check it with `paxprove model-check`, and remove it from the configuration of the proof",
+                ));
+            }
+            self.model_only.push(line);
+        }
+        if front.typed.as_ref().is_some_and(has_assertion) {
+            self.model_only.push("Assert".to_owned());
+        }
+    }
+
+    fn fail(&mut self, error: Diagnostic) {
+        self.diagnostics.push(error);
+        self.status = self.status.and(ExitStatus::Undecided);
+    }
+
+    /// If every theorem of the module depends on an assumption that is false of the model, reports these and returns true:
+    /// no proof would count.
+    pub(crate) fn rejects_all_theorems(&mut self, module: &Module, model: &ConfiguredModel) -> bool {
+        let rejected = self.rejected_assumptions(module, model);
+        let facts = module.facts.iter().enumerate();
+        let mut theorems = facts.filter(|(_, fact)| fact.root && fact.kind == FactKind::Theorem);
+        let is_rejected = |idx: usize| {
+            rejected.iter().any(|it| it.about == AssumedAbout::Constant && it.theorems.contains(&idx))
+        };
+        let is_all = !rejected.is_empty() && theorems.all(|(idx, _)| is_rejected(idx));
+        if is_all {
+            rejected.iter().for_each(|assumed| self.fail(false_assumption(module, model, assumed)));
+        }
+        is_all
+    }
+
+    /// The implicit assumptions that are false of the model, or have no value there.
+    fn rejected_assumptions(&self, module: &Module, model: &ConfiguredModel) -> Vec<AssumedSort> {
+        // An assumption about a variable is a premise of its lemma. Without a model, only constants with values count.
+        let has_model = !matches!(self.check.end, CheckEnd::NotChecked(_));
+        let is_due = |it: &&AssumedSort| {
+            it.about != AssumedAbout::Variable
+                && (has_model || model.family().values.contains_key(&it.name))
+                && !is_needless(module, it)
+        };
+        let assumed: Vec<&AssumedSort> = module.assumed_sorts.iter().filter(is_due).collect();
+        let texts: Vec<String> = assumed.iter().map(|it| it.statement.clone()).collect();
+        let truths = assumed.into_iter().zip(model.evaluate(&texts));
+        truths.filter(|(_, truth)| *truth != Some(true)).map(|(it, _)| it.clone()).collect()
+    }
+
+    /// Corrects the verdicts of a proof of the family for the configured model, and lists the assumptions that it uses.
+    pub(crate) fn conclude(&mut self, front: &mut Front, proof: &mut Proof, solving: &Solving<'_>) {
+        let (Some(model), Some(decomposition)) = (&front.model, &mut front.decomposition) else { return };
+        let rejected = self.rejected_assumptions(&decomposition.program.module, model);
+        for assumed in &rejected {
+            self.fail(false_assumption(&decomposition.program.module, model, assumed));
+        }
+        block_dependents(decomposition, proof, &rejected);
+        if !rejected.is_empty() || (self.check.has_passed() && self.check.n_states > 0) {
+            discard_contradiction(decomposition, proof);
+        }
+        if !matches!(self.check.end, CheckEnd::NotChecked(_)) || !rejected.is_empty() {
+            self.classify_failures(model, decomposition, proof, solving);
+        }
+        let module = &decomposition.program.module;
+        let verdicts = decomposition.tree.theorems.iter().zip(&proof.verdicts.theorems);
+        let proved =
+            verdicts.filter(|(_, verdict)| matches!(verdict.standing, Standing::Proved | Standing::Partial));
+        let proved: BTreeSet<usize> = proved.map(|(plan, _)| plan.fact).collect();
+        let (needless, listed): (Vec<_>, Vec<_>) = module
+            .assumed_sorts
+            .iter()
+            .cloned()
+            .partition(|it| is_needless(module, it) || rejected.contains(it));
+        let used = listed.iter().filter(|it| {
+            it.about != AssumedAbout::Variable && it.theorems.iter().any(|idx| proved.contains(idx))
+        });
+        for assumed in used {
+            let is_implied = |other: &AssumedSort| {
+                other.about == AssumedAbout::Value && other.statement == format!("{} \\in Nat", assumed.name)
+            };
+            let is_redundant =
+                assumed.statement == format!("{} \\in Int", assumed.name) && listed.iter().any(is_implied);
+            if !is_redundant {
+                self.assumptions.push(assumed.statement.clone());
+            }
+        }
+        self.generalized.retain(|name| {
+            let is_fixed = |text: &String| {
+                text.strip_prefix(&format!("{name} = ")).is_some_and(|it| it.parse::<i64>().is_ok())
+            };
+            !self.assumptions.iter().any(is_fixed)
+        });
+        let is_stale =
+            |note: &String| needless.iter().any(|it| note.contains(&format!("`ASSUME {}`", it.statement)));
+        decomposition.tree.notes.retain(|note| !is_stale(note));
+        decomposition.program.module.assumed_sorts = listed;
+    }
+
+    /// Decides for each failed theorem whether the configured model violates it, or only another member of the family.
+    fn classify_failures(
+        &mut self,
+        model: &ConfiguredModel,
+        decomposition: &Decomposition,
+        proof: &mut Proof,
+        solving: &Solving<'_>,
+    ) {
+        let config = &model.configuration().config;
+        let constraints: Vec<String> =
+            config.constraints.iter().chain(&config.action_constraints).map(|it| it.text.clone()).collect();
+        let is_only_member = model.family().values.is_empty() && constraints.is_empty();
+        let mut n_checks = 0;
+        for (plan, verdict) in decomposition.tree.theorems.iter().zip(&mut proof.verdicts.theorems) {
+            let is_configured =
+                config.invariants.iter().chain(&config.properties).any(|name| name.text == plan.name);
+            let is_refuted = matches!(verdict.standing, Standing::Refuted(_));
+            let is_checked = is_configured && self.check.end == CheckEnd::Complete;
+            if is_refuted && is_only_member && !is_checked {
+                continue;
+            }
+            let has_failed = is_refuted || matches!(verdict.standing, Standing::Failed(_));
+            if has_failed
+                && !is_configured
+                && self.check.has_passed()
+                && solving.search.is_some()
+                && n_checks < MAX_THEOREM_CHECKS
+            {
+                n_checks += 1;
+                let fact = &decomposition.program.module.facts[plan.fact];
+                if let Some(violation) = theorems::find_violation(model, fact, solving) {
+                    self.diagnostics
+                        .extend(violation.into_iter().filter(|it| it.severity == Severity::Error));
+                    self.status = self.status.and(ExitStatus::Refuted);
+                    verdict.standing = Standing::Refuted(1);
+                    continue;
+                }
+            }
+            if let Standing::Refuted(n_obligations) = verdict.standing {
+                verdict.standing = Standing::Failed(n_obligations);
+                let warning = self.outside_model(plan, is_configured, &constraints);
+                self.diagnostics.push(warning);
+            }
+            for idx in &verdict.needed {
+                if let Some(ObligationVerdict::Refuted(refutation)) = proof.verdicts.obligations.get_mut(idx)
+                {
+                    refutation.is_of_theorem = false;
+                }
+            }
+        }
+    }
+
+    /// The warning that a theorem is false of another member of the family.
+    fn outside_model(&self, plan: &TheoremPlan, is_configured: bool, constraints: &[String]) -> Diagnostic {
+        let constants =
+            (!self.values.is_empty() || constraints.is_empty()).then(|| "with other constants".to_owned());
+        let beyond =
+            (!constraints.is_empty()).then(|| format!("beyond the constraint {}", listed(constraints)));
+        let place = constants.into_iter().chain(beyond).collect::<Vec<_>>().join(" or ");
+        let found = if is_configured && self.check.end == CheckEnd::Complete {
+            "holds in the configured model"
+        } else {
+            "has no known violation in the configured model"
+        };
+        let message = format!("`{}` {found}, but is violated {place}", plan.name);
+        let warning =
+            Diagnostic::error(Code("outside-model"), message, plan.span, "true only of a part of the family");
+        let values =
+            (!self.values.is_empty()).then(|| format!("the configuration has {}", listed(&self.values)));
+        values
+            .into_iter()
+            .chain([
+                self.check.summary(),
+                "the counterexample to its proof shows the other values and the trace".to_owned(),
+            ])
+            .fold(warning.warning(), Diagnostic::note)
+            .help("state with `ASSUME` what the constants must satisfy, or weaken the property")
+    }
+}
+
+/// Whether an assumption says only that a constant is a string, in a module that never mentions `STRING`.
+///
+/// Sound: such a module only compares strings, and there are infinitely many, so any other value can be mapped to a string
+/// that the module does not mention. That is how a model value may stand beside strings.
+fn is_needless(module: &Module, assumed: &AssumedSort) -> bool {
+    let rest = assumed.statement.strip_prefix(assumed.name.as_str()).unwrap_or_default();
+    if ![" \\in STRING", " \\subseteq STRING", " \\subseteq SUBSET STRING"].contains(&rest) {
+        return false;
+    }
+    let mut has_all_strings = false;
+    visit_reachable(module, statements(module), |expr| {
+        has_all_strings |= matches!(expr.kind, ExprKind::Builtin(BuiltinSet::String));
+    });
+    assumed.about == AssumedAbout::Constant && !has_all_strings
+}
+
+fn has_assertion(module: &Module) -> bool {
+    let mut found = false;
+    visit_reachable(module, statements(module), |expr| {
+        if let ExprKind::Apply(operator, ..) = &expr.kind {
+            found |= module.operators[*operator].name.rsplit('!').next() == Some("Assert");
+        }
+    });
+    found
+}
+
+fn false_assumption(module: &Module, model: &ConfiguredModel, assumed: &AssumedSort) -> Diagnostic {
+    let names: Vec<String> = assumed.theorems.iter().map(|idx| module.facts[*idx].name.clone()).collect();
+    let constant = module.constants.iter().find(|constant| constant.name == assumed.name);
+    let message = format!(
+        "a proof of {} would assume `{}`, which is not true of the configured model",
+        listed(&names),
+        assumed.statement
+    );
+    let error = Diagnostic::error(
+        Code("false-assumption"),
+        message,
+        constant.map_or(model.span(), |it| it.span),
+        "its uses give it this sort",
+    );
+    let value = model
+        .family()
+        .configured_value(&assumed.name)
+        .map(|value| format!("the configuration has `{value}`"));
+    value
+        .into_iter()
+        .fold(error, Diagnostic::note)
+        .help("give it a value of the same kind as those that it is compared with")
+}
+
+/// Marks as blocked the theorems that depend on a rejected assumption, directly or through other theorems.
+fn block_dependents(decomposition: &Decomposition, proof: &mut Proof, rejected: &[AssumedSort]) {
+    let mut blocked: BTreeSet<&String> = BTreeSet::new();
+    loop {
+        let n_blocked = blocked.len();
+        for (plan, verdict) in decomposition.tree.theorems.iter().zip(&mut proof.verdicts.theorems) {
+            let direct =
+                rejected.iter().filter(|it| it.theorems.contains(&plan.fact)).map(|it| it.statement.clone());
+            let on: Vec<String> =
+                direct.chain(verdict.uses.iter().filter(|used| blocked.contains(used)).cloned()).collect();
+            if !on.is_empty() && verdict.standing != Standing::NotSelected && blocked.insert(&plan.name) {
+                verdict.standing = Standing::Blocked { on };
+            }
+        }
+        if blocked.len() == n_blocked {
+            return;
+        }
+    }
+}
+
+/// The model satisfies the module's assumptions, so a contradiction among them comes from the sorts that the prover gave
+/// the constants. Then theorems are neither proved nor vacuous.
+fn discard_contradiction(decomposition: &Decomposition, proof: &mut Proof) {
+    for (check, verdict) in decomposition.tree.vacuity.iter().zip(&mut proof.verdicts.vacuity) {
+        if matches!(
+            (&check.subject, &*verdict),
+            (VacuitySubject::Assumptions, VacuityVerdict::Contradictory { .. })
+        ) {
+            *verdict = VacuityVerdict::NotChecked(
+                "the sorts of the constants do not fit the configured model".to_owned(),
+            );
+            proof.contradictions.remove(&check.obligation);
+            for theorem in proof.verdicts.theorems.iter_mut().filter(|it| it.standing == Standing::Vacuous) {
+                theorem.standing = Standing::Blocked { on: vec!["assumptions".to_owned()] };
+            }
+        }
+    }
+}

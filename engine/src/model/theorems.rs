@@ -1,0 +1,73 @@
+//! Model checks a theorem of the module itself on the configured model, once its proof has failed.
+//!
+//! Sound: a behavior of the configured model that satisfies `A` and violates `B` refutes `A => B`.
+
+use lang::ast::{self, ExprKind, Name, OperatorDef, Statement, Unit, UnitKind};
+use lang::config::Config;
+use lang::diag::Diagnostic;
+use lang::typed::Fact;
+
+use super::{CheckEnd, ConfiguredModel, Spec, backend};
+use crate::attempt::Solving;
+
+/// The violation of a theorem in the configured model, with its trace, if a brief model check finds one.
+pub(super) fn find_violation(
+    model: &ConfiguredModel,
+    fact: &Fact,
+    solving: &Solving<'_>,
+) -> Option<Vec<Diagnostic>> {
+    let mut spec: Spec = model.shared.spec.clone();
+    let statement = statement(&spec.root, fact)?;
+    let base = &model.configuration().config;
+    let mut config = Config {
+        bindings: base.bindings.clone(),
+        check_deadlock: Some((false, fact.span)),
+        ..Config::default()
+    };
+    let mut define = |text: String, body: &ast::Expr| {
+        let name = Name { text, span: body.span };
+        let def = OperatorDef { name: name.clone(), params: Vec::new(), body: body.clone() };
+        spec.root.units.push(Unit { kind: UnitKind::Operator(def), local: false, span: body.span });
+        name
+    };
+    if let ExprKind::Infix { operator, left, right } = &*statement.kind
+        && operator.text == "=>"
+        && is_temporal(model, fact)
+    {
+        config.specification = Some(define(format!("{} (premise)", fact.name), left));
+        config.properties.push(define(format!("{} (conclusion)", fact.name), right));
+        config.constraints.clone_from(&base.constraints);
+        config.action_constraints.clone_from(&base.action_constraints);
+    } else {
+        let assume = ast::Assume { name: None, body: statement.clone(), axiom: false };
+        spec.root.units.push(Unit { kind: UnitKind::Assume(assume), local: false, span: statement.span });
+    }
+    let check = backend::check(&spec, &config, solving);
+    matches!(check.end, CheckEnd::Violated(_)).then_some(check.diagnostics)
+}
+
+/// Whether a theorem is about states rather than constants alone.
+fn is_temporal(model: &ConfiguredModel, fact: &Fact) -> bool {
+    let Spec { root, library, .. } = &model.shared.spec;
+    let module = lang::resolve::resolve(root, library, lang::resolve::Lost::default()).value;
+    module
+        .facts
+        .iter()
+        .any(|it| it.name == fact.name && it.statement.level == lang::resolved::Level::Temporal)
+}
+
+/// The statement of a theorem that the root module states as a formula.
+fn statement(root: &ast::Module, fact: &Fact) -> Option<ast::Expr> {
+    root.units.iter().find_map(|unit| {
+        let UnitKind::Theorem(theorem) = &unit.kind else { return None };
+        let Statement::Formula(formula) = &theorem.statement else { return None };
+        let is_it = match &theorem.name {
+            Some(name) => name.text == fact.name,
+            None => {
+                unit.span.file == fact.span.file
+                    && (unit.span.start..unit.span.end).contains(&fact.span.start)
+            }
+        };
+        is_it.then(|| formula.clone())
+    })
+}
