@@ -68,7 +68,7 @@ fn relations_are_read_off_the_model() {
 #[test]
 fn the_weakest_bound_is_listed() {
     let body = "CONSTANT N\nVARIABLE x\nInit == x = 2\nNext == x' \\in 1..N\nInv == x \\in 1..N";
-    twins("bound", body, ["N = 5", "N = 1"], "for any `N`, with `N >= 2`\n");
+    twins("bound", body, ["N = 5", "N = 1"], "for any `N`, with `N \\in Int`, `N >= 2`\n");
 }
 
 #[test]

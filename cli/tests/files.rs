@@ -121,7 +121,7 @@ fn what_a_configuration_says_of_constants_is_assumed() {
     std::fs::write(&file, claimed).unwrap();
     let (code, text) = configured("Nil = Nil Server = {s1, s2} N = 3", "Free");
     assert_eq!(code, 0, "{text}");
-    assert!(text.contains("`Own` rests on `ASSUME Nil \\notin Server`"), "{text}");
+    assert!(text.contains("`Own`, `Free` rest on `ASSUME Nil \\notin Server`"), "{text}");
     std::fs::remove_file(folder.join("Lock.cfg")).unwrap();
     assert_eq!(run(&[file.to_str().unwrap()]).0, 1);
 }

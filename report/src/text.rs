@@ -112,7 +112,8 @@ pub fn conclusion(run: &Run, status: ExitStatus) -> String {
         }
         ExitStatus::Undecided => {
             let family = family_note(run).map(|note| format!("; {}", note.message)).unwrap_or_default();
-            format!("{of_proof}; {summary}{family}")
+            let unhonored = outcome.diagnostics.iter().find(|it| it.code.0 == "not-honored");
+            format!("{of_proof}; {}{family}", unhonored.map_or(&summary, |it| &it.message))
         }
         ExitStatus::Regressed
         | ExitStatus::Vacuous

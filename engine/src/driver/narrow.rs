@@ -87,13 +87,15 @@ impl Prover<'_, '_> {
                 .assumed_sorts
                 .iter()
                 .filter(|it| it.about == AssumedAbout::Value && !base.assumed_sorts.contains(it));
-            let Some(text) =
-                added.map(|it| &it.statement).rfind(|text| is_used(text) && !tried.contains(text))
-            else {
+            let added: Vec<&String> = added.map(|it| &it.statement).collect();
+            let Some(idx) = added.iter().rposition(|text| is_used(text) && !tried.contains(text)) else {
                 break;
             };
-            tried.push(text.clone());
-            let weaker = without(module, |statement| statement == text);
+            tried.push(added[idx].clone());
+            // Later assumptions are stronger: an unused one must not take its place.
+            let dropped: Vec<&String> =
+                added[idx + 1..].iter().copied().filter(|text| !is_used(text)).chain([added[idx]]).collect();
+            let weaker = without(module, |statement| dropped.iter().any(|text| *text == statement));
             self.improve(best, weaker, 0)?;
         }
         Ok(())

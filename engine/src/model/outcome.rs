@@ -190,22 +190,10 @@ impl ModelOutcome {
         let used = listed.iter().filter(|it| {
             it.about != AssumedAbout::Variable && it.theorems.iter().any(|idx| proved.contains(idx))
         });
-        for assumed in used {
-            let is_implied = |other: &AssumedSort| {
-                other.about == AssumedAbout::Value && other.statement == format!("{} \\in Nat", assumed.name)
-            };
-            let is_redundant =
-                assumed.statement == format!("{} \\in Int", assumed.name) && listed.iter().any(is_implied);
-            if !is_redundant {
-                self.assumptions.push(assumed.statement.clone());
-            }
-        }
-        self.generalized.retain(|name| {
-            let is_fixed = |text: &String| {
-                text.strip_prefix(&format!("{name} = ")).is_some_and(|it| it.parse::<i64>().is_ok())
-            };
-            !self.assumptions.iter().any(is_fixed)
-        });
+        let used: Vec<&AssumedSort> = used.collect();
+        let needed = used.iter().filter(|it| !used.iter().any(|other| implies(other, it)));
+        self.assumptions = needed.map(|it| it.statement.clone()).collect();
+        self.generalized.retain(|name| !used.iter().any(|it| it.name == *name && fixes_value(it)));
         let is_stale =
             |note: &String| needless.iter().any(|it| note.contains(&format!("`ASSUME {}`", it.statement)));
         decomposition.tree.notes.retain(|note| !is_stale(note));
@@ -292,13 +280,32 @@ impl ModelOutcome {
     }
 }
 
+/// An assumption without the name of the constant that it begins with.
+fn predicate(assumed: &AssumedSort) -> &str {
+    assumed.statement.strip_prefix(assumed.name.as_str()).unwrap_or_default()
+}
+
+/// Whether an assumption is of the form `N = 3`.
+fn fixes_value(assumed: &AssumedSort) -> bool {
+    predicate(assumed).strip_prefix(" = ").is_some_and(|number| number.parse::<i64>().is_ok())
+}
+
+/// Whether one true assumption implies another by its form, so that only the first is worth listing.
+fn implies(stronger: &AssumedSort, weaker: &AssumedSort) -> bool {
+    stronger.name == weaker.name
+        && match (predicate(stronger), predicate(weaker)) {
+            (" \\in Nat", " \\in Int") | (" \\subseteq Nat", " \\subseteq Int") => true,
+            (_, " \\in Nat" | " \\in Int") => fixes_value(stronger),
+            _ => false,
+        }
+}
+
 /// Whether an assumption says only that a constant is a string, in a module that never mentions `STRING`.
 ///
 /// Sound: such a module only compares strings, and there are infinitely many, so any other value can be mapped to a string
 /// that the module does not mention. That is how a model value may stand beside strings.
 fn is_needless(module: &Module, assumed: &AssumedSort) -> bool {
-    let rest = assumed.statement.strip_prefix(assumed.name.as_str()).unwrap_or_default();
-    if ![" \\in STRING", " \\subseteq STRING", " \\subseteq SUBSET STRING"].contains(&rest) {
+    if ![" \\in STRING", " \\subseteq STRING", " \\subseteq SUBSET STRING"].contains(&predicate(assumed)) {
         return false;
     }
     let mut has_all_strings = false;
