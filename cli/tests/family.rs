@@ -90,6 +90,16 @@ fn a_model_value_is_no_number_and_no_string() {
 }
 
 #[test]
+fn a_theorem_is_not_inherited_across_an_override() {
+    let inner = "---- MODULE Inner ----\nEXTENDS Integers\nVARIABLE x\nStep == 0\nInit == x = 0\nNext == x' = x + Step\n\
+                 Spec == Init /\\ [][Next]_x\nTHEOREM Zero == Spec => [](x = 0)\n====";
+    fs::write(folder("family-inherited").join("Inner.tla"), inner).expect("a module");
+    let body = "VARIABLE x\nI == INSTANCE Inner\nNone == 0\nOne == 1\nInit == I!Init\nNext == I!Next\nInv == x = 0\n\
+                THEOREM Refines == Init /\\ [][Next]_x => I!Spec";
+    twins("inherited", body, ["Step <-[Inner] None", "Step <-[Inner] One"], "`Step <-[Inner] None`");
+}
+
+#[test]
 fn properties_count_beside_theorems() {
     let body = "VARIABLE x\nInit == x = 0\nNext == x' = 1\nInv == x = 0\nTHEOREM Init /\\ [][Next]_x => [](x \\in Nat)";
     assert_eq!(run(&[&write("beside", body, "")]).0, 1);

@@ -28,7 +28,7 @@ pub struct Model<'a> {
     /// The assumptions that proved theorems depend on, as TLA+; each is true of the configured model.
     assumptions: &'a [String],
     /// What no proof covers, but only the model check.
-    model_only: &'a [String],
+    not_proved: &'a [String],
     /// The trace of a violation, in the ITF format.
     itf: Option<&'a serde_json::Value>,
 }
@@ -50,7 +50,7 @@ impl<'a> From<&'a ModelOutcome> for Model<'a> {
             generalized: &outcome.generalized,
             kept: &outcome.kept,
             assumptions: &outcome.assumptions,
-            model_only: &outcome.model_only,
+            not_proved: &outcome.model_only,
             itf: outcome.check.itf.as_ref(),
         }
     }

@@ -143,7 +143,9 @@ impl ModelOutcome {
         };
         let is_all = !rejected.is_empty() && theorems.all(|(idx, _)| is_rejected(idx));
         if is_all {
-            rejected.iter().for_each(|assumed| self.fail(false_assumption(module, model, assumed)));
+            for assumed in &rejected {
+                self.fail(false_assumption(module, model, assumed));
+            }
         }
         is_all
     }
@@ -296,7 +298,7 @@ fn implies(stronger: &AssumedSort, weaker: &AssumedSort) -> bool {
         && match (predicate(stronger), predicate(weaker)) {
             (" \\in Nat", " \\in Int") | (" \\subseteq Nat", " \\subseteq Int") => true,
             (_, " \\in Nat" | " \\in Int") => fixes_value(stronger),
-            _ => false,
+            (_, bound) => bound.starts_with(" >= ") && fixes_value(stronger),
         }
 }
 

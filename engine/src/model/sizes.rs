@@ -41,7 +41,7 @@ pub(super) fn sizing_constants(module: &Module) -> BTreeSet<ConstantId> {
         ExprKind::Function(binder, _) => domains.extend(&binder.domain),
         ExprKind::FunctionSet(domain, _) | ExprKind::Powerset(domain) => domains.push(domain),
         ExprKind::In(element, set) | ExprKind::SubsetEq(element, set) if is_variable(element) => {
-            domains.push(set)
+            domains.push(set);
         }
         ExprKind::SetFilter(binder, _)
             if binder.domain.as_ref().is_some_and(|domain| matches!(domain.kind, ExprKind::Builtin(_))) =>
