@@ -1,200 +1,132 @@
-//! PlusCal: whether a module's algorithm was translated, and whether the translation is still that of the algorithm.
+//! Checks that a module's PlusCal algorithm has a translation, and that the translation is up to date.
 //!
-//! What is proved is the translation. The translator writes two checksums beside it: that of the translation
-//! tells whether it was edited; that of the algorithm hangs on the translator's version, so that it would accuse half
-//! of what is published. Instead, each assignment, condition and initial value of the algorithm is looked for in the
-//! translation, where the translator leaves all but primes and `[self]` as written.
+//! The translator, `pcal.trans`, writes two CRC-32 checksums into the `BEGIN TRANSLATION` line, and TLC verifies
+//! them. `chksum(tla)` covers the text of the translation. `chksum(pcal)` covers the translator's syntax tree, which
+//! the submodules rebuild. Without a usable `chksum(pcal)`, the weaker check in `search` applies.
 //!
-//! Invariant: nothing here changes what is proved; it only warns.
+//! Invariant: nothing here affects what is proved, and an algorithm that cannot be parsed is never reported as changed.
 
 use std::ops::Range;
 
 use crate::diag::{Code, Diagnostic};
-use crate::parse::comment_length;
 use crate::source::{FileId, Span};
 
-mod words;
+mod expr;
+mod labels;
+mod lexer;
+mod lower;
+mod macros;
+mod options;
+mod parser;
+mod rename;
+mod render;
+mod search;
+#[cfg(test)]
+mod tests;
+mod tree;
 
-use words::{Statement, Words};
+use options::Options;
+use tree::Algorithm;
 
-/// The code of an algorithm whose names are missed.
+/// The code of the error for an algorithm without a translation.
 pub const UNTRANSLATED: Code = Code("untranslated-algorithm");
 
-/// An algorithm in a module's comments, and its translation.
-struct Algorithm<'t> {
-    /// Where its text is, from behind `algorithm`.
-    text: Range<usize>,
-    name: &'t str,
-    translation: Option<Translation<'t>>,
-}
-
-/// What stands between the marks that the translator sets.
-struct Translation<'t> {
-    text: &'t str,
-    /// The checksum that the translator wrote, and where.
-    checksum: Option<(&'t str, usize)>,
-}
-
-/// What there is to say of the algorithm in a text; `declared` tells whether the module itself declares a variable.
+/// Reports a missing or stale translation; `declared` is whether the module itself declares a variable.
 pub fn check(file: FileId, text: &str, declared: impl Fn(&str) -> bool) -> Vec<Diagnostic> {
-    let Some(algorithm) = find(text) else { return Vec::new() };
+    let Some((start, is_fair)) = find_algorithm(text) else { return Vec::new() };
+    let tokens = lexer::tokenize(text, start);
+    let Some(&lexer::Token { text: name, start, .. }) = tokens.first() else { return Vec::new() };
+    let name_range = start..start + name.len();
     let span = |range: Range<usize>| {
-        let place = |byte: usize| u32::try_from(byte).unwrap_or(u32::MAX);
-        Span { file, start: place(range.start), end: place(range.end) }
+        let offset = |byte: usize| u32::try_from(byte).unwrap_or(u32::MAX);
+        Span { file, start: offset(range.start), end: offset(range.end) }
     };
-    let name = algorithm.name;
-    let start = algorithm.text.start;
-    let words = Words::of_algorithm(&text[algorithm.text.clone()], start);
-    let Some(translation) = algorithm.translation else {
-        let variable = words.first_variable();
-        if variable.is_none_or(declared) {
+    let algorithm = parser::parse(&tokens);
+    let Some((header, translation)) = find_translation(text) else {
+        let end = algorithm.map_or(text.len(), |algorithm| algorithm.end);
+        let declaration = tokens.windows(2).find(|pair| matches!(pair[0].text, "variable" | "variables"));
+        if declaration.is_none_or(|pair| pair[1].start > end || declared(pair[1].text)) {
             return Vec::new();
         }
-        let at = span(start..start + name.len());
         let message = format!("the PlusCal algorithm `{name}` has no translation");
-        let error = Diagnostic::error(UNTRANSLATED, message, at, "a comment for TLA+")
-            .help("translate it first, with `pcal.trans` or in the editor");
+        let error =
+            Diagnostic::error(UNTRANSLATED, message, span(name_range), "TLA+ treats this as a comment")
+                .help("translate it first, with `pcal.trans` or in the editor");
         return vec![error];
     };
-    let mut found = Vec::new();
-    let stale = |message: String, at: Range<usize>, label: &str| {
-        Diagnostic::error(Code("stale-translation"), message, span(at), label)
-            .help("translate it again: what is proved is the translation")
-            .warning()
+    let mut diagnostics = Vec::new();
+    let mut warn = |message: String, range: Range<usize>, label: &str| {
+        let warning = Diagnostic::error(Code("stale-translation"), message, span(range), label)
+            .help("translate the algorithm again: proofs are about the translation")
+            .warning();
+        diagnostics.push(warning);
     };
-    if let Some((written, at)) = translation.checksum
-        && u32::from_str_radix(written, 16) != Ok(checksum(translation.text))
+    let differs =
+        |recorded: &Range<usize>, checksum| u32::from_str_radix(&text[recorded.clone()], 16) != Ok(checksum);
+    if let Some(recorded) = find_checksum(text, &header, &["tla", "tla+"])
+        && differs(&recorded, crc32fast::hash(translation.lines().collect::<String>().as_bytes()))
     {
-        let message = format!("the translation of `{name}` is not as the translator left it");
-        found.push(stale(message, at..at + written.len(), "of another text"));
+        let message = format!("the translation of `{name}` was edited after it was generated");
+        warn(message, recorded, "this checksum does not match the translation");
     }
-    let translated = Words::new(translation.text, 0).without_primes();
-    let statements = words.statements();
-    // What is said twice is translated twice.
-    let is_lost = |statement: &&Statement<'_>| {
-        let n_said = statements.iter().filter(|other| other.is_like(statement)).count();
-        translated.count(statement) < n_said
+    let Some(algorithm) = algorithm else { return diagnostics };
+    let untranslated = search::find_untranslated(&algorithm, translation);
+    // TLC ignores the checksum of an algorithm that is outside a comment, before the module.
+    let is_bare = start < header.start && tokens.last().is_some_and(|last| last.start > header.start);
+    let is_changed = match find_checksum(text, &header, &["pcal", "pluscal"]).filter(|_| !is_bare) {
+        // For every `--fair algorithm`, the translator records the checksum of the word `fair`.
+        Some(recorded) if is_fair => differs(&recorded, crc32fast::hash(b"fair")) || untranslated.is_some(),
+        Some(recorded) => differs(&recorded, compute_checksum(algorithm, &Options::find(text))),
+        None => untranslated.is_some(),
     };
-    if let Some(lost) = statements.iter().find(is_lost) {
+    if is_changed {
         let message = format!("the PlusCal algorithm `{name}` was changed after its translation");
-        found.push(stale(message, lost.range(), "the translation has nothing like it"));
-    }
-    found
-}
-
-fn find(text: &str) -> Option<Algorithm<'_>> {
-    let (begin, word) = ["--algorithm", "--fair algorithm"]
-        .into_iter()
-        .filter_map(|word| Some((text.find(word)?, word)))
-        .min()?;
-    let after = begin + word.len();
-    let start = after + (text[after..].len() - text[after..].trim_start().len());
-    let name = text[start..].split(|letter: char| !letter.is_alphanumeric() && letter != '_').next()?;
-    // What stands before the module is a comment without brackets.
-    let end = comment_length(&text[start..]).map_or(text.len(), |length| start + length);
-    Some(Algorithm { text: start..end, name, translation: translation(text) })
-}
-
-fn translation(text: &str) -> Option<Translation<'_>> {
-    let mark = |mark: &str, from: usize| {
-        let at = text[from..].match_indices(mark).map(|(at, _)| from + at).find(|at| {
-            let line = text[..*at].rfind('\n').map_or(0, |end| end + 1);
-            text[line..*at].contains("\\*")
-        })?;
-        let line_end = text[at..].find('\n').map_or(text.len(), |end| at + end + 1);
-        Some((at, line_end))
-    };
-    let (begin, first) = mark("BEGIN TRANSLATION", 0)?;
-    let (end, _) = mark("END TRANSLATION", first)?;
-    let last = text[..end].rfind('\n').map_or(end, |line_end| line_end + 1);
-    let line = &text[begin..first];
-    let checksum = ["chksum(tla)", "checksum(tla)", "chksum(tla+)", "checksum(tla+)"]
-        .into_iter()
-        .filter_map(|name| Some(line.find(name)? + name.len()))
-        .find_map(|at| {
-            let quote = at + line[at..].find('"')? + 1;
-            let digits = line[quote..].split('"').next()?;
-            Some((digits, begin + quote))
-        });
-    Some(Translation { text: text.get(first..last)?, checksum })
-}
-
-/// The checksum of the lines of a text, without their ends, as the translator computes it.
-fn checksum(text: &str) -> u32 {
-    let mut hasher = crc32fast::Hasher::new();
-    text.lines().for_each(|line| hasher.update(line.as_bytes()));
-    hasher.finalize()
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::ids::Id;
-
-    const ALGORITHM: &str = r#"---- MODULE M ----
-(* --algorithm Count {
-  variables x = 0, y = [i \in 1..2 |-> 0];
-  macro Up(z) { z := z + 1; x := x + 2 }
-  process (p \in 1..2) variable w = 1; {
-    \* A := comment
-    A: while (TRUE) { await x < 5; Up(w); y[self] := y[self] + w };
-  }
-} 
-That x := 7 is prose. *)
-\* BEGIN TRANSLATION (chksum(pcal) = "0" /\ chksum(tla) = "CHECKSUM")
-VARIABLES x, y, w
-A(self) == /\ x < 5
-           /\ w' = [w EXCEPT ![self] = w[self] + 1]
-           /\ x' = x + 2
-           /\ y' = [y EXCEPT ![self] = y[self] + w'[self]]
-\* END TRANSLATION
-====
-"#;
-
-    /// What is said, and of which text.
-    fn told(text: &str, declared: bool) -> Vec<String> {
-        let found = check(FileId::from_index(0), text, |_| declared);
-        let show = |found: Diagnostic| {
-            let span = found.primary.span;
-            format!("{} at {}", found.code.0, &text[span.start as usize..span.end as usize])
+        let (range, label) = match untranslated {
+            Some(range) => (range, "not found in the translation"),
+            None => (name_range, "does not match `chksum(pcal)` in the `BEGIN TRANSLATION` line"),
         };
-        found.into_iter().map(show).collect()
+        warn(message, range, label);
     }
+    diagnostics
+}
 
-    fn translated() -> String {
-        let lines = ALGORITHM.split("CHECKSUM\")\n").nth(1).unwrap().split("\\* END").next().unwrap();
-        ALGORITHM.replace("CHECKSUM", &format!("{:x}", checksum(lines)))
-    }
+/// The value of `chksum(pcal)` for an algorithm that is not `--fair`.
+fn compute_checksum(mut algorithm: Algorithm, options: &Options<'_>) -> u32 {
+    labels::add_labels(&mut algorithm, options.label_root);
+    rename::resolve_names(&mut algorithm);
+    lower::lower(&mut algorithm);
+    crc32fast::hash(render::render_algorithm(&algorithm, options).as_bytes())
+}
 
-    #[test]
-    fn a_fresh_translation_is_fine() {
-        assert_eq!(told(&translated(), true), [""; 0]);
-        // As the translator's own checksum of two lines.
-        assert_eq!(checksum("123456\n789\n"), 0xCBF4_3926);
-    }
+/// The offset after the first `--algorithm` or `--fair algorithm`, and whether it is the latter.
+fn find_algorithm(text: &str) -> Option<(usize, bool)> {
+    text.match_indices("algorithm").find_map(|(start, word)| {
+        let is_fair = text[..start].trim_end().ends_with("--fair");
+        (is_fair || text[..start].ends_with("--")).then_some((start + word.len(), is_fair))
+    })
+}
 
-    #[test]
-    fn a_change_of_either_is_told() {
-        let text = translated();
-        for (before, after, at) in [
-            ("await x < 5", "await x < 6", "stale-translation at x < 6"),
-            ("y[self] + w }", "y[self] - w }", "stale-translation at y[self] - w"),
-            ("x := x + 2", "x := x + 3", "stale-translation at x + 3"),
-            ("Up(w); y", "Up(w); x := 0; y", "stale-translation at 0"),
-        ] {
-            assert!(text.contains(before), "{before}");
-            assert_eq!(told(&text.replace(before, after), true), [at], "{after}");
-        }
-        let edited = told(&text.replace("x' = x + 2", "x' = x + 2 + 0"), true);
-        assert_eq!(edited.len(), 1, "{edited:?}");
-        assert!(edited[0].starts_with("stale-translation at "), "{edited:?}");
-    }
+/// The `BEGIN TRANSLATION` line, and the lines between it and the `END TRANSLATION` line.
+fn find_translation(text: &str) -> Option<(Range<usize>, &str)> {
+    let mut lines = text.split_inclusive('\n').scan(0, |end, line| {
+        *end += line.len();
+        Some(*end - line.len()..*end)
+    });
+    let mut find_line = |marker: &str| {
+        lines.find(|line| {
+            text[line.clone()].split_once("\\*").is_some_and(|(_, comment)| comment.contains(marker))
+        })
+    };
+    let header = find_line("BEGIN TRANSLATION")?;
+    let translation = &text[header.end..find_line("END TRANSLATION")?.start];
+    Some((header, translation))
+}
 
-    #[test]
-    fn what_was_never_translated_is_told_where_it_is_missed() {
-        let text = "---- MODULE M ----\n(* --algorithm Count\nvariables x = 0;\nbegin A: skip;\nend algorithm *)\n====";
-        assert_eq!(told(text, false), ["untranslated-algorithm at Count"]);
-        assert_eq!(told(text, true), [""; 0]);
-        assert_eq!(told("---- MODULE M ----\n====", false), [""; 0]);
-    }
+/// The digits of `chksum(subject) = "digits"` in the header line; `chksum(subject) \in STRING` has none.
+fn find_checksum(text: &str, header: &Range<usize>, subjects: &[&str]) -> Option<Range<usize>> {
+    let line = text[header.clone()].to_ascii_lowercase();
+    let (_, rest) = subjects.iter().find_map(|subject| line.split_once(&format!("ksum({subject})")))?;
+    let rest = rest.trim_start().strip_prefix('=')?.trim_start().strip_prefix('"')?;
+    let start = header.end - rest.len();
+    Some(start..start + rest.find('"')?)
 }
