@@ -16,6 +16,7 @@ pub mod exit;
 pub mod identity;
 pub mod load;
 pub mod model;
+pub mod model_check;
 pub mod options;
 pub mod recheck;
 pub mod resources;

@@ -13,7 +13,7 @@ pub use self::theorems::theorems;
 use crate::ast::Name;
 use crate::diag::{Code, Diagnostic};
 use crate::near::near;
-use crate::source::Span;
+use crate::source::{FileId, Span};
 
 /// A parsed configuration. Its names are not resolved yet.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -54,6 +54,12 @@ impl Config {
         self.bindings.retain(|old| !old.has_same_target(&binding));
         self.bindings.push(binding);
     }
+}
+
+/// The identifiers and the contents of the string literals of a module or a configuration, in order. TLC orders strings
+/// by their first occurrence as either, which decides the value of a `CHOOSE` among strings or records.
+pub fn words(file: FileId, text: &str) -> impl Iterator<Item = String> {
+    lexer::tokenize(file, text, 0).into_iter().map(|token| token.text.trim_matches('"').to_owned())
 }
 
 /// The error for a name of a configuration that is none of the `known` ones; `kind` says what it should name.

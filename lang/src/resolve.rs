@@ -181,6 +181,7 @@ impl<'a> Ctx<'a> {
                 inherited: Vec::new(),
                 of_steps: BTreeSet::new(),
                 model_values: BTreeSet::new(),
+                declared_constants: BTreeSet::new(),
                 names: BTreeMap::new(),
             },
             is_param: Vec::new(),
@@ -234,6 +235,9 @@ impl<'a> Ctx<'a> {
     fn export_names(&mut self) {
         let scope = self.root_scope().clone();
         for (text, entry) in scope.entries() {
+            if let Meaning::Constant { id, .. } = entry.meaning {
+                self.out.declared_constants.insert(id);
+            }
             let is_value = matches!(
                 entry.meaning,
                 Meaning::Def { arity: 0, .. }

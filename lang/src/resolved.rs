@@ -53,6 +53,8 @@ pub struct Module {
     pub of_steps: BTreeSet<DefId>,
     /// The constants that stand for the model values of a configuration.
     pub model_values: BTreeSet<ConstantId>,
+    /// For model checking: the constants that `CONSTANT` declares, as opposed to `NEW` in a theorem.
+    pub declared_constants: BTreeSet<ConstantId>,
     /// For model checking: the value of each name without parameters that is visible in the root module.
     pub names: BTreeMap<String, Expr>,
 }

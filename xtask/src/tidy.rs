@@ -9,30 +9,44 @@ use std::path::{Path, PathBuf};
 use crate::Problem;
 
 /// Crates that know nothing of protocols; names of a particular spec have no place in their code.
-const GENERAL: [&str; 10] =
-    ["lang", "vcgen", "solver", "eval", "refute", "engine", "studies", "infer", "report", "server"];
+const GENERAL: [&str; 11] = [
+    "lang", "checker", "vcgen", "solver", "eval", "refute", "engine", "studies", "infer", "report", "server",
+];
 /// Names of particular specs.
 const SPEC_NAMES: [&str; 10] = [
     "SafeAt", "VotedFor", "WontVote", "accVoted", "aVoted", "maxVBal", "MsgInv", "Phase1", "Phase2",
     "Acceptor",
 ];
 /// Where diagnostics are made.
-const WITH_CODES: [&str; 6] =
-    ["lang/src/", "vcgen/src/", "engine/src/", "studies/src/", "report/src/", "cli/src/"];
+const WITH_CODES: [&str; 7] =
+    ["lang/src/", "checker/src/", "vcgen/src/", "engine/src/", "studies/src/", "report/src/", "cli/src/"];
 /// What each crate may depend on within the workspace.
-const MAY_USE: [(&str, &[&str]); 13] = [
+const MAY_USE: [(&str, &[&str]); 14] = [
     ("lang", &[]),
     ("vcgen", &["lang"]),
     ("solver", &["lang", "vcgen"]),
+    ("checker", &["lang"]),
     ("eval", &["lang"]),
     ("refute", &["lang", "eval"]),
-    ("engine", &["lang", "vcgen", "solver", "eval", "refute"]),
+    ("engine", &["lang", "checker", "vcgen", "solver", "eval", "refute"]),
     ("studies", &["lang", "vcgen", "solver", "eval", "refute", "engine"]),
     ("infer", &["lang", "vcgen", "solver", "eval", "refute", "engine"]),
-    ("report", &["lang", "vcgen", "solver", "eval", "refute", "engine", "studies", "infer"]),
+    ("report", &["lang", "checker", "vcgen", "solver", "eval", "refute", "engine", "studies", "infer"]),
     ("server", &["lang", "vcgen", "solver", "engine", "report"]),
-    ("cli", &["lang", "vcgen", "solver", "eval", "refute", "engine", "studies", "infer", "report", "server"]),
-    ("tests", &["lang", "vcgen", "solver", "eval", "refute", "engine", "studies", "infer", "report", "cli"]),
+    (
+        "cli",
+        &[
+            "lang", "checker", "vcgen", "solver", "eval", "refute", "engine", "studies", "infer", "report",
+            "server",
+        ],
+    ),
+    (
+        "tests",
+        &[
+            "lang", "checker", "vcgen", "solver", "eval", "refute", "engine", "studies", "infer", "report",
+            "cli",
+        ],
+    ),
     ("xtask", &[]),
 ];
 

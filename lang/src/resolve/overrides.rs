@@ -86,7 +86,22 @@ impl<'a> Ctx<'a> {
     fn plan_override(&self, binding: &'a Binding, all: &[Binding]) -> Result<Override<'a>, Box<Diagnostic>> {
         let Binding { name, module, args, to } = binding;
         let (prefix, short) = name.text.rsplit_once('!').unwrap_or(("", &name.text));
-        let entry = self.configured_entry(name, module.as_ref())?;
+        let entry = match self.configured_entry(name, module.as_ref()) {
+            // `a = a` for an undeclared `a` only introduces a model value.
+            Err(_) if is_own_value(binding) && module.is_none() => {
+                let (site, level, meaning) = (Site::Declaration, Level::Constant, Meaning::Broken);
+                return Ok(Override {
+                    bindings: vec![binding],
+                    name: short,
+                    declared: None,
+                    site,
+                    arity: 0,
+                    level,
+                    meaning,
+                });
+            }
+            found => found?,
+        };
         let invalid = |message: String, at: &ast::Name| -> Box<Diagnostic> {
             let error = Diagnostic::error(Code("invalid-configuration"), message, at.span, "");
             entry.span.into_iter().fold(error, |error, span| error.because(span, "declared here")).into()
@@ -191,10 +206,6 @@ impl<'a> Ctx<'a> {
     /// Declares the model values and the stubs, before the second pass.
     pub(super) fn declare_stubs(&mut self, plan: Plan<'a>) {
         let Plan { mut overrides, taken } = plan;
-        let is_own_value = |binding: &Binding| {
-            binding.args.is_empty()
-                && binding.to == Replacement::Value(Value::Model(binding.name.text.clone()))
-        };
         let bindings: Vec<&Binding> = overrides.iter().flat_map(|planned| planned.bindings.clone()).collect();
         let mut names = Vec::new();
         for binding in &bindings {
@@ -341,6 +352,11 @@ impl<'a> Ctx<'a> {
         };
         Expr::new(kind, Level::Constant, span)
     }
+}
+
+/// Whether the binding is `a = a`.
+fn is_own_value(binding: &Binding) -> bool {
+    binding.args.is_empty() && binding.to == Replacement::Value(Value::Model(binding.name.text.clone()))
 }
 
 fn collect_model_values<'v>(value: &'v Value, span: Span, names: &mut Vec<(&'v str, Span)>) {

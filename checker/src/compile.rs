@@ -1,0 +1,330 @@
+//! Compiles the [`Graph`] to closures. Constant subexpressions are folded, and costly ones are memoized.
+//!
+//! Invariant: code restores every register that it binds, also when it fails.
+
+mod actions;
+mod binders;
+mod operand;
+mod primitives;
+mod tlc;
+
+use std::sync::Arc;
+
+use indexmap::IndexMap;
+use lang::ids::Id as _;
+use lang::source::Span;
+use lang::typed::Comparison;
+
+pub(crate) use self::actions::Target;
+use self::operand::Form;
+pub(crate) use self::operand::Operand;
+use crate::heap::{Heap, Id};
+use crate::ir::{Graph, Infinite, Node, NodeId, Op};
+use crate::machine::{Budget, Eval, Failure, Machine, Routine};
+use crate::memo::{Memo, MemoSite, memoize};
+use crate::options::Settings;
+use crate::report::ErrorKind;
+use crate::stack::deeper;
+
+/// The steps for folding one constant; a costlier one is computed when it is first needed.
+const FOLDING_STEPS: u64 = 50_000;
+/// The steps for folding all constants.
+const ALL_FOLDING_STEPS: u64 = 4_000_000;
+/// Cheaper nodes are evaluated faster than they are looked up.
+const MIN_MEMO_COST: u32 = 6;
+const MAX_MEMO_INPUTS: usize = 16;
+/// Deeper recursion is taken for a recursion that does not end.
+const MAX_CALL_DEPTH: usize = 100_000;
+
+pub(crate) struct Compiler<'a> {
+    graph: &'a Graph,
+    settings: &'a Settings,
+    /// Folds constants; its heap becomes the initial heap of every thread.
+    machine: Machine<'a>,
+    plain: Vec<Option<Operand>>,
+    memoized: IndexMap<NodeId, Operand>,
+    /// The recursive operators that are compiled as actions, or are being compiled.
+    stepped: Vec<(usize, Target)>,
+}
+
+impl<'a> Compiler<'a> {
+    /// Compiles the recursive operators into `routines`, which has one entry for each.
+    pub(crate) fn new(graph: &'a Graph, settings: &'a Settings, heap: Heap, routines: &'a [Routine]) -> Self {
+        let budget = Budget { steps: 0, bytes: 1 << 30, stop: &|| None };
+        let mut machine = Machine::new(heap, graph.n_variables, routines, budget);
+        machine.registers = vec![Id::UNSET; graph.register_names.len()];
+        let (plain, memoized) = (vec![None; graph.nodes.len()], IndexMap::new());
+        let mut compiler = Self { graph, settings, machine, plain, memoized, stepped: Vec::new() };
+        for (routine, code) in graph.routines.iter().zip(routines) {
+            if let Some(body) = routine.body {
+                // Without its table a recursive function may take exponential time, so the table is never bypassed.
+                let body = compiler.with_memo(body, None);
+                code.value.get_or_init(|| body.into_code());
+            }
+        }
+        compiler
+    }
+
+    /// The heap with the folded constants, and the number of memo tables.
+    pub(crate) fn finish(self) -> (Heap, usize) {
+        (self.machine.heap, self.machine.memos.len())
+    }
+
+    /// Compiles a node that no memoized node covers.
+    pub(crate) fn root(&mut self, id: NodeId) -> Operand {
+        let misses_per_hit = match self.graph[id].cost {
+            0..16 => 1,
+            16..100 => 2,
+            _ => 6,
+        };
+        self.with_memo(id, Some(misses_per_hit))
+    }
+
+    /// Compiles an operand. It gets a table of its own if that can hit where the parent's misses.
+    fn operand(&mut self, parent: &Node, position: usize) -> Operand {
+        let id = parent.args[position];
+        let node = &self.graph[id];
+        let is_covered = node.inputs == parent.inputs && node.n_uses <= 1 && !parent.is_volatile;
+        if is_covered { self.plain(id) } else { self.root(id) }
+    }
+
+    fn operands(&mut self, parent: &Node) -> Vec<Operand> {
+        (0..parent.args.len()).map(|position| self.operand(parent, position)).collect()
+    }
+
+    fn array<const N: usize>(&mut self, parent: &Node) -> [Operand; N] {
+        std::array::from_fn(|position| self.operand(parent, position))
+    }
+
+    fn with_memo(&mut self, id: NodeId, misses_per_hit: Option<usize>) -> Operand {
+        let (plain, node) = (self.plain(id), &self.graph[id]);
+        let is_worthwhile = node.cost >= MIN_MEMO_COST && node.inputs.len() <= MAX_MEMO_INPUTS;
+        let is_call = matches!(node.op, Op::Call(_)) && !node.inputs.is_empty();
+        if !is_worthwhile || is_call || node.is_volatile || plain.constant().is_some() {
+            return plain;
+        }
+        let memos = &mut self.machine.memos;
+        let memoized = self.memoized.entry(id).or_insert_with(|| {
+            let site = MemoSite { index: memos.len(), inputs: node.inputs.as_slice().into(), misses_per_hit };
+            memos.push(Memo::default());
+            Operand { form: Form::Value(memoize(site, plain.into_code())), span: node.span }
+        });
+        memoized.clone()
+    }
+
+    fn plain(&mut self, id: NodeId) -> Operand {
+        if let Some(known) = &self.plain[id.index()] {
+            return known.clone();
+        }
+        let node = &self.graph[id];
+        let mut operand = Operand { form: deeper(|| self.form(node)), span: node.span };
+        if node.inputs.is_empty() && !node.is_volatile && !node.is_infinite {
+            self.machine.budget.steps = (self.machine.n_steps + FOLDING_STEPS).min(ALL_FOLDING_STEPS);
+            // An error is no error yet: the expression may never be evaluated.
+            match operand.value(&mut self.machine) {
+                Ok(value) => operand.form = Form::Const(value),
+                Err(_) => drop(self.machine.recover()),
+            }
+        }
+        self.plain[id.index()] = Some(operand.clone());
+        operand
+    }
+
+    fn form(&mut self, node: &Node) -> Form {
+        let span = node.span;
+        match &node.op {
+            Op::Const(value) => Form::Const(*value),
+            Op::Read(register) => Form::Read(*register, self.graph.register_names[*register].clone()),
+            &Op::Param(register) => Form::value(move |m| match (m.registers[register], &m.deferred) {
+                (Id::UNSET, Some(failure)) => Err(m.abort(failure.clone())),
+                (value, _) => Ok(value),
+            }),
+            Op::Fail(kind, message) => Form::failure(*kind, message.to_string(), span),
+            Op::Infinite(set) => {
+                let name = match set {
+                    Infinite::Nat => "Nat",
+                    Infinite::Int => "Int",
+                    Infinite::String => "STRING",
+                    Infinite::Sequences => "Seq(...)",
+                    Infinite::Any => "Any",
+                };
+                Form::failure(
+                    ErrorKind::Infinite,
+                    format!("`{name}` is infinite, so it cannot be enumerated"),
+                    span,
+                )
+            }
+            Op::Not => {
+                let [operand] = self.array(node);
+                Form::test(move |m| Ok(!operand.test(m)?))
+            }
+            Op::And | Op::Or => self.junction(node),
+            Op::If => self.conditional(node),
+            Op::Equal => {
+                let [a, b] = self.array(node);
+                Form::test(move |m| {
+                    let (a, b) = (a.value(m)?, b.value(m)?);
+                    m.equal(a, b).map_err(|_| m.locate(span))
+                })
+            }
+            &Op::Compare(comparison) => {
+                let ([a, b], gap) = (self.array(node), i128::from(comparison == Comparison::Less));
+                Form::test(move |m| Ok(i128::from(a.int(m)?) + gap <= i128::from(b.int(m)?)))
+            }
+            &Op::In { is_strict } => {
+                let [item, set] = self.array(node);
+                Form::test(move |m| {
+                    let (item, set) = (item.value(m)?, set.value(m)?);
+                    contains(m, set, item, is_strict).map_err(|_| m.locate(span))
+                })
+            }
+            Op::AssignFrom | Op::Action(_) => self.plain(node.args[0]).form,
+            Op::Index => {
+                let [function, key] = self.array(node);
+                Form::value(move |m| {
+                    let (function, key) = (function.value(m)?, key.value(m)?);
+                    m.heap
+                        .arena
+                        .lookup(function, key)
+                        .map(|found| found.1)
+                        .ok_or_else(|| not_in_domain(m, function, key, span))
+                })
+            }
+            Op::Except => {
+                let [function, key, value] = self.array(node);
+                Form::value(move |m| {
+                    let (function, key) = (function.value(m)?, key.value(m)?);
+                    let Some((position, old)) = m.heap.arena.lookup(function, key) else {
+                        // Outside its domain a function is left as it is.
+                        return m
+                            .heap
+                            .domain(function)
+                            .map(|_| function)
+                            .ok_or_else(|| not_in_domain(m, function, key, span));
+                    };
+                    let new = value.value(m)?;
+                    Ok(if new == old { function } else { m.heap.replace(function, position, new) })
+                })
+            }
+            &Op::Bind(binder, register) => self.binder(node, binder, register),
+            &Op::Primitive(primitive) => self.primitive(node, primitive),
+            &Op::Call(routine) => {
+                let call = self.call_site(node, routine);
+                Form::value(move |m| {
+                    let code = m.routines[routine].value.get();
+                    call.run(m, code)
+                })
+            }
+            Op::Primed => {
+                let (operand, n) = (self.root(node.args[0]), self.graph.n_variables);
+                Form::value(move |m| {
+                    let current = m.registers[..n].to_vec();
+                    m.registers.copy_within(n..2 * n, 0);
+                    let value = operand.value(m);
+                    m.registers[..n].copy_from_slice(&current);
+                    value
+                })
+            }
+            Op::Enabled => self.enabled(node.args[0]),
+        }
+    }
+
+    fn junction(&mut self, node: &Node) -> Form {
+        let decisive = node.op == Op::Or;
+        let mut operands = self.operands(node);
+        operands.retain(|operand| operand.constant() != Some(Id::bool(!decisive)));
+        match &operands[..] {
+            [Operand { form: Form::Test(code), .. }] => Form::Test(Arc::clone(code)),
+            _ => Form::test(move |m| {
+                for operand in &operands {
+                    if operand.test(m)? == decisive {
+                        return Ok(decisive);
+                    }
+                }
+                Ok(!decisive)
+            }),
+        }
+    }
+
+    fn conditional(&mut self, node: &Node) -> Form {
+        let condition = self.operand(node, 0);
+        match condition.constant() {
+            Some(Id::TRUE) => self.operand(node, 1).form,
+            Some(Id::FALSE) => self.operand(node, 2).form,
+            _ => {
+                let (then, otherwise) = (self.operand(node, 1), self.operand(node, 2));
+                Form::value(move |m| if condition.test(m)? { then.value(m) } else { otherwise.value(m) })
+            }
+        }
+    }
+
+    fn call_site(&mut self, node: &Node, routine: usize) -> CallSite {
+        let params = self.graph.routines[routine].params.iter().copied();
+        CallSite { args: params.zip(node.args.iter().map(|arg| self.root(*arg))).collect(), span: node.span }
+    }
+}
+
+/// A call of a recursive operator. Arguments are passed by value; an error in one is raised only if it is read.
+struct CallSite {
+    args: Vec<(usize, Operand)>,
+    span: Span,
+}
+
+impl CallSite {
+    fn run<T>(&self, m: &mut Machine<'_>, code: Option<&crate::machine::Code<T>>) -> Eval<T> {
+        m.tick()?;
+        let Some(code) = code.filter(|_| m.depth < MAX_CALL_DEPTH) else {
+            m.fail(format!("the recursion does not end within {MAX_CALL_DEPTH} calls"));
+            return Err(m.locate(self.span));
+        };
+        let mark = m.heap.stack.len();
+        for (position, (_, arg)) in self.args.iter().enumerate() {
+            let value = match arg.value(m).map_err(|_| m.take_failure()) {
+                Ok(value) => value,
+                Err(failure @ Failure::Limit(_)) => return Err(m.abort(failure)),
+                Err(failure @ Failure::Error { .. }) => {
+                    m.deferred = Some(failure);
+                    m.heap.stack.truncate(mark + position);
+                    Id::UNSET
+                }
+            };
+            m.heap.stack.push(value);
+        }
+        let swap = |m: &mut Machine<'_>| {
+            for ((register, _), saved) in self.args.iter().zip(&mut m.heap.stack[mark..]) {
+                std::mem::swap(&mut m.registers[*register], saved);
+            }
+        };
+        swap(m);
+        m.depth += 1;
+        let result = deeper(|| code(m));
+        m.depth -= 1;
+        swap(m);
+        m.heap.stack.truncate(mark);
+        result
+    }
+}
+
+#[inline]
+fn contains(m: &mut Machine<'_>, set: Id, item: Id, is_strict: bool) -> Eval<bool> {
+    let Some(items) = m.heap.arena.set(set) else { return Err(m.expected("a set", set)) };
+    if m.heap.arena.position(items, item).is_some() {
+        return Ok(true);
+    }
+    match items.last() {
+        Some(&last) if is_strict && !items.iter().any(|known| m.are_comparable(*known, item)) => {
+            Err(m.incomparable(item, last))
+        }
+        _ => Ok(false),
+    }
+}
+
+#[cold]
+fn not_in_domain(m: &mut Machine<'_>, function: Id, key: Id, span: Span) -> crate::machine::Abort {
+    if m.heap.domain(function).is_some() {
+        m.fail(format!("{} is not in the domain of {}", m.show(key), m.show(function)));
+    } else {
+        m.expected("a function, a record or a sequence", function);
+    }
+    m.locate(span)
+}

@@ -1,0 +1,409 @@
+//! Compiles actions and initial predicates to continuations that assign the variables of one state.
+//!
+//! The rules are TLC's. Conjuncts run from left to right; disjunctions and `\E` branch; `x' = e` and `x' \in S` assign
+//! `x'` if it has no value yet, and test it otherwise. Every other formula is a guard.
+
+use std::ops::Range;
+use std::sync::Arc;
+
+use lang::source::Span;
+
+use super::binders::Domain;
+use super::{Compiler, Form, Operand};
+use crate::heap::Id;
+use crate::ir::{Binder, Infinite, Node, NodeId, Op};
+use crate::machine::{Code, Eval, Machine, Reg, Witness};
+use crate::stack::deeper;
+
+/// The variables that a formula assigns.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Target {
+    Initial,
+    Next,
+}
+
+/// The rest of an action; it returns true to stop the enumeration.
+type Rest = Code<bool>;
+
+/// A conjunct that does not branch.
+enum Simple {
+    Guard(Operand),
+    Assign(Reg, Operand, Span),
+    /// `UNCHANGED x`: the primed register and the unprimed one.
+    Keep(Reg, Reg),
+}
+
+impl Compiler<'_> {
+    /// Code that appends each state that the formula allows to [`Machine::produced`].
+    pub(crate) fn generator(&mut self, id: NodeId, target: Target) -> Code<bool> {
+        let produce = self.produce(target);
+        self.step(
+            id,
+            target,
+            Arc::new(move |m| {
+                if let Some((in_scope, of_states)) = &mut m.witnesses {
+                    of_states.push(in_scope.clone());
+                }
+                produce(m)
+            }),
+        )
+    }
+
+    pub(super) fn enabled(&mut self, action: NodeId) -> Form {
+        let (code, next) =
+            (self.step(action, Target::Next, Arc::new(|_| Ok(true))), self.registers(Target::Next));
+        Form::test(move |m| {
+            let saved = m.registers[next.clone()].to_vec();
+            m.registers[next.clone()].fill(Id::UNSET);
+            let is_enabled = code(m);
+            m.registers[next.clone()].copy_from_slice(&saved);
+            is_enabled
+        })
+    }
+
+    fn registers(&self, target: Target) -> Range<Reg> {
+        let n = self.graph.n_variables;
+        if target == Target::Initial { 0..n } else { n..2 * n }
+    }
+
+    fn produce(&self, target: Target) -> Rest {
+        let registers = self.registers(target);
+        Arc::new(move |m| {
+            m.produced.extend_from_slice(&m.registers[registers.clone()]);
+            m.produced.push(Id(m.action));
+            Ok(false)
+        })
+    }
+
+    /// The variable that a node is, if it is one of those to be assigned.
+    fn assignee(&self, id: NodeId, target: Target) -> Option<Reg> {
+        let Op::Read(register) = self.graph[id].op else { return None };
+        self.registers(target).contains(&register).then_some(register)
+    }
+
+    fn mentions(&self, id: NodeId, target: Target) -> bool {
+        self.graph[id].inputs.iter().any(|input| self.registers(target).contains(input))
+    }
+
+    fn step(&mut self, id: NodeId, target: Target, rest: Rest) -> Rest {
+        let mut conjuncts = Vec::new();
+        self.flatten(id, target, &mut conjuncts);
+        let (mut rest, mut simple) = (rest, Vec::new());
+        for conjunct in conjuncts.into_iter().rev() {
+            if let Some(one) = self.simple(conjunct, target) {
+                simple.push(one);
+                if simple.len() == u64::BITS as usize {
+                    rest = sequence(&mut simple, rest);
+                }
+            } else {
+                let after = sequence(&mut simple, rest);
+                rest = deeper(|| self.branching(&self.graph[conjunct], target, after));
+            }
+        }
+        sequence(&mut simple, rest)
+    }
+
+    fn flatten(&self, id: NodeId, target: Target, conjuncts: &mut Vec<NodeId>) {
+        if self.graph[id].op == Op::And && self.mentions(id, target) {
+            self.graph[id].args.iter().for_each(|arg| self.flatten(*arg, target, conjuncts));
+        } else {
+            conjuncts.push(id);
+        }
+    }
+
+    #[expect(clippy::wildcard_enum_match_arm, reason = "every other formula is a guard")]
+    fn simple(&mut self, id: NodeId, target: Target) -> Option<Simple> {
+        let node = &self.graph[id];
+        let may_branch = match node.op {
+            Op::Equal => {
+                let [left, right] = [node.args[0], node.args[1]];
+                let swapped =
+                    || self.assignee(right, target).filter(|_| !self.mentions(left, target)).zip(Some(left));
+                if let Some((register, value)) = self.assignee(left, target).zip(Some(right)).or_else(swapped)
+                {
+                    let unprimed = register.wrapping_sub(self.graph.n_variables);
+                    let is_kept = self.graph[value].op == Op::Read(unprimed);
+                    return Some(if is_kept {
+                        Simple::Keep(register, unprimed)
+                    } else {
+                        Simple::Assign(register, self.root(value), node.span)
+                    });
+                }
+                false
+            }
+            Op::AssignFrom => self.assignee(node.args[1], target).is_some(),
+            Op::Or | Op::If | Op::Action(_) | Op::Call(_) => true,
+            Op::Bind(binder, _) => matches!(binder, Binder::Exists | Binder::Forall | Binder::Let),
+            _ => false,
+        };
+        (!may_branch || !self.mentions(id, target)).then(|| Simple::Guard(self.root(id)))
+    }
+
+    #[expect(clippy::wildcard_enum_match_arm, reason = "`simple` takes all other formulas")]
+    fn branching(&mut self, node: &Node, target: Target, rest: Rest) -> Rest {
+        match node.op {
+            Op::If => {
+                let condition = self.root(node.args[0]);
+                let [then, otherwise] =
+                    [1, 2].map(|arm| self.step(node.args[arm], target, Arc::clone(&rest)));
+                Arc::new(move |m| if condition.test(m)? { then(m) } else { otherwise(m) })
+            }
+            Op::AssignFrom => {
+                let register = self.assignee(node.args[1], target).expect("`simple` takes the others");
+                let (test, domain) = (self.root(node.args[0]), self.step_domain(node.args[2]));
+                Arc::new(move |m| match m.registers[register] {
+                    Id::UNSET => domain.any(m, register, |m, _| rest(m)),
+                    _ => Ok(test.test(m)? && rest(m)?),
+                })
+            }
+            Op::Bind(Binder::Exists, register) => {
+                let (domain, body) = (self.step_domain(node.args[0]), self.step(node.args[1], target, rest));
+                let name = self.graph.register_names[register].clone();
+                Arc::new(move |m| {
+                    if m.witnesses.is_none() {
+                        return domain.any(m, register, |m, _| body(m));
+                    }
+                    domain.any(m, register, |m, value| {
+                        with_witnesses(m, [Witness { name: name.clone(), value, action: None }], &body)
+                    })
+                })
+            }
+            Op::Bind(Binder::Let, register) => {
+                let (value, body) =
+                    (self.root(node.args[0]), self.step(node.args[1], target, self.produce(target)));
+                let states = Staged { registers: self.registers(target), rest };
+                Arc::new(move |m| {
+                    let (mark, value) = (m.produced.len(), value.value(m)?);
+                    let saved = std::mem::replace(&mut m.registers[register], value);
+                    let result = body(m);
+                    m.registers[register] = saved;
+                    states.resume(m, mark, result)
+                })
+            }
+            Op::Bind(Binder::Forall, register) => self.for_all(node, register, target, rest),
+            Op::Action(action) => self.named(node, action, target, rest),
+            Op::Call(routine) => {
+                let slot = target as usize;
+                if let (false, Some(body)) =
+                    (self.stepped.contains(&(routine, target)), self.graph.routines[routine].body)
+                {
+                    self.stepped.push((routine, target));
+                    let code = self.step(body, target, self.produce(target));
+                    self.machine.routines[routine].steps[slot].get_or_init(|| code);
+                }
+                let (call, states) =
+                    (self.call_site(node, routine), Staged { registers: self.registers(target), rest });
+                Arc::new(move |m| {
+                    let (mark, code) = (m.produced.len(), m.routines[routine].steps[slot].get());
+                    let result = call.run(m, code);
+                    states.resume(m, mark, result)
+                })
+            }
+            _ => self.disjunction(node, target, &rest),
+        }
+    }
+
+    /// The domain of a choice. With [`crate::Settings::integers`], `Nat` and `Int` are read as that range.
+    fn step_domain(&mut self, id: NodeId) -> Domain {
+        let Node { op, span, .. } = &self.graph[id];
+        let (Some(range), Op::Infinite(set @ (Infinite::Nat | Infinite::Int))) =
+            (&self.settings.integers, op)
+        else {
+            return self.domain(id);
+        };
+        let (span, low) =
+            (*span, if *set == Infinite::Nat { (*range.start()).max(0) } else { *range.start() });
+        let (low, high) = (self.machine.heap.int(low), self.machine.heap.int(*range.end()));
+        let low = Form::value(move |m| {
+            if !m.effects.bounded.contains(&span) {
+                m.effects.bounded.push(span);
+            }
+            Ok(low)
+        });
+        Domain::Interval(Box::new([low, Form::Const(high)].map(|form| Operand { form, span })))
+    }
+
+    /// A disjunction. Where disjuncts begin with `e = constant` for the same `e`, as those of PlusCal do, `e` is
+    /// evaluated once and selects among them.
+    fn disjunction(&mut self, node: &Node, target: Target, rest: &Rest) -> Rest {
+        let mut branches: Vec<Rest> = Vec::new();
+        let is_same_test = |a: &NodeId, b: &NodeId| {
+            self.leading_test(*a)
+                .zip(self.leading_test(*b))
+                .is_some_and(|(a, b)| self.graph.is_same(a.0, b.0))
+        };
+        let runs: Vec<&[NodeId]> = node.args.chunk_by(is_same_test).collect();
+        for run in runs {
+            let codes: Vec<Rest> = run.iter().map(|arg| self.step(*arg, target, Arc::clone(rest))).collect();
+            let tests: Vec<(NodeId, Id)> = run.iter().filter_map(|arg| self.leading_test(*arg)).collect();
+            if tests.len() < 2 || self.mentions(tests[0].0, target) {
+                branches.extend(codes);
+                continue;
+            }
+            let selector = self.root(tests[0].0);
+            let cases: Vec<(Id, Rest)> = tests.iter().map(|test| test.1).zip(codes).collect();
+            branches.push(Arc::new(move |m| {
+                let value = selector.value(m)?;
+                // A value of another kind goes to the guard itself, which may report it.
+                for (_, code) in cases.iter().filter(|(key, _)| *key == value || (key.0 ^ value.0) >> 28 != 0)
+                {
+                    if code(m)? {
+                        return Ok(true);
+                    }
+                }
+                Ok(false)
+            }));
+        }
+        if let [only] = &branches[..] {
+            return Arc::clone(only);
+        }
+        Arc::new(move |m| {
+            for branch in &branches {
+                if branch(m)? {
+                    return Ok(true);
+                }
+            }
+            Ok(false)
+        })
+    }
+
+    /// The expression and the atom of a first conjunct `e = atom`.
+    #[expect(clippy::wildcard_enum_match_arm, reason = "other formulas begin with no such test")]
+    fn leading_test(&self, id: NodeId) -> Option<(NodeId, Id)> {
+        let Node { op, args, is_volatile, .. } = &self.graph[id];
+        match op {
+            Op::And | Op::Action(_) => self.leading_test(*args.first()?),
+            Op::Equal if !is_volatile => match self.graph[args[1]].op {
+                Op::Const(atom) if !atom.is_in_arena() => Some((args[0], atom)),
+                _ => None,
+            },
+            _ => None,
+        }
+    }
+
+    /// `\A x \in S : A` is the conjunction of its instances: each runs on the partial states of the one before.
+    fn for_all(&mut self, node: &Node, register: Reg, target: Target, rest: Rest) -> Rest {
+        let (domain, registers) = (self.domain(node.args[0]), self.registers(target));
+        let instance = Staged {
+            registers: registers.clone(),
+            rest: self.step(node.args[1], target, self.produce(target)),
+        };
+        let (start, states) = (self.produce(target), Staged { registers, rest });
+        Arc::new(move |m| {
+            let mark = m.produced.len();
+            start(m)?;
+            let result = domain.any(m, register, |m, _| instance.resume(m, mark, Ok(false)));
+            states.resume(m, mark, result)
+        })
+    }
+
+    fn named(&mut self, node: &Node, action: u32, target: Target, rest: Rest) -> Rest {
+        let body = self.step(node.args[0], target, rest);
+        let args: Vec<Operand> = node.args[1..].iter().map(|arg| self.plain(*arg)).collect();
+        Arc::new(move |m| {
+            let outer = std::mem::replace(&mut m.action, action);
+            let result =
+                if m.witnesses.is_some() { with_arguments(m, action, &args, &body) } else { body(m) };
+            m.action = outer;
+            result
+        })
+    }
+}
+
+/// Continues from partial states that were collected in [`Machine::produced`].
+struct Staged {
+    registers: Range<Reg>,
+    rest: Rest,
+}
+
+impl Staged {
+    /// Takes the partial states after `mark`, whose production ended with `result`, and runs the rest on each.
+    fn resume(&self, m: &mut Machine<'_>, mark: usize, mut result: Eval<bool>) -> Eval<bool> {
+        let states = m.produced.split_off(mark);
+        let saved = m.registers[self.registers.clone()].to_vec();
+        for state in states.chunks_exact(saved.len() + 1) {
+            if !matches!(result, Ok(false)) {
+                break;
+            }
+            m.registers[self.registers.clone()].copy_from_slice(&state[..saved.len()]);
+            result = m.tick().and_then(|()| (self.rest)(m));
+        }
+        m.registers[self.registers.clone()].copy_from_slice(&saved);
+        result
+    }
+}
+
+/// Runs the conjuncts, which are given last to first and are at most 64, and then the rest.
+fn sequence(reversed: &mut Vec<Simple>, rest: Rest) -> Rest {
+    if reversed.is_empty() {
+        return rest;
+    }
+    let conjuncts: Box<[Simple]> = reversed.drain(..).rev().collect();
+    Arc::new(move |m| {
+        let mut assigned = 0_u64;
+        let result = match run(m, &conjuncts, &mut assigned) {
+            Ok(true) => rest(m),
+            other => other,
+        };
+        while assigned != 0 {
+            if let Simple::Assign(register, ..) | Simple::Keep(register, _) =
+                conjuncts[assigned.trailing_zeros() as usize]
+            {
+                m.registers[register] = Id::UNSET;
+            }
+            assigned &= assigned - 1;
+        }
+        result
+    })
+}
+
+/// Whether all conjuncts hold. Sets a bit of `assigned` for each one that assigned its variable.
+#[inline]
+fn run(m: &mut Machine<'_>, conjuncts: &[Simple], assigned: &mut u64) -> Eval<bool> {
+    for (position, conjunct) in conjuncts.iter().enumerate() {
+        let (register, value) = match conjunct {
+            Simple::Guard(guard) if guard.test(m)? => continue,
+            Simple::Guard(_) => return Ok(false),
+            Simple::Keep(register, unprimed) => (*register, m.registers[*unprimed]),
+            Simple::Assign(register, value, _) => (*register, value.value(m)?),
+        };
+        let old = m.registers[register];
+        if old == Id::UNSET {
+            m.registers[register] = value;
+            *assigned |= 1 << position;
+        } else if old != value {
+            return match conjunct {
+                Simple::Assign(.., span) => m.equal(old, value).map_err(|_| m.locate(*span)),
+                Simple::Guard(_) | Simple::Keep(..) => Ok(false),
+            };
+        }
+    }
+    Ok(true)
+}
+
+#[cold]
+fn with_arguments(m: &mut Machine<'_>, action: u32, args: &[Operand], body: &Rest) -> Eval<bool> {
+    let mark = m.heap.stack.len();
+    let witness = |arg: &Operand| Witness {
+        name: "".into(),
+        value: arg.value(m).unwrap_or(Id::UNSET),
+        action: Some(action),
+    };
+    let witnesses: Vec<Witness> = args.iter().map(witness).collect();
+    m.heap.stack.truncate(mark);
+    with_witnesses(m, witnesses, body)
+}
+
+#[cold]
+fn with_witnesses(
+    m: &mut Machine<'_>,
+    witnesses: impl IntoIterator<Item = Witness>,
+    body: &Rest,
+) -> Eval<bool> {
+    let Some((in_scope, _)) = &mut m.witnesses else { return body(m) };
+    let outer = in_scope.len();
+    in_scope.extend(witnesses);
+    let result = body(m);
+    m.witnesses.iter_mut().for_each(|(in_scope, _)| in_scope.truncate(outer));
+    result
+}

@@ -1,0 +1,157 @@
+//! Quantifiers, comprehensions, function constructors and `CHOOSE`.
+
+use std::ops::Range;
+
+use super::{Compiler, Form, Operand};
+use crate::heap::{Class, Id, Kind};
+use crate::ir::{Binder, Node, NodeId, Op, Primitive};
+use crate::machine::{Eval, Machine, Reg};
+use crate::options::Choice;
+
+/// The values that a bound variable ranges over.
+#[derive(Clone)]
+pub(super) enum Domain {
+    Set(Operand),
+    /// `a..b`, which is not built.
+    Interval(Box<[Operand; 2]>),
+    /// The values of a function.
+    Values(Operand),
+}
+
+impl Domain {
+    /// Binds the register to each value in TLC's order until `visit` returns true; returns whether it did.
+    #[inline]
+    pub(super) fn any(
+        &self,
+        m: &mut Machine<'_>,
+        register: Reg,
+        mut visit: impl FnMut(&mut Machine<'_>, Id) -> Eval<bool>,
+    ) -> Eval<bool> {
+        let (mut next, last) = match self {
+            Self::Interval(ends) => (ends[0].int(m)?, ends[1].int(m)?),
+            Self::Set(set) => {
+                let id = set.value(m)?;
+                bounds(m.elements(id).map_err(|_| m.locate(set.span))?)
+            }
+            Self::Values(function) => {
+                let id = function.value(m)?;
+                bounds(m.heap.arena.item_positions(id))
+            }
+        };
+        let is_interval = matches!(self, Self::Interval(_));
+        let saved = m.registers[register];
+        let mut result = Ok(false);
+        while next <= last && matches!(result, Ok(false)) {
+            let item = if is_interval { m.heap.int(next) } else { m.heap.arena.word(next as usize) };
+            m.registers[register] = item;
+            result = m.tick().and_then(|()| visit(m, item));
+            let Some(following) = next.checked_add(1) else { break };
+            next = following;
+        }
+        m.registers[register] = saved;
+        result
+    }
+}
+
+fn bounds(positions: Range<usize>) -> (i64, i64) {
+    (positions.start as i64, positions.end as i64 - 1)
+}
+
+impl Compiler<'_> {
+    pub(super) fn domain(&mut self, id: NodeId) -> Domain {
+        let node = &self.graph[id];
+        if node.op == Op::Primitive(Primitive::Range) {
+            return Domain::Interval(Box::new([self.root(node.args[0]), self.root(node.args[1])]));
+        }
+        Domain::Set(self.root(id))
+    }
+
+    pub(super) fn binder(&mut self, node: &Node, binder: Binder, register: Reg) -> Form {
+        let (body, span) = (self.root(node.args[1]), node.span);
+        match binder {
+            Binder::Let => {
+                let value = self.operand(node, 0);
+                Form::value(move |m| {
+                    let value = value.value(m)?;
+                    let saved = std::mem::replace(&mut m.registers[register], value);
+                    let result = body.value(m);
+                    m.registers[register] = saved;
+                    result
+                })
+            }
+            Binder::Forall | Binder::Exists | Binder::ForallValues => {
+                let decisive = binder == Binder::Exists;
+                let domain = if binder == Binder::ForallValues {
+                    Domain::Values(self.operand(node, 0))
+                } else {
+                    self.domain(node.args[0])
+                };
+                Form::test(move |m| {
+                    Ok(domain.any(m, register, |m, _| Ok(body.test(m)? == decisive))? == decisive)
+                })
+            }
+            Binder::Choose => {
+                let (domain, choice) = (self.domain(node.args[0]), self.settings.choice);
+                Form::value(move |m| choose(m, &domain, register, &body, choice).map_err(|_| m.locate(span)))
+            }
+            Binder::Filter => {
+                let domain = self.domain(node.args[0]);
+                Form::value(move |m| {
+                    let mark = m.heap.stack.len();
+                    domain.any(m, register, |m, item| {
+                        if body.test(m)? {
+                            m.heap.stack.push(item);
+                        }
+                        Ok(false)
+                    })?;
+                    Ok(m.heap.finish(Kind::Set, mark))
+                })
+            }
+            Binder::Map => {
+                let domain = self.domain(node.args[0]);
+                Form::value(move |m| {
+                    let mark = m.heap.stack.len();
+                    push_each(m, &domain, register, &body)?;
+                    Ok(m.heap.finish_set(mark))
+                })
+            }
+            Binder::Function => {
+                let set = self.root(node.args[0]);
+                Form::value(move |m| {
+                    let keys = set.value(m)?;
+                    let (kind, mark) = m.heap.begin_function(keys);
+                    push_each(
+                        m,
+                        &Domain::Set(Operand { form: Form::Const(keys), span: set.span }),
+                        register,
+                        &body,
+                    )?;
+                    Ok(m.heap.finish(kind, mark))
+                })
+            }
+        }
+    }
+}
+
+fn push_each(m: &mut Machine<'_>, domain: &Domain, register: Reg, body: &Operand) -> Eval<bool> {
+    domain.any(m, register, |m, _| {
+        let value = body.value(m)?;
+        m.heap.stack.push(value);
+        Ok(false)
+    })
+}
+
+fn choose(m: &mut Machine<'_>, domain: &Domain, register: Reg, body: &Operand, choice: Choice) -> Eval<Id> {
+    let mut chosen = None;
+    domain.any(m, register, |m, item| {
+        if !body.test(m)? {
+            return Ok(false);
+        }
+        if chosen.replace(item).is_some() {
+            return Err(m.fail("`CHOOSE` has several candidates".to_owned()));
+        }
+        let is_scalar = matches!(m.heap.arena.class(item), Class::Int | Class::ModelValue | Class::Bool);
+        Ok(choice == Choice::First || (choice == Choice::FirstScalar && is_scalar))
+    })?;
+    chosen.ok_or_else(|| m.fail("no element of the set satisfies the condition of `CHOOSE`".to_owned()))
+}

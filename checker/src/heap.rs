@@ -1,0 +1,428 @@
+//! Hash-consed values: each value is one 32-bit [`Id`], and equal values have equal ids.
+//!
+//! Booleans, small integers, model values and the module's strings are encoded in the id. Everything else lives in an
+//! arena. Each search thread has a heap of its own; fingerprints depend on the value alone, so they agree across heaps.
+//!
+//! Invariant: sets and domains are sorted in TLC's order without duplicates, and a function on `1..n` is a sequence.
+
+mod convert;
+mod functions;
+mod sets;
+mod symmetry;
+
+use std::cmp::Ordering;
+use std::sync::Arc;
+
+use indexmap::IndexSet;
+
+pub(crate) use self::convert::Parcel;
+pub(crate) use self::symmetry::Symmetry;
+
+/// A value in some [`Heap`].
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(crate) struct Id(pub(crate) u32);
+
+const MODEL_VALUES: u32 = 1;
+const STRINGS: u32 = 0x1000_0000;
+const BOOLEANS: u32 = 0x2000_0000;
+const INTEGERS: u32 = 0x4000_0000;
+const ZERO: i64 = 0x6000_0000;
+const ARENA: u32 = 0x8000_0000;
+
+/// Words before the items of an arena entry: kind and length, the fingerprint (two), the symmetry cache.
+const HEADER: usize = 4;
+/// The arena must stay below this many words, so that offsets fit into ids and lengths into headers.
+pub(crate) const MAX_WORDS: usize = 1 << 29;
+
+impl Id {
+    /// No value: a variable that is not assigned yet.
+    pub(crate) const UNSET: Self = Self(0);
+    pub(crate) const FALSE: Self = Self(BOOLEANS);
+    pub(crate) const TRUE: Self = Self(BOOLEANS + 1);
+    /// Every heap interns this first.
+    pub(crate) const EMPTY_SET: Self = Self(ARENA);
+
+    #[inline]
+    pub(crate) fn bool(truth: bool) -> Self {
+        Self(BOOLEANS + u32::from(truth))
+    }
+
+    /// A position or a length.
+    #[inline]
+    pub(crate) fn count(n: usize) -> Self {
+        Self(ZERO as u32 + n as u32)
+    }
+
+    pub(crate) fn model_value(index: usize) -> Self {
+        Self(MODEL_VALUES + index as u32)
+    }
+
+    #[inline]
+    pub(crate) fn as_model_value(self) -> Option<usize> {
+        (MODEL_VALUES..STRINGS).contains(&self.0).then(|| (self.0 - MODEL_VALUES) as usize)
+    }
+
+    #[inline]
+    pub(crate) fn as_small_int(self) -> Option<i64> {
+        (self.0 >> 30 == 1).then(|| i64::from(self.0) - ZERO)
+    }
+
+    #[inline]
+    pub(crate) fn is_in_arena(self) -> bool {
+        self.0 >= ARENA
+    }
+
+    #[inline]
+    fn offset(self) -> usize {
+        (self.0 - ARENA) as usize
+    }
+}
+
+/// The representation of an arena entry.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Kind {
+    /// The elements.
+    Set,
+    /// The values.
+    Sequence,
+    /// The domain, then the values.
+    Function,
+    /// The two halves of an `i64`.
+    BigInt,
+    /// The characters of a string that was computed.
+    Text,
+    /// The characters of a [`crate::Value::Symbolic`].
+    Symbolic,
+}
+
+impl Kind {
+    #[inline]
+    fn of_header(header: Id) -> Self {
+        match header.0 & 7 {
+            0 => Self::Set,
+            1 => Self::Sequence,
+            2 => Self::Function,
+            3 => Self::BigInt,
+            4 => Self::Text,
+            _ => Self::Symbolic,
+        }
+    }
+
+    /// Whether the words of the entry are ids.
+    fn has_children(self) -> bool {
+        matches!(self, Self::Set | Self::Sequence | Self::Function)
+    }
+}
+
+/// The kinds of value that TLC distinguishes, in the order in which they are sorted.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Class {
+    ModelValue,
+    String,
+    Bool,
+    Int,
+    Function,
+    Set,
+    Symbolic,
+}
+
+/// The names of the model values and the strings of a module, in TLC's order.
+#[derive(Debug, Default)]
+pub(crate) struct Symbols {
+    pub(crate) model_values: IndexSet<String>,
+    pub(crate) strings: IndexSet<String>,
+}
+
+/// The entries of a heap, for reading.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Arena {
+    words: Vec<Id>,
+}
+
+/// An arena with its interning table.
+#[derive(Clone, Debug)]
+pub(crate) struct Heap {
+    pub(crate) arena: Arena,
+    /// Open addressing; an entry is a hash in the upper half and an id in the lower.
+    table: Vec<u64>,
+    n_entries: usize,
+    /// The items of the values under construction, innermost last.
+    pub(crate) stack: Vec<Id>,
+    /// Fingerprints of values under each permutation; see [`Symmetry`].
+    permuted: Vec<u64>,
+    pub(crate) symbols: Arc<Symbols>,
+}
+
+/// The finalizer of `SplitMix64`: a bijection with full avalanche.
+#[inline]
+pub(crate) fn mix(mut x: u64) -> u64 {
+    x = (x ^ (x >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
+    x = (x ^ (x >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
+    x ^ (x >> 31)
+}
+
+pub(crate) const GOLDEN: u64 = 0x9e37_79b9_7f4a_7c15;
+
+/// Hashes an ordered pair of fingerprints.
+#[inline]
+pub(crate) fn mix_pair(first: u64, second: u64) -> u64 {
+    mix(first.wrapping_mul(GOLDEN).wrapping_add(second))
+}
+
+/// One step of a fast hash for table positions; its upper half is the good one.
+#[inline]
+pub(crate) fn hash_step(hash: u64, word: Id) -> u64 {
+    (hash.rotate_left(23) ^ u64::from(word.0)).wrapping_mul(GOLDEN)
+}
+
+impl Arena {
+    /// The kind and the words of an arena entry.
+    #[inline]
+    pub(crate) fn entry(&self, id: Id) -> Option<(Kind, &[Id])> {
+        let offset = id.0.checked_sub(ARENA)? as usize;
+        let header = self.words[offset];
+        Some((Kind::of_header(header), &self.words[offset + HEADER..][..(header.0 >> 3) as usize]))
+    }
+
+    #[inline]
+    fn words_of(&self, id: Id, kind: Kind) -> Option<&[Id]> {
+        let offset = id.0.checked_sub(ARENA)? as usize;
+        let header = self.words[offset].0;
+        (header & 7 == kind as u32).then(|| &self.words[offset + HEADER..][..(header >> 3) as usize])
+    }
+
+    #[inline]
+    pub(crate) fn set(&self, id: Id) -> Option<&[Id]> {
+        self.words_of(id, Kind::Set)
+    }
+
+    #[inline]
+    pub(crate) fn sequence(&self, id: Id) -> Option<&[Id]> {
+        self.words_of(id, Kind::Sequence)
+    }
+
+    /// The positions of the elements of a set, or the values of a function, for [`Arena::word`].
+    #[inline]
+    pub(crate) fn item_positions(&self, id: Id) -> std::ops::Range<usize> {
+        let Some((kind, words)) = self.entry(id) else { return 0..0 };
+        let start = id.offset() + HEADER;
+        start + usize::from(kind == Kind::Function)..start + words.len()
+    }
+
+    #[inline]
+    pub(crate) fn word(&self, position: usize) -> Id {
+        self.words[position]
+    }
+
+    #[inline]
+    pub(crate) fn int(&self, id: Id) -> Option<i64> {
+        id.as_small_int().or_else(|| {
+            let halves = self.words_of(id, Kind::BigInt)?;
+            Some((u64::from(halves[0].0) << 32 | u64::from(halves[1].0)).cast_signed())
+        })
+    }
+
+    #[inline]
+    pub(crate) fn class(&self, id: Id) -> Class {
+        match id.0 >> 28 {
+            0 => Class::ModelValue,
+            1 => Class::String,
+            2 | 3 => Class::Bool,
+            4..8 => Class::Int,
+            _ => match Kind::of_header(self.words[id.offset()]) {
+                Kind::Set => Class::Set,
+                Kind::Sequence | Kind::Function => Class::Function,
+                Kind::BigInt => Class::Int,
+                Kind::Text => Class::String,
+                Kind::Symbolic => Class::Symbolic,
+            },
+        }
+    }
+
+    /// A 64-bit hash of the value that does not depend on the heap.
+    #[inline]
+    pub(crate) fn fingerprint(&self, id: Id) -> u64 {
+        if id.is_in_arena() {
+            let words = &self.words[id.offset()..][..3];
+            u64::from(words[1].0) << 32 | u64::from(words[2].0)
+        } else {
+            mix(u64::from(id.0).wrapping_add(GOLDEN))
+        }
+    }
+
+    /// Combines the fingerprints of the children of an entry. Sets and functions sum over their items, so that the
+    /// fingerprint of a permuted value can be computed without sorting it.
+    fn combine(&self, kind: Kind, words: &[Id], of: impl Fn(Id) -> u64) -> u64 {
+        let sum = match kind {
+            Kind::Set => words.iter().fold(0, |sum: u64, item| sum.wrapping_add(of(*item))),
+            Kind::Sequence => words.iter().fold(0, |hash, item| mix_pair(hash, of(*item))),
+            Kind::Function => {
+                let pairs = self.set(words[0]).unwrap_or_default().iter().zip(&words[1..]);
+                pairs.fold(0, |sum: u64, (key, value)| sum.wrapping_add(mix_pair(of(*key), of(*value))))
+            }
+            Kind::BigInt | Kind::Text | Kind::Symbolic => {
+                words.iter().fold(1, |hash, word| mix_pair(hash, u64::from(word.0)))
+            }
+        };
+        mix_pair(mix(kind as u64 + 1), sum)
+    }
+
+    /// TLC's order: sets and functions by size first, then domains, then items.
+    #[inline]
+    pub(crate) fn compare(&self, a: Id, b: Id) -> Ordering {
+        if a == b || !(a.is_in_arena() || b.is_in_arena()) { a.cmp(&b) } else { self.compare_entries(a, b) }
+    }
+
+    fn compare_entries(&self, mut a: Id, mut b: Id) -> Ordering {
+        // Equal children have equal ids, so only the first differing pair is visited.
+        while a.is_in_arena() || b.is_in_arena() {
+            let (left, right) = match (self.entry(a), self.entry(b)) {
+                (Some((kind, left)), Some((other, right))) if kind == other && kind.has_children() => {
+                    (left, right)
+                }
+                _ => return self.compare_mixed(a, b),
+            };
+            match left.iter().zip(right).find(|(x, y)| x != y) {
+                Some((x, y)) if left.len() == right.len() => (a, b) = (*x, *y),
+                _ => return left.len().cmp(&right.len()),
+            }
+        }
+        a.cmp(&b)
+    }
+
+    #[cold]
+    fn compare_mixed(&self, a: Id, b: Id) -> Ordering {
+        let class = self.class(a);
+        class.cmp(&self.class(b)).then_with(|| match class {
+            Class::Int => self.int(a).cmp(&self.int(b)),
+            Class::Function => {
+                let (left, right) = (self.pairs(a), self.pairs(b));
+                let keys = left.iter().zip(&right).map(|(x, y)| self.compare(x.0, y.0));
+                keys.fold(left.len().cmp(&right.len()), Ordering::then)
+            }
+            Class::ModelValue | Class::String | Class::Bool | Class::Set | Class::Symbolic => {
+                self.entry(a).map(|entry| entry.1).cmp(&self.entry(b).map(|entry| entry.1))
+            }
+        })
+    }
+
+    /// The position of a value among sorted items.
+    #[inline]
+    pub(crate) fn position(&self, items: &[Id], item: Id) -> Option<usize> {
+        if items.len() <= if item.is_in_arena() { 96 } else { 12 } {
+            items.iter().position(|known| *known == item)
+        } else {
+            items.binary_search_by(|known| self.compare(*known, item)).ok()
+        }
+    }
+}
+
+impl Heap {
+    pub(crate) fn new(symbols: Arc<Symbols>) -> Self {
+        let (stack, permuted) = (Vec::new(), Vec::new());
+        let mut heap =
+            Self { arena: Arena::default(), table: vec![0; 1024], n_entries: 0, stack, permuted, symbols };
+        heap.finish(Kind::Set, 0);
+        heap
+    }
+
+    pub(crate) fn n_words(&self) -> usize {
+        self.arena.words.len() + self.stack.len()
+    }
+
+    pub(crate) fn n_bytes(&self) -> usize {
+        4 * self.n_words() + 8 * (self.table.len() + self.permuted.len())
+    }
+
+    /// Interns the words that were pushed since `mark`, and pops them.
+    #[inline]
+    pub(crate) fn finish(&mut self, kind: Kind, mark: usize) -> Id {
+        let words = &self.stack[mark..];
+        let hash = words.iter().fold(GOLDEN + kind as u64, |hash, word| hash_step(hash, *word)) >> 32;
+        let mask = self.table.len() - 1;
+        let mut slot = hash as usize & mask;
+        let id = loop {
+            let entry = self.table[slot];
+            if entry == 0 {
+                break self.insert(kind, mark, hash, slot);
+            }
+            let id = Id(entry as u32);
+            let is_same =
+                |known: &[Id]| known.len() == words.len() && known.iter().zip(words).all(|(a, b)| a == b);
+            if entry >> 32 == hash && self.arena.words_of(id, kind).is_some_and(is_same) {
+                break id;
+            }
+            slot = (slot + 1) & mask;
+        };
+        self.stack.truncate(mark);
+        id
+    }
+
+    #[inline(never)]
+    fn insert(&mut self, kind: Kind, mark: usize, hash: u64, slot: usize) -> Id {
+        let (words, arena) = (&self.stack[mark..], &mut self.arena);
+        let fingerprint = arena.combine(kind, words, |child| arena.fingerprint(child));
+        let is_movable = kind.has_children() && words.iter().any(|child| arena.has_model_values(*child));
+        let id = Id(ARENA + arena.words.len() as u32);
+        let header = (words.len() as u32) << 3 | kind as u32;
+        arena
+            .words
+            .extend([header, (fingerprint >> 32) as u32, fingerprint as u32, u32::from(is_movable)].map(Id));
+        arena.words.extend_from_slice(words);
+        self.table[slot] = hash << 32 | u64::from(id.0);
+        self.n_entries += 1;
+        if self.n_entries * 3 > self.table.len() * 2 {
+            let mask = self.table.len() * 2 - 1;
+            for entry in
+                std::mem::replace(&mut self.table, vec![0; mask + 1]).into_iter().filter(|entry| *entry != 0)
+            {
+                let mut slot = (entry >> 32) as usize & mask;
+                while self.table[slot] != 0 {
+                    slot = (slot + 1) & mask;
+                }
+                self.table[slot] = entry;
+            }
+        }
+        id
+    }
+
+    /// Interns an entry with these words.
+    pub(crate) fn intern(&mut self, kind: Kind, words: impl IntoIterator<Item = Id>) -> Id {
+        let mark = self.stack.len();
+        self.stack.extend(words);
+        self.finish(kind, mark)
+    }
+
+    #[inline]
+    pub(crate) fn int(&mut self, number: i64) -> Id {
+        if (i64::from(INTEGERS) - ZERO..i64::from(ARENA) - ZERO).contains(&number) {
+            Id((number + ZERO) as u32)
+        } else {
+            self.big_int(number)
+        }
+    }
+
+    #[cold]
+    fn big_int(&mut self, number: i64) -> Id {
+        self.intern(Kind::BigInt, [Id((number >> 32) as u32), Id(number as u32)])
+    }
+
+    pub(crate) fn string(&mut self, text: &str) -> Id {
+        match self.symbols.strings.get_index_of(text) {
+            Some(index) => Id(STRINGS + index as u32),
+            None => self.intern(Kind::Text, text.chars().map(|c| Id(c.into()))),
+        }
+    }
+
+    /// The text of a string.
+    pub(crate) fn text(&self, id: Id) -> Option<String> {
+        if (STRINGS..BOOLEANS).contains(&id.0) {
+            return self.symbols.strings.get_index((id.0 - STRINGS) as usize).cloned();
+        }
+        self.arena.words_of(id, Kind::Text).map(characters)
+    }
+}
+
+fn characters(words: &[Id]) -> String {
+    words.iter().filter_map(|word| char::from_u32(word.0)).collect()
+}

@@ -1,0 +1,97 @@
+//! Application, update and construction of functions in a heap. Records and tuples are functions.
+
+use super::{Arena, Heap, Id, Kind};
+
+impl Arena {
+    /// The position of `function[key]` among the words of the function, and that value.
+    #[inline]
+    pub(crate) fn lookup(&self, function: Id, key: Id) -> Option<(usize, Id)> {
+        let (kind, words) = self.entry(function)?;
+        let position = match kind {
+            Kind::Sequence => key.0.wrapping_sub(Id::count(1).0) as usize,
+            Kind::Function => 1 + self.position(self.set(*words.first()?)?, key)?,
+            Kind::Set | Kind::BigInt | Kind::Text | Kind::Symbolic => return None,
+        };
+        Some((position, *words.get(position)?))
+    }
+
+    /// The keys and values of a function; nothing for other values.
+    pub(crate) fn pairs(&self, function: Id) -> Vec<(Id, Id)> {
+        match self.entry(function) {
+            Some((Kind::Sequence, values)) => (1..).map(Id::count).zip(values.iter().copied()).collect(),
+            Some((Kind::Function, words)) => self
+                .set(words[0])
+                .unwrap_or_default()
+                .iter()
+                .copied()
+                .zip(words[1..].iter().copied())
+                .collect(),
+            _ => Vec::new(),
+        }
+    }
+
+    /// Whether a set is `1..n`.
+    #[inline]
+    pub(crate) fn is_index_set(&self, set: Id) -> bool {
+        // The elements are sorted and distinct, so the ends decide.
+        self.set(set).is_some_and(|items| match items {
+            [] => true,
+            [first, ..] => *first == Id::count(1) && items[items.len() - 1] == Id::count(items.len()),
+        })
+    }
+
+    /// Whether a value is a function with this domain.
+    pub(crate) fn has_domain(&self, function: Id, domain: Id) -> bool {
+        match self.entry(function) {
+            Some((Kind::Function, words)) => words[0] == domain,
+            Some((Kind::Sequence, values)) => {
+                self.is_index_set(domain) && self.set(domain).is_some_and(|keys| keys.len() == values.len())
+            }
+            _ => false,
+        }
+    }
+}
+
+impl Heap {
+    /// Starts a function on a set. The caller pushes the values and passes the result to [`Heap::finish`].
+    #[inline]
+    pub(crate) fn begin_function(&mut self, domain: Id) -> (Kind, usize) {
+        let mark = self.stack.len();
+        if self.arena.is_index_set(domain) {
+            return (Kind::Sequence, mark);
+        }
+        self.stack.push(domain);
+        (Kind::Function, mark)
+    }
+
+    /// The function with these pairs; of two with the same key, the first counts.
+    pub(crate) fn function_of(&mut self, mut pairs: Vec<(Id, Id)>) -> Id {
+        pairs.sort_by(|a, b| self.arena.compare(a.0, b.0));
+        pairs.dedup_by_key(|pair| pair.0);
+        let domain = self.intern(Kind::Set, pairs.iter().map(|pair| pair.0));
+        let (kind, mark) = self.begin_function(domain);
+        self.stack.extend(pairs.iter().map(|pair| pair.1));
+        self.finish(kind, mark)
+    }
+
+    /// The function with another value at a position that [`Arena::lookup`] returned.
+    #[inline]
+    pub(crate) fn replace(&mut self, function: Id, position: usize, value: Id) -> Id {
+        let Some((kind, words)) = self.arena.entry(function) else { return function };
+        let mark = self.stack.len();
+        self.stack.extend_from_slice(words);
+        self.stack[mark + position] = value;
+        self.finish(kind, mark)
+    }
+
+    pub(crate) fn domain(&mut self, function: Id) -> Option<Id> {
+        match self.arena.entry(function)? {
+            (Kind::Function, words) => Some(words[0]),
+            (Kind::Sequence, values) => {
+                let length = values.len();
+                Some(self.intern(Kind::Set, (1..=length).map(Id::count)))
+            }
+            _ => None,
+        }
+    }
+}

@@ -1,0 +1,167 @@
+//! Symmetry reduction: a state is identified by its least fingerprint under a group of permutations of model values.
+//!
+//! The fingerprints of a value under all permutations are computed once and cached, so no permuted state is built.
+
+use indexmap::IndexSet;
+
+use super::{Arena, Heap, Id, Kind, mix_pair};
+use crate::stack::deeper;
+
+/// The last header word is 0 for a value without model values, 1 before its fingerprints are cached, and afterwards
+/// this plus their row in the cache.
+const FIRST_ROW: u32 = 2;
+
+/// A group of permutations of the model values. The first is the identity.
+#[derive(Debug)]
+pub(crate) struct Symmetry {
+    permutations: Vec<Vec<Id>>,
+}
+
+impl Symmetry {
+    /// The group that these permutations generate, each given as the images of all model values; `None` if it has more
+    /// than `max_order` elements.
+    pub(crate) fn generate(n_model_values: usize, generators: &[Vec<Id>], max_order: usize) -> Option<Self> {
+        let mut group = IndexSet::from([(0..n_model_values).map(Id::model_value).collect::<Vec<Id>>()]);
+        let mut needed: Vec<&Vec<Id>> = Vec::new();
+        for generator in generators {
+            if group.contains(generator) {
+                continue;
+            }
+            needed.push(generator);
+            let mut next = 0;
+            while let Some(known) = group.get_index(next).cloned() {
+                group.extend(
+                    needed.iter().map(|step| known.iter().map(|id| image(step, *id)).collect::<Vec<Id>>()),
+                );
+                if group.len() > max_order {
+                    return None;
+                }
+                next += 1;
+            }
+        }
+        Some(Self { permutations: group.into_iter().collect() })
+    }
+
+    pub(crate) fn order(&self) -> usize {
+        self.permutations.len()
+    }
+}
+
+fn image(permutation: &[Id], id: Id) -> Id {
+    id.as_model_value().map_or(id, |index| permutation[index])
+}
+
+impl Arena {
+    pub(super) fn has_model_values(&self, id: Id) -> bool {
+        if id.is_in_arena() { self.words[id.offset() + 3].0 != 0 } else { id.as_model_value().is_some() }
+    }
+
+    fn row(&self, id: Id) -> Option<usize> {
+        id.is_in_arena()
+            .then(|| self.words[id.offset() + 3].0.checked_sub(FIRST_ROW))
+            .flatten()
+            .map(|row| row as usize)
+    }
+}
+
+impl Heap {
+    /// The fingerprint of a state: never 0.
+    #[inline]
+    pub(crate) fn state_fingerprint(&self, state: &[Id]) -> u64 {
+        let terms = (1..).zip(state).map(|(position, id)| mix_pair(position, self.arena.fingerprint(*id)));
+        terms.fold(0, u64::wrapping_add).max(1)
+    }
+
+    /// The fingerprint of the orbit of a state: never 0. `sums` is scratch space.
+    pub(crate) fn orbit_fingerprint(
+        &mut self,
+        state: &[Id],
+        symmetry: &Symmetry,
+        sums: &mut Vec<u64>,
+    ) -> u64 {
+        let order = symmetry.order();
+        sums.clear();
+        sums.resize(order, 0);
+        let mut fixed: u64 = 0;
+        for (position, id) in (1..).zip(state) {
+            self.cache_permuted(*id, symmetry);
+            if let Some(row) = self.arena.row(*id) {
+                for (sum, permuted) in sums.iter_mut().zip(&self.permuted[row * order..][..order]) {
+                    *sum = sum.wrapping_add(mix_pair(position, *permuted));
+                }
+            } else if id.as_model_value().is_some() {
+                for (sum, permutation) in sums.iter_mut().zip(&symmetry.permutations) {
+                    *sum =
+                        sum.wrapping_add(mix_pair(position, self.arena.fingerprint(image(permutation, *id))));
+                }
+            } else {
+                fixed = fixed.wrapping_add(mix_pair(position, self.arena.fingerprint(*id)));
+            }
+        }
+        // The minimum has few high bits set; mixing spreads it over the whole range again.
+        mix_pair(fixed, sums.iter().copied().min().unwrap_or(0)).max(1)
+    }
+
+    #[inline]
+    fn cache_permuted(&mut self, id: Id, symmetry: &Symmetry) {
+        if id.is_in_arena() && self.arena.words[id.offset() + 3].0 == 1 {
+            deeper(|| self.compute_permuted(id, symmetry));
+        }
+    }
+
+    fn compute_permuted(&mut self, id: Id, symmetry: &Symmetry) {
+        let Some((kind, words)) = self.arena.entry(id) else { return };
+        let first = id.offset() + super::HEADER;
+        for position in first..first + words.len() {
+            self.cache_permuted(self.arena.word(position), symmetry);
+        }
+        let Self { arena, permuted, .. } = self;
+        let (order, words) = (symmetry.order(), arena.entry(id).map_or(&[][..], |entry| entry.1));
+        let row = permuted.len() / order;
+        for (column, permutation) in symmetry.permutations.iter().enumerate() {
+            let fingerprint = arena.combine(kind, words, |child| match arena.row(child) {
+                Some(row) => permuted[row * order + column],
+                None => arena.fingerprint(image(permutation, child)),
+            });
+            permuted.push(fingerprint);
+        }
+        arena.words[id.offset() + 3] = Id(FIRST_ROW + row as u32);
+    }
+
+    /// The least state of an orbit in TLC's order. TLC applies a `VIEW` to this state.
+    pub(crate) fn least_of_orbit(&mut self, state: &[Id], symmetry: &Symmetry) -> Vec<Id> {
+        let mut least = state.to_vec();
+        for permutation in &symmetry.permutations[1..] {
+            let mut differences = state.iter().zip(&least).map(|(id, best)| {
+                let permuted = self.permute(*id, permutation);
+                self.arena.compare(permuted, *best)
+            });
+            if differences.find(|order| order.is_ne()).is_some_and(std::cmp::Ordering::is_lt) {
+                least = state.iter().map(|id| self.permute(*id, permutation)).collect();
+            }
+        }
+        least
+    }
+
+    fn permute(&mut self, id: Id, permutation: &[Id]) -> Id {
+        match self.arena.entry(id).filter(|_| self.arena.has_model_values(id)) {
+            None => image(permutation, id),
+            Some((Kind::Function, _)) => {
+                let mut pairs = self.arena.pairs(id);
+                for (key, value) in &mut pairs {
+                    (*key, *value) =
+                        deeper(|| (self.permute(*key, permutation), self.permute(*value, permutation)));
+                }
+                self.function_of(pairs)
+            }
+            Some((kind, _)) => {
+                let mark = self.stack.len();
+                for position in self.arena.item_positions(id) {
+                    let item = deeper(|| self.permute(self.arena.word(position), permutation));
+                    self.stack.push(item);
+                }
+                if kind == Kind::Set { self.finish_set(mark) } else { self.finish(kind, mark) }
+            }
+        }
+    }
+}

@@ -1,0 +1,306 @@
+//! The intermediate representation: a DAG of operations on registers, with all non-recursive definitions inlined.
+//!
+//! Invariant: a node's `inputs` are all the registers that its value depends on, unless it is volatile.
+
+use std::sync::Arc;
+
+use indexmap::IndexMap;
+use lang::ids::{IdVec, define_id};
+use lang::source::Span;
+use lang::typed::{Arithmetic, Comparison};
+
+use crate::heap::Id;
+use crate::machine::Reg;
+use crate::report::ErrorKind;
+
+define_id! {
+    /// A node of the [`Graph`].
+    pub(crate) struct NodeId;
+}
+
+/// A construct that binds a register. Its operands are a domain (for `Let`, a value) and a body.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Binder {
+    Forall,
+    Exists,
+    Choose,
+    Filter,
+    Map,
+    Function,
+    Let,
+    /// `\A` over the values of a function.
+    ForallValues,
+}
+
+/// An infinite set.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Infinite {
+    Nat,
+    Int,
+    String,
+    /// `Seq(S)`, with the operand `S`.
+    Sequences,
+    /// `Any` of the module `TLC`.
+    Any,
+}
+
+/// An operation that evaluates all its operands first.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Primitive {
+    Arithmetic(Arithmetic),
+    /// `*` and `^` for estimating the size of a set, without overflow.
+    Saturating(Arithmetic),
+    Set,
+    Tuple,
+    /// The operands are the values for this domain.
+    Record(Id),
+    Union,
+    Intersect,
+    Minus,
+    Flatten,
+    Range,
+    Powerset,
+    FunctionSet,
+    /// The operands are the sets for the keys of this domain: a set of records, or a Cartesian product.
+    Product(Id),
+    Cardinality,
+    SubsetEq,
+    IsSet,
+    IsSequence,
+    IsInt,
+    IsString,
+    HasDomain,
+    Domain,
+    /// The error for a function applied to this argument outside its domain.
+    OutsideDomain,
+    Len,
+    Head,
+    Tail,
+    Append,
+    Concat,
+    SubSeq,
+    Merge,
+    Permutations,
+    SetToSeq,
+    SubsetsOfSize,
+    Max,
+    Min,
+    ToString,
+    ParseInt,
+    Fingerprint,
+    /// The error of a failed `Assert` with this message.
+    AssertionFailed,
+    /// A pseudo-random number: a hash of the operands.
+    Hash,
+    /// From a count, a set and a pseudo-random number.
+    RandomSubset,
+    /// A number that differs from state to state.
+    StateSalt,
+    Print,
+    GetRegister,
+    SetRegister,
+}
+
+impl Primitive {
+    pub(crate) fn is_volatile(self) -> bool {
+        matches!(self, Self::StateSalt | Self::Print | Self::GetRegister | Self::SetRegister)
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum Op {
+    Const(Id),
+    /// A variable or a bound variable.
+    Read(Reg),
+    /// A parameter of a recursive operator.
+    Param(Reg),
+    Fail(ErrorKind, Arc<str>),
+    Infinite(Infinite),
+    Not,
+    And,
+    Or,
+    If,
+    Equal,
+    Compare(Comparison),
+    /// Membership in a finite set. If strict, it is an error when the value is comparable with no element.
+    In {
+        is_strict: bool,
+    },
+    /// `x \in S` for a variable `x`. The operands are the membership test, `x`, and `S`, which an action enumerates.
+    AssignFrom,
+    Index,
+    Except,
+    Bind(Binder, Reg),
+    Primitive(Primitive),
+    /// A call of a recursive operator.
+    Call(usize),
+    /// The operand, evaluated in the next state.
+    Primed,
+    Enabled,
+    /// A named action: its body, then its arguments.
+    Action(u32),
+}
+
+#[derive(Clone, Debug)]
+pub(crate) struct Node {
+    pub(crate) op: Op,
+    pub(crate) args: Vec<NodeId>,
+    pub(crate) span: Span,
+    /// The free registers, ascending.
+    pub(crate) inputs: Vec<Reg>,
+    /// A rough estimate of the time to evaluate it.
+    pub(crate) cost: u32,
+    /// Whether it has side effects, or depends on the progress of the search.
+    pub(crate) is_volatile: bool,
+    /// Whether it is a set that should be tested for members, not built.
+    pub(crate) is_lazy: bool,
+    /// Whether it is a set that cannot be built.
+    pub(crate) is_infinite: bool,
+    pub(crate) n_uses: u32,
+}
+
+/// A recursive operator.
+#[derive(Clone, Debug)]
+pub(crate) struct Recursive {
+    pub(crate) params: Vec<Reg>,
+    pub(crate) body: Option<NodeId>,
+    /// The registers of the variables that it may read.
+    pub(crate) variables: Vec<Reg>,
+    pub(crate) is_volatile: bool,
+}
+
+#[derive(Debug, Default)]
+pub(crate) struct Graph {
+    pub(crate) nodes: IdVec<NodeId, Node>,
+    pub(crate) routines: Vec<Recursive>,
+    pub(crate) n_variables: usize,
+    /// The name of each register.
+    pub(crate) register_names: Vec<Arc<str>>,
+    primed: IndexMap<NodeId, NodeId>,
+}
+
+impl std::ops::Index<NodeId> for Graph {
+    type Output = Node;
+    fn index(&self, id: NodeId) -> &Node {
+        &self.nodes[id]
+    }
+}
+
+impl Graph {
+    pub(crate) fn new<'a>(variables: impl Iterator<Item = &'a str> + Clone) -> Self {
+        let primed = variables.clone().map(|name| format!("{name}'").into());
+        let register_names: Vec<Arc<str>> = variables.map(Arc::from).chain(primed).collect();
+        Self { n_variables: register_names.len() / 2, register_names, ..Self::default() }
+    }
+
+    pub(crate) fn new_register(&mut self, name: &str) -> Reg {
+        self.register_names.push(name.into());
+        self.register_names.len() - 1
+    }
+
+    /// Adds a node and computes its attributes.
+    #[expect(
+        clippy::wildcard_enum_match_arm,
+        reason = "most operations have the attributes of their operands"
+    )]
+    pub(crate) fn add(&mut self, op: Op, args: Vec<NodeId>, span: Span) -> NodeId {
+        use Primitive as P;
+        let n = self.n_variables;
+        let operands = || args.iter().map(|arg| &self.nodes[*arg]);
+        let mut inputs: Vec<Reg> = Vec::new();
+        for (position, operand) in operands().enumerate() {
+            let free = operand.inputs.iter().copied();
+            match op {
+                Op::Bind(_, bound) if position == 1 => inputs.extend(free.filter(|input| *input != bound)),
+                Op::Primed => inputs.extend(free.map(|input| if input < n { input + n } else { input })),
+                Op::Enabled => inputs.extend(free.filter(|input| !(n..2 * n).contains(input))),
+                _ => inputs.extend(free),
+            }
+        }
+        let mut is_volatile = operands().any(|operand| operand.is_volatile);
+        let own_cost = match op {
+            Op::Const(_) | Op::Fail(..) | Op::Infinite(_) | Op::Action(_) => 0,
+            Op::Read(register) | Op::Param(register) => {
+                inputs.push(register);
+                0
+            }
+            Op::Call(routine) => {
+                inputs.extend(&self.routines[routine].variables);
+                is_volatile |= self.routines[routine].is_volatile;
+                100
+            }
+            Op::Bind(Binder::Let, _) => 1,
+            Op::Bind(..) => 8 + 3 * self.nodes[args[1]].cost,
+            Op::Enabled | Op::Primed => 20,
+            Op::Except => 6,
+            Op::Primitive(primitive) => {
+                is_volatile |= primitive.is_volatile();
+                match primitive {
+                    P::Arithmetic(_)
+                    | P::Cardinality
+                    | P::Len
+                    | P::Head
+                    | P::HasDomain
+                    | P::OutsideDomain => 1,
+                    P::IsSet | P::IsSequence | P::IsInt | P::IsString | P::AssertionFailed => 1,
+                    P::Domain | P::Set | P::Tuple | P::Record(_) | P::SubsetEq => 4,
+                    P::Powerset | P::FunctionSet | P::Product(_) | P::Permutations | P::SubsetsOfSize => 100,
+                    _ => 8,
+                }
+            }
+            _ => 1,
+        };
+        inputs.sort_unstable();
+        inputs.dedup();
+        let cost = operands().fold(own_cost, |sum, operand| sum + operand.cost).min(1 << 20);
+        let any = |test: fn(&Node) -> bool| operands().any(test);
+        let first = |test: fn(&Node) -> bool| operands().next().is_some_and(test);
+        let (is_lazy, is_infinite) = match op {
+            Op::Infinite(_) => (true, true),
+            Op::Primitive(P::Powerset | P::FunctionSet | P::Product(_) | P::Range) => {
+                (true, any(|it| it.is_infinite))
+            }
+            Op::Primitive(P::Minus) => (any(|it| it.is_lazy), first(|it| it.is_infinite)),
+            Op::Primitive(P::Intersect) => (any(|it| it.is_lazy), operands().all(|it| it.is_infinite)),
+            Op::Bind(Binder::Filter, _) => (first(|it| it.is_lazy), first(|it| it.is_infinite)),
+            Op::Primitive(P::Union | P::Flatten | P::Set)
+            | Op::If
+            | Op::Bind(Binder::Map | Binder::Let, _) => (any(|it| it.is_lazy), any(|it| it.is_infinite)),
+            _ => (false, false),
+        };
+        args.iter().for_each(|arg| self.nodes[*arg].n_uses += 1);
+        self.nodes.push(Node { op, args, span, inputs, cost, is_volatile, is_lazy, is_infinite, n_uses: 0 })
+    }
+
+    /// The node with every variable primed.
+    pub(crate) fn prime(&mut self, id: NodeId) -> NodeId {
+        let n = self.n_variables;
+        if self[id].inputs.first().is_none_or(|input| *input >= n) {
+            return id;
+        }
+        if let Some(known) = self.primed.get(&id) {
+            return *known;
+        }
+        let Node { op, args, span, .. } = self[id].clone();
+        let primed = if let Op::Read(variable) = op {
+            self.add(Op::Read(variable + n), args, span)
+        } else if matches!(op, Op::Call(_) | Op::Enabled) {
+            self.add(Op::Primed, vec![id], span)
+        } else {
+            let args = args.into_iter().map(|arg| crate::stack::deeper(|| self.prime(arg))).collect();
+            self.add(op, args, span)
+        };
+        self.primed.insert(id, primed);
+        primed
+    }
+
+    /// Whether two nodes are visibly the same expression.
+    pub(crate) fn is_same(&self, a: NodeId, b: NodeId) -> bool {
+        let (left, right) = (&self[a], &self[b]);
+        a == b
+            || (left.cost < 16
+                && left.op == right.op
+                && left.args.len() == right.args.len()
+                && left.args.iter().zip(&right.args).all(|(a, b)| self.is_same(*a, *b)))
+    }
+}

@@ -1,0 +1,42 @@
+//! `checker`: an explicit-state model checker with TLC's semantics. It works on the resolved tree and needs no sorts.
+//!
+//! ```text
+//! module + configuration ─Task::configured→ task ─lower→ graph ─compile→ closures (a Model)
+//! Model ─check→ Report, with a trace that the reference interpreter has replayed
+//! ```
+//!
+//! Invariant: an expression without a value is an error at its location, never a guess.
+#![warn(clippy::disallowed_methods)]
+#![allow(
+    clippy::cast_possible_truncation,
+    clippy::cast_possible_wrap,
+    clippy::cast_sign_loss,
+    reason = "ids, hashes and positions are packed into words; `heap::MAX_WORDS` bounds every length"
+)]
+
+mod compile;
+mod heap;
+mod ir;
+mod library;
+mod lower;
+mod machine;
+mod memo;
+mod model;
+mod options;
+mod reference;
+mod report;
+mod search;
+mod stack;
+mod trace;
+mod value;
+
+pub use library::override_standard_modules;
+pub use model::{Behavior, Deadlock, Model, Named, Task};
+pub use options::{Choice, Fallback, Limit, Limits, Options, Progress, Settings, Walks};
+pub use reference::interpret;
+pub use report::{
+    Confirmation, Coverage, ErrorKind, EvaluationError, Outcome, Report, Violation, ViolationKind,
+};
+pub use search::check;
+pub use trace::{Label, Step, Trace};
+pub use value::Value;

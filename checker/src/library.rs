@@ -1,0 +1,39 @@
+//! Executable replacements for higher-order operators of the standard modules.
+//!
+//! The standard modules define some operators for proofs, in ways that take exponential time to evaluate, or fold in
+//! another order than TLC. The files in `overrides/` redefine them.
+
+use lang::ast::{Module, Unit, UnitKind};
+use lang::source::{FileId, SourceMap};
+
+const OVERRIDES: [(&str, &str); 4] = [
+    ("TLC", include_str!("../overrides/TLC.tla")),
+    ("Functions", include_str!("../overrides/Functions.tla")),
+    ("FiniteSetsExt", include_str!("../overrides/FiniteSetsExt.tla")),
+    ("SequencesExt", include_str!("../overrides/SequencesExt.tla")),
+];
+
+/// Replaces definitions in the standard modules of a library. Returns the files of all standard definitions.
+pub fn override_standard_modules(library: &mut [Module], sources: &mut SourceMap) -> Vec<FileId> {
+    let mut files = Vec::new();
+    for module in library.iter_mut().filter(|module| module.standard) {
+        files.push(module.span.file);
+        let Some((name, text)) = OVERRIDES.iter().find(|(name, _)| *name == module.name.text) else {
+            continue;
+        };
+        let path = format!("stdlib/overrides/{name}.tla");
+        let known = sources.files.iter_enumerated().find(|(_, file)| file.name == path).map(|(id, _)| id);
+        let file = known.unwrap_or_else(|| sources.add(path, *text));
+        files.push(file);
+        for new in lang::parse::parse(file, text).value.units {
+            if let Some(old) = module.units.iter_mut().find(|old| defined_name(old) == defined_name(&new)) {
+                *old = new;
+            }
+        }
+    }
+    files
+}
+
+fn defined_name(unit: &Unit) -> Option<&str> {
+    if let UnitKind::Operator(def) = &unit.kind { Some(&def.name.text) } else { None }
+}

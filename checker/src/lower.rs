@@ -1,0 +1,414 @@
+//! Lowers resolved expressions to the [`Graph`].
+//!
+//! Definitions are inlined with their arguments passed by name, as TLA+ defines them. An argument is therefore only
+//! evaluated if it is used, may be an infinite set, and may be a primed variable that the body assigns. Each bound
+//! variable of each inlined copy has a register of its own, so nothing is captured.
+#![allow(clippy::wildcard_enum_match_arm, reason = "rewrites apply to few forms")]
+
+mod actions;
+mod builtins;
+mod membership;
+mod recursion;
+
+use indexmap::{IndexMap, IndexSet};
+use lang::ids::Id as _;
+use lang::resolved::{self, DefId, Expr, ExprKind, Level, LocalId, Module};
+use lang::source::Span;
+use lang::typed::{Arithmetic, BuiltinSet, ConstantId, Quantifier, Time};
+
+pub(crate) use self::actions::ActionTable;
+use self::recursion::Footprint;
+use crate::heap::{Heap, Id};
+use crate::ir::{Binder, Graph, Infinite, NodeId, Op, Primitive};
+use crate::machine::Reg;
+use crate::options::Settings;
+use crate::report::ErrorKind;
+use crate::stack::deeper;
+
+/// Inlining stops with an error beyond this many nodes.
+const MAX_NODES: usize = 2_000_000;
+
+pub(crate) struct Lowering<'m> {
+    module: &'m Module,
+    settings: &'m Settings,
+    pub(crate) graph: Graph,
+    pub(crate) heap: Heap,
+    pub(crate) actions: ActionTable,
+    /// Whether the module reads or writes registers or statistics, which takes a sequential search.
+    pub(crate) is_sequential: bool,
+    constants: IndexMap<ConstantId, Id>,
+    inlined: IndexMap<(DefId, Vec<NodeId>), NodeId>,
+    /// The definitions being inlined; meeting one of them again is recursion.
+    open: IndexSet<DefId>,
+    /// The recursive operators, in the order of [`Graph::routines`].
+    routines: IndexSet<DefId>,
+    footprints: IndexMap<DefId, Footprint>,
+}
+
+/// The context of an expression within one inlined body.
+#[derive(Clone, Debug, Default)]
+struct Env {
+    locals: Vec<(LocalId, NodeId)>,
+    /// Inside a standard module, errors are located at the user's call.
+    call_site: Option<Span>,
+    /// The bound variables around the expression, on which random choices depend.
+    salt: Vec<NodeId>,
+    /// How many of `salt` were bound around the enclosing top-level definition.
+    n_outer_salt: usize,
+    /// Whether this is the body of a constant definition, whose random choices are made once.
+    is_constant: bool,
+}
+
+impl<'m> Lowering<'m> {
+    pub(crate) fn new(module: &'m Module, settings: &'m Settings, mut heap: Heap) -> Self {
+        let model_values = module.model_values.iter().filter_map(|id| {
+            let index = heap.symbols.model_values.get_index_of(&module.constants[*id].name.text)?;
+            Some((*id, Id::model_value(index)))
+        });
+        let mut constants: IndexMap<ConstantId, Id> = model_values.collect();
+        constants.extend(settings.constants.iter().map(|(id, value)| (*id, heap.import(value))));
+        Self {
+            module,
+            settings,
+            graph: Graph::new(module.variables.iter().map(|name| name.text.as_str())),
+            heap,
+            actions: ActionTable::default(),
+            is_sequential: false,
+            constants,
+            inlined: IndexMap::new(),
+            open: IndexSet::new(),
+            routines: IndexSet::new(),
+            footprints: IndexMap::new(),
+        }
+    }
+
+    /// Lowers a closed expression.
+    pub(crate) fn root(&mut self, expr: &Expr) -> NodeId {
+        let node = self.expr(expr, &mut Env::default());
+        self.lower_routines();
+        node
+    }
+
+    fn add(&mut self, op: Op, args: impl Into<Vec<NodeId>>, span: Span) -> NodeId {
+        self.graph.add(op, args.into(), span)
+    }
+
+    fn primitive(&mut self, primitive: Primitive, args: impl Into<Vec<NodeId>>, span: Span) -> NodeId {
+        self.add(Op::Primitive(primitive), args, span)
+    }
+
+    fn constant(&mut self, id: Id, span: Span) -> NodeId {
+        self.add(Op::Const(id), [], span)
+    }
+
+    fn int(&mut self, number: i64, span: Span) -> NodeId {
+        let id = self.heap.int(number);
+        self.constant(id, span)
+    }
+
+    fn fail(&mut self, kind: ErrorKind, message: &str, span: Span) -> NodeId {
+        self.add(Op::Fail(kind, message.into()), [], span)
+    }
+
+    /// Binds a new register over `domain` in the body that `body` builds from it.
+    fn bind(
+        &mut self,
+        binder: Binder,
+        domain: NodeId,
+        span: Span,
+        body: impl FnOnce(&mut Self, NodeId) -> NodeId,
+    ) -> NodeId {
+        let register = self.graph.new_register("_");
+        let read = self.add(Op::Read(register), [], span);
+        let body = body(self, read);
+        self.add(Op::Bind(binder, register), [domain, body], span)
+    }
+
+    fn expr(&mut self, expr: &Expr, env: &mut Env) -> NodeId {
+        deeper(|| self.lower(expr, env))
+    }
+
+    fn all<'e>(&mut self, exprs: impl IntoIterator<Item = &'e Expr>, env: &mut Env) -> Vec<NodeId> {
+        exprs.into_iter().map(|expr| self.expr(expr, env)).collect()
+    }
+
+    fn lower(&mut self, expr: &Expr, env: &mut Env) -> NodeId {
+        use ExprKind as K;
+        use Primitive as P;
+        let span = env.call_site.unwrap_or(expr.span);
+        if !expr.kind.binders().is_empty() {
+            return self.binding_form(expr, env, span);
+        }
+        let mut operands = Vec::new();
+        expr.kind.for_each_child(|child| operands.push(child));
+        if matches!(expr.kind, K::Always(_) | K::Temporal(..)) && expr.level == Level::Temporal {
+            operands.clear();
+        }
+        let args = self.all(operands, env);
+        let op = match &expr.kind {
+            K::Unsupported(why) => {
+                return self.fail(ErrorKind::Unsupported, &format!("{} is not supported", why.what), span);
+            }
+            K::Bool(truth) => Op::Const(Id::bool(*truth)),
+            K::Int(number) => match i64::try_from(*number) {
+                Ok(number) => return self.int(number, span),
+                Err(_) => {
+                    return self.fail(ErrorKind::Unsupported, "this number does not fit into 64 bits", span);
+                }
+            },
+            K::Str(text) => Op::Const(self.heap.string(text)),
+            K::Builtin(BuiltinSet::Boolean) => Op::Const(self.heap.set_of([Id::FALSE, Id::TRUE])),
+            K::Builtin(BuiltinSet::Nat) => Op::Infinite(Infinite::Nat),
+            K::Builtin(BuiltinSet::Int) => Op::Infinite(Infinite::Int),
+            K::Builtin(BuiltinSet::String) => Op::Infinite(Infinite::String),
+            K::SequenceSet(_) => Op::Infinite(Infinite::Sequences),
+            K::Local(local, time) => match env.locals.iter().rfind(|(known, _)| known == local) {
+                Some((_, node)) => return self.at_time(*node, *time),
+                None => return self.fail(ErrorKind::Unsupported, "this name has no value here", span),
+            },
+            K::Constant(constant, _) => match self.constants.get(constant) {
+                Some(value) if args.is_empty() => Op::Const(*value),
+                _ => {
+                    let message =
+                        format!("the constant `{}` has no value", self.module.constants[*constant].name.text);
+                    return self.fail(ErrorKind::Unsupported, &message, span);
+                }
+            },
+            K::Variable(variable, Time::Now) => Op::Read(variable.index()),
+            K::Variable(variable, Time::Next) => Op::Read(variable.index() + self.graph.n_variables),
+            K::Apply(def, _, time) => {
+                let node = self.apply(*def, args, env, span);
+                return self.at_time(node, *time);
+            }
+            K::Not(_) => Op::Not,
+            K::And(_) => Op::And,
+            K::Or(_) => Op::Or,
+            K::Implies(..) => {
+                let otherwise = self.constant(Id::TRUE, span);
+                let then = self.add(Op::And, [args[1]], span);
+                return self.add(Op::If, [args[0], then, otherwise], span);
+            }
+            K::Iff(..) => {
+                let negated = [args[0], args[1]].map(|arg| self.add(Op::Not, [arg], span));
+                return self.add(Op::Equal, negated, span);
+            }
+            K::Equal(..) => Op::Equal,
+            K::If(..) => Op::If,
+            K::Compare(comparison, ..) => Op::Compare(*comparison),
+            K::In(..) => return self.membership(args[0], args[1], span),
+            K::SubsetEq(..) => return self.subset(args[0], args[1], span),
+            K::SetEnum(_) => Op::Primitive(P::Set),
+            K::Union(..) => Op::Primitive(P::Union),
+            K::Intersect(..) => return self.intersection(args[0], args[1], span),
+            K::Minus(..) => return self.difference(args[0], args[1], span),
+            K::Powerset(_) => Op::Primitive(P::Powerset),
+            K::BigUnion(_) => Op::Primitive(P::Flatten),
+            K::Range(..) => Op::Primitive(P::Range),
+            K::FunctionSet(..) => Op::Primitive(P::FunctionSet),
+            K::Product(_) => Op::Primitive(P::Product(self.heap.set_of((1..=args.len()).map(Id::count)))),
+            K::RecordSet(fields) => return self.fields(P::Product, fields, args, span),
+            K::Record(fields) => return self.fields(P::Record, fields, args, span),
+            K::Tuple(_) => Op::Primitive(P::Tuple),
+            K::Field(_, field) | K::FieldUpdate(_, field, _) => {
+                let key = self.heap.string(&field.text);
+                let key = self.constant(key, span);
+                return match args[..] {
+                    [record, value] => self.add(Op::Except, [record, key, value], span),
+                    _ => self.index(args[0], key, span),
+                };
+            }
+            K::Component(_, position, _) => {
+                let key = self.constant(Id::count(position + 1), span);
+                return self.index(args[0], key, span);
+            }
+            K::Index(..) => return self.index(args[0], args[1], span),
+            K::Except(..) => Op::Except,
+            K::Domain(_) => match self.graph[args[0]].op {
+                Op::Bind(Binder::Function, _) => return self.graph[args[0]].args[0],
+                _ => Op::Primitive(P::Domain),
+            },
+            K::IsFinite(_) => return self.is_finite(args[0], span),
+            K::Cardinality(_) => Op::Primitive(P::Cardinality),
+            K::Len(_) => Op::Primitive(P::Len),
+            K::Arithmetic(operator, ..) => Op::Primitive(P::Arithmetic(*operator)),
+            K::Negate(_) => {
+                let zero = self.int(0, span);
+                return self.primitive(P::Arithmetic(Arithmetic::Subtract), [zero, args[0]], span);
+            }
+            K::Unchanged(_) => return self.unchanged(args[0], span),
+            K::ActionBox(..) => {
+                // The cheap test comes first; as an action, this yields the stuttering step first.
+                let stutters = self.unchanged(args[1], span);
+                return self.add(Op::Or, [stutters, args[0]], span);
+            }
+            K::Temporal("<<A>>_v", _) => {
+                let stutters = self.unchanged(args[1], span);
+                let changes = self.add(Op::Not, [stutters], span);
+                return self.add(Op::And, [args[0], changes], span);
+            }
+            K::Temporal("ENABLED", _) => Op::Enabled,
+            _ => {
+                return self.fail(
+                    ErrorKind::Unsupported,
+                    "a temporal formula has no value in a state or a step",
+                    span,
+                );
+            }
+        };
+        self.add(op, args, span)
+    }
+
+    fn at_time(&mut self, node: NodeId, time: Time) -> NodeId {
+        if time == Time::Next { self.graph.prime(node) } else { node }
+    }
+
+    fn binding_form(&mut self, expr: &Expr, env: &mut Env, span: Span) -> NodeId {
+        let (binder, body) = match &expr.kind {
+            ExprKind::Quantifier(Quantifier::Forall, _, body) => (Binder::Forall, body),
+            ExprKind::Quantifier(Quantifier::Exists, _, body) => (Binder::Exists, body),
+            ExprKind::Choose(bound, body)
+                if bound.domain.is_none() && matches!(body.kind, ExprKind::Bool(false)) =>
+            {
+                return self.fail(ErrorKind::Undefined, "no case applies, so this has no value", span);
+            }
+            ExprKind::Choose(_, body) => (Binder::Choose, body),
+            ExprKind::SetFilter(_, body) => (Binder::Filter, body),
+            ExprKind::SetMap(_, body) => (Binder::Map, body),
+            ExprKind::Function(_, body) => (Binder::Function, body),
+            _ => return self.fail(ErrorKind::Unsupported, "this construct is not supported", span),
+        };
+        self.binders(binder, expr.kind.binders(), env, span, |this, env| this.expr(body, env))
+    }
+
+    /// Nests one [`Op::Bind`] for each bound variable around the body.
+    fn binders(
+        &mut self,
+        binder: Binder,
+        bounds: &[resolved::Binder],
+        env: &mut Env,
+        span: Span,
+        body: impl FnOnce(&mut Self, &mut Env) -> NodeId,
+    ) -> NodeId {
+        let (n_locals, n_salt) = (env.locals.len(), env.salt.len());
+        let mut scopes: Vec<(Reg, NodeId)> = Vec::new();
+        for bound in bounds {
+            let name = &self.module.locals[bound.local].text;
+            let domain = if let Some(domain) = &bound.domain {
+                self.expr(domain, env)
+            } else {
+                self.fail(
+                    ErrorKind::Infinite,
+                    &format!("`{name}` has no bounding set, so it cannot be enumerated"),
+                    span,
+                )
+            };
+            let register = self.graph.new_register(name);
+            let read = self.add(Op::Read(register), [], span);
+            env.locals.push((bound.local, read));
+            env.salt.push(read);
+            scopes.push((register, domain));
+        }
+        let mut node = body(self, env);
+        env.locals.truncate(n_locals);
+        env.salt.truncate(n_salt);
+        for (depth, (register, domain)) in scopes.into_iter().rev().enumerate() {
+            node = self.add(Op::Bind(binder, register), [domain, node], span);
+            if binder == Binder::Map && depth > 0 {
+                node = self.primitive(Primitive::Flatten, [node], span);
+            }
+        }
+        node
+    }
+
+    /// A record or a set of records, with its operands in the order of the domain.
+    fn fields(
+        &mut self,
+        make: fn(Id) -> Primitive,
+        fields: &[(resolved::Name, Expr)],
+        args: Vec<NodeId>,
+        span: Span,
+    ) -> NodeId {
+        let mut keyed: Vec<(Id, NodeId)> =
+            fields.iter().map(|(name, _)| self.heap.string(&name.text)).zip(args).collect();
+        keyed.sort_by(|a, b| self.heap.arena.compare(a.0, b.0));
+        let domain = self.heap.set_of(keyed.iter().map(|field| field.0));
+        self.primitive(make(domain), keyed.into_iter().map(|field| field.1).collect::<Vec<_>>(), span)
+    }
+
+    /// `function[key]`. A function constructor is applied without building it, as in TLC: its domain may be infinite.
+    fn index(&mut self, function: NodeId, key: NodeId, span: Span) -> NodeId {
+        let node = self.graph[function].clone();
+        match (node.op, &node.args[..]) {
+            (Op::Bind(Binder::Function, register), &[domain, body]) => {
+                let read = self.add(Op::Read(register), [], span);
+                let is_inside = self.member(read, domain, span);
+                let outside = self.primitive(Primitive::OutsideDomain, [read], span);
+                let checked = self.add(Op::If, [is_inside, body, outside], span);
+                self.add(Op::Bind(Binder::Let, register), [key, checked], span)
+            }
+            (Op::Primitive(Primitive::Record(domain)), values) => {
+                let Op::Const(field) = self.graph[key].op else {
+                    return self.add(Op::Index, [function, key], span);
+                };
+                let position =
+                    self.heap.arena.set(domain).and_then(|keys| self.heap.arena.position(keys, field));
+                position
+                    .map_or_else(|| self.add(Op::Index, [function, key], span), |position| values[position])
+            }
+            _ => self.add(Op::Index, [function, key], span),
+        }
+    }
+
+    /// `UNCHANGED node`, with one equation for each component of a tuple.
+    fn unchanged(&mut self, node: NodeId, span: Span) -> NodeId {
+        if self.graph[node].op == Op::Primitive(Primitive::Tuple) {
+            let parts: Vec<NodeId> =
+                self.graph[node].args.clone().into_iter().map(|part| self.unchanged(part, span)).collect();
+            return self.add(Op::And, parts, span);
+        }
+        let primed = self.graph.prime(node);
+        self.add(Op::Equal, [primed, node], span)
+    }
+
+    /// Applies a definition.
+    fn apply(&mut self, id: DefId, args: Vec<NodeId>, caller: &Env, span: Span) -> NodeId {
+        let def = &self.module.defs[id];
+        if let Some(node) = def.builtin.as_ref().and_then(|name| self.builtin(name, &args, caller, span)) {
+            return node;
+        }
+        if self.open.contains(&id) || def.recursive {
+            return self.call(id, args, caller, span);
+        }
+        if self.graph.nodes.len() > MAX_NODES {
+            return self.fail(ErrorKind::Unsupported, "the definitions are too large to expand", span);
+        }
+        let mut env = self.callee_env(id, &args, caller, span);
+        let mut key = args;
+        if self.footprint(id).is_random {
+            key.extend(&env.salt);
+        }
+        // A copy from a standard module has the location of its call, so it is not shared between calls.
+        let is_shared = env.call_site.is_none() || caller.call_site.is_some();
+        if let Some(node) = self.inlined.get(&(id, key.clone())).filter(|_| is_shared) {
+            return *node;
+        }
+        self.open.insert(id);
+        let node = self.expr(&def.body, &mut env);
+        self.open.pop();
+        self.inlined.insert((id, key), node);
+        node
+    }
+
+    fn callee_env(&self, id: DefId, args: &[NodeId], caller: &Env, span: Span) -> Env {
+        let def = &self.module.defs[id];
+        let locals = def.params.iter().copied().zip(args.iter().copied()).collect();
+        let call_site = self.settings.standard_files.contains(&def.span.file).then_some(span);
+        // As in TLC, a `LET` definition is evaluated once for its scope, and a constant definition once in all.
+        let (salt, is_constant) = match def.owner {
+            None if args.is_empty() && def.body.level == Level::Constant => (Vec::new(), true),
+            None => (caller.salt.clone(), caller.is_constant),
+            Some(_) => (caller.salt[..caller.n_outer_salt].to_vec(), caller.is_constant),
+        };
+        Env { locals, call_site, n_outer_salt: salt.len(), salt, is_constant }
+    }
+}

@@ -1,0 +1,189 @@
+//! Operators of the standard modules that are evaluated natively, as TLC evaluates them in Java.
+//!
+//! A random choice is a hash of the seed, its location, the bound variables around it and the current state. So it is
+//! the same on every thread, and again when a trace is rebuilt.
+
+use lang::source::Span;
+use lang::typed::{Arithmetic, Comparison};
+
+use super::{Env, Lowering};
+use crate::heap::Id;
+use crate::ir::{Binder, Infinite, Node, NodeId, Op, Primitive as P};
+use crate::report::ErrorKind;
+use crate::value::Value;
+
+/// `RandomSubset` builds a set of up to this size; from a larger one it draws elements.
+const MAX_BUILT: i64 = 100_000;
+
+/// Whether a built-in operator has side effects or reads the progress of the search.
+pub(super) fn has_effects(name: &str) -> bool {
+    matches!(name, "TLC!Print" | "TLC!PrintT" | "TLC!TLCGet" | "TLC!TLCSet" | "TLCExt!TLCGetOrDefault")
+}
+
+pub(super) fn is_random(name: &str) -> bool {
+    name == "TLC!RandomElement" || name.starts_with("Randomization!")
+}
+
+impl Lowering<'_> {
+    /// A built-in operator applied to arguments; `None` if its TLA+ definition is to be used.
+    pub(super) fn builtin(&mut self, name: &str, args: &[NodeId], env: &Env, span: Span) -> Option<NodeId> {
+        let truth = |this: &mut Self| this.constant(Id::TRUE, span);
+        let primitive = match (name, args) {
+            ("Sequences!Head", _) => P::Head,
+            ("Sequences!Tail", _) => P::Tail,
+            ("Sequences!Append", _) => P::Append,
+            ("Sequences!\\o", _) => P::Concat,
+            ("Sequences!SubSeq", _) => P::SubSeq,
+            ("SequencesExt!SetToSeq", _) => P::SetToSeq,
+            ("FiniteSetsExt!kSubset", _) => P::SubsetsOfSize,
+            ("FiniteSetsExt!Max", _) => P::Max,
+            ("FiniteSetsExt!Min", _) => P::Min,
+            ("IOUtils!atoi", _) => P::ParseInt,
+            ("TLCExt!TLCFP", _) => P::Fingerprint,
+            ("TLC!@@", _) => P::Merge,
+            ("TLC!Permutations", _) => P::Permutations,
+            ("TLC!ToString", _) => P::ToString,
+            ("TLC!Print", _) => P::Print,
+            ("TLC!PrintT", &[message]) => {
+                let value = truth(self);
+                return Some(self.primitive(P::Print, [message, value], span));
+            }
+            ("TLC!TLCGet" | "TLCExt!TLCGetOrDefault" | "TLC!TLCSet", &[key, ..]) => {
+                let key = if let Op::Const(key) = self.graph[key].op { self.heap.text(key) } else { None };
+                self.is_sequential |= !matches!(key.as_deref(), Some("level" | "config"));
+                if name == "TLC!TLCSet" { P::SetRegister } else { P::GetRegister }
+            }
+            ("TLC!Any", _) => return Some(self.add(Op::Infinite(Infinite::Any), [], span)),
+            ("TLC!Assert", &[condition, message]) => {
+                let failed = self.primitive(P::AssertionFailed, [message], span);
+                let condition = self.add(Op::Not, [condition], span);
+                let holds = truth(self);
+                return Some(self.add(Op::If, [condition, failed, holds], span));
+            }
+            ("TLCExt!TLCDefer", &[value]) => return Some(value),
+            ("IOUtils!IOEnv", _) => {
+                let variables = self.settings.environment.iter();
+                let record =
+                    Value::record(variables.map(|(name, value)| (name.as_str(), Value::Str(value.clone()))));
+                let id = self.heap.import(&record);
+                return Some(self.constant(id, span));
+            }
+            _ if name.starts_with("IOUtils!IO") && name.contains("Exec") => {
+                let message =
+                    format!("`{}` would run a command, which paxprove never does", &name["IOUtils!".len()..]);
+                return Some(self.fail(ErrorKind::Unsupported, &message, span));
+            }
+            ("TLC!RandomElement", &[set]) => {
+                let random = self.random(env, span);
+                return Some(self.draw(set, random, span));
+            }
+            ("Randomization!RandomSubset", &[count, set]) => {
+                return Some(self.random_subset(count, set, env, span));
+            }
+            ("Randomization!RandomSetOfSubsets", &[count, mean, set]) => {
+                let (random, size) = (self.random(env, span), self.primitive(P::Cardinality, [set], span));
+                return Some(
+                    self.repeat(count, random, span, |this, random| {
+                        this.thin(set, [mean, size], random, span)
+                    }),
+                );
+            }
+            _ => return None,
+        };
+        Some(self.primitive(primitive, args, span))
+    }
+
+    /// The pseudo-random number of a call.
+    fn random(&mut self, env: &Env, span: Span) -> NodeId {
+        let seeds = [self.settings.seed.cast_signed(), span.start.into(), span.end.into()];
+        let mut inputs = seeds.map(|seed| self.int(seed, span)).to_vec();
+        inputs.extend(&env.salt);
+        if !env.is_constant {
+            inputs.push(self.primitive(P::StateSalt, [], span));
+        }
+        self.primitive(P::Hash, inputs, span)
+    }
+
+    fn random_subset(&mut self, count: NodeId, set: NodeId, env: &Env, span: Span) -> NodeId {
+        let random = self.random(env, span);
+        let exact = self.primitive(P::RandomSubset, [count, set, random], span);
+        let drawn = self.repeat(count, random, span, |this, random| this.draw(set, random, span));
+        let sizes = [self.size(set, span), self.int(MAX_BUILT, span)];
+        let is_small = self.add(Op::Compare(Comparison::LessEqual), sizes, span);
+        self.add(Op::If, [is_small, exact, drawn], span)
+    }
+
+    /// The set of `count` independent draws.
+    fn repeat(
+        &mut self,
+        count: NodeId,
+        random: NodeId,
+        span: Span,
+        draw: impl FnOnce(&mut Self, NodeId) -> NodeId,
+    ) -> NodeId {
+        let one = self.int(1, span);
+        let rounds = self.primitive(P::Range, [one, count], span);
+        self.bind(Binder::Map, rounds, span, |this, round| {
+            let random = this.primitive(P::Hash, [random, round], span);
+            draw(this, random)
+        })
+    }
+
+    /// The subset that has each element with the probability `odds[0] / odds[1]`.
+    fn thin(&mut self, set: NodeId, odds: [NodeId; 2], random: NodeId, span: Span) -> NodeId {
+        self.bind(Binder::Filter, set, span, |this, item| {
+            let random = this.primitive(P::Hash, [random, item], span);
+            let roll = this.primitive(P::Arithmetic(Arithmetic::Modulo), [random, odds[1]], span);
+            this.add(Op::Compare(Comparison::Less), [roll, odds[0]], span)
+        })
+    }
+
+    /// A uniformly random element. Sets of functions, records and subsets are sampled component by component.
+    fn draw(&mut self, set: NodeId, random: NodeId, span: Span) -> NodeId {
+        let Node { op, args, .. } = self.graph[set].clone();
+        match (op, &args[..]) {
+            (Op::Primitive(P::FunctionSet), &[domain, range]) => {
+                self.bind(Binder::Function, domain, span, |this, key| {
+                    let random = this.primitive(P::Hash, [random, key], span);
+                    this.draw(range, random, span)
+                })
+            }
+            (Op::Primitive(P::Powerset), &[base]) => {
+                let odds = [1, 2].map(|number| self.int(number, span));
+                self.thin(base, odds, random, span)
+            }
+            (Op::Primitive(P::Product(domain)), sets) => {
+                let mut components = Vec::new();
+                for (position, set) in (0..).zip(sets) {
+                    let position = self.int(position, span);
+                    let random = self.primitive(P::Hash, [random, position], span);
+                    components.push(self.draw(*set, random, span));
+                }
+                self.primitive(P::Record(domain), components, span)
+            }
+            _ => {
+                let one = self.int(1, span);
+                let singleton = self.primitive(P::RandomSubset, [one, set, random], span);
+                self.bind(Binder::Choose, singleton, span, |this, _| this.constant(Id::TRUE, span))
+            }
+        }
+    }
+
+    /// The size of a set without building it; it saturates.
+    fn size(&mut self, set: NodeId, span: Span) -> NodeId {
+        let Node { op, args, .. } = self.graph[set].clone();
+        let (operator, operands) = match (op, &args[..]) {
+            (Op::Primitive(P::FunctionSet), &[domain, range]) => {
+                (Arithmetic::Power, vec![self.size(range, span), self.size(domain, span)])
+            }
+            (Op::Primitive(P::Powerset), &[base]) => {
+                (Arithmetic::Power, vec![self.int(2, span), self.size(base, span)])
+            }
+            (Op::Primitive(P::Product(_)), sets) => {
+                (Arithmetic::Multiply, sets.iter().map(|set| self.size(*set, span)).collect())
+            }
+            _ => return self.primitive(P::Cardinality, [set], span),
+        };
+        self.primitive(P::Saturating(operator), operands, span)
+    }
+}

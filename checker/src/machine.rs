@@ -1,0 +1,255 @@
+//! The state on which compiled code runs: registers, a heap, memo tables and a budget. Each thread has one.
+
+use std::sync::{Arc, OnceLock};
+use std::time::Instant;
+
+use indexmap::IndexMap;
+use lang::source::Span;
+
+use crate::heap::{Class, Heap, Id, MAX_WORDS};
+use crate::memo::Memo;
+use crate::options::Limit;
+use crate::report::{ErrorKind, EvaluationError};
+use crate::value::Value;
+
+/// The position of a register. The variables come first, then the primed variables, then bound variables.
+pub(crate) type Reg = usize;
+
+/// Evaluation was abandoned; [`Machine::take_failure`] has the reason.
+#[derive(Debug)]
+pub(crate) struct Abort;
+
+pub(crate) type Eval<T> = Result<T, Abort>;
+
+/// Compiled code. For an action the result says whether enumeration is to stop.
+pub(crate) type Code<T> = Arc<dyn Fn(&mut Machine<'_>) -> Eval<T> + Send + Sync>;
+
+/// The code of a recursive operator.
+#[derive(Default)]
+pub(crate) struct Routine {
+    pub(crate) value: OnceLock<Code<Id>>,
+    /// As an initial predicate, and as an action.
+    pub(crate) steps: [OnceLock<Code<bool>>; 2],
+}
+
+/// Why evaluation was abandoned.
+#[derive(Clone, Debug)]
+pub(crate) enum Failure {
+    Error { kind: ErrorKind, message: String, span: Option<Span> },
+    Limit(Limit),
+}
+
+impl Failure {
+    /// The error, located at `span` unless it has a location.
+    pub(crate) fn into_error(self, default: Span) -> Result<EvaluationError, Limit> {
+        match self {
+            Self::Error { kind, message, span } => {
+                Ok(EvaluationError { kind, message, span: span.unwrap_or(default) })
+            }
+            Self::Limit(limit) => Err(limit),
+        }
+    }
+}
+
+/// The limits that hold inside a single evaluation.
+#[derive(Clone, Copy)]
+pub(crate) struct Budget<'a> {
+    pub(crate) steps: u64,
+    pub(crate) bytes: usize,
+    pub(crate) stop: &'a (dyn Fn() -> Option<Limit> + Sync),
+}
+
+/// The figures of the search that `TLCGet` reads.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct Counters {
+    /// The length of the trace to the current state; 0 before there is one.
+    pub(crate) level: usize,
+    pub(crate) diameter: usize,
+    pub(crate) distinct: usize,
+    pub(crate) generated: u64,
+    pub(crate) queue: usize,
+}
+
+/// Side effects and inputs of the operators of the module `TLC`.
+#[derive(Debug, Default)]
+pub(crate) struct Effects {
+    pub(crate) counters: Counters,
+    /// The registers of `TLCSet`.
+    pub(crate) registers: IndexMap<Value, Value>,
+    pub(crate) printed: Vec<String>,
+    pub(crate) wants_exit: bool,
+    /// Distinguishes the steps of random walks; 0 in a breadth-first search.
+    pub(crate) walk: u64,
+    pub(crate) started: Option<Instant>,
+    /// Where `Nat` or `Int` was enumerated as a finite range.
+    pub(crate) bounded: Vec<Span>,
+}
+
+/// A bound variable or parameter on the way to a step, for its label.
+#[derive(Clone, Debug)]
+pub(crate) struct Witness {
+    pub(crate) name: Arc<str>,
+    pub(crate) value: Id,
+    /// The action of which it is a parameter.
+    pub(crate) action: Option<u32>,
+}
+
+/// Steps between two checks of the budget.
+const TICK: u32 = 4096;
+
+pub(crate) struct Machine<'a> {
+    pub(crate) registers: Vec<Id>,
+    pub(crate) n_variables: usize,
+    pub(crate) heap: Heap,
+    pub(crate) memos: Vec<Memo>,
+    pub(crate) routines: &'a [Routine],
+    /// The states that an action has produced: for each, the variables and then the action.
+    pub(crate) produced: Vec<Id>,
+    /// The innermost named action.
+    pub(crate) action: u32,
+    /// While a trace is rebuilt: the witnesses in scope, and those of each produced state.
+    pub(crate) witnesses: Option<(Vec<Witness>, Vec<Vec<Witness>>)>,
+    pub(crate) effects: Effects,
+    /// The depth of recursive calls.
+    pub(crate) depth: usize,
+    /// The error of the last argument that could not be evaluated; it is raised if the parameter is read.
+    pub(crate) deferred: Option<Failure>,
+    pub(crate) budget: Budget<'a>,
+    pub(crate) n_steps: u64,
+    fuel: u32,
+    failure: Option<Failure>,
+}
+
+impl<'a> Machine<'a> {
+    pub(crate) fn new(heap: Heap, n_variables: usize, routines: &'a [Routine], budget: Budget<'a>) -> Self {
+        Self {
+            registers: Vec::new(),
+            n_variables,
+            heap,
+            memos: Vec::new(),
+            routines,
+            produced: Vec::new(),
+            action: 0,
+            witnesses: None,
+            effects: Effects::default(),
+            depth: 0,
+            deferred: None,
+            budget,
+            n_steps: 0,
+            fuel: TICK,
+            failure: None,
+        }
+    }
+
+    /// Counts one step of a loop.
+    #[inline]
+    pub(crate) fn tick(&mut self) -> Eval<()> {
+        self.fuel -= 1;
+        if self.fuel == 0 { self.refuel() } else { Ok(()) }
+    }
+
+    #[cold]
+    fn refuel(&mut self) -> Eval<()> {
+        self.fuel = TICK;
+        self.n_steps += u64::from(TICK);
+        self.reserve(0)?;
+        let limit = if self.n_steps > self.budget.steps { Some(Limit::Steps) } else { (self.budget.stop)() };
+        limit.map_or(Ok(()), |limit| Err(self.abort(Failure::Limit(limit))))
+    }
+
+    /// Fails unless there is room for this many more words. Vectors double, so each byte counts twice.
+    pub(crate) fn reserve(&mut self, n_words: usize) -> Eval<()> {
+        let bytes = self.n_bytes().saturating_add(n_words.saturating_mul(4));
+        if bytes > self.budget.bytes / 2 || self.heap.n_words().saturating_add(n_words) > MAX_WORDS / 2 {
+            return Err(self.abort(Failure::Limit(Limit::Memory)));
+        }
+        Ok(())
+    }
+
+    pub(crate) fn n_bytes(&self) -> usize {
+        self.heap.n_bytes() + 4 * self.produced.len()
+    }
+
+    #[cold]
+    pub(crate) fn abort(&mut self, failure: Failure) -> Abort {
+        self.failure = Some(failure);
+        Abort
+    }
+
+    /// An evaluation error; the innermost expression that calls [`Machine::locate`] is its location.
+    #[cold]
+    pub(crate) fn fail(&mut self, message: String) -> Abort {
+        self.abort(Failure::Error { kind: ErrorKind::Undefined, message, span: None })
+    }
+
+    #[cold]
+    pub(crate) fn expected(&mut self, wanted: &str, found: Id) -> Abort {
+        self.fail(format!("expected {wanted}, found {}", self.show(found)))
+    }
+
+    #[cold]
+    pub(crate) fn locate(&mut self, at: Span) -> Abort {
+        if let Some(Failure::Error { span, .. }) = &mut self.failure {
+            span.get_or_insert(at);
+        }
+        Abort
+    }
+
+    pub(crate) fn take_failure(&mut self) -> Failure {
+        self.failure.take().expect("an abort records its failure")
+    }
+
+    /// Takes the failure and discards the partial results of the evaluation.
+    pub(crate) fn recover(&mut self) -> Failure {
+        self.heap.stack.clear();
+        self.depth = 0;
+        self.take_failure()
+    }
+
+    pub(crate) fn show(&self, id: Id) -> String {
+        self.heap.export(id).abbreviated()
+    }
+
+    #[inline]
+    pub(crate) fn int(&mut self, id: Id) -> Eval<i64> {
+        self.heap.arena.int(id).ok_or_else(|| self.expected("an integer", id))
+    }
+
+    #[inline]
+    pub(crate) fn bool(&mut self, id: Id) -> Eval<bool> {
+        if id == Id::TRUE || id == Id::FALSE {
+            Ok(id == Id::TRUE)
+        } else {
+            Err(self.expected("a Boolean", id))
+        }
+    }
+
+    /// The arena positions of the elements of a set.
+    #[inline]
+    pub(crate) fn elements(&mut self, set: Id) -> Eval<std::ops::Range<usize>> {
+        if self.heap.arena.set(set).is_none() {
+            return Err(self.expected("a set", set));
+        }
+        Ok(self.heap.arena.item_positions(set))
+    }
+
+    /// `a = b`. As in TLC, values of different kinds cannot be compared unless one is a model value.
+    #[inline]
+    pub(crate) fn equal(&mut self, a: Id, b: Id) -> Eval<bool> {
+        if a == b || ((a.0 ^ b.0) >> 28 == 0 && !a.is_in_arena()) || self.are_comparable(a, b) {
+            return Ok(a == b);
+        }
+        Err(self.incomparable(a, b))
+    }
+
+    #[inline]
+    pub(crate) fn are_comparable(&self, a: Id, b: Id) -> bool {
+        let (left, right) = (self.heap.arena.class(a), self.heap.arena.class(b));
+        (left == right && left != Class::Symbolic) || left == Class::ModelValue || right == Class::ModelValue
+    }
+
+    #[cold]
+    pub(crate) fn incomparable(&mut self, a: Id, b: Id) -> Abort {
+        self.fail(format!("cannot compare {} with {}", self.show(a), self.show(b)))
+    }
+}

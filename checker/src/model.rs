@@ -1,0 +1,248 @@
+//! A model: a module with the formulas to check, compiled.
+
+mod configured;
+mod temporal;
+
+use std::sync::Arc;
+
+use lang::ids::Id as _;
+use lang::resolved::{Expr, ExprKind, Module};
+use lang::source::Span;
+
+use crate::compile::{Compiler, Operand, Target};
+use crate::heap::{Heap, Id, Symbols};
+use crate::ir::NodeId;
+use crate::lower::{ActionTable, Lowering};
+use crate::machine::{Budget, Code, Machine, Routine};
+use crate::memo::Memo;
+use crate::options::Settings;
+use crate::report::{ErrorKind, EvaluationError};
+use crate::value::Value;
+
+/// A formula with the name under which it is reported.
+#[derive(Clone, Debug)]
+pub struct Named {
+    /// The name.
+    pub name: String,
+    /// The formula.
+    pub formula: Expr,
+}
+
+/// The transition system of a specification.
+#[derive(Clone, Debug)]
+pub struct Behavior {
+    /// The initial predicate.
+    pub init: Expr,
+    /// The next-state action.
+    pub next: Expr,
+}
+
+/// How a state without successors is treated.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Deadlock {
+    /// It is a warning.
+    #[default]
+    Warn,
+    /// It is a violation; the span is that of the request.
+    Forbid(Span),
+    /// It is fine.
+    Allow,
+}
+
+/// The formulas of a model, all closed expressions of one module.
+#[derive(Clone, Debug, Default)]
+pub struct Task {
+    /// The transition system; a module with only assumptions has none.
+    pub behavior: Option<Behavior>,
+    /// Constant formulas that must be true.
+    pub assumptions: Vec<Named>,
+    /// Predicates of every reachable state.
+    pub invariants: Vec<Named>,
+    /// Predicates of every initial state.
+    pub initial_properties: Vec<Named>,
+    /// Formulas `[A]_v` of every step.
+    pub action_properties: Vec<Named>,
+    /// Temporal formulas that are not safety properties. They are not checked.
+    pub liveness: Vec<Named>,
+    /// A state that violates one of these is checked, but not counted or expanded.
+    pub constraints: Vec<Named>,
+    /// The same for the state after a step that violates one of these.
+    pub action_constraints: Vec<Named>,
+    /// Formulas that must be true after the search.
+    pub postconditions: Vec<Named>,
+    /// Predicates that some state or step must satisfy.
+    pub possible: Vec<Named>,
+    /// Constant expressions whose values are reported.
+    pub constants: Vec<Named>,
+    /// A set of permutations of model values.
+    pub symmetry: Option<Expr>,
+    /// States with the same value of this are identified.
+    pub view: Option<Expr>,
+    /// A record that traces show instead of the variables.
+    pub alias: Option<Expr>,
+    /// How deadlock is treated.
+    pub deadlock: Deadlock,
+}
+
+/// The formulas of a [`Task`], as nodes or as code.
+pub(crate) struct Formulas<T> {
+    pub(crate) assumptions: Vec<T>,
+    pub(crate) invariants: Vec<T>,
+    pub(crate) initial_properties: Vec<T>,
+    pub(crate) action_properties: Vec<T>,
+    pub(crate) constraints: Vec<T>,
+    pub(crate) action_constraints: Vec<T>,
+    pub(crate) postconditions: Vec<T>,
+    pub(crate) possible: Vec<T>,
+    pub(crate) constants: Vec<T>,
+    pub(crate) symmetry: Option<T>,
+    pub(crate) view: Option<T>,
+    pub(crate) alias: Option<T>,
+}
+
+impl<T> Formulas<T> {
+    fn map<U>(self, mut map: impl FnMut(T) -> U) -> Formulas<U> {
+        let mut all = |list: Vec<T>| list.into_iter().map(&mut map).collect();
+        Formulas {
+            assumptions: all(self.assumptions),
+            invariants: all(self.invariants),
+            initial_properties: all(self.initial_properties),
+            action_properties: all(self.action_properties),
+            constraints: all(self.constraints),
+            action_constraints: all(self.action_constraints),
+            postconditions: all(self.postconditions),
+            possible: all(self.possible),
+            constants: all(self.constants),
+            symmetry: self.symmetry.map(&mut map),
+            view: self.view.map(&mut map),
+            alias: self.alias.map(&mut map),
+        }
+    }
+}
+
+/// A compiled model. It is immutable, and shared by the threads of a search.
+pub struct Model {
+    pub(crate) module: Module,
+    pub(crate) task: Task,
+    pub(crate) code: Formulas<Operand>,
+    /// The code of the initial predicate and of the next-state action.
+    pub(crate) generators: Option<[Code<bool>; 2]>,
+    pub(crate) actions: ActionTable,
+    pub(crate) is_sequential: bool,
+    /// The heap with the constants that the code mentions.
+    pub(crate) heap: Heap,
+    routines: Vec<Routine>,
+    n_registers: usize,
+    n_memos: usize,
+}
+
+impl std::fmt::Debug for Model {
+    fn fmt(&self, out: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        write!(out, "Model({})", self.module.name)
+    }
+}
+
+impl Model {
+    /// Compiles a task. Whatever cannot be evaluated is an error only when the search reaches it.
+    pub fn new(module: Module, task: Task, settings: &Settings) -> Self {
+        let mut lowering = Lowering::new(&module, settings, Heap::new(Arc::new(symbols(&module, settings))));
+        let behavior =
+            task.behavior.as_ref().map(|it| [lowering.root(&it.init), lowering.next_state_action(&it.next)]);
+        let exprs = |list: &[Named]| list.iter().map(|named| named.formula.clone()).collect();
+        let formulas = Formulas {
+            assumptions: exprs(&task.assumptions),
+            invariants: exprs(&task.invariants),
+            initial_properties: exprs(&task.initial_properties),
+            action_properties: exprs(&task.action_properties),
+            constraints: exprs(&task.constraints),
+            action_constraints: exprs(&task.action_constraints),
+            postconditions: exprs(&task.postconditions),
+            possible: exprs(&task.possible),
+            constants: exprs(&task.constants),
+            symmetry: task.symmetry.clone(),
+            view: task.view.clone(),
+            alias: task.alias.clone(),
+        };
+        let nodes: Formulas<NodeId> = formulas.map(|expr| lowering.root(&expr));
+        let Lowering { graph, heap, actions, is_sequential, .. } = lowering;
+        let routines: Vec<Routine> = graph.routines.iter().map(|_| Routine::default()).collect();
+        let mut compiler = Compiler::new(&graph, settings, heap, &routines);
+        let generators = behavior.map(|[init, next]| {
+            [compiler.generator(init, Target::Initial), compiler.generator(next, Target::Next)]
+        });
+        let code = nodes.map(|node| compiler.root(node));
+        let (heap, n_memos) = compiler.finish();
+        let n_registers = graph.register_names.len();
+        Self { module, task, code, generators, actions, is_sequential, heap, routines, n_registers, n_memos }
+    }
+
+    /// The module.
+    pub fn module(&self) -> &Module {
+        &self.module
+    }
+
+    /// The formulas that are checked.
+    pub fn task(&self) -> &Task {
+        &self.task
+    }
+
+    /// The names of the variables, in the order of a state's values.
+    pub fn variables(&self) -> impl Iterator<Item = &str> {
+        self.module.variables.iter().map(|name| name.text.as_str())
+    }
+
+    /// Evaluates each of [`Task::constants`] within this many steps.
+    pub fn evaluate_constants(&self, max_steps: u64) -> Vec<Result<Value, EvaluationError>> {
+        let mut m = self.machine(Budget { steps: 0, bytes: 1 << 30, stop: &|| None });
+        let evaluate = |code: &Operand| {
+            m.budget.steps = m.n_steps.saturating_add(max_steps);
+            code.value(&mut m).map(|value| m.heap.export(value)).map_err(|_| {
+                let message = "this is too costly to evaluate".to_owned();
+                m.recover().into_error(code.span).unwrap_or(EvaluationError {
+                    kind: ErrorKind::Infinite,
+                    message,
+                    span: code.span,
+                })
+            })
+        };
+        self.code.constants.iter().map(evaluate).collect()
+    }
+
+    /// The named constants that have a finite value of moderate size.
+    pub fn constants(&self) -> Vec<(&str, Value)> {
+        let values = self.task.constants.iter().zip(&self.code.constants);
+        values
+            .filter_map(|(named, code)| Some((named.name.as_str(), self.heap.export(code.constant()?))))
+            .collect()
+    }
+
+    pub(crate) fn machine<'a>(&'a self, budget: Budget<'a>) -> Machine<'a> {
+        let mut machine =
+            Machine::new(self.heap.clone(), self.module.variables.len(), &self.routines, budget);
+        machine.registers = vec![Id::UNSET; self.n_registers];
+        machine.memos = vec![Memo::default(); self.n_memos];
+        machine
+    }
+}
+
+/// The model values and strings of a module, in TLC's order.
+fn symbols(module: &Module, settings: &Settings) -> Symbols {
+    let model_values = module.model_values.iter().map(|id| module.constants[*id].name.text.clone());
+    let model_values = model_values.chain(settings.model_values.iter().cloned()).collect();
+    let mut symbols = Symbols { model_values, strings: settings.string_order.iter().cloned().collect() };
+    let bodies =
+        module.defs.iter().map(|def| &def.body).chain(module.facts.iter().map(|fact| &fact.statement));
+    let mut waiting: Vec<&Expr> = bodies.collect();
+    let mut literals = Vec::new();
+    while let Some(expr) = waiting.pop() {
+        if let ExprKind::Str(text) = &expr.kind {
+            literals.push((expr.span, text.as_ref()));
+        } else if let ExprKind::Record(fields) | ExprKind::RecordSet(fields) = &expr.kind {
+            literals.extend(fields.iter().map(|(name, _)| (name.span, name.text.as_str())));
+        }
+        expr.kind.for_each_child(|child| waiting.push(child));
+    }
+    literals.sort_by_key(|(span, _)| (span.file.index(), span.start));
+    symbols.strings.extend(literals.into_iter().map(|(_, text)| text.to_owned()));
+    symbols
+}

@@ -1,0 +1,205 @@
+//! The task that a TLC configuration describes.
+
+use lang::ast::Name;
+use lang::config::{self, Config, Replacement};
+use lang::diag::{Code, Diagnostic};
+use lang::resolved::{Expr, ExprKind, Level, Module};
+use lang::source::Span;
+use lang::typed::FactKind;
+
+use super::temporal::{Form, split};
+use super::{Behavior, Deadlock, Named, Task};
+use crate::options::Settings;
+
+impl Task {
+    /// Reads a configuration against a module that was resolved with its bindings, for model checking.
+    ///
+    /// Without `SPECIFICATION`, `INIT` and `NEXT`, a module with variables is taken to mean `Spec`, or else `Init` and
+    /// `Next`, if the configuration has something to check.
+    pub fn configured(
+        module: &mut Module,
+        config: &Config,
+        settings: &Settings,
+    ) -> Result<Self, Vec<Diagnostic>> {
+        let mut reader = Reader { module, errors: Vec::new() };
+        let mut task = Self {
+            behavior: reader.behavior(config),
+            invariants: reader.list(&config.invariants, Level::State, "an invariant"),
+            constraints: reader.list(&config.constraints, Level::State, "a state constraint"),
+            action_constraints: reader.list(
+                &config.action_constraints,
+                Level::Action,
+                "an action constraint",
+            ),
+            postconditions: reader.list(&config.postconditions, Level::Constant, "a postcondition"),
+            possible: reader.list(&config.possible, Level::Action, "a predicate under `_POSSIBLE`"),
+            symmetry: config
+                .symmetry
+                .as_ref()
+                .and_then(|name| reader.lookup(name, Level::Constant, "a symmetry")),
+            view: config.view.as_ref().and_then(|name| reader.lookup(name, Level::State, "a view")),
+            alias: config.alias.as_ref().and_then(|name| reader.lookup(name, Level::Action, "an alias")),
+            deadlock: match config.check_deadlock {
+                Some((true, span)) => Deadlock::Forbid(span),
+                Some((false, _)) => Deadlock::Allow,
+                None => Deadlock::Warn,
+            },
+            ..Self::default()
+        };
+        for Named { name, formula } in reader.list(&config.properties, Level::Temporal, "a property") {
+            reader.errors.extend(task.add_property(reader.module, &name, &formula).err().map(|error| *error));
+        }
+        let Reader { module, mut errors } = reader;
+        for (id, constant) in module.constants.iter_enumerated() {
+            // `NEW F(_)` in a theorem is a constant too, but not one of the module's names.
+            let is_declared = module.declared_constants.contains(&id);
+            if is_declared && !module.model_values.contains(&id) && !settings.constants.contains_key(&id) {
+                let name = &constant.name.text;
+                let error = invalid(
+                    format!("the configuration gives the constant `{name}` no value"),
+                    constant.name.span,
+                );
+                errors.push(
+                    error.help(format!(
+                        "add `CONSTANT {name} = ...` or `CONSTANT {name} <- Definition` to it"
+                    )),
+                );
+            }
+        }
+        let assumed = module.facts.iter().filter(|fact| fact.kind == FactKind::Assumption);
+        let assumed = assumed.filter(|fact| !settings.standard_files.contains(&fact.span.file));
+        task.assumptions =
+            assumed.map(|fact| Named { name: fact.name.clone(), formula: fact.statement.clone() }).collect();
+        for binding in config.bindings.iter().filter(|binding| binding.module.is_none()) {
+            let name = binding.name.text.clone();
+            let is_own_value = binding.to == Replacement::Value(config::Value::Model(name.clone()));
+            let formula =
+                module.names.get(&name).filter(|value| value.level == Level::Constant && !is_own_value);
+            task.constants.extend(formula.map(|formula| Named { name, formula: formula.clone() }));
+        }
+        if errors.is_empty() { Ok(task) } else { Err(errors) }
+    }
+
+    /// Adds the conjuncts of a temporal formula to the lists in which they belong.
+    pub fn add_property(
+        &mut self,
+        module: &mut Module,
+        name: &str,
+        formula: &Expr,
+    ) -> Result<(), Box<Diagnostic>> {
+        for part in split(module, formula) {
+            let list = match part.form {
+                Form::Initial => &mut self.initial_properties,
+                Form::Invariant => &mut self.invariants,
+                Form::Box => &mut self.action_properties,
+                Form::Liveness if self.liveness.iter().any(|known| known.name == name) => continue,
+                Form::Liveness => &mut self.liveness,
+                Form::BareAction => {
+                    let error = invalid(
+                        format!("the property `{name}` is an action, not a temporal formula"),
+                        part.formula.span,
+                    );
+                    return Err(error.help("write `[][A]_vars` to say that every step satisfies `A`").into());
+                }
+            };
+            list.push(Named { name: name.to_owned(), formula: part.formula });
+        }
+        Ok(())
+    }
+}
+
+struct Reader<'m> {
+    module: &'m mut Module,
+    errors: Vec<Diagnostic>,
+}
+
+impl Reader<'_> {
+    fn lookup(&mut self, name: &Name, highest: Level, role: &str) -> Option<Expr> {
+        let Some(value) = self.module.names.get(&name.text) else {
+            let known: Vec<String> = self.module.names.keys().cloned().collect();
+            self.errors.push(config::unknown_name(name, "definition without parameters", &known));
+            return None;
+        };
+        if value.level > highest {
+            let found = match value.level {
+                Level::Constant | Level::State => "it depends on variables",
+                Level::Action => "it has primes",
+                Level::Temporal => "it is a temporal formula",
+            };
+            let error = invalid(format!("`{}` cannot be {role}: {found}", name.text), name.span);
+            self.errors.push(error.because(value.span, "defined here"));
+            return None;
+        }
+        Some(value.clone())
+    }
+
+    fn list(&mut self, names: &[Name], highest: Level, role: &str) -> Vec<Named> {
+        let named =
+            |name: &Name| Some(Named { name: name.text.clone(), formula: self.lookup(name, highest, role)? });
+        names.iter().filter_map(named).collect()
+    }
+
+    fn behavior(&mut self, config: &Config) -> Option<Behavior> {
+        if let Some(name) = &config.specification {
+            return self.specification(name);
+        }
+        let checked = [
+            &config.invariants,
+            &config.properties,
+            &config.possible,
+            &config.constraints,
+            &config.action_constraints,
+        ];
+        let first = config.init.iter().chain(&config.next).chain(checked.into_iter().flatten()).next();
+        let deadlock =
+            config.check_deadlock.filter(|(is_checked, _)| *is_checked && !self.module.variables.is_empty());
+        let span = first.map(|name| name.span).or(deadlock.map(|(_, span)| span))?;
+        let default = |text: &str| Name { text: text.to_owned(), span };
+        if config.init.is_none() && config.next.is_none() && self.module.names.contains_key("Spec") {
+            return self.specification(&default("Spec"));
+        }
+        let init = self.lookup(
+            config.init.as_ref().unwrap_or(&default("Init")),
+            Level::State,
+            "an initial predicate",
+        );
+        let next = self.lookup(
+            config.next.as_ref().unwrap_or(&default("Next")),
+            Level::Action,
+            "a next-state action",
+        );
+        Some(Behavior { init: init?, next: next? })
+    }
+
+    /// Fairness and other liveness conjuncts are dropped, as in TLC: they do not restrict the reachable states.
+    fn specification(&mut self, name: &Name) -> Option<Behavior> {
+        let formula = self.lookup(name, Level::Temporal, "a specification")?;
+        let parts = split(self.module, &formula);
+        let of_form = |form| parts.iter().filter(move |part| part.form == form);
+        let init: Vec<Expr> = of_form(Form::Initial).map(|part| part.formula.clone()).collect();
+        let next: Vec<Expr> = match of_form(Form::Box).collect::<Vec<_>>()[..] {
+            [only] => vec![only.action.clone().unwrap_or_else(|| only.formula.clone())],
+            ref all => all.iter().map(|part| part.formula.clone()).collect(),
+        };
+        let stray = of_form(Form::Invariant).chain(of_form(Form::BareAction)).next();
+        if init.is_empty() || next.is_empty() || stray.is_some() {
+            let error = invalid(
+                format!("`{}` does not have the form `Init /\\ [][Next]_vars /\\ Fairness`", name.text),
+                name.span,
+            );
+            self.errors
+                .push(error.because(stray.map_or(formula.span, |part| part.formula.span), "defined here"));
+            return None;
+        }
+        Some(Behavior { init: conjunction(init, Level::State), next: conjunction(next, Level::Action) })
+    }
+}
+
+fn conjunction(mut items: Vec<Expr>, level: Level) -> Expr {
+    let span = items[0].span;
+    if items.len() == 1 { items.remove(0) } else { Expr::new(ExprKind::And(items), level, span) }
+}
+
+fn invalid(message: String, span: Span) -> Diagnostic {
+    Diagnostic::error(Code("invalid-configuration"), message, span, "")
+}

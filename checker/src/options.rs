@@ -1,0 +1,143 @@
+//! The settings with which a model is compiled, and the options of a search.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::RangeInclusive;
+
+use lang::source::FileId;
+use lang::typed::ConstantId;
+
+use crate::report::EvaluationError;
+use crate::trace::Step;
+use crate::value::Value;
+
+/// Everything besides the module that determines the meaning of a model.
+#[derive(Clone, Debug, Default)]
+pub struct Settings {
+    /// The seed of `RandomElement` and `RandomSubset`.
+    pub seed: u64,
+    /// The value of `IOEnv`.
+    pub environment: Vec<(String, String)>,
+    /// Whether `TLCGet("config").mode` is `"simulate"`.
+    pub is_simulation: bool,
+    /// The files of standard modules; errors in them are reported at the user's call.
+    pub standard_files: BTreeSet<FileId>,
+    /// Strings in the order in which `CHOOSE` meets them; the module's other strings follow.
+    pub string_order: Vec<String>,
+    /// Values for constants that the resolver has not replaced.
+    pub constants: BTreeMap<ConstantId, Value>,
+    /// Model values besides those of the module, in order.
+    pub model_values: Vec<String>,
+    /// The range that `\E n \in Nat` and `x' \in Int` enumerate in an action. Without it they are errors, as in TLC.
+    pub integers: Option<RangeInclusive<i64>>,
+    /// How `CHOOSE` picks among several candidates.
+    pub choice: Choice,
+}
+
+/// How `CHOOSE` picks among several candidates. A choice that it does not make is left to the [`Fallback`].
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Choice {
+    /// The first in TLC's order.
+    #[default]
+    First,
+    /// The first among numbers, Booleans or model values; none among other values.
+    FirstScalar,
+    /// None.
+    Unique,
+}
+
+/// A slower evaluator for the states on which compiled code fails, such as those that need infinite sets.
+pub trait Fallback: Sync {
+    /// The steps from a state, or the initial states.
+    fn steps(&self, from: Option<&[Value]>) -> Result<Vec<Step>, EvaluationError>;
+
+    /// Whether the state violates the invariant at this position of the task.
+    fn violates(&self, invariant: usize, state: &[Value]) -> bool;
+}
+
+/// The options of a search.
+#[derive(Clone, Copy)]
+pub struct Options<'a> {
+    /// When to give up.
+    pub limits: Limits,
+    /// The number of threads. The result does not depend on it.
+    pub threads: usize,
+    /// Random walks instead of a breadth-first search.
+    pub walks: Option<Walks>,
+    /// Polled every few thousand evaluation steps, from any thread; this is where time limits and interrupts go.
+    pub stop: &'a (dyn Fn() -> Option<Limit> + Sync),
+    /// Called after each batch of states.
+    pub progress: &'a (dyn Fn(Progress) + Sync),
+    /// Takes over where compiled code fails.
+    pub fallback: Option<&'a dyn Fallback>,
+}
+
+impl Default for Options<'_> {
+    fn default() -> Self {
+        Self {
+            limits: Limits::default(),
+            threads: 1,
+            walks: None,
+            stop: &|| None,
+            progress: &|_| {},
+            fallback: None,
+        }
+    }
+}
+
+/// The bounds of a search. All hold inside a single step too.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Limits {
+    /// Distinct states.
+    pub states: usize,
+    /// Steps from an initial state.
+    pub depth: usize,
+    /// Evaluation steps of one thread: a deterministic measure of time, roughly 10 to 50 million per second.
+    pub steps: u64,
+    /// Bytes of memory.
+    pub memory: usize,
+}
+
+impl Default for Limits {
+    fn default() -> Self {
+        Self { states: usize::MAX, depth: usize::MAX, steps: u64::MAX, memory: 1 << 30 }
+    }
+}
+
+/// Random walks, each of at most [`Limits::depth`] steps.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Walks {
+    /// The number of walks.
+    pub count: u64,
+    /// The seed of their choices.
+    pub seed: u64,
+}
+
+/// The limit that ended a search.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Limit {
+    /// [`Limits::states`].
+    States,
+    /// [`Limits::depth`].
+    Depth,
+    /// [`Limits::steps`].
+    Steps,
+    /// [`Limits::memory`].
+    Memory,
+    /// The caller's time limit.
+    Time,
+    /// The user's interrupt.
+    Interrupted,
+    /// The model itself, by `TLCSet("exit", TRUE)`.
+    Exit,
+}
+
+/// The figures of a search so far.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Progress {
+    /// Distinct states.
+    pub n_states: usize,
+    /// States that are not expanded yet.
+    pub n_queued: usize,
+    /// Steps from an initial state.
+    pub depth: usize,
+}

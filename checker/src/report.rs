@@ -1,0 +1,253 @@
+//! The result of a search, and its findings as diagnostics.
+
+use lang::diag::{Code, Diagnostic};
+use lang::source::Span;
+
+use crate::model::Model;
+use crate::options::Limit;
+use crate::trace::Trace;
+
+/// The result of a search. It says nothing of the model's [`crate::Task::liveness`] properties.
+#[derive(Clone, Debug)]
+pub struct Report {
+    /// How the search ended.
+    pub outcome: Outcome,
+    /// The distinct states, up to symmetry and view; for random walks, the states visited.
+    pub n_states: usize,
+    /// The steps that were generated, duplicates included.
+    pub n_transitions: u64,
+    /// The greatest number of steps from an initial state.
+    pub depth: usize,
+    /// How often each action was taken.
+    pub coverage: Vec<Coverage>,
+    /// A shortest trace to a deadlock, where that is only a warning.
+    pub deadlock: Option<Trace>,
+    /// The order of the symmetry group.
+    pub n_permutations: usize,
+    /// The output of `Print` and `PrintT`.
+    pub printed: Vec<String>,
+    /// Where `Nat` or `Int` was read as [`crate::Settings::integers`].
+    pub bounded: Vec<Span>,
+}
+
+/// How a search ended.
+#[derive(Clone, Debug)]
+pub enum Outcome {
+    /// Every reachable state was checked, or every walk was taken, and nothing is violated.
+    Complete,
+    /// Nothing is violated in the states that were checked before the limit.
+    Stopped(Limit),
+    /// Something is violated.
+    Violation(Violation),
+    /// An expression has no value in the last state of the trace, or in a step from it.
+    EvaluationError(EvaluationError, Trace),
+}
+
+/// A violated formula with a shortest trace.
+#[derive(Clone, Debug)]
+pub struct Violation {
+    /// The kind of formula.
+    pub kind: ViolationKind,
+    /// The name of the formula, or the message of the assertion.
+    pub name: String,
+    /// The false conjunct, as far as it can be narrowed down.
+    pub span: Span,
+    /// The trace; it is empty for assumptions and postconditions.
+    pub trace: Trace,
+    /// The verdict of the reference interpreter on the trace.
+    pub confirmation: Confirmation,
+}
+
+/// The kinds of violation.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ViolationKind {
+    /// An `ASSUME` is false.
+    Assumption,
+    /// An invariant, or a property `[]P`, is false in the last state.
+    Invariant,
+    /// A property is false in the initial state.
+    InitialProperty,
+    /// A property `[][A]_v` is false of the last step.
+    ActionProperty,
+    /// An `Assert` fails in the last state, or in a step from it.
+    Assertion,
+    /// The last state has no successor.
+    Deadlock,
+    /// A `POSTCONDITION` is false.
+    Postcondition,
+    /// Nothing satisfies a predicate under `_POSSIBLE`.
+    Impossible,
+}
+
+/// The verdict of the reference interpreter on a trace.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Confirmation {
+    /// Every step, and the violation, hold by the module's formulas.
+    Confirmed,
+    /// Nothing is contradicted, but this could not be evaluated: a random choice, `TLCGet` or `ENABLED`, for example.
+    Partial(Span),
+    /// This formula contradicts the trace. That is a bug in the checker.
+    Denied(Span),
+}
+
+/// The steps of one named action.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Coverage {
+    /// The name of the action.
+    pub action: String,
+    /// Its definition.
+    pub span: Span,
+    /// The steps that it generated.
+    pub n_transitions: u64,
+    /// The states that it discovered.
+    pub n_states: u64,
+}
+
+/// An expression without a value.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct EvaluationError {
+    /// The kind of problem.
+    pub kind: ErrorKind,
+    /// The problem, with the values involved.
+    pub message: String,
+    /// The expression.
+    pub span: Span,
+}
+
+/// Why an expression has no value.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ErrorKind {
+    /// TLA+ leaves its value unspecified.
+    Undefined,
+    /// It takes enumerating an infinite set.
+    Infinite,
+    /// A variable has no value.
+    Unassigned,
+    /// The checker does not implement it.
+    Unsupported,
+    /// It is an `Assert` whose condition is false. A search reports this as a [`Violation`].
+    Assertion,
+}
+
+impl EvaluationError {
+    /// The error as a diagnostic.
+    pub fn diagnostic(&self) -> Diagnostic {
+        let error = |code, label| Diagnostic::error(code, self.message.clone(), self.span, label);
+        match self.kind {
+            ErrorKind::Unassigned => error(Code("not-assigned"), "")
+                .help("assign every variable before it is read, with `x' = e`, `x' \\in S` or `UNCHANGED x`"),
+            ErrorKind::Infinite => error(Code("not-evaluated"), "cannot be evaluated").help(
+                "bound it with a finite set, or replace it in the configuration, as in `Nat <- SmallNat`",
+            ),
+            ErrorKind::Undefined | ErrorKind::Unsupported | ErrorKind::Assertion => {
+                error(Code("not-evaluated"), "cannot be evaluated")
+            }
+        }
+    }
+}
+
+impl Violation {
+    /// The violation in one line.
+    pub fn headline(&self) -> String {
+        let (name, when) = (&self.name, after(&self.trace));
+        match self.kind {
+            ViolationKind::Assumption if name.contains('@') => {
+                "an assumption is false in this model".to_owned()
+            }
+            ViolationKind::Assumption => format!("assumption `{name}` is false in this model"),
+            ViolationKind::Invariant => format!("invariant `{name}` is violated {when}"),
+            ViolationKind::InitialProperty | ViolationKind::ActionProperty => {
+                format!("property `{name}` is violated {when}")
+            }
+            ViolationKind::Assertion => format!("an assertion fails {when}: {name}"),
+            ViolationKind::Deadlock => format!("deadlock {when}"),
+            ViolationKind::Postcondition => format!("postcondition `{name}` is false"),
+            ViolationKind::Impossible => format!("no reachable state or step satisfies `{name}`"),
+        }
+    }
+
+    /// The violation as a diagnostic, without its trace.
+    pub fn diagnostic(&self) -> Diagnostic {
+        let (code, label) = match self.kind {
+            ViolationKind::Invariant | ViolationKind::InitialProperty => {
+                (Code("violated"), "false in the last state")
+            }
+            ViolationKind::ActionProperty => (Code("violated"), "false of the last step"),
+            ViolationKind::Deadlock => (Code("deadlock"), "no action is enabled in the last state"),
+            ViolationKind::Assertion | ViolationKind::Assumption | ViolationKind::Postcondition => {
+                (Code("violated"), "false")
+            }
+            ViolationKind::Impossible => (Code("violated"), "never true"),
+        };
+        let error = Diagnostic::error(code, self.headline(), self.span, label);
+        match self.confirmation {
+            Confirmation::Confirmed => error,
+            Confirmation::Partial(_) if self.trace.steps.is_empty() => error,
+            Confirmation::Partial(_) => {
+                error.note("the reference interpreter could replay only part of the trace")
+            }
+            Confirmation::Denied(span) => {
+                error.because(span, "the reference interpreter disagrees; please report this bug")
+            }
+        }
+    }
+}
+
+impl Report {
+    /// The trace of a violation or an evaluation error.
+    pub fn trace(&self) -> Option<&Trace> {
+        match &self.outcome {
+            Outcome::Violation(Violation { trace, .. }) | Outcome::EvaluationError(_, trace) => Some(trace),
+            Outcome::Complete | Outcome::Stopped(_) => None,
+        }
+    }
+
+    /// The findings without their traces: the violation or error, a deadlock warning, and unchecked liveness properties.
+    pub fn diagnostics(&self, model: &Model) -> Vec<Diagnostic> {
+        let mut found = Vec::new();
+        match &self.outcome {
+            Outcome::Violation(violation) => return vec![violation.diagnostic()],
+            Outcome::EvaluationError(error, trace) if trace.steps.is_empty() => {
+                return vec![error.diagnostic()];
+            }
+            Outcome::EvaluationError(error, trace) => {
+                return vec![error.diagnostic().note(format!("this happens {}", after(trace)))];
+            }
+            Outcome::Complete | Outcome::Stopped(_) => {}
+        }
+        if let (Some(trace), Some(behavior)) = (&self.deadlock, &model.task.behavior) {
+            let label = "not enabled in the last state";
+            let warning = Diagnostic::error(
+                Code("deadlock"),
+                format!("deadlock {}", after(trace)),
+                behavior.next.span,
+                label,
+            );
+            found.push(
+                warning.warning().help(
+                    "`CHECK_DEADLOCK TRUE` in the configuration makes this an error, `FALSE` allows it",
+                ),
+            );
+        }
+        for property in &model.task.liveness {
+            let message = format!("the liveness part of property `{}` was not checked", property.name);
+            let warning = Diagnostic::error(
+                Code("liveness-unchecked"),
+                message,
+                property.formula.span,
+                "not a safety property",
+            );
+            found.push(warning.warning());
+        }
+        found
+    }
+}
+
+fn after(trace: &Trace) -> String {
+    match trace.steps.len() {
+        0 => "before the first state".to_owned(),
+        1 => "in an initial state".to_owned(),
+        2 => "after 1 step".to_owned(),
+        n => format!("after {} steps", n - 1),
+    }
+}

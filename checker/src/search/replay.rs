@@ -1,0 +1,115 @@
+//! Rebuilds a trace by generating the successors of its states again, this time with labels.
+
+use std::time::Instant;
+
+use super::worker::Worker;
+use super::{NO_PARENT, Search};
+use crate::heap::Id;
+use crate::machine::Witness;
+use crate::options::{Limits, Options};
+use crate::trace::{Label, Step, Trace};
+use crate::value::Value;
+
+/// Identifies a state among the successors of the one before.
+pub(super) enum Waypoint<'a> {
+    /// By the low half of its fingerprint.
+    Check(u32),
+    State(&'a [Value]),
+    /// By its position; the number is the salt of the random choices in that step.
+    Position(usize, u64),
+}
+
+impl Search<'_> {
+    /// The trace to the numbered state, and on to the successor.
+    pub(super) fn trace_to(&self, state: u32, successor: Option<&[Value]>) -> Trace {
+        let origin = |state: u32| (state != NO_PARENT).then(|| self.origins[state as usize]);
+        let ancestors = std::iter::successors(origin(state), |child| origin(child.parent));
+        let mut path: Vec<Waypoint<'_>> = ancestors.map(|origin| Waypoint::Check(origin.check)).collect();
+        path.reverse();
+        path.extend(successor.map(Waypoint::State));
+        self.replay(&path)
+    }
+
+    /// Follows a path from an initial state. Where `TLCGet` makes the steps differ this time, the trace ends early.
+    pub(super) fn replay(&self, path: &[Waypoint<'_>]) -> Trace {
+        // The search has taken these steps already, so they need no further limits.
+        let limits = Limits { steps: u64::MAX, ..self.options.limits };
+        let options = Options { limits, stop: &|| None, ..*self.options };
+        let mut worker = Worker::new(self.model, &options, Instant::now());
+        worker.m.effects.registers.clone_from(&self.workers[0].m.effects.registers);
+        let (n, mut trace, mut states) = (worker.m.n_variables, Trace::default(), Vec::new());
+        for (depth, waypoint) in path.iter().enumerate() {
+            worker.m.effects.counters.level = depth.max(1);
+            worker.m.witnesses = Some((Vec::new(), Vec::new()));
+            if let Waypoint::Position(_, salt) = waypoint {
+                worker.m.effects.walk = *salt;
+            }
+            // A failure after the wanted successor does not matter.
+            let _ = worker.generate(depth == 0);
+            let (produced, witnesses) =
+                (std::mem::take(&mut worker.m.produced), worker.m.witnesses.take().unwrap_or_default().1);
+            let found = produced.chunks_exact(n + 1).enumerate().find(|(position, row)| match waypoint {
+                Waypoint::Position(wanted, _) => position == wanted,
+                Waypoint::State(wanted) => {
+                    wanted.iter().zip(*row).all(|(value, id)| worker.m.heap.import(value) == *id)
+                }
+                Waypoint::Check(check) => {
+                    worker
+                        .fingerprint(&row[..n], self.symmetry.as_ref())
+                        .is_ok_and(|found| found as u32 == *check)
+                        && worker.is_in_model(&row[..n], depth == 0).unwrap_or(false)
+                }
+            });
+            let Some((position, row)) = found else { break };
+            let label = match worker.fallback_labels.get(position) {
+                _ if depth == 0 => Label { action: "Init".to_owned(), ..Label::default() },
+                Some(label) => label.clone(),
+                None => worker.label(row[n].0, &witnesses[position]),
+            };
+            trace.steps.push(Step { label, state: worker.export(&row[..n]), alias: None });
+            worker.current = row[..n].to_vec();
+            states.push(worker.current.clone());
+        }
+        for (position, step) in trace.steps.iter_mut().enumerate() {
+            worker.m.effects.counters.level = position + 1;
+            step.alias =
+                worker.alias(&states[position], states.get(position + 1).unwrap_or(&states[position]));
+        }
+        trace
+    }
+}
+
+impl Worker<'_> {
+    fn label(&self, action: u32, witnesses: &[Witness]) -> Label {
+        let Some(((name, _), info)) = self.model.actions.get_index(action as usize) else {
+            return Label::default();
+        };
+        let pair = |name: &str, value: Id| (name.to_owned(), self.m.heap.export(value));
+        let own = witnesses.iter().filter(|witness| witness.action == Some(action));
+        let known = info.params.iter().zip(own).filter(|(_, witness)| witness.value != Id::UNSET);
+        let args: Vec<(String, Value)> = known.map(|(param, witness)| pair(param, witness.value)).collect();
+        let bound = witnesses.iter().filter(|witness| witness.action.is_none() && &*witness.name != "_");
+        let bound =
+            bound.map(|witness| pair(&witness.name, witness.value)).filter(|pair| !args.contains(pair));
+        Label { action: name.clone(), witnesses: bound.collect(), args }
+    }
+
+    /// The fields of the `ALIAS`. As in TLC, the last state is followed by itself, and an error is shown as a field.
+    fn alias(&mut self, state: &[Id], next: &[Id]) -> Option<Vec<(String, Value)>> {
+        let code = self.model.code.alias.as_ref()?;
+        self.m.registers[..2 * state.len()].copy_from_slice(&[state, next].concat());
+        let problem = match code.value(&mut self.m).map(|value| self.m.heap.export(value)) {
+            Ok(value) => match value.as_record() {
+                Some(fields) => {
+                    return Some(
+                        fields.into_iter().map(|(name, value)| (name.to_owned(), value.clone())).collect(),
+                    );
+                }
+                None => format!("expected a record, found {}", value.abbreviated()),
+            },
+            Err(_) => self.m.recover().into_error(code.span).ok()?.message,
+        };
+        let variables = self.model.variables().map(str::to_owned).zip(self.export(state));
+        Some(variables.chain([("_ALIASEvalError".to_owned(), Value::Str(problem))]).collect())
+    }
+}

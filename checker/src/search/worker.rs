@@ -1,0 +1,392 @@
+//! One thread of a search: it generates successors and checks them, in the order in which TLC does.
+
+use std::collections::VecDeque;
+use std::time::Instant;
+
+use lang::source::Span;
+
+use super::NO_PARENT;
+use super::fingerprints::FingerprintSet;
+use crate::compile::Operand;
+use crate::heap::{Id, Parcel, Symmetry};
+use crate::machine::{Budget, Failure, Machine};
+use crate::model::{Deadlock, Model};
+use crate::options::{Limit, Options};
+use crate::report::{ErrorKind, EvaluationError, ViolationKind};
+use crate::trace::Label;
+use crate::value::Value;
+
+/// Larger groups cost more for each state than they can save.
+const MAX_PERMUTATIONS: usize = 1_000_000;
+
+/// A reason to end the search.
+#[derive(Clone, Debug)]
+pub(super) enum Finding {
+    /// The formula at this position of the list for its kind is false.
+    Violated(ViolationKind, usize),
+    Error(EvaluationError),
+    Limit(Limit),
+}
+
+/// A finding with the end of its trace.
+#[derive(Clone, Debug)]
+pub(super) struct Event {
+    pub(super) finding: Finding,
+    /// The state that was being expanded.
+    pub(super) parent: u32,
+    /// The successor that was being checked.
+    pub(super) successor: Option<Vec<Value>>,
+}
+
+impl Event {
+    pub(super) fn stateless(finding: Finding) -> Self {
+        Self { finding, parent: NO_PARENT, successor: None }
+    }
+
+    /// The position in a sequential search. A limit comes last: a violation that another thread found is reported.
+    pub(super) fn order(&self) -> u32 {
+        if matches!(self.finding, Finding::Limit(_)) { NO_PARENT } else { self.parent }
+    }
+}
+
+/// A state that is new as far as one worker knows.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Discovery {
+    pub(super) fingerprint: u64,
+    pub(super) parent: u32,
+    pub(super) action: u32,
+}
+
+pub(super) struct Worker<'a> {
+    pub(super) m: Machine<'a>,
+    pub(super) model: &'a Model,
+    pub(super) options: &'a Options<'a>,
+    /// The states to expand later, and those to expand in this batch: for each, the variables and then its number.
+    pub(super) queue: VecDeque<Id>,
+    pub(super) batch: Vec<Id>,
+    /// States for this batch from other workers.
+    pub(super) inbox: Vec<Parcel>,
+    pub(super) discovered: Vec<Discovery>,
+    /// The variables of the discovered states.
+    pub(super) discovered_values: Vec<Id>,
+    /// The fingerprints that were met in this batch.
+    pub(super) recent: FingerprintSet,
+    pub(super) event: Option<Event>,
+    pub(super) deadlock: Option<u32>,
+    pub(super) n_generated: u64,
+    /// The transitions of each action.
+    pub(super) transitions: Vec<u64>,
+    /// For each predicate under `_POSSIBLE`, whether it was true.
+    pub(super) witnessed: Vec<bool>,
+    /// The size of the heap after the last garbage collection, and the growth that triggers the next.
+    pub(super) n_live_bytes: usize,
+    pub(super) n_garbage_bytes: usize,
+    /// The labels of the last successors, if the fallback produced them.
+    pub(super) fallback_labels: Vec<Label>,
+    /// The state that is being expanded.
+    pub(super) current: Vec<Id>,
+    sums: Vec<u64>,
+}
+
+impl<'a> Worker<'a> {
+    pub(super) fn new(model: &'a Model, options: &'a Options<'a>, started: Instant) -> Self {
+        let mut m = model.machine(Budget {
+            steps: options.limits.steps,
+            bytes: options.limits.memory,
+            stop: options.stop,
+        });
+        m.effects.started = Some(started);
+        Self {
+            n_live_bytes: m.heap.n_bytes(),
+            n_garbage_bytes: 0,
+            m,
+            model,
+            options,
+            queue: VecDeque::new(),
+            batch: Vec::new(),
+            inbox: Vec::new(),
+            discovered: Vec::new(),
+            discovered_values: Vec::new(),
+            recent: FingerprintSet::default(),
+            event: None,
+            deadlock: None,
+            n_generated: 0,
+            transitions: vec![0; model.actions.len()],
+            witnessed: vec![false; model.code.possible.len()],
+            fallback_labels: Vec::new(),
+            current: Vec::new(),
+            sums: Vec::new(),
+        }
+    }
+
+    /// The finding for the failure that the machine has recorded.
+    #[cold]
+    pub(super) fn failure(&mut self, span: Span) -> Finding {
+        self.m.recover().into_error(span).map_or_else(Finding::Limit, Finding::Error)
+    }
+
+    #[inline]
+    fn test(&mut self, formula: &Operand) -> Result<bool, Finding> {
+        formula.test(&mut self.m).map_err(|_| self.failure(formula.span))
+    }
+
+    #[inline]
+    fn all_hold(&mut self, formulas: &[Operand]) -> Result<bool, Finding> {
+        for formula in formulas {
+            if !self.test(formula)? {
+                return Ok(false);
+            }
+        }
+        Ok(true)
+    }
+
+    #[inline]
+    pub(super) fn require(&mut self, formulas: &[Operand], kind: ViolationKind) -> Result<(), Finding> {
+        for (position, formula) in formulas.iter().enumerate() {
+            let holds = match (self.test(formula), self.options.fallback) {
+                (Err(Finding::Error(_)), Some(fallback)) if kind == ViolationKind::Invariant => {
+                    !fallback.violates(position, &self.export(&self.m.registers[..self.m.n_variables]))
+                }
+                (result, _) => result?,
+            };
+            if !holds {
+                return Err(Finding::Violated(kind, position));
+            }
+        }
+        Ok(())
+    }
+
+    pub(super) fn check_assumptions(&mut self) -> Result<(), Finding> {
+        self.require(&self.model.code.assumptions, ViolationKind::Assumption)
+    }
+
+    /// The group that the model's `SYMMETRY` generates.
+    pub(super) fn symmetry(&mut self) -> Result<Option<Symmetry>, Finding> {
+        let Some(code) = &self.model.code.symmetry else { return Ok(None) };
+        let set = code.value(&mut self.m).map_err(|_| self.failure(code.span))?;
+        let error = |message| {
+            Finding::Error(EvaluationError { kind: ErrorKind::Undefined, message, span: code.span })
+        };
+        let (arena, n_model_values) = (&self.m.heap.arena, self.m.heap.symbols.model_values.len());
+        let permutation = |function: &Id| {
+            let mut images: Vec<Id> = (0..n_model_values).map(Id::model_value).collect();
+            for (from, to) in arena.pairs(*function) {
+                images[from.as_model_value()?] = to;
+            }
+            let mut sorted = images.clone();
+            sorted.sort_unstable();
+            let is_function = arena.class(*function) == crate::heap::Class::Function;
+            (is_function && sorted.into_iter().eq((0..n_model_values).map(Id::model_value))).then_some(images)
+        };
+        let generators: Vec<Vec<Id>> =
+            arena.set(set).and_then(|set| set.iter().map(permutation).collect()).ok_or_else(|| {
+                error(format!(
+                    "a symmetry must be a set of permutations of model values, but this is {}",
+                    self.m.show(set)
+                ))
+            })?;
+        let group = Symmetry::generate(n_model_values, &generators, MAX_PERMUTATIONS);
+        let group = group
+            .ok_or_else(|| error(format!("the symmetry has more than {MAX_PERMUTATIONS} permutations")))?;
+        Ok(Some(group).filter(|group| group.order() > 1))
+    }
+
+    pub(super) fn export(&self, state: &[Id]) -> Vec<Value> {
+        state.iter().map(|value| self.m.heap.export(*value)).collect()
+    }
+
+    /// Puts the successors of [`Self::current`], or the initial states, into [`Machine::produced`]. After a failure, the
+    /// states that were produced before it are there.
+    pub(super) fn generate(&mut self, is_initial: bool) -> Result<(), Finding> {
+        let (Some([init, next]), Some(behavior)) = (&self.model.generators, &self.model.task.behavior) else {
+            return Ok(());
+        };
+        let n = self.m.n_variables;
+        self.m.produced.clear();
+        self.fallback_labels.clear();
+        self.m.registers[..2 * n].fill(Id::UNSET);
+        let (code, span) = if is_initial { (init, behavior.init.span) } else { (next, behavior.next.span) };
+        if !is_initial {
+            self.m.registers[..n].copy_from_slice(&self.current);
+        }
+        let mut result =
+            self.m.tick().and_then(|()| code(&mut self.m)).map(drop).map_err(|_| self.failure(span));
+        if let Some(row) = self.m.produced.chunks_exact(n + 1).position(|row| row[..n].contains(&Id::UNSET)) {
+            result = Err(self.unassigned(row, is_initial, span));
+        }
+        match (&result, self.options.fallback) {
+            (Err(Finding::Error(_)), Some(fallback)) => {
+                self.m.produced.clear();
+                let from = (!is_initial).then(|| self.export(&self.current));
+                let steps = fallback.steps(from.as_deref());
+                // The fallback heeds the same limits, and fails when they are reached.
+                for step in steps
+                    .map_err(|error| (self.options.stop)().map_or(Finding::Error(error), Finding::Limit))?
+                {
+                    let action = self.model.actions.keys().position(|(name, _)| *name == step.label.action);
+                    self.m.produced.extend(step.state.iter().map(|value| self.m.heap.import(value)));
+                    self.m.produced.push(Id(action.unwrap_or(0) as u32));
+                    self.fallback_labels.push(step.label);
+                }
+                (self.options.stop)().map_or(Ok(()), |limit| Err(Finding::Limit(limit)))
+            }
+            _ => result,
+        }
+    }
+
+    /// Drops the produced states from the incomplete one on, and reports that one.
+    #[cold]
+    fn unassigned(&mut self, row: usize, is_initial: bool, span: Span) -> Finding {
+        let n = self.m.n_variables;
+        let state = self.m.produced.split_off(row * (n + 1));
+        let missing = self.model.variables().zip(&state).filter(|(_, value)| **value == Id::UNSET);
+        let missing: Vec<String> = missing.map(|(name, _)| format!("`{name}`")).collect();
+        let action = self.model.actions.get_index(state[n].0 as usize).filter(|_| !is_initial);
+        let (subject, span) = action
+            .map_or(("the initial predicate".to_owned(), span), |((name, span), _)| {
+                (format!("`{name}`"), *span)
+            });
+        let message = format!("{subject} does not assign a value to {}", missing.join(", "));
+        Finding::Error(EvaluationError { kind: ErrorKind::Unassigned, message, span })
+    }
+
+    /// Evaluates formulas of a state.
+    #[inline]
+    fn in_state<T>(&mut self, state: &[Id], is_initial: bool, evaluate: impl FnOnce(&mut Self) -> T) -> T {
+        self.m.registers[..state.len()].copy_from_slice(state);
+        self.m.effects.counters.level += usize::from(!is_initial);
+        let result = evaluate(self);
+        self.m.effects.counters.level -= usize::from(!is_initial);
+        result
+    }
+
+    /// Prepares for formulas of the step from [`Self::current`] to a state.
+    #[inline]
+    fn load_step(&mut self, state: &[Id]) {
+        let n = state.len();
+        self.m.registers[..n].copy_from_slice(&self.current);
+        self.m.registers[n..2 * n].copy_from_slice(state);
+    }
+
+    /// Whether a successor satisfies the constraints.
+    #[inline]
+    pub(super) fn is_in_model(&mut self, state: &[Id], is_initial: bool) -> Result<bool, Finding> {
+        let code = &self.model.code;
+        if !code.constraints.is_empty()
+            && !self.in_state(state, is_initial, |this| this.all_hold(&code.constraints))?
+        {
+            return Ok(false);
+        }
+        if is_initial || code.action_constraints.is_empty() {
+            return Ok(true);
+        }
+        self.load_step(state);
+        self.all_hold(&code.action_constraints)
+    }
+
+    #[inline]
+    pub(super) fn fingerprint(&mut self, state: &[Id], symmetry: Option<&Symmetry>) -> Result<u64, Finding> {
+        match (&self.model.code.view, symmetry) {
+            (None, None) => Ok(self.m.heap.state_fingerprint(state)),
+            (None, Some(symmetry)) => Ok(self.m.heap.orbit_fingerprint(state, symmetry, &mut self.sums)),
+            (Some(view), _) => {
+                let least = symmetry.map(|symmetry| self.m.heap.least_of_orbit(state, symmetry));
+                let value =
+                    self.in_state(least.as_deref().unwrap_or(state), false, |this| view.value(&mut this.m));
+                value
+                    .map(|value| self.m.heap.state_fingerprint(&[value]))
+                    .map_err(|_| self.failure(view.span))
+            }
+        }
+    }
+
+    /// Checks the properties of a step, and those of the state after it if that `is_new`.
+    #[inline]
+    pub(super) fn check(&mut self, state: &[Id], is_initial: bool, is_new: bool) -> Result<(), Finding> {
+        let code = &self.model.code;
+        if is_new {
+            self.in_state(state, is_initial, |this| {
+                this.require(&code.invariants, ViolationKind::Invariant)
+            })?;
+            if is_initial {
+                self.require(&code.initial_properties, ViolationKind::InitialProperty)?;
+            }
+        }
+        if !is_initial && !code.action_properties.is_empty() {
+            self.load_step(state);
+            self.require(&code.action_properties, ViolationKind::ActionProperty)?;
+        }
+        for (position, (formula, named)) in code.possible.iter().zip(&self.model.task.possible).enumerate() {
+            let is_true = if self.witnessed[position] {
+                true
+            } else if named.formula.level < lang::resolved::Level::Action {
+                self.in_state(state, is_initial, |this| this.test(formula))?
+            } else {
+                !is_initial && {
+                    self.load_step(state);
+                    self.test(formula)?
+                }
+            };
+            self.witnessed[position] = is_true;
+        }
+        Ok(())
+    }
+
+    pub(super) fn discover_initial(&mut self, symmetry: Option<&Symmetry>, seen: &FingerprintSet) {
+        self.m.effects.counters.level = 1;
+        self.event = self.expand(NO_PARENT, symmetry, seen).err();
+    }
+
+    /// Generates and checks the successors of [`Self::current`], whose number is `parent`.
+    pub(super) fn expand(
+        &mut self,
+        parent: u32,
+        symmetry: Option<&Symmetry>,
+        seen: &FingerprintSet,
+    ) -> Result<(), Event> {
+        let (n, is_initial) = (self.m.n_variables, parent == NO_PARENT);
+        let generated = self.generate(is_initial);
+        let produced = std::mem::take(&mut self.m.produced);
+        for row in produced.chunks_exact(n + 1) {
+            let (state, action) = (&row[..n], row[n].0);
+            self.n_generated += 1;
+            self.transitions[action as usize] += u64::from(!is_initial);
+            let mut visit = || {
+                self.m.tick().map_err(|_| self.limit())?;
+                let mut is_new = true;
+                if self.is_in_model(state, is_initial)? {
+                    let fingerprint = self.fingerprint(state, symmetry)?;
+                    is_new = self.recent.insert(fingerprint) && !seen.contains(fingerprint);
+                    if is_new {
+                        self.discovered.push(Discovery { fingerprint, parent, action });
+                        self.discovered_values.extend_from_slice(state);
+                    }
+                }
+                self.check(state, is_initial, is_new)
+            };
+            visit().map_err(|finding| Event { finding, parent, successor: Some(self.export(state)) })?;
+        }
+        let is_stuck = produced.is_empty() && !is_initial;
+        self.m.produced = if is_initial { Vec::new() } else { produced };
+        let end = |finding| Event { finding, parent, successor: None };
+        generated.map_err(end)?;
+        match self.model.task.deadlock {
+            _ if self.m.effects.wants_exit => return Err(end(Finding::Limit(Limit::Exit))),
+            Deadlock::Forbid(_) if is_stuck => {
+                return Err(end(Finding::Violated(ViolationKind::Deadlock, 0)));
+            }
+            Deadlock::Warn if is_stuck => self.deadlock = self.deadlock.or(Some(parent)),
+            Deadlock::Forbid(_) | Deadlock::Warn | Deadlock::Allow => {}
+        }
+        Ok(())
+    }
+
+    /// The limit that a tick has reached.
+    #[cold]
+    pub(super) fn limit(&mut self) -> Finding {
+        match self.m.recover() {
+            Failure::Limit(limit) => Finding::Limit(limit),
+            Failure::Error { .. } => unreachable!("the budget fails with a limit only"),
+        }
+    }
+}

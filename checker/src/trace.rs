@@ -1,0 +1,100 @@
+//! Traces: finite behaviors with the action of each step, as text and in the Informal Trace Format.
+
+use std::fmt::{self, Write as _};
+
+use serde_json::{Value as Json, json};
+
+use crate::model::Model;
+use crate::value::Value;
+
+/// A finite behavior. The first step leads to an initial state.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Trace {
+    /// The steps; none if the trace ends before there is a state.
+    pub steps: Vec<Step>,
+}
+
+/// A state with the action that led to it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Step {
+    /// The action.
+    pub label: Label,
+    /// The values of the variables.
+    pub state: Vec<Value>,
+    /// The fields of the configuration's `ALIAS` in this state.
+    pub alias: Option<Vec<(String, Value)>>,
+}
+
+/// An action with its arguments, such as `Vote(a = a1), m = 2`.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Label {
+    /// The name of the action.
+    pub action: String,
+    /// Its parameters with their values.
+    pub args: Vec<(String, Value)>,
+    /// The other variables bound by `\E`, with their values.
+    pub witnesses: Vec<(String, Value)>,
+}
+
+impl fmt::Display for Label {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let show = |(name, value): &(String, Value)| format!("{name} = {value}");
+        out.write_str(&self.action)?;
+        if !self.args.is_empty() {
+            write!(out, "({})", self.args.iter().map(show).collect::<Vec<_>>().join(", "))?;
+        }
+        self.witnesses.iter().try_for_each(|witness| write!(out, ", {}", show(witness)))
+    }
+}
+
+impl Trace {
+    /// The number of steps after the initial state.
+    pub fn length(&self) -> usize {
+        self.steps.len().saturating_sub(1)
+    }
+
+    /// The trace with full states, which can be pasted into a module. A comment marks each value that changed.
+    pub fn render(&self, model: &Model) -> String {
+        let mut out = String::new();
+        let mut before: Vec<(&str, &Value)> = Vec::new();
+        for (number, step) in self.steps.iter().enumerate() {
+            let _ = writeln!(out, "{number}. {}", step.label);
+            let fields: Vec<(&str, &Value)> = match &step.alias {
+                Some(fields) => fields.iter().map(|(name, value)| (name.as_str(), value)).collect(),
+                None => model.variables().zip(&step.state).collect(),
+            };
+            for field @ (name, value) in &fields {
+                let mark = if number > 0 && fields.len() > 1 && !before.contains(field) {
+                    "  \\* changed"
+                } else {
+                    ""
+                };
+                let _ = writeln!(out, "     /\\ {name} = {value}{mark}");
+            }
+            before = fields;
+        }
+        out
+    }
+
+    /// The trace in Apalache's Informal Trace Format. The constants are its `params`, with their values in the first state.
+    pub fn to_itf(&self, model: &Model) -> Json {
+        let constants = model.constants();
+        let state = |(index, step): (usize, &Step)| {
+            let meta = ("#meta", json!({ "index": index, "action": step.label.to_string() }));
+            let params = constants.iter().filter(|_| index == 0).map(|(name, value)| (*name, value));
+            let values =
+                params.chain(model.variables().zip(&step.state)).map(|(name, value)| (name, value.to_itf()));
+            std::iter::once(meta).chain(values).collect::<Json>()
+        };
+        json!({
+            "#meta": {
+                "format": "ITF",
+                "format-description": "https://apalache-mc.org/docs/adr/015adr-trace.html",
+                "description": format!("a behavior of module {}, by paxprove", model.module.name),
+            },
+            "params": constants.iter().map(|(name, _)| *name).collect::<Json>(),
+            "vars": model.variables().collect::<Json>(),
+            "states": self.steps.iter().enumerate().map(state).collect::<Json>(),
+        })
+    }
+}

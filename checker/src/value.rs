@@ -1,0 +1,115 @@
+//! Values as trees: the form in which they leave the checker, printed as TLA+ or encoded for ITF.
+
+use std::fmt;
+
+use serde_json::{Value as Json, json};
+
+use crate::stack::deeper;
+
+/// A TLA+ value. The checker returns sets and functions sorted in TLC's order, without duplicates.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub enum Value {
+    /// `TRUE` or `FALSE`.
+    Bool(bool),
+    /// An integer.
+    Int(i64),
+    /// A string.
+    Str(String),
+    /// A model value.
+    Model(String),
+    /// A finite set.
+    Set(Vec<Value>),
+    /// A function with a finite domain; records and tuples are functions.
+    Function(Vec<(Value, Value)>),
+    /// An infinite value, as TLA+ text. Only a [`crate::Fallback`] can compute with it.
+    Symbolic(String),
+}
+
+impl Value {
+    /// The sequence of these values.
+    pub fn sequence(items: impl IntoIterator<Item = Self>) -> Self {
+        Self::Function((1..).map(Self::Int).zip(items).collect())
+    }
+
+    /// The record with these fields.
+    pub fn record<'a>(fields: impl IntoIterator<Item = (&'a str, Self)>) -> Self {
+        Self::Function(fields.into_iter().map(|(name, value)| (Self::Str(name.to_owned()), value)).collect())
+    }
+
+    /// The items of a function on `1..n`.
+    pub fn as_sequence(&self) -> Option<Vec<&Self>> {
+        let Self::Function(pairs) = self else { return None };
+        (1..).zip(pairs).map(|(index, (key, value))| (*key == Self::Int(index)).then_some(value)).collect()
+    }
+
+    /// The fields of a nonempty function whose keys are identifiers.
+    pub fn as_record(&self) -> Option<Vec<(&str, &Self)>> {
+        let Self::Function(pairs) = self else { return None };
+        let is_identifier = |name: &str| {
+            name.chars().all(|c| c.is_alphanumeric() || c == '_') && name.contains(char::is_alphabetic)
+        };
+        let fields = pairs.iter().map(|(key, value)| {
+            let Self::Str(name) = key else { return None };
+            is_identifier(name).then_some((name.as_str(), value))
+        });
+        fields.collect::<Option<Vec<_>>>().filter(|fields| !fields.is_empty())
+    }
+
+    /// The value in the Informal Trace Format of Apalache. A model value is a string there.
+    pub fn to_itf(&self) -> Json {
+        deeper(|| match self {
+            Self::Bool(truth) => json!(truth),
+            Self::Int(number) => json!({ "#bigint": number.to_string() }),
+            Self::Str(text) | Self::Model(text) => json!(text),
+            Self::Set(items) => json!({ "#set": items.iter().map(Self::to_itf).collect::<Json>() }),
+            Self::Symbolic(text) => json!({ "#unserializable": text }),
+            Self::Function(pairs) => match (self.as_sequence(), self.as_record()) {
+                (Some(items), _) => items.into_iter().map(Self::to_itf).collect(),
+                (None, Some(fields)) => {
+                    fields.into_iter().map(|(name, value)| (name, value.to_itf())).collect()
+                }
+                (None, None) => {
+                    let pairs = pairs.iter().map(|(key, value)| json!([key.to_itf(), value.to_itf()]));
+                    json!({ "#map": pairs.collect::<Json>() })
+                }
+            },
+        })
+    }
+
+    /// The value as text of at most about 200 characters, for messages.
+    pub fn abbreviated(&self) -> String {
+        let text = self.to_string();
+        text.char_indices().nth(200).map_or_else(|| text.clone(), |(end, _)| format!("{}...", &text[..end]))
+    }
+}
+
+impl fmt::Display for Value {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        fn joined<T>(
+            items: impl IntoIterator<Item = T>,
+            separator: &str,
+            show: impl Fn(T) -> String,
+        ) -> String {
+            deeper(|| items.into_iter().map(show).collect::<Vec<_>>().join(separator))
+        }
+        match self {
+            Self::Bool(truth) => out.write_str(if *truth { "TRUE" } else { "FALSE" }),
+            Self::Int(number) => write!(out, "{number}"),
+            Self::Str(text) => {
+                let escaped = text.replace('\\', "\\\\").replace('"', "\\\"");
+                write!(out, "\"{}\"", escaped.replace('\n', "\\n").replace('\t', "\\t"))
+            }
+            Self::Model(text) | Self::Symbolic(text) => out.write_str(text),
+            Self::Set(items) => write!(out, "{{{}}}", joined(items, ", ", Self::to_string)),
+            Self::Function(pairs) => match (self.as_sequence(), self.as_record()) {
+                (Some(items), _) => write!(out, "<<{}>>", joined(items, ", ", Self::to_string)),
+                (None, Some(fields)) => {
+                    write!(out, "[{}]", joined(fields, ", ", |(name, value)| format!("{name} |-> {value}")))
+                }
+                (None, None) => {
+                    write!(out, "({})", joined(pairs, " @@ ", |(key, value)| format!("{key} :> {value}")))
+                }
+            },
+        }
+    }
+}
