@@ -84,7 +84,7 @@ impl Default for Options<'_> {
     }
 }
 
-/// The bounds of a search. All hold inside a single step too.
+/// The bounds of a search. Those on steps and memory hold inside a single step too.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Limits {
     /// Distinct states.

@@ -48,6 +48,8 @@ pub enum Outcome {
 pub struct Violation {
     /// The kind of formula.
     pub kind: ViolationKind,
+    /// The position of the formula in its list of the [`crate::Task`].
+    pub position: usize,
     /// The name of the formula, or the message of the assertion.
     pub name: String,
     /// The false conjunct, as far as it can be narrowed down.
@@ -147,6 +149,15 @@ impl EvaluationError {
 }
 
 impl Violation {
+    /// A short name for the violated formula.
+    pub fn subject(&self) -> String {
+        if self.kind == ViolationKind::Assertion {
+            format!("the assertion \"{}\"", self.name)
+        } else {
+            self.name.clone()
+        }
+    }
+
     /// The violation in one line.
     pub fn headline(&self) -> String {
         let (name, when) = (&self.name, after(&self.trace));

@@ -15,7 +15,10 @@ use engine::options::{Options, Wanted};
 use engine::shard::Shard;
 pub use reporting::{Emit, ReportFormat, Reporting, Schema, SchemaOf};
 
+mod model_check;
 mod reporting;
+
+pub use model_check::ModelCheck;
 
 /// Proves invariants of protocols written in TLA+, without proof text.
 #[derive(Debug, Parser)]
@@ -59,8 +62,9 @@ pub enum Command {
     Explain(Explain),
     /// Prove, and print the figures of each module beside published ones
     Table(Table),
-    /// Search the states that a small instance of a module reaches, without any proof
-    Simulate(Simulate),
+    /// Check every reachable state of a finite model, as TLC does, without any proof
+    #[command(visible_alias = "simulate")]
+    ModelCheck(ModelCheck),
     /// Find the conjuncts that make a claim inductive, and prove it with them
     Infer(Infer),
     /// Prove, and write one page with matrix, proof tree, graphs, and counterexamples
@@ -515,69 +519,6 @@ pub enum GraphFormat {
     Dot,
     /// For programs.
     Json,
-}
-
-/// Arguments of `simulate`.
-#[derive(Clone, Debug, Args)]
-#[command(
-    after_help = "Without --walks and --unroll every state is searched, the nearest first, so that a trace is a \
-                  shortest one.\n\
-                  Exit codes: 0 nothing is violated, and the search went as far as was asked for; 1 something is \
-                  violated; 2 usage, syntax, sorts, or a variable without a next value; 3 a limit was reached, \
-                  something could not be evaluated, or a solver found nothing; 4 nothing to check."
-)]
-pub struct Simulate {
-    /// The module, `.pax` or `.tla`
-    #[arg(value_name = "FILE")]
-    pub file: PathBuf,
-    /// Look here too for modules that are extended
-    #[arg(short = 'I', long = "include", value_name = "DIR")]
-    pub include: Vec<PathBuf>,
-    /// Which instance.
-    #[command(flatten)]
-    pub instance: InstanceArgs,
-    /// Check this operator or theorem instead of all that the module claims; may be repeated
-    #[arg(long, value_name = "NAME")]
-    pub check: Vec<String>,
-    /// Take so many random walks instead of searching every state
-    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..))]
-    pub walks: Option<u64>,
-    /// Go so many steps from an initial state, and no farther (walks: 100)
-    #[arg(long, value_name = "D")]
-    pub depth: Option<usize>,
-    /// Ask a solver for a violation in up to so many steps, or in `A..K` steps, instead of searching every state
-    #[arg(long, value_name = "K", value_parser = depths, conflicts_with_all = ["walks", "depth"])]
-    pub unroll: Option<RangeInclusive<usize>>,
-    /// Seed of the random walks
-    #[arg(long, value_name = "N", default_value_t = 0)]
-    pub seed: u64,
-    /// Give up after so many states
-    #[arg(long, value_name = "N", default_value_t = 50_000_000)]
-    pub max_states: usize,
-    /// Give up after so many seconds
-    #[arg(long, value_name = "S", default_value_t = 60, value_parser = clap::value_parser!(u32).range(1..))]
-    pub timeout: u32,
-    /// Give up beyond so many megabytes of memory
-    #[arg(long, value_name = "MB", default_value_t = 4096, value_parser = clap::value_parser!(u32).range(1..))]
-    pub memory: u32,
-    /// Tell states apart that differ by the names of elements only
-    #[arg(long)]
-    pub no_symmetry: bool,
-    /// How many threads search; all cores if not given
-    #[arg(short, long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..))]
-    pub jobs: Option<u16>,
-    /// The form of the result
-    #[arg(long, value_enum, default_value_t = TraceFormat::Human)]
-    pub format: TraceFormat,
-    /// Write the trace into this file, in the ITF format
-    #[arg(long, value_name = "FILE")]
-    pub itf: Option<PathBuf>,
-    /// Draw the trace, state by state, into this file
-    #[arg(long, value_name = "FILE.svg")]
-    pub picture: Option<PathBuf>,
-    /// Draw the value of this operator in each state, instead of the variables: a record has a panel for each field
-    #[arg(long, value_name = "NAME", requires = "picture")]
-    pub draw: Option<String>,
 }
 
 /// Arguments of `infer`.

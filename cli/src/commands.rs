@@ -12,13 +12,13 @@ pub mod infer;
 pub mod list;
 pub mod lsp;
 pub mod merge;
+pub mod model_check;
 pub mod mutate;
 pub mod pages;
 pub mod prove;
 pub mod report;
 pub mod schema;
 pub mod show;
-pub mod simulate;
 pub mod stability;
 pub mod table;
 pub mod vacuity;
@@ -76,7 +76,7 @@ fn answer(cli: &Cli, user: &User) -> ExitStatus {
         Some(Command::Show(args)) => show::run(args, style),
         Some(Command::Explain(args)) => explain::run(args, style, user),
         Some(Command::Table(args)) => table::run(args, style, user),
-        Some(Command::Simulate(args)) => simulate::run(args, style, user),
+        Some(Command::ModelCheck(args)) => model_check::run(args, style, user),
         Some(Command::Infer(args)) => infer::run(args, style, user),
         Some(Command::Report(args)) => report::run(args, user),
         Some(Command::Graph(args)) => graph::run(args, style, user),

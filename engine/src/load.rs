@@ -26,7 +26,7 @@ mod lost;
 mod official;
 
 /// A module as parsed, with all that it extends or instantiates.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub struct Loaded {
     /// All texts that were read.
     pub sources: SourceMap,

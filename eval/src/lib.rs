@@ -17,6 +17,7 @@
 #![warn(clippy::disallowed_methods)]
 
 pub mod behaviour;
+pub mod compiled;
 mod dice;
 pub mod env;
 pub mod evaluate;

@@ -19,7 +19,7 @@ mod refines;
 mod sample;
 mod swarm;
 pub mod symmetry;
-mod walks;
+mod visited;
 pub mod worlds;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -34,13 +34,13 @@ use crate::successors::{ActionId, Label, Stepper, Steps, Trouble};
 use crate::value::State;
 
 pub use breadth::search;
+pub use checker::Limit;
 pub use confirm::{Confirmation, confirm, confirm_until};
 pub use predicates::{conjuncts, default_predicates};
 pub use reach::{Reach, is_reachable};
 pub use refines::{violating_step, violating_walk};
 pub use sample::{Sample, sample};
 pub use swarm::Swarm;
-pub use walks::{Walks, walk};
 
 /// What is expected to hold in every state.
 #[derive(Clone, Debug)]
@@ -73,21 +73,6 @@ pub struct Limits<'a> {
     pub depth: usize,
     /// Asked now and then; ends the search.
     pub stop: &'a (dyn Fn() -> Option<Limit> + Sync),
-}
-
-/// Which limit ended a search.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Limit {
-    /// Too many states.
-    States,
-    /// Too many steps.
-    Depth,
-    /// Too long.
-    Time,
-    /// Too much memory.
-    Memory,
-    /// Somebody interrupted it.
-    Interrupted,
 }
 
 /// How a search ended.

@@ -59,6 +59,21 @@ impl<'m> Names<'m> {
         Self { module, elements }
     }
 
+    /// Elements with the given names.
+    pub fn given(module: &'m Module, elements: IdVec<SortId, Vec<String>>) -> Self {
+        Self { module, elements }
+    }
+
+    /// The module.
+    pub fn module(&self) -> &'m Module {
+        self.module
+    }
+
+    /// The names of the elements of each sort.
+    pub fn elements(&self) -> &IdVec<SortId, Vec<String>> {
+        &self.elements
+    }
+
     /// The name of an element.
     pub fn element(&self, sort: SortId, element: u32) -> String {
         let names = self.elements.iter().as_slice().get(lang::ids::Id::index(sort));

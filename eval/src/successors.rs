@@ -35,6 +35,7 @@ pub struct Steps<'m> {
     module: &'m Module,
     init: plan::Step,
     next: plan::Step,
+    formulas: (Expr, Expr),
     init_span: Span,
     next_span: Span,
     /// The named parts of the next-state action; the first is the whole.
@@ -101,12 +102,25 @@ impl<'m> Steps<'m> {
         let mut following = plan::Planner::new(module, &reads, Time::Next, "Next", next.span);
         let next_plan = following.plan(&next);
         let actions = following.actions;
-        Self { module, init: init_plan, next: next_plan, init_span: init.span, next_span: next.span, actions }
+        Self {
+            module,
+            init: init_plan,
+            next: next_plan,
+            init_span: init.span,
+            next_span: next.span,
+            actions,
+            formulas: (init, next),
+        }
     }
 
     /// The module.
     pub fn module(&self) -> &'m Module {
         self.module
+    }
+
+    /// The initial predicate and the next-state action.
+    pub fn formulas(&self) -> &(Expr, Expr) {
+        &self.formulas
     }
 
     /// How a step is shown.

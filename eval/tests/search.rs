@@ -10,8 +10,8 @@ use eval::instance::{Instance, Sizes, instances};
 use eval::replay::{Counterexample, Part, Replay, Subject, earlier_invariants, replay};
 use eval::search::symmetry::Symmetry;
 use eval::search::{
-    Confirmation, End, Found, Limit, Limits, Predicate, Reach, Swarm, Task, Trace, Walks, confirm,
-    default_predicates, is_reachable, search, walk,
+    Confirmation, End, Found, Limit, Limits, Predicate, Reach, Swarm, Task, Trace, confirm,
+    default_predicates, is_reachable, search,
 };
 use eval::show::Names;
 use eval::successors::{Label, Stepper, Steps, Trouble};
@@ -524,24 +524,6 @@ fn what_is_false_only_because_numbers_end_is_no_violation() {
     );
     let found = world.search(&Symmetry::none(), 1);
     assert!(!matches!(found.end, End::Violated { .. }), "{:?}", found.end);
-}
-
-#[test]
-fn random_walks_are_the_same_for_the_same_seed() {
-    let world = World::small(&format!("{DIE_HARD}\nTHEOREM Init /\\ [][Next]_vars => [](big # 4)"));
-    let steps = Steps::new(&world.module, &world.behaviour);
-    let predicates = default_predicates(&world.module, &world.behaviour);
-    let task = Task { steps: &steps, instance: &world.instance, predicates: &predicates };
-    let walks = Walks { count: 1000, depth: 50, seed: 1 };
-    let ends: Vec<End> = (0..2).map(|_| walk(task, walks, LIMITS).end).collect();
-    let [End::Violated { trace, predicate }, End::Violated { trace: again, .. }] = ends.as_slice() else {
-        panic!("{ends:?}")
-    };
-    assert_eq!(trace.states, again.states);
-    assert!(trace.labels.len() >= 6);
-    assert_confirmed(&world, trace, *predicate);
-    let other = walk(task, Walks { seed: 2, ..walks }, LIMITS).end;
-    assert!(matches!(other, End::Violated { trace: other, .. } if other.states != trace.states));
 }
 
 #[test]

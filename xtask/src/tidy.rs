@@ -26,7 +26,7 @@ const MAY_USE: [(&str, &[&str]); 14] = [
     ("vcgen", &["lang"]),
     ("solver", &["lang", "vcgen"]),
     ("checker", &["lang"]),
-    ("eval", &["lang"]),
+    ("eval", &["lang", "checker"]),
     ("refute", &["lang", "eval"]),
     ("engine", &["lang", "checker", "vcgen", "solver", "eval", "refute"]),
     ("studies", &["lang", "vcgen", "solver", "eval", "refute", "engine"]),

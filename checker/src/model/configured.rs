@@ -80,6 +80,35 @@ impl Task {
         if errors.is_empty() { Ok(task) } else { Err(errors) }
     }
 
+    /// For a module without a configured specification: takes that of its last theorem `Spec => P`, or else the default
+    /// one, and adds the `P` of each theorem about it. An error is located at `at`.
+    pub fn add_theorems(&mut self, module: &mut Module, at: Span) -> Result<(), Vec<Diagnostic>> {
+        let about_definition = |fact: &lang::resolved::Fact| {
+            let ExprKind::Implies(premise, conclusion) = &fact.statement.kind else { return None };
+            (fact.root && premise.level == Level::Temporal)
+                .then(|| (fact.name.clone(), premise.clone(), conclusion.clone()))
+        };
+        let theorems: Vec<(String, Expr, Expr)> = module.facts.iter().filter_map(about_definition).collect();
+        let mut reader = Reader { module, errors: Vec::new() };
+        self.behavior = match theorems.last() {
+            Some((name, premise, _)) => {
+                reader.temporal_formula(&Name { text: name.clone(), span: premise.span }, premise)
+            }
+            None => reader.default_behavior(&Config::default(), at),
+        };
+        let Reader { module, mut errors } = reader;
+        let is_same = |a: &Expr, b: &Expr| match (&a.kind, &b.kind) {
+            (ExprKind::Apply(left, args, _), ExprKind::Apply(right, ..)) => left == right && args.is_empty(),
+            _ => a.span == b.span,
+        };
+        for (name, premise, conclusion) in &theorems {
+            if theorems.last().is_some_and(|last| is_same(&last.1, premise)) {
+                errors.extend(self.add_property(module, name, conclusion).err().map(|error| *error));
+            }
+        }
+        if errors.is_empty() { Ok(()) } else { Err(errors) }
+    }
+
     /// Adds the conjuncts of a temporal formula to the lists in which they belong.
     pub fn add_property(
         &mut self,
@@ -154,6 +183,10 @@ impl Reader<'_> {
         let deadlock =
             config.check_deadlock.filter(|(is_checked, _)| *is_checked && !self.module.variables.is_empty());
         let span = first.map(|name| name.span).or(deadlock.map(|(_, span)| span))?;
+        self.default_behavior(config, span)
+    }
+
+    fn default_behavior(&mut self, config: &Config, span: Span) -> Option<Behavior> {
         let default = |text: &str| Name { text: text.to_owned(), span };
         if config.init.is_none() && config.next.is_none() && self.module.names.contains_key("Spec") {
             return self.specification(&default("Spec"));
@@ -174,7 +207,11 @@ impl Reader<'_> {
     /// Fairness and other liveness conjuncts are dropped, as in TLC: they do not restrict the reachable states.
     fn specification(&mut self, name: &Name) -> Option<Behavior> {
         let formula = self.lookup(name, Level::Temporal, "a specification")?;
-        let parts = split(self.module, &formula);
+        self.temporal_formula(name, &formula)
+    }
+
+    fn temporal_formula(&mut self, name: &Name, formula: &Expr) -> Option<Behavior> {
+        let parts = split(self.module, formula);
         let of_form = |form| parts.iter().filter(move |part| part.form == form);
         let init: Vec<Expr> = of_form(Form::Initial).map(|part| part.formula.clone()).collect();
         let next: Vec<Expr> = match of_form(Form::Box).collect::<Vec<_>>()[..] {

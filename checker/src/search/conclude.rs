@@ -27,6 +27,7 @@ impl Search<'_> {
                 let confirmation = confirm(self.model, &trace, None).0;
                 Outcome::Violation(Violation {
                     kind: ViolationKind::Assertion,
+                    position: 0,
                     name: error.message,
                     span: error.span,
                     trace,
@@ -80,7 +81,7 @@ impl Search<'_> {
         let Named { name, formula } = match (kind, task.deadlock) {
             (ViolationKind::Deadlock, Deadlock::Forbid(span)) => {
                 let confirmation = confirm(self.model, &trace, None).0;
-                return Violation { kind, name: "deadlock".to_owned(), span, trace, confirmation };
+                return Violation { kind, position, name: "deadlock".to_owned(), span, trace, confirmation };
             }
             (ViolationKind::Assumption, _) => &task.assumptions[position],
             (ViolationKind::InitialProperty, _) => &task.initial_properties[position],
@@ -96,6 +97,13 @@ impl Search<'_> {
         } else {
             confirm(self.model, &trace, Some((formula, kind)))
         };
-        Violation { kind, name: name.clone(), span: culprit.unwrap_or(formula.span), trace, confirmation }
+        Violation {
+            kind,
+            position,
+            name: name.clone(),
+            span: culprit.unwrap_or(formula.span),
+            trace,
+            confirmation,
+        }
     }
 }

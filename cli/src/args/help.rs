@@ -11,7 +11,7 @@ use super::Cli;
 
 /// The commands in groups, by what one wants.
 const GROUPS: [(&str, &[&str]); 6] = [
-    ("Commands to begin with", &["prove", "explain", "simulate", "infer"]),
+    ("Commands to begin with", &["prove", "explain", "model-check", "infer"]),
     ("Read a proof", &["check", "list", "show", "report", "graph", "table"]),
     ("Doubt a proof", &["vacuity", "mutate", "stability", "certify"]),
     ("Keep a proof", &["baseline", "merge", "cache", "schema"]),

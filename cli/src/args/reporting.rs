@@ -100,7 +100,8 @@ pub enum SchemaOf {
     CheckJsonl,
     /// `vacuity --format json`.
     Vacuity,
-    /// `simulate --format json`.
+    /// `model-check --format json`.
+    #[value(alias = "model-check")]
     Simulate,
     /// `infer --format json`.
     Infer,

@@ -5,7 +5,7 @@ use engine::exit::ExitStatus;
 use schemars::generate::SchemaSettings;
 use schemars::{JsonSchema, Schema};
 
-use super::{Output, certify, check, simulate, stability};
+use super::{Output, certify, check, model_check, stability};
 use crate::args::{Schema as Args, SchemaOf};
 use crate::progress::events::Event;
 
@@ -21,7 +21,7 @@ fn schema(of: SchemaOf) -> Schema {
         SchemaOf::Jsonl => titled::<report::jsonl::Line<'_>>("a line of paxprove prove --format jsonl"),
         SchemaOf::CheckJson => titled::<check::Report<'_>>("paxprove check --format json"),
         SchemaOf::Vacuity => titled::<report::vacuity::Report<'_>>("paxprove vacuity --format json"),
-        SchemaOf::Simulate => titled::<simulate::json::Report<'_>>("paxprove simulate --format json"),
+        SchemaOf::Simulate => titled::<model_check::json::Report<'_>>("paxprove simulate --format json"),
         SchemaOf::Infer => titled::<report::infer::Report<'_>>("paxprove infer --format json"),
         SchemaOf::Mutate => titled::<report::mutate::Report<'_>>("paxprove mutate --format json"),
         SchemaOf::MutateOut => titled::<studies::mutate::record::Line>("a line of paxprove mutate --out"),

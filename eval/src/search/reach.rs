@@ -3,10 +3,10 @@
 use lang::typed::{Expr, Module};
 
 use super::Confirmation;
-use super::breadth::{Seen, insert, trace};
 use super::confirm::ask;
 use super::fingerprint::fingerprint;
 use super::symmetry::Symmetry;
+use super::visited::{Seen, insert, trace};
 use crate::behaviour::Behaviour;
 use crate::evaluate::{Bounds, Evaluator, Stuck, Why};
 use crate::instance::Instance;

@@ -2,10 +2,10 @@
 
 use lang::typed::{Expr, Module};
 
-use super::breadth::{Seen, insert, trace};
 use super::confirm::{ask, stepping};
 use super::fingerprint::fingerprint;
 use super::symmetry::Symmetry;
+use super::visited::{Seen, insert, trace};
 use super::{Confirmation, Swarm, Trace};
 use crate::behaviour::Refinement;
 use crate::evaluate::behaviours::View;

@@ -1,9 +1,11 @@
-//! A search by a solver: what it finds is replayed, state by state, before anything is said of it.
+//! Bounded model checking by a SAT solver. Each candidate is replayed by the evaluator before it is reported.
 
+use checker::{Limit, Outcome, Report, Violation, ViolationKind};
 use eval::behaviour::Behaviour;
+use eval::compiled::Converter;
 use eval::instance::Choices;
-use eval::search::{Confirmation, End, Found, Limit, Task, Trace, confirm};
-use eval::successors::{ActionId, Stepper, Transition, formulas};
+use eval::search::{Confirmation, Task, Trace, confirm};
+use eval::successors::{Stepper, Transition, formulas};
 use refute::{Behaviours, Bound, Ending, On, Run, Unrolled, unroll};
 
 /// What a solver says of a search.
@@ -14,8 +16,13 @@ pub(super) struct Solved {
     pub(super) choices: Option<Choices>,
 }
 
-/// Looks for a violation in up to so many steps.
-pub(super) fn search(task: Task<'_>, behaviour: &Behaviour, bound: &Bound<'_>) -> (Found, Solved) {
+/// Looks for a violation within the bound.
+pub(super) fn search(
+    task: Task<'_>,
+    behaviour: &Behaviour,
+    bound: &Bound<'_>,
+    converter: &Converter<'_>,
+) -> (Report, Solved) {
     let module = task.steps.module();
     let (init, next) = formulas(module, behaviour);
     let claims = task.predicates.iter().map(|predicate| predicate.formula.clone()).collect();
@@ -32,30 +39,38 @@ pub(super) fn search(task: Task<'_>, behaviour: &Behaviour, bound: &Bound<'_>) -
         }
         answer == Confirmation::Confirmed
     });
-    let mut found = Found::before(task.steps, 1);
-    found.depth = unrolled.searched.unwrap_or(0);
-    let (end, choices) = match best {
-        Some(Replayed { run, trace, actions }) => {
-            found.depth = trace.labels.len();
-            found.states = trace.states.len();
-            for action in actions {
-                found.fired[action] += 1;
-                found.transitions += 1;
-            }
-            (End::Violated { predicate: run.claim, trace }, Some(run.instance.choices))
-        }
-        None if unrolled.end == Ending::Searched => (End::Limited(Limit::Depth), None),
-        None => (End::Limited(Limit::Time), None),
+    let mut report = Report {
+        outcome: Outcome::Stopped(if unrolled.end == Ending::Searched { Limit::Depth } else { Limit::Time }),
+        n_states: 0,
+        n_transitions: 0,
+        depth: unrolled.searched.unwrap_or(0),
+        coverage: Vec::new(),
+        deadlock: None,
+        n_permutations: 1,
+        printed: Vec::new(),
+        bounded: Vec::new(),
     };
-    found.end = end;
-    (found, Solved { unrolled, choices })
+    let choices = best.map(|Replayed { run, trace }| {
+        let predicate = &task.predicates[run.claim];
+        (report.depth, report.n_states) = (trace.labels.len(), trace.states.len());
+        report.n_transitions = trace.labels.len() as u64;
+        report.outcome = Outcome::Violation(Violation {
+            kind: ViolationKind::Invariant,
+            position: run.claim,
+            name: predicate.name.clone(),
+            span: predicate.formula.span,
+            trace: converter.plain_trace(&trace),
+            confirmation: checker::Confirmation::Partial(predicate.formula.span),
+        });
+        run.instance.choices
+    });
+    (report, Solved { unrolled, choices })
 }
 
 /// What a solver proposes, with what the evaluator says of its steps.
 struct Replayed {
     run: Run,
     trace: Trace,
-    actions: Vec<ActionId>,
 }
 
 /// The states with the steps between them; nothing if one of them is none of the behaviour's.
@@ -65,5 +80,5 @@ fn replayed(task: Task<'_>, run: &Run) -> Option<Replayed> {
     let steps: Vec<Transition> = steps.collect::<Option<_>>()?;
     let labels = steps.iter().map(|step| task.steps.label(step)).collect();
     let trace = Trace { states: run.states.clone(), labels };
-    Some(Replayed { run: run.clone(), trace, actions: steps.iter().map(|step| step.action).collect() })
+    Some(Replayed { run: run.clone(), trace })
 }

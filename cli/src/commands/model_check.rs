@@ -1,0 +1,230 @@
+//! `paxprove model-check`: explores the reachable states of one finite model.
+//!
+//! With a TLC configuration that is the configured model ([`configured`]). Without one, the sorts of the module
+//! suggest a small instance ([`sorted`]).
+//!
+//! Invariant: the exit code is 0 only if everything that was asked for was checked.
+
+mod configured;
+mod instance;
+pub(crate) mod json;
+mod sorted;
+mod text;
+mod unrolled;
+
+use std::fs;
+use std::sync::Mutex;
+use std::thread;
+use std::time::{Duration, Instant};
+
+use anyhow::{Context as _, Result};
+use checker::{Confirmation, ErrorKind, Limit, Limits, Model, Outcome, Progress, Report, Trace, Walks};
+use engine::configuration::module_path;
+use engine::exit::ExitStatus;
+use engine::load::load_configured;
+use lang::diag::{Diagnostic, Severity};
+use lang::source::SourceMap;
+use refute::Unrolled;
+use report::text::{Style, diagnostics};
+
+use super::Output;
+use crate::args::{ModelCheck, TraceFormat};
+use crate::progress::Watcher;
+use crate::user::User;
+
+/// The default length of a random walk.
+const WALK_DEPTH: usize = 100;
+/// The time between two updates of the progress line.
+const PROGRESS_INTERVAL: Duration = Duration::from_secs(1);
+
+/// A finished search, with everything that is reported about it.
+struct Checked {
+    sources: SourceMap,
+    /// The name of the configuration, if there is one.
+    configuration: Option<String>,
+    model: Model,
+    report: Report,
+    /// The constants with their values as text.
+    constants: Vec<(String, String)>,
+    /// Remarks on the model, one line each.
+    notes: Vec<String>,
+    /// Warnings besides those of the report.
+    warnings: Vec<Diagnostic>,
+    /// Remarks on the violation.
+    hints: Vec<String>,
+    /// The predicates that could not be evaluated in some state.
+    not_evaluated: Vec<String>,
+    /// The assumptions that could not be evaluated.
+    unsettled_assumptions: Vec<String>,
+    /// Whether a violation counts only if it is fully confirmed, since infinite sets were read as finite.
+    needs_confirmation: bool,
+    /// How far the solver went, if one searched.
+    unrolled: Option<Unrolled>,
+}
+
+/// The errors that prevent a search.
+struct Refused {
+    sources: SourceMap,
+    errors: Vec<Diagnostic>,
+}
+
+/// The command line, with the limits of a search in the checker's terms.
+#[derive(Clone, Copy)]
+struct Request<'a> {
+    args: &'a ModelCheck,
+    options: checker::Options<'a>,
+    deadline: Instant,
+    user: &'a User,
+}
+
+/// Searches, and reports.
+pub fn run(args: &ModelCheck, style: Style, user: &User) -> Result<Output> {
+    let started = Instant::now();
+    let loaded = load_configured(&args.file, &args.include, args.config.as_deref())?;
+    super::tell_of_others(&args.file, &loaded.sources, &loaded.root)?;
+    user.may_interrupt()?;
+    let deadline = started + Duration::from_secs(args.timeout.into());
+    let stop = || {
+        user.stop
+            .is_set()
+            .then_some(Limit::Interrupted)
+            .or((Instant::now() > deadline).then_some(Limit::Time))
+    };
+    let mut watcher = Watcher::new(user);
+    let last_update = Mutex::new(started);
+    let progress = |Progress { n_states, n_queued, depth }| {
+        if let Some(mut last) = last_update.lock().ok().filter(|last| last.elapsed() > PROGRESS_INTERVAL) {
+            *last = Instant::now();
+            watcher.turn_to(&format!("{n_states} states, {n_queued} in the queue, depth {depth}"));
+        }
+    };
+    let options = checker::Options {
+        limits: Limits {
+            states: args.max_states,
+            depth: args.depth.unwrap_or(if args.walks.is_some() { WALK_DEPTH } else { usize::MAX }),
+            memory: (args.memory as usize).saturating_mul(1 << 20),
+            ..Limits::default()
+        },
+        threads: args
+            .jobs
+            .map_or_else(|| thread::available_parallelism().map_or(1, std::num::NonZero::get), usize::from),
+        walks: args.walks.map(|count| Walks { count, seed: args.seed }),
+        stop: &stop,
+        progress: &progress,
+        fallback: None,
+    };
+    let request = Request { args, options, deadline, user };
+    let checked = if loaded.diagnostics.iter().any(|found| found.severity == Severity::Error) {
+        Ok(Err(Refused { sources: loaded.sources, errors: loaded.diagnostics }))
+    } else if loaded.configuration.is_some() {
+        configured::check(loaded, request)
+    } else {
+        sorted::check(loaded, request)
+    };
+    watcher.finish();
+    match checked? {
+        Ok(checked) => checked.output(args, style, started.elapsed()),
+        Err(Refused { sources, errors }) => {
+            Ok(Output { text: diagnostics(&sources, &errors, style), status: ExitStatus::Usage })
+        }
+    }
+}
+
+impl Checked {
+    fn new(sources: SourceMap, model: Model, report: Report) -> Self {
+        Self {
+            sources,
+            configuration: None,
+            constants: model
+                .constants()
+                .into_iter()
+                .map(|(name, value)| (name.to_owned(), value.to_string()))
+                .collect(),
+            model,
+            report,
+            notes: Vec::new(),
+            warnings: Vec::new(),
+            hints: Vec::new(),
+            not_evaluated: Vec::new(),
+            unsettled_assumptions: Vec::new(),
+            needs_confirmation: false,
+            unrolled: None,
+        }
+    }
+
+    fn output(&self, args: &ModelCheck, style: Style, time: Duration) -> Result<Output> {
+        let itf =
+            |trace: &Trace| serde_json::to_string_pretty(&trace.to_itf(&self.model)).map(|text| text + "\n");
+        let trace =
+            self.report.trace().or(self.report.deadlock.as_ref().filter(|_| self.configuration.is_some()));
+        if let (Some(file), Some(trace)) = (&args.itf, trace) {
+            fs::write(file, itf(trace)?).with_context(|| format!("cannot write `{}`", file.display()))?;
+        }
+        let file = module_path(&args.file).display().to_string();
+        let summary = Summary { checked: self, args, file, status: self.status(args), time };
+        let text = match args.format {
+            TraceFormat::Human => text::render(&summary, style),
+            TraceFormat::Json => json::render(&summary)?,
+            TraceFormat::Itf => itf(trace.unwrap_or(&Trace::default()))?,
+        };
+        Ok(Output { text, status: summary.status })
+    }
+
+    /// The names of the formulas that are checked.
+    fn checked_names(&self) -> Vec<&str> {
+        let task = self.model.task();
+        let lists = [
+            &task.invariants,
+            &task.initial_properties,
+            &task.action_properties,
+            &task.postconditions,
+            &task.possible,
+        ];
+        let names: indexmap::IndexSet<&str> =
+            lists.into_iter().flatten().map(|named| named.name.as_str()).collect();
+        names.into_iter().collect()
+    }
+
+    fn status(&self, args: &ModelCheck) -> ExitStatus {
+        let task = self.model.task();
+        // Like TLC, a configuration without properties checks assumptions, assertions and evaluation.
+        let has_checks =
+            self.configuration.is_some() || !self.checked_names().is_empty() || task.behavior.is_none();
+        let is_settled = self.not_evaluated.is_empty()
+            && self.unsettled_assumptions.is_empty()
+            && task.liveness.is_empty();
+        let passed = match (is_settled, has_checks) {
+            (false, _) => ExitStatus::Undecided,
+            (true, false) => ExitStatus::NothingSelected,
+            (true, true) => ExitStatus::Proved,
+        };
+        match &self.report.outcome {
+            Outcome::Violation(violation) => match violation.confirmation {
+                Confirmation::Confirmed => ExitStatus::Refuted,
+                Confirmation::Partial(_) if !self.needs_confirmation => ExitStatus::Refuted,
+                Confirmation::Denied(_) if self.report.bounded.is_empty() => ExitStatus::Internal,
+                Confirmation::Partial(_) | Confirmation::Denied(_) => ExitStatus::Undecided,
+            },
+            Outcome::EvaluationError(error, _) if error.kind == ErrorKind::Unassigned => ExitStatus::Usage,
+            Outcome::Stopped(_) if self.unrolled.is_some() && self.checked_names().is_empty() => {
+                ExitStatus::NothingSelected
+            }
+            Outcome::Stopped(Limit::Depth)
+                if args.depth.is_some() && task.postconditions.is_empty() && task.possible.is_empty() =>
+            {
+                passed
+            }
+            Outcome::Complete | Outcome::Stopped(Limit::Exit) => passed,
+            Outcome::EvaluationError(..) | Outcome::Stopped(_) => ExitStatus::Undecided,
+        }
+    }
+}
+
+/// The input of the renderers.
+struct Summary<'a> {
+    checked: &'a Checked,
+    args: &'a ModelCheck,
+    file: String,
+    status: ExitStatus,
+    time: Duration,
+}

@@ -1,0 +1,212 @@
+//! The model that a TLC configuration describes, as `--size`, `--constant` and `--check` change it.
+
+use std::collections::BTreeMap;
+
+use anyhow::{Result, anyhow, bail};
+use checker::{Model, Task};
+use engine::configuration::module_path;
+use engine::driver::{self, Until};
+use engine::load::Loaded;
+use engine::model_check::{Prepared, prepare};
+use lang::ast::{Name, UnitKind};
+use lang::config::{self, Binding, Config, Replacement, Value};
+use lang::resolved::{ExprKind, Level};
+
+use super::{Checked, Refused, Request, sorted};
+use crate::args::ModelCheck;
+
+/// Checks a module without using its sorts. Without a configuration, its theorems are checked.
+pub(super) fn check(mut loaded: Loaded, request: Request<'_>) -> Result<Result<Checked, Refused>> {
+    let args = request.args;
+    let mut config = loaded.configuration.as_ref().map(|found| found.config.clone()).unwrap_or_default();
+    for (name, text) in &args.instance.constant {
+        let binding = constant_binding(&mut loaded, name, text)?;
+        config.bind(binding);
+    }
+    for (name, size) in &args.instance.size {
+        let binding = size_binding(&mut loaded, &config, name, size)?;
+        config.bind(binding);
+    }
+    if args.no_symmetry || args.walks.is_some() {
+        config.symmetry = None;
+    }
+    let model = match compile(&mut loaded, &config, args)? {
+        Ok(model) => model,
+        Err(errors) => return Ok(Err(Refused { sources: loaded.sources, errors })),
+    };
+    let name = loaded.configuration.as_ref().map(|found| found.name.clone());
+    let warnings = loaded.diagnostics.clone();
+    if args.unroll.is_none() && args.picture.is_none() {
+        let report = checker::check(&model, &request.options);
+        return Ok(Ok(Checked {
+            configuration: name,
+            warnings,
+            ..Checked::new(loaded.sources, model, report)
+        }));
+    }
+    // The solver and the pictures need sorts.
+    let sources = loaded.sources.clone();
+    if let Some(found) = &mut loaded.configuration {
+        found.config = config;
+    }
+    engine::model::prepare(&mut loaded, &[]);
+    let front = driver::front(&module_path(&args.file), loaded, Default::default(), Until::Typed);
+    let Some(typed) = &front.typed else {
+        return Ok(Err(Refused { sources: front.sources, errors: front.diagnostics }));
+    };
+    let module = model.module();
+    let model_values = module.model_values.iter().map(|id| &module.constants[*id].name.text);
+    let mut values: BTreeMap<_, _> =
+        model_values.map(|name| (name.clone(), checker::Value::Model(name.clone()))).collect();
+    values.extend(model.constants().into_iter().map(|(name, value)| (name.to_owned(), value)));
+    let (instance, names) = eval::compiled::configured_instance(typed, &values, args.instance.integers.clone())
+        .map_err(|name| anyhow!("`--unroll` and `--picture` need sorts, and the configured value of `{name}` does not have its sort"))?;
+    let found = eval::instance::Found { instance, unsettled: Vec::new() };
+    let checked = if args.unroll.is_some() {
+        if !model.task().constraints.is_empty() || !model.task().action_constraints.is_empty() {
+            bail!("`--unroll` does not support the constraints of a configuration");
+        }
+        sorted::check_instance(&front, typed, found, names, request)?
+    } else {
+        let report = checker::check(&model, &request.options);
+        sorted::draw(&front, &found.instance, &eval::compiled::Converter::new(names), report.trace(), args)?;
+        Checked::new(sources, model, report)
+    };
+    Ok(Ok(Checked { configuration: name, warnings, ..checked }))
+}
+
+fn compile(
+    loaded: &mut Loaded,
+    config: &Config,
+    args: &ModelCheck,
+) -> Result<Result<Model, Vec<lang::diag::Diagnostic>>> {
+    let Prepared { mut module, mut settings } =
+        match prepare(&mut loaded.sources, &loaded.root, &loaded.library, config) {
+            Ok(prepared) => prepared,
+            Err(errors) => return Ok(Err(errors)),
+        };
+    (settings.seed, settings.is_simulation) = (args.seed, args.walks.is_some());
+    let mut task = match Task::configured(&mut module, config, &settings) {
+        Ok(task) => task,
+        Err(errors) => return Ok(Err(errors)),
+    };
+    if task.behavior.is_none()
+        && !module.variables.is_empty()
+        && let Err(errors) = task.add_theorems(&mut module, loaded.root.name.span)
+    {
+        return Ok(Err(errors));
+    }
+    if !args.check.is_empty() {
+        task = Task {
+            invariants: vec![],
+            initial_properties: vec![],
+            action_properties: vec![],
+            liveness: vec![],
+            ..task
+        };
+    }
+    for name in &args.check {
+        let Some(mut formula) = module.names.get(name).cloned() else {
+            bail!("`--check {name}`: no theorem and no operator without parameters has this name");
+        };
+        let is_theorem = module.facts.iter().any(|fact| fact.name == *name);
+        if let (ExprKind::Implies(premise, conclusion), true) = (&formula.kind, is_theorem)
+            && premise.level == Level::Temporal
+        {
+            formula = conclusion.clone();
+        }
+        if formula.level <= Level::State {
+            task.invariants.push(checker::Named { name: name.clone(), formula });
+        } else if let Err(error) = task.add_property(&mut module, name, &formula) {
+            return Ok(Err(vec![*error]));
+        }
+    }
+    Ok(Ok(Model::new(module, task, &settings)))
+}
+
+/// A name from the command line, in a file of its own so that errors can show it.
+fn located(loaded: &mut Loaded, option: &str, name: &str) -> Name {
+    let span = lang::source::Span {
+        file: loaded.sources.add(option, name),
+        start: 0,
+        end: name.len().try_into().unwrap_or(0),
+    };
+    Name { text: name.to_owned(), span }
+}
+
+/// `--constant NAME=TEXT`: a value as a configuration writes it, or else a TLA+ expression.
+fn constant_binding(loaded: &mut Loaded, name: &str, text: &str) -> Result<Binding> {
+    let line = format!("CONSTANT {name} = {text}");
+    let mut parsed = config::parse(loaded.sources.add("--constant", line.as_str()), &line);
+    if let (false, [_]) = (parsed.has_errors(), &parsed.value.bindings[..]) {
+        return Ok(parsed.value.bindings.remove(0));
+    }
+    let module = format!("---- MODULE Constant ----\nValue == {text}\n====\n");
+    let parsed = lang::parse::parse(loaded.sources.add("--constant", module.as_str()), &module);
+    let (None, Ok([mut unit])) = (parsed.diagnostics.first(), <[_; 1]>::try_from(parsed.value.units)) else {
+        bail!("`--constant {name}={text}`: this is not one value or expression");
+    };
+    let UnitKind::Operator(def) = &mut unit.kind else {
+        bail!("`--constant {name}={text}`: this is not an expression")
+    };
+    // No identifier has a space, so this name is fresh.
+    def.name.text = format!("value of {name}");
+    let to = Replacement::Definition(def.name.clone());
+    loaded.root.units.push(unit);
+    Ok(Binding { name: located(loaded, "--constant", name), module: None, args: Vec::new(), to })
+}
+
+/// `--size NAME=N`: a number becomes `N`; a set keeps its first `N` elements, and gains more of their kind.
+fn size_binding(loaded: &mut Loaded, config: &Config, name: &str, size: &str) -> Result<Binding> {
+    let Ok(n @ 1..=64) = size.parse::<u8>() else {
+        bail!("`--size {name}={size}`: a size is a number from 1 to 64")
+    };
+    let current = engine::model_check::evaluate(
+        &mut loaded.sources.clone(),
+        &loaded.root,
+        &loaded.library,
+        config,
+        &[name.to_owned()],
+    );
+    let atom = |value: &checker::Value| match value {
+        checker::Value::Int(number) => Some(Value::Int((*number).into())),
+        checker::Value::Str(text) => Some(Value::Str(text.clone())),
+        checker::Value::Model(text) => Some(Value::Model(text.clone())),
+        checker::Value::Bool(_)
+        | checker::Value::Set(_)
+        | checker::Value::Function(_)
+        | checker::Value::Symbolic(_) => None,
+    };
+    let items = match current.first() {
+        Some(Ok(checker::Value::Int(_))) => None,
+        Some(Ok(checker::Value::Set(items))) if items.iter().all(|item| atom(item).is_some()) => {
+            Some(items.iter().filter_map(atom).collect())
+        }
+        Some(Ok(_)) => bail!(
+            "`--size {name}`: it is not a number or a set of model values, numbers or strings; use `--constant`"
+        ),
+        Some(Err(_)) | None => Some(Vec::new()),
+    };
+    let value = items.map_or(Value::Int(n.into()), |mut items: Vec<Value>| {
+        let stem = |text: &str| text.trim_end_matches(|c: char| c.is_ascii_digit()).to_owned();
+        let last = items.last().cloned();
+        let fresh = (1..).map(|number| match &last {
+            Some(Value::Int(last)) => Value::Int(last + number),
+            Some(Value::Str(last)) => Value::Str(format!("{}{number}", stem(last))),
+            Some(Value::Model(last)) if stem(last) != *last => {
+                Value::Model(format!("{}{number}", stem(last)))
+            }
+            _ => Value::Model(format!("{}{number}", name.to_lowercase())),
+        });
+        let new: Vec<Value> = fresh.filter(|item| !items.contains(item)).take(usize::from(n)).collect();
+        items.extend(new);
+        items.truncate(n.into());
+        Value::Set(items)
+    });
+    Ok(Binding {
+        name: located(loaded, "--size", name),
+        module: None,
+        args: Vec::new(),
+        to: Replacement::Value(value),
+    })
+}

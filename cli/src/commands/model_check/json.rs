@@ -1,0 +1,174 @@
+//! The JSON report of a model check. These structs are the schema.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use checker::{Confirmation, Limit, Outcome, ViolationKind};
+use engine::resources::peak_memory;
+use report::{json, words};
+use schemars::JsonSchema;
+use serde::Serialize;
+
+use super::{Checked, Summary};
+
+/// The report of `model-check --format json`.
+#[derive(Serialize, JsonSchema)]
+pub(crate) struct Report<'a> {
+    /// Changes whenever a reader of an older report would misread a new one.
+    schema_version: u32,
+    /// The file as the user named it.
+    file: String,
+    module: &'a str,
+    /// The TLC configuration, if there is one.
+    configuration: Option<&'a str>,
+    instance: Instance<'a>,
+    #[schemars(extend("enum" = words::ENDS))]
+    end: &'static str,
+    #[schemars(extend("enum" = words::or_none(words::LIMITS)))]
+    limit: Option<&'static str>,
+    violated: Option<Violated<'a>>,
+    states: usize,
+    transitions: u64,
+    depth: usize,
+    /// The order of the symmetry group.
+    permutations: usize,
+    /// How often each action was fired.
+    actions: BTreeMap<&'a str, u64>,
+    /// Names of the formulas that were checked.
+    checked: Vec<&'a str>,
+    /// Names of the predicates that could not be evaluated in some state.
+    not_evaluated: Vec<&'a str>,
+    /// Lines where an infinite set was read as the integers of the instance.
+    bounded_at_lines: Vec<usize>,
+    /// A trace to a deadlock, in the ITF format, if one was met.
+    deadlock: Option<serde_json::Value>,
+    /// The trace to the violation or the error, in the ITF format.
+    trace: Option<serde_json::Value>,
+    /// Names of the properties whose liveness part was not checked.
+    liveness_not_checked: Vec<&'a str>,
+    /// The evaluation error that ended the search, if one did.
+    error: Option<json::Message<'a>>,
+    /// The output of `Print` and `PrintT`.
+    printed: &'a [String],
+    /// The peak resident memory of the process.
+    peak_memory_kb: Option<u64>,
+    /// The exit code of the run.
+    exit_code: u8,
+    wall_ms: u128,
+}
+
+/// The model.
+#[derive(Serialize, JsonSchema)]
+struct Instance<'a> {
+    constants: BTreeMap<&'a str, String>,
+    /// The least and the largest integer.
+    integers: [i64; 2],
+    /// The seed of `CHOOSE`.
+    choose: u64,
+    /// Names of assumptions that could not be evaluated.
+    unsettled_assumptions: Vec<&'a str>,
+}
+
+/// The violation.
+#[derive(Serialize, JsonSchema)]
+struct Violated<'a> {
+    /// `invariant`, `property`, `assertion`, `deadlock`, `assumption`, `postcondition` or `possible`.
+    kind: &'static str,
+    /// The name of the formula, or the message of the assertion.
+    name: &'a str,
+    line: usize,
+    /// Whether the reference interpreter confirmed each step.
+    confirmed: bool,
+    /// The steps that lead there.
+    actions: Vec<String>,
+}
+
+/// The report.
+pub(super) fn render(summary: &Summary<'_>) -> serde_json::Result<String> {
+    let Summary { checked, args, .. } = summary;
+    let Checked { sources, model, report, .. } = checked;
+    let line = |span| sources.line_col(span).0;
+    let (mut violated, mut limit, mut error) = (None, None, None);
+    let end = match &report.outcome {
+        Outcome::Complete if args.walks.is_some() => "walked",
+        Outcome::Complete => "exhausted",
+        Outcome::Stopped(reached) => {
+            limit = limit_word(*reached);
+            "limited"
+        }
+        Outcome::Violation(violation) => {
+            violated = Some(Violated {
+                kind: kind_word(violation.kind),
+                name: &violation.name,
+                line: line(violation.span),
+                confirmed: violation.confirmation == Confirmation::Confirmed,
+                actions: violation.trace.steps.iter().skip(1).map(|step| step.label.to_string()).collect(),
+            });
+            "violated"
+        }
+        Outcome::EvaluationError(found, _) => {
+            error = Some(found.diagnostic());
+            "failed"
+        }
+    };
+    let mut actions = BTreeMap::new();
+    for action in &report.coverage {
+        *actions.entry(action.action.as_str()).or_default() += action.n_transitions;
+    }
+    let bounded: BTreeSet<usize> = report.bounded.iter().map(|span| line(*span)).collect();
+    let report = Report {
+        schema_version: json::SCHEMA_VERSION,
+        file: summary.file.clone(),
+        module: &model.module().name,
+        configuration: checked.configuration.as_deref(),
+        instance: Instance {
+            constants: checked.constants.iter().map(|(name, value)| (name.as_str(), value.clone())).collect(),
+            integers: [*args.instance.integers.start(), *args.instance.integers.end()],
+            choose: args.instance.choose,
+            unsettled_assumptions: checked.unsettled_assumptions.iter().map(String::as_str).collect(),
+        },
+        end,
+        limit,
+        violated,
+        states: report.n_states,
+        transitions: report.n_transitions,
+        depth: report.depth,
+        permutations: report.n_permutations,
+        actions,
+        checked: checked.checked_names(),
+        not_evaluated: checked.not_evaluated.iter().map(String::as_str).collect(),
+        bounded_at_lines: bounded.into_iter().collect(),
+        deadlock: report.deadlock.as_ref().map(|trace| trace.to_itf(model)),
+        trace: report.trace().map(|trace| trace.to_itf(model)),
+        liveness_not_checked: model.task().liveness.iter().map(|property| property.name.as_str()).collect(),
+        error: error.as_ref().map(|error| json::message(sources, error)),
+        printed: &report.printed,
+        peak_memory_kb: peak_memory().process_kb,
+        exit_code: summary.status.code(),
+        wall_ms: summary.time.as_millis(),
+    };
+    Ok(serde_json::to_string_pretty(&report)? + "\n")
+}
+
+/// The option that set the limit; none if the model stopped the search itself.
+fn limit_word(limit: Limit) -> Option<&'static str> {
+    match limit {
+        Limit::States => Some("states"),
+        Limit::Depth => Some("depth"),
+        Limit::Time | Limit::Steps => Some("time"),
+        Limit::Memory => Some("memory"),
+        Limit::Interrupted => Some("interrupted"),
+        Limit::Exit => None,
+    }
+}
+
+fn kind_word(kind: ViolationKind) -> &'static str {
+    match kind {
+        ViolationKind::Invariant => "invariant",
+        ViolationKind::InitialProperty | ViolationKind::ActionProperty => "property",
+        ViolationKind::Assertion => "assertion",
+        ViolationKind::Deadlock => "deadlock",
+        ViolationKind::Assumption => "assumption",
+        ViolationKind::Postcondition => "postcondition",
+        ViolationKind::Impossible => "possible",
+    }
+}

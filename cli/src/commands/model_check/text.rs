@@ -1,0 +1,192 @@
+//! The text report of a model check: the model, the trace, the findings, coverage, and the verdict.
+
+use std::fmt::Write as _;
+use std::ops::RangeInclusive;
+
+use checker::{Limit, Outcome};
+use engine::exit::ExitStatus;
+use engine::words::{counted, listed};
+use refute::{Ending, Unrolled};
+use report::text::{Style, diagnostics};
+
+use super::{Checked, Summary};
+
+/// Longer values of constants are cut.
+const MAX_VALUE_CHARS: usize = 400;
+
+pub(super) fn render(summary: &Summary<'_>, style: Style) -> String {
+    let mut out = String::new();
+    if style.detail > 0 {
+        header(&mut out, summary);
+        findings(&mut out, summary.checked, style);
+        figures(&mut out, summary);
+    }
+    let _ = writeln!(out, "{}", verdict(summary));
+    out
+}
+
+fn header(out: &mut String, summary: &Summary<'_>) {
+    let checked = summary.checked;
+    let configuration =
+        checked.configuration.as_ref().map(|name| format!(", configuration {name}")).unwrap_or_default();
+    let _ = writeln!(out, "{}: module {}{configuration}", summary.file, checked.model.module().name);
+    for (name, value) in checked.constants.iter().filter(|(_, value)| value != "an operator") {
+        let _ = match value.char_indices().nth(MAX_VALUE_CHARS) {
+            _ if name == value => writeln!(out, "  {name} is a model value"),
+            Some((end, _)) => writeln!(out, "  {name} = {}...", &value[..end]),
+            None => writeln!(out, "  {name} = {value}"),
+        };
+    }
+    for note in &checked.notes {
+        let _ = writeln!(out, "  {note}");
+    }
+    for name in &checked.unsettled_assumptions {
+        let _ = writeln!(out, "  the assumption `{name}` could not be evaluated on this instance");
+    }
+    out.push('\n');
+    for line in &checked.report.printed {
+        let _ = writeln!(out, "{line}");
+    }
+}
+
+fn findings(out: &mut String, checked: &Checked, style: Style) {
+    let Checked { model, report, .. } = checked;
+    let mut found = report.diagnostics(model);
+    // Without a configuration nobody has asked about deadlock, so it gets one line among the figures.
+    let is_configured = checked.configuration.is_some();
+    found.retain(|finding| is_configured || finding.code.0 != "deadlock");
+    let deadlock = report.deadlock.as_ref().filter(|_| is_configured || style.detail > 1);
+    if let Some(trace) = report.trace().or(deadlock).filter(|trace| !trace.steps.is_empty()) {
+        let _ = writeln!(out, "{}", trace.render(model));
+    }
+    if let Some(first) = found.first_mut() {
+        first.notes.extend(checked.hints.iter().cloned());
+    }
+    found.extend(checked.warnings.iter().cloned());
+    out.push_str(&diagnostics(&checked.sources, &found, style));
+}
+
+fn figures(out: &mut String, summary: &Summary<'_>) {
+    let Summary { checked, args, time, .. } = summary;
+    let Checked { report, sources, model, .. } = checked;
+    let task = model.task();
+    if checked.unrolled.is_some() || task.behavior.is_none() {
+        let _ = writeln!(out, "{:.1} s", time.as_secs_f64());
+    } else {
+        let kind = if args.walks.is_some() { "visited state" } else { "distinct state" };
+        let transitions = counted(usize::try_from(report.n_transitions).unwrap_or(usize::MAX), "transition");
+        let _ = writeln!(
+            out,
+            "{}, {transitions}, depth {}; {:.1} s",
+            counted(report.n_states, kind),
+            report.depth,
+            time.as_secs_f64()
+        );
+    }
+    if report.n_permutations > 1 {
+        let _ = writeln!(out, "symmetry: {} permutations", report.n_permutations);
+    }
+    if report.n_transitions > 0 && checked.unrolled.is_none() {
+        let width =
+            report.coverage.iter().map(|it| it.action.chars().count()).fold("action".len(), usize::max);
+        let _ = writeln!(out, "  {:width$}  transitions  new states", "action");
+        for action in &report.coverage {
+            let remark = if action.n_transitions == 0 { "  never taken" } else { "" };
+            let _ = writeln!(
+                out,
+                "  {:width$}  {:>11}  {:>10}{remark}",
+                action.action, action.n_transitions, action.n_states
+            );
+        }
+    }
+    let mut lines: Vec<String> =
+        report.bounded.iter().map(|span| sources.line_col(*span).0.to_string()).collect();
+    lines.dedup();
+    if !lines.is_empty() {
+        let (range, noun) = (&args.instance.integers, if lines.len() == 1 { "line" } else { "lines" });
+        let _ = writeln!(
+            out,
+            "infinite sets of integers were read as {}..{} at {noun} {}",
+            range.start(),
+            range.end(),
+            lines.join(", ")
+        );
+    }
+    if let (Some(trace), None) = (&report.deadlock, &checked.configuration) {
+        let _ = writeln!(out, "deadlock after {} (`-v` shows the trace)", counted(trace.length(), "step"));
+    }
+    let mut names: Vec<String> = checked.checked_names().into_iter().map(str::to_owned).collect();
+    names.extend((!task.assumptions.is_empty()).then(|| counted(task.assumptions.len(), "assumption")));
+    names.extend(matches!(task.deadlock, checker::Deadlock::Forbid(_)).then(|| "deadlock".to_owned()));
+    let _ = writeln!(
+        out,
+        "checked: {}",
+        if names.is_empty() { "no property".to_owned() } else { names.join(", ") }
+    );
+}
+
+/// The last line.
+fn verdict(summary: &Summary<'_>) -> String {
+    let Summary { checked, args, status, .. } = summary;
+    let (seen, task) = (counted(checked.report.n_states, "state"), checked.model.task());
+    let liveness: Vec<String> = task.liveness.iter().map(|property| property.name.clone()).collect();
+    match (&checked.report.outcome, status) {
+        (_, ExitStatus::Internal) => "INTERNAL ERROR: the reference interpreter rejects the trace".to_owned(),
+        (Outcome::Violation(violation), ExitStatus::Refuted) => format!("VIOLATED: {}", violation.subject()),
+        (Outcome::Violation(violation), _) => format!("NOT CONFIRMED: {} may be violated", violation.name),
+        (Outcome::EvaluationError(..), _) => {
+            format!("NOT SEARCHED: an evaluation error ended the search after {seen}")
+        }
+        (_, ExitStatus::NothingSelected) => format!("NOTHING CHECKED in {seen}"),
+        (Outcome::Stopped(limit), _) => match (&checked.unrolled, &args.unroll) {
+            (Some(unrolled), Some(depths)) => nothing_found(unrolled, depths),
+            _ => format!("PARTIAL: nothing is violated in {seen}; {}", stopped(*limit, summary)),
+        },
+        (Outcome::Complete, _) if !liveness.is_empty() => {
+            format!(
+                "PARTIAL: no safety property is violated in {seen}; the liveness of {} was not checked",
+                listed(&liveness)
+            )
+        }
+        (Outcome::Complete, ExitStatus::Undecided) => {
+            format!("PARTIAL: not everything could be evaluated in {seen}")
+        }
+        (Outcome::Complete, _) if task.behavior.is_none() => {
+            "NOTHING VIOLATED: all assumptions hold".to_owned()
+        }
+        (Outcome::Complete, _) if args.walks.is_some() => {
+            format!("NOTHING VIOLATED in {seen} of random walks")
+        }
+        (Outcome::Complete, _) => format!("NOTHING VIOLATED in any of {seen} of this instance"),
+    }
+}
+
+fn stopped(limit: Limit, summary: &Summary<'_>) -> String {
+    let args = summary.args;
+    match limit {
+        Limit::States => "stopped at the limit on states (`--max-states`)".to_owned(),
+        Limit::Depth => format!("stopped at depth {} (`--depth`)", summary.checked.report.depth),
+        Limit::Time | Limit::Steps => format!("stopped after {} s (`--timeout`)", args.timeout),
+        Limit::Memory => format!("stopped before exceeding {} MB (`--memory`)", args.memory),
+        Limit::Interrupted => "interrupted".to_owned(),
+        Limit::Exit => "stopped by `TLCSet(\"exit\", TRUE)`".to_owned(),
+    }
+}
+
+/// The solver found nothing. That proves nothing, since it leaves out what it cannot encode.
+fn nothing_found(unrolled: &Unrolled, depths: &RangeInclusive<usize>) -> String {
+    let searched = match (unrolled.searched, depths.start()) {
+        (Some(depth), 0) => format!("in up to {}", counted(depth, "step")),
+        (Some(depth), first) => format!("after {first} to {}", counted(depth, "step")),
+        (None, _) => "before any depth was searched completely".to_owned(),
+    };
+    let why = match unrolled.end {
+        Ending::Found(_) | Ending::Searched => {
+            "other depths and instances were not searched (`--unroll`, `--size`, `--integers`)"
+        }
+        Ending::Stopped => "the search timed out (`--timeout`) or was interrupted",
+        Ending::TooLarge => "greater depths are too large for the solver",
+        Ending::Unconfirmed => "a longer candidate could not be confirmed",
+    };
+    format!("PARTIAL: no violation was found {searched}; {why}")
+}

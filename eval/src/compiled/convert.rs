@@ -1,0 +1,200 @@
+//! Conversion between typed values and the checker's. An element of a sort is the model value with its name.
+
+use std::collections::BTreeMap;
+use std::ops::RangeInclusive;
+use std::sync::{Arc, Mutex, PoisonError};
+
+use checker::Value as Plain;
+use lang::ids::IdVec;
+use lang::sort::{Sort, SortId};
+use lang::typed::Module;
+
+use crate::instance::{Choices, Constant, Instance};
+use crate::search::Trace;
+use crate::show::Names;
+use crate::successors::Label;
+use crate::value::{State, Value};
+
+/// Converts the values of one instance.
+#[derive(Debug)]
+pub struct Converter<'m> {
+    names: Names<'m>,
+    /// The infinite values that went to the checker, by their text.
+    infinite: Mutex<BTreeMap<String, Value>>,
+}
+
+impl<'m> Converter<'m> {
+    /// A converter for elements with these names.
+    pub fn new(names: Names<'m>) -> Self {
+        Self { names, infinite: Mutex::default() }
+    }
+
+    /// The names of the elements.
+    pub fn names(&self) -> &Names<'m> {
+        &self.names
+    }
+
+    pub(super) fn model_values(&self) -> Vec<String> {
+        self.names.elements().iter().flatten().cloned().collect()
+    }
+
+    pub(super) fn has_infinite_values(&self) -> bool {
+        !self.infinite.lock().unwrap_or_else(PoisonError::into_inner).is_empty()
+    }
+
+    /// The value without its sort.
+    pub fn plain(&self, value: &Value) -> Plain {
+        match value {
+            Value::Bool(truth) => Plain::Bool(*truth),
+            Value::Int(number) => Plain::Int(*number),
+            Value::Str(text) => Plain::Str(text.to_string()),
+            Value::Element(sort, element) => Plain::Model(self.names.element(*sort, *element)),
+            Value::Set(items) => Plain::Set(items.iter().map(|item| self.plain(item)).collect()),
+            Value::Function(pairs) => Plain::Function(
+                pairs.iter().map(|(key, value)| (self.plain(key), self.plain(value))).collect(),
+            ),
+            Value::Tuple(items) => Plain::sequence(items.iter().map(|item| self.plain(item))),
+            Value::Record(sort, shape, items) => {
+                let record = &self.names.module().sorts.records[*sort];
+                let names = record.shapes[*shape].iter().map(|field| record.fields[*field].name.as_str());
+                Plain::record(names.zip(items.iter().map(|item| self.plain(item))))
+            }
+            Value::Whole(_) | Value::Families(_) | Value::Sparse(_) => {
+                let text = self.names.value(value);
+                self.infinite
+                    .lock()
+                    .unwrap_or_else(PoisonError::into_inner)
+                    .insert(text.clone(), value.clone());
+                Plain::Symbolic(text)
+            }
+        }
+    }
+
+    /// A state with its action; without one, an initial state.
+    pub fn step(&self, label: Option<&Label>, state: &State) -> checker::Step {
+        let pairs = |pairs: &[(String, Value)]| {
+            pairs.iter().map(|(name, value)| (name.clone(), self.plain(value))).collect()
+        };
+        let label = label.map_or_else(
+            || checker::Label { action: "Init".to_owned(), ..checker::Label::default() },
+            |label| checker::Label {
+                action: label.action.clone(),
+                args: pairs(&label.args),
+                witnesses: pairs(&label.taken),
+            },
+        );
+        checker::Step { label, state: state.iter().map(|value| self.plain(value)).collect(), alias: None }
+    }
+
+    /// The trace without sorts.
+    pub fn plain_trace(&self, trace: &Trace) -> checker::Trace {
+        let labels = std::iter::once(None).chain(trace.labels.iter().map(Some));
+        checker::Trace {
+            steps: labels.zip(&trace.states).map(|(label, state)| self.step(label, state)).collect(),
+        }
+    }
+
+    /// The state with the sorts of the variables, if it has them.
+    pub fn typed_state(&self, state: &[Plain]) -> Option<State> {
+        let mut atom = |value: &Plain, sort: &Sort| match (value, sort) {
+            (Plain::Model(name), Sort::Uninterpreted(id)) => {
+                let element = self.names.elements()[*id].iter().position(|known| known == name)?;
+                Some(Value::Element(*id, element.try_into().ok()?))
+            }
+            (Plain::Symbolic(text), _) => {
+                self.infinite.lock().unwrap_or_else(PoisonError::into_inner).get(text).cloned()
+            }
+            _ => None,
+        };
+        let module = self.names.module();
+        let values = module
+            .variables
+            .iter()
+            .zip(state)
+            .map(|(variable, value)| typed(module, value, &variable.sort, &mut atom));
+        values.collect::<Option<IdVec<_, _>>>().map(Arc::new)
+    }
+
+    /// The states of a trace with their sorts.
+    pub fn typed_states(&self, trace: &checker::Trace) -> Option<Vec<State>> {
+        trace.steps.iter().map(|step| self.typed_state(&step.state)).collect()
+    }
+}
+
+/// The value at a sort; `atom` converts model values and symbolic values.
+fn typed(
+    module: &Module,
+    value: &Plain,
+    sort: &Sort,
+    atom: &mut dyn FnMut(&Plain, &Sort) -> Option<Value>,
+) -> Option<Value> {
+    if matches!(value, Plain::Model(_) | Plain::Symbolic(_)) {
+        return atom(value, sort);
+    }
+    let mut part = |value: &Plain, sort: &Sort| typed(module, value, sort, atom);
+    Some(match (value, sort) {
+        (Plain::Bool(truth), Sort::Bool) => Value::Bool(*truth),
+        (Plain::Int(number), Sort::Int) => Value::Int(*number),
+        (Plain::Str(text), Sort::Str) => Value::Str(text.as_str().into()),
+        (Plain::Set(items), Sort::Set(of)) => {
+            Value::set(items.iter().map(|item| part(item, of)).collect::<Option<Vec<_>>>()?)
+        }
+        (Plain::Function(pairs), Sort::Function(from, to)) => Value::function(
+            pairs
+                .iter()
+                .map(|(key, value)| part(key, from).zip(part(value, to)))
+                .collect::<Option<Vec<_>>>()?,
+        ),
+        (Plain::Function(pairs), Sort::Tuple(sorts)) if pairs.len() == sorts.len() => Value::Tuple(
+            value
+                .as_sequence()?
+                .into_iter()
+                .zip(sorts.iter())
+                .map(|(item, sort)| part(item, sort))
+                .collect::<Option<_>>()?,
+        ),
+        (Plain::Function(pairs), Sort::Record(id)) => {
+            let record = &module.sorts.records[*id];
+            let mut field = |position: &usize| {
+                let field = &record.fields[*position];
+                part(
+                    &pairs.iter().find(|(key, _)| matches!(key, Plain::Str(name) if *name == field.name))?.1,
+                    &field.sort,
+                )
+            };
+            let mut shapes =
+                record.shapes.iter().enumerate().filter(|(_, fields)| fields.len() == pairs.len());
+            shapes.find_map(|(shape, fields)| {
+                Some(Value::Record(*id, shape, fields.iter().map(&mut field).collect::<Option<_>>()?))
+            })?
+        }
+        _ => return None,
+    })
+}
+
+/// The instance in which the constants have these values, with the names of its elements. The error is the name of a
+/// constant whose value is missing or is not of its sort.
+pub fn configured_instance<'m>(
+    module: &'m Module,
+    values: &BTreeMap<String, Plain>,
+    integers: RangeInclusive<i64>,
+) -> Result<(Instance, Names<'m>), &'m str> {
+    let mut elements: IdVec<SortId, Vec<String>> =
+        module.sorts.uninterpreted.iter().map(|_| Vec::new()).collect();
+    let mut atom = |value: &Plain, sort: &Sort| {
+        let (Plain::Model(name), Sort::Uninterpreted(id)) = (value, sort) else { return None };
+        let names = &mut elements[*id];
+        let element = names.iter().position(|known| known == name).unwrap_or_else(|| {
+            names.push(name.clone());
+            names.len() - 1
+        });
+        Some(Value::Element(*id, element.try_into().ok()?))
+    };
+    let constant = |symbol: &'m lang::typed::Symbol| {
+        let value = values.get(&symbol.name).and_then(|value| typed(module, value, &symbol.sort, &mut atom));
+        value.map(Constant::Value).ok_or(symbol.name.as_str())
+    };
+    let constants = module.constants.iter().map(constant).collect::<Result<_, _>>()?;
+    let sizes = elements.iter().map(|names| u32::try_from(names.len().max(1)).unwrap_or(u32::MAX)).collect();
+    Ok((Instance { sizes, constants, integers, choices: Choices::default() }, Names::given(module, elements)))
+}
