@@ -7,6 +7,7 @@ mod scale;
 mod survivors;
 mod systems;
 mod tidy;
+mod tlc;
 
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
@@ -20,6 +21,7 @@ cargo xtask tidy   rules about the code itself; fast
 cargo xtask bless  accept the snapshots, and how the specs are proved, as they are now
 cargo xtask large  the specs in folders called `large` against their baselines; takes minutes
 cargo xtask bench  the cost of the specs, as a Markdown table
+cargo xtask tlc TLA2TOOLS [CFG...] `model-check` against TLC, given as a jar or class path, as a Markdown table
 cargo xtask systems the figures in `docs/systems.md`; takes half an hour
 cargo xtask scale [N...] the cost of generated modules, of some N obligations each, as a Markdown table
 cargo xtask generate A C [T [L]] a module with A actions, C conjuncts, T theorems and L lemmas, as text
@@ -43,6 +45,7 @@ fn main() -> ExitCode {
         ["bless"] => bless(),
         ["large"] => baseline("check", true),
         ["bench"] => bench::bench(&root()),
+        ["tlc", class_path, configs @ ..] => tlc::compare(&root(), class_path, configs),
         ["systems"] => systems::systems(&root()),
         ["scale", obligations @ ..] => scale::scale(&root(), obligations),
         ["generate", sizes @ ..] => scale::generate(sizes),
