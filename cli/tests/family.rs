@@ -146,3 +146,31 @@ fn the_example_of_the_page_is_proved_as_shown() {
     }
     assert_eq!(run(&[&stem, "-q"]), (0, block("text").expect("its output").to_owned()));
 }
+
+#[test]
+fn each_row_of_the_outcome_table() {
+    let counter = "CONSTANT N\nVARIABLE x\nInit == x = 0\nNext == x' \\in 0..N\nInv == x < 3\nSmall == x < 1";
+    let constrained = "VARIABLE x\nInit == x = 0\nNext == x' = x + 1\nInv == x < 5\nSmall == x < 2";
+    let unsorted = "VARIABLE x\nInit == x = <<1, \"a\">>\nNext == x' = <<1>>\nInv == x[1] = 1";
+    let asserting = "VARIABLE x\nInit == x = 0\nNext == Assert(x = 0, \"moved\") /\\ x' = 1\nInv == TRUE";
+    let stated = format!("{counter}\nTHEOREM Init /\\ [][Next]_x => [](x < 2)");
+    let constant = format!("{counter}\nTHEOREM Large == N > 2");
+    let live = format!("{counter}\nLive == <>(x = 7)");
+    let undefined = "VARIABLE x\nInit == x = 0\nNext == x' = <<1>>[x + 1]\nInv == x >= 0";
+    let unbounded = "VARIABLE x\nInit == x = 0\nNext == x' \\in Nat\nInv == x >= 0";
+    for (body, config, code, says) in [
+        (counter, "CONSTANT N = 3", 1, "VIOLATED"),
+        (counter, "CONSTANT N = 2", 3, "holds in all 3 states"),
+        (&stated, "CONSTANT N = 2", 1, "REFUTED"),
+        (constrained, "CONSTRAINT Small", 3, "beyond the constraint `Small`"),
+        (unsorted, "", 3, "holds in all 2 states"),
+        (asserting, "", 1, "moved"),
+        (&constant, "CONSTANT N = 2", 1, "theorem `Large` is violated in the configured model"),
+        (&live, "CONSTANT N = 0 PROPERTY Live", 3, "liveness part of property `Live`"),
+        (undefined, "", 3, "2 is not in the domain"),
+        (unbounded, "", 0, "the model was not checked"),
+    ] {
+        let (actual, text) = run(&[&write("outcomes", body, config)]);
+        assert!(actual == code && text.contains(says), "{config}: {text}");
+    }
+}

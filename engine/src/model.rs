@@ -84,6 +84,8 @@ pub enum CheckEnd {
     EvaluationError(String),
     /// There is no finite model to check, for this reason.
     NotChecked(String),
+    /// The model checker and the reference interpreter disagree, which is a bug in one of them.
+    InternalError(String),
 }
 
 impl ModelCheck {
@@ -109,6 +111,7 @@ impl ModelCheck {
             CheckEnd::Violated(message) => message.clone(),
             CheckEnd::EvaluationError(message) => format!("the model cannot be evaluated: {message}"),
             CheckEnd::NotChecked(reason) => format!("the model was not checked: {reason}"),
+            CheckEnd::InternalError(message) => format!("internal error: {message}"),
         }
     }
 }

@@ -8,8 +8,6 @@ use lang::resolve::{self, Lost, Purpose};
 use lang::resolved;
 use lang::source::SourceMap;
 
-use crate::load::add_standard;
-
 /// The evaluation steps for one expression of [`evaluate`].
 const EVALUATION_STEPS: u64 = 2_000_000;
 
@@ -74,7 +72,7 @@ pub fn prepare(
 }
 
 /// Evaluates constant expressions, given as TLA+ text, on the configured model. The names of the root module are in
-/// scope, and those of `Integers`, `FiniteSets` and `Sequences`.
+/// scope.
 pub fn evaluate(
     sources: &mut SourceMap,
     root: &ast::Module,
@@ -100,11 +98,7 @@ fn evaluate_all(
     config: &Config,
     expressions: &[String],
 ) -> Result<Vec<Result<Value, Diagnostic>>, Vec<Diagnostic>> {
-    let (mut root, mut library) = (root.clone(), library.to_vec());
-    for name in ["Naturals", "Integers", "FiniteSets", "Sequences"] {
-        add_standard(name, sources, &mut library);
-        root.extends.push(ast::Name { text: name.to_owned(), span: root.name.span });
-    }
+    let mut root = root.clone();
     // No identifier has a space, so these names are fresh.
     let name = |position: usize| format!("expression {position}");
     for (position, expression) in expressions.iter().enumerate() {
@@ -127,7 +121,7 @@ fn evaluate_all(
         }
         root.units.push(unit);
     }
-    let Prepared { module, settings } = prepare(sources, &root, &library, config)?;
+    let Prepared { module, settings } = prepare(sources, &root, library, config)?;
     let named = |name: String| Named { formula: module.names[&name].clone(), name };
     let task = Task { constants: (0..expressions.len()).map(name).map(named).collect(), ..Task::default() };
     let values = Model::new(module, task, &settings).evaluate_constants(EVALUATION_STEPS);

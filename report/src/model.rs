@@ -13,7 +13,7 @@ pub struct Model<'a> {
     /// The file of the configuration.
     configuration: &'a str,
     /// How the model check ended.
-    #[schemars(extend("enum" = ["complete", "stopped", "violated", "evaluation-error", "not-checked"]))]
+    #[schemars(extend("enum" = ["complete", "stopped", "violated", "evaluation-error", "not-checked", "internal-error"]))]
     check: &'static str,
     /// The same as a sentence.
     summary: String,
@@ -43,6 +43,7 @@ impl<'a> From<&'a ModelOutcome> for Model<'a> {
                 CheckEnd::Violated(_) => "violated",
                 CheckEnd::EvaluationError(_) => "evaluation-error",
                 CheckEnd::NotChecked(_) => "not-checked",
+                CheckEnd::InternalError(_) => "internal-error",
             },
             summary: outcome.check.summary(),
             states: outcome.check.n_states,

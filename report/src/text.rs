@@ -100,6 +100,9 @@ pub fn conclusion(run: &Run, status: ExitStatus) -> String {
         ExitStatus::Refuted if matches!(outcome.check.end, CheckEnd::Violated(_)) => {
             format!("VIOLATED: {summary}")
         }
+        ExitStatus::Internal if matches!(outcome.check.end, CheckEnd::InternalError(_)) => {
+            format!("NOT PROVED: {summary}")
+        }
         ExitStatus::Proved => of_proof + &proved_suffix(outcome),
         ExitStatus::NothingSelected => format!("{of_proof} by a proof; {summary}"),
         ExitStatus::Undecided if run.proof.is_none() => {

@@ -2,112 +2,205 @@
 //!
 //! Invariant: whatever cannot be evaluated or checked is reported as such, never as true.
 
-mod constants;
-
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
-use lang::ast::{self, UnitKind};
+pub(super) use checker::Value;
+use checker::{
+    Confirmation, ErrorKind, Limit, Limits, Model, Options, Outcome, Report, Task, Violation, ViolationKind,
+};
+use lang::ast;
 use lang::config::{self, Config};
+use lang::diag::Diagnostic;
 use lang::parse;
-use lang::resolve::{Lost, Options, resolve, resolve_with};
-use lang::source::SourceMap;
+use lang::source::{SourceMap, Span};
 
-pub(super) use self::constants::Value;
-use super::{ModelCheck, Spec};
+use super::{CheckEnd, ModelCheck, Spec};
 use crate::attempt::Solving;
 use crate::load::{Loaded, add_standard};
+use crate::model_check::{self, Prepared};
+use crate::stop::Reason;
+use crate::words::listed;
 
 /// The standard modules that formulas about constants may use.
 const STANDARD: [&str; 5] = ["Naturals", "Integers", "Sequences", "FiniteSets", "TLC"];
 
-/// Adds an error for each name of the configuration that the module does not define. Returns why there is no model to
-/// check, if there is none.
+/// The budget of a model check before a proof: deterministic, and about a second.
+const BRIEF: Limits = Limits { states: 200_000, depth: usize::MAX, steps: 20_000_000, memory: 256 << 20 };
+
+/// Adds an error for each line of the configuration that only the model checker reads and that it rejects. Returns why
+/// there is no model to check, if there is none.
+///
+/// It also adds the checker's own files to the sources, so that a later [`check`] reports no span outside them.
 pub(super) fn validate(loaded: &mut Loaded, config: &Config) -> Option<String> {
-    let module = resolve(&loaded.root, &loaded.library, Lost::default()).value;
-    let known: Vec<String> = module.defs.iter().map(|def| def.name.clone()).collect();
-    let single =
-        [&config.specification, &config.init, &config.next, &config.view, &config.symmetry, &config.alias];
+    let errors = match model_check::prepare(&mut loaded.sources, &loaded.root, &loaded.library, config) {
+        Ok(Prepared { mut module, settings }) => Task::configured(&mut module, config, &settings).err()?,
+        // The prover resolves the module too, and reports these itself.
+        Err(errors) => return Some(first_message(&errors)),
+    };
+    let reason = first_message(&errors);
+    let single = [&config.view, &config.symmetry, &config.alias];
     let lists = [&config.constraints, &config.action_constraints, &config.postconditions, &config.possible];
     let names = single.into_iter().flatten().chain(lists.into_iter().flatten());
-    let unknown = names.filter(|name| !known.contains(&name.text));
-    loaded.diagnostics.extend(unknown.map(|name| config::unknown_name(name, "definition", &known)));
-    let mut constants = module.constants.iter().map(|constant| &constant.name.text);
-    let unbound = constants.find(|name| config.bindings.iter().all(|binding| binding.name.text != **name));
-    unbound.map(|name| format!("`{name}` has no value"))
+    let mut spans: Vec<Span> = names.map(|name| name.span).collect();
+    // Without properties, no theorem is made of the specification.
+    if config.invariants.is_empty() && config.properties.is_empty() {
+        spans.extend(
+            [&config.specification, &config.init, &config.next].into_iter().flatten().map(|it| it.span),
+        );
+    }
+    loaded.diagnostics.extend(errors.into_iter().filter(|error| spans.contains(&error.primary.span)));
+    Some(reason)
+}
+
+fn first_message(errors: &[Diagnostic]) -> String {
+    errors.first().map(|error| error.message.clone()).unwrap_or_default()
 }
 
 /// Checks the model within a small budget.
-pub(super) fn check(_spec: &Spec, _config: &Config, _solving: &Solving<'_>) -> ModelCheck {
-    ModelCheck::not_checked("no model checker is available".to_owned())
+pub(super) fn check(spec: &Spec, config: &Config, solving: &Solving<'_>) -> ModelCheck {
+    let (model, report) = match search(spec, config, solving) {
+        Ok(searched) => searched,
+        Err(errors) => return ModelCheck::not_checked(first_message(&errors)),
+    };
+    let mut diagnostics = diagnostics_with_traces(&model, &report);
+    let mut itf = None;
+    let end = match &report.outcome {
+        Outcome::Violation(violation @ Violation { confirmation: Confirmation::Denied(_), .. }) => {
+            diagnostics.clear();
+            CheckEnd::InternalError(format!(
+                "the reference interpreter rejects the finding: {}",
+                violation.headline()
+            ))
+        }
+        Outcome::Violation(violation) => {
+            itf = (!violation.trace.steps.is_empty()).then(|| violation.trace.to_itf(&model));
+            CheckEnd::Violated(violation.headline())
+        }
+        Outcome::EvaluationError(error, _) => match error.kind {
+            ErrorKind::Undefined | ErrorKind::Assertion => CheckEnd::EvaluationError(error.message.clone()),
+            ErrorKind::Infinite | ErrorKind::Unassigned | ErrorKind::Unsupported => {
+                return ModelCheck::not_checked(error.message.clone());
+            }
+        },
+        Outcome::Complete | Outcome::Stopped(_) if model.task().behavior.is_none() => {
+            return ModelCheck::not_checked("the configuration names no specification".to_owned());
+        }
+        Outcome::Complete => CheckEnd::Complete,
+        Outcome::Stopped(_) => CheckEnd::Stopped,
+    };
+    ModelCheck { end, n_states: report.n_states as u64, diagnostics, itf }
+}
+
+/// The violation of a property or an assumption, with its trace, if a brief check finds one. A failing `Assert` is none.
+pub(super) fn refute(spec: &Spec, config: &Config, solving: &Solving<'_>) -> Option<Vec<Diagnostic>> {
+    let (model, report) = search(spec, config, solving).ok()?;
+    let Outcome::Violation(violation) = &report.outcome else { return None };
+    let is_denied = matches!(violation.confirmation, Confirmation::Denied(_));
+    (violation.kind != ViolationKind::Assertion && !is_denied)
+        .then(|| diagnostics_with_traces(&model, &report))
+}
+
+fn search(spec: &Spec, config: &Config, solving: &Solving<'_>) -> Result<(Model, Report), Vec<Diagnostic>> {
+    let model = model_check::compile(&mut spec.sources.clone(), &spec.root, &spec.library, config)?;
+    let stop = solving.stop;
+    let limit = || {
+        stop.reason().map(|reason| match reason {
+            Reason::Asked => Limit::Interrupted,
+            Reason::Time => Limit::Time,
+            Reason::Memory => Limit::Memory,
+        })
+    };
+    let report = checker::check(&model, &Options { limits: BRIEF, stop: &limit, ..Options::default() });
+    Ok((model, report))
+}
+
+fn diagnostics_with_traces(model: &Model, report: &Report) -> Vec<Diagnostic> {
+    let mut diagnostics = report.diagnostics(model);
+    // The violation, the error or the deadlock comes first.
+    let trace = report.trace().or(report.deadlock.as_ref()).filter(|trace| !trace.steps.is_empty());
+    if let (Some(trace), Some(first)) = (trace, diagnostics.first_mut()) {
+        first.notes.push(format!("the trace is\n{}", trace.render(model).trim_end()));
+    }
+    let is_after_search =
+        matches!(report.outcome, Outcome::Violation(Violation { kind: ViolationKind::Impossible, .. }));
+    let invariants: Vec<String> = model.task().invariants.iter().map(|it| it.name.clone()).collect();
+    if let Some(first) = diagnostics.first_mut().filter(|_| is_after_search && !invariants.is_empty()) {
+        first.notes.push(format!("no reachable state violates {}", listed(&invariants)));
+    }
+    diagnostics
 }
 
 /// The configured value of each of these constants.
 pub(super) fn evaluate(spec: &Spec, config: &Config, names: &[String]) -> Vec<Option<Value>> {
-    let mut root = spec.root.clone();
-    root.units.extend(parse_module(&mut spec.sources.clone(), &definitions(names)).units);
-    let options = Options { bindings: &config.bindings, ..Options::default() };
-    values_of_definitions(&resolve_with(&root, &spec.library, Lost::default(), &options).value, names.len())
+    let values = model_check::evaluate(&mut spec.sources.clone(), &spec.root, &spec.library, config, names);
+    values.into_iter().map(Result::ok).collect()
 }
 
 /// The truth value of each formula where the constants have these values.
 ///
 /// The formulas are evaluated in a module of their own. There `Nat` is not overridden, and bound variables clash with no
-/// name of the user's module.
+/// definition of the user's module.
 pub(super) fn evaluate_formulas(values: &BTreeMap<String, Value>, formulas: &[String]) -> Vec<Option<bool>> {
-    let mut model_values = Vec::new();
-    let mut text = String::new();
-    for (name, value) in values {
-        let _ = writeln!(text, "{name} == {}", value.to_tla(&mut model_values));
+    let mut text = "---- MODULE Constants ----\nEXTENDS Integers, FiniteSets, TLC".to_owned();
+    // Only on demand, since a constant may be called `Head` or `Len`.
+    if formulas.iter().any(|formula| formula.contains("Seq(")) {
+        text.push_str(", Sequences");
     }
-    let names: Vec<String> = (0..model_values.len()).map(constants::model_value_name).collect();
-    let declared = if names.is_empty() { String::new() } else { format!("CONSTANTS {}\n", names.join(", ")) };
+    let mut model_values = Vec::new();
+    let mut definitions = String::new();
+    for (name, value) in values {
+        let _ = writeln!(definitions, "{name} == {}", to_tla(value, &mut model_values));
+    }
+    let names: Vec<String> = (0..model_values.len()).map(model_value_name).collect();
+    if !names.is_empty() {
+        let _ = write!(text, "\nCONSTANTS {}", names.join(", "));
+    }
+    let _ = write!(text, "\n{definitions}====\n");
     let mut sources = SourceMap::default();
     let mut library = Vec::new();
     for name in STANDARD {
         add_standard(name, &mut sources, &mut library);
     }
-    let text = format!("EXTENDS Integers, FiniteSets, TLC\n{declared}{text}{}", definitions(formulas));
-    let mut root = parse_module(&mut sources, &text);
-    root.units.retain(|unit| !matches!(unit.kind, UnitKind::Theorem(_)));
-    let to_model_value = |name: &String| config::Binding {
+    let root = parse::parse(sources.add("constants", text.as_str()), &text).value;
+    let to_model_value = |name: String| config::Binding {
         name: ast::Name { text: name.clone(), span: root.name.span },
         module: None,
         args: Vec::new(),
-        to: config::Replacement::Value(config::Value::Model(name.clone())),
+        to: config::Replacement::Value(config::Value::Model(name)),
     };
-    let bindings: Vec<config::Binding> = names.iter().map(to_model_value).collect();
-    let module = resolve_with(
-        &root,
-        &library,
-        Lost::default(),
-        &Options { bindings: &bindings, ..Options::default() },
-    );
-    let truth = |value: Option<Value>| if let Some(Value::Bool(truth)) = value { Some(truth) } else { None };
-    values_of_definitions(&module.value, formulas.len()).into_iter().map(truth).collect()
+    let config = Config { bindings: names.into_iter().map(to_model_value).collect(), ..Config::default() };
+    let truth = |value| if let Ok(Value::Bool(truth)) = value { Some(truth) } else { None };
+    model_check::evaluate(&mut sources, &root, &library, &config, formulas).into_iter().map(truth).collect()
 }
 
-fn definition_name(idx: usize) -> String {
-    format!("EvaluatedExpression{idx}")
+/// The name of the `idx`-th model value in a module that has no other names of the user's.
+fn model_value_name(idx: usize) -> String {
+    format!("ModelValueNumber{idx}")
 }
 
-fn definitions(expressions: &[String]) -> String {
-    let lines: Vec<String> = expressions
-        .iter()
-        .enumerate()
-        .map(|(idx, text)| format!("{} == {text}\n", definition_name(idx)))
-        .collect();
-    lines.concat()
-}
-
-fn parse_module(sources: &mut SourceMap, body: &str) -> ast::Module {
-    let text = format!("---- MODULE Expressions ----\n{body}====\n");
-    parse::parse(sources.add("expressions", text.as_str()), &text).value
-}
-
-fn values_of_definitions(module: &lang::resolved::Module, n_definitions: usize) -> Vec<Option<Value>> {
-    let value = |idx| {
-        constants::evaluate(module, &module.defs.iter().find(|def| def.name == definition_name(idx))?.body)
-    };
-    (0..n_definitions).map(value).collect()
+/// A value as TLA+, each model value being named by its position in `model_values`.
+fn to_tla(value: &Value, model_values: &mut Vec<String>) -> String {
+    match value {
+        Value::Model(name) => {
+            let known = model_values.iter().position(|known| known == name);
+            model_value_name(known.unwrap_or_else(|| {
+                model_values.push(name.clone());
+                model_values.len() - 1
+            }))
+        }
+        Value::Set(items) => {
+            let items: Vec<String> = items.iter().map(|item| to_tla(item, model_values)).collect();
+            format!("{{{}}}", items.join(", "))
+        }
+        Value::Function(pairs) if !pairs.is_empty() => {
+            let pair = |(from, to): &(Value, Value)| {
+                format!("({}) :> ({})", to_tla(from, model_values), to_tla(to, model_values))
+            };
+            format!("({})", pairs.iter().map(pair).collect::<Vec<_>>().join(" @@ "))
+        }
+        Value::Bool(_) | Value::Int(_) | Value::Str(_) | Value::Function(_) | Value::Symbolic(_) => {
+            value.to_string()
+        }
+    }
 }

@@ -66,6 +66,7 @@ impl ModelOutcome {
             status: match check.end {
                 CheckEnd::Violated(_) => ExitStatus::Refuted,
                 CheckEnd::EvaluationError(_) => ExitStatus::Undecided,
+                CheckEnd::InternalError(_) => ExitStatus::Internal,
                 CheckEnd::Complete | CheckEnd::Stopped | CheckEnd::NotChecked(_) => ExitStatus::Proved,
             },
             check,
@@ -95,7 +96,10 @@ impl ModelOutcome {
         (!self.model_only.is_empty()).then(|| match self.check.end {
             CheckEnd::Complete => format!("{what} checked on the model only"),
             CheckEnd::Stopped => format!("{what} checked on a part of the model only"),
-            CheckEnd::Violated(_) | CheckEnd::EvaluationError(_) | CheckEnd::NotChecked(_) => {
+            CheckEnd::Violated(_)
+            | CheckEnd::EvaluationError(_)
+            | CheckEnd::NotChecked(_)
+            | CheckEnd::InternalError(_) => {
                 format!("{what} not checked")
             }
         })

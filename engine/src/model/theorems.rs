@@ -7,7 +7,7 @@ use lang::config::Config;
 use lang::diag::Diagnostic;
 use lang::typed::Fact;
 
-use super::{CheckEnd, ConfiguredModel, Spec, backend};
+use super::{ConfiguredModel, Spec, backend};
 use crate::attempt::Solving;
 
 /// The violation of a theorem in the configured model, with its trace, if a brief model check finds one.
@@ -42,8 +42,9 @@ pub(super) fn find_violation(
         let assume = ast::Assume { name: None, body: statement.clone(), axiom: false };
         spec.root.units.push(Unit { kind: UnitKind::Assume(assume), local: false, span: statement.span });
     }
-    let check = backend::check(&spec, &config, solving);
-    matches!(check.end, CheckEnd::Violated(_)).then_some(check.diagnostics)
+    let mut diagnostics = backend::refute(&spec, &config, solving)?;
+    diagnostics.first_mut()?.message = format!("theorem `{}` is violated in the configured model", fact.name);
+    Some(diagnostics)
 }
 
 /// Whether a theorem is about states rather than constants alone.

@@ -18,7 +18,7 @@ const MAX_LENGTH: usize = 4;
 /// How deep records lie in records of their own sort.
 const MAX_DEPTH: usize = 2;
 
-/// How many strings of its own a set has.
+/// How many strings of its own, or negative numbers, a set has.
 const MAX_OWN: i64 = 4;
 
 /// What candidates are made of.
@@ -126,12 +126,18 @@ impl Material<'_> {
         }
     }
 
-    /// The whole set, then its parts, the larger first; for numbers also `Nat` and `Int`.
+    /// The whole set, then its parts, the larger first; for numbers also `Nat`, `Int`, and sets with negative ones.
     fn sets(&self, element: &Sort) -> Vec<Value> {
         let mut sets = parts(&self.members(element), MAX);
         if matches!(element, Sort::Int) {
             sets.insert(1.min(sets.len()), Value::Whole(Infinite::Nat));
             sets.push(Value::Whole(Infinite::Int));
+            // Before the empty set, so that an assumption such as `S \cap Nat = {}` leaves more than that.
+            let n_members = (*self.integers.end()).clamp(1, MAX_OWN);
+            let negative = (1..=n_members).rev().map(|n| Value::set((-n..0).map(Value::Int)));
+            let mixed = Value::set((-1..n_members).map(Value::Int));
+            let empty = sets.iter().position(|set| *set == Value::set([])).unwrap_or(sets.len());
+            sets.splice(empty..empty, negative.chain([mixed]));
         }
         sets
     }
