@@ -67,7 +67,7 @@ pub fn run(args: &Infer, style: Style, user: &User) -> Result<Output> {
     let solving = session.solving(&user.stop, &tell);
     let checked = driver::check_model(front, &solving);
     if checked.front.typed.is_none()
-        || checked.model.as_ref().is_some_and(engine::model::outcome::ModelOutcome::is_violated)
+        || checked.model.as_ref().is_some_and(|it| it.is_violated() || it.status == ExitStatus::Internal)
     {
         watcher.finish();
         return report_model(args, &checked, style);
@@ -100,7 +100,7 @@ pub fn run(args: &Infer, style: Style, user: &User) -> Result<Output> {
     Ok(Output { text, status: status(&answer) })
 }
 
-/// Reports a module whose model is violated, or that has no sorts, as `prove` does.
+/// Reports a module whose model check failed, or that has no sorts, as `prove` does.
 fn report_model(args: &Infer, run: &Run, style: Style) -> Result<Output> {
     let render = |form| report::render(form, std::slice::from_ref(run), &report::Request::default(), style);
     let text = match args.format {
