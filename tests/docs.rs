@@ -6,9 +6,12 @@ use tests::{examples, files, found_in, root, text};
 
 /// Errors that no small module shows.
 const WITHOUT_EXAMPLE: &[&str] = &[
+    "deadlock",
     "false-assumption",
     "file-encoding",
     "file-too-large",
+    "invalid-configuration",
+    "liveness-unchecked",
     "model-family",
     "module-name",
     "no-proof-rule",

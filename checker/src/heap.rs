@@ -108,6 +108,12 @@ impl Kind {
         }
     }
 
+    /// The fingerprint of an entry from the combination of its words.
+    #[inline]
+    fn seal(self, combined: u64) -> u64 {
+        mix_pair(mix(self as u64 + 1), combined)
+    }
+
     /// Whether the words of the entry are ids.
     fn has_children(self) -> bool {
         matches!(self, Self::Set | Self::Sequence | Self::Function)
@@ -264,7 +270,7 @@ impl Arena {
                 words.iter().fold(1, |hash, word| mix_pair(hash, u64::from(word.0)))
             }
         };
-        mix_pair(mix(kind as u64 + 1), sum)
+        kind.seal(sum)
     }
 
     /// TLC's order: sets and functions by size first, then domains, then items.

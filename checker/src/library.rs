@@ -1,12 +1,13 @@
-//! Executable replacements for higher-order operators of the standard modules.
+//! Executable replacements for some operators of the standard modules.
 //!
-//! The standard modules define some operators for proofs, in ways that take exponential time to evaluate, or fold in
+//! The standard modules define some operators for proofs, in ways that take exponential or infinite time to evaluate, or fold in
 //! another order than TLC. The files in `overrides/` redefine them.
 
 use lang::ast::{Module, Unit, UnitKind};
 use lang::source::{FileId, SourceMap};
 
-const OVERRIDES: [(&str, &str); 4] = [
+const OVERRIDES: [(&str, &str); 5] = [
+    ("UndirectedGraphs", include_str!("../overrides/UndirectedGraphs.tla")),
     ("TLC", include_str!("../overrides/TLC.tla")),
     ("Functions", include_str!("../overrides/Functions.tla")),
     ("FiniteSetsExt", include_str!("../overrides/FiniteSetsExt.tla")),

@@ -54,8 +54,11 @@ fn steps(path: &Path, search: &[&str]) -> Option<usize> {
     let mut args = vec!["simulate", &path, "-I", "specs", "--integers", "0..1"];
     args.extend(search);
     let report = String::from_utf8(paxprove(&args).stdout).expect("text");
-    let (_, rest) = report.split_once("` does not hold after ")?;
-    rest.split_whitespace().next()?.parse().ok()
+    let (_, rest) = report.split_once("` is violated ")?;
+    let is_confirmed = report.contains("\nVIOLATED: ");
+    rest.strip_prefix("after ")
+        .map_or(Some(0), |rest| rest.split_whitespace().next()?.parse().ok())
+        .filter(|_| is_confirmed)
 }
 
 #[test]

@@ -1,4 +1,4 @@
-//! `paxprove simulate` from outside: what it prints, and how it ends.
+//! `paxprove model-check`, also as `simulate`, from outside: what it prints, and how it ends.
 
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
@@ -64,10 +64,10 @@ fn a_search_to_the_end_names_what_it_saw() {
     assert_eq!(code, 0, "{text}");
     for line in [
         "  Clients = {c1, c2, c3}",
-        "  Nobody is an element of its own",
-        "symmetry: 6 permutations of Clients",
-        "never a step: Never",
-        "checked: 3 predicates",
+        "  Nobody is a model value",
+        "symmetry: 6 permutations",
+        "  Never             0           0  never taken",
+        "checked: TypeOK.1, TypeOK.2, Exclusive",
     ] {
         assert!(text.lines().any(|own| own == line), "{line}\n{text}");
     }
@@ -107,19 +107,23 @@ fn a_violation_is_a_protocol_of_steps() {
      /\ holder = (c1 :> FALSE @@ c2 :> FALSE)
      /\ grants = 0
 1. Ask(c = c1)
-     asked: + c1
+     /\ asked = {c1}  \* changed
+     /\ holder = (c1 :> FALSE @@ c2 :> FALSE)
+     /\ grants = 0
 2. Grant(c = c1)
-     asked: - c1
-     holder[c1]: FALSE → TRUE
-     grants: 0 → 1
+     /\ asked = {}  \* changed
+     /\ holder = (c1 :> TRUE @@ c2 :> FALSE)  \* changed
+     /\ grants = 1  \* changed
 3. Ask(c = c2)
-     asked: + c2
+     /\ asked = {c2}  \* changed
+     /\ holder = (c1 :> TRUE @@ c2 :> FALSE)
+     /\ grants = 1
 4. Grant(c = c2)
-     asked: - c2
-     holder[c2]: FALSE → TRUE
-     grants: 1 → 2
+     /\ asked = {}  \* changed
+     /\ holder = (c1 :> TRUE @@ c2 :> TRUE)  \* changed
+     /\ grants = 2  \* changed
 
-error[violated]: `Exclusive` does not hold after 4 steps
+error[violated]: invariant `Exclusive` is violated after 4 steps
 ";
     assert!(text.contains(expected), "{text}");
     assert!(text.ends_with("\nVIOLATED: Exclusive\n"), "{text}");
@@ -135,7 +139,7 @@ fn a_solver_finds_a_shortest_trace() {
     let (code, text) = simulate("solved", &wrong(), &["--unroll", "9"]);
     assert_eq!(code, 1, "{text}");
     // Three clients do as well as two; that the elements come in order leaves one way to name them.
-    assert!(text.contains("error[violated]: `Exclusive` does not hold after 4 steps"), "{text}");
+    assert!(text.contains("error[violated]: invariant `Exclusive` is violated after 4 steps"), "{text}");
     assert!(text.contains("\n3. Ask(c = c") && text.contains("\n4. Grant(c = c"), "{text}");
     assert!(text.ends_with("\nVIOLATED: Exclusive\n"), "{text}");
     let (_, again) = simulate("solved", &wrong(), &["--unroll", "9"]);
@@ -143,7 +147,7 @@ fn a_solver_finds_a_shortest_trace() {
     assert_eq!(without_time(&text), without_time(&again));
     // At a depth of its own it need not be a shortest.
     let (code, text) = simulate("solved", &wrong(), &["--unroll", "6..6"]);
-    assert!(code == 1 && text.contains("does not hold after 6 steps"), "{code} {text}");
+    assert!(code == 1 && text.contains("is violated after 6 steps"), "{code} {text}");
     let (code, text) = simulate("solved", &wrong(), &["--unroll", "9", "--format", "json"]);
     let report: serde_json::Value = serde_json::from_str(&text).expect("JSON");
     assert!(code == 1 && report["violated"]["confirmed"] == true, "{text}");
@@ -172,7 +176,7 @@ THEOREM Spec => [](Same /\ Apart /\ Never)
 #[test]
 fn a_solver_reads_values_as_a_search_does() {
     for (claim, steps) in [("Same", 2), ("Apart", 3)] {
-        let message = format!("does not hold after {steps} steps");
+        let message = format!("is violated after {steps} steps");
         for search in [&["--depth", "4"][..], &["--unroll", "4"]] {
             let (code, text) = simulate("kept", KEPT, &[&["--check", claim], search].concat());
             assert!(code == 1 && text.contains(&message), "{claim} {search:?} {code} {text}");
@@ -242,14 +246,17 @@ fn limits_make_a_search_partial() {
 fn mistakes_are_told_at_their_place() {
     let forgotten = guarded().replace("/\\ grants' = grants + 1\n", "\n");
     let (code, text) = simulate("forgotten", &forgotten, &[]);
-    assert!(code == 2 && text.contains("error[not-assigned]: `grants` gets no value"), "{code} {text}");
+    assert!(
+        code == 2 && text.contains("error[not-assigned]: `grants` is not assigned a value"),
+        "{code} {text}"
+    );
     assert!(text.contains("Grant(c) =="), "{text}");
     let outside = guarded().replace("/\\ grants' = grants + 1", "/\\ grants' = <<7>>[grants]");
     let (code, text) = simulate("outside", &outside, &[]);
     assert!(code == 3 && text.contains("error[not-evaluated]"), "{code} {text}");
     assert_eq!(simulate("syntax", "---- MODULE Lock ----\nA == (\n====\n", &[]).0, 2);
     let (code, text) = simulate("none", "---- MODULE Lock ----\nA == 1\n====\n", &[]);
-    assert!(code == 2 && text.contains("has no behaviour"), "{code} {text}");
+    assert!(code == 2 && text.contains("has no specification"), "{code} {text}");
     let silent = guarded().replace("THEOREM Safe == Spec => [](TypeOK /\\ Exclusive)", "");
     let (code, text) = simulate("silent", &silent, &[]);
     assert!(code == 4 && text.contains("NOTHING CHECKED"), "{code} {text}");
@@ -390,4 +397,61 @@ THEOREM Spec => [](x \in Client)
         said.contains("no instance of these sizes satisfies `Leaders`, which the module assumes"),
         "{said}"
     );
+}
+
+/// A module without sorts, `Nil` standing beside records and numbers, with its configuration.
+fn configured(name: &str, config: &str, args: &[&str]) -> (i32, String) {
+    let text = r"---- MODULE Lock ----
+EXTENDS Integers, FiniteSets, TLC
+CONSTANTS Node, Nil, Room
+VARIABLES inside, last
+vars == <<inside, last>>
+HasRoom == Cardinality(inside) < Room
+Init == inside = {} /\ last = Nil
+Enter(n) == HasRoom /\ n \notin inside /\ inside' = inside \cup {n} /\ last' = IF inside = {} THEN [first |-> TRUE] ELSE 1
+Spec == Init /\ [][\E n \in Node : Enter(n)]_vars
+Few == Cardinality(inside) < 3
+Fills == <>(inside # {})
+Perms == Permutations(Node)
+====
+";
+    std::fs::write(file(name, text).with_extension("cfg"), format!("SPECIFICATION Spec {config}"))
+        .expect("a configuration");
+    simulate(name, text, args)
+}
+
+#[test]
+fn the_configured_model_is_checked() {
+    let base = "CONSTANTS Node = {a, b, c} Nil = Nil Room = 2 INVARIANT Few";
+    for (more, args, code, said) in [
+        ("CHECK_DEADLOCK FALSE", &[][..], 0, "NOTHING VIOLATED in any of 7 states"),
+        ("SYMMETRY Perms", &[], 0, "NOTHING VIOLATED in any of 3 states"),
+        ("SYMMETRY Perms", &["--no-symmetry"], 0, "NOTHING VIOLATED in any of 7 states"),
+        ("", &[], 0, "warning[deadlock]: deadlock after 2 steps"),
+        ("CHECK_DEADLOCK TRUE", &[], 1, "VIOLATED: deadlock"),
+        ("", &["--size", "Node=4"], 0, "NOTHING VIOLATED in any of 11 states"),
+        ("", &["--constant", "Room=1 + 2"], 1, "invariant `Few` is violated after 3 steps"),
+        ("", &["--constant", "Room=3", "--format", "itf"], 1, "\"params\""),
+        ("", &["--constant", "Rooom=3"], 2, "did you mean `Room`?"),
+        ("CONSTANT HasRoom = TRUE", &[], 1, "VIOLATED: Few"),
+        ("PROPERTY Fills", &[], 3, "the liveness of `Fills` was not checked"),
+        ("INVARIENT Few", &[], 2, "did you mean `INVARIANT`?"),
+    ] {
+        let (found, text) = configured("configured", &format!("{base} {more}"), args);
+        assert!(found == code && text.contains(said), "{more} {args:?}: {found}\n{text}");
+    }
+}
+
+#[test]
+fn random_walks_are_the_same_for_the_same_seed() {
+    let trace = |seed| {
+        simulate(
+            "seeded",
+            &wrong(),
+            &["--size", "Clients=5", "--walks", "200", "--seed", seed, "--format", "itf"],
+        )
+    };
+    assert_eq!(trace("1").0, 1);
+    assert_eq!(trace("1"), trace("1"));
+    assert!(["2", "3", "4"].into_iter().any(|seed| trace(seed) != trace("1")));
 }

@@ -374,7 +374,10 @@ impl<'a> Ctx<'a> {
                     self.declare(declared, Meaning::Variable(id), unit.local);
                 }
             }
-            ast::UnitKind::Operator(def) if self.declare_override(&def.name, unit.local) => {}
+            ast::UnitKind::Operator(def) if self.override_of_declaration(&def.name).is_some() => {
+                self.keep_original(def);
+                self.declare_override(&def.name, unit.local);
+            }
             ast::UnitKind::Function(def) if self.declare_override(&def.name, unit.local) => {}
             ast::UnitKind::Operator(def) => {
                 if modules::primitives(module).iter().any(|(operator, _, _)| *operator == def.name.text) {

@@ -118,12 +118,32 @@ impl Heap {
         let Self { arena, permuted, .. } = self;
         let (order, words) = (symmetry.order(), arena.entry(id).map_or(&[][..], |entry| entry.1));
         let row = permuted.len() / order;
-        for (column, permutation) in symmetry.permutations.iter().enumerate() {
-            let fingerprint = arena.combine(kind, words, |child| match arena.row(child) {
-                Some(row) => permuted[row * order + column],
-                None => arena.fingerprint(image(permutation, child)),
-            });
-            permuted.push(fingerprint);
+        permuted.resize((row + 1) * order, 0);
+        let (cached, new) = permuted.split_at_mut(row * order);
+        let under = |column: usize, child: Id| match arena.row(child) {
+            Some(row) => cached[row * order + column],
+            None => arena.fingerprint(image(&symmetry.permutations[column], child)),
+        };
+        if kind == Kind::Set {
+            // Sets are large and often new, so their sums are taken row by row.
+            for child in words {
+                if let Some(row) = arena.row(*child) {
+                    new.iter_mut()
+                        .zip(&cached[row * order..])
+                        .for_each(|(sum, term)| *sum = sum.wrapping_add(*term));
+                } else {
+                    new.iter_mut()
+                        .enumerate()
+                        .for_each(|(column, sum)| *sum = sum.wrapping_add(under(column, *child)));
+                }
+            }
+            for sum in new {
+                *sum = kind.seal(*sum);
+            }
+        } else {
+            for (column, fingerprint) in new.iter_mut().enumerate() {
+                *fingerprint = arena.combine(kind, words, |child| under(column, child));
+            }
         }
         arena.words[id.offset() + 3] = Id(FIRST_ROW + row as u32);
     }

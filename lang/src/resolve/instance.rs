@@ -264,11 +264,12 @@ impl<'a> Ctx<'a> {
         let mut rigid_locals = Vec::new();
         let prefix = format!("{owner}{}!", def.name.text);
         let site = Site::Export(prefix.clone());
-        let made = self.instantiate(&def.instance, prefix, &mut rigid_locals);
+        let made = self.instantiate(&def.instance, prefix.clone(), &mut rigid_locals);
         self.scope.leave(mark);
         let Some((mut exports, open)) = made else { return Meaning::Broken };
         for (name, entry) in &mut exports {
-            if let Some(meaning) = self.override_at(&site, name, entry.span) {
+            let original = self.overrides.originals.shift_remove(&(prefix.clone(), name.clone()));
+            if let Some(meaning) = self.override_at(&site, name, entry.span).or(original) {
                 entry.meaning = meaning;
             }
         }
@@ -409,7 +410,8 @@ impl<'a> Ctx<'a> {
     ) -> Meaning {
         let Meaning::Def { id, captured, .. } = &operator else { return operator };
         let found = self.out.defs[*id].body.level;
-        if has_variables && found > Level::Constant {
+        // A configuration may replace a constant operator by an action.
+        if has_variables && found > Level::Constant && !self.is_model_checking() {
             let context = "what stands for a constant operator";
             self.errors.push(ResolveError::WrongLevel { found, allowed: Level::Constant, context, at });
             return Meaning::Broken;

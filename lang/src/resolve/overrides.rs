@@ -4,7 +4,7 @@
 //! finds the declaration that each binding means ([`Ctx::plan_overrides`]). The second declares a *stub* in its place,
 //! and fills in the stub's body at the end ([`Ctx::fill_stubs`]).
 //!
-//! As in TLC, a replaced definition is replaced in every instance of its module. Standard modules keep their own
+//! As in TLC, a replaced definition is also replaced inside every instance of its module. Standard modules keep their own
 //! definitions: their theorems are about the real `Nat`.
 
 #![allow(clippy::wildcard_enum_match_arm, reason = "few meanings can take part in an override")]
@@ -56,6 +56,8 @@ pub(super) struct Overrides<'a> {
     pub(super) all: Vec<Override<'a>>,
     /// The constant for each model value.
     model_values: IndexMap<String, ConstantId>,
+    /// The replaced definitions that instances export, by the instance's prefix and their name.
+    pub(super) originals: IndexMap<(String, String), Meaning>,
 }
 
 /// The result of the first pass.
@@ -269,6 +271,18 @@ impl<'a> Ctx<'a> {
     /// The replacement of the name that is declared here, if it has one.
     pub(super) fn override_of_declaration(&self, name: &ast::Name) -> Option<Meaning> {
         self.override_at(&Site::Declaration, &name.text, Some(name.span))
+    }
+
+    /// Resolves a replaced definition of a named instance after all: as in TLC, `I!Op` is the original `Op`, so that a
+    /// replacement can use it. Only `Op <-[Module] Other` replaces that too.
+    pub(super) fn keep_original(&mut self, def: &'a ast::OperatorDef) {
+        let prefix = self.scope.prefix.clone();
+        let is_everywhere =
+            |it: &Override<'_>| it.declared == Some(def.name.span) && it.bindings[0].module.is_some();
+        if prefix.ends_with('!') && !self.overrides.all.iter().any(is_everywhere) {
+            let (original, _) = self.operator(def, &prefix);
+            self.overrides.originals.insert((prefix, def.name.text.clone()), original);
+        }
     }
 
     /// The entry as it is imported into the current module.
