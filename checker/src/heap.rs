@@ -345,8 +345,8 @@ impl Heap {
     pub(crate) fn finish(&mut self, kind: Kind, mark: usize) -> Id {
         let words = &self.stack[mark..];
         let hash = words.iter().fold(GOLDEN + kind as u64, |hash, word| hash_step(hash, *word)) >> 32;
-        let mask = self.table.len() - 1;
-        let mut slot = hash as usize & mask;
+        let last_slot = self.table.len() - 1;
+        let mut slot = hash as usize & last_slot;
         let id = loop {
             let entry = self.table[slot];
             if entry == 0 {
@@ -358,7 +358,7 @@ impl Heap {
             if entry >> 32 == hash && self.arena.words_of(id, kind).is_some_and(is_same) {
                 break id;
             }
-            slot = (slot + 1) & mask;
+            slot = (slot + 1) & last_slot;
         };
         self.stack.truncate(mark);
         id
@@ -378,13 +378,14 @@ impl Heap {
         self.table[slot] = hash << 32 | u64::from(id.0);
         self.n_entries += 1;
         if self.n_entries * 3 > self.table.len() * 2 {
-            let mask = self.table.len() * 2 - 1;
-            for entry in
-                std::mem::replace(&mut self.table, vec![0; mask + 1]).into_iter().filter(|entry| *entry != 0)
+            let last_slot = self.table.len() * 2 - 1;
+            for entry in std::mem::replace(&mut self.table, vec![0; last_slot + 1])
+                .into_iter()
+                .filter(|entry| *entry != 0)
             {
-                let mut slot = (entry >> 32) as usize & mask;
+                let mut slot = (entry >> 32) as usize & last_slot;
                 while self.table[slot] != 0 {
-                    slot = (slot + 1) & mask;
+                    slot = (slot + 1) & last_slot;
                 }
                 self.table[slot] = entry;
             }

@@ -241,8 +241,12 @@ impl Graph {
                     | P::Len
                     | P::Head
                     | P::HasDomain
-                    | P::OutsideDomain => 1,
-                    P::IsSet | P::IsSequence | P::IsInt | P::IsString | P::AssertionFailed => 1,
+                    | P::OutsideDomain
+                    | P::IsSet
+                    | P::IsSequence
+                    | P::IsInt
+                    | P::IsString
+                    | P::AssertionFailed => 1,
                     P::Domain | P::Set | P::Tuple | P::Record(_) | P::SubsetEq => 4,
                     P::Powerset | P::FunctionSet | P::Product(_) | P::Permutations | P::SubsetsOfSize => 100,
                     _ => 8,
@@ -268,7 +272,9 @@ impl Graph {
             | Op::Bind(Binder::Map | Binder::Let, _) => (any(|it| it.is_lazy), any(|it| it.is_infinite)),
             _ => (false, false),
         };
-        args.iter().for_each(|arg| self.nodes[*arg].n_uses += 1);
+        for arg in &args {
+            self.nodes[*arg].n_uses += 1;
+        }
         self.nodes.push(Node { op, args, span, inputs, cost, is_volatile, is_lazy, is_infinite, n_uses: 0 })
     }
 

@@ -125,5 +125,9 @@ fn evaluate_all(
     let named = |name: String| Named { formula: module.names[&name].clone(), name };
     let task = Task { constants: (0..expressions.len()).map(name).map(named).collect(), ..Task::default() };
     let values = Model::new(module, task, &settings).evaluate_constants(EVALUATION_STEPS);
-    Ok(values.into_iter().map(|value| value.map_err(|error| error.diagnostic())).collect())
+    let mut results = Vec::new();
+    for value in values {
+        results.push(value.map_err(|error| error.diagnostic()));
+    }
+    Ok(results)
 }

@@ -86,7 +86,7 @@ pub fn resolve_with(
         let mut errors = Vec::new();
         let modules = modules::order(root, library, &mut errors);
         let (purpose, followed) = (options.purpose, options.followed.clone());
-        let mut ctx = Ctx { purpose, followed, ..Ctx::new(root, library, lost, errors) };
+        let mut ctx = Ctx { followed, purpose, ..Ctx::new(root, library, lost, errors) };
         if let Some(plan) = plan {
             ctx.declare_stubs(plan);
         }
@@ -96,21 +96,21 @@ pub fn resolve_with(
         }
         ctx
     };
-    let plain = run(lost.clone(), None);
+    let first_pass = run(lost.clone(), None);
     let has_errors =
-        plain.errors.iter().any(|error| Diagnostic::from(error.clone()).severity == Severity::Error);
+        first_pass.errors.iter().any(|error| Diagnostic::from(error.clone()).severity == Severity::Error);
     if options.bindings.is_empty() || has_errors || lost.any {
-        return plain.finish(Vec::new());
+        return first_pass.finish(Vec::new());
     }
-    let mut ctx = match plain.plan_overrides(options.bindings) {
+    let mut ctx = match first_pass.plan_overrides(options.bindings) {
         Ok(plan) => run(lost, Some(plan)),
-        Err(errors) => return plain.finish(errors),
+        Err(errors) => return first_pass.finish(errors),
     };
     let errors = ctx.fill_stubs();
     if options.purpose == Purpose::Proof
         && let Err(cycle) = ctx.reorder_definitions()
     {
-        return plain.finish(vec![*cycle]);
+        return first_pass.finish(vec![*cycle]);
     }
     ctx.finish(errors)
 }

@@ -163,9 +163,9 @@ impl Reader<'_> {
     }
 
     fn list(&mut self, names: &[Name], highest: Level, role: &str) -> Vec<Named> {
-        let named =
+        let resolve =
             |name: &Name| Some(Named { name: name.text.clone(), formula: self.lookup(name, highest, role)? });
-        names.iter().filter_map(named).collect()
+        names.iter().filter_map(resolve).collect()
     }
 
     fn behavior(&mut self, config: &Config) -> Option<Behavior> {

@@ -122,10 +122,14 @@ impl Eraser<'_> {
             Value::Whole(Infinite::Int) => R::Builtin(BuiltinSet::Int),
             Value::Whole(Infinite::Str) => R::Builtin(BuiltinSet::String),
             Value::Families(_) | Value::Sparse(_) => R::Error,
-            Value::Bool(_) | Value::Int(_) | Value::Str(_) | Value::Element(..) | Value::Set(_) => {
-                return self.literal(&self.converter.plain(value), span);
-            }
-            Value::Function(_) | Value::Tuple(_) | Value::Record(..) => {
+            Value::Bool(_)
+            | Value::Int(_)
+            | Value::Str(_)
+            | Value::Element(..)
+            | Value::Set(_)
+            | Value::Function(_)
+            | Value::Tuple(_)
+            | Value::Record(..) => {
                 return self.literal(&self.converter.plain(value), span);
             }
         };

@@ -294,7 +294,7 @@ impl<'a> Ctx<'a> {
             .iter()
             .filter(|(applies, _)| *applies)
             .find_map(|(_, site)| self.override_at(site, name, entry.span));
-        replaced.map_or(entry.clone(), |meaning| Entry { meaning, ..entry })
+        Entry { meaning: replaced.unwrap_or(entry.meaning), ..entry }
     }
 
     pub(super) fn override_at(&self, site: &Site, name: &str, declared: Option<Span>) -> Option<Meaning> {

@@ -8,6 +8,7 @@ use engine::configuration::module_path;
 use engine::driver::{self, Until};
 use engine::load::Loaded;
 use engine::model_check::{Prepared, prepare};
+use engine::resources::StageTimes;
 use lang::ast::{Name, UnitKind};
 use lang::config::{self, Binding, Config, Replacement, Value};
 use lang::resolved::{ExprKind, Level};
@@ -50,7 +51,7 @@ pub(super) fn check(mut loaded: Loaded, request: Request<'_>) -> Result<Result<C
         found.config = config;
     }
     engine::model::prepare(&mut loaded, &[]);
-    let front = driver::front(&module_path(&args.file), loaded, Default::default(), Until::Typed);
+    let front = driver::front(&module_path(&args.file), loaded, StageTimes::default(), Until::Typed);
     let Some(typed) = &front.typed else {
         return Ok(Err(Refused { sources: front.sources, errors: front.diagnostics }));
     };

@@ -8,6 +8,7 @@ use checker::{Confirmation, Outcome};
 use engine::configuration::module_path;
 use engine::driver::{self, Front, Until};
 use engine::load::Loaded;
+use engine::resources::StageTimes;
 use eval::behaviour::{self, Behaviour};
 use eval::compiled::{self, Converter};
 use eval::instance::{Constant, Found, Instance};
@@ -29,7 +30,7 @@ use crate::args::ModelCheck;
 pub(super) fn check(loaded: Loaded, request: Request<'_>) -> Result<Result<Checked, Refused>> {
     let args = request.args;
     let untyped = loaded.clone();
-    let front = driver::front(&module_path(&args.file), loaded, Default::default(), Until::Typed);
+    let front = driver::front(&module_path(&args.file), loaded, StageTimes::default(), Until::Typed);
     let Some(module) = &front.typed else {
         let checked = configured::check(untyped, request)?;
         return Ok(checked.map_err(|_| Refused { sources: front.sources, errors: front.diagnostics }));
