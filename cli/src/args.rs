@@ -166,7 +166,7 @@ pub struct Input {
 /// How to solve, and what.
 #[derive(Clone, Debug, Args)]
 pub struct Solving {
-    /// Only obligations whose id, or whose theorem's name, matches; may be repeated
+    /// Only obligations whose id or theorem name matches; may be repeated
     #[arg(long, value_name = "GLOB")]
     pub only: Vec<String>,
     /// How many solvers run at a time; all cores if not given

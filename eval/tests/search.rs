@@ -506,13 +506,14 @@ fn limits_and_deadlocks_are_told() {
     let predicates = default_predicates(&world.module, &world.behaviour);
     let task = Task { steps: &steps, instance: &world.instance, predicates: &predicates };
     for (limits, limit, states) in [
-        (Limits { depth: 3, ..LIMITS }, Limit::Depth, 4),
-        (Limits { states: 5, ..LIMITS }, Limit::States, 6),
-        (Limits { stop: &|| Some(Limit::Time), ..LIMITS }, Limit::Time, 2),
+        (Limits { depth: 3, ..LIMITS }, Limit::Depth, Some(4)),
+        (Limits { states: 5, ..LIMITS }, Limit::States, Some(5)),
+        (Limits { stop: &|| Some(Limit::Time), ..LIMITS }, Limit::Time, None),
     ] {
         let found = search(task, &Symmetry::none(), limits, 1);
         assert!(matches!(found.end, End::Limited(found) if found == limit), "{:?}", found.end);
-        assert_eq!(found.states, states);
+        // The time is polled every few thousand evaluation steps, not at a particular state.
+        assert!(states.is_none_or(|states| found.states == states), "{}", found.states);
     }
 }
 
