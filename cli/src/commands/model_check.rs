@@ -12,6 +12,7 @@ mod sorted;
 mod text;
 mod unrolled;
 
+use std::collections::BTreeMap;
 use std::fs;
 use std::sync::Mutex;
 use std::thread;
@@ -60,6 +61,8 @@ struct Checked {
     needs_confirmation: bool,
     /// How far the solver went, if one searched.
     unrolled: Option<Unrolled>,
+    /// The ITF values of the states of the traces, where sorts tell tuples from sequences and records from functions.
+    sorted_itf: BTreeMap<Vec<checker::Value>, Vec<serde_json::Value>>,
 }
 
 /// The errors that prevent a search.
@@ -149,12 +152,25 @@ impl Checked {
             unsettled_assumptions: Vec::new(),
             needs_confirmation: false,
             unrolled: None,
+            sorted_itf: BTreeMap::new(),
         }
     }
 
+    /// A trace in the Informal Trace Format.
+    fn itf(&self, trace: &Trace) -> serde_json::Value {
+        let mut itf = trace.to_itf(&self.model);
+        for (position, step) in trace.steps.iter().enumerate() {
+            for (name, value) in
+                self.model.variables().zip(self.sorted_itf.get(&step.state).into_iter().flatten())
+            {
+                itf["states"][position][name] = value.clone();
+            }
+        }
+        itf
+    }
+
     fn output(&self, args: &ModelCheck, style: Style, time: Duration) -> Result<Output> {
-        let itf =
-            |trace: &Trace| serde_json::to_string_pretty(&trace.to_itf(&self.model)).map(|text| text + "\n");
+        let itf = |trace: &Trace| serde_json::to_string_pretty(&self.itf(trace)).map(|text| text + "\n");
         let trace =
             self.report.trace().or(self.report.deadlock.as_ref().filter(|_| self.configuration.is_some()));
         if let (Some(file), Some(trace)) = (&args.itf, trace) {

@@ -106,6 +106,13 @@ pub(super) fn check_instance(
         checked.hints.extend(shared(module, &instance));
     }
     draw(front, &instance, &converter, checked.report.trace(), args)?;
+    for step in
+        checked.report.trace().into_iter().chain(&checked.report.deadlock).flat_map(|trace| &trace.steps)
+    {
+        let Some(state) = converter.typed_state(&step.state) else { continue };
+        let values = state.iter().map(|value| report::itf::value(module, converter.names(), value));
+        checked.sorted_itf.insert(step.state.clone(), values.collect());
+    }
     let value = |constant: &Constant| match constant {
         Constant::Value(value) => converter.names().value(value),
         Constant::Operator { .. } => "an operator".to_owned(),
