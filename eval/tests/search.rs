@@ -502,6 +502,9 @@ fn limits_and_deadlocks_are_told() {
     let found = world.search(&Symmetry::none(), 2);
     assert_eq!((found.states, found.depth), (10, 9));
     assert_eq!(found.deadlock.expect("a deadlock").labels.len(), 9);
+    let world = World::small(
+        "VARIABLE x\nInit == x = 0\nNext == x' = x + 1\nTHEOREM Init /\\ [][Next]_x => [](x >= 0)",
+    );
     let steps = Steps::new(&world.module, &world.behaviour);
     let predicates = default_predicates(&world.module, &world.behaviour);
     let task = Task { steps: &steps, instance: &world.instance, predicates: &predicates };
