@@ -1,6 +1,6 @@
 //! The reference interpreter's verdict on traces and formulas.
 //!
-//! The interpreter ([`interpret`]) walks the resolved tree on plain values. It shares no code with the compiler, reads
+//! The interpreter ([`interpret()`]) walks the resolved tree on plain values. It shares no code with the compiler, reads
 //! the standard modules' TLA+ definitions where the compiler has native code, and treats an action as a predicate of
 //! two states where the compiler generates successors.
 

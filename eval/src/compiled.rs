@@ -1,6 +1,6 @@
 //! Runs a typed module on the compiled model checker.
 //!
-//! The sorts are erased ([`erase`]) and the constants take the values of an instance. Compiled code handles finite
+//! The sorts are erased (`erase`) and the constants take the values of an instance. Compiled code handles finite
 //! values only. Where it fails, for instance on a quantifier over `Nat` or a function on an infinite set, this crate's
 //! evaluator computes the successors of that state or decides that predicate.
 

@@ -1,7 +1,7 @@
 //! `paxprove model-check`: explores the reachable states of one finite model.
 //!
-//! With a TLC configuration that is the configured model ([`configured`]). Without one, the sorts of the module
-//! suggest a small instance ([`sorted`]).
+//! With a TLC configuration that is the configured model (`configured`). Without one, the sorts of the module
+//! suggest a small instance (`sorted`).
 //!
 //! Invariant: the exit code is 0 only if everything that was asked for was checked.
 
