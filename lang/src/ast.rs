@@ -1,7 +1,8 @@
-//! IR 1: a module as written. Names are text, operators are text, sugar is kept; spans are exact.
+//! IR 1: the abstract syntax tree of a module. Names and operators are unresolved strings, syntactic sugar is
+//! preserved, and spans are exact.
 //!
-//! Invariant: bound operator precedence has been applied (no flat operator chains remain), and junction
-//! lists are [`ExprKind::Junction`]. Nothing else has been established.
+//! Invariant: operator precedence has been applied (no flat sequences of mixed operators remain), and
+//! bulleted `/\` and `\/` lists are [`ExprKind::Junction`]. Nothing else has been checked.
 
 mod walk;
 
@@ -12,7 +13,7 @@ use crate::source::Span;
 pub struct Name {
     /// Its text.
     pub text: String,
-    /// Where.
+    /// Source location.
     pub span: Span,
 }
 
@@ -25,8 +26,8 @@ pub struct Module {
     pub extends: Vec<Name>,
     /// Its declarations, in order.
     pub units: Vec<Unit>,
-    /// Whether it comes with the prover, which then knows its operators by their names. What has only the
-    /// name of such a module, or stands within one, is a module like any other.
+    /// Whether this is a standard module shipped with the prover, whose operators are recognized by name. A
+    /// module that only shares the name of a standard module, or is nested in one, is an ordinary module.
     pub standard: bool,
     /// From `---- MODULE` to `====`.
     pub span: Span,
@@ -35,7 +36,7 @@ pub struct Module {
 /// A declaration.
 #[derive(Clone, Debug)]
 pub struct Unit {
-    /// What is declared.
+    /// The kind of declaration and its contents.
     pub kind: UnitKind,
     /// Whether it was marked `LOCAL`.
     pub local: bool,
@@ -64,7 +65,7 @@ pub enum UnitKind {
     Instance(Instance),
     /// `V(x) == INSTANCE M WITH y <- e`: the definitions of `M` under names such as `V(x)!Op`.
     InstanceDef(InstanceDef),
-    /// A module within this one.
+    /// A nested module.
     Module(Module),
     /// `USE` or `HIDE` between declarations.
     Use(Use),
@@ -75,17 +76,18 @@ pub enum UnitKind {
 pub struct Instance {
     /// The module.
     pub module: Name,
-    /// What its constants and variables stand for: a name or an operator's symbol, and an expression or
-    /// the name of an operator. What is not listed stands for what has its name where the instance is.
+    /// The substitutions: each pairs a constant or variable of the module (a name or an operator symbol) with
+    /// an expression or an operator name. An unlisted one is replaced by the symbol of the same name in the
+    /// scope of the `INSTANCE`.
     pub substitutions: Vec<(Name, Expr)>,
-    /// From `INSTANCE` on.
+    /// From `INSTANCE` to the end of the substitutions.
     pub span: Span,
 }
 
 /// `V(x) == INSTANCE M WITH ...`.
 #[derive(Clone, Debug)]
 pub struct InstanceDef {
-    /// The name before the `!` of what it defines.
+    /// The instance name: `V` in `V!Op`.
     pub name: Name,
     /// Its parameters.
     pub params: Vec<Param>,
@@ -98,11 +100,11 @@ pub struct InstanceDef {
 pub struct Use {
     /// Whether it was `HIDE`.
     pub hide: bool,
-    /// What is named.
+    /// The cited facts and definitions.
     pub citations: Citations,
 }
 
-/// What stands after `BY`, `USE` or `HIDE`.
+/// The facts and definitions listed after `BY`, `USE` or `HIDE`.
 #[derive(Clone, Debug, Default)]
 pub struct Citations {
     /// `ONLY`.
@@ -113,7 +115,7 @@ pub struct Citations {
     pub defs: Vec<Cited>,
 }
 
-/// One thing that a proof names.
+/// One item cited by a proof.
 #[derive(Clone, Debug)]
 pub enum Cited {
     /// A name, a path, a step such as `<1>2`, a pragma operator with its arguments, or a formula.
@@ -136,7 +138,7 @@ pub struct ConstantDecl {
 pub struct Assume {
     /// Its name, if given.
     pub name: Option<Name>,
-    /// What is assumed.
+    /// The assumed formula.
     pub body: Expr,
     /// Whether it was written `AXIOM`.
     pub axiom: bool,
@@ -180,13 +182,13 @@ pub struct Theorem {
     pub keyword: String,
     /// Its name, if given.
     pub name: Option<Name>,
-    /// What is claimed.
+    /// The statement to prove.
     pub statement: Statement,
     /// Its proof; absent proofs are [`ProofKind::None`].
     pub proof: Proof,
 }
 
-/// What a theorem claims.
+/// The statement of a theorem or proof step.
 #[derive(Clone, Debug)]
 pub enum Statement {
     /// A formula.
@@ -198,15 +200,15 @@ pub enum Statement {
 /// `ASSUME ... PROVE ...`.
 #[derive(Clone, Debug)]
 pub struct AssumeProve {
-    /// Its label, `name:: ASSUME ...`, where it stands within another one.
+    /// The label in `name:: ASSUME ...`, if this sequent is nested in another.
     pub label: Option<Name>,
     /// Whether it was written `[]ASSUME ... []PROVE`.
     pub boxed: bool,
-    /// In order.
+    /// The assumptions, in source order.
     pub assumptions: Vec<Assumption>,
-    /// What is claimed.
+    /// The formula after `PROVE`.
     pub goal: Expr,
-    /// The whole.
+    /// The span of the whole sequent.
     pub span: Span,
 }
 
@@ -233,9 +235,9 @@ pub enum Assumption {
 /// A proof as written.
 #[derive(Clone, Debug)]
 pub struct Proof {
-    /// What was written.
+    /// The form of the proof.
     pub kind: ProofKind,
-    /// Where; for a missing proof, the end of the statement.
+    /// Source location; for a missing proof, the end of the statement.
     pub span: Span,
 }
 
@@ -259,7 +261,7 @@ pub enum ProofKind {
 pub struct ProofStep {
     /// `<1>2`, `<1>` or `<*>`, without the dots that may follow.
     pub name: Name,
-    /// What the step says.
+    /// The kind of step and its contents.
     pub kind: ProofStepKind,
     /// Its proof; steps that need none have [`ProofKind::None`].
     pub proof: Proof,
@@ -284,12 +286,12 @@ pub enum ProofStepKind {
     Witness(Vec<Expr>),
     /// `PICK x \in S : F`.
     Pick {
-        /// What is picked.
+        /// The picked variables and their domains.
         bounds: Vec<Bound>,
-        /// What holds of it.
+        /// The formula that they satisfy.
         body: Expr,
     },
-    /// `DEFINE Op == e`: definitions, with or without the word.
+    /// `DEFINE Op == e`; the keyword is optional.
     Define(Vec<Unit>),
     /// `USE` or `HIDE`.
     Use(Use),
@@ -300,9 +302,9 @@ pub enum ProofStepKind {
 /// An expression.
 #[derive(Clone, Debug)]
 pub struct Expr {
-    /// What it is.
+    /// The kind of expression and its operands.
     pub kind: Box<ExprKind>,
-    /// Where.
+    /// Source location.
     pub span: Span,
 }
 
@@ -324,7 +326,7 @@ pub enum ExprKind {
     Number(String),
     /// A string, escapes resolved.
     Str(String),
-    /// `V(x)!Op(y)!2`: something inside an instance, or a part of a definition's body.
+    /// `V(x)!Op(y)!2`: a definition of an instance, or a subexpression of a definition.
     Path(Vec<PathStep>),
     /// `LAMBDA x, y : e`, only as an argument.
     Lambda {
@@ -333,13 +335,13 @@ pub enum ExprKind {
         /// Its body.
         body: Expr,
     },
-    /// `name(x) :: e`: a part of a formula with a name for paths.
+    /// `name(x) :: e`: a labeled subexpression, which a path can select by name.
     Label {
         /// The label.
         name: Name,
-        /// The bound names it takes.
+        /// The label's parameters, which are bound variables.
         params: Vec<Name>,
-        /// What is labelled.
+        /// The labeled expression.
         body: Expr,
     },
     /// `\AA x : F` or `\EE x : F`, which bind variables.
@@ -351,10 +353,10 @@ pub enum ExprKind {
         /// The body.
         body: Expr,
     },
-    /// `a + b + c`, three operands or more of one left-associative operator, so that a long sum or
-    /// conjunction is no deep tree; the symbol in its canonical ASCII spelling.
+    /// `a + b + c`: three or more operands of one left-associative operator, flattened so that a long sum or
+    /// conjunction does not become a deep tree. The symbol has its canonical ASCII spelling.
     Chain {
-        /// The symbol, where it first stands.
+        /// The symbol, with the span of its first occurrence.
         operator: Name,
         /// The operands.
         operands: Vec<Expr>,
@@ -395,14 +397,14 @@ pub enum ExprKind {
     Quantifier {
         /// `true` for `\A`.
         universal: bool,
-        /// What is bound.
+        /// The bound variables and their domains.
         bounds: Vec<Bound>,
         /// The body.
         body: Expr,
     },
     /// `CHOOSE x \in S : e`.
     Choose {
-        /// What is bound (one bound).
+        /// The bound variable and its domain.
         bound: Bound,
         /// The body.
         body: Expr,
@@ -411,21 +413,21 @@ pub enum ExprKind {
     SetEnum(Vec<Expr>),
     /// `{x \in S : p}`.
     SetFilter {
-        /// What is bound (with a set).
+        /// The bound variable and its domain, which is required here.
         bound: Bound,
         /// The condition.
         body: Expr,
     },
     /// `{e : x \in S, y \in T}`.
     SetMap {
-        /// The elements.
+        /// The expression for each element.
         element: Expr,
-        /// What is bound.
+        /// The bound variables and their domains.
         bounds: Vec<Bound>,
     },
     /// `[x \in S |-> e]`.
     Function {
-        /// What is bound.
+        /// The bound variables and their domains.
         bounds: Vec<Bound>,
         /// The value.
         body: Expr,
@@ -472,9 +474,9 @@ pub enum ExprKind {
     If {
         /// The condition.
         condition: Expr,
-        /// If it holds.
+        /// The `THEN` branch.
         then: Expr,
-        /// If not.
+        /// The `ELSE` branch.
         otherwise: Expr,
     },
     /// `CASE p -> a [] q -> b [] OTHER -> c`.
@@ -511,18 +513,18 @@ pub enum ExprKind {
     },
 }
 
-/// One step of a path: `V(x)`, or what follows a `!`.
+/// One component of a path: the leading `V(x)`, or the part after a `!`.
 #[derive(Clone, Debug)]
 pub struct PathStep {
-    /// What it selects.
+    /// The selector.
     pub selector: Selector,
-    /// What it is applied to.
+    /// The arguments of this component.
     pub args: Vec<Expr>,
-    /// Where.
+    /// Source location.
     pub span: Span,
 }
 
-/// What a step of a path selects.
+/// The selector of a path component.
 #[derive(Clone, Debug)]
 pub enum Selector {
     /// A definition, an instance, a label or an operator's symbol.
@@ -535,18 +537,18 @@ pub enum Selector {
     Last,
     /// `!:`: the whole body, as an operator.
     Body,
-    /// `!@`: the body of what binds names.
+    /// `!@`: the body of a binder.
     Inside,
-    /// `!(a, b)`: values for the names that are bound here; they are the step's arguments.
+    /// `!(a, b)`: instantiates the variables bound here with the component's arguments.
     Instantiate,
 }
 
 /// `x, y \in S`, `<<x, y>> \in S`, or `x` alone.
 #[derive(Clone, Debug)]
 pub struct Bound {
-    /// What is bound.
+    /// The bound variables.
     pub pattern: Pattern,
-    /// The set, if given.
+    /// The domain; `None` for an unbounded variable.
     pub domain: Option<Expr>,
 }
 

@@ -1,10 +1,11 @@
-//! Text that went through a word processor, a web page or a PDF, where characters of TLA+ became others that look
-//! like them.
+//! Repairs source text copied from a word processor, a web page or a PDF, where TLA+ characters were replaced
+//! by Unicode lookalikes.
 //!
-//! What can be read in one way only is read so, with a note; of the rest the parser says what to write.
+//! An unambiguous lookalike is replaced and reported in a note. The others are left to the parser, which
+//! suggests a replacement.
 //!
-//! Invariant: what stands in comments and strings is left as it is, and so is every column, but for characters
-//! that nobody sees.
+//! Invariant: the contents of comments and strings are unchanged, and so are all columns, except that
+//! invisible characters are removed.
 
 mod margin;
 
@@ -15,7 +16,7 @@ use indexmap::IndexMap;
 use crate::diag::{Code, Diagnostic, Severity};
 use crate::source::{FileId, Span};
 
-/// A kind of characters that are read as others.
+/// A class of characters that are replaced.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 enum Kind {
     Quote,
@@ -26,16 +27,16 @@ enum Kind {
     Margin,
 }
 
-/// A text in which lookalikes are replaced, and where.
+/// A text whose lookalikes have been replaced, with the locations of the replacements.
 #[derive(Clone, Debug)]
 pub struct Mended {
     /// The text.
     pub text: String,
-    /// For each kind its first place, and how many there are.
+    /// For each kind, the byte range of the first replacement and the number of replacements.
     found: IndexMap<Kind, (Range<usize>, usize)>,
 }
 
-/// What somebody meant who wrote a character that is none of TLA+, where that is known; what nobody sees has no text.
+/// The TLA+ text that a non-TLA+ character probably represents, if known; empty for an invisible character.
 pub(crate) fn meant(character: char) -> Option<&'static str> {
     let meant = match character {
         '\u{2018}'..='\u{201b}' | '\u{b4}' | '\u{2b9}' | '\u{2bc}' | '\u{ff07}' | '`' => "'",
@@ -90,12 +91,13 @@ fn is_dash(character: char) -> bool {
     character == '-' || meant(character) == Some("-")
 }
 
-/// Whether a dash may be two of them: then it is a mistake among operators, of which there is a `--`.
+/// Whether a dash may represent two hyphens. Such a dash is ambiguous in an expression, because `--` is an
+/// operator too.
 fn is_long(dash: char) -> bool {
     matches!(dash, '\u{2014}' | '\u{2015}')
 }
 
-/// The text as it was meant, if anything in it is not.
+/// Replaces lookalikes and strips a copied margin; `None` if the text needs no repair.
 pub fn mend(text: &str) -> Option<Mended> {
     let Some(margin::Bare { text, first, n_lines }) = margin::without_margin(text) else {
         return mend_characters(text);
@@ -109,26 +111,26 @@ fn mend_characters(text: &str) -> Option<Mended> {
     if text.is_ascii() || !text.chars().any(|character| !character.is_ascii() && meant(character).is_some()) {
         return None;
     }
-    let mut mending = Mending {
+    let mut repairer = Repairer {
         out: Mended { text: String::with_capacity(text.len()), found: IndexMap::new() },
         comments: 0,
         modules: 0,
     };
     for line in text.split_inclusive('\n') {
-        mending.line(line);
+        repairer.line(line);
     }
-    (!mending.out.found.is_empty()).then_some(mending.out)
+    (!repairer.out.found.is_empty()).then_some(repairer.out)
 }
 
-struct Mending {
+struct Repairer {
     out: Mended,
-    /// How many comments are open.
+    /// The nesting depth of block comments.
     comments: usize,
-    /// How many modules are; what stands outside of all is a comment.
+    /// The nesting depth of modules; text outside all modules is a comment.
     modules: usize,
 }
 
-impl Mending {
+impl Repairer {
     fn line(&mut self, line: &str) {
         if self.comments == 0 {
             if let Some(word) = line.find("MODULE")
@@ -155,7 +157,8 @@ impl Mending {
         }
     }
 
-    /// `---- MODULE M ----`, whatever the dashes became; whether the line is one.
+    /// Normalizes a header `---- MODULE M ----` written with any kind of dash. Returns whether the line is
+    /// one.
     fn header(&mut self, line: &str, word: usize) -> bool {
         let before = line[..word].trim_end();
         let start = before.trim_end_matches(is_dash).len();
@@ -180,7 +183,7 @@ impl Mending {
         true
     }
 
-    /// A line of a module.
+    /// Repairs a line inside a module.
     fn code(&mut self, line: &str) {
         let mut rest = line;
         while let Some(next) = rest.chars().next() {
@@ -206,7 +209,7 @@ impl Mending {
         }
     }
 
-    /// A string, which begins with `quote`; returns what follows it.
+    /// Copies a string literal that begins with `quote`, and returns the text after it.
     fn string<'t>(&mut self, quote: char, text: &'t str) -> &'t str {
         let inside = &text[quote.len_utf8()..];
         let mut is_escaped = false;
@@ -227,7 +230,7 @@ impl Mending {
         &inside[end + last.len_utf8()..]
     }
 
-    /// The `"` that stands for a quote.
+    /// Writes `"` for a plain or typographic quote.
     fn quote(&mut self, quote: char) {
         if quote == '"' {
             self.out.text.push('"');
@@ -236,18 +239,18 @@ impl Mending {
         }
     }
 
-    /// A character outside of comments and strings.
+    /// Repairs a character outside comments and strings.
     fn character(&mut self, character: char) {
         let follows_operand =
             self.out.text.ends_with(|last: char| last.is_ascii_alphanumeric() || "_)]}'".contains(last));
         let kind = match meant(character).filter(|_| !character.is_ascii()) {
             Some("'") if follows_operand => Kind::Prime,
             Some("-") if !is_long(character) => Kind::Dash,
-            // A wide one takes two columns, and lists hang on columns.
+            // Wide spaces are excluded: they take two columns, and bulleted lists depend on alignment.
             Some(" ") if matches!(character, '\u{2000}'..='\u{200a}' | '\u{202f}' | '\u{205f}') => {
                 Kind::Space
             }
-            // What changes the direction of the text may hide something.
+            // Bidirectional control characters are excluded, because they can hide text.
             Some("") if matches!(character, '\u{ad}' | '\u{200b}'..='\u{200d}' | '\u{2060}') => {
                 Kind::Invisible
             }
@@ -256,7 +259,7 @@ impl Mending {
                 return;
             }
         };
-        self.replace(kind, kind.written());
+        self.replace(kind, kind.replacement());
     }
 
     fn replace(&mut self, kind: Kind, written: &str) {
@@ -268,8 +271,8 @@ impl Mending {
 }
 
 impl Kind {
-    /// What such a character is read as.
-    fn written(self) -> &'static str {
+    /// The replacement for a character of this kind.
+    fn replacement(self) -> &'static str {
         match self {
             Self::Quote => "\"",
             Self::Prime => "'",
@@ -281,7 +284,7 @@ impl Kind {
 }
 
 impl Mended {
-    /// One note for each kind, once the text is a file.
+    /// One note for each kind of replacement, located in `file`.
     pub fn notes(&self, file: FileId) -> Vec<Diagnostic> {
         self.found.iter().map(|(kind, (range, count))| self.note(file, *kind, range, *count)).collect()
     }
@@ -316,7 +319,7 @@ mod tests {
     use super::*;
     use crate::ids::Id;
 
-    /// A module of some lines, mended, and the helps of what is said of it.
+    /// Repairs a module with body `lines`; returns the new body and the help text of each note.
     fn mended(lines: &str) -> (String, Vec<String>) {
         let whole = format!("Don’t.\n---- MODULE M ----\n{lines}\n====\nDon’t.\n");
         let Some(mended) = mend(&whole) else { return (lines.to_owned(), Vec::new()) };

@@ -1,11 +1,11 @@
-//! The verb *decode*: the bytes of a file to a text, however the file was saved.
+//! Decodes the bytes of a source file to text, detecting the encoding.
 //!
-//! UTF-8 is taken as it is, with or without its mark, and so is UTF-16, which its zeros tell apart. What is
-//! neither is taken byte by byte, as Windows-1252, where it is no UTF-8: so a letter that an old editor saved
-//! spoils nothing around it.
+//! UTF-8 and UTF-16 are accepted with or without a byte order mark; without one, UTF-16 is recognized by its
+//! zero bytes. Bytes that are not valid UTF-8 are decoded individually as Windows-1252, so that one character
+//! saved by an old editor does not corrupt the text around it.
 //!
-//! Invariant: each line ends with `\n`; any two bytes of one encoding that differ come out different, so that strings
-//! stay apart.
+//! Invariant: every line ends with `\n`, and decoding is injective within one encoding, so that distinct
+//! string literals stay distinct.
 
 use std::borrow::Cow;
 
@@ -17,28 +17,28 @@ use crate::source::{FileId, Span, with_line_feeds};
 /// A text, and whether its encoding had to be guessed.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Decoded {
-    /// The text, without a mark.
+    /// The text, without a byte order mark.
     pub text: String,
     /// The encoding, if it was guessed.
     pub guessed: Option<Guess>,
 }
 
-/// An encoding that no mark tells.
+/// An encoding that was guessed, because no byte order mark identifies it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Guess {
     /// ISO 8859-1, which has no printable characters from 128 to 159.
     Latin1,
-    /// Latin-1 with quotes, dashes and some letters there.
+    /// Latin-1 with quotes, dashes and some letters in the range 128 to 159.
     Windows1252,
 }
 
-/// The text of a file; nothing if it is no text.
+/// Decodes a file; `None` if it is not a text file.
 pub fn decode(bytes: &[u8]) -> Option<Decoded> {
     let decoded = match bytes {
         [0xEF, 0xBB, 0xBF, rest @ ..] => utf8(rest),
         [0xFF, 0xFE, rest @ ..] => utf16(UTF_16LE, rest)?,
         [0xFE, 0xFF, rest @ ..] => utf16(UTF_16BE, rest)?,
-        // A module begins with letters of ASCII, of which UTF-16 makes two bytes each.
+        // A module begins with ASCII characters, each of which has one zero byte in UTF-16.
         [0, first, ..] if *first != 0 => utf16(UTF_16BE, bytes)?,
         [first, 0, ..] if *first != 0 => utf16(UTF_16LE, bytes)?,
         _ => utf8(bytes),
@@ -47,15 +47,15 @@ pub fn decode(bytes: &[u8]) -> Option<Decoded> {
     (!text.contains('\0')).then_some(Decoded { text, ..decoded })
 }
 
-/// UTF-16 in one of its orders; nothing if some of it is no character.
+/// Decodes UTF-16 in the given byte order; `None` if it is malformed.
 fn utf16(encoding: &'static Encoding, bytes: &[u8]) -> Option<Decoded> {
-    // A tool that knows nothing of UTF-16 may have added the end of a line.
+    // A tool unaware of UTF-16 may have appended a single newline byte.
     let bytes = if bytes.len() % 2 == 1 { bytes.strip_suffix(b"\n")? } else { bytes };
     let text = encoding.decode_without_bom_handling_and_without_replacement(bytes)?.into_owned();
     Some(Decoded { text, guessed: None })
 }
 
-/// UTF-8, or Windows-1252 where it is none.
+/// Decodes UTF-8, falling back to Windows-1252 for invalid bytes.
 fn utf8(bytes: &[u8]) -> Decoded {
     let mut text = String::with_capacity(bytes.len());
     let mut guessed = None;
@@ -74,7 +74,7 @@ fn utf8(bytes: &[u8]) -> Decoded {
 }
 
 impl Guess {
-    /// What there is to say of it, once the text is a file.
+    /// The note that reports the guessed encoding of `file`.
     pub fn note(self, file: FileId) -> Diagnostic {
         let name = match self {
             Self::Latin1 => "Latin-1",
@@ -127,7 +127,7 @@ mod tests {
         assert_eq!(text(b"caf\xE9 cr\xE8me"), ("café crème".to_owned(), latin));
         assert_eq!(text(b"caf\xE9 \x93x\x94"), ("café “x”".to_owned(), windows));
         assert_eq!(text("é ∈ ".as_bytes()), ("é ∈ ".to_owned(), None));
-        // Two editors, one after the other.
+        // A file saved by two editors with different encodings.
         assert_eq!(text(&["∈ ".as_bytes(), b"caf\xE9"].concat()), ("∈ café".to_owned(), latin));
         let strings: Vec<String> = (0x80..=0xFF).map(|byte| text(&[b'"', byte, b'"']).0).collect();
         assert!(strings.iter().all(|one| strings.iter().filter(|other| *other == one).count() == 1));

@@ -2,12 +2,12 @@
 
 use crate::source::Span;
 
-/// How grave a diagnostic is.
+/// The severity of a diagnostic.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Severity {
-    /// The run cannot go on to proofs.
+    /// The run cannot proceed to proving.
     Error,
-    /// The run goes on, but something deserves attention.
+    /// The run continues, but something deserves attention.
     Warning,
     /// For information.
     Note,
@@ -17,31 +17,31 @@ pub enum Severity {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Code(pub &'static str);
 
-/// A span with what is to be said of it; the message may be empty.
+/// A span with a message, which may be empty.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Label {
-    /// Where.
+    /// The labeled span.
     pub span: Span,
-    /// What.
+    /// The text shown at the span.
     pub message: String,
 }
 
 /// One message to the user.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Diagnostic {
-    /// How grave.
+    /// Error, warning or note.
     pub severity: Severity,
-    /// Which problem.
+    /// The diagnostic code.
     pub code: Code,
-    /// Complete in itself, lower case, without a full stop, the user's names in backticks.
+    /// The headline: self-contained, lower case, without a full stop, with the user's names in backticks.
     pub message: String,
-    /// The smallest guilty text.
+    /// The smallest span that is at fault.
     pub primary: Label,
-    /// Why.
+    /// Other spans that explain the problem.
     pub secondary: Vec<Label>,
-    /// Facts.
+    /// Additional information.
     pub notes: Vec<String>,
-    /// One thing to try.
+    /// One suggested fix.
     pub help: Option<String>,
 }
 
@@ -58,42 +58,42 @@ impl Diagnostic {
             help: None,
         }
     }
-    /// The same as a warning.
+    /// Downgrades this diagnostic to a warning.
     #[must_use]
     pub fn warning(mut self) -> Self {
         self.severity = Severity::Warning;
         self
     }
-    /// Adds a place that says why.
+    /// Adds a secondary label that explains the problem.
     #[must_use]
     pub fn because(mut self, span: Span, message: impl Into<String>) -> Self {
         self.secondary.push(Label { span, message: message.into() });
         self
     }
-    /// Adds a fact.
+    /// Adds a note.
     #[must_use]
     pub fn note(mut self, note: impl Into<String>) -> Self {
         self.notes.push(note.into());
         self
     }
-    /// Sets the one thing to try.
+    /// Sets the suggested fix.
     #[must_use]
     pub fn help(mut self, help: impl Into<String>) -> Self {
         self.help = Some(help.into());
         self
     }
-    /// By file, position, code: the order in which diagnostics are shown.
+    /// The key that orders diagnostics for display: file, position, severity, code.
     pub fn sort_key(&self) -> (Span, Severity, Code) {
         (self.primary.span, self.severity, self.code)
     }
 }
 
-/// What a stage returns: always a value, together with what is wrong with it.
+/// The result of a stage: always a value, together with its diagnostics.
 #[derive(Clone, Debug)]
 pub struct Checked<T> {
     /// The result, complete only if there is no error among the diagnostics.
     pub value: T,
-    /// What was found.
+    /// The diagnostics that the stage reported.
     pub diagnostics: Vec<Diagnostic>,
 }
 

@@ -3,7 +3,7 @@
 use std::marker::PhantomData;
 use std::ops::{Index, IndexMut};
 
-/// What can index an [`IdVec`].
+/// An index type for an [`IdVec`].
 pub trait Id: Copy {
     /// The id of position `index`.
     fn from_index(index: usize) -> Self;

@@ -1,6 +1,6 @@
-//! Names that look alike: what somebody may have meant.
+//! Spelling suggestions for unknown names.
 
-/// The candidate most like `name`, if one is close: at most two edits away, one for short names.
+/// The candidate closest to `name`, if it is within edit distance 2 (1 for short names).
 pub(crate) fn near<'a>(name: &str, candidates: impl IntoIterator<Item = &'a String>) -> Option<&'a String> {
     let length = name.chars().count();
     let allowed = if length <= 3 { 1 } else { 2 };
@@ -13,7 +13,7 @@ pub(crate) fn near<'a>(name: &str, candidates: impl IntoIterator<Item = &'a Stri
         .map(|(_, candidate)| candidate)
 }
 
-/// How many single-character edits lead from `a` to `b`.
+/// The Levenshtein distance between `a` and `b`, ignoring ASCII case.
 fn distance(a: &str, b: &str) -> usize {
     let b: Vec<char> = b.chars().collect();
     let mut row: Vec<usize> = (0..=b.len()).collect();

@@ -1,8 +1,9 @@
-//! Words and signs of other notations, and what TLA+ has in their place.
+//! TLA+ equivalents of keywords and symbols from other languages, for error messages.
 //!
-//! Only mistakes are looked up here: a module may define `&&` or call something `not`.
+//! The table is consulted only after an error, since a module may define `&&` or `not` itself.
 
-/// What to write in the place of a word or a sign, as it follows "write"; nothing if no notation is known to have it.
+/// A suggestion for replacing `written`, phrased to follow the word "write"; `None` if it is not in the
+/// table.
 pub(crate) fn instead_of(written: &str) -> Option<String> {
     let meant = match written {
         "&&" | "and" | "AND" | "\\wedge" => "/\\",

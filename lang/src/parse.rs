@@ -1,14 +1,14 @@
-//! The verb *parse*: the text of a module to [`ast::Module`].
+//! The parser: source text to [`ast::Module`].
 //!
 //! ```text
 //! text ─lexer→ tokens ─shape→ marked tokens ─units→ declarations and steps
 //!      ─junction→ laid-out tokens ─grammar, fold→ trees ─proof→ trees of steps
 //! ```
 //!
-//! Invariant: there is a tree for any text, and no text makes this stage panic or recurse deeply; each
-//! declaration, and each step of a proof, is parsed by itself, so that several mistakes in a file are told in one run. A declaration
-//! that cannot be parsed stays in the module with an [`ast::ExprKind::Error`] body wherever its head can, and
-//! a theorem stays whatever is wrong with its proof.
+//! Invariant: every input yields a tree, and no input causes a panic or deep recursion. Each declaration and
+//! each proof step is parsed separately, so that one run reports several syntax errors. A declaration that
+//! cannot be parsed stays in the module with an [`ast::ExprKind::Error`] body if its head can be parsed, and
+//! a theorem is preserved regardless of errors in its proof.
 
 use std::ops::Range;
 
@@ -59,7 +59,7 @@ use build::{Builder, Item};
 use token::{Kind, Token};
 use units::Part;
 
-/// How deep modules may stand within modules.
+/// Maximum nesting depth of modules.
 const MAX_MODULES: u32 = 50;
 
 /// Parses the first module in `text`.
@@ -68,9 +68,9 @@ pub fn parse(file: FileId, text: &str) -> Checked<ast::Module> {
     checked(parsed.value, parsed.errors)
 }
 
-/// Parses all modules that stand in `text` one after the other; there is at least one.
+/// Parses all consecutive top-level modules in `text`; the result has at least one.
 pub fn parse_all(file: FileId, text: &str) -> Checked<Vec<ast::Module>> {
-    let Parsed { value, mut errors, end } = first_module(file, text);
+    let ParsedModule { value, mut errors, end } = first_module(file, text);
     let mut modules = vec![value];
     let mut from = end;
     while let Some(begin) = from.and_then(|from| lexer::next_module(text, from)) {
@@ -87,27 +87,27 @@ pub fn parse_all(file: FileId, text: &str) -> Checked<Vec<ast::Module>> {
     checked(modules, errors)
 }
 
-/// A module, what is wrong with it, and where it ends, if it does.
-struct Parsed {
+/// A parsed module, its syntax errors, and the offset of its end if it has a closing `====`.
+struct ParsedModule {
     value: ast::Module,
     errors: Vec<ParseError>,
     end: Option<usize>,
 }
 
-fn first_module(file: FileId, text: &str) -> Parsed {
+fn first_module(file: FileId, text: &str) -> ParsedModule {
     let at = Span { file, start: 0, end: 0 };
-    let nothing = |error| Parsed { value: empty_module(at), errors: vec![error], end: None };
+    let nothing = |error| ParsedModule { value: empty_module(at), errors: vec![error], end: None };
     if u32::try_from(text.len()).is_err() {
         return nothing(ParseError::FileTooLarge { at });
     }
     match lexer::module_start(text) {
         Some(begin) => module_at(file, text, begin),
-        None => nothing(ParseError::ModuleNotFound { at: like_header(file, text).unwrap_or(at) }),
+        None => nothing(ParseError::ModuleNotFound { at: find_malformed_header(file, text).unwrap_or(at) }),
     }
 }
 
-/// The first line that says `MODULE Name` and is no header.
-fn like_header(file: FileId, text: &str) -> Option<Span> {
+/// The first line that reads `MODULE Name` but is not a valid header.
+fn find_malformed_header(file: FileId, text: &str) -> Option<Span> {
     let is_word = |word: &&str| word.chars().any(char::is_alphanumeric);
     let is_it = |line: &&str| {
         let mut words = line.split_whitespace().filter(is_word);
@@ -126,7 +126,7 @@ fn like_header(file: FileId, text: &str) -> Option<Span> {
     None
 }
 
-fn module_at(file: FileId, text: &str, begin: usize) -> Parsed {
+fn module_at(file: FileId, text: &str, begin: usize) -> ParsedModule {
     let lexer::Lexed { mut tokens, mut errors } = lexer::lex(file, text, begin);
     let partners = shape::shape(&mut tokens);
     let compares = |token: &&Token<'_>| token.kind == Kind::Equal && token.end - token.start == 2;
@@ -140,7 +140,7 @@ fn module_at(file: FileId, text: &str, begin: usize) -> Parsed {
     let mut parser = Parser { file, text, tokens: &tokens, partners: &partners, errors };
     let value = parser.module(0..tokens.len(), 0);
     let end = tokens.last().filter(|last| last.kind == Kind::ModuleEnd).map(|last| last.end as usize);
-    Parsed { value, errors: parser.errors, end }
+    ParsedModule { value, errors: parser.errors, end }
 }
 
 fn empty_module(at: Span) -> ast::Module {
@@ -158,7 +158,7 @@ struct Parser<'t, 's> {
 }
 
 impl Parser<'_, '_> {
-    /// The module whose tokens are in `range`, within `depth` others.
+    /// Parses the module whose tokens are in `range`, at nesting depth `depth`.
     fn module(&mut self, range: Range<usize>, depth: u32) -> ast::Module {
         let file = self.file;
         let tokens = &self.tokens[range.clone()];
@@ -175,7 +175,7 @@ impl Parser<'_, '_> {
         module
     }
 
-    /// A module within `outer`.
+    /// Parses a nested module and adds it to `outer`.
     fn inner(&mut self, range: Range<usize>, depth: u32, outer: &mut ast::Module) {
         let first = self.tokens[range.start];
         if depth > MAX_MODULES {
@@ -188,7 +188,7 @@ impl Parser<'_, '_> {
         outer.units.push(ast::Unit { kind: ast::UnitKind::Module(module), local: false, span });
     }
 
-    /// A declaration, with the steps of its proof; `begun` if others precede it.
+    /// Parses a declaration and its proof steps; `begun` is true if other declarations precede it.
     fn declaration(
         &mut self,
         tokens: &[Token<'_>],
@@ -217,12 +217,12 @@ impl Parser<'_, '_> {
                 }
                 module.units.push(*unit);
             }
-            // The words that begin a step never begin a declaration.
+            // A token that begins a step never begins a declaration.
             Item::Step(_) | Item::Nothing => {}
         }
     }
 
-    /// A step of a proof; what cannot be parsed asserts an error.
+    /// Parses a proof step; an unparsable step becomes an assertion of an error expression.
     fn step(&mut self, tokens: &[Token<'_>]) -> ProofStep {
         let (file, text) = (self.file, self.text);
         match declaration(file, text, tokens, &mut self.errors) {
@@ -276,18 +276,18 @@ fn header(
     first
 }
 
-/// Parses one declaration; if it has mistakes, as often as it takes to find them all.
+/// Parses one declaration. After a syntax error it masks the faulty part and retries, to find further errors.
 fn declaration(file: FileId, text: &str, unit: &[Token<'_>], errors: &mut Vec<ParseError>) -> Item {
     let junction::Layout { mut tokens, errors: found } = junction::lay_out(file, unit);
-    let mut n_told = found.len();
-    errors.extend(found.into_iter().take(recover::MAX_TOLD));
-    // Attempts tell what they have in common again and again.
-    let mut besides: IndexSet<ParseError> = IndexSet::new();
+    let mut n_reported = found.len();
+    errors.extend(found.into_iter().take(recover::MAX_REPORTED));
+    // A set, because successive attempts report the same errors again.
+    let mut builder_errors: IndexSet<ParseError> = IndexSet::new();
     let mut item = None;
     for _ in 0..recover::MAX_ATTEMPTS {
         let mut builder = Builder::new(file, text);
         let (parsed, stopped) = run(&mut builder, &tokens);
-        besides.extend(builder.errors);
+        builder_errors.extend(builder.errors);
         let failure = match parsed {
             Ok(parsed) => {
                 item = Some(parsed);
@@ -297,23 +297,23 @@ fn declaration(file: FileId, text: &str, unit: &[Token<'_>], errors: &mut Vec<Pa
         };
         let parts = recover::parts_around(&tokens, stopped);
         if parts.first().is_none_or(|part| part.is_fresh(&tokens)) {
-            if n_told >= recover::MAX_TOLD {
+            if n_reported >= recover::MAX_REPORTED {
                 break;
             }
-            n_told += 1;
+            n_reported += 1;
             errors.push(syntax_error(file, &tokens, failure));
         }
         if !parts.into_iter().any(|part| part.replace(&mut tokens)) {
             break;
         }
     }
-    errors.extend(besides.into_iter().take(recover::MAX_TOLD.saturating_sub(n_told)));
+    errors.extend(builder_errors.into_iter().take(recover::MAX_REPORTED.saturating_sub(n_reported)));
     item.unwrap_or_else(|| head_only(file, text, unit))
 }
 
 type Failure<'s> = SyntaxError<u32, Token<'s>, &'static str>;
 
-/// Runs the grammar; also where it stopped.
+/// Runs the generated parser; also returns the index of the token at which it stopped.
 fn run<'s>(builder: &mut Builder<'s>, tokens: &[Token<'s>]) -> (Result<Item, Failure<'s>>, usize) {
     let mut n_taken = 0;
     let stream = tokens.iter().map(|token| {
@@ -325,7 +325,7 @@ fn run<'s>(builder: &mut Builder<'s>, tokens: &[Token<'s>]) -> (Result<Item, Fai
     (parsed, if at_end { n_taken } else { n_taken.saturating_sub(1) })
 }
 
-/// What can be saved of a declaration that cannot be parsed: its head, with an error for a body.
+/// Recovers the head of an unparsable definition, with an error expression as its body.
 fn head_only(file: FileId, text: &str, unit: &[Token<'_>]) -> Item {
     let Some(define) = unit.iter().position(|token| token.kind == Kind::Define) else {
         return Item::Nothing;
@@ -336,10 +336,10 @@ fn head_only(file: FileId, text: &str, unit: &[Token<'_>]) -> Item {
     run(&mut Builder::new(file, text), &layout.tokens).0.unwrap_or(Item::Nothing)
 }
 
-/// The parser's complaint in our words.
+/// Converts an error of the generated parser to a [`ParseError`].
 fn syntax_error(file: FileId, tokens: &[Token<'_>], error: Failure<'_>) -> ParseError {
     let end = tokens.last().map_or(Span { file, start: 0, end: 0 }, |last| {
-        // Virtual tokens are empty; the last written one is what the user sees.
+        // Virtual tokens are empty, so point at the last token that the user wrote.
         let written = tokens.iter().rev().find(|token| !token.text.is_empty()).unwrap_or(last);
         Span { file, start: written.start, end: written.end }
     });
@@ -347,18 +347,18 @@ fn syntax_error(file: FileId, tokens: &[Token<'_>], error: Failure<'_>) -> Parse
         SyntaxError::UnrecognizedToken { token: (start, token, stop), expected }
             if !token.text.is_empty() =>
         {
-            let expected = summary(&expected);
+            let expected = describe_expected(&expected);
             ParseError::UnexpectedToken {
                 found: token.text.split_whitespace().next().unwrap_or_default().to_owned(),
                 reserved: token.text.starts_with(|c: char| c.is_ascii_uppercase())
                     && token.kind != Kind::Name,
                 // `[x \in S -> e]`
-                instead: borrowed(tokens, start).filter(|_| expected.first() != Some(&"`|->`")),
+                instead: suggest_tla_notation(tokens, start).filter(|_| expected.first() != Some(&"`|->`")),
                 expected,
                 at: Span { file, start, end: stop },
             }
         }
-        // The end of a list where an item goes on: what comes next is the culprit.
+        // A virtual token ended a list in the middle of an item: blame the next real token.
         SyntaxError::UnrecognizedToken { token: (start, token, _), expected } => {
             let next = tokens
                 .iter()
@@ -368,20 +368,20 @@ fn syntax_error(file: FileId, tokens: &[Token<'_>], error: Failure<'_>) -> Parse
                 Some(next) => ParseError::UnexpectedToken {
                     found: next.text.to_owned(),
                     reserved: false,
-                    instead: borrowed(tokens, next.start),
-                    expected: summary(&expected),
+                    instead: suggest_tla_notation(tokens, next.start),
+                    expected: describe_expected(&expected),
                     at: Span { file, start: next.start, end: next.end },
                 },
-                None => ParseError::UnexpectedEnd { expected: summary(&expected), at: end },
+                None => ParseError::UnexpectedEnd { expected: describe_expected(&expected), at: end },
             }
         }
         SyntaxError::UnrecognizedEof { expected, .. } => {
-            ParseError::UnexpectedEnd { expected: summary(&expected), at: end }
+            ParseError::UnexpectedEnd { expected: describe_expected(&expected), at: end }
         }
         SyntaxError::ExtraToken { token: (start, token, stop) } => ParseError::UnexpectedToken {
             found: token.text.to_owned(),
             reserved: false,
-            instead: borrowed(tokens, start),
+            instead: suggest_tla_notation(tokens, start),
             expected: Vec::new(),
             at: Span { file, start, end: stop },
         },
@@ -391,8 +391,8 @@ fn syntax_error(file: FileId, tokens: &[Token<'_>], error: Failure<'_>) -> Parse
     }
 }
 
-/// What to write, if what stands at `start`, or right before it, belongs to another notation.
-fn borrowed(tokens: &[Token<'_>], start: u32) -> Option<String> {
+/// A suggested replacement, if the token at `start` or the one before it is from another language.
+fn suggest_tla_notation(tokens: &[Token<'_>], start: u32) -> Option<String> {
     let written: Vec<&Token<'_>> = tokens.iter().filter(|token| !token.text.is_empty()).collect();
     let at = written.iter().position(|token| token.start == start)?;
     let pair = |first: usize| match written.get(first..first + 2)? {
@@ -413,10 +413,10 @@ fn borrowed(tokens: &[Token<'_>], start: u32) -> Option<String> {
     pair(at).or_else(|| instead_of(written[at].text)).or_else(before).or_else(several)
 }
 
-/// What the parser would have taken, in few words.
-fn summary(expected: &[String]) -> Vec<&'static str> {
+/// A short description of the expected tokens.
+fn describe_expected(expected: &[String]) -> Vec<&'static str> {
     if expected.is_empty() {
-        // All before it is a whole declaration.
+        // The preceding tokens form a complete declaration.
         return vec!["an operator", "the next declaration"];
     }
     if expected.iter().all(|name| name.trim_matches('"') == "!") {
@@ -428,30 +428,30 @@ fn summary(expected: &[String]) -> Vec<&'static str> {
         return vec!["an expression"];
     }
     let mut words = Vec::new();
-    let mut say = |terminal: &str, word: &'static str| {
+    let mut add = |terminal: &str, word: &'static str| {
         if has(terminal) {
             words.push(word);
         }
     };
-    say("name", "a name");
-    say("==", "`==`");
-    say("in_", "`\\in`");
-    say("<-", "`<-`");
-    say("_", "`_`");
-    say("|->", "`|->`");
-    say("->", "`->`");
-    say(":", "`:`");
-    say("THEN", "`THEN`");
-    say("ELSE", "`ELSE`");
-    say("IN", "`IN`");
-    say("PROVE", "`PROVE`");
-    say("EXCEPT", "`EXCEPT`");
-    say("(", "`(`");
-    say(",", "`,`");
-    say(")", "`)`");
-    say("]", "`]`");
-    say("}", "`}`");
-    say("infix", "an operator");
+    add("name", "a name");
+    add("==", "`==`");
+    add("in_", "`\\in`");
+    add("<-", "`<-`");
+    add("_", "`_`");
+    add("|->", "`|->`");
+    add("->", "`->`");
+    add(":", "`:`");
+    add("THEN", "`THEN`");
+    add("ELSE", "`ELSE`");
+    add("IN", "`IN`");
+    add("PROVE", "`PROVE`");
+    add("EXCEPT", "`EXCEPT`");
+    add("(", "`(`");
+    add(",", "`,`");
+    add(")", "`)`");
+    add("]", "`]`");
+    add("}", "`}`");
+    add("infix", "an operator");
     words.truncate(3);
     words
 }

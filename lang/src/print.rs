@@ -1,8 +1,7 @@
-//! Trees as TLA+ text: [`module`] and [`expr`].
+//! Pretty-prints syntax trees as TLA+: see [`module`] and [`expr`].
 //!
-//! Invariant: for a tree that the parser made from a text without mistakes, parsing the printed text gives the same
-//! tree up to spans.
-//! Operators come out in canonical ASCII spelling, and junction lists aligned.
+//! Invariant: for a tree parsed without errors, parsing the printed text gives the same tree up to spans.
+//! Operators are printed in their canonical ASCII spelling, and bulleted lists are aligned.
 
 use crate::ast::{
     AssumeProve, Assumption, Bound, Citations, Cited, ExceptStep, Expr, ExprKind, Instance, Module, Name,
@@ -30,14 +29,14 @@ pub fn module(module: &Module) -> String {
     printer.out
 }
 
-/// An expression; lists in it are aligned as if its first character stood at the start of a line.
+/// Prints an expression; its lists are aligned on the assumption that it starts in column 0.
 pub fn expr(expr: &Expr) -> String {
     let mut printer = Printer::default();
     printer.expr(expr);
     printer.out
 }
 
-/// Whether a name is one, and not the symbol of an operator.
+/// Whether `name` is an identifier and not an operator symbol.
 fn is_word(name: &str) -> bool {
     name.starts_with(|first: char| first.is_ascii_alphanumeric() || first == '_')
         && !matches!(name, "SUBSET" | "UNION" | "DOMAIN" | "UNCHANGED" | "ENABLED")
@@ -50,15 +49,15 @@ fn is_postfix(symbol: &str) -> bool {
 #[derive(Default)]
 struct Printer {
     out: String,
-    /// In characters, from 0.
+    /// The current column in characters, from 0.
     column: usize,
-    /// The first column that lies to the right of the bullets of all lists around.
+    /// The first column to the right of the bullets of all enclosing lists.
     margin: usize,
-    /// Where the steps of the proof at hand begin.
+    /// The column in which the steps of the current proof begin.
     indent: usize,
-    /// Whether the text ends with the name of an operator, with which signs could become another token.
+    /// Whether the output ends with an operator symbol, which could merge with following punctuation.
     after_symbol: bool,
-    /// Whether the text ends within a list that its next token must leave.
+    /// Whether the output ends inside a list that the next token must close.
     in_list: bool,
 }
 
@@ -86,14 +85,15 @@ impl Printer {
         self.put(&" ".repeat(column));
     }
 
-    /// A token that may not be taken for a part of the last item of a list before it.
+    /// Starts a new line if needed, so that the next token is not parsed as part of a preceding list's last
+    /// item.
     fn leave_list(&mut self) {
         if std::mem::take(&mut self.in_list) {
             self.line(self.margin);
         }
     }
 
-    /// An operator between operands. On a line of its own it stands at the very start, left of all bullets before it.
+    /// Prints an infix operator. After a list it begins a new line, to the left of that list's bullets.
     fn between(&mut self, operator: &str) {
         if !self.in_list {
             self.put(" ");
@@ -103,7 +103,7 @@ impl Printer {
         self.put(" ");
     }
 
-    /// A token that ends all lists within its construct.
+    /// Prints a token that implicitly ends all lists inside its construct.
     fn close(&mut self, text: &str) {
         self.in_list = false;
         self.put(text);
@@ -279,7 +279,7 @@ impl Printer {
                 self.citations(citations);
             }
             ProofKind::Structured(steps) => {
-                // `<*>` is a level deeper only behind the word.
+                // `<*>` starts a deeper level only after the keyword `PROOF`.
                 self.line(column);
                 self.put("PROOF");
                 let indent = std::mem::replace(&mut self.indent, column.min(MAX_INDENT));
@@ -416,13 +416,13 @@ impl Printer {
             self.exprs(&step.args);
             self.close(")");
         }
-        // `)` of the arguments has closed what they hold.
+        // The `)` after the arguments has closed any list inside them.
         self.in_list = false;
     }
 
     fn expr(&mut self, expr: &Expr) {
         match expr.kind.as_ref() {
-            // Nothing can be read back as an error; a name shows the reader where it was.
+            // No syntax parses to an error node; print a name that shows where it was.
             ExprKind::Error => self.put("ERROR"),
             ExprKind::Name(name) => {
                 // `(+)` and `(*` are tokens of their own.
@@ -479,7 +479,7 @@ impl Printer {
             }
             ExprKind::Infix { operator, left, right } => {
                 self.expr(left);
-                // `a..b` needs no space, but no operator is harmed by one.
+                // `a..b` needs no spaces, but they are harmless for every operator.
                 self.between(&operator.text);
                 self.expr(right);
             }

@@ -1,8 +1,7 @@
-//! Typed trees as readable TLA+: for reports, and to look at what the front end understood.
+//! Prints typed trees as readable TLA+, for reports and for inspecting the output of the front end.
 //!
-//! Invariant: the text has enough parentheses to be read in one way only, and few more. `x'` is a
-//! variable in the next state; `Op(a)'` is an operator in the next state, its arguments printed as they
-//! stand in the tree.
+//! Invariant: the text has enough parentheses to be unambiguous, and few more. `x'` is a variable in the next
+//! state; `Op(a)'` is an operator in the next state, with its arguments printed as they are in the tree.
 
 use std::fmt::Write as _;
 
@@ -12,10 +11,10 @@ use crate::typed::{
     Arithmetic, Binder, BuiltinSet, Comparison, Expr, ExprKind, FactKind, LocalId, Module, Quantifier, Time,
 };
 
-/// How tightly an expression holds together: what is looser than its surroundings gets parentheses.
+/// Precedence levels: an expression of lower precedence than its context is parenthesized.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Strength {
-    /// Quantifiers, `IF`, `CHOOSE`: reach as far right as they can.
+    /// Quantifiers, `IF`, `CHOOSE`: these extend as far to the right as possible.
     Open,
     /// `=>`, `<=>`, `~>`
     Implication,
@@ -35,7 +34,7 @@ enum Strength {
     Atom,
 }
 
-/// What names stand for: those that are bound belong to whoever made them.
+/// The source of printed names: the module, and a caller-supplied function for bound variables.
 struct Names<'a> {
     module: &'a Module,
     local: &'a dyn Fn(LocalId) -> String,
@@ -46,7 +45,7 @@ pub fn expr(module: &Module, e: &Expr) -> String {
     expr_naming(module, &|id| module.locals[id].name.clone(), e)
 }
 
-/// The same with other bound names than those of the module.
+/// Like [`expr`], but `local` supplies the names of bound variables.
 pub fn expr_naming(module: &Module, local: &dyn Fn(LocalId) -> String, e: &Expr) -> String {
     let names = Names { module, local };
     let mut out = String::new();
@@ -117,7 +116,7 @@ pub fn module(module: &Module) -> String {
 
 fn write(names: &Names<'_>, e: &Expr, around: Strength, out: &mut String) {
     let strength = strength(&e.kind);
-    // A junction inside a junction is of the other kind, which TLA+ wants in parentheses.
+    // A junction inside a junction is of the other kind, for which TLA+ requires parentheses.
     let parens =
         strength < around || (strength == around && !matches!(strength, Strength::Open | Strength::Atom));
     if parens {

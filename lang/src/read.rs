@@ -1,12 +1,12 @@
-//! The verb *read*: the bytes of a file to a text among the sources, with all that is to be said of how it was saved.
+//! Adds the bytes of a file to the source map: decodes them, repairs copied text, and reports both.
 //!
-//! This is the one way of a user's file into the program.
+//! Every user file enters the program through this module.
 
 use crate::diag::{Checked, Code, Diagnostic};
 use crate::source::{FileId, SourceMap, Span};
 use crate::{copied, decode};
 
-/// Adds a file; its text is empty if its bytes are none.
+/// Adds a file to `sources`; if its bytes are not text, it is added as empty, with an error.
 pub fn read(sources: &mut SourceMap, name: &str, bytes: &[u8]) -> Checked<FileId> {
     let Some(decoded) = decode::decode(bytes) else {
         return unreadable(sources, name, "it is no text");
@@ -19,7 +19,7 @@ pub fn read(sources: &mut SourceMap, name: &str, bytes: &[u8]) -> Checked<FileId
     Checked { value: file, diagnostics }
 }
 
-/// Adds a file that cannot be read, with an error that says why.
+/// Adds a file that cannot be read, with an error that gives the reason.
 pub fn unreadable(sources: &mut SourceMap, name: &str, why: &str) -> Checked<FileId> {
     let file = sources.add(name, "");
     let at = Span { file, start: 0, end: 0 };

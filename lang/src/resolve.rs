@@ -1,9 +1,9 @@
-//! `resolve`: text names become ids, sugar goes, primes move to the leaves, instances and operators that
-//! take operators become plain definitions.
+//! Name resolution: replaces names by ids, removes syntactic sugar, pushes primes to the leaves, and expands
+//! instances and higher-order operators into first-order definitions.
 //!
-//! Invariant: every problem is reported once, and what is broken becomes [`ExprKind::Error`], which
-//! causes no further reports. What is legal but has no meaning for the prover becomes
-//! [`ExprKind::Unsupported`], which is reported only where a fact needs it.
+//! Invariant: every problem is reported once, and the faulty expression becomes [`ExprKind::Error`], which
+//! causes no follow-up errors. Legal TLA+ that the prover does not support becomes [`ExprKind::Unsupported`],
+//! which is reported only if a fact (an assumption or theorem) depends on it.
 
 mod desugar;
 mod errors;
@@ -47,27 +47,27 @@ use crate::source::Span;
 use crate::steps::Steps;
 use crate::typed::{FactKind, Quantifier, Strategy, Time};
 
-/// Resolves a module together with all that it extends and instantiates; `library` holds the modules to
-/// be found, and `lost` the names that declarations which could not be read may have declared.
+/// Resolves a module together with all modules that it extends or instantiates. These are looked up in
+/// `library`; `lost` lists the names that unparsable declarations may have declared.
 pub fn resolve(root: &ast::Module, library: &[ast::Module], lost: Lost) -> Checked<Module> {
     resolve_with(root, library, lost, &Options::default())
 }
 
-/// What the resolved module is used for.
+/// The consumer of the resolved module.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Purpose {
     /// Sort inference and proofs.
     #[default]
     Proof,
-    /// Evaluation as in TLC: `CASE` takes its first true arm, unused arguments are kept, recursion is unrestricted, and
-    /// the definitions of standard modules are marked as [`Def::builtin`].
+    /// Evaluation as in TLC: `CASE` takes its first true arm, unused arguments are kept, recursion is
+    /// unrestricted, and the definitions of standard modules are marked as [`Def::builtin`].
     ModelChecking,
 }
 
 /// How to resolve a module.
 #[derive(Clone, Debug, Default)]
 pub struct Options<'a> {
-    /// What the result is used for.
+    /// The consumer of the result.
     pub purpose: Purpose,
     /// The theorems whose proof steps are resolved too.
     pub followed: BTreeSet<String>,
@@ -92,7 +92,7 @@ pub fn resolve_with(
         }
         ctx.number_facts(&modules);
         for module in &modules {
-            ctx.own(module);
+            ctx.resolve_with_facts(module);
         }
         ctx
     };
@@ -115,51 +115,53 @@ pub fn resolve_with(
     ctx.finish(errors)
 }
 
-/// The state of one run.
+/// The state of one resolution pass.
 struct Ctx<'a> {
     out: Module,
     /// For each local, whether it is a parameter.
     is_param: Vec<bool>,
     scope: Scope<'a>,
-    /// The scopes of modules that are interrupted by the one at hand, from the outside in.
+    /// The scopes of the modules whose resolution the current one interrupted, outermost first.
     suspended: Vec<Scope<'a>>,
-    /// The scopes of modules that are done, by their ids.
+    /// The scopes of fully resolved modules, by scope id.
     finished: IndexMap<usize, Scope<'a>>,
     /// The next scope's id.
     next_scope: usize,
-    /// All modules that are no inner ones, by their names.
+    /// All top-level modules, by name.
     library: IndexMap<&'a str, &'a ast::Module>,
-    /// The modules that have been resolved as themselves, with the ids of their scopes.
+    /// The scope id of each module that has been resolved directly (not as an instance).
     owned: IndexMap<&'a str, usize>,
-    /// The modules that are being resolved, from the outside in.
+    /// The modules that are being resolved, outermost first.
     open_modules: Vec<&'a ast::Module>,
     templates: Templates<'a>,
     errors: Vec<ResolveError>,
-    /// What names of instances begin with that assume something of their parameters: nothing is inherited there.
+    /// The prefixes of instances with an assumption that mentions the instance's parameters. No theorems are
+    /// imported from these.
     parametrised: IndexSet<String>,
-    /// Broken names that have been reported.
+    /// Unresolved names that have already been reported.
     reported: IndexSet<String>,
-    /// Names that may have been declared where nothing could be read.
+    /// Names that unparsable text may have declared.
     lost: Lost,
-    /// Names of facts with their positions, those that come later included.
+    /// The index of each named fact, including those declared later.
     fact_names: IndexMap<String, usize>,
-    /// Every definition's name in the module at hand, with its place.
+    /// The name and span of every definition in the current module.
     defined: IndexMap<String, Span>,
-    /// Names that are being defined, from the outside in.
+    /// The names of the definitions being resolved, outermost first.
     defining: Vec<String>,
-    /// Definitions that are announced, and those that mention them.
+    /// Forward declarations (`RECURSIVE`), and the definitions that mention them.
     recursion: Recursion,
-    /// What `@` means, innermost last.
+    /// The values of `@` in the enclosing `EXCEPT`s, innermost last.
     at: Vec<Expr>,
-    /// Names that are bound by the list whose sets are being read, and mean nothing in these.
-    beside: Vec<&'a str>,
-    /// How deep the expression at hand is nested.
+    /// The variables bound by the list whose domains are being resolved; they are not in scope in those
+    /// domains.
+    sibling_binders: Vec<&'a str>,
+    /// The nesting depth of the current expression.
     depth: usize,
-    /// The theorems of whose proofs the steps are wanted.
+    /// The theorems whose proof steps are resolved too.
     followed: BTreeSet<String>,
     purpose: Purpose,
     overrides: Overrides<'a>,
-    /// The first scope in which each module was resolved, as itself or as an instance.
+    /// The first scope in which each module was resolved, directly or as an instance.
     first_scopes: IndexMap<&'a str, usize>,
 }
 
@@ -202,7 +204,7 @@ impl<'a> Ctx<'a> {
             defining: Vec::new(),
             recursion: Recursion::default(),
             at: Vec::new(),
-            beside: Vec::new(),
+            sibling_binders: Vec::new(),
             depth: 0,
             followed: BTreeSet::new(),
             purpose: Purpose::Proof,
@@ -253,7 +255,7 @@ impl<'a> Ctx<'a> {
         }
     }
 
-    /// Gives every fact its position, so that a proof may cite any of them.
+    /// Assigns every fact its index in advance, so that a proof may cite any of them.
     fn number_facts(&mut self, modules: &[&ast::Module]) {
         let mut position = 0;
         for unit in modules.iter().flat_map(|module| &module.units) {
@@ -277,8 +279,9 @@ impl<'a> Ctx<'a> {
         }
     }
 
-    /// Resolves a module as itself, with its facts; its definitions may have been resolved before.
-    fn own(&mut self, module: &'a ast::Module) {
+    /// Resolves a module directly (not as an instance), including its facts. Its definitions may have been
+    /// resolved already.
+    fn resolve_with_facts(&mut self, module: &'a ast::Module) {
         if let Some(done) = self.owned.get(module.name.text.as_str()).copied() {
             let Some(scope) = self.finished.get(&done) else { return };
             let mut scope = scope.with_bound(Vec::new());
@@ -313,7 +316,8 @@ impl<'a> Ctx<'a> {
         Scope::new(self.next_scope, role, prefix)
     }
 
-    /// Resolves a module's declarations in a scope that may hold what is around it; gives the scope's id.
+    /// Resolves a module's declarations in `scope`, which may already hold the names of an enclosing module.
+    /// Returns the scope's id.
     fn in_scope(&mut self, scope: Scope<'a>, module: &'a ast::Module) -> usize {
         let id = scope.id;
         self.first_scopes.entry(module.name.text.as_str()).or_insert(id);
@@ -341,7 +345,7 @@ impl<'a> Ctx<'a> {
         for &(operator, arity, primitive) in modules::primitives(module) {
             let (name, module) = (Rc::from(operator), Rc::from(module.name.text.as_str()));
             let meaning = Meaning::Primitive { primitive, name, module, arity };
-            // A fresh module scope declares nothing twice; inherited primitives are the same.
+            // This cannot clash: the scope is fresh, and an inherited primitive is the same entry.
             let _ =
                 self.scope.declare(operator, Entry { meaning, span: None, local: false, standard: false });
         }
@@ -356,8 +360,7 @@ impl<'a> Ctx<'a> {
         match &unit.kind {
             ast::UnitKind::Constants(decls) => {
                 for decl in decls {
-                    if self.stands_for_something(&decl.name) || self.declare_override(&decl.name, unit.local)
-                    {
+                    if self.declare_substituted(&decl.name) || self.declare_override(&decl.name, unit.local) {
                         continue;
                     }
                     let name = name(&decl.name);
@@ -367,7 +370,7 @@ impl<'a> Ctx<'a> {
             }
             ast::UnitKind::Variables(names) => {
                 for declared in names {
-                    if self.stands_for_something(declared) {
+                    if self.declare_substituted(declared) {
                         continue;
                     }
                     let id = self.out.variables.push(name(declared));
@@ -387,8 +390,8 @@ impl<'a> Ctx<'a> {
                     self.declare(&def.name, Meaning::Pragma { strategy }, unit.local);
                     return;
                 }
-                let is_place = modules::gives_only_a_place(module, def);
-                if is_place && (!self.is_model_checking() || def.params.iter().any(|param| param.arity > 0)) {
+                let is_stub = modules::is_signature_stub(module, def);
+                if is_stub && (!self.is_model_checking() || def.params.iter().any(|param| param.arity > 0)) {
                     let name = Rc::from(def.name.text.as_str());
                     let (primitive, arity) = (modules::Primitive::Unsupported, def.params.len());
                     let module = Rc::from(module.name.text.as_str());
@@ -403,7 +406,7 @@ impl<'a> Ctx<'a> {
                 {
                     let (name, module) = (&def.name.text, &module.name.text);
                     self.out.defs[*id].builtin = Some(format!("{module}!{name}"));
-                    if is_place {
+                    if is_stub {
                         let what = format!("`{name}` of the module `{module}`");
                         self.out.defs[*id].body = unsupported(what, def.name.span, "");
                     }
@@ -435,7 +438,7 @@ impl<'a> Ctx<'a> {
                     }
                 }
             }
-            ast::UnitKind::Use(used) => self.used(&used.citations),
+            ast::UnitKind::Use(used) => self.check_use_names(&used.citations),
         }
     }
 
@@ -444,7 +447,7 @@ impl<'a> Ctx<'a> {
         self.override_of_declaration(name).map(|meaning| self.declare(name, meaning, local)).is_some()
     }
 
-    /// Gives a name the meaning that its definition has; one that was announced is declared already.
+    /// Declares a definition, or updates the entry that its `RECURSIVE` declaration created.
     fn declare_definition(&mut self, name: &ast::Name, meaning: Meaning, announced: bool, local: bool) {
         if announced {
             self.scope.redeclare(&name.text, meaning, name.span);
@@ -453,8 +456,8 @@ impl<'a> Ctx<'a> {
         }
     }
 
-    /// The names after `USE` or `HIDE`, which have no effect, but must have a meaning.
-    fn used(&mut self, citations: &ast::Citations) {
+    /// Checks that the names after `USE` or `HIDE` are declared; they have no other effect.
+    fn check_use_names(&mut self, citations: &ast::Citations) {
         for cited in citations.facts.iter().chain(&citations.defs) {
             if let ast::Cited::Expr(cited) = cited
                 && let ast::ExprKind::Name(name) = cited.kind.as_ref()
@@ -479,7 +482,8 @@ impl<'a> Ctx<'a> {
         }
     }
 
-    /// `Op(a, b) == body`; `owner` is what its full name begins with. Says whether it was announced.
+    /// Resolves `Op(a, b) == body`; `owner` is the prefix of its full name. Also returns whether it was
+    /// declared `RECURSIVE`.
     fn operator(&mut self, def: &'a ast::OperatorDef, owner: &str) -> (Meaning, bool) {
         let announced = self.announced(&def.name, def.params.len());
         let full_name = format!("{owner}{}", def.name.text);
@@ -499,14 +503,15 @@ impl<'a> Ctx<'a> {
         (meaning, announced.is_some())
     }
 
-    /// A parameter, bound.
+    /// Creates a parameter and binds it in the current scope.
     fn param(&mut self, name: &ast::Name) -> LocalId {
         let local = self.fresh(name, true);
         self.bind(name, Meaning::Local(local));
         local
     }
 
-    /// `f[x \in S] == body`, which is an operator without parameters. Says whether it was announced.
+    /// Resolves `f[x \in S] == body` as an operator without parameters. Also returns whether it was declared
+    /// `RECURSIVE`.
     fn function(&mut self, def: &'a ast::FunctionDef, owner: &str) -> (Meaning, bool) {
         let announced = self.announced(&def.name, 0);
         let full_name = format!("{owner}{}", def.name.text);
@@ -522,7 +527,8 @@ impl<'a> Ctx<'a> {
         (meaning, announced.is_some())
     }
 
-    /// Enters a definition; bound names that are free in its body become first parameters.
+    /// Adds a definition to the module, with lambda lifting: the bound variables that are free in its body
+    /// become leading parameters.
     fn define(
         &mut self,
         name: String,
@@ -606,18 +612,18 @@ impl<'a> Ctx<'a> {
         self.fact(fact, theorem.name.as_ref(), unit);
     }
 
-    /// Whether assumptions and theorems of the module at hand are facts.
+    /// Whether the assumptions and theorems of the current module become facts.
     fn has_facts(&self) -> bool {
         matches!(self.scope.role, Role::Own { facts: true })
     }
 
-    /// Whether the module at hand is the root module itself.
+    /// Whether the current module is the root module.
     fn is_root(&self) -> bool {
         self.open_modules.last().is_some_and(|module| module.name.text == self.out.name)
     }
 
-    /// An assumption or a theorem that is no fact: its name stands for a formula, of which nothing is
-    /// known.
+    /// Declares an assumption or theorem that does not become a fact: its name denotes the formula, which is
+    /// not assumed to hold.
     fn formula(
         &mut self,
         kind: FactKind,
@@ -628,7 +634,7 @@ impl<'a> Ctx<'a> {
     ) {
         let (fact, span) = match name {
             Some(name) => (name.text.clone(), name.span),
-            // What an instance assumes must be known to whoever uses its theorems.
+            // Even unnamed assumptions of an instance are needed, because its theorems depend on them.
             None if kind != FactKind::Theorem && matches!(self.scope.role, Role::Instance(_)) => {
                 let prefix = &self.scope.prefix;
                 let n_own = self.out.inherited.iter().filter(|known| known.prefix == *prefix).count();
@@ -656,7 +662,7 @@ impl<'a> Ctx<'a> {
     fn fact(&mut self, fact: Fact, name: Option<&ast::Name>, unit: &ast::Unit) {
         let position = self.out.facts.len();
         self.out.facts.push(fact);
-        // Resolved before without its facts, a module knows the name as that of a formula.
+        // If the module was resolved earlier without facts, the name is already declared as a formula.
         if let Some(name) = name
             && self.scope.get(&name.text).is_none_or(|known| known.span != Some(name.span))
         {
@@ -673,8 +679,8 @@ impl<'a> Ctx<'a> {
         format!("{prefix}{}", before + 1)
     }
 
-    /// What a theorem or a step says, and how many of its quantifiers and premises were written as `ASSUME`. The names of
-    /// these stay bound.
+    /// Resolves the statement of a theorem or step. Also returns how many of its leading quantifiers and
+    /// premises come from an `ASSUME`; the variables introduced there stay in scope.
     fn statement(&mut self, statement: &'a ast::Statement) -> (Expr, usize) {
         match statement {
             ast::Statement::Formula(formula) => (self.expr(formula), 0),
@@ -682,9 +688,9 @@ impl<'a> Ctx<'a> {
         }
     }
 
-    /// The same of `ASSUME NEW x \in S, P PROVE Q`, which is `\A x \in S : P => Q`.
+    /// Like `statement`, for `ASSUME NEW x \in S, P PROVE Q`, which becomes `\A x \in S : P => Q`.
     fn assume_prove(&mut self, sequent: &'a ast::AssumeProve) -> (Expr, usize) {
-        /// One step from the inside out.
+        /// One layer around the goal: a quantifier or a group of premises.
         enum Part {
             New(Vec<Binder>),
             Premise(Vec<Expr>),
@@ -715,8 +721,8 @@ impl<'a> Ctx<'a> {
                 ast::Assumption::New { level, name, arity, domain } => {
                     let is_constant = matches!(level.as_deref(), None | Some("CONSTANT"));
                     if *arity > 0 && is_constant && self.is_root() && self.has_facts() {
-                        // What is proved of an operator of which nothing is known holds of all; what is known of it
-                        // afterwards is an instance.
+                        // Model the operator as a fresh uninterpreted constant. A proof for it holds for
+                        // every operator, and later uses of the theorem see only this one instance.
                         let constant = Constant { name: self::name(name), arity: *arity };
                         let id = self.out.constants.push(constant);
                         self.bind(name, Meaning::Constant { id, arity: *arity });
@@ -724,7 +730,8 @@ impl<'a> Ctx<'a> {
                     }
                     let domain = domain.as_ref().map(|domain| self.expr(domain));
                     let is_state = level.as_deref() == Some("STATE");
-                    // A prime on a parameter stays where it is, so that it can be found.
+                    // Mark a `STATE` variable as a parameter: a prime on it is then preserved and can be
+                    // detected below.
                     let local = self.fresh(name, is_state);
                     states.extend(is_state.then_some(local));
                     let supported = *arity == 0 && (is_constant || is_state);
@@ -732,7 +739,7 @@ impl<'a> Ctx<'a> {
                         Meaning::Local(local)
                     } else {
                         let what = format!("`NEW {} {}`", level.as_deref().unwrap_or("CONSTANT"), name.text);
-                        // Dropped as a premise, it would say nothing: it stands for a premise.
+                        // Add an unsupported premise, so that the declaration is not silently ignored.
                         let premise = unsupported(what, name.span, "`NEW x` and `NEW x \\in S` can be used");
                         parts.push(Part::Premise(vec![premise]));
                         Meaning::Broken
@@ -754,7 +761,7 @@ impl<'a> Ctx<'a> {
             };
             formula = self.make(kind, sequent.span);
         }
-        // In one state, what depends on the state is a value like any other.
+        // A `STATE` variable can be treated as an ordinary value only in a formula about a single state.
         let changes =
             formula.level == Level::Temporal || self.primed_params(&formula, &states).contains(&true);
         if !states.is_empty() && changes {
@@ -792,7 +799,7 @@ impl<'a> Ctx<'a> {
         }
     }
 
-    /// One item between `BY` and `DEF`.
+    /// Resolves one cited item between `BY` and `DEF`.
     #[expect(clippy::wildcard_enum_match_arm, reason = "everything but names is refused alike")]
     fn hint(&mut self, hint: &'a ast::Expr, hints: &mut Hints) {
         let (name, args) = match hint.kind.as_ref() {
@@ -833,7 +840,7 @@ impl<'a> Ctx<'a> {
         }
     }
 
-    /// One name after `DEF`: the definition, and the `LET` definitions inside it.
+    /// Resolves one name after `DEF` to its definition and the `LET` definitions inside it.
     #[expect(clippy::wildcard_enum_match_arm, reason = "only names have definitions")]
     fn hinted_def(&mut self, cited: &'a ast::Expr, hints: &mut Hints) {
         let meaning = match cited.kind.as_ref() {
@@ -875,7 +882,7 @@ fn name(name: &ast::Name) -> Name {
     Name { text: name.text.clone(), span: name.span }
 }
 
-/// The name that a unit gives a meaning that may be used in expressions.
+/// The name that a unit defines for use in expressions, if any.
 fn defined_name(unit: &ast::Unit) -> Option<(String, Span)> {
     let name = match &unit.kind {
         ast::UnitKind::Operator(def) => Some(&def.name),

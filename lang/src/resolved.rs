@@ -1,16 +1,17 @@
-//! IR 2: names are ids and sugar is gone; sorts are not known yet.
+//! IR 2: the resolved tree. Names are ids and syntactic sugar is removed; sorts are not yet inferred.
 //!
 //! Invariants, established by `resolve`:
-//! - a body mentions only definitions of smaller id, itself if it is [`Def::recursive`], and the bound names
-//!   in scope;
-//! - `LET` definitions are definitions of their own, with what they capture as first parameters;
-//! - priming has been pushed to the leaves; [`ExprKind::Local`] carries [`Time::Next`] only where it is a
-//!   parameter, and then every application passes an argument that no step changes;
-//! - `EXCEPT` has one step, with `@` replaced; tuple patterns are components of a fresh local;
-//! - every expression knows its level.
+//! - a body mentions only definitions with smaller ids, itself if it is [`Def::recursive`], and the bound
+//!   variables in scope;
+//! - `LET` definitions are lambda-lifted: they are top-level, with their captured variables as leading
+//!   parameters;
+//! - primes have been pushed to the leaves; [`ExprKind::Local`] carries [`Time::Next`] only if it is a
+//!   parameter, and then every application passes a constant-level argument;
+//! - each `EXCEPT` has one step, with `@` replaced; tuple patterns are components of a fresh local;
+//! - every expression records its level.
 //!
-//! For [`crate::resolve::Purpose::ModelChecking`], a body may also mention later definitions, and the levels of such
-//! bodies are lower bounds.
+//! For [`crate::resolve::Purpose::ModelChecking`], a body may also mention later definitions, and the levels
+//! of such bodies are lower bounds.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Deref;
@@ -24,11 +25,11 @@ use crate::typed::{
 };
 
 define_id! {
-    /// A definition, at whatever sorts it is used.
+    /// A definition; it may be polymorphic, and this id covers all its sorts.
     pub struct DefId;
 }
 define_id! {
-    /// A bound name or parameter.
+    /// A bound variable or parameter.
     pub struct LocalId;
 }
 
@@ -43,15 +44,15 @@ pub struct Module {
     pub variables: IdVec<VariableId, Name>,
     /// Definitions.
     pub defs: IdVec<DefId, Def>,
-    /// Bound names and parameters.
+    /// Bound variables and parameters.
     pub locals: IdVec<LocalId, Name>,
     /// Assumptions and theorems of all modules, those of extended modules first.
     pub facts: Vec<Fact>,
     /// Assumptions and theorems of instantiated modules, as formulas.
     pub inherited: Vec<Inherited>,
-    /// Definitions that were made for the steps of structured proofs.
+    /// The definitions that were created for the steps of structured proofs.
     pub of_steps: BTreeSet<DefId>,
-    /// The constants that stand for the model values of a configuration.
+    /// The constants that represent the model values of a TLC configuration.
     pub model_values: BTreeSet<ConstantId>,
     /// For model checking: the constants that `CONSTANT` declares, as opposed to `NEW` in a theorem.
     pub declared_constants: BTreeSet<ConstantId>,
@@ -60,7 +61,8 @@ pub struct Module {
 }
 
 impl Module {
-    /// The module with something else for each body of a definition, and for what each fact and step says.
+    /// A copy of the module with `map` applied to each definition body and to the formula of each fact and
+    /// step.
     #[must_use]
     pub fn map_formulas(&self, map: &mut dyn FnMut(&Expr) -> Expr) -> Self {
         let mut module = self.clone();
@@ -75,21 +77,21 @@ impl Module {
     }
 }
 
-/// An assumption or a theorem of an instantiated module, without parameters: a formula about the substituted
-/// expressions. Nothing is known of it before the module's own theorem is proved, and its assumptions hold here.
+/// An assumption or theorem of a parameterless instance, with the substitution applied. Such a theorem may be
+/// used only after it is proved in its own module and that module's assumptions are shown to hold here.
 #[derive(Clone, Debug)]
 pub struct Inherited {
-    /// What names of the instance begin with: `V!`.
+    /// The prefix of the instance's names: `V!`.
     pub prefix: String,
     /// The instantiated module.
     pub module: String,
-    /// Its name in that module.
+    /// The fact's name in that module.
     pub fact: String,
-    /// What kind.
+    /// Assumption, axiom or theorem.
     pub kind: FactKind,
     /// The formula.
     pub def: DefId,
-    /// Its name there.
+    /// The span of its name in that module.
     pub span: Span,
 }
 
@@ -98,7 +100,7 @@ pub struct Inherited {
 pub struct Name {
     /// Its text.
     pub text: String,
-    /// Where.
+    /// Source location.
     pub span: Span,
 }
 
@@ -114,15 +116,15 @@ pub struct Constant {
 /// A definition.
 #[derive(Clone, Debug)]
 pub struct Def {
-    /// Its name; that of a `LET` definition follows its owner's: `Max.B`.
+    /// Its name; a `LET` definition is qualified by its owner's name: `Max.B`.
     pub name: String,
-    /// The definition around it, for a `LET` definition inside another one.
+    /// For a `LET` definition, the definition that encloses it.
     pub owner: Option<DefId>,
-    /// Its parameters, captured names first.
+    /// Its parameters, captured variables first.
     pub params: Vec<LocalId>,
     /// For each parameter, whether the body primes it.
     pub primed: Vec<bool>,
-    /// For each parameter, whether the body does without it; of some definitions nobody knows.
+    /// For each parameter, whether the body is known not to use it; not computed for every definition.
     pub unused: Vec<bool>,
     /// Its body.
     pub body: Expr,
@@ -139,13 +141,13 @@ pub struct Def {
 pub struct Fact {
     /// Its name, or `<keyword>@<n>` for the n-th fact without one.
     pub name: String,
-    /// What kind.
+    /// Assumption, axiom or theorem.
     pub kind: FactKind,
     /// The formula.
     pub statement: Expr,
     /// Its proof text.
     pub proof: Proof,
-    /// The steps of that text, if they were asked for.
+    /// The steps of the proof, if they were requested.
     pub steps: Steps<Expr>,
     /// Whether it comes from the root module.
     pub root: bool,
@@ -153,7 +155,7 @@ pub struct Fact {
     pub span: Span,
 }
 
-/// What somebody wrote as a proof.
+/// The form of a theorem's proof.
 #[derive(Clone, Debug)]
 pub enum Proof {
     /// Nothing, or `OBVIOUS`.
@@ -181,16 +183,16 @@ pub struct Hints {
     pub span: Span,
 }
 
-/// What an expression depends on.
+/// The TLA+ level of an expression.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Level {
-    /// Nothing that changes.
+    /// Depends on no state variable.
     Constant,
-    /// One state.
+    /// Depends on one state.
     State,
-    /// A step.
+    /// Depends on a pair of states.
     Action,
-    /// A behaviour.
+    /// Depends on a whole behavior.
     Temporal,
 }
 
@@ -201,11 +203,11 @@ pub struct Expr(Arc<Node>);
 /// The parts of an expression.
 #[derive(Debug)]
 pub struct Node {
-    /// What it is.
+    /// The kind of expression and its operands.
     pub kind: ExprKind,
-    /// What it depends on, parameters counted as constant.
+    /// Its level, counting parameters as constant.
     pub level: Level,
-    /// Where it was written, or what it was generated from.
+    /// Its source location, or that of the expression from which it was generated.
     pub span: Span,
 }
 
@@ -223,33 +225,34 @@ impl Deref for Expr {
     }
 }
 
-/// Why something has no meaning for the prover.
+/// A description of a construct that the prover does not support.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Unsupported {
-    /// What it is, as the subject of a sentence.
+    /// The construct, phrased as the subject of a sentence.
     pub what: String,
-    /// One thing to try.
+    /// A suggested fix.
     pub help: Option<String>,
 }
 
-/// A bound name.
+/// A bound variable with its domain.
 #[derive(Clone, Debug)]
 pub struct Binder {
-    /// The name.
+    /// The variable.
     pub local: LocalId,
-    /// The set it ranges over; it does not see the other binders of the same construct.
+    /// Its domain, in which the other variables of the same construct are not in scope.
     pub domain: Option<Expr>,
-    /// Of how many components it is, if it was written as a tuple of names: nothing else is meant.
+    /// For a tuple pattern, the number of components; the variable then ranges only over tuples of that
+    /// length.
     pub arity: Option<usize>,
 }
 
-/// The kinds of expression; as in [`crate::typed::ExprKind`] where nothing is said.
+/// The kinds of expression; as in [`crate::typed::ExprKind`] unless documented otherwise.
 #[derive(Clone, Debug)]
 pub enum ExprKind {
-    /// What could not be resolved; already reported.
+    /// An expression that could not be resolved; already reported.
     Error,
-    /// Legal TLA+ without a meaning for the prover, its operands dropped; reported only where a fact
-    /// needs it.
+    /// Legal TLA+ that the prover does not support, with its operands dropped; reported only if a fact
+    /// depends on it.
     Unsupported(Arc<Unsupported>),
     /// `TRUE`, `FALSE`
     Bool(bool),
@@ -259,7 +262,7 @@ pub enum ExprKind {
     Str(Arc<str>),
     /// `Nat`, `Int`, `BOOLEAN`, `STRING`
     Builtin(BuiltinSet),
-    /// A bound name or parameter.
+    /// A bound variable or parameter.
     Local(LocalId, Time),
     /// A declared constant, with arguments if it takes any.
     Constant(ConstantId, Vec<Expr>),
@@ -427,7 +430,7 @@ impl ExprKind {
         }
     }
 
-    /// The same construct with each operand replaced by what `map` makes of it, in visiting order.
+    /// The same construct with `map` applied to each operand, in visiting order.
     #[must_use]
     pub fn map_children(&self, mut map: impl FnMut(&Expr) -> Expr) -> Self {
         let binder = |binder: &Binder, map: &mut dyn FnMut(&Expr) -> Expr| Binder {
@@ -503,7 +506,7 @@ impl ExprKind {
         }
     }
 
-    /// The names that this very construct binds.
+    /// The variables that this node itself binds.
     pub fn binders(&self) -> &[Binder] {
         match self {
             Self::Quantifier(_, binders, _) | Self::SetMap(binders, _) => binders,

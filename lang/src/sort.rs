@@ -36,7 +36,7 @@ pub enum Sort {
     Record(RecordId),
 }
 
-/// A record sort: the union of the shapes that were seen to flow together.
+/// A record sort: the union of the shapes (sets of fields) that sort inference unified.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct RecordSort {
     /// All fields of all shapes. One name may occur with several sorts (`from` of acceptors and of
@@ -46,17 +46,17 @@ pub struct RecordSort {
     pub shapes: Vec<Vec<usize>>,
 }
 
-/// The name of the field that stands for all that a record may have beside those that a module mentions.
+/// The name of the pseudo-field that represents all fields of a record that the module does not mention.
 pub const FURTHER: &str = "...";
 
 impl RecordSort {
-    /// The position of [`FURTHER`], if the sort holds values of which nothing says which fields they have.
+    /// The position of [`FURTHER`], if the sort includes values whose set of fields is unknown.
     pub fn further(&self) -> Option<usize> {
         self.fields.iter().position(|field| field.name == FURTHER)
     }
 
-    /// Whether it holds values of which not even a field is known: a constant lies among records of several shapes, each of
-    /// which is there once more with further fields.
+    /// Whether the sort includes values of which no field is known. This happens if a constant shares the
+    /// sort with records of several shapes; each shape then also occurs with further fields.
     pub fn holds_anything(&self) -> bool {
         self.further().is_some() && self.shapes.len() > 2
     }
@@ -74,15 +74,15 @@ pub struct RecordField {
 /// The sorts that a module introduces.
 #[derive(Clone, Debug, Default)]
 pub struct SortTable {
-    /// Names of uninterpreted sorts (that of the constant they came from) and where they came from.
+    /// The name and span of each uninterpreted sort, taken from the constant that introduced it.
     pub uninterpreted: IdVec<SortId, (String, Span)>,
     /// Record sorts.
     pub records: IdVec<RecordId, RecordSort>,
 }
 
 impl SortTable {
-    /// Visits a sort and all sorts that its values are made of. Records may hold records of their own sort: each is entered
-    /// once.
+    /// Visits a sort and, recursively, its component sorts. Record sorts may be recursive, so each is entered
+    /// only once.
     pub fn visit(&self, sort: &Sort, visitor: &mut dyn FnMut(&Sort)) {
         self.visit_parts(sort, &mut BTreeSet::new(), visitor);
     }

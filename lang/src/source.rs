@@ -1,10 +1,11 @@
-//! Source text and places in it: which file, and which bytes of it.
+//! Source files and spans.
 
 use std::sync::Arc;
 
 use crate::ids::{IdVec, define_id};
 
-/// What ends a line in a text as it was saved; `\r\n` is one end. In a [`SourceMap`] there is only `\n`.
+/// The characters that end a line in a file on disk; `\r\n` is one line ending. A [`SourceMap`] contains only
+/// `\n`.
 pub const LINE_ENDS: [char; 2] = ['\n', '\r'];
 
 define_id! {
@@ -12,8 +13,8 @@ define_id! {
     pub struct FileId;
 }
 
-/// A stretch of one file, in bytes, `start <= end`. Never optional: generated terms keep the span of
-/// what they were generated from.
+/// A byte range in one file, with `start <= end`. Never optional: a generated term has the span of the
+/// expression from which it was generated.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, serde::Serialize, serde::Deserialize)]
 pub struct Span {
     /// The file.
@@ -25,7 +26,8 @@ pub struct Span {
 }
 
 impl Span {
-    /// The smallest span that covers both; of two files, as where an instance brings in a part, the first span.
+    /// The smallest span that covers both. If they are in different files, as can happen with instances,
+    /// returns `self`.
     #[must_use]
     pub fn to(self, other: Self) -> Self {
         if self.file != other.file {
@@ -40,7 +42,7 @@ impl Span {
 pub struct SourceFile {
     /// How messages name the file.
     pub name: String,
-    /// Its text; each line ends with `\n`, whatever the file had, so that everybody counts lines alike.
+    /// Its text, with line endings normalized to `\n` so that all consumers count lines the same way.
     pub text: Arc<str>,
 }
 
@@ -72,7 +74,7 @@ impl SourceMap {
     }
 }
 
-/// A text whose lines end with `\n`.
+/// Normalizes line endings to `\n`.
 pub(crate) fn with_line_feeds(text: String) -> String {
     if text.contains('\r') { text.replace("\r\n", "\n").replace('\r', "\n") } else { text }
 }

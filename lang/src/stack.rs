@@ -1,12 +1,12 @@
-//! Room for recursion: trees are bounded in depth, but definitions that mention each other are not.
+//! Grows the stack on demand: trees have bounded depth, but chains of definitions do not.
 
-/// With less than this left, more is taken.
+/// The stack is grown when fewer bytes than this remain.
 const RED_ZONE: usize = 1 << 20;
 
-/// So much is taken then; memory is used as far as it is touched.
-const MORE: usize = 16 << 20;
+/// The size of each new stack segment; only the pages that are touched use memory.
+const SEGMENT_SIZE: usize = 16 << 20;
 
-/// Does some work that may lead deeper.
+/// Runs `work`, which may recurse deeply, on a new stack segment if necessary.
 pub(crate) fn deeper<T>(work: impl FnOnce() -> T) -> T {
-    stacker::maybe_grow(RED_ZONE, MORE, work)
+    stacker::maybe_grow(RED_ZONE, SEGMENT_SIZE, work)
 }

@@ -1,65 +1,66 @@
-//! The steps of a written proof, as far as they have a meaning: formulas that somebody found worth saying on the way.
+//! The steps of a user-written proof, reduced to the intermediate formulas that they state.
 //!
-//! Invariant: nothing here is believed. A step is a proposal, so that one may be left out, or misread, at the price of a
-//! proof and no more. Names that a step binds are free in the steps that see them.
+//! Invariant: nothing here is trusted. A step is only a hint, so omitting or misreading one can make a proof
+//! fail but cannot make it unsound. The variables that a step introduces are free in the steps within their
+//! scope.
 
 use crate::source::Span;
 
-/// The proof of a theorem, with expressions of one of the stages. A `BY` is its only step.
+/// The proof of a theorem, generic over the expression type of a stage. A `BY` proof is a single step.
 #[derive(Clone, Debug)]
 pub struct Steps<E> {
-    /// How many quantifiers and premises of the theorem's formula were written as its `ASSUME`.
+    /// The number of leading quantifiers and premises of the theorem's formula that come from its `ASSUME`.
     pub n_assumed: usize,
-    /// Those of the first level; none unless somebody asked for them.
+    /// The top-level steps; empty unless they were requested.
     pub outermost: Vec<Step<E>>,
 }
 
 /// One step, with its own proof.
 #[derive(Clone, Debug)]
 pub struct Step<E> {
-    /// `<1>2`; or `<1>`, which nobody can cite.
+    /// `<1>2`; or `<1>`, which cannot be cited.
     pub name: String,
-    /// What it does.
+    /// The role of the formula.
     pub kind: StepKind,
-    /// What it says.
+    /// The step's formula.
     pub formula: E,
-    /// What its `BY` names.
+    /// The names that its `BY` cites.
     pub cited: Cited,
     /// The steps of its proof.
     pub steps: Vec<Self>,
-    /// Where.
+    /// Source location.
     pub span: Span,
 }
 
-/// What a step does with its formula.
+/// The role of a step's formula.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum StepKind {
-    /// It claims it; so many of its quantifiers and premises were written as `ASSUME`.
+    /// Asserts the formula; the number counts its leading quantifiers and premises that come from `ASSUME`.
     Assert(usize),
-    /// It makes it the goal; the number is as above.
+    /// Makes the formula the new goal; the number is as for `Assert`.
     Suffices(usize),
-    /// It claims the goal where the formula holds.
+    /// Asserts the current goal under the assumption of the formula.
     Case,
-    /// It assumes it, of a goal that is an implication.
+    /// Assumes the formula, when the goal is an implication.
     Have,
-    /// The formula is `\A x \in S : TRUE`: these are names for what the goal binds.
+    /// The formula is `\A x \in S : TRUE`; its variables name those of the universally quantified goal.
     Take,
-    /// The formula is `e \in S`: this is what the goal seeks.
+    /// The formula is `e \in S`; `e` is the witness for the existentially quantified goal.
     Witness,
-    /// The formula is `\E x \in S : P`: these are names for what exists.
+    /// The formula is `\E x \in S : P`; its variables name the witnesses.
     Pick,
-    /// There is no formula: later steps cite what this one does.
+    /// No formula: its citations apply to later steps too.
     Use,
-    /// There is no formula: it claims the goal.
+    /// No formula: asserts the current goal.
     Qed,
 }
 
 /// The names after `BY` or `USE`, as they are written.
 #[derive(Clone, Debug, Default)]
 pub struct Cited {
-    /// Of steps and facts.
+    /// The cited steps and facts.
     pub facts: Vec<String>,
-    /// Of definitions.
+    /// The cited definitions.
     pub defs: Vec<String>,
 }
 
@@ -75,7 +76,8 @@ impl<E> Steps<E> {
         self.outermost.is_empty()
     }
 
-    /// The same proof with other formulas, in the order of the text. A step that gets none is left out with its own proof.
+    /// Maps the formulas in source order. A step for which `map` returns `None` is dropped, with its
+    /// substeps.
     pub fn filter_map<F>(&self, map: &mut dyn FnMut(&Step<E>) -> Option<F>) -> Steps<F> {
         Steps { n_assumed: self.n_assumed, outermost: filter_map(&self.outermost, map) }
     }
@@ -92,7 +94,7 @@ impl<E> Steps<E> {
 }
 
 impl<E> Step<E> {
-    /// Whether later steps have to cite it: what has no name is used anyway.
+    /// Whether the step has a name. Later steps must cite a named step, but use an unnamed one implicitly.
     pub fn is_named(&self) -> bool {
         !self.name.ends_with('>')
     }

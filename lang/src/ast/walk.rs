@@ -1,6 +1,6 @@
-//! Walks over trees as written, for what concerns all of a module alike.
+//! Generic traversals of the abstract syntax tree.
 //!
-//! Invariant: every expression of a module is visited, those in proofs and in `LET` included.
+//! Invariant: every expression of a module is visited, including those in proofs and in `LET`.
 
 use std::collections::BTreeSet;
 
@@ -10,13 +10,13 @@ use super::{
 };
 
 impl Expr {
-    /// Calls `visit` on the operands, those inside of `LET` definitions included, in the order of the text
-    /// as far as that is known.
+    /// Calls `visit` on each operand, including those in `LET` definitions, in source order as far as the
+    /// tree records it.
     pub fn for_each_child<'a>(&'a self, mut visit: impl FnMut(&'a Self)) {
         children(self, &mut visit, &mut |_| {});
     }
 
-    /// The operands that [`Self::for_each_child`] visits, in the same order, to be changed.
+    /// Mutable references to the operands that [`Self::for_each_child`] visits, in the same order.
     pub fn children_mut(&mut self) -> Vec<&mut Self> {
         let mut found = Vec::new();
         match self.kind.as_mut() {
@@ -92,7 +92,7 @@ fn domains_mut(bounds: &mut [Bound]) -> impl Iterator<Item = &mut Expr> {
     bounds.iter_mut().filter_map(|bound| bound.domain.as_mut())
 }
 
-/// The expressions of a definition in a `LET`.
+/// Collects the expressions of a `LET` definition.
 fn local_mut<'a>(unit: &'a mut Unit, found: &mut Vec<&'a mut Expr>) {
     match &mut unit.kind {
         UnitKind::Operator(def) => found.push(&mut def.body),
@@ -104,7 +104,7 @@ fn local_mut<'a>(unit: &'a mut Unit, found: &mut Vec<&'a mut Expr>) {
             found.extend(instance.substitutions.iter_mut().map(|(_, value)| value));
         }
         UnitKind::Recursive(_)
-        // No `LET` holds any of these.
+        // None of these can occur in a `LET`.
         | UnitKind::Constants(_)
         | UnitKind::Variables(_)
         | UnitKind::Module(_)
@@ -115,7 +115,7 @@ fn local_mut<'a>(unit: &'a mut Unit, found: &mut Vec<&'a mut Expr>) {
 }
 
 impl Module {
-    /// The modules that this one extends or instantiates and that do not stand in it.
+    /// The modules that this one extends or instantiates, except those nested in it.
     pub fn referenced(&self) -> Vec<String> {
         let mut found = Vec::new();
         let mut inner = BTreeSet::new();
@@ -136,7 +136,7 @@ fn collect(module: &Module, found: &mut Vec<String>, inner: &mut BTreeSet<String
             let mut waiting: Vec<&Expr> = Vec::new();
             let mut instance = |instance: &Instance| found.push(instance.module.text.clone());
             in_unit(unit, &mut |expr| waiting.push(expr), &mut instance);
-            // A loop, so that deep trees need no deep stack.
+            // An explicit worklist, so that deep trees do not overflow the stack.
             while let Some(expr) = waiting.pop() {
                 children(expr, &mut |child| waiting.push(child), &mut instance);
             }
@@ -146,7 +146,7 @@ fn collect(module: &Module, found: &mut Vec<String>, inner: &mut BTreeSet<String
 
 type Visit<'v, 'a, T> = &'v mut dyn FnMut(&'a T);
 
-/// The expressions and instances of a declaration, not those inside of these.
+/// Visits the top-level expressions and the instances of a declaration, without descending into them.
 fn in_unit<'a>(unit: &'a Unit, visit: Visit<'_, 'a, Expr>, instance: Visit<'_, 'a, Instance>) {
     match &unit.kind {
         UnitKind::Constants(_) | UnitKind::Variables(_) | UnitKind::Recursive(_) | UnitKind::Module(_) => {}
@@ -239,7 +239,7 @@ fn proof<'a>(proof: &'a Proof, visit: Visit<'_, 'a, Expr>, instance: Visit<'_, '
     }
 }
 
-/// The operands of an expression, and the instances in its `LET`.
+/// Visits the operands of an expression, and the instances declared in it if it is a `LET`.
 fn children<'a>(expr: &'a Expr, visit: Visit<'_, 'a, Expr>, instance: Visit<'_, 'a, Instance>) {
     match expr.kind.as_ref() {
         ExprKind::Error | ExprKind::Name(_) | ExprKind::Number(_) | ExprKind::Str(_) | ExprKind::At => {}

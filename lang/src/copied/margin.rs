@@ -1,7 +1,7 @@
-//! What stands before every line of a module because it was copied with it: the numbers of the lines, the `>` of a
-//! quotation, or the `+` of a patch.
+//! Strips a margin that was copied along with a module: line numbers, the `>` of a quotation, or the `+` of a
+//! patch.
 //!
-//! Invariant: the lines keep their columns relative to each other, since lists hang on these.
+//! Invariant: the relative columns of the lines are preserved, because bulleted lists depend on alignment.
 
 use std::ops::Range;
 
@@ -10,16 +10,16 @@ use std::ops::Range;
 pub(super) struct Bare {
     /// The text.
     pub(super) text: String,
-    /// Where the margin of the module's first line was.
+    /// The byte range of the margin on the module's first line.
     pub(super) first: Range<usize>,
-    /// How many lines had one.
+    /// The number of lines that had a margin.
     pub(super) n_lines: usize,
 }
 
-/// Fewer lines may begin alike by chance.
+/// Minimum number of lines for a margin; fewer lines could share a prefix by chance.
 const MIN_LINES: usize = 3;
 
-/// The text without the margin of the first module in it, if each of its lines has one.
+/// Replaces the margin of the first module in `text` by spaces, if every non-blank line of it has one.
 pub(super) fn without_margin(text: &str) -> Option<Bare> {
     let lines: Vec<&str> = text.split_inclusive('\n').collect();
     let first = lines.iter().position(|line| {
@@ -27,14 +27,14 @@ pub(super) fn without_margin(text: &str) -> Option<Bare> {
         let mut words = line.split_whitespace().skip_while(|word| !is_dashes(word));
         words.next().is_some() && words.next() == Some("MODULE")
     })?;
-    let mut before = Mark::of(lines[first])?;
+    let mut before = LinePrefix::of(lines[first])?;
     let mut lengths = vec![before.length];
     for line in &lines[first + 1..] {
         if line.trim().is_empty() {
             lengths.push(0);
             continue;
         }
-        let mark = Mark::of(line).filter(|mark| mark.follows(&before))?;
+        let mark = LinePrefix::of(line).filter(|mark| mark.follows(&before))?;
         lengths.push(mark.length);
         before = mark;
         if line[mark.length..].trim_start().starts_with("====") {
@@ -58,15 +58,15 @@ pub(super) fn without_margin(text: &str) -> Option<Bare> {
     Some(bare)
 }
 
-/// What a line begins with.
+/// The margin of one line: a sign or a line number.
 #[derive(Clone, Copy)]
-struct Mark {
+struct LinePrefix {
     sign: Option<char>,
     number: u32,
     length: usize,
 }
 
-impl Mark {
+impl LinePrefix {
     fn of(line: &str) -> Option<Self> {
         let inside = line.trim_start_matches(' ');
         let n_spaces = line.len() - inside.len();
@@ -109,7 +109,7 @@ mod tests {
             let inside: Vec<&str> = found.text.lines().map(str::trim_start).collect();
             assert_eq!(inside, module.lines().map(str::trim_start).collect::<Vec<_>>(), "{text}");
         }
-        // Numbers that grow longer do not move what is behind them.
+        // Alignment is preserved when the line numbers gain a digit.
         let found = without_margin(&with(&|at| format!("{} ", at + 7))).unwrap();
         let bullets: Vec<usize> = found.text.lines().filter_map(|line| line.find("/\\")).collect();
         assert_eq!(bullets, [5, 4 + 1]);

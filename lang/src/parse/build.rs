@@ -1,6 +1,7 @@
-//! What the grammar's actions call: they make tree nodes, and collect what is wrong besides syntax.
+//! Helpers for the grammar's semantic actions: they build tree nodes and collect errors that the grammar does
+//! not detect.
 //!
-//! Invariant: no tree is ever higher than [`MAX_HEIGHT`], so that every pass, and dropping a tree, may recurse.
+//! Invariant: no tree is higher than [`MAX_HEIGHT`], so later passes and `drop` can recurse safely.
 
 use super::errors::{Nested, ParseError};
 use super::fold::link;
@@ -8,13 +9,13 @@ use super::lexer::{offset, unescape};
 use crate::ast::{self, AssumeProve, Assumption, Expr, ExprKind, Name, Param, PathStep, ProofStep, Selector};
 use crate::source::{FileId, Span};
 
-/// How high an expression may become. Recursion over such a tree takes a fraction of a small thread's stack.
+/// Maximum height of an expression. Recursion over such a tree uses a fraction of a small thread's stack.
 pub(super) const MAX_HEIGHT: u32 = 500;
 
-/// More digits than this are a mistake.
+/// Maximum number of digits in a number literal.
 const MAX_DIGITS: usize = 1000;
 
-/// A part of a tree with the number of nodes on its longest branch.
+/// A tree fragment with its height: the number of nodes on its longest branch.
 #[derive(Clone, Debug)]
 pub(super) struct Tall<T> {
     pub(super) value: T,
@@ -25,7 +26,7 @@ pub(super) struct Tall<T> {
 pub(super) type Tree = Tall<Expr>;
 
 impl<T> Tall<T> {
-    /// Something that holds no expression.
+    /// Wraps a value that contains no expression, with height 0.
     pub(super) fn flat(value: T) -> Self {
         Self { value, height: 0 }
     }
@@ -34,24 +35,24 @@ impl<T> Tall<T> {
         Tall { value: change(self.value), height: self.height }
     }
 
-    /// Both, side by side.
+    /// Pairs two fragments; the height is their maximum.
     pub(super) fn and<U>(self, other: Tall<U>) -> Tall<(T, U)> {
         Tall { value: (self.value, other.value), height: self.height.max(other.height) }
     }
 
-    /// The same behind a pointer.
+    /// Boxes the value.
     pub(super) fn boxed(self) -> Tall<Box<T>> {
         self.map(Box::new)
     }
 
-    /// A list of one.
+    /// Makes a one-element list.
     pub(super) fn one(self) -> Tall<Vec<T>> {
         self.map(|value| vec![value])
     }
 }
 
 impl<T> Tall<Vec<T>> {
-    /// The list with one more at its end.
+    /// Appends `item` to the list.
     pub(super) fn with(mut self, item: Tall<T>) -> Self {
         self.value.push(item.value);
         self.height = self.height.max(item.height);
@@ -60,14 +61,14 @@ impl<T> Tall<Vec<T>> {
 }
 
 impl<T> Tall<Box<T>> {
-    /// What the pointer points to.
+    /// Unboxes the value.
     pub(super) fn unboxed(self) -> Tall<T> {
         self.map(|value| *value)
     }
 }
 
 impl<T> Tall<Option<T>> {
-    /// Turns the parts around.
+    /// Transposes `Option<Tall<T>>` to `Tall<Option<T>>`.
     pub(super) fn of(option: Option<Tall<T>>) -> Self {
         match option {
             Some(item) => item.map(Some),
@@ -76,19 +77,19 @@ impl<T> Tall<Option<T>> {
     }
 }
 
-/// A list from its items.
+/// Collects fragments into a list; the height is their maximum.
 pub(super) fn all<T>(items: Vec<Tall<T>>) -> Tall<Vec<T>> {
     let height = items.iter().map(|item| item.height).max().unwrap_or(0);
     Tall { value: items.into_iter().map(|item| item.value).collect(), height }
 }
 
-/// The first step of a path; `end` is behind its arguments, if it has any.
+/// The first component of a path; `end` is the offset after its arguments, if it has any.
 pub(super) fn head_of_path(name: Name, args: Vec<Tree>, end: Option<u32>) -> Tall<Vec<PathStep>> {
     let span = Span { end: end.unwrap_or(name.span.end), ..name.span };
     all(args).map(|args| vec![PathStep { selector: Selector::Name(name), args, span }])
 }
 
-/// The path with arguments for its last step, which end before `end`.
+/// Adds arguments, which end at offset `end`, to the last component of a path.
 pub(super) fn apply_last(path: Tall<Vec<PathStep>>, args: Vec<Tree>, end: u32) -> Tall<Vec<PathStep>> {
     path.and(all(args)).map(|(mut path, args)| {
         if let Some(last) = path.last_mut() {
@@ -105,7 +106,7 @@ pub(super) fn new(level: Option<String>, operator: Param, domain: Option<Tree>) 
     Tall::of(domain).map(|domain| Assumption::New { level, name, arity, domain })
 }
 
-/// An operator symbol in its place.
+/// An operator symbol with its location.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Symbol<'s> {
     /// As written.
@@ -116,14 +117,14 @@ pub(super) struct Symbol<'s> {
     pub(super) end: u32,
 }
 
-/// What one declaration's tokens say.
+/// The result of parsing one declaration or proof step.
 #[derive(Debug)]
 pub(super) enum Item {
     Extends(Vec<Name>),
     Unit(Box<ast::Unit>),
-    /// A step of a structured proof, without the steps below it.
+    /// A step of a structured proof, without its substeps.
     Step(Box<ProofStep>),
-    /// Something that was reported and has no tree.
+    /// No tree; the error has been reported.
     Nothing,
 }
 
@@ -131,9 +132,9 @@ pub(super) enum Item {
 pub(super) struct Builder<'s> {
     file: FileId,
     text: &'s str,
-    /// What was found besides syntax errors.
+    /// Errors that the grammar itself does not detect.
     pub(super) errors: Vec<ParseError>,
-    /// Whether they include one about depth.
+    /// Whether a nesting error has already been reported.
     is_too_deep: bool,
 }
 
@@ -165,17 +166,17 @@ impl<'s> Builder<'s> {
         Name { text: super::canonical(symbol.text).to_owned(), span: self.span(symbol.start, symbol.end) }
     }
 
-    /// A node above parts of a known height; above the limit, an error in its stead.
+    /// Builds a node from its children, or an error node if that would exceed [`MAX_HEIGHT`].
     pub(super) fn node(&mut self, start: u32, end: u32, kind: Tall<ExprKind>) -> Tree {
         let height = kind.height + 1;
-        if !self.allows(start, end, height) {
+        if !self.check_height(start, end, height) {
             return self.leaf(start, end, ExprKind::Error);
         }
         Tall { value: Expr { kind: Box::new(kind.value), span: self.span(start, end) }, height }
     }
 
-    /// Whether a node of this height may be; if not, that is reported.
-    fn allows(&mut self, start: u32, end: u32, height: u32) -> bool {
+    /// Whether `height` is within the limit; reports an error if not.
+    fn check_height(&mut self, start: u32, end: u32, height: u32) -> bool {
         if height <= MAX_HEIGHT {
             return true;
         }
@@ -193,8 +194,8 @@ impl<'s> Builder<'s> {
         self.leaf(start, end, ExprKind::Name(name))
     }
 
-    /// `\cup(S, T)`, `'(e)`: an operator of the language, or one that a module defines, written before its
-    /// operands; `end` is behind them.
+    /// Builds `\cup(S, T)` or `'(e)`: a built-in or user-defined operator symbol applied in prefix form.
+    /// `end` is the offset after the operands.
     pub(super) fn symbol_applied(&mut self, operator: Name, mut args: Vec<Tree>, end: u32) -> Tree {
         let start = operator.span.start;
         let symbol = Symbol { text: self.source(operator.span), start, end: operator.span.end };
@@ -217,7 +218,7 @@ impl<'s> Builder<'s> {
         self.node(start, end, whole.map(ExprKind::Paren))
     }
 
-    /// An operand as it may stand beside any operator.
+    /// Parenthesizes a non-atomic operand, so that it can be combined with any operator.
     fn in_parentheses(&mut self, operand: Tree) -> Tree {
         let Span { start, end, .. } = operand.value.span;
         let ends_by_itself = matches!(
@@ -276,7 +277,7 @@ impl<'s> Builder<'s> {
         self.node(start, end, body.map(|body| ExprKind::Label { name, params: names, body }))
     }
 
-    /// `WF_v(A)`, with what stands in the brackets.
+    /// Builds `WF_v(A)` or `SF_v(A)`; `actions` are the expressions in parentheses, of which one is allowed.
     pub(super) fn fairness(
         &mut self,
         start: u32,
@@ -306,13 +307,13 @@ impl<'s> Builder<'s> {
         )
     }
 
-    /// The name of a proof step, without the dots behind it.
+    /// The name of a proof step, without trailing dots.
     pub(super) fn step(&mut self, start: u32, text: &str) -> Name {
         let text = text.trim_end_matches('.');
         Name { text: text.to_owned(), span: self.span(start, start + offset(text.len())) }
     }
 
-    /// `ASSUME ... PROVE ...`; above the limit, without its parts.
+    /// Builds `ASSUME ... PROVE ...`; if that would exceed [`MAX_HEIGHT`], its parts are dropped.
     pub(super) fn sequent(
         &mut self,
         start: u32,
@@ -323,7 +324,7 @@ impl<'s> Builder<'s> {
         let parts = all(assumptions.into_iter().map(Tall::unboxed).collect()).and(goal);
         let height = parts.height + 1;
         let span = self.span(start, end);
-        if self.allows(start, end, height) {
+        if self.check_height(start, end, height) {
             let (assumptions, goal) = parts.value;
             return Tall {
                 value: AssumeProve { label: None, boxed: false, assumptions, goal, span },
@@ -334,7 +335,7 @@ impl<'s> Builder<'s> {
         goal.map(|goal| AssumeProve { label: None, boxed: false, assumptions: Vec::new(), goal, span })
     }
 
-    /// A node without parts.
+    /// Builds a node without children.
     pub(super) fn leaf(&mut self, start: u32, end: u32, kind: ExprKind) -> Tree {
         Tall { value: Expr { kind: Box::new(kind), span: self.span(start, end) }, height: 1 }
     }
@@ -343,7 +344,7 @@ impl<'s> Builder<'s> {
         self.errors.push(error(self.span(start, end)));
     }
 
-    /// A number in any base, as the decimal digits of its value; a decimal point stays.
+    /// Builds a number literal of any base, normalized to decimal digits; a decimal point is preserved.
     pub(super) fn number(&mut self, start: u32, text: &str, end: u32) -> Tree {
         let (base, digits) = match text.as_bytes() {
             [b'\\', b'b' | b'B', ..] => (2, &text[2..]),
@@ -380,7 +381,7 @@ impl<'s> Builder<'s> {
     }
 }
 
-/// The decimal digits of a number that is written in another base; lowest digits come first inside.
+/// Converts `digits` from `base` to decimal. The accumulator holds the least significant digit first.
 fn decimal(base: u32, digits: &str) -> String {
     if base == 10 {
         let significant = digits.trim_start_matches('0');

@@ -1,11 +1,11 @@
-//! What can be wrong with a text, as data; the one conversion to [`Diagnostic`] gives it words.
+//! Syntax errors as data, and their conversion to [`Diagnostic`], which holds all message text.
 
 use crate::copied::meant;
 use crate::diag::{Code, Diagnostic};
 use crate::notation::instead_of;
 use crate::source::Span;
 
-/// A mistake in the text of a module.
+/// A syntax error in a module.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum ParseError {
     /// The file has no line `---- MODULE Name ----`.
@@ -15,16 +15,16 @@ pub enum ParseError {
     },
     /// The first line of the module is not `---- MODULE Name ----`.
     BadModuleHeader {
-        /// What stands there instead.
+        /// The offending token.
         at: Span,
     },
-    /// Two modules of a file have one name.
+    /// Two modules in a file have the same name.
     SecondModule {
         /// The name.
         name: String,
-        /// The second.
+        /// The name of the second module.
         at: Span,
-        /// The first.
+        /// The name of the first module.
         first: Span,
     },
     /// The module has no `====`.
@@ -34,7 +34,7 @@ pub enum ParseError {
         /// The module.
         name: String,
     },
-    /// The file has more bytes than spans can count.
+    /// The file is too large for the 32-bit offsets of spans.
     FileTooLarge {
         /// The start of the file.
         at: Span,
@@ -53,48 +53,48 @@ pub enum ParseError {
     UnknownEscape {
         /// The character after the backslash.
         character: char,
-        /// Both.
+        /// The backslash and the character.
         at: Span,
     },
     /// A character that no token begins with.
     UnknownCharacter {
         /// The first such character.
         character: char,
-        /// How many others stand elsewhere for which the same is meant.
+        /// The number of other occurrences with the same suggested replacement.
         n_more: usize,
-        /// All that follow one another.
+        /// The whole run of consecutive unknown characters.
         at: Span,
     },
     /// `\subsetq`.
     UnknownOperator {
         /// As written.
         text: String,
-        /// An operator that looks like it.
+        /// A known operator with a similar spelling.
         similar: Option<&'static str>,
-        /// Where.
+        /// The operator.
         at: Span,
     },
-    /// A number of so many digits that it can only be a mistake.
+    /// A number literal with more digits than the limit.
     NumberTooLong {
-        /// Where.
+        /// The literal.
         at: Span,
     },
-    /// A token that cannot stand where it stands.
+    /// A token that the grammar does not allow at this position.
     UnexpectedToken {
         /// As written.
         found: String,
         /// Whether it is a reserved word of the language.
         reserved: bool,
-        /// What could stand there.
+        /// The tokens that are allowed here.
         expected: Vec<&'static str>,
-        /// What to write, where something here belongs to another notation.
+        /// A suggested replacement, if the input uses the notation of another language.
         instead: Option<String>,
-        /// Where.
+        /// The token.
         at: Span,
     },
     /// A declaration that stops too early.
     UnexpectedEnd {
-        /// What could follow.
+        /// The tokens that could follow.
         expected: Vec<&'static str>,
         /// The declaration's last token.
         at: Span,
@@ -115,7 +115,7 @@ pub enum ParseError {
         /// As written.
         text: String,
     },
-    /// A closing bracket to the left of the list in which its opening one stands.
+    /// A closing bracket to the left of the bulleted list that contains its opening bracket.
     BracketLeftOfList {
         /// The closing bracket.
         at: Span,
@@ -128,23 +128,23 @@ pub enum ParseError {
         left: (String, Span),
         /// The right operator and where it is.
         right: (String, Span),
-        /// The text with brackets, in both ways.
+        /// The two possible parenthesizations.
         readings: [String; 2],
     },
-    /// A label without which the operators around it would be read in another way.
+    /// A label that changes how the operators around it are grouped.
     MisplacedLabel {
         /// The label.
         name: String,
-        /// Where.
+        /// The label's location.
         at: Span,
-        /// The operator before it, and where that is.
+        /// The operator before the label, and its location.
         before: (String, Span),
-        /// The operator of what it labels that binds least.
+        /// The operator of lowest precedence in the labeled expression.
         within: String,
     },
-    /// An expression, proof or module within so many others that later stages could not walk it.
+    /// An expression, proof or module nested too deeply for later stages to traverse.
     NestingTooDeep {
-        /// Which of them.
+        /// The kind of construct.
         what: Nested,
         /// Where the limit was passed.
         at: Span,
@@ -156,16 +156,16 @@ pub enum ParseError {
         /// The first step.
         at: Span,
     },
-    /// A proof step that its level puts where no step may be.
+    /// A proof step whose level number is not valid at its position.
     MisplacedStep {
-        /// What is wrong with its place.
+        /// The reason.
         why: &'static str,
         /// The step's name.
         at: Span,
     },
 }
 
-/// What may be nested too deeply.
+/// The constructs that have a nesting limit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Nested {
     /// Expressions in expressions, or `ASSUME` in `ASSUME`.
@@ -232,7 +232,7 @@ impl From<ParseError> for Diagnostic {
             )
             .help("write `\\\\` for a backslash; the other escapes are `\\\"`, `\\t`, `\\n`, `\\f`, `\\r`"),
             ParseError::UnknownCharacter { character, n_more, at } => {
-                // A letter can be seen; of the rest it is safer to give the code.
+                // Show a letter as it is; escape other characters, which may be invisible.
                 let is_letter = character.is_alphabetic();
                 let shown =
                     if is_letter { character.to_string() } else { character.escape_default().to_string() };

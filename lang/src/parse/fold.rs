@@ -1,7 +1,9 @@
-//! Flat chains of operands and operators to trees, by the ranges of the table in `operators`.
+//! Operator-precedence parsing (shunting yard): turns a flat chain of operands and operators into a tree,
+//! using the precedence ranges in `operators`.
 //!
-//! Invariant: an operand goes to the neighbour whose whole range lies above the other's; where ranges overlap,
-//! only a chain of one associative operator has a reading, and everything else is reported.
+//! Invariant: an operand binds to the adjacent operator whose precedence range lies entirely above the
+//! other's. If the ranges overlap, only a repeated associative operator is accepted; every other case is
+//! reported as a conflict.
 
 use super::build::{Builder, MAX_HEIGHT, Symbol, Tall, Tree};
 use super::errors::ParseError;
@@ -9,7 +11,8 @@ use super::operators::{self, Precedence};
 use crate::ast::{Expr, ExprKind, Name, canonical};
 use crate::source::Span;
 
-/// A piece of a chain. The grammar guarantees the order: prefixes, operand, postfixes, infix, and again.
+/// An element of a chain. The grammar guarantees the order: prefix operators, operand, postfix operators,
+/// infix operator, repeated.
 #[derive(Debug)]
 pub(super) enum Piece<'s> {
     Prefix(Symbol<'s>),
@@ -21,7 +24,7 @@ pub(super) enum Piece<'s> {
 /// An operand with the postfix operators that follow it.
 pub(super) type Suffixed<'s> = (Tree, Vec<Symbol<'s>>);
 
-/// The chain, longer by an operand and the operator behind it.
+/// Appends an operand and the infix operator after it to a chain.
 pub(super) fn link<'s>(
     mut pieces: Vec<Piece<'s>>,
     (operand, postfixes): Suffixed<'s>,
@@ -33,26 +36,26 @@ pub(super) fn link<'s>(
     pieces
 }
 
-/// An operator that waits for its right operand.
-struct Waiting<'s> {
+/// An entry of the operator stack, whose right operand is not yet complete.
+struct PendingOperator<'s> {
     symbol: Symbol<'s>,
     is_prefix: bool,
     precedence: Precedence,
-    /// Whether it is one side of a conflict that was told: the same mistake is not told again further right.
-    is_told: bool,
+    /// Whether it takes part in a reported conflict, which must not be reported again further right.
+    is_reported: bool,
 }
 
 enum Order {
-    /// The left operator takes the operand.
+    /// The operand binds to the left operator.
     Left,
-    /// The right one does.
+    /// The operand binds to the right operator.
     Right,
-    /// There is no saying.
+    /// Precedence does not decide.
     Conflict,
 }
 
 impl<'s> Builder<'s> {
-    /// The tree of a chain that ends with an operand.
+    /// Appends the final operand to a chain and folds it into a tree.
     pub(super) fn end_chain(
         &mut self,
         mut pieces: Vec<Piece<'s>>,
@@ -67,7 +70,7 @@ impl<'s> Builder<'s> {
         self.chain(pieces)
     }
 
-    /// Reports a label without which the text would be read in another way: `a * l :: b + c`.
+    /// Reports a label that changes the grouping of the operators around it, as in `a * l :: b + c`.
     fn check_label(&mut self, before: Option<&Piece<'s>>, operand: &Tree) {
         let ExprKind::Label { name, body, .. } = operand.value.kind.as_ref() else { return };
         let mut labelled = body;
@@ -98,72 +101,73 @@ impl<'s> Builder<'s> {
         }
     }
 
-    /// Folds a chain.
+    /// Folds a complete chain into a tree.
     fn chain(&mut self, pieces: Vec<Piece<'s>>) -> Tree {
         let mut operands: Vec<Tree> = Vec::new();
-        let mut waiting: Vec<Waiting<'s>> = Vec::new();
+        let mut pending: Vec<PendingOperator<'s>> = Vec::new();
         let mut pieces = pieces.into_iter().peekable();
         while let Some(piece) = pieces.next() {
             match piece {
                 Piece::Operand(operand) => operands.push(operand),
                 Piece::Prefix(symbol) => {
                     let precedence = operators::prefix(canonical(symbol.text));
-                    waiting.push(Waiting { symbol, is_prefix: true, precedence, is_told: false });
+                    pending.push(PendingOperator { symbol, is_prefix: true, precedence, is_reported: false });
                 }
                 Piece::Infix(symbol) => {
                     let precedence = operators::infix(canonical(symbol.text));
                     let right = pieces.peek().map(|next| self.piece_span(next));
-                    let is_told = self.take(&mut operands, &mut waiting, symbol, precedence, right);
-                    waiting.push(Waiting { symbol, is_prefix: false, precedence, is_told });
+                    let is_reported =
+                        self.reduce_tighter(&mut operands, &mut pending, symbol, precedence, right);
+                    pending.push(PendingOperator { symbol, is_prefix: false, precedence, is_reported });
                 }
                 Piece::Postfix(symbol) => {
-                    self.take(&mut operands, &mut waiting, symbol, operators::POSTFIX, None);
+                    self.reduce_tighter(&mut operands, &mut pending, symbol, operators::POSTFIX, None);
                     if let Some(operand) = operands.pop() {
                         operands.push(self.postfix(operand, symbol));
                     }
                 }
             }
         }
-        while !waiting.is_empty() {
-            self.reduce(&mut operands, &mut waiting);
+        while !pending.is_empty() {
+            self.reduce(&mut operands, &mut pending);
         }
         // The grammar ends each chain with an operand.
         operands.pop().unwrap_or_else(|| self.leaf(0, 0, ExprKind::Error))
     }
 
-    /// Gives the waiting operators that bind more tightly than `symbol` their operands; whether `symbol` is now
-    /// part of a conflict.
-    fn take(
+    /// Reduces the stacked operators that bind more tightly than `symbol`. Returns whether `symbol` takes
+    /// part in a precedence conflict.
+    fn reduce_tighter(
         &mut self,
         operands: &mut Vec<Tree>,
-        waiting: &mut Vec<Waiting<'s>>,
+        pending: &mut Vec<PendingOperator<'s>>,
         symbol: Symbol<'s>,
         precedence: Precedence,
         right: Option<Span>,
     ) -> bool {
-        let mut is_told = false;
-        while let Some(top) = waiting.last() {
+        let mut is_reported = false;
+        while let Some(top) = pending.last() {
             match order(top, symbol, precedence) {
                 Order::Right => break,
-                Order::Left => self.reduce(operands, waiting),
+                Order::Left => self.reduce(operands, pending),
                 Order::Conflict => {
-                    if !top.is_told && !is_told {
+                    if !top.is_reported && !is_reported {
                         let left = operands.len().checked_sub(2).map(|left| operands[left].value.span);
                         let here = self.span(symbol.start, symbol.end);
                         let middle = operands.last().map_or(here, |middle| middle.value.span);
                         let error = self.conflict(top, symbol, left, middle, right);
                         self.errors.push(error);
                     }
-                    is_told = true;
-                    self.reduce(operands, waiting);
-                    // What has no reading has no tree either.
+                    is_reported = true;
+                    self.reduce(operands, pending);
+                    // An ambiguous expression becomes an error node.
                     if let Some(Tall { value, .. }) = operands.pop() {
                         operands.push(self.leaf(value.span.start, value.span.end, ExprKind::Error));
                     }
                 }
             }
         }
-        is_told
+        is_reported
     }
 
     /// `e'`.
@@ -173,9 +177,9 @@ impl<'s> Builder<'s> {
         self.node(start, symbol.end, operand.map(|operand| ExprKind::Postfix { operator, operand }))
     }
 
-    /// Gives the last waiting operator its operands.
-    fn reduce(&mut self, operands: &mut Vec<Tree>, waiting: &mut Vec<Waiting<'s>>) {
-        let Some(top) = waiting.pop() else { return };
+    /// Pops the top operator and applies it to its operands.
+    fn reduce(&mut self, operands: &mut Vec<Tree>, pending: &mut Vec<PendingOperator<'s>>) {
+        let Some(top) = pending.pop() else { return };
         let Some(last) = operands.pop() else { return };
         let operator = self.symbol(top.symbol);
         let end = last.value.span.end;
@@ -201,7 +205,8 @@ impl<'s> Builder<'s> {
         operands.push(node);
     }
 
-    /// `a + b`, or one more operand of such a chain: brackets are kept as nodes, so a bare one is this chain's.
+    /// Builds `a + b`, or appends `last` if `first` is already a chain of the same operator. Parentheses are
+    /// nodes of their own, so a bare chain in `first` belongs to the current one.
     fn long_chain(&mut self, operator: Name, first: Tree, last: Tree) -> Tree {
         let Tall { value: Expr { mut kind, span }, height } = first;
         let (start, end) = (span.start, last.value.span.end);
@@ -222,7 +227,7 @@ impl<'s> Builder<'s> {
         self.node(start, end, sides.map(|(left, right)| ExprKind::Infix { operator, left, right }))
     }
 
-    /// `S \X T`, or one more factor of such a product.
+    /// Builds `S \X T`, or appends a factor if `first` is already a product.
     fn product(&mut self, start: u32, end: u32, first: Tree, last: Tree) -> Tree {
         let Tall { value: Expr { mut kind, span }, height } = first;
         if let ExprKind::Product(factors) = kind.as_mut() {
@@ -233,7 +238,7 @@ impl<'s> Builder<'s> {
         self.node(start, end, sides.map(|(left, right)| ExprKind::Product(vec![left, right])))
     }
 
-    /// A node that has got one more part; above the limit, an error in its stead.
+    /// Rebuilds a node that gained an operand, or an error node if it now exceeds [`MAX_HEIGHT`].
     fn grown(&mut self, start: u32, end: u32, kind: Box<ExprKind>, height: u32) -> Tree {
         if height > MAX_HEIGHT {
             return self.node(start, end, Tall { value: ExprKind::Error, height });
@@ -252,7 +257,7 @@ impl<'s> Builder<'s> {
 
     fn conflict(
         &self,
-        top: &Waiting<'s>,
+        top: &PendingOperator<'s>,
         symbol: Symbol<'s>,
         left: Option<Span>,
         middle: Span,
@@ -279,8 +284,8 @@ impl<'s> Builder<'s> {
     }
 }
 
-/// Which of two operators takes the operand between them.
-fn order(left: &Waiting<'_>, right: Symbol<'_>, precedence: Precedence) -> Order {
+/// Decides which of two operators the operand between them binds to.
+fn order(left: &PendingOperator<'_>, right: Symbol<'_>, precedence: Precedence) -> Order {
     if left.precedence.low > precedence.high {
         return Order::Left;
     }

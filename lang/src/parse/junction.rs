@@ -1,38 +1,40 @@
-//! Aligned lists: turns columns into brackets, so that the grammar behind needs to know nothing of layout.
+//! The layout pass (an off-side rule): turns the alignment of bulleted `/\` and `\/` lists into explicit
+//! tokens, so that the grammar is independent of columns.
 //!
 //! A `/\` or `\/` where an operand is expected opens a list in its column. The same symbol in that column
-//! begins the next item; any other token in that column or to its left ends the list; so does whatever ends
-//! the construct that the list stands in (`THEN`, `,`, a closing bracket, the next definition, ...).
-//! `CASE` gets its end in the same way, which tells the `[]` of its arms from the `[]` of "always".
+//! begins the next item. Any other token in that column or to its left ends the list, as does any token that
+//! ends the enclosing construct (`THEN`, `,`, a closing bracket, the next definition, ...). `CASE` receives
+//! an end token in the same way, which distinguishes the `[]` between its arms from the temporal operator
+//! `[]`.
 //!
-//! An operator's symbol that stands for the operator itself (`Fold(+, s)`, `+ <- F`, `V!+`, `DEF +`) becomes a
-//! [`Kind::Symbol`] here, where its neighbours are known.
+//! An operator symbol used as a name (`Fold(+, s)`, `+ <- F`, `V!+`, `DEF +`) becomes a [`Kind::Symbol`]
+//! here, where the adjacent tokens are known.
 //!
-//! A bracket that is never closed becomes, with all that it holds, one [`Kind::Broken`] operand, so that what
-//! stands around it can still be read.
+//! An unclosed bracket and its contents become a single [`Kind::Broken`] operand, so that the surrounding
+//! text can still be parsed.
 //!
-//! Invariant: what comes out has each bracket, [`Kind::AndList`], [`Kind::OrList`] and [`Kind::Case`] closed, in
-//! order; `-` and `[]` are infix, prefix or separator by then. Each token is looked at once, and each construct
-//! is opened and closed once, so that the time is linear.
+//! Invariant: in the output, every bracket, [`Kind::AndList`], [`Kind::OrList`] and [`Kind::Case`] is closed
+//! and properly nested, and each `-` and `[]` is classified as infix, prefix or separator. The pass takes
+//! linear time: each token is examined once, and each construct is opened and closed once.
 #![expect(clippy::wildcard_enum_match_arm, reason = "a pass names the tokens that concern it")]
 
 use super::errors::ParseError;
 use super::token::{Kind, Token};
 use crate::source::{FileId, Span};
 
-/// A construct that has begun and not ended.
+/// An entry of the stack of open constructs.
 #[derive(Clone, Copy)]
 enum Context {
     /// A list of `/\` (or `\/`).
     List,
-    /// The bracket at `opening` in the unit and `at` in what comes out; `arguments` if it holds those of an
-    /// operator. `outside` is what waits outside of it.
-    Bracket { opening: usize, at: usize, arguments: bool, outside: Waiting },
-    /// Something that waits for a word or a sign.
+    /// A bracket, at index `opening` in the unit and index `at` in the output. `arguments` is true if it
+    /// encloses the arguments of an operator. `outside` saves the counts of the enclosing bracket.
+    Bracket { opening: usize, at: usize, arguments: bool, outside: WaitCounts },
+    /// A construct that expects a particular keyword or symbol.
     Waits(Wait),
 }
 
-/// What waits for a word or a sign.
+/// The state of a construct that expects a particular keyword or symbol.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Wait {
     /// `IF`, waiting for `THEN`.
@@ -41,11 +43,11 @@ enum Wait {
     Then,
     /// `CASE` or the `[]` of an arm, waiting for its `->`.
     Case,
-    /// That `->`, waiting for a further arm.
+    /// After the `->` of an arm, waiting for another arm.
     Value,
     /// `OTHER`, waiting for its `->`.
     LastArm,
-    /// That `->`: the next `[]` is that of a `CASE` outside.
+    /// After the `->` of `OTHER`: the next `[]` belongs to an enclosing `CASE`.
     LastValue,
     /// `LET`, waiting for `IN`.
     Let,
@@ -53,11 +55,11 @@ enum Wait {
     Binder,
 }
 
-/// How many constructs of each kind wait within one bracket.
+/// The number of open constructs in each [`Wait`] state.
 #[derive(Clone, Copy, Default)]
-struct Waiting([u32; 8]);
+struct WaitCounts([u32; 8]);
 
-/// A list that has begun: its sign, its column, and its position among the contexts.
+/// An open list: its operator, its column, and its index in the context stack.
 #[derive(Clone, Copy)]
 struct List {
     conjunction: bool,
@@ -67,22 +69,22 @@ struct List {
 
 /// The tokens of one unit, laid out.
 pub(super) struct Layout<'s> {
-    /// For the grammar.
+    /// The input for the grammar.
     pub(super) tokens: Vec<Token<'s>>,
-    /// Brackets and columns that contradict each other.
+    /// Unbalanced brackets, and brackets that conflict with the alignment of a list.
     pub(super) errors: Vec<ParseError>,
 }
 
-/// Lays out one unit.
+/// Runs the layout pass on one unit (a declaration or a proof step).
 pub(super) fn lay_out<'s>(file: FileId, unit: &[Token<'s>]) -> Layout<'s> {
-    let mut pass = Pass {
+    let mut pass = LayoutPass {
         file,
         unit,
         contexts: Vec::new(),
         lists: Vec::new(),
         brackets: Vec::new(),
-        waiting: Waiting::default(),
-        everywhere: Waiting::default(),
+        waiting: WaitCounts::default(),
+        everywhere: WaitCounts::default(),
         is_citing: false,
         strays: Vec::new(),
         out: Vec::with_capacity(unit.len() + unit.len() / 4 + 8),
@@ -93,32 +95,32 @@ pub(super) fn lay_out<'s>(file: FileId, unit: &[Token<'s>]) -> Layout<'s> {
     }
     while !pass.contexts.is_empty() {
         pass.close_inner();
-        pass.give_up(None);
+        pass.abandon_bracket(None);
     }
     Layout { tokens: pass.out, errors: pass.errors }
 }
 
-struct Pass<'u, 's> {
+struct LayoutPass<'u, 's> {
     file: FileId,
     unit: &'u [Token<'s>],
     contexts: Vec<Context>,
-    /// The lists among the contexts; their columns grow inwards.
+    /// The open lists; their columns increase from outermost to innermost.
     lists: Vec<List>,
-    /// The positions of the brackets among the contexts.
+    /// The indices of the open brackets in `contexts`.
     brackets: Vec<usize>,
-    /// What waits within the innermost bracket.
-    waiting: Waiting,
-    /// What waits in any bracket.
-    everywhere: Waiting,
-    /// Whether what comes is in the list behind a `DEF`.
+    /// The counts of open constructs within the innermost bracket.
+    waiting: WaitCounts,
+    /// The counts of open constructs over all brackets.
+    everywhere: WaitCounts,
+    /// Whether the next token is in the list after a `DEF`.
     is_citing: bool,
-    /// Where closing brackets that close nothing were left out.
+    /// The output positions at which unmatched closing brackets were dropped.
     strays: Vec<usize>,
     out: Vec<Token<'s>>,
     errors: Vec<ParseError>,
 }
 
-impl<'s> Pass<'_, 's> {
+impl<'s> LayoutPass<'_, 's> {
     fn token(&mut self, at: usize) {
         let token = self.unit[at];
         if self.next_item(token) {
@@ -128,7 +130,7 @@ impl<'s> Pass<'_, 's> {
         let operand_ended = last.is_some_and(Kind::ends_operand);
         if token.begins_definition {
             if last == Some(Kind::Step) {
-                // The word is optional.
+                // The keyword `DEFINE` is optional, so insert it.
                 let word = virtual_token(Kind::DefineWord, token.start, Token { end: token.start, ..token });
                 self.open(word, Wait::Let);
             }
@@ -140,7 +142,7 @@ impl<'s> Pass<'_, 's> {
             return;
         }
         if self.is_bang_before_bangs(at) {
-            // `V!!!(a, b)`: the lexer has taken the first two for the operator.
+            // `V!!!(a, b)`: the lexer split this as `!!` `!`, but it means `!` `!!`.
             self.push(Token { text: "!", end: token.start + 1, ..token }, Kind::Bang);
             return;
         }
@@ -164,7 +166,7 @@ impl<'s> Pass<'_, 's> {
             }
             Kind::Minus if operand_ended || last == Some(Kind::Underscore) => self.push(token, Kind::Infix),
             Kind::Infix if operand_ended && self.is_bracketed_symbol(at) => {
-                // `Op(+)`, where no operand follows that `(+)` could have for its right one.
+                // `Op(+)`: no right operand follows, so `(+)` is not the infix operator.
                 let (start, end) = (token.start, token.end);
                 let inside = &token.text[1..token.text.len() - 1];
                 self.push(Token { text: "(", end: start + 1, ..token }, Kind::LeftParen);
@@ -172,24 +174,24 @@ impl<'s> Pass<'_, 's> {
                 self.push(Token { text: ")", start: end - 1, ..token }, Kind::RightParen);
             }
             Kind::Minus => self.push(Token { text: "-.", ..token }, Kind::Prefix),
-            // `[]ASSUME`, `[]PROVE`: one word.
-            Kind::Box if self.boxes(at) => {}
-            Kind::Assume if at.checked_sub(1).is_some_and(|before| self.boxes(before)) => {
+            // `[]ASSUME` and `[]PROVE` are single keywords.
+            Kind::Box if self.is_box_keyword(at) => {}
+            Kind::Assume if at.checked_sub(1).is_some_and(|before| self.is_box_keyword(before)) => {
                 self.push(Token { start: token.start - 2, ..token }, Kind::BoxAssume);
             }
-            Kind::Prove if at.checked_sub(1).is_some_and(|before| self.boxes(before)) => {
+            Kind::Prove if at.checked_sub(1).is_some_and(|before| self.is_box_keyword(before)) => {
                 self.close_inner();
                 self.push(Token { start: token.start - 2, ..token }, Kind::BoxProve);
             }
             Kind::Box if operand_ended => {
                 if self.close_until(&[Wait::Case, Wait::Value]) {
-                    self.turn(Wait::Case);
+                    self.advance_state(Wait::Case);
                 }
                 self.push(token, Kind::CaseArm);
             }
             Kind::Other => {
                 if matches!(self.contexts.last(), Some(Context::Waits(Wait::Case))) {
-                    self.turn(Wait::LastArm);
+                    self.advance_state(Wait::LastArm);
                 }
                 self.push(token, token.kind);
             }
@@ -197,7 +199,7 @@ impl<'s> Pass<'_, 's> {
             Kind::If => self.open(token, Wait::If),
             Kind::Case if last == Some(Kind::Step) => self.push(token, Kind::CaseStep),
             Kind::Case => self.open(token, Wait::Case),
-            // What follows `DEFINE` is as under a `LET` that the step ends.
+            // `DEFINE` behaves like a `LET` that ends with the step.
             Kind::Let | Kind::DefineWord => self.open(token, Wait::Let),
             Kind::Quantifier | Kind::TemporalQuantifier | Kind::Choose | Kind::Lambda | Kind::Pick => {
                 self.open(token, Wait::Binder);
@@ -217,7 +219,7 @@ impl<'s> Pass<'_, 's> {
                 self.push(token, token.kind);
             }
             Kind::Colon => {
-                // The binder's own colon ends the binder; a bracket's colon leaves the bracket open.
+                // A binder's colon ends the binder; a bracket's colon leaves the bracket open.
                 if self.close_until(&[Wait::Binder]) {
                     self.pop();
                 } else {
@@ -226,17 +228,18 @@ impl<'s> Pass<'_, 's> {
                 self.push(token, token.kind);
             }
             Kind::Comma => {
-                // One of a binder, or of `RECURSIVE f, g` and `WITH x <- a, y <- b` under a `LET`.
+                // The comma may belong to a binder, or to `RECURSIVE f, g` or `WITH x <- a, y <- b` in a
+                // `LET`.
                 if !self.close_until(&[Wait::Binder, Wait::Let]) {
                     self.close_inner();
                 }
                 self.push(token, token.kind);
             }
             Kind::Arrow => {
-                // That of an arm, or that of `[S -> T]`.
+                // The arrow of a `CASE` arm, or of `[S -> T]`.
                 if self.close_until(&[Wait::Case, Wait::LastArm]) {
                     let last = matches!(self.contexts.last(), Some(Context::Waits(Wait::LastArm)));
-                    self.turn(if last { Wait::LastValue } else { Wait::Value });
+                    self.advance_state(if last { Wait::LastValue } else { Wait::Value });
                 } else {
                     self.close_inner();
                 }
@@ -257,10 +260,10 @@ impl<'s> Pass<'_, 's> {
                 self.push(token, token.kind);
             }
             Kind::Prove | Kind::Proof | Kind::By | Kind::Only | Kind::Def | Kind::Obvious | Kind::Omitted => {
-                // No bracket holds any of these.
+                // None of these can occur inside brackets.
                 while !self.contexts.is_empty() {
                     self.close_inner();
-                    self.give_up(Some(token));
+                    self.abandon_bracket(Some(token));
                 }
                 self.push(token, token.kind);
             }
@@ -296,7 +299,8 @@ impl<'s> Pass<'_, 's> {
         }
     }
 
-    /// Ends the lists that a token's column ends; whether the token was the bullet of a next item.
+    /// Closes the lists that end because of the token's column. Returns whether the token was consumed as the
+    /// bullet of the next item.
     fn next_item(&mut self, token: Token<'s>) -> bool {
         if self.lists.last().is_none_or(|list| list.column < token.column) {
             return false;
@@ -316,7 +320,7 @@ impl<'s> Pass<'_, 's> {
         let keep = first + usize::from(bullet);
         while self.contexts.len() > keep {
             if let Some(Context::Bracket { .. }) = self.contexts.last() {
-                self.give_up(Some(token));
+                self.abandon_bracket(Some(token));
             } else {
                 self.pop();
             }
@@ -327,7 +331,7 @@ impl<'s> Pass<'_, 's> {
         bullet
     }
 
-    /// Whether the symbol at `at`, which comes behind a token of kind `last`, stands for its operator.
+    /// Whether the symbol at `at`, which follows a token of kind `last`, is used as the name of its operator.
     fn is_operator(&self, at: usize, last: Option<Kind>) -> bool {
         let next = self.unit.get(at + 1);
         let next_kind = next.map(|next| next.kind);
@@ -357,7 +361,7 @@ impl<'s> Pass<'_, 's> {
         }
     }
 
-    /// Whether `!!` stands at `at`, with a third `!` right behind it.
+    /// Whether the token at `at` is `!!` and is immediately followed by a third `!`.
     fn is_bang_before_bangs(&self, at: usize) -> bool {
         let token = self.unit[at];
         let next = self.unit.get(at + 1);
@@ -365,7 +369,7 @@ impl<'s> Pass<'_, 's> {
     }
 
     /// Whether the token at `at` is the `[]` of `[]ASSUME` or `[]PROVE`.
-    fn boxes(&self, at: usize) -> bool {
+    fn is_box_keyword(&self, at: usize) -> bool {
         let token = self.unit[at];
         let next = self.unit.get(at + 1);
         token.text == "[]"
@@ -412,15 +416,15 @@ impl<'s> Pass<'_, 's> {
         self.everywhere.0[wait as usize] -= 1;
     }
 
-    /// The innermost construct goes on, and waits for something else.
-    fn turn(&mut self, wait: Wait) {
+    /// Moves the innermost construct to the state `wait`.
+    fn advance_state(&mut self, wait: Wait) {
         if let Some(Context::Waits(before)) = self.contexts.pop() {
             self.unwait(before);
         }
         self.wait(wait);
     }
 
-    /// The innermost bracket: its position among the contexts and in the unit.
+    /// The innermost bracket: its index in `contexts` and its index in the unit.
     fn bracket(&self) -> Option<(usize, usize)> {
         let position = *self.brackets.last()?;
         match self.contexts[position] {
@@ -429,8 +433,7 @@ impl<'s> Pass<'_, 's> {
         }
     }
 
-    /// Ends the innermost construct; the token that ends it, if it has one, is not put here but for lists and
-    /// `CASE`s.
+    /// Closes the innermost construct. Emits an end token only for a list or a `CASE`.
     fn pop(&mut self) {
         let end = match self.contexts.pop() {
             Some(Context::List) => {
@@ -464,7 +467,8 @@ impl<'s> Pass<'_, 's> {
         }
     }
 
-    /// Ends what stands inside the innermost construct of some kinds, if there is one in the innermost bracket.
+    /// Closes constructs until the innermost one is in a `wanted` state. Returns false and does nothing if
+    /// there is no such construct within the innermost bracket.
     fn close_until(&mut self, wanted: &[Wait]) -> bool {
         if wanted.iter().all(|wait| self.waiting.0[*wait as usize] == 0) {
             return false;
@@ -475,7 +479,7 @@ impl<'s> Pass<'_, 's> {
         true
     }
 
-    /// The same, and that construct with it.
+    /// Like `close_until`, but also closes the wanted construct itself.
     fn end_wait(&mut self, token: Token<'s>, wanted: Wait) -> bool {
         self.leave_unclosed(token, wanted);
         let found = self.close_until(&[wanted]);
@@ -485,19 +489,19 @@ impl<'s> Pass<'_, 's> {
         found
     }
 
-    /// Gives up brackets that nothing closes, where what a token belongs to waits outside of them.
+    /// Abandons unmatched brackets if the construct that `token` continues is open outside them.
     fn leave_unclosed(&mut self, token: Token<'s>, wanted: Wait) {
         while self.waiting.0[wanted as usize] == 0
             && self.everywhere.0[wanted as usize] > 0
             && self.bracket().is_some_and(|(_, opening)| !self.unit[opening].paired)
         {
             self.close_inner();
-            self.give_up(Some(token));
+            self.abandon_bracket(Some(token));
         }
     }
 
     fn close_bracket(&mut self, token: Token<'s>) {
-        // A bracket that has its partner elsewhere is not closed by a stray one.
+        // A stray closing bracket does not close a bracket whose match is elsewhere.
         while let Some((_, opening)) = self.bracket() {
             let opening = self.unit[opening];
             if pairs(opening.kind, token.kind) {
@@ -506,7 +510,7 @@ impl<'s> Pass<'_, 's> {
                 self.pop();
                 self.push(token, token.kind);
                 if !opening.paired && matches!(opening.kind, Kind::LeftSquare | Kind::LeftBrace) {
-                    // Nobody knows what it means, because of what was left open within.
+                    // The bracket could not be classified, because something inside it is unclosed.
                     self.collapse(at, false);
                 }
                 return;
@@ -515,14 +519,14 @@ impl<'s> Pass<'_, 's> {
                 break;
             }
             self.close_inner();
-            self.give_up(Some(token));
+            self.abandon_bracket(Some(token));
             let outer = self.bracket().map(|(_, outer)| self.unit[outer]);
             if !outer.is_some_and(|outer| pairs(outer.kind, token.kind) || !outer.paired) {
-                // It closed the bracket that was given up, although it is of another kind.
+                // Treat the token as closing the abandoned bracket, although their kinds differ.
                 return;
             }
         }
-        // The partner of a paired one stands in another declaration, where it is told.
+        // If it is paired, its match is in another declaration, where the error is reported.
         if !token.paired {
             self.strays.push(self.out.len());
             let at = self.span(token);
@@ -530,7 +534,7 @@ impl<'s> Pass<'_, 's> {
         }
     }
 
-    /// Where the innermost bracket stands in what comes out.
+    /// The index of the innermost bracket in the output.
     fn innermost_start(&self) -> usize {
         match self.brackets.last().map(|bracket| self.contexts[*bracket]) {
             Some(Context::Bracket { at, .. }) => at,
@@ -538,14 +542,15 @@ impl<'s> Pass<'_, 's> {
         }
     }
 
-    /// Reports the innermost bracket, which stands last among the contexts, as never closed.
-    fn give_up(&mut self, before: Option<Token<'s>>) {
+    /// Reports the innermost bracket, which must be on top of the context stack, as unclosed, and collapses
+    /// it.
+    fn abandon_bracket(&mut self, before: Option<Token<'s>>) {
         let Some(Context::Bracket { opening, at, arguments, .. }) = self.contexts.last().copied() else {
             return;
         };
         self.pop();
-        // A string without end may have swallowed the closing bracket, and a stray one may have been meant; of
-        // brackets in brackets, one is told.
+        // Avoid follow-up errors: an unterminated string may have swallowed the closing bracket, or a stray
+        // one may have been intended to close it. Of nested unclosed brackets, only one is reported.
         let known = |token: &Token<'_>| {
             token.kind == Kind::Broken && (token.text.is_empty() || token.text.starts_with('"'))
         };
@@ -561,7 +566,7 @@ impl<'s> Pass<'_, 's> {
         self.collapse(at, arguments);
     }
 
-    /// Makes what came out since `at`, where a bracket stands, one broken operand.
+    /// Replaces the output from the bracket at `at` onwards by one broken operand.
     fn collapse(&mut self, at: usize, arguments: bool) {
         let opening = self.out[at];
         let end = self.out.last().map_or(opening.end, |last| last.end);
@@ -579,12 +584,12 @@ impl<'s> Pass<'_, 's> {
     }
 }
 
-/// A token that nobody wrote, from `start` to the end of another one.
+/// A synthetic token with empty text, spanning from `start` to the end of `place`.
 pub(super) fn virtual_token(kind: Kind, start: u32, place: Token<'_>) -> Token<'_> {
     Token { kind, text: "", start, begins_definition: false, paired: false, ..place }
 }
 
-/// Whether two brackets belong together, whatever the opening one means.
+/// Whether `closing` matches `opening`, however `opening` was classified.
 fn pairs(opening: Kind, closing: Kind) -> bool {
     match closing {
         Kind::RightParen => opening == Kind::LeftParen,

@@ -1,7 +1,7 @@
-//! Text to tokens: everything from the module's first line to its `====`.
+//! The lexer: tokenizes a module from its first line to its `====`.
 //!
-//! Invariant: spans are byte offsets into the whole file and lie on character boundaries; each mistake is
-//! reported once, and stands in the stream as a [`Kind::Broken`] operand (or as the token that was meant).
+//! Invariant: spans are byte offsets into the whole file and lie on character boundaries. Each lexical error
+//! is reported once, and appears in the stream as a [`Kind::Broken`] operand (or as the intended token).
 #![expect(clippy::wildcard_enum_match_arm, reason = "a pass names the tokens that concern it")]
 
 use std::ops::Range;
@@ -14,15 +14,15 @@ use super::token::{Kind, TAB, Token};
 use crate::copied::meant;
 use crate::source::{FileId, LINE_ENDS, Span};
 
-/// What was found in a file.
+/// The output of the lexer.
 pub(super) struct Lexed<'s> {
     /// Tokens from `---- MODULE` to the matching `====`, both included where present.
     pub(super) tokens: Vec<Token<'s>>,
-    /// Mistakes within tokens.
+    /// Lexical errors.
     pub(super) errors: Vec<ParseError>,
 }
 
-/// Where the module begins: at the first `----` that `MODULE` follows; what precedes it is a comment.
+/// The offset of the first `----` that is followed by `MODULE`; any text before it is a comment.
 pub(super) fn module_start(text: &str) -> Option<usize> {
     let mut from = 0;
     while let Some(found) = text[from..].find("----") {
@@ -39,8 +39,8 @@ pub(super) fn module_start(text: &str) -> Option<usize> {
     None
 }
 
-/// Where the next module of a file begins: what follows the one that ends before `from` is a comment but for lines
-/// `---- MODULE Name ----`.
+/// The offset of the next module header at or after `from`. Text between modules is a comment, so only a full
+/// line `---- MODULE Name ----` counts.
 pub(super) fn next_module(text: &str, mut from: usize) -> Option<usize> {
     while let Some(start) = module_start(&text[from..]).map(|start| from + start) {
         let is_first = text[..start].rsplit(LINE_ENDS).next().is_some_and(|before| before.trim().is_empty());
@@ -60,10 +60,10 @@ pub(super) fn lex(file: FileId, text: &str, start: usize) -> Lexed<'_> {
     lexer.bump(start);
     let line_start = text[..start].rfind(LINE_ENDS).map_or(0, |newline| newline + 1);
     let mut reader =
-        Reader { file, text, place: Place { line: 0, line_start, counted: line_start, column: 0 } };
+        Reader { file, text, cursor: Cursor { line: 0, line_start, counted: line_start, column: 0 } };
     let mut tokens: Vec<Token<'_>> = Vec::new();
     let mut errors = Vec::new();
-    let mut words = Words::default();
+    let mut words = WordScanner::default();
     let mut depth = 0_usize;
     while let Some(found) = lexer.next() {
         let range = lexer.span();
@@ -77,7 +77,7 @@ pub(super) fn lex(file: FileId, text: &str, start: usize) -> Lexed<'_> {
                 }
                 continue;
             }
-            // One report for a run of foreign characters.
+            // Report a run of unknown characters once.
             let again = tokens
                 .last()
                 .is_some_and(|last| last.kind == Kind::Broken && last.end as usize == range.start);
@@ -88,7 +88,7 @@ pub(super) fn lex(file: FileId, text: &str, start: usize) -> Lexed<'_> {
                 let kind = meant(character);
                 let is_same = |error: &&mut ParseError| matches!(error, ParseError::UnknownCharacter { character, .. } if meant(*character) == kind);
                 let same = kind.and_then(|_| errors.iter_mut().find(is_same));
-                // One report for all of a kind.
+                // Report characters with the same suggested replacement once.
                 if let Some(ParseError::UnknownCharacter { n_more, .. }) = same {
                     *n_more += 1;
                 } else {
@@ -172,7 +172,7 @@ pub(super) fn lex(file: FileId, text: &str, start: usize) -> Lexed<'_> {
                 if let Some((kind, end)) = command(text, range.clone(), follows_operand) {
                     tokens.push(reader.token(kind, range.start, end));
                     if end < range.end {
-                        // What was written without a space is read from there.
+                        // The operand follows without a space: restart the lexer after the operator.
                         lexer = Kind::lexer(text);
                         lexer.bump(end);
                     }
@@ -202,7 +202,8 @@ pub(super) fn lex(file: FileId, text: &str, start: usize) -> Lexed<'_> {
     Lexed { tokens, errors }
 }
 
-/// Makes one operand of `&lt;`, as web pages write a `<`, whose `;` is in `range`; where it begins, and what is meant.
+/// Merges an HTML entity such as `&lt;`, whose `;` is at `range`, into one broken operand. Returns its start
+/// offset and the character that it encodes.
 fn entity(text: &str, tokens: &mut Vec<Token<'_>>, range: Range<usize>) -> Option<(usize, &'static str)> {
     let [.., and, word] = tokens.as_slice() else { return None };
     let is_one = &text[range.clone()] == ";" && and.end == word.start && word.end as usize == range.start;
@@ -221,7 +222,7 @@ fn entity(text: &str, tokens: &mut Vec<Token<'_>>, range: Range<usize>) -> Optio
     })
 }
 
-/// Leaves out a last line `===`, which is too short to end a module and says nothing else.
+/// Drops a last line `===`, which is too short to end a module and has no other meaning.
 fn drop_short_end(tokens: &mut Vec<Token<'_>>) {
     let is_equals = |token: &Token<'_>| token.text.chars().all(|letter| letter == '=');
     let Some(last) = tokens.iter().rposition(|token| !is_equals(token)) else { return };
@@ -230,13 +231,13 @@ fn drop_short_end(tokens: &mut Vec<Token<'_>>) {
     }
 }
 
-/// A byte offset as spans hold it; `parse` refuses longer files.
+/// Converts a byte offset to the `u32` used in spans; `parse` rejects files that are too long for it.
 pub(super) fn offset(byte: usize) -> u32 {
     u32::try_from(byte).unwrap_or(u32::MAX)
 }
 
-/// Where counting has come to, so that columns cost no second look at a line.
-struct Place {
+/// The line and column reached so far, so that computing columns never rescans a line.
+struct Cursor {
     line: u32,
     line_start: usize,
     counted: usize,
@@ -246,7 +247,7 @@ struct Place {
 struct Reader<'s> {
     file: FileId,
     text: &'s str,
-    place: Place,
+    cursor: Cursor,
 }
 
 impl<'s> Reader<'s> {
@@ -255,43 +256,43 @@ impl<'s> Reader<'s> {
     }
 
     fn token(&mut self, kind: Kind, start: usize, end: usize) -> Token<'s> {
-        let place = &mut self.place;
-        for (at, byte) in self.text.as_bytes()[place.counted..start].iter().enumerate() {
-            // Lines are only compared, so that `\r\n` may count as two.
+        let cursor = &mut self.cursor;
+        for (at, byte) in self.text.as_bytes()[cursor.counted..start].iter().enumerate() {
+            // Line numbers are only compared, so it does not matter that `\r\n` counts twice.
             if matches!(*byte, b'\n' | b'\r') {
-                place.line += 1;
-                place.line_start = place.counted + at + 1;
-                place.column = 0;
+                cursor.line += 1;
+                cursor.line_start = cursor.counted + at + 1;
+                cursor.column = 0;
             } else if *byte == b'\t' {
-                place.column = (place.column / TAB + 1) * TAB;
+                cursor.column = (cursor.column / TAB + 1) * TAB;
             } else if *byte & 0b1100_0000 != 0b1000_0000 {
-                place.column += 1;
+                cursor.column += 1;
             }
         }
-        place.counted = start;
+        cursor.counted = start;
         Token {
             kind,
             text: &self.text[start..end],
             start: offset(start),
             end: offset(end),
-            line: place.line,
-            column: place.column,
+            line: cursor.line,
+            column: cursor.column,
             begins_definition: false,
             paired: false,
         }
     }
 }
 
-/// Where runs of letters, digits and `_` end.
+/// Scans runs of letters, digits and `_`.
 #[derive(Default)]
-struct Words {
-    /// The end of the last run that was found to hold no letter.
+struct WordScanner {
+    /// The end of the last run known to contain no letter.
     letterless: usize,
 }
 
-impl Words {
-    /// What the word, number or `_` at `start` is, and how long: a run with a letter is a word, one without it
-    /// falls into numbers and `_`.
+impl WordScanner {
+    /// The kind and length of the word, number or `_` at `start`. A run that contains a letter is one word;
+    /// any other run is split into numbers and `_`.
     fn at(&mut self, text: &str, start: usize) -> (Kind, usize) {
         let bytes = text.as_bytes();
         let run = |from: usize, is_in: fn(&u8) -> bool| {
@@ -314,7 +315,7 @@ impl Words {
     }
 }
 
-/// How many bytes of `rest` end the comment that was opened before it.
+/// The length of the remainder of a block comment, given the text after its `(*`; `None` if unterminated.
 pub(crate) fn comment_length(rest: &str) -> Option<usize> {
     let bytes = rest.as_bytes();
     let mut depth = 1_usize;
@@ -338,7 +339,8 @@ pub(crate) fn comment_length(rest: &str) -> Option<usize> {
     None
 }
 
-/// How many bytes of `rest` end the string that was opened before it; if its line ends first, how many there are.
+/// The length of the remainder of a string, given the text after its opening quote. If the line ends first,
+/// the error holds the length up to the end of the line.
 fn string_length(rest: &str) -> Result<usize, usize> {
     let mut escaped = false;
     for (at, byte) in rest.bytes().enumerate() {
@@ -351,7 +353,7 @@ fn string_length(rest: &str) -> Result<usize, usize> {
     Err(rest.trim_end().len())
 }
 
-/// How long the name of a proof step is with which `text` begins, if it does: `<1>`, `<2>3.`, `<*>a`.
+/// The length of the proof step name at the start of `text`, if there is one: `<1>`, `<2>3.`, `<*>a`.
 fn step_length(text: &str) -> Option<usize> {
     let inside = text.strip_prefix('<')?;
     let after = match inside.strip_prefix(['*', '+']) {
@@ -367,15 +369,15 @@ fn step_length(text: &str) -> Option<usize> {
     Some(text.len() - behind.trim_start_matches('.').len())
 }
 
-/// What the backslash and the letters in `range` begin with, and where that ends: `x\inS` is `x \in S`, and
-/// `S\T` is `S \ T`. Nothing where the letters are an operator that is misspelt.
+/// The kind and end offset of the operator at the start of `range`, which holds a backslash and letters:
+/// `x\inS` is `x \in S`, and `S\T` is `S \ T`. `None` if it is a misspelled operator.
 fn command(text: &str, range: Range<usize>, follows_operand: bool) -> Option<(Kind, usize)> {
     let command = &text[range.clone()];
     if let Some(kind) = command_kind(command) {
         return Some((kind, range.end));
     }
-    // What follows is an operand: then what stands before it is meant as an operator, and not as one with its
-    // operand.
+    // If an operand follows, the whole command was intended as an operator, not as a shorter operator joined
+    // to its operand.
     let rest = text[range.end..].trim_start_matches([' ', '\t']);
     let word = rest.split(|letter: char| !letter.is_ascii_alphanumeric() && letter != '_').next();
     let is_separate = rest.len() < text.len() - range.end;
@@ -405,7 +407,7 @@ fn command_kind(command: &str) -> Option<Kind> {
     }
 }
 
-/// The known command that is closest to a wrong one, if any is close.
+/// The known command closest to a misspelled one, if any is close.
 fn similar(command: &str) -> Option<&'static str> {
     let best = operators::COMMANDS
         .iter()
@@ -414,7 +416,7 @@ fn similar(command: &str) -> Option<&'static str> {
     (best.0 <= 2 && best.1.len() > 3).then_some(best.1)
 }
 
-/// How many letters must be changed to get from one word to the other.
+/// The Levenshtein distance between two words; only the first 32 characters of `from` count.
 fn distance(from: &str, to: &str) -> usize {
     let to: Vec<char> = to.chars().collect();
     let mut row: Vec<usize> = (0..=to.len()).collect();
@@ -445,7 +447,7 @@ fn bad_escapes(reader: &Reader<'_>, start: usize, quoted: &str) -> Vec<ParseErro
     errors
 }
 
-/// The character that `\letter` stands for in a string.
+/// The character denoted by the escape sequence `\letter`.
 pub(super) fn unescape(letter: char) -> Option<char> {
     match letter {
         '"' => Some('"'),

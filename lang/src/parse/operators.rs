@@ -1,11 +1,10 @@
 //! The operator symbols of TLA+ with their precedence ranges and associativity.
 //!
-//! The table is that of *Specifying Systems* (table 6), but for `SUBSET`, `UNION` and `DOMAIN`: the book gives
-//! them 8-8 and 9-9, where `SUBSET S \ T` would have no reading; the standard parser gives them 10-13, and so
-//! do we.
+//! The table is that of *Specifying Systems* (table 6), except for `SUBSET`, `UNION` and `DOMAIN`. The book
+//! gives them 8-8 and 9-9, which would make `SUBSET S \ T` ambiguous; we use 10-13, as SANY does.
 //!
-//! Invariant: symbols are in the spelling of [`crate::ast::canonical`]. Whether an infix symbol has a meaning
-//! is not decided here: a module may define `\prec` or `++` itself.
+//! Invariant: symbols are spelled as by [`crate::ast::canonical`]. Whether an infix symbol is defined is not
+//! decided here: a module may define `\prec` or `++` itself.
 
 /// How tightly an operator binds: two operators compete for an operand by comparing ranges.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -26,7 +25,7 @@ const fn left(low: u8, high: u8) -> Precedence {
     Precedence { low, high, associative: true }
 }
 
-/// The infix operators that are written as commands, for the lexer and for suggestions.
+/// The infix operators that are spelled with a backslash and letters, for the lexer and for suggestions.
 pub(super) const COMMANDS: &[&str] = &[
     "\\approx",
     "\\asymp",

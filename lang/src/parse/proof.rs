@@ -1,35 +1,35 @@
-//! The steps of a structured proof, one after the other as written, to the tree that their levels make of them.
+//! Assembles the flat sequence of steps of a structured proof into a tree, according to their level numbers.
 //!
-//! Invariant: each step of the text is in the tree once, or has been reported. No proof is nested deeper than
-//! [`MAX_LEVELS`].
+//! Invariant: each step in the source occurs once in the tree, or has been reported. No proof is nested
+//! deeper than [`MAX_LEVELS`].
 
 use super::errors::{Nested, ParseError};
 use crate::ast::{Proof, ProofKind, ProofStep, ProofStepKind};
 use crate::source::Span;
 
-/// How deep proofs may be nested.
+/// Maximum nesting depth of proofs.
 pub(super) const MAX_LEVELS: u32 = 100;
 
-/// The level of a step, as its name says it.
+/// The level given in a step's name.
 #[derive(Clone, Copy)]
 enum Level {
     /// `<2>`
     Number(u64),
-    /// `<*>`: the level at hand.
+    /// `<*>`: the current level.
     Same,
-    /// `<+>`: the next one.
+    /// `<+>`: one level deeper.
     Deeper,
 }
 
-/// The steps of one level that have been read.
-struct Open {
+/// A proof level under construction, with the steps read so far.
+struct OpenLevel {
     level: u64,
     /// The name of its first step.
     first: Span,
     steps: Vec<ProofStep>,
 }
 
-impl Open {
+impl OpenLevel {
     fn new(level: u64, step: ProofStep) -> Self {
         Self { level, first: step.name.span, steps: vec![step] }
     }
@@ -39,10 +39,10 @@ impl Open {
     }
 }
 
-/// Gives a theorem's proof its steps; `head` is what stands before the first of them.
+/// Builds a theorem's proof from its steps; `head` is the proof text before the first step.
 pub(super) fn assemble(head: Proof, steps: Vec<ProofStep>, errors: &mut Vec<ParseError>) -> Proof {
     let Some(first) = steps.first() else {
-        if announces(&head) {
+        if awaits_steps(&head) {
             errors.push(ParseError::UnfinishedProof { at: head.span });
         }
         return head;
@@ -50,15 +50,15 @@ pub(super) fn assemble(head: Proof, steps: Vec<ProofStep>, errors: &mut Vec<Pars
     if !takes_steps(&head) {
         errors.push(ParseError::MisplacedStep { why: HAS_PROOF, at: first.name.span });
     }
-    let mut open: Vec<Open> = Vec::new();
+    let mut open: Vec<OpenLevel> = Vec::new();
     for step in steps {
-        place(&mut open, step, errors);
+        insert_step(&mut open, step, errors);
     }
     while open.len() > 1 {
         close(&mut open, errors);
     }
     match open.pop() {
-        Some(outermost) => finished(outermost, errors),
+        Some(outermost) => finish_level(outermost, errors),
         None => head,
     }
 }
@@ -68,15 +68,15 @@ const NEEDS_NONE: &str = "the step before it needs no proof";
 const AFTER_QED: &str = "the proof of this level has ended with a `QED`";
 const NO_LEVEL: &str = "no step around it has this level";
 
-/// Puts a step where its level says.
-fn place(open: &mut Vec<Open>, step: ProofStep, errors: &mut Vec<ParseError>) {
+/// Inserts a step at the position that its level determines.
+fn insert_step(open: &mut Vec<OpenLevel>, step: ProofStep, errors: &mut Vec<ParseError>) {
     let announced =
-        open.last().and_then(|innermost| innermost.steps.last()).is_none_or(|last| announces(&last.proof));
+        open.last().and_then(|innermost| innermost.steps.last()).is_none_or(|last| awaits_steps(&last.proof));
     let wanted = level(&step.name.text);
     match wanted {
         Level::Same if !announced => {
-            // What ends with a QED is over, and so is all that it ends.
-            while open.len() > 1 && open.last().is_some_and(Open::is_finished) {
+            // Close every level that has ended with a QED.
+            while open.len() > 1 && open.last().is_some_and(OpenLevel::is_finished) {
                 close(open, errors);
             }
         }
@@ -93,7 +93,7 @@ fn place(open: &mut Vec<Open>, step: ProofStep, errors: &mut Vec<ParseError>) {
             Level::Number(number) => number,
             Level::Same | Level::Deeper => 0,
         };
-        open.push(Open::new(level, step));
+        open.push(OpenLevel::new(level, step));
         return;
     };
     let inner = match wanted {
@@ -120,7 +120,7 @@ fn place(open: &mut Vec<Open>, step: ProofStep, errors: &mut Vec<ParseError>) {
         return;
     };
     if depth < MAX_LEVELS as usize {
-        open.push(Open::new(level, step));
+        open.push(OpenLevel::new(level, step));
         return;
     }
     if !errors.iter().any(|error| matches!(error, ParseError::NestingTooDeep { .. })) {
@@ -133,39 +133,39 @@ fn place(open: &mut Vec<Open>, step: ProofStep, errors: &mut Vec<ParseError>) {
     innermost.steps.push(step);
 }
 
-/// Ends the innermost level: it is the proof of the step before it.
-fn close(open: &mut Vec<Open>, errors: &mut Vec<ParseError>) {
+/// Closes the innermost level, which becomes the proof of the step before it.
+fn close(open: &mut Vec<OpenLevel>, errors: &mut Vec<ParseError>) {
     let Some(innermost) = open.pop() else { return };
-    let proof = finished(innermost, errors);
+    let proof = finish_level(innermost, errors);
     if let Some(owner) = open.last_mut().and_then(|outer| outer.steps.last_mut()) {
         owner.span = owner.span.to(proof.span);
         owner.proof = proof;
     }
 }
 
-/// The proof that the steps of one level make.
-fn finished(level: Open, errors: &mut Vec<ParseError>) -> Proof {
+/// Builds the proof from the steps of one level.
+fn finish_level(level: OpenLevel, errors: &mut Vec<ParseError>) -> Proof {
     if !level.is_finished() {
         errors.push(ParseError::UnfinishedProof { at: level.first });
     }
     let span = level.steps.last().map_or(level.first, |last| level.first.to(last.span));
     for step in &level.steps {
-        if announces(&step.proof) {
+        if awaits_steps(&step.proof) {
             errors.push(ParseError::UnfinishedProof { at: step.proof.span });
         }
     }
     Proof { kind: ProofKind::Structured(level.steps), span }
 }
 
-/// Whether a `PROOF` stands there and its steps do not.
-fn announces(proof: &Proof) -> bool {
+/// Whether this is a bare `PROOF` keyword whose steps are still missing.
+fn awaits_steps(proof: &Proof) -> bool {
     matches!(&proof.kind, ProofKind::Structured(steps) if steps.is_empty())
 }
 
 fn takes_steps(proof: &Proof) -> bool {
     match &proof.kind {
         ProofKind::None => true,
-        ProofKind::Structured(_) => announces(proof),
+        ProofKind::Structured(_) => awaits_steps(proof),
         ProofKind::Obvious | ProofKind::Omitted | ProofKind::By(_) => false,
     }
 }
@@ -190,7 +190,7 @@ fn level(name: &str) -> Level {
     match inside {
         "*" => Level::Same,
         "+" => Level::Deeper,
-        // More digits than a number has are a level deeper than any other.
+        // A level number that overflows is deeper than any other.
         digits => Level::Number(digits.parse().unwrap_or(u64::MAX)),
     }
 }

@@ -1,12 +1,13 @@
-//! Several mistakes in one declaration: where the grammar stops, the smallest part of the text around becomes a
-//! [`Kind::Broken`] operand, and the declaration is parsed again.
+//! Error recovery within a declaration: when the grammar fails, the smallest part around the error is
+//! replaced by a [`Kind::Broken`] operand, and the declaration is parsed again.
 //!
-//! Parts are the items of a list, what stands between the commas, colons and arrows of a bracket, the arms of
-//! `IF` and `CASE`, the bodies of definitions and binders, and what stands between the operators that bind least.
+//! The parts are: list items; the segments between the commas, colons and arrows of a bracket; the arms of
+//! `IF` and `CASE`; the bodies of definitions and binders; and the operands of the lowest-precedence
+//! operators.
 //!
-//! Invariant: a mistake is told only if the part around it holds nothing that was told before; if it does, the
-//! mistake may be a consequence, and the part grows instead. Each attempt replaces more than the one before, and
-//! there are at most [`MAX_ATTEMPTS`], each linear.
+//! Invariant: an error is reported only if its part contains no earlier error. Otherwise it may be a
+//! follow-up error, and a larger part is replaced instead. Each attempt replaces more than the previous one,
+//! and there are at most [`MAX_ATTEMPTS`] attempts, each in linear time.
 #![expect(clippy::wildcard_enum_match_arm, reason = "a pass names the tokens that concern it")]
 
 use std::ops::Range;
@@ -15,33 +16,33 @@ use super::junction::virtual_token;
 use super::token::{Kind, Token};
 use crate::ast::canonical;
 
-/// More mistakes in one declaration are not told.
-pub(super) const MAX_TOLD: usize = 20;
+/// Maximum number of errors reported for one declaration.
+pub(super) const MAX_REPORTED: usize = 20;
 
-/// How often one declaration is parsed, which includes attempts that tell nothing.
-pub(super) const MAX_ATTEMPTS: usize = 3 * MAX_TOLD;
+/// Maximum number of times that one declaration is parsed, including attempts that report nothing.
+pub(super) const MAX_ATTEMPTS: usize = 3 * MAX_REPORTED;
 
 /// A part of a declaration that may be replaced.
 #[derive(Clone, Debug)]
 pub(super) struct Part {
     range: Range<usize>,
-    /// Whether it is the head of a definition, whose place a name takes.
+    /// Whether it is the head of a definition, which is replaced by a name.
     is_head: bool,
 }
 
 impl Part {
-    /// Whether nothing that was told is in it.
+    /// Whether the part contains no error that has already been reported.
     pub(super) fn is_fresh(&self, tokens: &[Token<'_>]) -> bool {
         tokens[self.range.clone()].iter().all(|token| token.kind != Kind::Broken)
     }
 
-    /// Puts one token in its place; whether that changes anything.
+    /// Replaces the part by a single token. Returns whether that changed anything.
     pub(super) fn replace(self, tokens: &mut Vec<Token<'_>>) -> bool {
         let kind = if self.is_head { Kind::Name } else { Kind::Broken };
         if matches!(&tokens[self.range.clone()], [only] if only.kind == kind) {
             return false;
         }
-        // An empty part has the place of what precedes it.
+        // An empty part is located at the end of the preceding token.
         let first = tokens.get(self.range.start.min(tokens.len().saturating_sub(1))).copied();
         let Some(first) = first else { return false };
         let last = self.range.end.checked_sub(1).map_or(first, |last| tokens[last]);
@@ -56,11 +57,11 @@ impl Part {
     }
 }
 
-/// The parts around the token at `error`, the smallest first; the token that ends a part belongs to it, since it
-/// is found there where the part goes wrong.
+/// The parts that enclose the token at `error`, smallest first. The token that terminates a part counts as
+/// inside it, because an incomplete part is detected only at that token.
 pub(super) fn parts_around(tokens: &[Token<'_>], error: usize) -> Vec<Part> {
     let root = Frame { kind: Construct::Root, open: 0, piece: 0, segment: 0, head: None };
-    let mut pass = Pass { error, frames: vec![root], parts: Vec::new() };
+    let mut pass = PartFinder { error, frames: vec![root], parts: Vec::new() };
     for (at, token) in tokens.iter().enumerate() {
         pass.token(tokens, at, *token);
     }
@@ -72,7 +73,7 @@ pub(super) fn parts_around(tokens: &[Token<'_>], error: usize) -> Vec<Part> {
     parts
 }
 
-/// What has begun and not ended.
+/// The kind of an open construct.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Construct {
     /// The declaration.
@@ -91,12 +92,12 @@ enum Construct {
     Let,
     /// A binder to its `:`.
     Binder,
-    /// What reaches as far as it can: behind `ELSE`, `IN` and the `:` of a binder.
+    /// An expression that extends as far as possible: after `ELSE`, `IN` or the `:` of a binder.
     Tail,
 }
 
 impl Construct {
-    /// Whether a token of its own closes it.
+    /// Whether the construct has its own closing token.
     fn is_closed(self) -> bool {
         matches!(self, Self::Root | Self::Group(_) | Self::Arguments | Self::List | Self::Case)
     }
@@ -105,24 +106,24 @@ impl Construct {
 #[derive(Clone, Copy)]
 struct Frame {
     kind: Construct,
-    /// Where it begins.
+    /// The index of its first token.
     open: usize,
-    /// Where its present piece begins.
+    /// The start of its current piece (a list item, an argument, an arm).
     piece: usize,
-    /// Where the operand begins that stands behind the last of the loosest operators.
+    /// The start of the operand after the most recent lowest-precedence operator.
     segment: usize,
     /// Where the head of a definition begins, if the piece is one.
     head: Option<usize>,
 }
 
-struct Pass {
+struct PartFinder {
     error: usize,
     frames: Vec<Frame>,
-    /// The parts that hold the error.
+    /// The parts that contain the error.
     parts: Vec<Part>,
 }
 
-impl Pass {
+impl PartFinder {
     fn token(&mut self, tokens: &[Token<'_>], at: usize, token: Token<'_>) {
         if token.begins_definition {
             if !self.unwind(at, |kind| kind == Construct::Let) {
@@ -198,7 +199,7 @@ impl Pass {
             }
             Kind::Define => self.define(at),
             Kind::In => {
-                // The set of a bound, which may go wrong without its names.
+                // The domain of a bound variable is a separate part, without the variable names.
                 let binds = |frame: &&mut Frame| {
                     matches!(
                         frame.kind,
@@ -211,7 +212,7 @@ impl Pass {
                 }
             }
             Kind::Equal => {
-                // The value of an update, which may go wrong without its path.
+                // The value of an update is a separate part, without its path.
                 if let Some(top) = self.frames.last_mut()
                     && top.kind == Construct::Group(Kind::ExceptOpen)
                     && tokens[top.piece].kind == Kind::Bang
@@ -243,7 +244,7 @@ impl Pass {
         self.frames.push(Frame { kind, open: at, piece: at + 1, segment: at + 1, head: None });
     }
 
-    /// Ends what is open-ended, and then what the token at `at` closes.
+    /// Ends the open-ended constructs, then the construct that the token at `at` closes.
     fn close(&mut self, at: usize, wanted: impl Fn(Construct) -> bool) {
         self.unwind(at, Construct::is_closed);
         if let Some(top) = self.frames.last().copied()
@@ -257,8 +258,8 @@ impl Pass {
         }
     }
 
-    /// Ends what is open-ended before `at` down to something wanted. If nothing is, it all ends, so that it is
-    /// not searched again.
+    /// Ends open-ended constructs before `at` until a `wanted` one is innermost, and returns whether one is.
+    /// If there is none, all of them are ended, so that they are not searched again.
     fn unwind(&mut self, at: usize, wanted: impl Fn(Construct) -> bool) -> bool {
         let inner = self.frames.iter().rev();
         let found = inner.take_while(|frame| !frame.kind.is_closed()).any(|frame| wanted(frame.kind));
@@ -277,7 +278,7 @@ impl Pass {
         }
     }
 
-    /// Makes the innermost construct something else from behind `at`.
+    /// Changes the kind of the innermost construct for the tokens after `at`.
     fn turn(&mut self, at: usize, kind: Construct) {
         self.next_piece(at, at + 1);
         if let Some(top) = self.frames.last_mut() {

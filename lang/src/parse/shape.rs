@@ -1,34 +1,34 @@
-//! What one look at the whole token stream tells: which bracket closes which, what each opening bracket
-//! means, which `LET` has its `IN`, and where definitions begin.
+//! A pre-pass over the whole token stream: matches brackets, classifies each opening bracket (record,
+//! function, set filter, ...), pairs each `LET` with its `IN`, and marks where definitions begin.
 //!
-//! With that known, the grammar needs one token of lookahead. All of it is one pass with a stack.
+//! With this information the grammar needs only one token of lookahead. It is a single pass with a stack.
 #![expect(clippy::wildcard_enum_match_arm, reason = "a pass names the tokens that concern it")]
 
 use super::token::{Kind, Token};
 
-/// What opened is not yet closed.
-struct Open {
+/// A bracket that is still open.
+struct OpenBracket {
     at: usize,
-    /// Binders (`\A`, `CHOOSE`, ...) whose `:` has not come.
+    /// The number of binders (`\A`, `CHOOSE`, ...) inside it whose `:` has not been seen yet.
     binders: u32,
-    /// The first token that tells what the bracket means: `:` in braces, `|->`, `EXCEPT` or `->` in squares.
-    telling: Option<Kind>,
+    /// The token that classifies the bracket: `:` in braces; `|->`, `EXCEPT` or `->` in square brackets.
+    classifier: Option<Kind>,
 }
 
-/// For each token, the position of the token that it closes or that closes it; itself if there is none.
+/// For each token, the index of its matching opening or closing token; its own index if there is none.
 pub(super) struct Partners(Vec<usize>);
 
 impl Partners {
-    /// The token that closes the one at `at`, or that it closes.
+    /// The index of the token that matches the one at `at`.
     pub(super) fn of(&self, at: usize) -> Option<usize> {
         (self.0[at] != at).then_some(self.0[at])
     }
 }
 
-/// Rewrites opening brackets to what they mean, marks the heads of definitions, and pairs `LET` with `IN`.
+/// Classifies opening brackets, marks the heads of definitions, and pairs `LET` with `IN`.
 pub(super) fn shape(tokens: &mut [Token<'_>]) -> Partners {
     let mut partners: Vec<usize> = (0..tokens.len()).collect();
-    let mut open: Vec<Open> = Vec::new();
+    let mut open: Vec<OpenBracket> = Vec::new();
     let mut lets: Vec<usize> = Vec::new();
     for at in 0..tokens.len() {
         let previous = at.checked_sub(1).map(|before| tokens[before].kind);
@@ -40,7 +40,7 @@ pub(super) fn shape(tokens: &mut [Token<'_>]) -> Partners {
                 tokens[at].kind = Kind::Selector;
             }
             Kind::LeftParen | Kind::LeftSquare | Kind::LeftBrace | Kind::LeftAngle => {
-                open.push(Open { at, binders: 0, telling: None });
+                open.push(OpenBracket { at, binders: 0, classifier: None });
             }
             Kind::RightParen
             | Kind::RightSquare
@@ -54,7 +54,7 @@ pub(super) fn shape(tokens: &mut [Token<'_>]) -> Partners {
                     partners[at] = last.at;
                     tokens[last.at].paired = true;
                     tokens[at].paired = true;
-                    tokens[last.at].kind = meaning(tokens, &last, at);
+                    tokens[last.at].kind = classify_bracket(tokens, &last, at);
                 }
             }
             Kind::Quantifier | Kind::TemporalQuantifier | Kind::Choose | Kind::Lambda | Kind::Pick => {
@@ -67,7 +67,7 @@ pub(super) fn shape(tokens: &mut [Token<'_>]) -> Partners {
                     if last.binders > 0 {
                         last.binders -= 1;
                     } else if tokens[last.at].kind == Kind::LeftBrace {
-                        last.telling = Some(Kind::Colon);
+                        last.classifier = Some(Kind::Colon);
                     }
                 }
             }
@@ -75,9 +75,9 @@ pub(super) fn shape(tokens: &mut [Token<'_>]) -> Partners {
                 if let Some(last) = open.last_mut()
                     && tokens[last.at].kind == Kind::LeftSquare
                 {
-                    // An arrow may be one of a `CASE`; the others tell for sure.
-                    if last.telling.is_none_or(|told| told == Kind::Arrow) {
-                        last.telling = Some(tokens[at].kind);
+                    // An arrow may belong to a `CASE`, so `|->` and `EXCEPT` take priority.
+                    if last.classifier.is_none_or(|seen| seen == Kind::Arrow) {
+                        last.classifier = Some(tokens[at].kind);
                     }
                 }
             }
@@ -90,8 +90,8 @@ pub(super) fn shape(tokens: &mut [Token<'_>]) -> Partners {
             }
             Kind::Define => {
                 let head = definition_head(tokens, &partners, at);
-                if compares(tokens, head, at) {
-                    // Told as a mistake by whoever sees how long this `=` is.
+                if is_mistyped_equality(tokens, head, at) {
+                    // `module_at` reports the error: it sees that this `=` spans two bytes.
                     tokens[at] = Token { kind: Kind::Equal, text: "=", ..tokens[at] };
                 } else if let Some(head) = head {
                     tokens[head].begins_definition = true;
@@ -100,7 +100,7 @@ pub(super) fn shape(tokens: &mut [Token<'_>]) -> Partners {
                     }
                 }
             }
-            // A declaration ends whatever was left open by mistake.
+            // A new declaration discards any brackets and `LET`s left open by mistake.
             Kind::Theorem | Kind::Extends | Kind::Separator => {
                 open.clear();
                 lets.clear();
@@ -138,8 +138,8 @@ fn pairs(opening: Kind, closing: Kind) -> bool {
     }
 }
 
-/// What the bracket `open`, closed at `close`, means.
-fn meaning(tokens: &[Token<'_>], open: &Open, close: usize) -> Kind {
+/// Classifies the bracket `open`, which is closed at `close`.
+fn classify_bracket(tokens: &[Token<'_>], open: &OpenBracket, close: usize) -> Kind {
     let kind = tokens[open.at].kind;
     let first = tokens[open.at + 1].kind;
     let second = tokens[(open.at + 2).min(close)].kind;
@@ -158,8 +158,8 @@ fn meaning(tokens: &[Token<'_>], open: &Open, close: usize) -> Kind {
             } else if first == Kind::Name && second == Kind::Colon {
                 Kind::RecordSetOpen
             } else {
-                match open.telling {
-                    // `[x \in S -> e]` is a function whose arrow is the wrong one.
+                match open.classifier {
+                    // `[x \in S -> e]` is a function written with the wrong arrow.
                     Some(Kind::Arrow) if first == Kind::Name && matches!(second, Kind::In | Kind::Comma) => {
                         Kind::FunctionOpen
                     }
@@ -170,7 +170,7 @@ fn meaning(tokens: &[Token<'_>], open: &Open, close: usize) -> Kind {
                 }
             }
         }
-        Kind::LeftBrace if open.telling.is_none() => Kind::SetOpen,
+        Kind::LeftBrace if open.classifier.is_none() => Kind::SetOpen,
         Kind::LeftBrace => {
             if first == Kind::Name && second == Kind::In
                 || first == Kind::LeftAngle && tuple_bound(tokens, open.at + 1)
@@ -192,8 +192,9 @@ fn tuple_bound(tokens: &[Token<'_>], at: usize) -> bool {
     matches!(after, [first, second] if first.kind == Kind::RightAngle && second.kind == Kind::In)
 }
 
-/// Whether the `==` at `define` is meant to compare: what would be its head continues an expression, on its line.
-fn compares(tokens: &[Token<'_>], head: Option<usize>, define: usize) -> bool {
+/// Whether the `==` at `define` was intended as `=`: its would-be head continues an expression on the same
+/// line.
+fn is_mistyped_equality(tokens: &[Token<'_>], head: Option<usize>, define: usize) -> bool {
     let Some(before) = head.and_then(|head| head.checked_sub(1)) else { return false };
     let expects_operand = matches!(
         tokens[before].kind,
@@ -215,10 +216,10 @@ fn compares(tokens: &[Token<'_>], head: Option<usize>, define: usize) -> bool {
     expects_operand && tokens[before].line == tokens[define].line
 }
 
-/// Where the head that ends before the `==` at `define` begins.
+/// The index at which the definition head before the `==` at `define` begins.
 fn definition_head(tokens: &[Token<'_>], partners: &[usize], define: usize) -> Option<usize> {
     let last = define.checked_sub(1)?;
-    // Nobody may define `TRUE`, but that is not said here.
+    // Redefining `TRUE` is an error, but name resolution reports it.
     let is_name =
         |at: usize| tokens.get(at).is_some_and(|token| matches!(token.kind, Kind::Name | Kind::Given));
     match tokens[last].kind {
@@ -233,7 +234,7 @@ fn definition_head(tokens: &[Token<'_>], partners: &[usize], define: usize) -> O
             let one_line = |at: usize| tokens[at].line == tokens[define].line;
             match tokens[symbol].kind {
                 Kind::Prefix if tokens[symbol].text == "-." => Some(symbol),
-                // Nor `~ a`.
+                // Likewise for redefining `~ a`.
                 Kind::Prefix | Kind::Box
                     if symbol
                         .checked_sub(1)
@@ -241,7 +242,8 @@ fn definition_head(tokens: &[Token<'_>], partners: &[usize], define: usize) -> O
                 {
                     Some(symbol)
                 }
-                // `a ++ b ==`; on one line, so that `x \cup` without a right side spoils no other definition.
+                // `a ++ b ==` must be on one line, so that an `x \cup` without a right operand does not
+                // swallow the next definition.
                 Kind::Infix | Kind::Minus => {
                     let head = symbol.checked_sub(1).filter(|head| is_name(*head) && one_line(*head));
                     Some(head.unwrap_or(last))

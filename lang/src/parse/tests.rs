@@ -1,4 +1,4 @@
-//! Tests by text: what is read, and what is printed or reported.
+//! Parser tests: each gives a source text and the expected tree, printed text or diagnostics.
 
 mod constructs;
 mod declarations;
@@ -23,7 +23,7 @@ fn units(text: &str) -> Checked<ast::Module> {
     module(&format!("---- MODULE M ----\n{text}\n====\n"))
 }
 
-/// The codes that some declarations are refused with.
+/// The diagnostic codes reported for some declarations.
 fn codes(text: &str) -> Vec<&'static str> {
     units(text).diagnostics.iter().map(|diagnostic| diagnostic.code.0).collect()
 }
@@ -41,7 +41,7 @@ fn bare(module: &ast::Module) -> String {
     out + rest
 }
 
-/// Parses without an error, and comes back unchanged from printing.
+/// Asserts that `text` parses without errors and that printing and reparsing gives the same tree.
 fn round_trip(text: &str) -> String {
     let parsed = units(text);
     assert_eq!(parsed.diagnostics, vec![], "{text}");

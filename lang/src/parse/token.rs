@@ -1,15 +1,15 @@
-//! Tokens: what the lexer finds, and what the passes between lexer and grammar make of it.
+//! Tokens, as produced by the lexer and refined by the passes between the lexer and the grammar.
 //!
-//! Invariant: a token's kind is all that the grammar looks at; its text only names things.
+//! Invariant: the grammar decides by a token's kind alone; the text only supplies names and values.
 
 use logos::Logos;
 
-/// The kinds of token. Those without a pattern are made by the lexer's second look at a word, by
-/// [`shape`](super::shape) (which bracket an opening bracket is) or by [`junction`](super::junction)
-/// (where lists and `CASE`s begin and end).
+/// The kinds of token. Those without a pattern are produced by the hand-written part of the lexer, by
+/// [`shape`](super::shape) (classified brackets) or by [`junction`](super::junction) (the boundaries of lists
+/// and `CASE`s).
 #[derive(Logos, Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Kind {
-    // What the lexer skips. It does so itself: what is skipped here would be a call within a call.
+    // Skipped by the lexer's own loop, because skipping in the generated lexer would recurse.
     #[regex(r"[ \t\r\n\x0b\x0c]+")]
     #[token("\u{00a0}")]
     #[token("\u{feff}")]
@@ -17,7 +17,7 @@ pub(super) enum Kind {
     #[token("\\*")]
     LineComment,
 
-    // What the lexer looks at again.
+    // Rescanned by the hand-written part of the lexer.
     /// The first character of a word, a decimal number or `_`.
     #[regex(r"[0-9A-Za-z_]")]
     Word,
@@ -33,7 +33,7 @@ pub(super) enum Kind {
     #[token("ℤ")]
     #[token("ℝ")]
     Name,
-    /// `TRUE`, `FALSE`, `BOOLEAN`, `STRING`: a name that nobody else may have.
+    /// `TRUE`, `FALSE`, `BOOLEAN`, `STRING`: built-in names that cannot be redefined.
     Given,
     #[regex(r"\\[bB][01]+", priority = 12)]
     #[regex(r"\\[oO][0-7]+", priority = 12)]
@@ -42,10 +42,10 @@ pub(super) enum Kind {
     Text,
     #[token("@")]
     At,
-    /// Something already reported; an operand without meaning.
+    /// A placeholder operand for an error that has already been reported.
     Broken,
 
-    // Operators; which one is in the text.
+    // Operators; the token's text identifies which one.
     #[token("∧")]
     #[token("/\\")]
     And,
@@ -212,7 +212,7 @@ pub(super) enum Kind {
     #[token("⟩_")]
     RightAngleSub,
 
-    // Opening brackets whose meaning is known.
+    // Classified opening brackets.
     /// `[x \in S |-> e]`
     FunctionOpen,
     /// `[a |-> 1]`
@@ -276,13 +276,13 @@ pub(super) enum Kind {
     Separator,
     #[regex("=====*", priority = 20)]
     ModuleEnd,
-    /// `<1>2`, which begins like a comparison: the lexer's second look at a `<`.
+    /// A step name such as `<1>2`, which the lexer recognizes by rescanning a `<`.
     Step,
-    /// `<<`, `>>`, `:` or `@` behind a `!`.
+    /// `<<`, `>>`, `:` or `@` after a `!`.
     Selector,
-    /// An operator's symbol that stands for the operator itself.
+    /// An operator symbol used as the name of the operator.
     Symbol,
-    /// The name of a proof step, where it stands for what the step says.
+    /// The name of a proof step, cited as a fact.
     CitedStep,
 
     // Words.
@@ -328,7 +328,7 @@ pub(super) enum Kind {
     Hide,
     Qed,
     Suffices,
-    /// `CASE` as the word of a proof step.
+    /// `CASE` as the keyword of a proof step.
     CaseStep,
     Have,
     Take,
@@ -338,7 +338,7 @@ pub(super) enum Kind {
 }
 
 impl Kind {
-    /// What a word is, if it is reserved.
+    /// The kind of a word: a keyword, or else [`Kind::Name`].
     pub(super) fn of_word(word: &str) -> Self {
         match word {
             "CHOOSE" => Self::Choose,
@@ -385,7 +385,7 @@ impl Kind {
         }
     }
 
-    /// Whether it is the symbol of an operator, which stands for the operator where no operand does.
+    /// Whether this is an operator symbol, which names the operator when it has no operands.
     pub(super) fn is_symbol(self) -> bool {
         matches!(
             self,
@@ -401,7 +401,7 @@ impl Kind {
         )
     }
 
-    /// Whether an operand begins with such a token, and nothing else does.
+    /// Whether such a token can only begin an operand.
     pub(super) fn begins_operand(self) -> bool {
         matches!(
             self,
@@ -435,7 +435,7 @@ impl Kind {
         )
     }
 
-    /// Whether an operand may end with such a token, so that what follows is an operator or an end.
+    /// Whether such a token can end an operand, so that an operator or a terminator must follow.
     pub(super) fn ends_operand(self) -> bool {
         matches!(
             self,
@@ -459,15 +459,15 @@ impl Kind {
     }
 }
 
-/// What the columns after a tab are multiples of, as for TLA+'s own parser.
+/// The tab width, as in SANY.
 pub(super) const TAB: u32 = 8;
 
-/// A token in its place.
+/// A token with its location.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Token<'s> {
-    /// What it is.
+    /// Its kind.
     pub(super) kind: Kind,
-    /// How it is written.
+    /// Its source text.
     pub(super) text: &'s str,
     /// Its first byte.
     pub(super) start: u32,
@@ -475,10 +475,10 @@ pub(super) struct Token<'s> {
     pub(super) end: u32,
     /// Its line, from 0.
     pub(super) line: u32,
-    /// Its column in characters, from 0; a tab goes on to the next multiple of [`TAB`].
+    /// Its column in characters, from 0; a tab advances to the next multiple of [`TAB`].
     pub(super) column: u32,
-    /// Whether the head of a definition begins here (`Op(x) ==`), wherever it stands.
+    /// Whether the head of a definition (`Op(x) ==`) begins here, at any nesting level.
     pub(super) begins_definition: bool,
-    /// For a bracket, whether another one closes it or is closed by it.
+    /// For a bracket, whether it has a matching one.
     pub(super) paired: bool,
 }

@@ -1,8 +1,8 @@
-//! Where each declaration of a module, and each step of a proof, begins and ends, so that each is parsed by
-//! itself and a mistake in one spoils no other.
+//! Splits a module's tokens into declarations and proof steps, so that each is parsed separately and an error
+//! in one does not affect the others.
 //!
-//! Invariant: the parts follow one another and hold every token between the header and `====`, except
-//! separators; a [`Kind::Step`] begins a step, and one that a proof cites is a [`Kind::CitedStep`].
+//! Invariant: the parts are consecutive and contain every token between the header and `====`, except
+//! separators. A [`Kind::Step`] begins a step; a step name that a proof cites becomes a [`Kind::CitedStep`].
 #![expect(clippy::wildcard_enum_match_arm, reason = "a pass names the tokens that concern it")]
 
 use std::ops::Range;
@@ -19,11 +19,11 @@ pub(super) enum Part<'s> {
         /// The steps of its proof, each with its tokens.
         steps: Vec<Vec<Token<'s>>>,
     },
-    /// An inner module, with its first line and its `====`: where its tokens are.
+    /// The token range of a nested module, including its header and its `====`.
     Module(Range<usize>),
 }
 
-/// Splits a module's tokens, from behind the header to before the `====`.
+/// Splits the tokens between a module's header and its `====`.
 pub(super) fn split<'s>(tokens: &[Token<'s>], partners: &Partners, range: Range<usize>) -> Vec<Part<'s>> {
     let mut pass = Splitter::default();
     let mut lets = 0_usize;
@@ -66,7 +66,7 @@ pub(super) fn split<'s>(tokens: &[Token<'s>], partners: &Partners, range: Range<
     pass.parts
 }
 
-/// Behind the `====` of the inner module whose first line is at `at`.
+/// The index after the `====` of the nested module whose header is at `at`.
 fn inner_end(tokens: &[Token<'_>], at: usize) -> usize {
     let mut depth = 0_usize;
     for (here, token) in tokens.iter().enumerate().skip(at) {
@@ -87,21 +87,21 @@ fn inner_end(tokens: &[Token<'_>], at: usize) -> usize {
 #[derive(Default)]
 struct Splitter<'s> {
     parts: Vec<Part<'s>>,
-    /// The declaration at hand.
+    /// The tokens of the current declaration.
     tokens: Vec<Token<'s>>,
     /// The steps of its proof so far.
     steps: Vec<Vec<Token<'s>>>,
-    /// Whether the last step defines something, as may any number of definitions.
+    /// Whether the last step is a `DEFINE`, which may contain any number of definitions.
     defining: bool,
-    /// Whether a `DEF` has come since the declaration or step began: then a symbol is no operator of an
-    /// expression.
+    /// Whether a `DEF` has been seen in the current declaration or step; after it, symbols are names and not
+    /// operators.
     citing: bool,
-    /// Whether an `ASSUME` has.
+    /// Whether an `ASSUME` has been seen in the current declaration or step.
     assuming: bool,
 }
 
 impl<'s> Splitter<'s> {
-    /// Whether a step's name begins a step, and is not cited.
+    /// Whether a step name begins a new step, as opposed to citing one.
     fn begins_step(&self, step: Token<'s>, previous: Option<Token<'s>>) -> bool {
         let Some(previous) = previous else { return false };
         let kind = previous.kind;
@@ -109,13 +109,13 @@ impl<'s> Splitter<'s> {
             || matches!(kind, Kind::Obvious | Kind::Omitted | Kind::Qed | Kind::Proof)
             || kind == Kind::Step && previous.line < step.line
             || kind.is_symbol() && self.citing;
-        // What is cited is a whole name, without a dot behind it.
+        // A citation always has a full name, without a trailing dot.
         let nameless = !step.text.ends_with(|last: char| last.is_ascii_alphanumeric() || last == '_');
         let in_theorem = self.tokens.first().is_some_and(|first| first.kind == Kind::Theorem);
         in_theorem && (complete || nameless)
     }
 
-    /// Whether nothing has come yet but the name of a step.
+    /// Whether the current step has only its name so far.
     fn at_step(&self) -> bool {
         self.steps.last().is_some_and(|step| step.len() == 1)
     }
@@ -182,7 +182,7 @@ impl<'s> Splitter<'s> {
     }
 }
 
-/// A step's name where a fact may stand, without the dots that may end a sentence behind it.
+/// Turns a step name into a citation, dropping trailing dots.
 fn cited(token: Token<'_>) -> Token<'_> {
     let text = token.text.trim_end_matches('.');
     let end = token.end - super::lexer::offset(token.text.len() - text.len());

@@ -1,10 +1,10 @@
-//! Sugar: bounds and tuple patterns, functions of several arguments, `EXCEPT`, `CASE`, `LET`.
+//! Desugaring of bounds, tuple patterns, multi-argument functions, `EXCEPT`, `CASE` and `LET`.
 //!
 //! - `<<x, y>> \in S` binds one fresh local, of which `x` and `y` are the components;
 //! - `[x \in S, y \in T |-> e]` is a function on `S \X T`, and `f[a, b]` is `f[<<a, b>>]`;
-//! - `[f EXCEPT ![a].b = e, ...]` is one update after the other, each of one step;
-//! - `CASE` is nested `IF` where no two guards can hold together, and otherwise what the TLA+ book defines,
-//!   `CHOOSE v : (p /\ v = a) \/ (q /\ v = b)`: which arm is taken is then unspecified.
+//! - `[f EXCEPT ![a].b = e, ...]` is a sequence of nested single-step updates;
+//! - `CASE` is a nested `IF` if its guards are mutually exclusive. Otherwise it is defined as in *Specifying
+//!   Systems*, `CHOOSE v : (p /\ v = a) \/ (q /\ v = b)`, which leaves the choice of arm unspecified.
 
 use super::Ctx;
 use super::errors::ResolveError;
@@ -19,15 +19,17 @@ use crate::source::{FileId, Span};
 use crate::typed::Time;
 
 impl<'a> Ctx<'a> {
-    /// Binds what a list of bounds binds; domains see none of it.
+    /// Binds the variables of a list of bounds. The domains are resolved first, so they cannot see these
+    /// variables.
     pub(super) fn bounds(&mut self, bounds: &'a [ast::Bound]) -> Vec<Binder> {
         let bound = bounds.iter().flat_map(|bound| match &bound.pattern {
             ast::Pattern::Names(names) | ast::Pattern::Tuple(names) => names,
         });
-        let outer = std::mem::replace(&mut self.beside, bound.map(|name| name.text.as_str()).collect());
+        let outer =
+            std::mem::replace(&mut self.sibling_binders, bound.map(|name| name.text.as_str()).collect());
         let domains: Vec<Option<Expr>> =
             bounds.iter().map(|bound| bound.domain.as_ref().map(|domain| self.expr(domain))).collect();
-        self.beside = outer;
+        self.sibling_binders = outer;
         let mut binders = Vec::new();
         for (bound, domain) in bounds.iter().zip(domains) {
             match &bound.pattern {
@@ -50,17 +52,17 @@ impl<'a> Ctx<'a> {
         binders
     }
 
-    /// The fresh local behind a tuple pattern, named after its parts.
+    /// Creates the fresh local for a tuple pattern, named after its components.
     fn tuple_local(&mut self, names: &[ast::Name]) -> LocalId {
         let text: Vec<&str> = names.iter().map(|name| name.text.as_str()).collect();
         let span = match (names.first(), names.last()) {
             (Some(first), Some(last)) => first.span.to(last.span),
-            _ => anywhere(),
+            _ => dummy_span(),
         };
         self.fresh(&ast::Name { text: text.join("_"), span }, false)
     }
 
-    /// One bound with its body; several names are a mistake that the parser lets through.
+    /// Resolves a single bound and its body. The parser accepts several names here, but they are unsupported.
     pub(super) fn bound_body(
         &mut self,
         bound: &'a ast::Bound,
@@ -96,7 +98,7 @@ impl<'a> Ctx<'a> {
             let is_empty =
                 |domain: &Expr| matches!(&domain.kind, ExprKind::SetEnum(items) if items.is_empty());
             let kind = if binder.domain.as_ref().is_some_and(is_empty) {
-                // There is one function without arguments, `<<>>`, whatever is said of its values.
+                // The only function with an empty domain is `<<>>`, whatever the body is.
                 ExprKind::Tuple(Vec::new())
             } else {
                 ExprKind::Function(binder, body)
@@ -144,7 +146,7 @@ impl<'a> Ctx<'a> {
                 self.make(ExprKind::Tuple(resolved), span)
             }
             (Some(_), _) => resolved.swap_remove(0),
-            (None, _) => error(anywhere()),
+            (None, _) => error(dummy_span()),
         }
     }
 
@@ -259,7 +261,7 @@ impl<'a> Ctx<'a> {
         body
     }
 
-    /// Binds the name of a definition; one that was announced is bound already.
+    /// Binds the name of a definition, or updates the binding that its `RECURSIVE` declaration created.
     fn bind_definition(&mut self, name: &ast::Name, meaning: Meaning, announced: bool) {
         if announced {
             self.scope.redeclare(&name.text, meaning, name.span);
@@ -268,7 +270,7 @@ impl<'a> Ctx<'a> {
         }
     }
 
-    /// One definition of a `LET`, bound until the scope is left.
+    /// Resolves one definition of a `LET` and binds it until the scope is left.
     pub(super) fn let_definition(&mut self, unit: &'a ast::Unit) {
         let owner = self.defining.last().map(|owner| format!("{owner}.")).unwrap_or_default();
         match &unit.kind {
@@ -290,7 +292,7 @@ impl<'a> Ctx<'a> {
                     self.announce_bound(declared);
                 }
             }
-            // The grammar lets nothing else into a `LET`.
+            // The grammar allows none of these in a `LET`.
             ast::UnitKind::Constants(_)
             | ast::UnitKind::Variables(_)
             | ast::UnitKind::Assume(_)
@@ -307,7 +309,7 @@ impl<'a> Ctx<'a> {
     }
 }
 
-/// A place for what has none, which a parser does not produce.
-fn anywhere() -> Span {
+/// A dummy span for empty lists, which the parser never produces.
+fn dummy_span() -> Span {
     Span { file: FileId::from_index(0), start: 0, end: 0 }
 }

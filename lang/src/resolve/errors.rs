@@ -1,4 +1,4 @@
-//! What can be wrong with names, levels and forms, as data; one `From` turns it into a diagnostic.
+//! Name resolution and level errors as data, and their conversion to diagnostics.
 
 use crate::diag::{Code, Diagnostic};
 use crate::notation::instead_of;
@@ -14,51 +14,51 @@ pub(crate) enum ResolveError {
     ModuleCycle { names: Vec<String>, at: Span },
     /// A name is declared twice in one scope.
     DuplicateName { name: String, at: Span, before: Option<Span> },
-    /// Two modules that are extended define a name.
+    /// Two extended modules define the same name.
     TwoDefinitions { name: String, at: Span, first: Option<Span>, second: Option<Span> },
-    /// A proof names a formula.
+    /// A proof cites a formula instead of a name.
     CitedFormula { at: Span },
-    /// A name without a meaning.
+    /// An undeclared name.
     UnknownName {
         name: String,
         at: Span,
         similar: Option<String>,
         later: Option<Span>,
         module: Option<&'static str>,
-        /// Whether it is bound by the very list of bounds that it stands in.
-        is_beside: bool,
+        /// Whether the name is bound by the same list of bounds in whose domain it occurs.
+        is_sibling_binder: bool,
     },
-    /// A symbol without a meaning.
+    /// An undefined operator symbol.
     UnknownOperator { symbol: String, at: Span, module: Option<&'static str> },
     /// A wrong number of arguments.
     ArityMismatch { name: String, expected: usize, found: usize, at: Span, declared: Option<Span> },
-    /// Legal TLA+ that is outside the fragment.
+    /// Legal TLA+ that is outside the supported fragment.
     Unsupported { what: String, at: Span, help: Option<String> },
     /// A prime inside a prime.
     DoublePrime { at: Span, inner: Span },
-    /// An action or temporal formula where it has no meaning.
+    /// An action or temporal formula where a lower level is required.
     WrongLevel { found: Level, allowed: Level, context: &'static str, at: Span },
-    /// `BY` names something that is no fact.
+    /// `BY` cites a name that is not a fact.
     UnknownFact { name: String, at: Span, similar: Option<String> },
     /// `@` outside `EXCEPT`.
     MisplacedAt { at: Span },
-    /// `WITH` names what the module does not declare.
+    /// `WITH` substitutes for a name that the module does not declare.
     UnknownSubstitution { name: String, module: String, at: Span, similar: Option<String> },
-    /// Nothing stands for a constant or a variable of an instantiated module.
+    /// A constant or variable of an instantiated module has no substitution.
     MissingSubstitution { name: String, module: String, at: Span, declared: Span },
     /// An instance has no definition of this name.
     UnknownInInstance { name: String, instance: String, at: Span, similar: Option<String> },
-    /// The name of an instance alone.
+    /// An instance name used without `!`.
     InstanceMisplaced { name: String, at: Span },
     /// `LAMBDA` where no operator is expected.
     OperatorMisplaced { name: String, at: Span },
-    /// Something else where an operator is expected.
+    /// An ordinary expression where an operator is expected.
     OperatorExpected { arity: usize, at: Span },
-    /// A path leads into a definition to where nothing is.
+    /// A path selects a subexpression that does not exist.
     NoSuchPart { name: String, at: Span, definition: Span },
-    /// `BY` names a theorem of an instantiated module.
+    /// `BY` cites a theorem of an instantiated module.
     CitedInstance { name: String, at: Span },
-    /// A theorem in a module within this one.
+    /// A theorem in a nested module.
     InnerTheorem { module: String, at: Span },
 }
 
@@ -120,14 +120,14 @@ impl From<ResolveError> for Diagnostic {
             )
             .warning()
             .help("state it as a lemma and cite that"),
-            ResolveError::UnknownName { name, at, similar, later, module, is_beside } => {
+            ResolveError::UnknownName { name, at, similar, later, module, is_sibling_binder } => {
                 let error = Self::error(
                     Code("unknown-name"),
                     format!("`{name}` has no meaning here"),
                     at,
                     "not declared or defined",
                 );
-                if is_beside {
+                if is_sibling_binder {
                     return error.help(format!(
                         "bounds of one list do not see each other: nest them, `\\A {name} \\in S : \\A ... : ...`"
                     ));

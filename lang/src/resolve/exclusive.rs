@@ -1,11 +1,12 @@
-//! Guards of a `CASE` that visibly exclude each other: then its arms may be tried in order, like those of an `IF`.
+//! A syntactic test for mutually exclusive `CASE` guards. The arms of such a `CASE` can be tried in order,
+//! like those of an `IF`.
 #![allow(clippy::wildcard_enum_match_arm, reason = "few guards visibly exclude others")]
 
 use crate::resolved::{Expr, ExprKind};
 use crate::typed::Comparison;
 
-/// Whether two guards cannot hold together: conjuncts of them are each other's negation, or give the same thing different
-/// literals, or compare the same numbers in ways that exclude each other.
+/// Whether two guards cannot both hold. This is detected if one has a conjunct that negates a conjunct of the
+/// other, equates the same term with different literals, or compares the same terms in a contradictory way.
 pub(super) fn exclude(a: &Expr, b: &Expr) -> bool {
     if let ExprKind::And(items) = &a.kind {
         return items.iter().any(|item| exclude(item, b));
@@ -15,16 +16,16 @@ pub(super) fn exclude(a: &Expr, b: &Expr) -> bool {
     }
     let is_negation =
         |one: &Expr, other: &Expr| matches!(&one.kind, ExprKind::Not(inner) if same(inner, other));
-    is_negation(a, b) || is_negation(b, a) || have_other_literals(a, b) || have_other_signs(a, b)
+    is_negation(a, b) || is_negation(b, a) || have_disjoint_literals(a, b) || have_disjoint_orderings(a, b)
 }
 
-/// Whether both say which literals the same thing may be, and none is among both.
-fn have_other_literals(a: &Expr, b: &Expr) -> bool {
+/// Whether both guards restrict the same term to disjoint sets of literals.
+fn have_disjoint_literals(a: &Expr, b: &Expr) -> bool {
     let (Some((one, first)), Some((other, second))) = (literals(a), literals(b)) else { return false };
     same(one, other) && !first.iter().any(|item| second.iter().any(|known| same(item, known)))
 }
 
-/// What is one of some literals: `x = "a"`, `x \in {1, 2}`.
+/// For `x = "a"` or `x \in {1, 2}`, the term `x` and the literals.
 fn literals(guard: &Expr) -> Option<(&Expr, Vec<&Expr>)> {
     let is_literal = |item: &&Expr| matches!(item.kind, ExprKind::Int(_) | ExprKind::Str(_));
     let (subject, items) = match &guard.kind {
@@ -40,7 +41,7 @@ fn literals(guard: &Expr) -> Option<(&Expr, Vec<&Expr>)> {
 }
 
 /// Whether both compare the same two numbers, and one comparison excludes the other.
-fn have_other_signs(a: &Expr, b: &Expr) -> bool {
+fn have_disjoint_orderings(a: &Expr, b: &Expr) -> bool {
     let (Some((left, right, signs)), Some((other_left, other_right, others))) = (signs(a), signs(b)) else {
         return false;
     };
@@ -50,7 +51,8 @@ fn have_other_signs(a: &Expr, b: &Expr) -> bool {
         || (same(left, other_right) && same(right, other_left) && apart([greater, equal, less]))
 }
 
-/// Two numbers, and whether the first may be less than the second, equal to it, or greater.
+/// The operands of a comparison, and whether it allows the first to be less than, equal to and greater than
+/// the second.
 fn signs(guard: &Expr) -> Option<(&Expr, &Expr, [bool; 3])> {
     match &guard.kind {
         ExprKind::Equal(left, right) => Some((left, right, [false, true, false])),
@@ -60,7 +62,7 @@ fn signs(guard: &Expr) -> Option<(&Expr, &Expr, [bool; 3])> {
     }
 }
 
-/// Whether two expressions are visibly the same.
+/// Whether two expressions are syntactically equal.
 fn same(a: &Expr, b: &Expr) -> bool {
     match (&a.kind, &b.kind) {
         (ExprKind::Local(..), ExprKind::Local(..))
@@ -81,7 +83,7 @@ fn same(a: &Expr, b: &Expr) -> bool {
     }
 }
 
-/// Whether two expressions of one form are the same apart from their operands.
+/// Whether two expressions of the same kind are equal apart from their operands.
 fn same_head(a: &ExprKind, b: &ExprKind) -> bool {
     match (a, b) {
         (ExprKind::Local(first, time), ExprKind::Local(second, other)) => (first, time) == (second, other),

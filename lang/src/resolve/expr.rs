@@ -1,4 +1,5 @@
-//! Expressions: names are looked up, operators get their meaning, each form its resolved counterpart.
+//! Resolves expressions: looks up names and operators, and translates each syntactic form to its resolved
+//! counterpart.
 
 use std::rc::Rc;
 use std::sync::Arc;
@@ -14,7 +15,7 @@ use crate::resolved::{Expr, ExprKind, Level, Name};
 use crate::source::Span;
 use crate::typed::{BuiltinSet, Quantifier, Time};
 
-/// What is nested more deeply gets a name of its own, so that no later pass can run out of stack.
+/// Subexpressions nested deeper than this become definitions, so that no later pass overflows the stack.
 pub(super) const MAX_DEPTH: usize = 250;
 
 impl<'a> Ctx<'a> {
@@ -146,7 +147,8 @@ impl<'a> Ctx<'a> {
             ast::ExprKind::Fairness { strong, subscript, action } => {
                 let subscript = self.expr(subscript);
                 let action = self.expr(action);
-                // Of fairness nothing is ever used, so it needs no meaning where an instance would change it.
+                // Fairness operands are never used, so drop them where substitution would change their
+                // meaning.
                 let operands = if self.scope.plain { vec![action, subscript] } else { Vec::new() };
                 ExprKind::Temporal(if *strong { "SF" } else { "WF" }, operands)
             }
@@ -154,8 +156,8 @@ impl<'a> Ctx<'a> {
         self.make(kind, span)
     }
 
-    /// `ENABLED` quantifies over the next values of variables. Where an instance has put expressions in
-    /// their place there is nothing left to quantify over, and substitution would change the meaning.
+    /// Rejects `ENABLED` in an instance that substitutes expressions for variables. `ENABLED` quantifies over
+    /// the next values of the variables, so that substitution would change its meaning.
     fn enabled_of_substituted(&mut self, span: Span) -> Option<Expr> {
         (!self.scope.plain && !self.is_model_checking()).then(|| {
             let what = "`ENABLED` in an instance that substitutes expressions for variables";
@@ -200,7 +202,7 @@ impl<'a> Ctx<'a> {
         }
     }
 
-    /// `a + b + c`, from the left.
+    /// Resolves `a + b + c`, associating to the left.
     pub(super) fn chain(&mut self, operator: &'a ast::Name, operands: &'a [ast::Expr], span: Span) -> Expr {
         let symbol = operator.text.as_str();
         let is_junction = matches!(symbol, "/\\" | "\\/");
@@ -215,7 +217,7 @@ impl<'a> Ctx<'a> {
         } else {
             return self.unknown(operator, span);
         };
-        // What is flat here is a tree below, which has to stay within the limit.
+        // The flat chain becomes a nested tree, which must stay within the depth limit.
         let is_long = self.depth + items.len() > MAX_DEPTH;
         let mut items = items.into_iter().enumerate();
         let Some((_, first)) = items.next() else { return error(span) };
@@ -259,7 +261,7 @@ impl<'a> Ctx<'a> {
         self.binary(operator, a, b, span)
     }
 
-    /// An infix operator of the language itself.
+    /// Builds an application of a built-in infix operator.
     fn binary(&mut self, operator: &ast::Name, a: Expr, b: Expr, span: Span) -> Expr {
         let kind = match operator.text.as_str() {
             "/\\" => return self.junction(true, vec![a, b], span),
@@ -296,7 +298,7 @@ impl<'a> Ctx<'a> {
         self.unary(&operator.text, operand, span)
     }
 
-    /// A prefix operator of the language itself.
+    /// Builds an application of a built-in prefix operator.
     fn unary(&mut self, symbol: &str, operand: Expr, span: Span) -> Expr {
         let kind = match symbol {
             "'" => return self.prime(&operand, span),
@@ -315,7 +317,7 @@ impl<'a> Ctx<'a> {
         self.make(kind, span)
     }
 
-    /// A name or symbol applied to arguments, of which there may be none.
+    /// Resolves a name or symbol applied to zero or more arguments.
     fn named(&mut self, operator: &'a ast::Name, args: &[&'a ast::Expr], span: Span) -> Expr {
         if args.is_empty() {
             let kind = match operator.text.as_str() {
@@ -342,7 +344,7 @@ impl<'a> Ctx<'a> {
         self.applied(&meaning, operator, args, declared, span)
     }
 
-    /// What has this meaning, applied to arguments as written.
+    /// Applies `meaning` to unresolved arguments.
     pub(super) fn applied(
         &mut self,
         meaning: &Meaning,
@@ -393,7 +395,7 @@ impl<'a> Ctx<'a> {
         self.with_args(meaning, operator, args, span)
     }
 
-    /// What has this meaning, applied to as many arguments as it takes.
+    /// Applies `meaning` to resolved arguments, checking their number.
     pub(super) fn with_args(
         &mut self,
         meaning: &Meaning,
@@ -482,7 +484,7 @@ impl<'a> Ctx<'a> {
     }
 }
 
-/// Whether a symbol can be passed as an operator of the language itself, and how many arguments it takes.
+/// Whether `symbol` is a built-in operator of the given arity, which can be passed as an argument.
 pub(super) fn language_operator(symbol: &str, arity: usize) -> bool {
     match arity {
         1 => is_language_prefix(symbol) || symbol == "'",
@@ -491,7 +493,7 @@ pub(super) fn language_operator(symbol: &str, arity: usize) -> bool {
     }
 }
 
-/// Whether an argument may name an operator, so that it may have no value.
+/// Whether an argument may denote an operator, and so cannot be resolved as an expression.
 fn may_be_operator(arg: &ast::Expr) -> bool {
     matches!(
         arg.kind.as_ref(),
@@ -499,19 +501,19 @@ fn may_be_operator(arg: &ast::Expr) -> bool {
     )
 }
 
-/// Whether a name or a symbol belongs to the language itself, so that nobody can give it another meaning.
+/// Whether a name or symbol is built into TLA+, and so cannot be redefined.
 pub(super) fn belongs_to_language(name: &str) -> bool {
     matches!(name, "TRUE" | "FALSE" | "BOOLEAN" | "STRING" | "/\\" | "\\/")
         || is_language_operator(name)
         || is_language_prefix(name)
 }
 
-/// Whether a prefix symbol belongs to the language itself.
+/// Whether a prefix symbol is built into TLA+.
 fn is_language_prefix(symbol: &str) -> bool {
     matches!(symbol, "~" | "SUBSET" | "UNION" | "DOMAIN" | "UNCHANGED" | "[]" | "<>" | "ENABLED")
 }
 
-/// Whether an infix symbol belongs to the language itself, whatever is extended.
+/// Whether an infix symbol is built into TLA+, and so needs no `EXTENDS`.
 fn is_language_operator(symbol: &str) -> bool {
     matches!(
         symbol,

@@ -1,16 +1,17 @@
-//! `EXTENDS`, `INSTANCE` and modules within modules.
+//! `EXTENDS`, `INSTANCE` and nested modules.
 //!
-//! An instance resolves the module's declarations again, in a scope where its constants and variables
-//! mean what they are replaced by. Sound because that is what TLA+ defines `INSTANCE` to be, up to two
-//! points. Substituted expressions are resolved where the instance stands and refer to names by id, so
-//! that the module cannot capture them. And primes reach into them, since a prime is pushed to the
-//! variables of an expression wherever that expression came from. `ENABLED` and what is made of it are not
-//! preserved by substitution; they are refused unless variables stand for distinct variables.
+//! An instance resolves the module's declarations again, in a scope that maps its constants and variables to
+//! the substituted expressions. This is sound because it is the definition of `INSTANCE` in TLA+, provided
+//! that two conditions hold. First, substitution avoids capture: the substituted expressions are resolved in
+//! the scope of the `INSTANCE` and refer to names by id. Second, primes apply to substituted expressions too,
+//! since a prime is pushed down to the variables of any expression. `ENABLED` and the operators defined from
+//! it do not commute with substitution; they are rejected unless the variables are replaced by distinct
+//! variables.
 //!
-//! Nothing is assumed: assumptions and theorems of an instantiated module are formulas with a name.
+//! Nothing is assumed: the assumptions and theorems of an instantiated module become named formulas.
 //!
-//! A module that declares neither constants nor variables has nothing to substitute: its instances share
-//! its definitions.
+//! A module without constants and variables has nothing to substitute, so all its instances share its
+//! definitions.
 
 use std::rc::Rc;
 
@@ -30,14 +31,14 @@ use crate::typed::Time;
 
 /// A module that may be instantiated or extended.
 #[derive(Clone, Copy, Debug)]
-enum Found<'a> {
-    /// It is in a file of its own.
+enum ModuleRef<'a> {
+    /// A top-level module.
     Top(&'a ast::Module),
-    /// It stands in another one.
+    /// A nested module.
     Within(Inner<'a>),
 }
 
-impl<'a> Found<'a> {
+impl<'a> ModuleRef<'a> {
     fn module(self) -> &'a ast::Module {
         match self {
             Self::Top(module) => module,
@@ -55,22 +56,22 @@ struct Declared<'a> {
 }
 
 impl<'a> Ctx<'a> {
-    fn find(&self, name: &str) -> Option<Found<'a>> {
-        let inner = self.scope.inner(name).map(Found::Within);
-        inner.or_else(|| self.library.get(name).copied().map(Found::Top))
+    fn find(&self, name: &str) -> Option<ModuleRef<'a>> {
+        let inner = self.scope.inner(name).map(ModuleRef::Within);
+        inner.or_else(|| self.library.get(name).copied().map(ModuleRef::Top))
     }
 
-    /// Adds what a module sees of those that it extends.
+    /// Imports the names of the modules that `module` extends.
     pub(super) fn inherit(&mut self, module: &'a ast::Module) {
         for extended in &module.extends {
             let Some(found) = self.find(&extended.text) else {
-                // Reported by whoever ordered the modules, or here for a module within a module.
+                // Already reported by `modules::order`, unless this is a nested module.
                 self.missing(extended);
                 self.scope.open = true;
                 continue;
             };
             if self.is_being_resolved(found.module()) {
-                // A circle, which was reported when the modules were ordered.
+                // A cycle, which `modules::order` has reported.
                 self.scope.open = true;
                 continue;
             }
@@ -83,7 +84,7 @@ impl<'a> Ctx<'a> {
             let hidden = found.module().standard && !module.standard;
             for (name, entry) in exporter.exports() {
                 let standard = entry.standard || hidden;
-                // What the module defines itself has no other meaning before that either.
+                // A module's own definition hides a standard one throughout the module, even before it.
                 if standard && !module.standard && self.defined.contains_key(name) {
                     continue;
                 }
@@ -92,7 +93,7 @@ impl<'a> Ctx<'a> {
         }
     }
 
-    /// Gives a name of another module its meaning here. Like other tools, it takes the first of two definitions.
+    /// Imports a name from another module. Of two conflicting definitions the first wins, as in other tools.
     fn import(&mut self, name: &str, entry: Entry, at: Span) {
         let entry = self.override_import(name, entry);
         let (second, is_defined) = (entry.span, entry.meaning.is_defined());
@@ -106,7 +107,7 @@ impl<'a> Ctx<'a> {
         });
     }
 
-    /// Reports an inner module that has the name of another one.
+    /// Reports a nested module whose name is already taken by another.
     fn second_module(&mut self, at: Span, before: &ast::Module) {
         let (name, before) = (before.name.text.clone(), Some(before.name.span));
         self.errors.push(ResolveError::DuplicateName { name, at, before });
@@ -116,10 +117,10 @@ impl<'a> Ctx<'a> {
         self.open_modules.iter().any(|open| std::ptr::eq(*open, module))
     }
 
-    /// The scope of a module that the one at hand extends, in the same role.
-    fn resolved(&mut self, found: Found<'a>) -> usize {
+    /// The scope id of a module that the current one extends, resolving it in the current role if necessary.
+    fn resolved(&mut self, found: ModuleRef<'a>) -> usize {
         match (found, self.scope.role.clone()) {
-            (Found::Top(module), role) => {
+            (ModuleRef::Top(module), role) => {
                 if matches!(role, Role::Instance(_)) && !self.is_closed(found) {
                     if let Some(done) = self.scope.extended(module) {
                         return done;
@@ -131,7 +132,7 @@ impl<'a> Ctx<'a> {
                 }
                 self.owned(module)
             }
-            (Found::Within(inner), role) => {
+            (ModuleRef::Within(inner), role) => {
                 let mut scope = self.new_scope(role, self.scope.prefix.clone());
                 scope.plain = self.scope.plain;
                 scope.surround(self.scope_of(inner.scope), inner.visible);
@@ -140,7 +141,7 @@ impl<'a> Ctx<'a> {
         }
     }
 
-    /// The scope of a module resolved as itself.
+    /// The scope id of a module resolved directly (not as an instance), resolving it if necessary.
     fn owned(&mut self, module: &'a ast::Module) -> usize {
         if let Some(done) = self.owned.get(module.name.text.as_str()) {
             return *done;
@@ -159,20 +160,21 @@ impl<'a> Ctx<'a> {
         }
     }
 
-    /// What a constant or a variable that is being declared stands for in an instance, declared as that.
-    pub(super) fn stands_for_something(&mut self, name: &ast::Name) -> bool {
+    /// Inside an instance, declares a constant or variable as its substituted expression and returns true.
+    /// Outside an instance, returns false.
+    pub(super) fn declare_substituted(&mut self, name: &ast::Name) -> bool {
         let Role::Instance(substitution) = &self.scope.role else { return false };
         let meaning = substitution.get(&name.text).cloned().unwrap_or(Meaning::Broken);
         self.declare(name, meaning, false);
         true
     }
 
-    /// The constants and variables of a module and of those that it extends, apart from those that the
-    /// module around it has already.
-    fn declared(&self, found: Found<'a>) -> Vec<Declared<'a>> {
+    /// The constants and variables of a module and of the modules that it extends, except those that its
+    /// enclosing module already has.
+    fn declared(&self, found: ModuleRef<'a>) -> Vec<Declared<'a>> {
         let around = match found {
-            Found::Top(_) => None,
-            Found::Within(inner) => Some(self.scope_of(inner.scope)),
+            ModuleRef::Top(_) => None,
+            ModuleRef::Within(inner) => Some(self.scope_of(inner.scope)),
         };
         let scope = around.unwrap_or(&self.scope);
         let mut all: IndexMap<&str, Declared<'a>> = IndexMap::new();
@@ -212,9 +214,9 @@ impl<'a> Ctx<'a> {
         all.into_values().collect()
     }
 
-    /// Whether a module declares nothing that could be substituted, and sees nothing around it.
-    fn is_closed(&self, found: Found<'a>) -> bool {
-        matches!(found, Found::Top(_)) && self.declared(found).is_empty()
+    /// Whether a module is top-level and declares nothing that could be substituted.
+    fn is_closed(&self, found: ModuleRef<'a>) -> bool {
+        matches!(found, ModuleRef::Top(_)) && self.declared(found).is_empty()
     }
 
     /// `INSTANCE M WITH ...` at the top of a module.
@@ -246,7 +248,7 @@ impl<'a> Ctx<'a> {
                 }
                 continue;
             }
-            // Nothing of this name is known, so that nothing can be hidden.
+            // This cannot clash: the name was just checked to be undeclared.
             let _ = self.scope.bind(&name, entry.meaning, entry.span.unwrap_or(instance.span));
         }
     }
@@ -277,8 +279,8 @@ impl<'a> Ctx<'a> {
         Meaning::Instance(Rc::new(Instance { exports, params, rigid, open }))
     }
 
-    /// What an instance makes known, and whether something in it may be missing; nothing if there is no
-    /// such module. `rigid` collects the locals that may only stand for what never changes.
+    /// The exports of an instance, and whether they may be incomplete; `None` if the module is missing or
+    /// cyclic. `rigid` collects the locals that may only be bound to constant-level expressions.
     fn instantiate(
         &mut self,
         instance: &'a ast::Instance,
@@ -303,24 +305,25 @@ impl<'a> Ctx<'a> {
         let scope = if self.is_closed(found) {
             self.owned(module)
         } else {
-            // An operator's parameter may be given what changes, and then no constant stands for a constant.
+            // A parameter may receive a state-dependent argument, in which case a constant is no longer
+            // replaced by a constant.
             let fixed = rigid.iter().all(|local| !self.is_param[local.index()]);
             let plain = fixed && is_renaming(&declared, &substitution);
             let mut scope = self.new_scope(Role::Instance(Rc::new(substitution)), prefix);
             scope.plain = plain;
-            if let Found::Within(inner) = found {
+            if let ModuleRef::Within(inner) = found {
                 scope.surround(self.scope_of(inner.scope), inner.visible);
             }
             self.in_scope(scope, module)
         };
         let scope = self.finished.get(&scope)?;
-        // What is substituted is not the module's to give.
+        // The substituted constants and variables are not exported.
         let given = |name: &String| !declared.iter().any(|declared| declared.name.text == *name);
         let exports = scope.exports().filter(|(name, _)| given(name));
         Some((exports.map(|(name, entry)| (name.clone(), entry.clone())).collect(), scope.open))
     }
 
-    /// Resolves the expressions of an instance of a module that was not found, for the mistakes in them.
+    /// Resolves the substitutions of an instance of a missing module, only to report errors in them.
     fn resolve_lost(&mut self, instance: &'a ast::Instance) {
         for (_, value) in &instance.substitutions {
             if !matches!(value.kind.as_ref(), ast::ExprKind::Lambda { .. } | ast::ExprKind::Name(_)) {
@@ -329,7 +332,7 @@ impl<'a> Ctx<'a> {
         }
     }
 
-    /// What each constant and variable of a module stands for.
+    /// Builds the substitution for all constants and variables of a module.
     fn substitution(
         &mut self,
         instance: &'a ast::Instance,
@@ -378,7 +381,7 @@ impl<'a> Ctx<'a> {
         self.lost.any || module.extends.iter().any(|extended| self.find(&extended.text).is_none())
     }
 
-    /// What `c <- e` gives `c`.
+    /// Resolves the explicit substitution `c <- e`.
     fn substituted(
         &mut self,
         value: &'a ast::Expr,
@@ -391,7 +394,7 @@ impl<'a> Ctx<'a> {
             return self.constant_operator(operator, value.span, has_variables, rigid);
         }
         let value = self.expr(value);
-        if !self.may_stand_for(&value, of, has_variables, rigid) {
+        if !self.may_substitute(&value, of, has_variables, rigid) {
             return Meaning::Broken;
         }
         if let ExprKind::Variable(id, Time::Now) = value.kind {
@@ -400,7 +403,7 @@ impl<'a> Ctx<'a> {
         Meaning::Value(value)
     }
 
-    /// An operator that stands for a constant operator.
+    /// Checks the level of an operator that is substituted for a constant operator.
     fn constant_operator(
         &mut self,
         operator: Meaning,
@@ -422,7 +425,7 @@ impl<'a> Ctx<'a> {
         operator
     }
 
-    /// What a constant or variable that is not listed stands for: what has its name here.
+    /// Resolves the implicit substitution `c <- c` for a constant or variable that `WITH` does not list.
     fn implied(
         &mut self,
         of: &Declared<'a>,
@@ -456,15 +459,15 @@ impl<'a> Ctx<'a> {
         }
         let here = ast::Name { text: name.clone(), span: at };
         let value = self.with_args(&meaning, &here, Vec::new(), at);
-        if !self.may_stand_for(&value, of, has_variables, rigid) {
+        if !self.may_substitute(&value, of, has_variables, rigid) {
             return Meaning::Broken;
         }
         meaning
     }
 
-    /// Whether a value's level allows it to stand for a declared name, or else reports it; what it mentions of
-    /// bound names must not change where a constant of a module with variables stands for it.
-    fn may_stand_for(
+    /// Whether the level of `value` allows substituting it for `of`; reports an error if not. If `of` is a
+    /// constant of a module with variables, the free locals of `value` are added to `rigid`.
+    fn may_substitute(
         &mut self,
         value: &Expr,
         of: &Declared<'a>,
@@ -484,8 +487,8 @@ impl<'a> Ctx<'a> {
         true
     }
 
-    /// A module within the module at hand: to be extended and instantiated later, and looked at now, so
-    /// that mistakes in it are told even if nobody uses it.
+    /// Declares a nested module, which can then be extended or instantiated. It is also resolved once on
+    /// trial, so that its errors are reported even if it is never used.
     pub(super) fn inner_module(&mut self, module: &'a ast::Module) {
         let inner = Inner { module, scope: self.scope.id, visible: self.scope.n_declared() };
         if matches!(self.scope.role, Role::Own { .. }) {
@@ -506,8 +509,8 @@ impl<'a> Ctx<'a> {
     }
 }
 
-/// The highest level of what may stand for a constant or a variable. In a module without variables a
-/// constant may be anything but temporal: nothing there is primed.
+/// The highest level of an expression that may be substituted for `of`. In a module without variables nothing
+/// is primed, so a constant may be replaced by anything but a temporal formula.
 fn allowed(of: &Declared<'_>, has_variables: bool) -> Level {
     match (of.variable, has_variables) {
         (true, _) => Level::State,
@@ -516,7 +519,7 @@ fn allowed(of: &Declared<'_>, has_variables: bool) -> Level {
     }
 }
 
-/// Whether variables stand for distinct variables.
+/// Whether the substitution maps the variables to distinct variables.
 fn is_renaming(declared: &[Declared<'_>], substitution: &IndexMap<String, Meaning>) -> bool {
     let mut seen = IndexSet::new();
     declared.iter().filter(|declared| declared.variable).all(|declared| {

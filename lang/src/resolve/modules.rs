@@ -1,10 +1,11 @@
-//! Which modules there are and in which order to read them, and what the standard ones provide.
+//! The dependency order of modules, and the operators that the standard modules provide.
 //!
-//! A standard module is an ordinary file that comes with the prover; the operators that [`primitives`] lists
-//! for its name mean what the prover builds in, whatever the file says of them. Operators of a pragma module
-//! mean nothing but what a `BY` says with them.
+//! A standard module is an ordinary file shipped with the prover. The operators that [`primitives`] lists for
+//! it are built in, and their definitions in the file are ignored. The operators of a pragma module are
+//! meaningful only as hints in a `BY`.
 //!
-//! Invariant: whoever writes a module of such a name gets what it says, and nothing that is built in.
+//! Invariant: a user's module with the name of a standard module gets its own definitions and no built-in
+//! ones.
 
 use indexmap::IndexMap;
 
@@ -35,11 +36,11 @@ pub(crate) enum Primitive {
     Len,
     /// `Seq`
     SequenceSet,
-    /// Known, but without a meaning for the prover yet.
+    /// Recognized, but not yet supported by the prover.
     Unsupported,
 }
 
-/// Names, numbers of arguments and meanings of operators.
+/// The name, arity and meaning of each operator.
 type Operators = &'static [(&'static str, usize, Primitive)];
 
 const NATURALS: Operators = &[
@@ -78,8 +79,8 @@ const STANDARD: &[(&str, Operators)] = &[
     ("Reals", REALS),
 ];
 
-/// Modules some of whose definitions only give a place.
-const PLACES: &[&str] = &[
+/// Standard modules in which some definitions are signature stubs (see [`is_signature_stub`]).
+const MODULES_WITH_STUBS: &[&str] = &[
     "Naturals",
     "Integers",
     "Reals",
@@ -113,7 +114,7 @@ pub(crate) fn primitives(module: &ast::Module) -> Operators {
     STANDARD.iter().find(known).map_or(&[], |(_, operators)| operators)
 }
 
-/// Operators that the files of standard modules define; here, so that an error can tell where they are.
+/// Operators defined in the files of standard modules, listed so that an error message can name the module.
 const DEFINED: &[(&str, &[&str])] = &[
     ("Sequences", &["Head", "Tail", "Append", "SubSeq", "SelectSeq", "\\o"]),
     ("TLC", &[":>", "@@", "Assert", "Print", "PrintT", "Permutations", "SortSeq"]),
@@ -127,15 +128,15 @@ pub(crate) fn provider(operator: &str) -> Option<&'static str> {
     built_in.or_else(defined)
 }
 
-/// Whether a definition of a standard module only gives an operator's name and number of arguments: its
-/// body is `{}`, and the prover has no meaning for it.
-pub(crate) fn gives_only_a_place(module: &ast::Module, def: &ast::OperatorDef) -> bool {
+/// Whether a definition in a standard module only declares an operator's name and arity: its body is `{}`,
+/// and the prover does not support it.
+pub(crate) fn is_signature_stub(module: &ast::Module, def: &ast::OperatorDef) -> bool {
     let is_empty =
         |expr: &ast::Expr| matches!(expr.kind.as_ref(), ast::ExprKind::SetEnum(items) if items.is_empty());
-    module.standard && PLACES.contains(&module.name.text.as_str()) && is_empty(&def.body)
+    module.standard && MODULES_WITH_STUBS.contains(&module.name.text.as_str()) && is_empty(&def.body)
 }
 
-/// Modules of theorems: their definitions `Theorem == TRUE` stand for theorems that a proof may cite.
+/// Theorem libraries: each definition `Theorem == TRUE` in them names a theorem that a proof may cite.
 const THEOREMS: &[&str] = &[
     "BagsTheorems",
     "FiniteSetTheorems",
@@ -154,7 +155,7 @@ pub(crate) fn pragma(module: &ast::Module, def: &ast::OperatorDef) -> Option<boo
         |expr: &ast::Expr| matches!(expr.kind.as_ref(), ast::ExprKind::Name(name) if name.text == "TRUE");
     match module.name.text.as_str() {
         "Strategies" if module.standard => Some(true),
-        // A copy of that module beside a spec names the same pragmas.
+        // A user's own copy of this module defines the same pragmas.
         "TLAPS" if module.standard || is_true(&def.body) => Some(false),
         name => {
             let theorem = THEOREMS.contains(&name) && def.params.is_empty() && is_true(&def.body);
@@ -175,7 +176,7 @@ pub(crate) fn order<'a>(
     }
     by_name.insert(root.name.text.as_str(), root);
     let mut done: IndexMap<&str, &ast::Module> = IndexMap::new();
-    // The modules being visited, each with how many of its EXTENDS have been seen to.
+    // The depth-first search stack: each module with the number of its `EXTENDS` visited so far.
     let mut path: Vec<(&ast::Module, usize)> = vec![(root, 0)];
     while let Some((module, next)) = path.last_mut() {
         let module: &ast::Module = module;

@@ -1,7 +1,7 @@
-//! Names without a meaning: which are reported, and which are consequences of something else that was.
+//! Binding of local names, and reporting of undeclared names without follow-up errors.
 //!
-//! A name is not reported where its declaration may be in a module that was not found, or in a text that
-//! could not be read: that was reported already.
+//! An undeclared name is not reported if its declaration may be in a missing module or in unparsable text,
+//! since that has been reported already.
 
 use std::collections::BTreeSet;
 
@@ -14,12 +14,12 @@ use crate::ast;
 use crate::resolved::{Expr, LocalId};
 use crate::source::Span;
 
-/// What text that could not be read may have declared.
+/// The names that unparsable text may have declared.
 #[derive(Clone, Debug, Default)]
 pub struct Lost {
-    /// These names.
+    /// Specific names.
     pub names: BTreeSet<String>,
-    /// Any name at all: an `EXTENDS` or an `INSTANCE` was lost.
+    /// Any name at all, because an `EXTENDS` or `INSTANCE` could not be parsed.
     pub any: bool,
 }
 
@@ -30,14 +30,14 @@ impl Ctx<'_> {
         self.out.locals.push(super::name(name))
     }
 
-    /// A new parameter that is called what a local is called.
+    /// A new parameter with the same name as `local`.
     pub(super) fn copy_as_param(&mut self, local: LocalId) -> LocalId {
         self.is_param.push(true);
         let name = self.out.locals[local].clone();
         self.out.locals.push(name)
     }
 
-    /// Gives a name a meaning until the scope is left.
+    /// Binds a name until the scope is left.
     pub(super) fn bind(&mut self, name: &ast::Name, meaning: Meaning) {
         let bound = self.scope.bind(&name.text, meaning, name.span);
         let bound = if belongs_to_language(&name.text) { Err(None) } else { bound };
@@ -48,7 +48,7 @@ impl Ctx<'_> {
         }
     }
 
-    /// Reports a name without a meaning, once, and gives what stands for it.
+    /// Reports an undeclared name, once, and returns an error expression in its place.
     pub(super) fn unknown(&mut self, name: &ast::Name, span: Span) -> Expr {
         let last = |full: &String| full.rsplit(['.', '!']).next() == Some(name.text.as_str());
         if self.defining.iter().any(last) {
@@ -74,7 +74,7 @@ impl Ctx<'_> {
                 similar: self.scope.similar(&name.text, |meaning| !matches!(meaning, Meaning::Broken)),
                 later: self.defined.get(&name.text).copied(),
                 module,
-                is_beside: self.beside.contains(&name.text.as_str()),
+                is_sibling_binder: self.sibling_binders.contains(&name.text.as_str()),
             }
         } else {
             ResolveError::UnknownOperator { symbol: name.text.clone(), at: name.span, module }

@@ -1,11 +1,11 @@
 //! The bindings of a TLC configuration: `N = 3`, `Op(a) = 1`, `Step <- Faulty`, `Ballot <-[Voting] Few`.
 //!
-//! A replacement may be defined after the name that it replaces, so the module is resolved twice. The first pass
-//! finds the declaration that each binding means ([`Ctx::plan_overrides`]). The second declares a *stub* in its place,
-//! and fills in the stub's body at the end ([`Ctx::fill_stubs`]).
+//! A replacement may be defined after the name that it replaces, so the module is resolved twice. The first
+//! pass finds the declaration that each binding refers to ([`Ctx::plan_overrides`]). The second declares a
+//! *stub* in its place, and fills in the stub's body at the end ([`Ctx::fill_stubs`]).
 //!
-//! As in TLC, a replaced definition is also replaced inside every instance of its module. Standard modules keep their own
-//! definitions: their theorems are about the real `Nat`.
+//! As in TLC, a replaced definition is also replaced inside every instance of its module. Standard modules
+//! keep their own definitions: their theorems are about the real `Nat`.
 
 #![allow(clippy::wildcard_enum_match_arm, reason = "few meanings can take part in an override")]
 
@@ -273,8 +273,8 @@ impl<'a> Ctx<'a> {
         self.override_at(&Site::Declaration, &name.text, Some(name.span))
     }
 
-    /// Resolves a replaced definition of a named instance after all: as in TLC, `I!Op` is the original `Op`, so that a
-    /// replacement can use it. Only `Op <-[Module] Other` replaces that too.
+    /// Resolves a replaced definition of a named instance after all: as in TLC, `I!Op` is the original `Op`,
+    /// so that a replacement can use it. Only `Op <-[Module] Other` replaces that too.
     pub(super) fn keep_original(&mut self, def: &'a ast::OperatorDef) {
         let prefix = self.scope.prefix.clone();
         let is_everywhere =

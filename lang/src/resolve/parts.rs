@@ -1,5 +1,5 @@
-//! Parts of expressions that get a name of their own, as if the user had written `LET part == ... IN`: so that what is
-//! used several times is not copied, and no tree is deeper than later passes have stack for.
+//! Extracts subexpressions into definitions, as if the user had written `LET part == ... IN`. This avoids
+//! copying a subexpression that is used several times, and bounds the depth of trees for later passes.
 
 use super::Ctx;
 use super::scope::Meaning;
@@ -8,14 +8,15 @@ use crate::resolved::{Expr, ExprKind};
 use crate::stack::deeper;
 use crate::typed::Time;
 
-/// Of so many updates in one `EXCEPT` each holds a copy of what it updates.
+/// Up to this many updates in one `EXCEPT`, each update holds a copy of the value that it updates.
 pub(super) const MAX_COPIED: usize = 3;
 
-/// Of a long list, such as a sum, so many items stand in one expression.
+/// Maximum number of items of a long chain, such as a sum, in one expression.
 pub(super) const MAX_TERMS: usize = 100;
 
 impl<'a> Ctx<'a> {
-    /// An expression by a name: a definition that takes the bound names in it.
+    /// Extracts `expr` into a new definition, parameterized by its free bound variables, and returns a call
+    /// of it.
     pub(super) fn named_part(&mut self, expr: &Expr) -> Expr {
         let (span, inner) = (expr.span, self.out.defs.len());
         let owner = self.defining.last().map(|owner| format!("{owner}.")).unwrap_or_default();
@@ -28,7 +29,7 @@ impl<'a> Ctx<'a> {
         self.make(ExprKind::Apply(id, captured, Time::Now), span)
     }
 
-    /// An expression that is nested too deeply to stay where it is, by a name.
+    /// Resolves an expression that is nested too deeply, and extracts it into a definition.
     pub(super) fn deep_part(&mut self, expr: &'a ast::Expr) -> Expr {
         let depth = std::mem::take(&mut self.depth);
         let resolved = deeper(|| self.expr(expr));
@@ -36,8 +37,9 @@ impl<'a> Ctx<'a> {
         self.named_part(&resolved)
     }
 
-    /// `[base EXCEPT ...]` with many updates. What each updates has a name, since `@` would double it with every
-    /// update; but a field that no update before has touched is that of the base.
+    /// Resolves `[base EXCEPT ...]` with many updates. Each intermediate value becomes a definition, because
+    /// `@` would otherwise double the size with every update. A field that no earlier update touched is read
+    /// directly from `base`.
     pub(super) fn many_updates(&mut self, base: &Expr, updates: &'a [ast::ExceptUpdate]) -> Expr {
         let mut current = base.clone();
         for (position, update) in updates.iter().enumerate() {

@@ -1,4 +1,4 @@
-//! Names with `!`: what is inside an instance, and parts of definitions.
+//! Resolves paths (names with `!`): definitions of instances, and subexpressions of definitions.
 
 use super::Ctx;
 use super::errors::ResolveError;
@@ -9,13 +9,13 @@ use crate::near::near;
 use crate::resolved::{Expr, Level};
 use crate::source::Span;
 
-/// Where a path leads.
+/// The target of a path.
 enum Target<'a> {
-    /// To what has this meaning, to be applied to these arguments.
+    /// A whole definition or declaration, to be applied to `args`.
     Whole { meaning: Meaning, name: &'a ast::Name, args: &'a [ast::Expr], declared: Option<Span> },
-    /// To a part of a definition applied to these arguments.
+    /// The subexpression that `steps` select from a definition applied to `args`.
     Part { meaning: Meaning, values: Values, args: &'a [ast::Expr], steps: &'a [ast::PathStep] },
-    /// Nowhere; it was reported.
+    /// Nothing; the error has been reported.
     Broken,
 }
 
@@ -34,7 +34,7 @@ impl<'a> Ctx<'a> {
         }
     }
 
-    /// The operator that a path names without its last arguments.
+    /// The operator that a path names, ignoring the arguments of its last component.
     pub(super) fn path_head(&mut self, steps: &'a [ast::PathStep]) -> Option<Meaning> {
         let span = steps.first()?.span.to(steps.last()?.span);
         match self.target(steps, span) {
@@ -129,7 +129,7 @@ impl<'a> Ctx<'a> {
         Target::Whole { meaning, name, args, declared }
     }
 
-    /// A meaning from an instance, with what the instance's parameters stand for.
+    /// Substitutes `values` for the instance's parameters in a meaning that the instance exports.
     fn with_values(&mut self, meaning: &Meaning, values: &Values) -> Meaning {
         if values.is_empty() {
             return meaning.clone();

@@ -1,9 +1,9 @@
-//! Levels, primes and substitution on resolved expressions.
+//! Level checking, priming and substitution on resolved expressions.
 //!
-//! `e'` primes the variables in `e`, not its bound names. A parameter that a body primes may only be
-//! given an argument that no step changes; other arguments are substituted into the body instead, so
-//! that the prime reaches the variables in them. Substitution renames what the body binds: nothing is
-//! ever captured.
+//! `e'` primes the state variables in `e`, not its bound variables. If a body primes a parameter, only a
+//! constant-level argument may be passed to it; for any other argument the definition is inlined, so that the
+//! prime reaches the variables in the argument. Substitution is capture-avoiding: it renames the variables
+//! that the body binds.
 
 use std::sync::Arc;
 
@@ -18,7 +18,7 @@ use crate::source::Span;
 use crate::typed::Time;
 
 impl Ctx<'_> {
-    /// Builds an expression of the right level.
+    /// Builds an expression, computing its level and checking the levels of its operands.
     pub(super) fn make(&mut self, kind: ExprKind, span: Span) -> Expr {
         let level = self.level_of(&kind);
         let before = self.errors.len();
@@ -46,7 +46,7 @@ impl Ctx<'_> {
         }
     }
 
-    /// Reports temporal formulas inside terms, and steps where only a state is meant.
+    /// Reports temporal formulas inside terms, and actions where a state expression is required.
     #[expect(clippy::wildcard_enum_match_arm, reason = "most forms only refuse temporal operands")]
     fn check_operands(&mut self, kind: &ExprKind, level: Level) {
         match kind {
@@ -78,13 +78,13 @@ impl Ctx<'_> {
             | ExprKind::Quantifier(..)
             | ExprKind::Apply(..) => {}
             _ if level == Level::Temporal => {
-                let mut guilty = Vec::new();
+                let mut offending = Vec::new();
                 kind.for_each_child(|child| {
                     if child.level == Level::Temporal {
-                        guilty.push(child.clone());
+                        offending.push(child.clone());
                     }
                 });
-                for child in guilty {
+                for child in offending {
                     self.at_most(&child, Level::Action, "an operand of this operator");
                 }
             }
@@ -144,8 +144,8 @@ impl Ctx<'_> {
         self.make(kind, expr.span)
     }
 
-    /// Applies a definition, or puts the arguments into its body where it primes one that may change. An argument that
-    /// the definition does without need make no sense: it is the text of a message, mostly.
+    /// Applies a definition, or inlines it if it primes a parameter whose argument is not constant. An unused
+    /// argument (usually the text of a message) is replaced by `TRUE`, so that it need not be well sorted.
     pub(super) fn apply(&mut self, id: DefId, mut args: Vec<Expr>, time: Time, span: Span) -> Expr {
         if self.is_open(id) {
             return self.opened(id, args, time, span);
@@ -260,7 +260,7 @@ impl Ctx<'_> {
     }
 }
 
-/// The locals that are free in `body`, apart from `own`, in order of occurrence.
+/// The locals that are free in `body`, except those in `own`, in order of occurrence.
 pub(super) fn free_locals(body: &Expr, own: &[LocalId]) -> Vec<LocalId> {
     let mut bound = own.to_vec();
     let mut free = Vec::new();
@@ -276,13 +276,13 @@ fn collect_free(expr: &Expr, bound: &mut Vec<LocalId>, free: &mut Vec<LocalId>) 
         free.push(id);
     }
     let mark = bound.len();
-    // Ids are unique to their binder, so that a domain cannot mention what its binder binds.
+    // Ids are unique to their binder, so a domain cannot mention the variable that it is the domain of.
     bound.extend(expr.kind.binders().iter().map(|binder| binder.local));
     expr.kind.for_each_child(|child| collect_free(child, bound, free));
     bound.truncate(mark);
 }
 
-/// Where the first primed thing in an action stands.
+/// The span of the first primed subexpression of an action.
 fn first_primed(expr: &Expr) -> Span {
     let mut found = None;
     expr.kind.for_each_child(|child| {
@@ -293,20 +293,20 @@ fn first_primed(expr: &Expr) -> Span {
     found.unwrap_or(expr.span)
 }
 
-/// What stands for something broken.
+/// The placeholder expression for an error that has been reported.
 pub(super) fn error(span: Span) -> Expr {
     Expr::new(ExprKind::Error, Level::Constant, span)
 }
 
-/// What has no meaning for the prover: an error only where a fact needs it. What its operands are does not
-/// matter; they are dropped.
+/// An expression that the prover does not support, which is an error only if a fact depends on it. Its
+/// operands are irrelevant and are dropped.
 pub(super) fn unsupported(what: impl Into<String>, at: Span, help: &str) -> Expr {
     let help = (!help.is_empty()).then(|| help.to_owned());
     let why = Arc::new(Unsupported { what: what.into(), help });
     Expr::new(ExprKind::Unsupported(why), Level::Constant, at)
 }
 
-/// What a name means that stands for an expression which is broken or has no meaning.
+/// The meaning of a name that is defined as an erroneous or unsupported expression.
 pub(super) fn meaning_of(refused: &Expr) -> Meaning {
     if let ExprKind::Unsupported(why) = &refused.kind {
         Meaning::Unsupported(Arc::clone(why))

@@ -1,15 +1,15 @@
-//! Recursive definitions: names that may be mentioned before their definition is complete.
+//! Recursive definitions: names that may be used before their definition is complete.
 //!
-//! While a name is only announced it has a *placeholder*, a definition that says nothing. Once the body is
-//! there, the definition gets an id of its own, and every mention of the placeholder becomes one of that id,
-//! with the captured names as first arguments. A definition that mentions the placeholder of another one is
-//! *open*: it is put in the place of its uses, so that `LET r == f[n - 1] IN r + r` in the body of `f`, and
-//! `Even` in the body of `Odd`, leave a definition that mentions nothing but itself.
+//! A forward-declared ("announced") name refers to a *placeholder*, a definition without a body. Once the
+//! body is resolved, the definition gets its own id, and every use of the placeholder is redirected to that
+//! id, with the captured variables as leading arguments. A definition that mentions the placeholder of
+//! another is *open*, and is inlined at its uses. Thus `LET r == f[n - 1] IN r + r` in the body of `f`, and
+//! `Even` in the body of `Odd`, both reduce to direct recursion.
 //!
-//! Two definitions that mention each other and themselves become one, which is told by a number which of them it
-//! stands for: `F(x)` is `F_G(0, x)`, and `G(x)` is `F_G(1, x)`.
+//! Two definitions that call both each other and themselves are merged into one, with an extra parameter that
+//! selects between them: `F(x)` becomes `F_G(0, x)`, and `G(x)` becomes `F_G(1, x)`.
 //!
-//! Invariant: when a module has been read, no body and no fact mentions a placeholder, or there is an error.
+//! Invariant: after a module has been resolved without errors, no body and no fact mentions a placeholder.
 
 use indexmap::IndexMap;
 
@@ -22,30 +22,31 @@ use crate::resolved::{Def, DefId, Expr, ExprKind, Level, LocalId};
 use crate::source::Span;
 use crate::typed::Time;
 
-/// An announced name.
+/// A forward-declared name whose definition is not yet complete.
 #[derive(Clone, Debug)]
 pub(super) struct Pending {
     name: String,
     span: Span,
-    /// How many definitions the announcement stands in: its own definition stands in as many.
+    /// The number of definitions that enclose the declaration; the definition must be at the same depth.
     depth: usize,
-    /// Whether its definition is being read.
+    /// Whether resolution of its definition has begun.
     is_begun: bool,
-    /// Whether the placeholder stays, and calls the definition. Then any definitions may be mutually recursive.
+    /// Whether the placeholder is retained and forwards to the definition. This allows arbitrary mutual
+    /// recursion.
     forwards: bool,
 }
 
-/// What is not yet, or not only, a definition.
+/// The state of recursion handling: placeholders and open definitions.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Recursion {
     /// Placeholders.
     pending: IndexMap<DefId, Pending>,
-    /// Definitions that are put in the place of their uses.
+    /// Open definitions, which are inlined at their uses.
     open: IndexMap<DefId, ()>,
 }
 
 impl Ctx<'_> {
-    /// A placeholder for a definition to come.
+    /// Creates a placeholder for a later definition.
     pub(super) fn placeholder(&mut self, name: &ast::Name) -> DefId {
         let id = self.out.defs.push(Def {
             name: name.text.clone(),
@@ -63,7 +64,7 @@ impl Ctx<'_> {
         id
     }
 
-    /// `RECURSIVE Op(_)` at the level of the module.
+    /// Declares `RECURSIVE Op(_)` at module level.
     pub(super) fn announce(&mut self, declared: &ast::Param, local: bool) {
         let id = self.placeholder(&declared.name);
         self.recursion.pending[&id].forwards = self.is_model_checking() && self.captures_nothing();
@@ -71,7 +72,7 @@ impl Ctx<'_> {
         self.declare(&declared.name, meaning, local);
     }
 
-    /// Whether no definition made here can capture a bound name, or a parameter of an instance.
+    /// Whether no definition made here can capture a bound variable or a parameter of an instance.
     pub(super) fn captures_nothing(&self) -> bool {
         let is_closed = |meaning: &Meaning| {
             !matches!(meaning, Meaning::Local(_) | Meaning::Component { .. })
@@ -82,7 +83,7 @@ impl Ctx<'_> {
         bound.chain(self.scope.entries().map(|(_, entry)| entry)).all(|entry| is_closed(&entry.meaning))
     }
 
-    /// Makes a placeholder call the definition that it stood for.
+    /// Makes a placeholder forward to the finished definition `id`.
     pub(super) fn forward(&mut self, placeholder: DefId, id: DefId) {
         let def = self.out.defs[id].clone();
         let args = def.params.iter().map(|param| local(*param, def.span)).collect();
@@ -94,14 +95,15 @@ impl Ctx<'_> {
         self.out.defs[placeholder] = Def { body, ..def };
     }
 
-    /// `RECURSIVE Op(_)` under `LET`.
+    /// Declares `RECURSIVE Op(_)` in a `LET`.
     pub(super) fn announce_bound(&mut self, declared: &ast::Param) {
         let id = self.placeholder(&declared.name);
         let meaning = Meaning::Def { id, captured: Vec::new(), arity: declared.arity };
         self.bind(&declared.name, meaning);
     }
 
-    /// The placeholder of an announced name, where its definition has the number of arguments announced.
+    /// The placeholder of `name`, if it was declared `RECURSIVE`. Reports an error if the declared arity
+    /// differs.
     pub(super) fn announced(&mut self, name: &ast::Name, arity: usize) -> Option<DefId> {
         let entry = self.scope.get(&name.text)?;
         let declared = entry.span;
@@ -128,18 +130,18 @@ impl Ctx<'_> {
         self.recursion.pending.contains_key(&id)
     }
 
-    /// Whether a definition is put in the place of its uses.
+    /// Whether a definition is open, and so is inlined at its uses.
     pub(super) fn is_open(&self, id: DefId) -> bool {
         self.recursion.open.contains_key(&id)
     }
 
-    /// An open definition in the place of its use.
+    /// Inlines an open definition at a use.
     pub(super) fn opened(&mut self, id: DefId, args: Vec<Expr>, time: Time, span: Span) -> Expr {
         let def = &self.out.defs[id];
         if def.recursive {
             let other = self.pending_in(&def.body);
             if self.defining.last().is_some_and(|own| *own == format!("{}{other}", self.scope.prefix)) {
-                // Both become one when the other is complete.
+                // The two definitions are merged when the other is complete.
                 return self.make(ExprKind::Apply(id, args, time), span);
             }
             return unsupported(
@@ -157,7 +159,7 @@ impl Ctx<'_> {
         }
     }
 
-    /// What is announced has no meaning for the prover.
+    /// Marks a forward-declared definition as unsupported.
     pub(super) fn refuse(&mut self, placeholder: DefId, why: Expr) {
         self.recursion.pending.shift_remove(&placeholder);
         self.out.defs[placeholder].body = why;
@@ -169,7 +171,7 @@ impl Ctx<'_> {
         found.map_or_else(String::new, |(_, pending)| pending.name.clone())
     }
 
-    /// A fact may not stand between an announcement and the definition that it needs.
+    /// Reports a fact that uses a forward-declared name before its definition.
     pub(super) fn no_placeholder(&mut self, statement: &Expr) {
         let found = self.recursion.pending.iter().find(|(id, _)| mentions(statement, **id));
         if let Some((_, pending)) = found {
@@ -186,12 +188,12 @@ impl Ctx<'_> {
                 similar: None,
                 later,
                 module: None,
-                is_beside: false,
+                is_sibling_binder: false,
             });
         }
     }
 
-    /// Reports what was announced since there were `before` placeholders, and never defined.
+    /// Reports the forward declarations, other than those in `before`, that were never defined.
     pub(super) fn all_defined(&mut self, before: &[DefId]) {
         let left: Vec<DefId> =
             self.recursion.pending.keys().filter(|id| !before.contains(id)).copied().collect();
@@ -202,13 +204,13 @@ impl Ctx<'_> {
         }
     }
 
-    /// The placeholders at hand.
+    /// The current placeholders.
     pub(super) fn placeholders(&self) -> Vec<DefId> {
         self.recursion.pending.keys().copied().collect()
     }
 
-    /// The definition `id` has its body, in which it is called `placeholder` itself, and its first parameters
-    /// stand for the names `captured`. Gives the id that it has from now on.
+    /// Completes the definition `id`, whose body refers to itself as `placeholder` and whose leading
+    /// parameters represent the variables in `captured`. Returns its final id.
     pub(super) fn complete(&mut self, id: DefId, placeholder: Option<DefId>, captured: &[LocalId]) -> DefId {
         let pending = placeholder.and_then(|placeholder| self.recursion.pending.shift_remove(&placeholder));
         if let (Some(placeholder), true) = (placeholder, pending.is_some_and(|pending| pending.forwards)) {
@@ -233,7 +235,8 @@ impl Ctx<'_> {
         id
     }
 
-    /// Makes one definition of two that mention each other: it takes the place of the second, and both follow it.
+    /// Merges two mutually recursive definitions. The merged one replaces `second`, and a wrapper for each of
+    /// the two is added after it.
     fn merge(&mut self, first: DefId, second: DefId, placeholder: DefId) -> DefId {
         let (one, two) = (self.out.defs[first].clone(), self.out.defs[second].clone());
         let span = two.span;
@@ -295,7 +298,7 @@ impl Ctx<'_> {
         ids[1]
     }
 
-    /// Gives a name that means one definition another one.
+    /// Redirects every name that refers to the definition `from` to `to`.
     fn rename_entries(&mut self, from: DefId, to: DefId) {
         self.templates.rename(from, to);
         self.scope.each_entry(|entry: &mut Entry| {
@@ -322,8 +325,8 @@ impl Ctx<'_> {
         self.out.defs[id].body = self.renamed(&body, placeholder, id, &own);
     }
 
-    /// Open definitions that wait for this one. At the level of a module, where nothing is captured, they
-    /// become ordinary definitions once they wait for nothing; under `LET` they stay in the place of their uses.
+    /// Updates the open definitions that mention `placeholder`. At module level, where nothing is captured,
+    /// they become ordinary definitions once they mention no placeholder; in a `LET` they remain inlined.
     fn close_others(&mut self, id: DefId, placeholder: DefId, captured: &[LocalId]) {
         let waiting: Vec<DefId> = self.recursion.open.keys().copied().collect();
         for open in waiting {
@@ -338,7 +341,7 @@ impl Ctx<'_> {
             if !outer.is_empty() || self.recursion.pending.keys().any(|other| mentions(&body, *other)) {
                 continue;
             }
-            // Bodies mention definitions of smaller id, so the definition is entered anew.
+            // A body may only mention definitions with smaller ids, so add the definition again at the end.
             let new = self.out.defs.push(self.out.defs[open].clone());
             if self.out.defs[open].recursive {
                 let own: Vec<Expr> = Vec::new();
@@ -351,7 +354,7 @@ impl Ctx<'_> {
         }
     }
 
-    /// The expression in which applications of `from` have become applications of `to`, with more first arguments.
+    /// Replaces applications of `from` in `expr` by applications of `to`, prepending the arguments `first`.
     #[expect(clippy::wildcard_enum_match_arm, reason = "only applications are renamed")]
     fn renamed(&mut self, expr: &Expr, from: DefId, to: DefId, first: &[Expr]) -> Expr {
         if !mentions(expr, from) {

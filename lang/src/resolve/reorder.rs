@@ -1,6 +1,7 @@
 //! Sorts definitions topologically after overrides have made some of them refer to later ones.
 //!
-//! Each body is rebuilt with the constructors that the resolver uses, so that levels and primed parameters are those
+//! Each body is rebuilt with the constructors that the resolver uses, so that levels and primed parameters
+//! are those
 //! of the replacements.
 
 use indexmap::{IndexMap, IndexSet};

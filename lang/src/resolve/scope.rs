@@ -1,8 +1,8 @@
-//! What names mean: module-wide names in a map, bound names in a stack.
+//! The symbol table: module-level names in a map, and bound names on a stack.
 //!
-//! Invariant: a name has one meaning at a place; TLA+ has no shadowing, and neither have we. Module-wide
-//! names are only ever added, so that what was resolved in a scope means the same when it is resolved
-//! again in that scope later, whatever has been declared in between.
+//! Invariant: a name has one meaning at any point, since TLA+ has no shadowing. Module-level names are only
+//! ever added, so an expression that is resolved again later in the same scope gets the same meaning,
+//! regardless of the declarations in between.
 
 use std::rc::Rc;
 use std::sync::Arc;
@@ -16,10 +16,10 @@ use crate::resolved::{DefId, Expr, LocalId, Unsupported};
 use crate::source::Span;
 use crate::typed::{ConstantId, VariableId};
 
-/// What a name means.
+/// The entity that a name refers to.
 #[derive(Clone, Debug)]
 pub(crate) enum Meaning {
-    /// A bound name or parameter.
+    /// A bound variable or parameter.
     Local(LocalId),
     /// A name in a tuple pattern.
     Component { local: LocalId, index: usize, arity: usize },
@@ -27,49 +27,49 @@ pub(crate) enum Meaning {
     Constant { id: ConstantId, arity: usize },
     /// A state variable.
     Variable(VariableId),
-    /// What a constant or a variable of an instantiated module stands for.
+    /// The expression substituted for a constant or variable of an instantiated module.
     Value(Expr),
-    /// A definition; `captured` are its first arguments.
+    /// A definition; `captured` are its leading arguments.
     Def { id: DefId, captured: Vec<Expr>, arity: usize },
-    /// A definition that takes operators, by its position among the templates; `values` are what its
-    /// free locals stand for.
+    /// A higher-order definition, by its index among the templates; `values` are substituted for its free
+    /// locals.
     Template { template: usize, arity: usize, values: Values },
     /// An operator that a standard module provides.
     Primitive { primitive: Primitive, name: Rc<str>, module: Rc<str>, arity: usize },
-    /// An operator of the language itself, such as `\cup`, that is passed as an argument.
+    /// A built-in operator, such as `\cup`, that is passed as an argument.
     Symbol { symbol: Rc<str>, arity: usize },
-    /// An operator of which only the number of arguments is known.
+    /// An operator of which only the arity is known.
     Opaque { arity: usize },
     /// `V(x) == INSTANCE M`.
     Instance(Rc<Instance>),
-    /// A pragma operator, which only means something in `BY`.
+    /// A pragma operator, which is meaningful only in `BY`.
     Pragma { strategy: bool },
     /// The name of a fact.
     Fact(usize),
-    /// What has no meaning for the prover.
+    /// A construct that the prover does not support.
     Unsupported(Arc<Unsupported>),
-    /// A name whose declaration was refused; its uses are not reported.
+    /// A name whose declaration had an error; its uses are not reported.
     Broken,
 }
 
-/// What locals stand for.
+/// A substitution of expressions for locals.
 pub(crate) type Values = IndexMap<LocalId, Expr>;
 
 /// A named instance.
 #[derive(Clone, Debug)]
 pub(crate) struct Instance {
-    /// What can be named after its `!`.
+    /// The names that can follow its `!`.
     pub(crate) exports: IndexMap<String, Entry>,
     /// Its parameters, which the meanings in `exports` mention.
     pub(crate) params: Vec<LocalId>,
-    /// For each parameter, whether it may only stand for what never changes.
+    /// For each parameter, whether its argument must be constant-level.
     pub(crate) rigid: Vec<bool>,
-    /// Whether something may be missing from `exports` because a module is.
+    /// Whether `exports` may be incomplete because a module is missing.
     pub(crate) open: bool,
 }
 
 impl Meaning {
-    /// How many arguments it takes where it may stand in an expression.
+    /// The number of arguments that it takes in an expression.
     pub(crate) fn arity(&self) -> usize {
         match self {
             Self::Constant { arity, .. }
@@ -98,7 +98,7 @@ impl Meaning {
         )
     }
 
-    /// Whether both are the same thing, reached by two ways.
+    /// Whether both refer to the same entity, for example imported through two modules.
     pub(crate) fn same(&self, other: &Self) -> bool {
         match (self, other) {
             (Self::Constant { id: a, .. }, Self::Constant { id: b, .. }) => a == b,
@@ -134,58 +134,59 @@ impl Meaning {
     }
 }
 
-/// A meaning with its place and visibility.
+/// A symbol table entry: a meaning with its location and visibility.
 #[derive(Clone, Debug)]
 pub(crate) struct Entry {
-    /// What.
+    /// The entity that the name refers to.
     pub(crate) meaning: Meaning,
-    /// Where it was given; `None` for what no file declares.
+    /// The declaration; `None` if no file declares it.
     pub(crate) span: Option<Span>,
     /// Whether it is invisible to modules that extend this one.
     pub(crate) local: bool,
-    /// Whether it came out of a module of the prover: what somebody else writes hides it.
+    /// Whether it was imported from a standard module, in which case a user's declaration may shadow it.
     pub(crate) standard: bool,
 }
 
-/// A module within another one.
+/// A nested module.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Inner<'a> {
-    /// It.
+    /// Its syntax tree.
     pub(crate) module: &'a ast::Module,
-    /// The scope in which it stands.
+    /// The id of the enclosing scope.
     pub(crate) scope: usize,
     /// How many of that scope's names were declared before it.
     pub(crate) visible: usize,
 }
 
-/// As what a module is being resolved.
+/// How a module is being resolved.
 #[derive(Clone, Debug)]
 pub(crate) enum Role {
-    /// As itself, with facts or without.
+    /// Directly; `facts` is true if its assumptions and theorems become facts.
     Own { facts: bool },
-    /// As an instance: what its constants and variables stand for, by their names.
+    /// As an instance, with the substitution for its constants and variables, by name.
     Instance(Rc<IndexMap<String, Meaning>>),
 }
 
 /// Names bound inside a module, with their meanings.
 pub(crate) type Bound = Vec<(String, Entry)>;
 
-/// The names visible at a place.
+/// The names visible at a point in a module.
 #[derive(Clone, Debug)]
 pub(crate) struct Scope<'a> {
-    /// Which scope of a module it is.
+    /// A unique id; a module has one scope for each time that it is resolved.
     pub(crate) id: usize,
-    /// As what the module is being resolved.
+    /// How the module is being resolved.
     pub(crate) role: Role,
-    /// What the names of its definitions begin with.
+    /// The prefix of the full names of its definitions.
     pub(crate) prefix: String,
-    /// Whether its variables are variables: not so in an instance that puts expressions in their place.
+    /// Whether the module's variables are still variables; false in an instance that substitutes expressions
+    /// for them.
     pub(crate) plain: bool,
-    /// Whether names may be missing because a module is, or a declaration that could not be read.
+    /// Whether names may be missing, because of a missing module or an unparsable declaration.
     pub(crate) open: bool,
-    /// How many of the names are those of the module around it.
+    /// The number of leading names that belong to the enclosing module.
     around: usize,
-    /// The modules that are extended here, directly or not, by their addresses, with their scopes.
+    /// The scope id of each directly or indirectly extended module, keyed by the module's address.
     extended: Rc<IndexMap<usize, usize>>,
     module: Rc<IndexMap<String, Entry>>,
     inner: Rc<IndexMap<&'a str, Inner<'a>>>,
@@ -209,7 +210,7 @@ impl<'a> Scope<'a> {
         }
     }
 
-    /// Adds the first `visible` names of the scope around an inner module, and the modules in it.
+    /// Adds the first `visible` names and the nested modules of the enclosing scope `outer`.
     pub(crate) fn surround(&mut self, outer: &Self, visible: usize) {
         self.module =
             Rc::new(outer.module.iter().take(visible).map(|(n, e)| (n.clone(), e.clone())).collect());
@@ -238,7 +239,7 @@ impl<'a> Scope<'a> {
         &self.bound
     }
 
-    /// How many module-wide names there are.
+    /// The number of module-level names.
     pub(crate) fn n_declared(&self) -> usize {
         self.module.len()
     }
@@ -249,7 +250,7 @@ impl<'a> Scope<'a> {
         bound.or_else(|| self.module.get(name))
     }
 
-    /// Gives a module-wide meaning; `Err` has the place of another one.
+    /// Declares a module-level name; `Err` holds the span of a conflicting declaration.
     pub(crate) fn declare(&mut self, name: &str, entry: Entry) -> Result<(), Option<Span>> {
         let module = Rc::make_mut(&mut self.module);
         match module.get_mut(name) {
@@ -266,29 +267,29 @@ impl<'a> Scope<'a> {
         Ok(())
     }
 
-    /// Makes an inner module known; `Err` is another one that has its name.
+    /// Declares a nested module; `Err` holds another module with the same name.
     pub(crate) fn declare_inner(&mut self, inner: Inner<'a>) -> Result<(), &'a ast::Module> {
         let known = Rc::make_mut(&mut self.inner).entry(inner.module.name.text.as_str()).or_insert(inner);
         if std::ptr::eq(known.module, inner.module) { Ok(()) } else { Err(known.module) }
     }
 
-    /// The inner module of a name.
+    /// The nested module called `name`.
     pub(crate) fn inner(&self, name: &str) -> Option<Inner<'a>> {
         self.inner.get(name).copied()
     }
 
-    /// Begins with the modules that another scope extends.
+    /// Copies the set of extended modules from another scope.
     pub(crate) fn extend_like(&mut self, other: &Self) {
         self.extended = Rc::clone(&other.extended);
     }
 
-    /// Where a module that is extended here has been resolved.
+    /// The scope id of `module`, if this scope extends it.
     pub(crate) fn extended(&self, module: &ast::Module) -> Option<usize> {
         self.extended.get(&address(module)).copied()
     }
 
-    /// Makes known what comes with a module that is extended: its inner modules, and what it extends. Gives
-    /// the inner modules whose names others have.
+    /// Records that this scope extends `module`, importing its nested modules and the modules that it
+    /// extends. Returns the nested modules whose names clash.
     pub(crate) fn inherit(&mut self, module: &ast::Module, from: &Self) -> Vec<&'a ast::Module> {
         let extended = Rc::make_mut(&mut self.extended);
         for (address, scope) in from.extended.iter() {
@@ -298,7 +299,7 @@ impl<'a> Scope<'a> {
         from.inner.values().filter_map(|inner| self.declare_inner(*inner).err()).collect()
     }
 
-    /// Gives a meaning until [`Scope::leave`]; `Err` has the place of another one, which is hidden.
+    /// Binds a name until [`Scope::leave`]; `Err` holds the span of a declaration that it shadows.
     pub(crate) fn bind(&mut self, name: &str, meaning: Meaning, span: Span) -> Result<(), Option<Span>> {
         let before = self.get(name).filter(|entry| !entry.standard).map(|entry| entry.span);
         let entry = Entry { meaning, span: Some(span), local: true, standard: false };
@@ -309,7 +310,7 @@ impl<'a> Scope<'a> {
         }
     }
 
-    /// Gives an announced name its meaning.
+    /// Replaces the placeholder of a forward-declared name by its definition.
     pub(crate) fn redeclare(&mut self, name: &str, meaning: Meaning, span: Span) {
         let bound = self.bound.iter_mut().rev().find(|(bound, _)| bound == name).map(|(_, entry)| entry);
         if let Some(entry) = bound.or_else(|| Rc::make_mut(&mut self.module).get_mut(name)) {
@@ -318,33 +319,33 @@ impl<'a> Scope<'a> {
         }
     }
 
-    /// Gives a name a meaning until [`Scope::leave`], whatever it means otherwise.
+    /// Binds a name until [`Scope::leave`], shadowing any other meaning without an error.
     pub(crate) fn hide(&mut self, name: &str, meaning: Meaning) {
         self.bound.push((name.to_owned(), Entry { meaning, span: None, local: true, standard: false }));
     }
 
-    /// Changes entries of this module.
+    /// Applies `change` to every module-level and bound entry.
     pub(crate) fn each_entry(&mut self, mut change: impl FnMut(&mut Entry)) {
         Rc::make_mut(&mut self.module).values_mut().for_each(&mut change);
         self.bound.iter_mut().for_each(|(_, entry)| change(entry));
     }
 
-    /// A mark to go back to.
+    /// Returns a mark for [`Scope::leave`].
     pub(crate) fn enter(&self) -> usize {
         self.bound.len()
     }
 
-    /// Forgets what was bound since the mark.
+    /// Removes the bindings made since `mark`.
     pub(crate) fn leave(&mut self, mark: usize) {
         self.bound.truncate(mark);
     }
 
-    /// The module-wide names, local ones included.
+    /// The module-level names, including `LOCAL` ones.
     pub(crate) fn entries(&self) -> impl Iterator<Item = (&String, &Entry)> {
         self.module.iter()
     }
 
-    /// What a module that extends this one sees.
+    /// The names visible to a module that extends this one.
     pub(crate) fn exports(&self) -> impl Iterator<Item = (&String, &Entry)> {
         self.module.iter().skip(self.around).filter(|(_, entry)| !entry.local)
     }
@@ -357,7 +358,7 @@ impl<'a> Scope<'a> {
     }
 }
 
-/// What tells modules apart, of which two may have one name.
+/// The identity of a module; its name is not unique.
 fn address(module: &ast::Module) -> usize {
     std::ptr::from_ref(module) as usize
 }

@@ -1,12 +1,13 @@
-//! Parts of definitions: `Op(a)!2`, `Op!label(b)`, `Op!(c)!1`.
+//! Subexpression references: `Op(a)!2`, `Op!label(b)`, `Op!(c)!1`.
 //!
-//! The definition's body is walked as written, down to the part that is meant, which is then resolved where
-//! the definition stands; what its parameters and the bound names on the way stand for is substituted. Bound
-//! names are turned into fresh parameters for this, so that nothing is captured.
+//! The syntax tree of the definition's body is followed down to the selected subexpression, which is resolved
+//! in the scope of the definition. The arguments are then substituted for the definition's parameters and for
+//! the bound variables passed on the way. Those variables become fresh locals, so that nothing is captured.
 //!
-//! Positions are those of TLA+: the items of a junction list, the operands of an operator (an infix chain is
-//! nested to the left), the arguments of an application, the sets of bounds, the parts of an `IF`; the body
-//! of what binds names is reached by values for these. Parts that have no such position are refused.
+//! Positions are numbered as in TLA+: the items of a bulleted list, the operands of an operator (an infix
+//! chain associates to the left), the arguments of an application, the domains of bounds, the parts of an
+//! `IF`. The body of a binder is selected by giving values for its variables. Other selections are
+//! unsupported.
 
 use super::Ctx;
 use super::errors::ResolveError;
@@ -16,26 +17,26 @@ use crate::ast;
 use crate::resolved::{Expr, Level};
 use crate::source::Span;
 
-/// Where the walk has come to.
+/// The subexpression selected so far.
 #[derive(Clone, Copy)]
-enum Place<'a> {
+enum Selection<'a> {
     /// An expression.
     Expr(&'a ast::Expr),
     /// The first operands of a chain, at least two.
     Chain { operator: &'a ast::Name, operands: &'a [ast::Expr] },
 }
 
-/// Why there is no part to be had.
-enum Refusal {
-    /// There is none at this step.
+/// The reason why a selection fails.
+enum SelectError {
+    /// This selector matches no subexpression.
     Missing(Span),
-    /// What the step means is not covered.
+    /// This kind of selection is unsupported.
     Unsupported(&'static str, Span),
-    /// It was reported.
+    /// The error has already been reported.
     Reported,
 }
 
-/// A step with its arguments resolved.
+/// A path component with its arguments resolved.
 struct Step<'a> {
     selector: &'a ast::Selector,
     args: Vec<Expr>,
@@ -43,8 +44,8 @@ struct Step<'a> {
 }
 
 impl<'a> Ctx<'a> {
-    /// The part of a definition, applied to arguments, that the steps lead to; `values` are what the
-    /// parameters of the instance that it is in stand for.
+    /// Resolves the subexpression that `steps` select from a definition applied to `args`. `values` are
+    /// substituted for the parameters of the instance that contains the definition.
     pub(super) fn part(
         &mut self,
         (meaning, values): (&Meaning, &Values),
@@ -68,17 +69,17 @@ impl<'a> Ctx<'a> {
             resolved.push(Step { selector: &step.selector, args, span: step.span });
         }
         let mut values = values.clone();
-        let found = self.where_defined(&source, |ctx| {
+        let found = self.in_defining_scope(&source, |ctx| {
             for (param, arg) in source.params.iter().zip(args) {
                 let local = ctx.param(&param.name);
                 values.insert(local, arg);
             }
-            let found = ctx.select(Place::Expr(source.body), &resolved, &mut values);
-            found.map(|place| ctx.place(place))
+            let found = ctx.select(Selection::Expr(source.body), &resolved, &mut values);
+            found.map(|selection| ctx.resolve_selection(selection))
         });
         match found {
             Ok(expr) => self.substitute(&expr, &values),
-            Err(Refusal::Missing(at)) => {
+            Err(SelectError::Missing(at)) => {
                 self.errors.push(ResolveError::NoSuchPart {
                     name: source.name,
                     at,
@@ -86,74 +87,77 @@ impl<'a> Ctx<'a> {
                 });
                 error(span)
             }
-            Err(Refusal::Unsupported(what, at)) => unsupported(what, at, "give the part a name of its own"),
-            Err(Refusal::Reported) => error(span),
+            Err(SelectError::Unsupported(what, at)) => {
+                unsupported(what, at, "give the part a name of its own")
+            }
+            Err(SelectError::Reported) => error(span),
         }
     }
 
-    fn place(&mut self, place: Place<'a>) -> Expr {
-        match place {
-            Place::Expr(expr) => self.expr(expr),
-            Place::Chain { operator, operands } => self.chain(operator, operands, operator.span),
+    fn resolve_selection(&mut self, selection: Selection<'a>) -> Expr {
+        match selection {
+            Selection::Expr(expr) => self.expr(expr),
+            Selection::Chain { operator, operands } => self.chain(operator, operands, operator.span),
         }
     }
 
     fn select(
         &mut self,
-        place: Place<'a>,
+        selection: Selection<'a>,
         steps: &[Step<'a>],
         values: &mut Values,
-    ) -> Result<Place<'a>, Refusal> {
-        let Some((step, rest)) = steps.split_first() else { return Ok(place) };
-        if let Place::Expr(expr) = place {
+    ) -> Result<Selection<'a>, SelectError> {
+        let Some((step, rest)) = steps.split_first() else { return Ok(selection) };
+        if let Selection::Expr(expr) = selection {
             if let ast::ExprKind::Error = expr.kind.as_ref() {
-                return Err(Refusal::Reported);
+                return Err(SelectError::Reported);
             }
             if let ast::ExprKind::Paren(inner) = expr.kind.as_ref() {
-                return self.select(Place::Expr(inner), steps, values);
+                return self.select(Selection::Expr(inner), steps, values);
             }
             if let ast::ExprKind::Label { body, .. } = expr.kind.as_ref()
                 && !matches!(step.selector, ast::Selector::Name(_))
             {
-                return self.select(Place::Expr(body), steps, values);
+                return self.select(Selection::Expr(body), steps, values);
             }
         }
         let next = match step.selector {
-            ast::Selector::Body => place,
-            ast::Selector::Name(name) => self.labelled(place, name, step, values)?,
+            ast::Selector::Body => selection,
+            ast::Selector::Name(name) => self.labelled(selection, name, step, values)?,
             ast::Selector::Operand(number) => {
-                operand(place, Some(*number)).ok_or(Refusal::Missing(step.span))??
+                operand(selection, Some(*number)).ok_or(SelectError::Missing(step.span))??
             }
-            ast::Selector::First => operand(place, Some(1)).ok_or(Refusal::Missing(step.span))??,
-            ast::Selector::Last => operand(place, None).ok_or(Refusal::Missing(step.span))??,
+            ast::Selector::First => operand(selection, Some(1)).ok_or(SelectError::Missing(step.span))??,
+            ast::Selector::Last => operand(selection, None).ok_or(SelectError::Missing(step.span))??,
             ast::Selector::Inside => {
-                return Err(Refusal::Unsupported("`!@`, a part as an operator,", step.span));
+                return Err(SelectError::Unsupported("`!@`, a part as an operator,", step.span));
             }
-            ast::Selector::Instantiate => self.instantiated(place, step, values)?,
+            ast::Selector::Instantiate => self.instantiated(selection, step, values)?,
         };
         self.select(next, rest, values)
     }
 
-    /// The part with a label, or a definition of a `LET`.
+    /// Selects a labeled subexpression, or a `LET` definition, by name.
     fn labelled(
         &mut self,
-        place: Place<'a>,
+        selection: Selection<'a>,
         label: &ast::Name,
         step: &Step<'a>,
         values: &mut Values,
-    ) -> Result<Place<'a>, Refusal> {
-        let Place::Expr(root) = place else { return Err(Refusal::Missing(step.span)) };
+    ) -> Result<Selection<'a>, SelectError> {
+        let Selection::Expr(root) = selection else { return Err(SelectError::Missing(step.span)) };
         let mut around = Vec::new();
         match find_label(root, &label.text, &mut around, 0) {
             Some(Target::Label { params, body }) => {
-                // Between the label and where the search began, names are bound; the label lists them.
+                // The label's parameters list the variables bound between the root of the search and the
+                // label.
                 if params.len() != step.args.len() {
                     self.wrong_arity(&label.text, params.len(), step.args.len(), step.span, Some(label.span));
-                    return Err(Refusal::Reported);
+                    return Err(SelectError::Reported);
                 }
                 for unit in around
                     .iter()
-                    .filter_map(|outer| if let Around::Let(unit) = outer { Some(*unit) } else { None })
+                    .filter_map(|outer| if let Enclosing::Let(unit) = outer { Some(*unit) } else { None })
                 {
                     self.let_definition(unit);
                 }
@@ -161,19 +165,19 @@ impl<'a> Ctx<'a> {
                     let local = self.param(param);
                     values.insert(local, arg.clone());
                 }
-                Ok(Place::Expr(body))
+                Ok(Selection::Expr(body))
             }
             Some(Target::Definition { params, body }) => {
                 if params.len() != step.args.len() || params.iter().any(|param| param.arity > 0) {
                     self.wrong_arity(&label.text, params.len(), step.args.len(), step.span, Some(label.span));
-                    return Err(Refusal::Reported);
+                    return Err(SelectError::Reported);
                 }
                 for outer in &around {
                     match outer {
-                        Around::Let(unit) => self.let_definition(unit),
-                        Around::Bound => {
+                        Enclosing::Let(unit) => self.let_definition(unit),
+                        Enclosing::Bound => {
                             let what = "a definition inside of what binds names";
-                            return Err(Refusal::Unsupported(what, step.span));
+                            return Err(SelectError::Unsupported(what, step.span));
                         }
                     }
                 }
@@ -181,21 +185,21 @@ impl<'a> Ctx<'a> {
                     let local = self.param(&param.name);
                     values.insert(local, arg.clone());
                 }
-                Ok(Place::Expr(body))
+                Ok(Selection::Expr(body))
             }
-            None => Err(Refusal::Missing(step.span)),
+            None => Err(SelectError::Missing(step.span)),
         }
     }
 
-    /// `!(a, b)`: the body of what binds names, for these values.
+    /// Selects `!(a, b)`: the body of a binder, with these values for its variables.
     #[expect(clippy::wildcard_enum_match_arm, reason = "few forms bind names")]
     fn instantiated(
         &mut self,
-        place: Place<'a>,
+        selection: Selection<'a>,
         step: &Step<'a>,
         values: &mut Values,
-    ) -> Result<Place<'a>, Refusal> {
-        let Place::Expr(expr) = place else { return Err(Refusal::Missing(step.span)) };
+    ) -> Result<Selection<'a>, SelectError> {
+        let Selection::Expr(expr) = selection else { return Err(SelectError::Missing(step.span)) };
         let (bounds, body) = match expr.kind.as_ref() {
             ast::ExprKind::Quantifier { bounds, body, .. } | ast::ExprKind::Function { bounds, body } => {
                 (bounds.as_slice(), body)
@@ -204,57 +208,59 @@ impl<'a> Ctx<'a> {
             ast::ExprKind::Choose { bound, body } | ast::ExprKind::SetFilter { bound, body } => {
                 (std::slice::from_ref(bound), body)
             }
-            _ => return Err(Refusal::Missing(step.span)),
+            _ => return Err(SelectError::Missing(step.span)),
         };
         let mut names = Vec::new();
         for bound in bounds {
             match &bound.pattern {
                 ast::Pattern::Names(bound) => names.extend(bound),
                 ast::Pattern::Tuple(_) => {
-                    return Err(Refusal::Unsupported("a part of what binds a tuple", step.span));
+                    return Err(SelectError::Unsupported("a part of what binds a tuple", step.span));
                 }
             }
         }
         if names.len() != step.args.len() {
             self.wrong_arity("!", names.len(), step.args.len(), step.span, Some(expr.span));
-            return Err(Refusal::Reported);
+            return Err(SelectError::Reported);
         }
         for (name, arg) in names.into_iter().zip(&step.args) {
             if arg.level > Level::Constant {
-                // A bound name never changes; what changes may only stand for it where nothing is primed.
+                // A bound variable is constant, so substituting a state expression for it would be wrong
+                // under a prime.
                 let what = "a part that puts what changes in the place of a bound name";
-                return Err(Refusal::Unsupported(what, step.span));
+                return Err(SelectError::Unsupported(what, step.span));
             }
             let local = self.fresh(name, false);
             self.bind(name, Meaning::Local(local));
             values.insert(local, arg.clone());
         }
-        Ok(Place::Expr(body))
+        Ok(Selection::Expr(body))
     }
 }
 
-/// What a name in a path may lead to inside a body.
+/// A label or `LET` definition that a name in a path can select.
 enum Target<'a> {
     Label { params: &'a [ast::Name], body: &'a ast::Expr },
     Definition { params: &'a [ast::Param], body: &'a ast::Expr },
 }
 
-/// What lies around it.
-enum Around<'a> {
-    /// A definition that it sees.
+/// A construct that encloses the target.
+enum Enclosing<'a> {
+    /// A `LET` definition that is in scope at the target.
     Let(&'a ast::Unit),
-    /// Bound names.
+    /// A binder.
     Bound,
 }
 
-/// The label or `LET` definition of a name, not inside another label; `around` collects what it sees.
+/// Finds the label or `LET` definition called `name`, without looking inside other labels. `around` collects
+/// the constructs that enclose it.
 fn find_label<'a>(
     expr: &'a ast::Expr,
     name: &str,
-    around: &mut Vec<Around<'a>>,
+    around: &mut Vec<Enclosing<'a>>,
     depth: usize,
 ) -> Option<Target<'a>> {
-    // Nobody labels what is nested more deeply.
+    // Labels are not expected at this depth; the limit protects the stack.
     if depth > super::expr::MAX_DEPTH {
         return None;
     }
@@ -269,7 +275,7 @@ fn find_label<'a>(
             {
                 return Some(Target::Definition { params: &def.params, body: &def.body });
             }
-            around.push(Around::Let(unit));
+            around.push(Enclosing::Let(unit));
         }
         let found = find_label(body, name, around, depth + 1);
         if found.is_none() {
@@ -278,7 +284,7 @@ fn find_label<'a>(
         return found;
     }
     if binds(expr) {
-        around.push(Around::Bound);
+        around.push(Enclosing::Bound);
     }
     let mut found = None;
     expr.for_each_child(|child| {
@@ -303,17 +309,17 @@ fn binds(expr: &ast::Expr) -> bool {
     )
 }
 
-type Operand<'a> = Option<Result<Place<'a>, Refusal>>;
+type Operand<'a> = Option<Result<Selection<'a>, SelectError>>;
 
-/// The operand of a number counted from 1, or the last one.
-fn operand<'a>(place: Place<'a>, number: Option<usize>) -> Operand<'a> {
-    let expr = match place {
-        Place::Chain { operator, operands } => return chain_operand(operator, operands, number),
-        Place::Expr(expr) => expr,
+/// The operand at position `number`, counted from 1, or the last operand for `None`.
+fn operand<'a>(selection: Selection<'a>, number: Option<usize>) -> Operand<'a> {
+    let expr = match selection {
+        Selection::Chain { operator, operands } => return chain_operand(operator, operands, number),
+        Selection::Expr(expr) => expr,
     };
     let of = |operands: &[&'a ast::Expr]| {
         let index = number.map_or(operands.len().checked_sub(1), |number| number.checked_sub(1))?;
-        operands.get(index).map(|operand| Ok(Place::Expr(operand)))
+        operands.get(index).map(|operand| Ok(Selection::Expr(operand)))
     };
     let bounds =
         |bounds: &'a [ast::Bound]| of(&bounds.iter().filter_map(|b| b.domain.as_ref()).collect::<Vec<_>>());
@@ -350,7 +356,7 @@ fn operand<'a>(place: Place<'a>, number: Option<usize>) -> Operand<'a> {
         | ast::ExprKind::Field { .. }
         | ast::ExprKind::Path(_)
         | ast::ExprKind::TemporalQuantifier { .. } => {
-            Some(Err(Refusal::Unsupported("a part of this form by its position", expr.span)))
+            Some(Err(SelectError::Unsupported("a part of this form by its position", expr.span)))
         }
         ast::ExprKind::Paren(_)
         | ast::ExprKind::Label { .. }
@@ -372,10 +378,10 @@ fn chain_operand<'a>(
     let (last, first) = operands.split_last()?;
     match number {
         Some(1) => Some(Ok(match first {
-            [only] => Place::Expr(only),
-            _ => Place::Chain { operator, operands: first },
+            [only] => Selection::Expr(only),
+            _ => Selection::Chain { operator, operands: first },
         })),
-        Some(2) | None => Some(Ok(Place::Expr(last))),
+        Some(2) | None => Some(Ok(Selection::Expr(last))),
         Some(_) => None,
     }
 }

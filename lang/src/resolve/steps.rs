@@ -1,6 +1,7 @@
-//! The steps of structured proofs, of the theorems of which they are wanted.
+//! Resolves the steps of structured proofs, for the theorems whose steps were requested.
 //!
-//! Invariant: nothing is reported of a step. One that has a mistake is left out, as it is by those who do not ask for it.
+//! Invariant: no error is reported for a step. A faulty step is ignored, just as when steps are not
+//! requested.
 
 use super::Ctx;
 use crate::ast::{self, ProofStepKind as Written};
@@ -12,7 +13,7 @@ use crate::steps::{Cited, Step, StepKind};
 use crate::typed::Quantifier;
 
 impl<'a> Ctx<'a> {
-    /// The steps of a theorem's proof, where the names that it assumes are bound.
+    /// Resolves the steps of a theorem's proof; the variables of its `ASSUME` must be in scope.
     pub(super) fn steps_of(&mut self, theorem: &'a ast::Theorem, statement: &Expr) -> Vec<Step<Expr>> {
         let (n_errors, n_defs) = (self.errors.len(), self.out.defs.len());
         let mark = self.scope.enter();
@@ -52,10 +53,12 @@ impl<'a> Ctx<'a> {
         steps
     }
 
-    /// A `BY` as steps that all cite what it does: one for each formula in it, and one for the goal.
+    /// Expands a `BY` into one step for each formula that it cites and one for the goal, all with its
+    /// citations.
     fn citing(&mut self, citations: &'a ast::Citations, span: Span) -> Vec<Step<Expr>> {
-        let mut said: Vec<_> = formulas(citations).map(|own| (StepKind::Assert(0), self.expr(own))).collect();
-        said.push((StepKind::Qed, self.nothing(span)));
+        let mut parts: Vec<_> =
+            formulas(citations).map(|own| (StepKind::Assert(0), self.expr(own))).collect();
+        parts.push((StepKind::Qed, self.true_expr(span)));
         let step = |(kind, formula)| Step {
             name: "<by>".to_owned(),
             kind,
@@ -64,10 +67,11 @@ impl<'a> Ctx<'a> {
             steps: Vec::new(),
             span,
         };
-        said.into_iter().map(step).collect()
+        parts.into_iter().map(step).collect()
     }
 
-    /// Adds a step. The names that it binds for later ones stay bound.
+    /// Resolves a step and appends it to `into`. The variables that it introduces stay in scope for later
+    /// steps.
     fn step(&mut self, written: &'a ast::ProofStep, into: &mut Vec<Step<Expr>>) {
         let span = written.span;
         let mut add = |kind, formula, citations: Option<&ast::Citations>, steps| {
@@ -91,7 +95,8 @@ impl<'a> Ctx<'a> {
             Written::Case(case) => add(StepKind::Case, self.expr(case), by, self.steps(&written.proof)),
             Written::Have(premise) => add(StepKind::Have, self.expr(premise), None, Vec::new()),
             Written::Take(bounds) => {
-                let kind = ExprKind::Quantifier(Quantifier::Forall, self.bounds(bounds), self.nothing(span));
+                let kind =
+                    ExprKind::Quantifier(Quantifier::Forall, self.bounds(bounds), self.true_expr(span));
                 add(StepKind::Take, self.make(kind, span), None, Vec::new());
             }
             Written::Witness(witnesses) => {
@@ -112,12 +117,12 @@ impl<'a> Ctx<'a> {
                 self.all_defined(&pending);
             }
             Written::Use(used) if used.hide => {}
-            Written::Use(used) => add(StepKind::Use, self.nothing(span), Some(&used.citations), Vec::new()),
-            Written::Qed => add(StepKind::Qed, self.nothing(span), by, self.steps(&written.proof)),
+            Written::Use(used) => add(StepKind::Use, self.true_expr(span), Some(&used.citations), Vec::new()),
+            Written::Qed => add(StepKind::Qed, self.true_expr(span), by, self.steps(&written.proof)),
         }
     }
 
-    /// Lets steps speak of the parts of their theorem, `Name!2`.
+    /// Allows steps to refer to subexpressions of their theorem, as in `Name!2`.
     fn name_parts(&mut self, name: &ast::Name, written: &'a ast::Statement, statement: &Expr) {
         let ast::Statement::Formula(formula) = written else { return };
         let (inner, bound) = (self.out.defs.len(), self.scope.bound().clone());
@@ -126,7 +131,7 @@ impl<'a> Ctx<'a> {
         self.scope.hide(&name.text, meaning);
     }
 
-    /// `e \in S` as it is, and `e` as `e \in {e}`.
+    /// Normalizes a witness: `e \in S` is unchanged, and a bare `e` becomes `e \in {e}`.
     fn witness(&mut self, written: &'a ast::Expr) -> Expr {
         let witness = self.expr(written);
         if matches!(witness.kind, ExprKind::In(..)) {
@@ -136,12 +141,12 @@ impl<'a> Ctx<'a> {
         self.make(ExprKind::In(witness, own), written.span)
     }
 
-    fn nothing(&mut self, span: Span) -> Expr {
+    fn true_expr(&mut self, span: Span) -> Expr {
         self.make(ExprKind::Bool(true), span)
     }
 }
 
-/// What is cited and is no name of a fact or of a back end.
+/// The cited items that are formulas, as opposed to names of facts or back ends.
 fn formulas(citations: &ast::Citations) -> impl Iterator<Item = &ast::Expr> {
     use ast::ExprKind::{Apply, Name, Path};
     citations.facts.iter().filter_map(|cited| match cited {

@@ -1,10 +1,10 @@
-//! Operators that take operators: since later stages are first-order, each is resolved once for each
-//! distinct list of operators that it is given.
+//! Specialization (monomorphization) of higher-order operators. Later stages are first-order, so each such
+//! operator, a *template*, is resolved once for each distinct list of operator arguments.
 //!
-//! Sound because `Map(F, S)` with `F` replaced by an operator `G` is what TLA+ says that `Map(G, S)` means,
-//! and `G` is named here by its id: nothing that the body binds can capture a name in `G`. What `G` captures
-//! where it is passed (`LAMBDA x : x + y` captures `y`) becomes parameters of the result, so that one result
-//! serves all places that pass the same definition.
+//! This is sound because TLA+ defines `Map(G, S)` as the body of `Map(F, S)` with `G` substituted for `F`,
+//! and `G` is referenced by id, so the body cannot capture a name in it. The variables that `G` captures at
+//! the call site (`y` in `LAMBDA x : x + y`) become parameters of the specialization, so that all calls that
+//! pass the same definition share it.
 
 use std::rc::Rc;
 
@@ -21,15 +21,15 @@ use crate::resolved::{DefId, Expr, ExprKind, Level, LocalId};
 use crate::source::Span;
 use crate::typed::{ConstantId, Time};
 
-/// More results than this are taken for a mistake.
-const MAX_MADE: usize = 10_000;
+/// Maximum number of specializations; more are assumed to indicate a mistake.
+const MAX_SPECIALIZATIONS: usize = 10_000;
 
 /// A definition as written, to be resolved again.
 #[derive(Clone, Debug)]
 pub(super) struct Source<'a> {
     /// Its full name.
     pub(super) name: String,
-    /// Where its name is.
+    /// The span of its name.
     pub(super) span: Span,
     /// Its parameters.
     pub(super) params: &'a [ast::Param],
@@ -37,65 +37,65 @@ pub(super) struct Source<'a> {
     pub(super) body: &'a ast::Expr,
     /// The scope of its module.
     pub(super) scope: usize,
-    /// What is bound where it stands.
+    /// The bound names in scope at the definition.
     pub(super) bound: Bound,
 }
 
-/// An operator that was passed.
+/// The identity of an operator argument.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-enum Passed {
+enum OperatorKey {
     Def(DefId, usize),
     Constant(ConstantId),
     Primitive(Rc<str>, Rc<str>),
     Symbol(Rc<str>),
 }
 
-/// What came of a template for certain operators; `captured` are its first arguments.
+/// The specialization of a template for particular operators; `captured` are its leading arguments.
 #[derive(Clone, Debug)]
-struct Made {
+struct Specialization {
     id: DefId,
     captured: Vec<Expr>,
 }
 
-/// All templates of a run, and what has been made of them.
+/// All templates of a pass, and their specializations.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Templates<'a> {
     all: Vec<Source<'a>>,
-    made: IndexMap<(usize, Vec<Passed>), Made>,
-    /// Definitions that belong to no other one.
+    made: IndexMap<(usize, Vec<OperatorKey>), Specialization>,
+    /// Definitions that have no owner.
     free_standing: IndexSet<DefId>,
-    /// Where definitions came from.
+    /// The syntax of each resolved definition.
     sources: IndexMap<DefId, Source<'a>>,
-    /// The templates that may apply themselves, to the same operators.
+    /// The templates that may call themselves with the same operator arguments.
     recursive: IndexSet<usize>,
     /// The templates that are being resolved.
     open: Vec<usize>,
-    /// How many texts that were resolved before are being resolved again.
+    /// The number of enclosing bodies that are being resolved for a second time.
     again: usize,
 }
 
 impl<'a> Templates<'a> {
-    /// Whether a definition is named by itself, not by the definition in whose body it was needed.
+    /// Whether a definition has no owner, although it was created while resolving another definition's body.
     pub(super) fn is_free_standing(&self, def: DefId) -> bool {
         self.free_standing.contains(&def)
     }
 
-    /// Keeps what lies from `first` on apart from the definition that needed it.
-    pub(super) fn set_free(&mut self, first: usize, end: usize) {
+    /// Marks the definitions with indices in `first..end` as having no owner.
+    pub(super) fn mark_free_standing(&mut self, first: usize, end: usize) {
         self.free_standing.extend((first..end).map(DefId::from_index));
     }
 
-    /// The definitions that have been made from a template.
+    /// The specializations of a template.
     pub(super) fn made_from(&self, template: usize) -> impl Iterator<Item = DefId> + '_ {
         self.made.iter().filter(move |((from, _), _)| *from == template).map(|(_, made)| made.id)
     }
 
-    /// Where a definition came from.
+    /// The syntax of a definition.
     pub(super) fn source(&self, def: DefId) -> Option<&Source<'a>> {
         self.sources.get(&def)
     }
 
-    /// A definition has got another id.
+    /// Records that the definition `from` now has the id `to`.
     pub(super) fn rename(&mut self, from: DefId, to: DefId) {
         for made in self.made.values_mut().filter(|made| made.id == from) {
             made.id = to;
@@ -108,14 +108,14 @@ impl<'a> Templates<'a> {
         }
     }
 
-    /// Whether names have been bound at this place before, so that a clash was reported then.
+    /// Whether the current text has been resolved before, so that any name clash has already been reported.
     pub(super) fn again(&self) -> bool {
         self.again > 0
     }
 }
 
 impl<'a> Ctx<'a> {
-    /// Remembers how a definition was written.
+    /// Records the syntax of a definition, for subexpression references.
     pub(super) fn remember(
         &mut self,
         meaning: &Meaning,
@@ -130,8 +130,8 @@ impl<'a> Ctx<'a> {
         self.templates.sources.insert(id, source);
     }
 
-    /// A definition that takes operators; its body is looked at once with operators of which nothing is
-    /// known, so that mistakes in it are told even if nobody uses it.
+    /// Registers a higher-order definition. Its body is resolved once with opaque operator arguments, so that
+    /// its errors are reported even if it is never used.
     pub(super) fn template(
         &mut self,
         def: &'a ast::OperatorDef,
@@ -156,7 +156,7 @@ impl<'a> Ctx<'a> {
             self.templates.recursive.insert(template);
             let meaning = Meaning::Template { template, arity: def.params.len(), values: Values::new() };
             self.scope.redeclare(&def.name.text, meaning.clone(), def.name.span);
-            self.look_at(def, &source);
+            self.check_template_body(def, &source);
             return meaning;
         }
         if let Some(placeholder) = announced {
@@ -166,17 +166,17 @@ impl<'a> Ctx<'a> {
             let meaning = meaning_of(&refused);
             self.refuse(placeholder, refused.clone());
             self.scope.redeclare(&def.name.text, meaning.clone(), def.name.span);
-            self.look_at(def, &source);
+            self.check_template_body(def, &source);
             return meaning;
         }
-        self.look_at(def, &source);
+        self.check_template_body(def, &source);
         self.templates.all.push(source);
         let template = self.templates.all.len() - 1;
         Meaning::Template { template, arity: def.params.len(), values: Values::new() }
     }
 
-    /// Resolves a body with operators of which nothing is known, for the mistakes in it.
-    fn look_at(&mut self, def: &'a ast::OperatorDef, source: &Source<'a>) {
+    /// Resolves a body with opaque operator arguments, only to report its errors.
+    fn check_template_body(&mut self, def: &'a ast::OperatorDef, source: &Source<'a>) {
         self.trial(|ctx| {
             let mark = ctx.scope.enter();
             for param in &def.params {
@@ -193,7 +193,7 @@ impl<'a> Ctx<'a> {
         });
     }
 
-    /// Does something of which only the errors are kept.
+    /// Runs `attempt`, then discards the declarations and definitions that it added; its errors remain.
     pub(super) fn trial(&mut self, attempt: impl FnOnce(&mut Self)) {
         let (constants, variables) = (self.out.constants.len(), self.out.variables.len());
         let (defs, locals) = (self.out.defs.len(), self.out.locals.len());
@@ -210,8 +210,12 @@ impl<'a> Ctx<'a> {
         self.is_param.truncate(locals);
     }
 
-    /// Does something in the scope in which a definition stands.
-    pub(super) fn where_defined<T>(&mut self, source: &Source<'a>, act: impl FnOnce(&mut Self) -> T) -> T {
+    /// Runs `act` in the scope in which `source` was defined.
+    pub(super) fn in_defining_scope<T>(
+        &mut self,
+        source: &Source<'a>,
+        act: impl FnOnce(&mut Self) -> T,
+    ) -> T {
         let scope = self.scope_of(source.scope).with_bound(source.bound.clone());
         let outer = std::mem::replace(&mut self.scope, scope);
         let at = std::mem::take(&mut self.at);
@@ -228,13 +232,13 @@ impl<'a> Ctx<'a> {
         result
     }
 
-    /// The scope of a module, done or not.
+    /// The scope with the given id, whether it is finished or still being resolved.
     pub(super) fn scope_of(&self, id: usize) -> &Scope<'a> {
         let open = std::iter::once(&self.scope).chain(self.suspended.iter().rev());
         open.chain(self.finished.get(&id)).find(|scope| scope.id == id).unwrap_or(&self.scope)
     }
 
-    /// A template applied to arguments, as many as it takes.
+    /// Applies a template to arguments, whose number must match its arity.
     pub(super) fn specialise(
         &mut self,
         template: usize,
@@ -251,13 +255,13 @@ impl<'a> Ctx<'a> {
                 rest.push(self.expr(arg));
             }
         }
-        let key: Option<Vec<Passed>> = operators.iter().map(passed).collect();
+        let key: Option<Vec<OperatorKey>> = operators.iter().map(passed).collect();
         let is_made = key.is_some_and(|passed| self.templates.made.contains_key(&(template, passed)));
         if self.templates.open.contains(&template) && !is_made {
             let what = format!("the recursive definition of `{}`", source.name);
             return unsupported(what, span, "write a definition for each operator that is passed");
         }
-        if self.templates.made.len() > MAX_MADE {
+        if self.templates.made.len() > MAX_SPECIALIZATIONS {
             return unsupported("an operator passed in so many ways", span, "");
         }
         let Some((id, mut all)) = self.make_from(template, &source, &operators, span) else {
@@ -278,8 +282,8 @@ impl<'a> Ctx<'a> {
         self.apply(id, all, Time::Now, span)
     }
 
-    /// The definition that a template gives for certain operators, and its first arguments; what the
-    /// operators capture comes after these.
+    /// Finds or creates the specialization of a template for `operators`, and returns it with its leading
+    /// arguments. The variables that the operators capture are passed after these.
     fn make_from(
         &mut self,
         template: usize,
@@ -287,26 +291,26 @@ impl<'a> Ctx<'a> {
         operators: &[Meaning],
         span: Span,
     ) -> Option<(DefId, Vec<Expr>)> {
-        let passed: Vec<Passed> = operators.iter().map(passed).collect::<Option<_>>()?;
+        let passed: Vec<OperatorKey> = operators.iter().map(passed).collect::<Option<_>>()?;
         let key = (template, passed);
-        if let Some(Made { id, captured }) = self.templates.made.get(&key) {
+        if let Some(Specialization { id, captured }) = self.templates.made.get(&key) {
             return Some((*id, captured.clone()));
         }
         let names: Vec<String> = key.1.iter().map(|passed| self.title(passed)).collect();
         let name = format!("{}[{}]", source.name, names.join(", "));
         let placeholder = self.templates.recursive.contains(&template).then(|| {
             let id = self.stub(&ast::Name { text: name.clone(), span: source.span }, 0, Level::Constant);
-            self.templates.made.insert(key.clone(), Made { id, captured: Vec::new() });
+            self.templates.made.insert(key.clone(), Specialization { id, captured: Vec::new() });
             id
         });
         let first = self.out.defs.len();
         self.templates.open.push(template);
         let result = Source { name: name.clone(), ..source.clone() };
-        let meaning = self.where_defined(&result, |ctx| {
+        let meaning = self.in_defining_scope(&result, |ctx| {
             let mut own: Vec<LocalId> = Vec::new();
             let mut stand_ins = Vec::new();
             for operator in operators {
-                stand_ins.push(ctx.stand_in(operator, &mut own, span));
+                stand_ins.push(ctx.abstract_captures(operator, &mut own, span));
             }
             let mut stand_ins = stand_ins.into_iter();
             for param in source.params {
@@ -325,13 +329,13 @@ impl<'a> Ctx<'a> {
         if let Some(placeholder) = placeholder {
             self.forward(placeholder, id);
         }
-        self.templates.set_free(id.index(), id.index() + 1);
-        self.templates.made.insert(key, Made { id, captured: captured.clone() });
+        self.templates.mark_free_standing(id.index(), id.index() + 1);
+        self.templates.made.insert(key, Specialization { id, captured: captured.clone() });
         Some((id, captured))
     }
 
-    /// An operator with parameters, added to `own`, in place of what it captures.
-    fn stand_in(&mut self, operator: &Meaning, own: &mut Vec<LocalId>, span: Span) -> Meaning {
+    /// Replaces the captured variables of `operator` by fresh parameters, which are appended to `own`.
+    fn abstract_captures(&mut self, operator: &Meaning, own: &mut Vec<LocalId>, span: Span) -> Meaning {
         let Meaning::Def { id, captured, arity } = operator else { return operator.clone() };
         let mut stand_ins = Vec::with_capacity(captured.len());
         for position in 0..captured.len() {
@@ -342,16 +346,16 @@ impl<'a> Ctx<'a> {
         Meaning::Def { id: *id, captured: stand_ins, arity: *arity }
     }
 
-    /// How the name of what is made mentions an operator.
-    fn title(&self, passed: &Passed) -> String {
+    /// The name of an operator argument, as used in the name of a specialization.
+    fn title(&self, passed: &OperatorKey) -> String {
         match passed {
-            Passed::Def(id, _) => self.out.defs[*id].name.clone(),
-            Passed::Constant(id) => self.out.constants[*id].name.text.clone(),
-            Passed::Primitive(name, _) | Passed::Symbol(name) => name.to_string(),
+            OperatorKey::Def(id, _) => self.out.defs[*id].name.clone(),
+            OperatorKey::Constant(id) => self.out.constants[*id].name.text.clone(),
+            OperatorKey::Primitive(name, _) | OperatorKey::Symbol(name) => name.to_string(),
         }
     }
 
-    /// An argument where an operator of `arity` arguments is expected.
+    /// Resolves an argument where an operator of the given arity is expected.
     #[expect(clippy::wildcard_enum_match_arm, reason = "few expressions name an operator")]
     pub(super) fn operator_argument(&mut self, arg: &'a ast::Expr, arity: usize) -> Meaning {
         let (meaning, name) = match arg.kind.as_ref() {
@@ -398,7 +402,7 @@ impl<'a> Ctx<'a> {
         }
     }
 
-    /// `LAMBDA x, y : e` is a definition of its own.
+    /// Lifts `LAMBDA x, y : e` to a definition of its own.
     fn lambda(&mut self, params: &'a [ast::Name], body: &'a ast::Expr, span: Span) -> Meaning {
         let owner = self.defining.last().map(|owner| format!("{owner}.")).unwrap_or_default();
         let name = format!("{owner}LAMBDA");
@@ -413,15 +417,15 @@ impl<'a> Ctx<'a> {
     }
 }
 
-/// What tells an operator from others; nothing for one that is broken or unknown.
-fn passed(meaning: &Meaning) -> Option<Passed> {
+/// The identity of an operator argument; `None` if it is erroneous or opaque.
+fn passed(meaning: &Meaning) -> Option<OperatorKey> {
     match meaning {
-        Meaning::Def { id, captured, .. } => Some(Passed::Def(*id, captured.len())),
-        Meaning::Constant { id, .. } => Some(Passed::Constant(*id)),
+        Meaning::Def { id, captured, .. } => Some(OperatorKey::Def(*id, captured.len())),
+        Meaning::Constant { id, .. } => Some(OperatorKey::Constant(*id)),
         Meaning::Primitive { name, module, .. } => {
-            Some(Passed::Primitive(Rc::clone(name), Rc::clone(module)))
+            Some(OperatorKey::Primitive(Rc::clone(name), Rc::clone(module)))
         }
-        Meaning::Symbol { symbol, .. } => Some(Passed::Symbol(Rc::clone(symbol))),
+        Meaning::Symbol { symbol, .. } => Some(OperatorKey::Symbol(Rc::clone(symbol))),
         Meaning::Local(_)
         | Meaning::Component { .. }
         | Meaning::Variable(_)

@@ -97,7 +97,7 @@ fn sequents() {
     assert_eq!(super::codes(&deep), ["nesting-too-deep"]);
 }
 
-/// Forms that stand for one another only where their neighbours are right.
+/// Constructs whose interpretation depends on the adjacent tokens.
 const FORMS: &str = r"---- MODULE M ----
 CONSTANTS C, F(_), _ ++ _
 RECURSIVE g(_)

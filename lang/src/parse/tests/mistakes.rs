@@ -1,16 +1,16 @@
-//! Each code, with the smallest text that has it.
+//! Syntax errors: a minimal example for each diagnostic code, and error recovery.
 
 use super::{codes, module, units};
 use crate::ast::{ProofKind, UnitKind};
 
-/// The message, what is underlined, and the help of the only diagnostic.
+/// The message, the underlined text and the help of the only diagnostic.
 fn only(text: &str) -> (String, String, String) {
     let whole = format!("---- MODULE M ----\n{text}\n====\n");
     let found = module(&whole).diagnostics;
     assert_eq!(found.len(), 1, "{found:?}");
     let span = found[0].primary.span;
-    let guilty = whole[span.start as usize..span.end as usize].to_owned();
-    (found[0].message.clone(), guilty, found[0].help.clone().unwrap_or_default())
+    let underlined = whole[span.start as usize..span.end as usize].to_owned();
+    (found[0].message.clone(), underlined, found[0].help.clone().unwrap_or_default())
 }
 
 #[test]
@@ -137,8 +137,8 @@ fn what_is_refused_keeps_its_head() {
     assert_eq!(parsed.value.units.len(), 2);
 }
 
-/// Each mistake in a text as `code at guilty text`.
-fn told(text: &str) -> Vec<String> {
+/// Each error in `text`, formatted as `code at underlined text`.
+fn reported_errors(text: &str) -> Vec<String> {
     let whole = format!("---- MODULE M ----\n{text}\n====\n");
     let found = module(&whole).diagnostics;
     let show = |found: &crate::diag::Diagnostic| {
@@ -233,7 +233,7 @@ fn mistakes_in_one_definition_are_told_one_by_one() {
         ("A == CHOOSE x \\in S T : x y", &["unexpected-token at T", "unexpected-token at y"]),
         // Heads.
         ("A(x y) == a b", &["unexpected-token at y", "unexpected-token at b"]),
-        // Brackets that are left open end where something must end, and what follows is read.
+        // An unclosed bracket ends with its enclosing construct, and parsing continues after it.
         (
             "A ==\n  /\\ (a\n  /\\ b c\n  /\\ {d, e\n  /\\ f",
             &["unclosed-bracket at (", "unexpected-token at c", "unclosed-bracket at {"],
@@ -260,7 +260,7 @@ fn mistakes_in_one_definition_are_told_one_by_one() {
             ],
         ),
         ("THEOREM T == (a BY b c DEF d", &["unclosed-bracket at (", "unexpected-token at c"]),
-        // The lexer's mistakes beside the grammar's.
+        // Lexical errors together with grammar errors.
         (
             "A ==\n  /\\ a ? b\n  /\\ c d\n  /\\ \"e\n  /\\ f \\subsetq g\n  /\\ h i",
             &[
@@ -271,7 +271,7 @@ fn mistakes_in_one_definition_are_told_one_by_one() {
                 "unexpected-token at i",
             ],
         ),
-        // What is found besides syntax is told once, before and behind what is not syntax.
+        // Precedence conflicts are reported once, whether they come before or after a grammar error.
         (
             "A ==\n  /\\ a = b = c\n  /\\ d e\n  /\\ f \\/ g /\\ h\n  /\\ i j",
             &[
@@ -283,7 +283,7 @@ fn mistakes_in_one_definition_are_told_one_by_one() {
         ),
     ];
     for (text, expected) in cases {
-        assert_eq!(told(text), *expected, "{text}");
+        assert_eq!(reported_errors(text), *expected, "{text}");
     }
 }
 
@@ -315,20 +315,20 @@ fn one_mistake_has_no_consequences() {
         ("A == F(\"abc)\nB == 1", "unterminated-string at \"abc)"),
         ("A == [a, b]", "unexpected-token at ["),
     ] {
-        assert_eq!(told(text), [expected], "{text}");
+        assert_eq!(reported_errors(text), [expected], "{text}");
     }
 }
 
 #[test]
 fn of_very_many_mistakes_some_are_told() {
     let lists = format!("A ==\n{}", "  /\\ a b\n".repeat(10_000));
-    assert_eq!(told(&lists).len(), super::super::recover::MAX_TOLD);
+    assert_eq!(reported_errors(&lists).len(), super::super::recover::MAX_REPORTED);
     let line = format!("A == {}c", "a b /\\ ".repeat(10_000));
-    assert_eq!(told(&line).len(), super::super::recover::MAX_TOLD);
+    assert_eq!(reported_errors(&line).len(), super::super::recover::MAX_REPORTED);
     let conflicts = format!("A == {}c", "a = b = c, ".repeat(10_000)).replace("== ", "== {") + "}";
-    assert_eq!(told(&conflicts).len(), super::super::recover::MAX_TOLD);
+    assert_eq!(reported_errors(&conflicts).len(), super::super::recover::MAX_REPORTED);
     let brackets = format!("A == {}e", "IF (a THEN [b ELSE ".repeat(10_000));
-    assert_eq!(told(&brackets).len(), super::super::recover::MAX_TOLD);
+    assert_eq!(reported_errors(&brackets).len(), super::super::recover::MAX_REPORTED);
 }
 
 #[test]

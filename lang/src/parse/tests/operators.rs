@@ -1,4 +1,5 @@
-//! Each pair of operators: the reading that the ranges of the standard table give it, or a conflict.
+//! For each pair of operators, checks the grouping (or conflict) that the standard precedence table
+//! prescribes.
 
 use super::{codes, sexpr};
 
@@ -122,12 +123,12 @@ fn infix(symbol: &str, left: &str, right: &str) -> String {
     format!("({head} {left} {right})")
 }
 
-/// What two operators around or beside one operand are: their text and its reading, if it has one.
+/// The source text for two operators that share an operand, and its expected grouping unless they conflict.
 fn pair(first: Row, second: Row) -> Option<(String, Option<String>)> {
     let (left_fix, left_spellings, low, high, associates) = first;
     let (right_fix, right_spellings, other_low, other_high, _) = second;
     let (f, g) = (left_spellings[0], right_spellings[0]);
-    // Whose operand the middle one is, by the ranges alone.
+    // Decide from the ranges alone which operator gets the middle operand.
     let same = f == g && left_fix == right_fix;
     let left_first = low > other_high || same && associates;
     let right_first = high < other_low;

@@ -1,4 +1,4 @@
-//! Structured proofs: what steps say, and the trees that their levels make.
+//! Structured proofs: the kinds of step, and the trees built from their level numbers.
 
 use super::{round_trip, units};
 use crate::ast::{Proof, ProofKind, ProofStepKind, UnitKind};

@@ -10,7 +10,7 @@ use crate::print;
 /// The largest spec of the project.
 const SPEC: &str = include_str!("../../../../specs/multipaxos_preemption.pax");
 
-/// Something of everything.
+/// A module that uses every kind of construct.
 pub(super) const SAMPLE: &str = r#"A comment before.
 ---- MODULE Sample ----
 EXTENDS Naturals, FiniteSets
@@ -71,7 +71,7 @@ fn a_file_may_be_cut_anywhere() {
     }
 }
 
-/// What is said of a text lies within it, and its tree can be printed.
+/// Asserts that all diagnostic spans lie within `text` and that its tree can be printed.
 fn check(text: &str) -> Vec<Diagnostic> {
     let found = module(text);
     print::module(&found.value);
@@ -99,7 +99,8 @@ fn a_letter_or_a_line_may_be_lost_anywhere() {
 
 #[test]
 fn a_spec_may_be_cut_anywhere() {
-    // A cut is read in time linear in its length; every byte of the part that has most of the constructs.
+    // Each prefix takes linear time to parse, so test only the first third, which has most of the constructs,
+    // cut at every byte.
     let part = &SPEC[..SPEC.len() / 3];
     for end in (0..=part.len()).filter(|end| part.is_char_boundary(*end)) {
         check(&part[..end]);
