@@ -1,9 +1,9 @@
 //! Finds Z3 and tells Cargo how to link it.
 //!
-//! One of three ways, each of which fails with a message that names the other two:
-//! the prebuilt library of the pinned version (the default), a static build from source (`vendored`),
-//! or what pkg-config finds (`system-z3`). The prebuilt library is kept outside `target/`, so that it is
-//! fetched once on a machine.
+//! There are three methods, and the error message of each names the other two: the prebuilt library of the
+//! pinned version (the default), a static build from source (`vendored`), or the library that pkg-config
+//! finds (`system-z3`). The prebuilt library is cached outside `target/`, so that it is downloaded only once
+//! per machine.
 
 use std::env;
 use std::ffi::OsString;
@@ -13,10 +13,11 @@ use std::process::Command;
 
 /// The version that proofs and costs are pinned to.
 const PINNED: &str = "4.16.0";
-/// Nothing older has all that the bindings call.
+/// The oldest version that has every function that the bindings call.
 const OLDEST_SYSTEM: [u32; 3] = [4, 13, 3];
-/// The hash of a text of the encoding, and that of an earlier one which gave Z3 the same terms for all stages without a depth:
-/// what users have kept stays of use. Any other change to the text makes a new encoding.
+/// The hash of the current encoding sources, and the hash of an earlier version that gave Z3 the same terms
+/// for all stages without a depth. Mapping one to the other keeps users' caches valid. Any other change to
+/// those sources gives a new encoding hash.
 const SAME_ENCODING: (&str, &str) = ("7ab13ee1a1456bf9", "dd93ff4b85443fb7");
 
 fn main() {
@@ -43,7 +44,8 @@ fn main() {
     }
 }
 
-/// A hash of the sources that put conditions into the solver's terms: answers that were kept are of one encoding.
+/// A hash of the sources that translate verification conditions to Z3 terms. It is part of each cache key,
+/// because cached results are valid for one encoding only.
 fn encoding() -> std::io::Result<String> {
     let mut files = vec![PathBuf::from("src/z3.rs")];
     for entry in fs::read_dir("src/z3")? {
@@ -63,7 +65,7 @@ fn encoding() -> std::io::Result<String> {
     Ok(if hash.starts_with(text) { known_as } else { &hash[..16] }.to_owned())
 }
 
-/// Fails the build with what went wrong and what else can be tried.
+/// Fails the build, reporting the problem and the other ways to obtain Z3.
 fn fail(problem: &str) {
     let ways = [
         "the default: the prebuilt library out of the wheel `z3-solver` (needs python3 and the package index that pip \
@@ -77,7 +79,7 @@ fn fail(problem: &str) {
     }
 }
 
-/// Links the prebuilt library, after fetching it where the cache has none.
+/// Links the prebuilt library, downloading it first if it is not cached.
 fn link_prebuilt() -> Result<(), String> {
     for name in ["PAXPROVE_Z3_WHEEL", "XDG_CACHE_HOME", "HOME"] {
         println!("cargo::rerun-if-env-changed={name}");
@@ -95,7 +97,7 @@ fn link_prebuilt() -> Result<(), String> {
     Ok(())
 }
 
-/// The folder for what can be fetched again.
+/// The user's cache folder for downloads.
 fn cache_folder() -> Result<PathBuf, String> {
     let absolute = |name: &str| env::var_os(name).map(PathBuf::from).filter(|path| path.is_absolute());
     absolute("XDG_CACHE_HOME")
@@ -118,8 +120,8 @@ fn fetch(folder: &Path, system: &str, machine: &str) -> Result<(), String> {
     }
 }
 
-/// Puts the cache folder on the linker's path through a link in `OUT_DIR`: Cargo lets tests and `cargo run`
-/// find libraries at run time only below the target folder.
+/// Adds the cache folder to the linker's search path through a symlink in `OUT_DIR`, because Cargo puts only
+/// folders below the target folder on the run-time library path of tests and `cargo run`.
 fn link_folder(folder: &Path) -> Result<(), String> {
     let out = PathBuf::from(env::var_os("OUT_DIR").unwrap_or_default()).join("z3");
     if fs::symlink_metadata(&out).is_ok() {
@@ -131,14 +133,14 @@ fn link_folder(folder: &Path) -> Result<(), String> {
     Ok(())
 }
 
-/// Lets this package's own programs, and through `DEP_PAXPROVE_Z3_LIBDIR` its dependents', find Z3.
+/// Sets the rpath of this package's binaries, and exports it to dependents as `DEP_PAXPROVE_Z3_LIBDIR`.
 fn run_time_path(folder: &Path) {
     println!("cargo::metadata=LIBDIR={}", folder.display());
     println!("cargo::rustc-link-arg=-Wl,-rpath,{}", folder.display());
 }
 
-/// Looks ahead whether Z3 can be built from source, which another package does: that fails late, and tells nobody of the
-/// other ways.
+/// Checks early that Z3 can be built from source. Another package does the build, but it fails late and does
+/// not mention the alternatives.
 fn check_compiler() -> Result<(), String> {
     println!("cargo::rerun-if-env-changed=CXX");
     let cmake = Command::new("cmake").arg("--version").output();
@@ -151,7 +153,7 @@ fn check_compiler() -> Result<(), String> {
         .map_err(|error| format!("{}: {error}", program.display()))?;
     let output = Command::new(&compiler).args(["-std=c++20", "-fsyntax-only"]).arg(&program).output();
     if output.is_ok_and(|output| output.status.success()) {
-        // The workspace tells the bindings not to ask for it: only a static Z3 needs it at link time.
+        // The workspace stops the bindings from linking the C++ library, which only a static Z3 needs.
         let macos = env::var("CARGO_CFG_TARGET_OS").is_ok_and(|system| system == "macos");
         println!("cargo::rustc-link-lib={}", if macos { "c++" } else { "stdc++" });
         Ok(())
@@ -160,7 +162,7 @@ fn check_compiler() -> Result<(), String> {
     }
 }
 
-/// Links what pkg-config finds.
+/// Links the library that pkg-config finds.
 fn link_system() -> Result<(), String> {
     println!("cargo::rerun-if-env-changed=PKG_CONFIG_PATH");
     let version = pkg_config("--modversion")?;

@@ -49,7 +49,7 @@ WHEELS = {
 
 
 class Failure(Exception):
-    """What the user is told, without a traceback."""
+    """An error that is reported to the user without a traceback."""
 
 
 def main():
@@ -123,7 +123,7 @@ def without_pip(scratch, _tag, name):
 
 
 def pages(settings):
-    """Where links to wheels may stand, in the order in which they are tried."""
+    """The pages that may link to wheels, in the order in which they are tried."""
     found = settings.get("find-links", "").split()
     if settings.get("no-index", "").lower() not in ("1", "true", "yes", "on"):
         indexes = [settings.get("index-url", DEFAULT_INDEX)] + settings.get("extra-index-url", "").split()
@@ -217,7 +217,7 @@ def install(wheel, library, directory, scratch):
     with zipfile.ZipFile(wheel) as archive, archive.open(member) as source, open(fresh, "wb") as target:
         shutil.copyfileobj(source, target)
     os.chmod(fresh, 0o755)
-    # The linker looks for the plain name, the loader for the name that the library calls itself.
+    # The linker looks for the plain name, the loader for the soname.
     stem, suffix = library.split(".", 1)
     loaded = f"{library}.4.16" if suffix == "so" else f"{stem}.4.16.{suffix}"
     alias = os.path.join(scratch, loaded)

@@ -1,6 +1,6 @@
-//! The door to solvers: what is asked of one, and what it may answer.
+//! The interface to solvers: the [`Backend`] trait, its limits and its results.
 //!
-//! Everything here is plain data, fit to cross threads and processes; no object of a solver outlives a check.
+//! All types here are plain data that can cross threads and processes; no solver object outlives a check.
 
 use std::time::Duration;
 
@@ -10,23 +10,23 @@ use vcgen::vc::{Stage, Vc};
 
 use crate::model::Model;
 
-/// Something that can try to refute the negation of a condition's goal.
+/// A solver that tries to refute the negated goal of a verification condition.
 pub trait Backend {
     /// Checks one stage of `vc`: the hypotheses up to the stage's tier, together with the negated goal.
     ///
-    /// A solver that gives up, runs out of something or dies is an [`Answer::Unknown`]. An error means that the
-    /// question could not be put, so that asking again is of no use.
+    /// If the solver gives up, exhausts a limit or crashes, the result is [`Answer::Unknown`]. An error means
+    /// that the query could not be submitted, so retrying is pointless.
     fn check(&mut self, vc: &Vc, stage: &Stage, limits: Limits) -> Result<Check, SolverError>;
 }
 
-/// What bounds a check beside the resource units of its [`Stage`].
+/// The limits of a check, in addition to the resource limit of its [`Stage`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Limits {
     /// Wall time; a backstop, since it depends on the machine.
     pub timeout: Duration,
     /// Seed of all the solver's random choices.
     pub seed: u32,
-    /// Memory of the process that solves, in megabytes; zero means without bound.
+    /// Memory limit of the solver process, in megabytes; zero means unlimited.
     pub memory_mb: u32,
 }
 
@@ -36,28 +36,28 @@ impl Default for Limits {
     }
 }
 
-/// An answer with its cost.
+/// A solver result with its cost.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Check {
-    /// What the solver said.
+    /// The solver's result.
     pub answer: Answer,
-    /// Resource units used by the check; zero where the solver could not tell.
+    /// Resource units used by the check; zero if the solver did not report them.
     pub rlimit: u64,
-    /// Wall time, from encoding to answer.
+    /// Wall time, from the start of encoding to the result.
     pub time: Duration,
 }
 
-/// What a solver said about hypotheses and negated goal.
+/// The satisfiability of the hypotheses together with the negated goal.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum Answer {
-    /// They contradict each other, so the condition holds.
+    /// Unsatisfiable, so the verification condition is valid.
     Unsat {
-        /// Labels of hypotheses that suffice, in the condition's order; not necessarily a smallest such set.
+        /// The unsat core, as hypothesis labels in the condition's order; not necessarily minimal.
         core: Vec<String>,
     },
-    /// They are satisfied by a model.
+    /// Satisfiable, with a model.
     Sat(Model),
-    /// Neither was found.
+    /// The solver could not decide.
     Unknown(UnknownReason),
 }
 
@@ -66,15 +66,15 @@ pub enum Answer {
 pub enum UnknownReason {
     /// The stage's resource units were used up.
     ResourceLimit,
-    /// The wall time was over.
+    /// The wall-time limit was reached.
     Timeout,
     /// The memory was used up.
     Memory,
     /// The solver's method is incomplete here; the text is the solver's own.
     Incomplete(String),
-    /// The run was stopped from outside.
+    /// The run was canceled.
     Interrupted,
-    /// The process that solved died or spoke nonsense; the text says which.
+    /// The solver process died or sent an invalid reply; the text gives the details.
     SolverDied(String),
 }
 
@@ -91,10 +91,10 @@ impl std::fmt::Display for UnknownReason {
     }
 }
 
-/// Why a question could not be put to a solver.
+/// Why a query could not be submitted to a solver.
 #[derive(Clone, Debug, PartialEq, Eq, Error, Serialize, Deserialize)]
 pub enum SolverError {
-    /// The condition breaks an invariant of `Vc`.
+    /// The verification condition violates an invariant of `Vc`.
     #[error("the condition is ill-formed: {0}")]
     IllFormed(String),
     /// The library at run time is not the one that was built against.
@@ -102,21 +102,21 @@ pub enum SolverError {
     WrongVersion {
         /// The pinned version.
         expected: String,
-        /// What the library says of itself.
+        /// The version that the library reports.
         found: String,
     },
-    /// The process that should solve did not start.
+    /// The solver process could not be started.
     #[error("cannot start the solver process `{program}`: {problem}")]
     Spawn {
         /// The program that was to run.
         program: String,
-        /// What the system said.
+        /// The operating system's error message.
         problem: String,
     },
-    /// Nothing is to be solved, and no answer was kept.
+    /// The result is not cached, and solving is disabled (`--cache enforce`).
     #[error("no answer was kept, and none is to be sought (`--cache enforce`)")]
     NotKept,
-    /// The solver failed in a way that says nothing about the condition.
+    /// The solver failed for a reason unrelated to the validity of the verification condition.
     #[error("the solver failed: {0}")]
     Internal(String),
 }

@@ -1,10 +1,12 @@
-//! The key of a question: a hash of all that an answer may depend on, and of nothing else.
+//! The cache key of a query: a hash of exactly the inputs that the solver's result may depend on.
 //!
-//! Invariants: two conditions have one text exactly if the solver is given the same thing but for names, so sorts,
-//! symbols and variables are numbered in the order in which they are met, and what is declared but not used leaves no
-//! trace; each part of the text says what it is and how many parts follow, so that no two conditions share one. The
-//! key also covers the stages with their budgets, the seed, the build of the solver, and the sources of its encoding.
-//! Wall time and memory are not part of it: they decide only whether there is an answer to keep.
+//! Invariant: two verification conditions have the same canonical serialization if and only if the solver
+//! receives the same input up to renaming. Sorts, symbols and variables are therefore numbered in order of
+//! first occurrence, and unused declarations are omitted. Each node is written with a tag and its number of
+//! children, which makes the serialization unambiguous.
+//!
+//! The key also covers the stages with their budgets, the seed, the solver build and the sources of the
+//! encoding. It excludes the time and memory limits, which only decide whether there is a result to cache.
 
 use std::collections::BTreeMap;
 use std::env::consts::{ARCH, OS};
@@ -16,16 +18,16 @@ use vcgen::vc::{ArithOp, Quant, Stage, SymbolId, Term, VarId, Vc, VcSort, VcSort
 
 use crate::z3::{LINKED, z3_version};
 
-/// Changes with the sources that put a condition into the solver's terms.
+/// A hash of the sources that translate verification conditions to Z3 terms.
 pub const ENCODING: &str = env!("PAXPROVE_ENCODING");
 
-/// What a question is known by: 32 bytes, written as 64 hexadecimal digits.
+/// The cache key of a query: 32 bytes, written as 64 hexadecimal digits.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(into = "String", try_from = "String")]
 pub struct Key([u8; 32]);
 
 impl Key {
-    /// The key of a condition with its stages, for this solver with this seed.
+    /// The key of a verification condition and its stages, for the linked solver and the given seed.
     pub fn of(vc: &Vc, seed: u32) -> Self {
         let mut hasher = blake3::Hasher::new();
         for part in [&solver_build(), ENCODING] {
@@ -33,7 +35,7 @@ impl Key {
             hasher.update(part.as_bytes());
         }
         hasher.update(&seed.to_le_bytes());
-        let mut text = Writer {
+        let mut text = CanonicalWriter {
             vc,
             bytes: Vec::new(),
             sorts: Numbers::new(),
@@ -52,7 +54,7 @@ impl Key {
     }
 }
 
-/// The solver, as exactly as it can be told: costs and answers are those of one build, for one kind of machine.
+/// Identifies the solver build: costs and results are reproducible only for one build on one platform.
 pub fn solver_build() -> String {
     format!("Z3 {} ({LINKED}, {ARCH}-{OS})", z3_version())
 }
@@ -73,7 +75,7 @@ impl FromStr for Key {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Self, String> {
-        // One spelling only: a key is also the name of a file.
+        // Accept only the canonical spelling, because a key is also a file name.
         let hash = blake3::Hash::from_hex(text).map_err(|error| format!("not a key: {error}"))?;
         let key = Self(*hash.as_bytes());
         if key.to_string() == text { Ok(key) } else { Err("not a key: digits are lower case".to_owned()) }
@@ -90,8 +92,8 @@ impl TryFrom<String> for Key {
 
 type Numbers<I> = BTreeMap<I, u32>;
 
-/// Writes the text. Every method writes a tag first.
-struct Writer<'a> {
+/// Writes the canonical serialization. Every method writes a tag first.
+struct CanonicalWriter<'a> {
     vc: &'a Vc,
     bytes: Vec<u8>,
     sorts: Numbers<VcSortId>,
@@ -100,7 +102,7 @@ struct Writer<'a> {
     scope: Vec<VarId>,
 }
 
-impl Writer<'_> {
+impl CanonicalWriter<'_> {
     fn condition(&mut self) {
         self.count(b'C', self.vc.hypotheses.len());
         for hypothesis in &self.vc.hypotheses {
@@ -122,7 +124,7 @@ impl Writer<'_> {
             self.bytes.push(*tier);
             self.bytes.extend(rlimit.to_le_bytes());
             self.bytes.extend([u8::from(*mbqi), u8::from(*is_close)]);
-            // Keys are as they were before there was a depth.
+            // Write nothing if there is no depth, so that keys from before this field existed stay valid.
             self.bytes.extend(depth.map(|depth| [b'D', depth]).into_iter().flatten());
         }
     }
@@ -151,7 +153,7 @@ impl Writer<'_> {
         self.bytes.push(b'f');
         self.bytes.extend(known.to_le_bytes());
         if known == next {
-            // Met for the first time: what it is applied to, and what it yields.
+            // First occurrence: also write the argument and result sorts.
             let symbol = &self.vc.symbols[id];
             self.count(b'(', symbol.args.len());
             for sort in &symbol.args {
@@ -183,7 +185,7 @@ impl Writer<'_> {
             }
             Term::Var(id) => match self.scope.iter().rposition(|bound| bound == id) {
                 Some(level) => self.count(b'v', level),
-                // Bound by nobody: the solver refuses it, under whatever name.
+                // An unbound variable: the solver rejects the condition, whatever the variable's name.
                 None => self.count(b'?', lang::ids::Id::index(*id)),
             },
             Term::App(symbol, args) => {
@@ -252,7 +254,7 @@ mod tests {
     use lang::ids::IdVec;
     use vcgen::vc::{Labelled, Symbol};
 
-    /// `\A x \in Int : p(x)` with names, and with a symbol that nothing uses.
+    /// `\A x \in Int : p(x)` with the given name for `p`, and optionally an unused symbol.
     fn condition(name: &str, has_more: bool) -> Vc {
         let mut symbols = IdVec::new();
         if has_more {

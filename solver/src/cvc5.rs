@@ -1,8 +1,7 @@
-//! cvc5, a solver that shares no code with Z3, as a program that is given SMT-LIB text.
+//! Runs cvc5, a solver that shares no code with Z3, as a subprocess on SMT-LIB text.
 //!
-//! Invariants: only the line `unsat` is unsat, and only from a process that ended by itself without an error;
-//! whatever else comes, or does not come in time, is a reason for having no answer. No process outlives the
-//! question that it was started for.
+//! Invariants: the result is unsat only if the process printed exactly `unsat` and exited successfully by
+//! itself; unexpected output, or no output in time, counts as giving up. No process outlives its query.
 
 use std::io::{Read, Write};
 use std::path::PathBuf;
@@ -15,30 +14,30 @@ use thiserror::Error;
 
 /// How much longer than its own limit the program may take before it is killed.
 const GRACE: Duration = Duration::from_millis(500);
-/// How often a running program is looked at.
+/// How often a running process is polled.
 const POLL: Duration = Duration::from_millis(3);
-/// How much of an answer that makes no sense is shown.
-const SHOWN: usize = 120;
+/// Maximum number of characters of unexpected output to show.
+const MAX_SHOWN: usize = 120;
 
-/// The program, and how it is to be run.
+/// The cvc5 executable and its options.
 #[derive(Clone, Debug)]
 pub struct Cvc5 {
-    /// The program.
+    /// The path of the executable.
     pub program: PathBuf,
-    /// Wall time of a question.
+    /// The wall-time limit of one query.
     pub timeout: Duration,
-    /// Options beside the limits.
+    /// Command-line options other than the limits.
     pub options: Vec<String>,
 }
 
-/// What the program said of a condition.
+/// The result of running cvc5 on a verification condition.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Reply {
-    /// The hypotheses contradict the negated goal: the condition holds.
+    /// The hypotheses contradict the negated goal: the verification condition is valid.
     Unsat,
-    /// They do not.
+    /// The hypotheses and the negated goal are satisfiable.
     Sat,
-    /// Neither was found, because of this.
+    /// No result, for the given reason.
     GaveUp(String),
     /// The run was stopped.
     Stopped,
@@ -53,13 +52,13 @@ pub struct CannotRun {
 }
 
 impl Cvc5 {
-    /// The program with the options that suit conditions: triggers as they stand in the text, then more
-    /// instances where these are used up.
+    /// Configures cvc5 for verification conditions: it uses the given triggers first, and falls back to
+    /// enumerative instantiation when they yield no more instances.
     pub fn new(program: PathBuf, timeout: Duration) -> Self {
         Self { program, timeout, options: vec!["--full-saturate-quant".to_owned()] }
     }
 
-    /// The first line of what the program says of its version.
+    /// The first line of the output of `--version`.
     pub fn version(&self) -> Result<String, CannotRun> {
         let output =
             Command::new(&self.program).arg("--version").output().map_err(|error| self.cannot_run(error))?;
@@ -72,7 +71,7 @@ impl Cvc5 {
         CannotRun { program: self.program.display().to_string(), problem }
     }
 
-    /// Asks about the text of a condition. Once `stop` is set, the program is killed.
+    /// Runs cvc5 on SMT-LIB text. The process is killed once `stop` is set.
     pub fn ask(&self, text: &str, stop: &AtomicBool) -> Result<Reply, CannotRun> {
         let start = Instant::now();
         let mut child = Command::new(&self.program)
@@ -88,43 +87,43 @@ impl Cvc5 {
         let (stdin, stdout, stderr) = (child.stdin.take(), child.stdout.take(), child.stderr.take());
         thread::scope(|scope| {
             scope.spawn(move || {
-                // A program that does not listen to the end says something else than `unsat`, or nothing.
+                // A write error can be ignored: a process that did not read all input does not print `unsat`.
                 let _ = stdin.map(|mut stdin| stdin.write_all(text.as_bytes()));
             });
-            let said = scope.spawn(move || read_all(stdout));
-            let complained = scope.spawn(move || read_all(stderr));
+            let output_text = scope.spawn(move || read_all(stdout));
+            let error_text = scope.spawn(move || read_all(stderr));
             let end = wait(&mut child, start + self.timeout + GRACE, stop);
-            let said = said.join().unwrap_or_default();
-            let complained = complained.join().unwrap_or_default();
+            let output_text = output_text.join().unwrap_or_default();
+            let error_text = error_text.join().unwrap_or_default();
             Ok(match end {
-                End::Stopped => Reply::Stopped,
-                End::Late => Reply::GaveUp("time limit".to_owned()),
-                End::Lost(error) => Reply::GaveUp(format!("it got lost: {error}")),
-                End::Ended { is_success } => judge(&said, &complained, is_success),
+                Termination::Stopped => Reply::Stopped,
+                Termination::TimedOut => Reply::GaveUp("time limit".to_owned()),
+                Termination::Lost(error) => Reply::GaveUp(format!("it got lost: {error}")),
+                Termination::Ended { is_success } => parse_reply(&output_text, &error_text, is_success),
             })
         })
     }
 }
 
-/// How a process came to its end.
-enum End {
+/// How a process terminated.
+enum Termination {
     Ended { is_success: bool },
-    Late,
+    TimedOut,
     Stopped,
     Lost(std::io::Error),
 }
 
-fn wait(child: &mut Child, deadline: Instant, stop: &AtomicBool) -> End {
+fn wait(child: &mut Child, deadline: Instant, stop: &AtomicBool) -> Termination {
     let end = loop {
         match child.try_wait() {
-            Ok(Some(status)) => return End::Ended { is_success: status.success() },
-            Ok(None) if stop.load(Ordering::Relaxed) => break End::Stopped,
-            Ok(None) if Instant::now() >= deadline => break End::Late,
+            Ok(Some(status)) => return Termination::Ended { is_success: status.success() },
+            Ok(None) if stop.load(Ordering::Relaxed) => break Termination::Stopped,
+            Ok(None) if Instant::now() >= deadline => break Termination::TimedOut,
             Ok(None) => thread::sleep(POLL),
-            Err(error) => break End::Lost(error),
+            Err(error) => break Termination::Lost(error),
         }
     };
-    // One that has ended in between needs no killing.
+    // `kill` may fail if the process has exited in the meantime.
     let _ = child.kill();
     let _ = child.wait();
     end
@@ -133,21 +132,21 @@ fn wait(child: &mut Child, deadline: Instant, stop: &AtomicBool) -> End {
 fn read_all(from: Option<impl Read>) -> String {
     let mut bytes = Vec::new();
     if let Some(mut from) = from {
-        // What was read before an error is judged like any other answer.
+        // After a read error, the partial output is interpreted like any other.
         let _ = from.read_to_end(&mut bytes);
     }
     String::from_utf8_lossy(&bytes).into_owned()
 }
 
-fn judge(said: &str, complained: &str, is_success: bool) -> Reply {
+fn parse_reply(output_text: &str, error_text: &str, is_success: bool) -> Reply {
     let everything = || {
-        let text: Vec<&str> = said.split_whitespace().chain(complained.split_whitespace()).collect();
-        text.join(" ").chars().take(SHOWN).collect::<String>()
+        let text: Vec<&str> = output_text.split_whitespace().chain(error_text.split_whitespace()).collect();
+        text.join(" ").chars().take(MAX_SHOWN).collect::<String>()
     };
-    if complained.contains("interrupted by timeout") || said.contains("interrupted by timeout") {
+    if error_text.contains("interrupted by timeout") || output_text.contains("interrupted by timeout") {
         return Reply::GaveUp("time limit".to_owned());
     }
-    match (said.trim(), is_success) {
+    match (output_text.trim(), is_success) {
         ("unsat", true) => Reply::Unsat,
         ("sat", true) => Reply::Sat,
         ("unknown", true) => Reply::GaveUp("incomplete".to_owned()),

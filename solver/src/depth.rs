@@ -1,11 +1,12 @@
-//! Z3 in this process, looking at all that is near before it goes deep.
+//! In-process Z3 with breadth-first quantifier instantiation.
 //!
-//! An instance of `\A x : \E y : ...` makes a new witness, of which there are instances again. Z3 follows one such chain ten
-//! steps before it looks at the next. In a stage with a depth, quantifiers that make witnesses weigh more, so that it first
-//! exhausts what so many witnesses in a row lead to. That changes the order of instances only.
+//! Each instance of `\A x : \E y : ...` creates a new Skolem term, which triggers further instances. By
+//! default Z3 follows such a chain for ten generations before it turns to the next. In a stage with a depth,
+//! quantifiers that create witnesses get a higher weight, so that Z3 first exhausts all chains up to that
+//! depth. This changes only the order of instantiation.
 //!
-//! Z3 reads how deep it goes out of what holds for a whole process, when a solver gets its first formula. So it is set around
-//! a check, and nobody else asks meanwhile.
+//! Z3 reads its instantiation thresholds from process-wide parameters when a solver receives its first
+//! formula. They are therefore set around the check, under a lock that excludes all other checks.
 
 use std::sync::{PoisonError, RwLock};
 
@@ -15,16 +16,17 @@ use z3::set_global_param;
 use crate::backend::{Backend, Check, Limits, SolverError};
 use crate::z3::Z3;
 
-/// How deep Z3 goes of itself, at once and later.
-const USUAL: [u32; 2] = [10, 20];
+/// Z3's default eager and lazy instantiation thresholds.
+const DEFAULT_THRESHOLDS: [u32; 2] = [10, 20];
 
-/// What an instance weighs that makes a witness, and any other.
+/// The weights of a quantifier that creates witnesses, and of any other.
 const HEAVY: u32 = 10;
 const LIGHT: u32 = 2;
-/// How many witnesses in a row there are in the end.
-const DEEPEST: u32 = 6;
+/// The maximum length of a chain of witnesses, including lazy instantiation.
+const MAX_DEPTH: u32 = 6;
 
-/// The weight of a quantifier in a stage; without a depth, the one that an SMT-LIB text without `:weight` has.
+/// The weight of a quantifier in a stage; without a depth, the default that SMT-LIB text without `:weight`
+/// gets.
 pub(crate) fn weight(vc: &Vc, stage: &Stage, quant: &Quant) -> u32 {
     match stage.depth {
         None => 1,
@@ -33,17 +35,18 @@ pub(crate) fn weight(vc: &Vc, stage: &Stage, quant: &Quant) -> u32 {
     }
 }
 
-/// How much a chain of instances may weigh that is taken at once, and one that is taken at all.
+/// The eager and lazy instantiation thresholds for a depth: the maximum weight of a chain of instances that
+/// is instantiated immediately, and at all.
 pub(crate) fn thresholds(depth: u8) -> [u32; 2] {
-    [HEAVY * (u32::from(depth) + 1) - 1, HEAVY * DEEPEST]
+    [HEAVY * (u32::from(depth) + 1) - 1, HEAVY * MAX_DEPTH]
 }
 
-/// Z3 for stages of any depth.
+/// An in-process Z3 backend that also supports stages with a depth.
 #[derive(Debug)]
 pub struct Deep(Z3);
 
 impl Deep {
-    /// The pinned Z3, as [`Z3::new`] gives it.
+    /// Creates the backend from the pinned Z3; see [`Z3::new`].
     pub fn new() -> Result<Self, SolverError> {
         Z3::new().map(Self)
     }
@@ -57,14 +60,14 @@ impl Backend for Deep {
             return self.0.check(vc, stage, limits);
         };
         let _alone = ASKING.write().unwrap_or_else(PoisonError::into_inner);
-        set(thresholds(depth));
+        set_thresholds(thresholds(depth));
         let checked = self.0.check(vc, stage, limits);
-        set(USUAL);
+        set_thresholds(DEFAULT_THRESHOLDS);
         checked
     }
 }
 
-fn set([eager, lazy]: [u32; 2]) {
+fn set_thresholds([eager, lazy]: [u32; 2]) {
     set_global_param("smt.qi.eager_threshold", &eager.to_string());
     set_global_param("smt.qi.lazy_threshold", &lazy.to_string());
 }

@@ -1,7 +1,9 @@
-//! From conditions to outcomes: runs each condition's stages, several conditions at a time, the cheap stages of all first.
+//! Discharges verification conditions: runs the stages of each, several conditions in parallel, with the
+//! cheap stages of all conditions first.
 //!
-//! Invariants: [`Outcome::Proved`] is made in one place, from a backend's unsat for that very condition; outcomes come
-//! in the order of the jobs and do not depend on how many workers there are, nor on what a worker did before.
+//! Invariants: [`Outcome::Proved`] is constructed in one place, from a backend's unsat result for that same
+//! condition. Outcomes are returned in job order and depend neither on the number of workers nor on a
+//! worker's earlier jobs.
 
 mod rounds;
 
@@ -17,38 +19,39 @@ use crate::backend::{Answer, Backend, Check, Limits, SolverError, UnknownReason}
 use crate::model::Model;
 pub use rounds::{CHEAP, discharge};
 
-/// One condition to discharge.
+/// One verification condition to discharge.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Job {
-    /// Whose condition it is.
+    /// The id of the obligation that the condition belongs to.
     pub id: String,
     /// The condition, with its stages.
     pub vc: Vc,
-    /// Labels of hypotheses that sufficed for a condition like it, which are tried first, alone; empty if none are
-    /// known.
+    /// The labels of an unsat core from a similar condition. These hypotheses are tried first, on their own.
+    /// Empty if no core is known.
     pub hint: Vec<String>,
-    /// The theorem that needs it, if one does: where much else fails that it needs, no more is spent on this than a little.
+    /// The theorem that depends on this job, if any. If many other jobs of that theorem fail, only the cheap
+    /// stages of this one run.
     pub theorem: Option<String>,
 }
 
 impl Job {
-    /// A condition of which nothing is known.
+    /// A job without a hint or a theorem.
     pub fn new(id: &str, vc: Vc) -> Self {
         Self { id: id.to_owned(), vc, hint: Vec::new(), theorem: None }
     }
 }
 
-/// What a try with the hinted hypotheses may cost, in the solver's resource units.
+/// The budget for the attempt with the hinted hypotheses, in solver resource units.
 const HINT_BUDGET: u32 = 100_000;
 
-/// What came of a job, with its cost.
+/// The result of a job, with its cost.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Discharged {
-    /// Whether the condition holds.
+    /// Whether the condition was proved.
     pub outcome: Outcome,
-    /// The stages that ran, in order, after the try with the hinted hypotheses.
+    /// The stages that ran, in order, not counting the attempt with the hinted hypotheses.
     pub stages: Vec<StageReport>,
-    /// Whether there was such a try: then the cost depends on what was known before.
+    /// Whether a hinted attempt was made, in which case the cost depends on earlier runs.
     pub had_hint: bool,
     /// Resource units of all stages.
     pub rlimit_total: u64,
@@ -57,7 +60,7 @@ pub struct Discharged {
 }
 
 impl Discharged {
-    /// A question that could not be put.
+    /// The result for a query that could not be submitted.
     pub fn failed(error: SolverError) -> Self {
         Self {
             outcome: Outcome::NotProved(NotProved::Failed(error)),
@@ -69,29 +72,29 @@ impl Discharged {
     }
 }
 
-/// Whether a condition holds.
+/// Whether a verification condition was proved.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum Outcome {
-    /// It does: some stage was unsat.
+    /// Proved: some stage was unsat.
     Proved {
-        /// Labels of hypotheses that suffice.
+        /// The unsat core, as hypothesis labels.
         core: Vec<String>,
     },
-    /// That was not shown.
+    /// Not proved.
     NotProved(NotProved),
 }
 
-/// Why a condition was not shown to hold.
+/// Why a verification condition was not proved.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum NotProved {
-    /// A model satisfies every hypothesis of the condition and not its goal.
+    /// A model satisfies every hypothesis of the condition and falsifies its goal.
     ///
-    /// That refutes the condition as the solver reads it. Whether it refutes what the user wrote is for others to find
-    /// out, in a replay that shares nothing with the encoding.
+    /// This refutes only the encoded condition. Whether it refutes the user's formula is decided by a
+    /// separate replay that shares no code with the encoding.
     Satisfiable(Model),
     /// Neither a proof nor such a model was found; the reason is that of the last stage.
     Unknown(UnknownReason),
-    /// The question could not be put.
+    /// The query could not be submitted.
     Failed(SolverError),
 }
 
@@ -102,7 +105,7 @@ pub struct StageReport {
     pub tier: u8,
     /// Whether model-based quantifier instantiation was on.
     pub mbqi: bool,
-    /// What the solver said.
+    /// The solver's result.
     pub said: Said,
     /// Resource units used.
     pub rlimit: u64,
@@ -110,7 +113,7 @@ pub struct StageReport {
     pub time: Duration,
 }
 
-/// An answer without its details.
+/// A solver result without its core or model.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Said {
     /// Unsatisfiable.
@@ -121,15 +124,15 @@ pub enum Said {
     Unknown(UnknownReason),
 }
 
-/// What came of a job so far, the stage that comes next, and whether none need come.
-struct Begun {
+/// A job in progress: its result so far, the index of its next stage, and whether the result is final.
+struct InProgress {
     so_far: Discharged,
     next: usize,
     is_settled: bool,
 }
 
-/// Runs the try with the hinted hypotheses.
-fn begin(job: &Job, limits: Limits, backend: &mut dyn Backend) -> Begun {
+/// Starts a job by running the attempt with the hinted hypotheses, if there is one.
+fn begin(job: &Job, limits: Limits, backend: &mut dyn Backend) -> InProgress {
     let no_stage = UnknownReason::Incomplete("the condition has no stages".to_owned());
     let mut so_far = Discharged {
         outcome: Outcome::NotProved(NotProved::Unknown(no_stage)),
@@ -140,29 +143,36 @@ fn begin(job: &Job, limits: Limits, backend: &mut dyn Backend) -> Begun {
     };
     let mut is_settled = false;
     if let Some((less, stage)) = hinted(job) {
-        // What does not succeed here has said nothing about the condition; only its cost counts.
+        // A failed attempt implies nothing about the full condition; only its cost is recorded.
         so_far.had_hint = true;
         if let Ok(Check { answer, rlimit, time }) = backend.check(&less, &stage, limits) {
             so_far.rlimit_total += rlimit;
             so_far.time_total += time;
-            if let (outcome @ Outcome::Proved { .. }, true) = judge(&less, &stage, answer) {
+            if let (outcome @ Outcome::Proved { .. }, true) = interpret_answer(&less, &stage, answer) {
                 so_far.outcome = outcome;
                 is_settled = true;
             }
         }
     }
-    Begun { so_far, next: 0, is_settled }
+    InProgress { so_far, next: 0, is_settled }
 }
 
-impl Begun {
-    /// Runs the next stages of a job, up to one with a larger budget, until one settles it.
-    fn go_on(&mut self, vc: &Vc, largest: u32, limits: Limits, backend: &mut dyn Backend, stop: &AtomicBool) {
+impl InProgress {
+    /// Runs the next stages until one gives a final result or has a budget above `largest`.
+    fn advance(
+        &mut self,
+        vc: &Vc,
+        largest: u32,
+        limits: Limits,
+        backend: &mut dyn Backend,
+        stop: &AtomicBool,
+    ) {
         while let Some(stage) = vc.stages.get(self.next).filter(|stage| stage.rlimit <= largest) {
             if self.is_settled || stop.load(Ordering::Relaxed) {
                 return;
             }
             self.next += 1;
-            // What the solver does not look at need not be sent to it.
+            // Send only the hypotheses that this stage asserts.
             let sees_all = vc.hypotheses.iter().all(|hypothesis| stage.sees(hypothesis));
             let seen = if sees_all { Cow::Borrowed(vc) } else { Cow::Owned(vc.seen_by(stage)) };
             let Check { answer, rlimit, time } = match backend.check(&seen, stage, limits) {
@@ -182,13 +192,13 @@ impl Begun {
             self.so_far.stages.push(report);
             self.so_far.rlimit_total += rlimit;
             self.so_far.time_total += time;
-            (self.so_far.outcome, self.is_settled) = judge(vc, stage, answer);
+            (self.so_far.outcome, self.is_settled) = interpret_answer(vc, stage, answer);
         }
     }
 }
 
-/// The condition with the hinted hypotheses only, and the stage that tries it. Whoever proves it proves the condition,
-/// which has all of these hypotheses and more.
+/// The condition restricted to the hinted hypotheses, and the stage that tries it. A proof of it also proves
+/// the full condition, which has these hypotheses and more.
 fn hinted(job: &Job) -> Option<(Vc, Stage)> {
     let last = job.vc.stages.iter().filter(|stage| !stage.mbqi).max_by_key(|stage| stage.tier)?;
     let less = job.vc.restricted(|label| label == GOAL || job.hint.iter().any(|hinted| hinted == label));
@@ -196,8 +206,8 @@ fn hinted(job: &Job) -> Option<(Vc, Stage)> {
     is_less.then(|| (less, Stage { rlimit: last.rlimit.min(HINT_BUDGET), ..last.clone() }))
 }
 
-/// What an answer to `stage` means for `vc`, and whether that settles it.
-fn judge(vc: &Vc, stage: &Stage, answer: Answer) -> (Outcome, bool) {
+/// The outcome for `vc` of a solver result for `stage`, and whether it is final.
+fn interpret_answer(vc: &Vc, stage: &Stage, answer: Answer) -> (Outcome, bool) {
     match answer {
         Answer::Unsat { core } => match core.iter().find(|label| !is_asserted(vc, stage, label)) {
             None => (Outcome::Proved { core }, true),

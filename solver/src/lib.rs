@@ -18,7 +18,7 @@ mod wellformed;
 pub mod worker;
 pub mod z3;
 
-/// What a panic said.
+/// The message of a panic payload.
 fn panic_text(payload: &(dyn std::any::Any + Send)) -> String {
     payload
         .downcast_ref::<String>()

@@ -1,27 +1,27 @@
-//! A model as plain data: the elements of each sort and what each symbol means on them.
+//! A solver model as plain data: the elements of each sort and the interpretation of each symbol.
 //!
-//! Invariant: elements are numbered from zero within their sort, in the order in which they were met.
+//! Invariant: elements are numbered from zero within their sort, in order of first occurrence.
 
 use std::fmt;
 
 use serde::{Deserialize, Serialize};
 use vcgen::vc::{SymbolId, Vc, VcSortId};
 
-/// An interpretation of those sorts and symbols of a condition that the check used.
+/// An interpretation of the sorts and symbols that a check used.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Model {
     /// How many elements each uninterpreted sort has.
     pub sorts: Vec<(VcSortId, u32)>,
-    /// What each symbol means.
+    /// The interpretation of each symbol.
     pub symbols: Vec<(SymbolId, Interpretation)>,
 }
 
-/// The meaning of a symbol: a table, and a value for all arguments that the table lacks.
+/// The interpretation of a symbol: a table, and a default for arguments that the table lacks.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Interpretation {
-    /// Arguments and the value there.
+    /// Pairs of arguments and the value at them.
     pub entries: Vec<(Vec<Value>, Value)>,
-    /// The value elsewhere; none where the table is complete.
+    /// The value for all other arguments; `None` if the table is complete.
     pub default: Option<Value>,
 }
 
@@ -39,7 +39,7 @@ pub enum Value {
         /// Which element.
         index: u32,
     },
-    /// Something that is no plain value, in the solver's words.
+    /// Any other term, as printed by the solver.
     Other(String),
 }
 
@@ -49,14 +49,14 @@ impl Model {
         DisplayModel { model: self, vc }
     }
 
-    /// The meaning of `symbol`, where the check used it.
+    /// The interpretation of `symbol`, if the check used it.
     pub fn interpretation(&self, symbol: SymbolId) -> Option<&Interpretation> {
         self.symbols.iter().find(|(id, _)| *id == symbol).map(|(_, interpretation)| interpretation)
     }
 }
 
 impl Interpretation {
-    /// The value at `args`, where it is known.
+    /// The value at `args`, if it is known.
     pub fn value(&self, args: &[Value]) -> Option<&Value> {
         self.entries.iter().find(|(at, _)| at == args).map(|(_, value)| value).or(self.default.as_ref())
     }

@@ -1,6 +1,6 @@
-//! A backend with canned answers, for tests of what surrounds a solver.
+//! A mock backend with canned results, for testing the code around a solver.
 //!
-//! Invariant: it proves nothing by itself; what the script does not mention is unknown.
+//! Invariant: it proves nothing by itself; a query that the script does not cover is unknown.
 
 use std::collections::VecDeque;
 use std::time::Duration;
@@ -9,10 +9,10 @@ use vcgen::vc::{Stage, Term, Vc};
 
 use crate::backend::{Answer, Backend, Check, Limits, SolverError, UnknownReason};
 
-/// Whether a rule is meant for a question.
+/// A predicate that selects the queries to which a rule applies.
 type Guard = Box<dyn Fn(&Vc, &Stage) -> bool + Send>;
 
-/// Canned answers: first those given for certain questions, then those given in order.
+/// Canned results: rules for particular queries take priority over the sequential results.
 #[derive(Default)]
 pub struct Scripted {
     rules: Vec<(Guard, Result<Answer, SolverError>)>,
@@ -20,12 +20,12 @@ pub struct Scripted {
 }
 
 impl Scripted {
-    /// A script that answers as `answers` say, one after the other.
+    /// A script that returns `answers` one after the other.
     pub fn in_order(answers: impl IntoIterator<Item = Result<Answer, SolverError>>) -> Self {
         Self { rules: Vec::new(), in_order: answers.into_iter().collect() }
     }
 
-    /// Adds an answer to all questions that `guard` accepts.
+    /// Adds a result for all queries that `guard` accepts.
     #[must_use]
     pub fn when(
         mut self,
@@ -36,7 +36,7 @@ impl Scripted {
         self
     }
 
-    /// Adds an answer to all questions whose stage sees a hypothesis labelled `label`.
+    /// Adds a result for all queries whose stage asserts a hypothesis labelled `label`.
     #[must_use]
     pub fn when_labelled(self, label: &str, answer: Answer) -> Self {
         let label = label.to_owned();
@@ -46,7 +46,7 @@ impl Scripted {
         self.when(sees, Ok(answer))
     }
 
-    /// Adds an answer to all questions with the goal `goal`.
+    /// Adds a result for all queries with the goal `goal`.
     #[must_use]
     pub fn when_goal(self, goal: Term, answer: Answer) -> Self {
         self.when(move |vc, _| vc.goal.as_ref() == Some(&goal), Ok(answer))

@@ -1,13 +1,14 @@
-//! A condition in another order and with other names: the same question to a logician, another one to a solver.
+//! Reorders and renames a verification condition. The result is logically equivalent, but may lead the solver
+//! to a different search.
 //!
-//! What is proved of a shuffled condition is used to measure how much a proof depends on luck, and for nothing
-//! else: no verdict rests on it. Invariant: the same seed gives the same condition.
+//! Shuffled conditions are used only to measure proof stability; no verdict depends on them. Invariant: the
+//! same seed gives the same condition.
 
 use lang::ids::{Id, IdVec};
 use vcgen::vc::{Quant, Symbol, SymbolId, Term, Vc, VcSort, VcSortId};
 
-/// The condition with its sorts, symbols and hypotheses in an order that depends on the seed, and with symbols
-/// and sorts renamed. Labels, stages and what each hypothesis says stay as they are.
+/// Permutes the sorts, symbols and hypotheses of `vc` according to `seed`, and renames the symbols and sorts.
+/// Labels, stages and the meaning of each hypothesis are unchanged.
 #[must_use]
 pub fn shuffled(vc: &Vc, seed: u64) -> Vc {
     let mut random = Random(seed);
@@ -15,7 +16,7 @@ pub fn shuffled(vc: &Vc, seed: u64) -> Vc {
     let symbols = Permutation::new(vc.symbols.len(), &mut random);
     let sort = |old: VcSort| match old {
         VcSort::Bool | VcSort::Int => old,
-        VcSort::Uninterpreted(id) => VcSort::Uninterpreted(VcSortId::from_index(sorts.new_place(id.index()))),
+        VcSort::Uninterpreted(id) => VcSort::Uninterpreted(VcSortId::from_index(sorts.new_index(id.index()))),
     };
     let map = Map { sort: &sort, symbols: &symbols };
     let mut out = vc.clone();
@@ -41,7 +42,7 @@ pub fn shuffled(vc: &Vc, seed: u64) -> Vc {
     out
 }
 
-/// What stands at each new place, and the new place of each.
+/// A permutation in both directions: the old index at each new index, and the new index of each old one.
 struct Permutation {
     old: Vec<usize>,
     new: Vec<usize>,
@@ -60,8 +61,8 @@ impl Permutation {
         Self { old, new }
     }
 
-    /// Where something stands now; what is no place at all stays, for others to complain of.
-    fn new_place(&self, old: usize) -> usize {
+    /// The new index of `old`. An out-of-range index is unchanged, for the well-formedness check to report.
+    fn new_index(&self, old: usize) -> usize {
         self.new.get(old).copied().unwrap_or(old)
     }
 }
@@ -80,7 +81,7 @@ impl Map<'_> {
         match term {
             Term::Bool(_) | Term::Int(_) | Term::Var(_) => term.clone(),
             Term::App(symbol, args) => {
-                Term::App(SymbolId::from_index(self.symbols.new_place(symbol.index())), self.all(args))
+                Term::App(SymbolId::from_index(self.symbols.new_index(symbol.index())), self.all(args))
             }
             Term::Not(inner) => Term::Not(Box::new(self.term(inner))),
             Term::And(items) => Term::And(self.all(items)),
@@ -108,7 +109,7 @@ impl Map<'_> {
     }
 }
 
-/// Numbers that look random: `SplitMix64`.
+/// The `SplitMix64` pseudo-random number generator.
 struct Random(u64);
 
 impl Random {
@@ -120,12 +121,12 @@ impl Random {
         mixed ^ (mixed >> 31)
     }
 
-    /// Less than `n`, which is not zero.
+    /// A number below `n`, which must not be zero.
     fn below(&mut self, n: usize) -> usize {
         usize::try_from(self.next() % (n as u64)).unwrap_or(0)
     }
 
-    /// A few letters.
+    /// A random four-letter name prefix.
     fn word(&mut self) -> String {
         let letters = b"abcdefghijklmnopqrstuvwxyz";
         (0..4).map(|_| char::from(letters[self.below(letters.len())])).chain(['!']).collect()
@@ -139,7 +140,7 @@ mod tests {
     use crate::z3::Z3;
     use vcgen::vc::{Labelled, Stage};
 
-    /// `p(a)`, `a = b` and, if it is to be a proof, `~p(b)`.
+    /// `p(a)`, `a = b` and, if `is_proof`, `~p(b)`.
     fn condition(is_proof: bool) -> Vc {
         let mut vc = Vc::default();
         let sort = VcSort::Uninterpreted(vc.sorts.push("S".to_owned()));

@@ -1,8 +1,8 @@
-//! A stage of a condition as SMT-LIB 2.6 text, for any solver to check.
+//! Prints a stage of a verification condition as SMT-LIB 2.6 text, for any solver to check.
 //!
-//! Invariant: a sort or symbol of the condition is printed with a leading `$`, a label with `%`, a quantifier's name
-//! with `&` and a variable as `?v0`, so that nothing can be taken for a word of SMT-LIB or of a solver, and names
-//! that differ stay different.
+//! Invariant: sorts and symbols are printed with a leading `$`, labels with `%`, quantifier names with `&`,
+//! and variables as `?v0`. Thus no name collides with a word reserved by SMT-LIB or a solver, and distinct
+//! names stay distinct.
 
 use std::collections::BTreeSet;
 
@@ -11,10 +11,11 @@ use vcgen::vc::{ArithOp, Quant, Stage, Term, VarId, Vc, VcSort};
 
 use crate::depth::{thresholds, weight};
 
-/// The text of what `stage` asserts: hypotheses up to its tier and the negated goal. `unsat` means proved.
+/// Prints the assertions of `stage`: the hypotheses up to its tier and the negated goal. `unsat` means
+/// proved.
 ///
-/// What is not in the standard, such as the stage's budget and tactics, stands in comments. A condition that breaks
-/// the invariants of [`Vc`] gives a text that solvers refuse, never one with another meaning.
+/// Non-standard settings, such as the stage's budget and tactics, appear in comments. A condition that
+/// violates the invariants of [`Vc`] gives text that solvers reject, never text with a different meaning.
 pub fn print(vc: &Vc, stage: &Stage) -> String {
     let mut sort_names = Names::new('$');
     let mut symbol_names = Names::new('$');
@@ -46,7 +47,7 @@ pub fn print(vc: &Vc, stage: &Stage) -> String {
     printer.out
 }
 
-/// Hands out names that are fit for SMT-LIB and differ from each other.
+/// Generates distinct names that are valid in SMT-LIB.
 struct Names {
     mark: char,
     taken: BTreeSet<String>,
@@ -146,7 +147,7 @@ impl Printer<'_> {
         self.out.push(')');
     }
 
-    /// A connective, where none and one operand need no connective.
+    /// Prints a conjunction or disjunction, omitting the connective for zero or one operands.
     fn junction(&mut self, head: &str, unit: &str, operands: &[Term]) {
         match operands {
             [] => self.out.push_str(unit),

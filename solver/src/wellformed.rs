@@ -1,7 +1,7 @@
-//! Checks the invariants of a condition before any solver sees it.
+//! Checks the invariants of a verification condition before it reaches a solver.
 //!
-//! Invariant: what passes here is well-sorted and closed, so that encoding and printing cannot go wrong, and a
-//! solver never has to be trusted to notice.
+//! Invariant: a condition that passes is well-sorted and closed, so encoding and printing cannot fail, and no
+//! solver has to be trusted to detect such errors.
 
 use std::collections::BTreeSet;
 
@@ -10,7 +10,7 @@ use vcgen::vc::{Quant, Stage, SymbolId, Term, VarId, Vc, VcSort};
 
 use crate::backend::SolverError;
 
-/// Checks what `stage` asserts of `vc`: its hypotheses, the goal and the declarations.
+/// Checks the declarations and the goal of `vc`, and the hypotheses that `stage` asserts.
 pub(crate) fn check(vc: &Vc, stage: &Stage) -> Result<(), SolverError> {
     let ctx = Ctx { vc };
     let declared = vc.symbols.iter().all(|symbol| {
@@ -168,7 +168,8 @@ impl Ctx<'_> {
     }
 }
 
-/// Whether a solver can match `term`: it has no connective and no quantifier. Gathers its variables.
+/// Whether `term` is a valid trigger, without connectives or quantifiers. Collects its variables in
+/// `mentioned`.
 fn matchable(term: &Term, mentioned: &mut BTreeSet<VarId>) -> bool {
     match term {
         Term::Bool(_) | Term::Int(_) => true,

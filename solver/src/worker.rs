@@ -1,9 +1,10 @@
-//! Solving in a process of its own, so that a fault, a runaway or a memory hog of the solver costs one answer.
+//! Runs the solver in a separate process, so that a crash, a hang or excessive memory use loses only one
+//! result.
 //!
-//! Asker and worker exchange frames: four magic bytes, the length, a `postcard` value. Invariants: a reply repeats the
-//! fingerprint of the very bytes that it answers; whatever is not such a reply, in time, is
-//! [`UnknownReason::SolverDied`] or [`UnknownReason::Timeout`] for that check, the worker is killed, and the next
-//! check gets a fresh one.
+//! Parent and worker exchange frames: four magic bytes, a length, and a `postcard` value. Invariant: a reply
+//! carries the fingerprint of the exact request bytes that it answers. An invalid or late reply gives
+//! [`UnknownReason::SolverDied`] or [`UnknownReason::Timeout`] for that check; the worker is then killed, and
+//! the next check starts a new one.
 
 use std::hash::{DefaultHasher, Hasher};
 use std::io::{self, Read, Write};
@@ -23,46 +24,47 @@ use crate::depth::Deep;
 
 /// Begins each frame; the digit is the version of the protocol.
 const MAGIC: [u8; 4] = *b"pxw1";
-/// Longer frames are taken for rubbish.
+/// Longer frames are rejected as corrupt.
 const MAX_FRAME: u32 = 1 << 30;
-/// Stack for reading and solving deep terms; only what is touched is ever taken from memory.
+/// The stack size for decoding and solving deep terms; only the pages that are touched use memory.
 const STACK_BYTES: usize = 256 << 20;
-/// Address space that a worker needs beside what the solver may take: stacks, code, allocator reserves.
+/// Address space that a worker needs in addition to the solver's memory limit: stacks, code, allocator
+/// reserves.
 const ADDRESS_SLACK_MB: u64 = 1536;
 /// How much longer than the solver's own time limit a worker may take before it is killed.
 const GRACE: Duration = Duration::from_secs(1);
-/// How often a waiting asker looks whether it should stop.
+/// How often the waiting parent checks its stop flag.
 const POLL: Duration = Duration::from_millis(20);
 
-/// What a worker is asked, as the asker writes it.
+/// A request to a worker, in the borrowed form that the parent serializes.
 #[derive(Serialize)]
-struct Question<'a> {
+struct Request<'a> {
     vc: &'a Vc,
     stage: &'a Stage,
     limits: Limits,
 }
 
-/// What a worker is asked, as the worker reads it.
+/// A request to a worker, in the owned form that the worker deserializes.
 #[derive(Deserialize)]
-struct OwnedQuestion {
+struct OwnedRequest {
     vc: Vc,
     stage: Stage,
     limits: Limits,
 }
 
-/// What a worker replies.
+/// A worker's reply.
 #[derive(Serialize, Deserialize)]
 struct Reply {
     fingerprint: u64,
     result: Result<Check, SolverError>,
 }
 
-/// Answers the questions that come in on `input`, one reply each on `output`, until `input` ends.
+/// Serves the requests on `input`, writing one reply for each to `output`, until `input` ends.
 ///
-/// At the end of `input` this returns at once, also while a question is being answered: nobody waits for that
-/// answer any more. The caller is expected to end the process then.
+/// At the end of `input` this returns immediately, even in the middle of a check, because the parent no
+/// longer waits for the result. The caller should then exit the process.
 pub fn serve(mut input: impl Read, mut output: impl Write + Send + 'static) -> io::Result<()> {
-    let (questions, inbox) = mpsc::channel::<Vec<u8>>();
+    let (requests, inbox) = mpsc::channel::<Vec<u8>>();
     thread::Builder::new().stack_size(STACK_BYTES).spawn(move || {
         for bytes in inbox {
             let reply = Reply { fingerprint: fingerprint(&bytes), result: answer(&bytes) };
@@ -70,13 +72,13 @@ pub fn serve(mut input: impl Read, mut output: impl Write + Send + 'static) -> i
                 .map_err(io::Error::other)
                 .and_then(|bytes| write_frame(&mut output, &bytes));
             if sent.is_err() {
-                // Without a reply the asker takes this worker for dead, which is right.
+                // Without a reply, the parent correctly treats this worker as dead.
                 return;
             }
         }
     })?;
     while let Some(bytes) = read_frame(&mut input)? {
-        if questions.send(bytes).is_err() {
+        if requests.send(bytes).is_err() {
             break;
         }
     }
@@ -84,7 +86,7 @@ pub fn serve(mut input: impl Read, mut output: impl Write + Send + 'static) -> i
 }
 
 fn answer(bytes: &[u8]) -> Result<Check, SolverError> {
-    let OwnedQuestion { vc, stage, limits } = postcard::from_bytes(bytes)
+    let OwnedRequest { vc, stage, limits } = postcard::from_bytes(bytes)
         .map_err(|error| SolverError::Internal(format!("the worker cannot read the question: {error}")))?;
     bound_address_space(limits.memory_mb)?;
     Deep::new()?.check(&vc, &stage, limits)
@@ -108,7 +110,7 @@ fn bound_address_space(memory_mb: u32) -> Result<(), SolverError> {
         .map_err(|error| SolverError::Internal(format!("the worker cannot bound its memory: {error}")))
 }
 
-/// Elsewhere the solver's own accounting has to do.
+/// On other systems, only the solver's own memory accounting applies.
 #[cfg(not(target_os = "linux"))]
 fn bound_address_space(_memory_mb: u32) -> Result<(), SolverError> {
     Ok(())
@@ -123,7 +125,7 @@ pub struct WorkerCommand {
     pub args: Vec<String>,
 }
 
-/// A backend that asks a worker process, started at the first check and again after each loss.
+/// A backend that queries a worker process, which is started at the first check and again after each failure.
 #[derive(Debug)]
 pub struct Subprocess {
     command: WorkerCommand,
@@ -135,26 +137,26 @@ pub struct Subprocess {
 #[derive(Debug)]
 struct Running {
     child: Child,
-    questions: Sender<Vec<u8>>,
+    requests: Sender<Vec<u8>>,
     replies: Receiver<io::Result<Option<Vec<u8>>>>,
 }
 
-/// Why there is no reply.
-enum Loss {
-    Late,
+/// Why a worker gave no valid reply.
+enum NoReply {
+    TimedOut,
     Stopped,
     Closed,
-    Rubbish(String),
+    Malformed(String),
 }
 
 impl Subprocess {
-    /// A backend that starts `command`. Once `stop` is set, a check under way ends as
+    /// A backend that starts `command`. Once `stop` is set, a running check ends as
     /// [`UnknownReason::Interrupted`].
     pub fn new(command: WorkerCommand, stop: Arc<AtomicBool>) -> Self {
         Self { command, stop, running: None }
     }
 
-    /// From now on, this flag ends a check under way: whoever takes the process over may have another one.
+    /// Replaces the stop flag, for a caller that takes over the process and has its own flag.
     pub fn end_with(&mut self, stop: Arc<AtomicBool>) {
         self.stop = stop;
     }
@@ -172,12 +174,12 @@ impl Subprocess {
         Ok(self.running.insert(running))
     }
 
-    /// Ends the worker, and tells how it ended.
+    /// Kills the worker and returns a description of its exit status.
     fn retire(&mut self) -> String {
         let Some(mut running) = self.running.take() else {
             return "it was not running".to_owned();
         };
-        // A worker that is dead already keeps its own status.
+        // A worker that has already exited keeps its own exit status.
         let killed = running.child.kill();
         match (killed, running.child.wait()) {
             (_, Ok(status)) => status.to_string(),
@@ -195,35 +197,35 @@ impl Drop for Subprocess {
 impl Backend for Subprocess {
     fn check(&mut self, vc: &Vc, stage: &Stage, limits: Limits) -> Result<Check, SolverError> {
         let start = Instant::now();
-        let bytes = postcard::to_stdvec(&Question { vc, stage, limits })
+        let bytes = postcard::to_stdvec(&Request { vc, stage, limits })
             .map_err(|error| SolverError::Internal(format!("the question cannot be written: {error}")))?;
         let wanted = fingerprint(&bytes);
         let stop = Arc::clone(&self.stop);
         let running = self.running()?;
-        let reply = if running.questions.send(bytes).is_err() {
-            Err(Loss::Closed)
+        let reply = if running.requests.send(bytes).is_err() {
+            Err(NoReply::Closed)
         } else {
             await_reply(&running.replies, wanted, start + limits.timeout + GRACE, &stop)
         };
         let reason = match reply {
             Ok(result) => {
-                // After these a process is no longer as good as new.
+                // After an error or memory exhaustion, the state of the process cannot be trusted.
                 if matches!(result, Err(_) | Ok(Check { answer: Answer::Unknown(UnknownReason::Memory), .. }))
                 {
                     self.retire();
                 }
                 return result;
             }
-            Err(Loss::Late) => {
+            Err(NoReply::TimedOut) => {
                 self.retire();
                 UnknownReason::Timeout
             }
-            Err(Loss::Stopped) => {
+            Err(NoReply::Stopped) => {
                 self.retire();
                 UnknownReason::Interrupted
             }
-            Err(Loss::Closed) => UnknownReason::SolverDied(self.retire()),
-            Err(Loss::Rubbish(what)) => {
+            Err(NoReply::Closed) => UnknownReason::SolverDied(self.retire()),
+            Err(NoReply::Malformed(what)) => {
                 self.retire();
                 UnknownReason::SolverDied(format!("its reply makes no sense: {what}"))
             }
@@ -247,13 +249,13 @@ fn start(command: &WorkerCommand) -> Result<Running, SolverError> {
     let (Some(mut stdin), Some(mut stdout)) = (child.stdin.take(), child.stdout.take()) else {
         return Err(failed("it has no pipes"));
     };
-    let (questions, inbox) = mpsc::channel::<Vec<u8>>();
+    let (requests, inbox) = mpsc::channel::<Vec<u8>>();
     let (outbox, replies) = mpsc::channel();
     let talker = thread::Builder::new().spawn(move || {
         for bytes in inbox {
             let written = write_frame(&mut stdin, &bytes);
             let reply = match (written, read_frame(&mut stdout)) {
-                // A worker that does not listen may still have said something that tells what it is.
+                // Even if the write failed, the worker's output may help to diagnose the problem.
                 (Err(error), Ok(None)) => Err(error),
                 (Ok(()) | Err(_), reply) => reply,
             };
@@ -267,7 +269,7 @@ fn start(command: &WorkerCommand) -> Result<Running, SolverError> {
         let _ = child.wait();
         return Err(failed(&error.to_string()));
     }
-    Ok(Running { child, questions, replies })
+    Ok(Running { child, requests, replies })
 }
 
 fn await_reply(
@@ -275,31 +277,31 @@ fn await_reply(
     wanted: u64,
     deadline: Instant,
     stop: &AtomicBool,
-) -> Result<Result<Check, SolverError>, Loss> {
+) -> Result<Result<Check, SolverError>, NoReply> {
     let bytes = loop {
         if stop.load(Ordering::Relaxed) {
-            return Err(Loss::Stopped);
+            return Err(NoReply::Stopped);
         }
         let left = deadline.saturating_duration_since(Instant::now());
         match replies.recv_timeout(left.min(POLL)) {
             Ok(Ok(Some(bytes))) => break bytes,
             Ok(Err(error)) if error.kind() == io::ErrorKind::InvalidData => {
-                return Err(Loss::Rubbish(error.to_string()));
+                return Err(NoReply::Malformed(error.to_string()));
             }
-            Ok(Ok(None) | Err(_)) | Err(RecvTimeoutError::Disconnected) => return Err(Loss::Closed),
-            Err(RecvTimeoutError::Timeout) if left.is_zero() => return Err(Loss::Late),
+            Ok(Ok(None) | Err(_)) | Err(RecvTimeoutError::Disconnected) => return Err(NoReply::Closed),
+            Err(RecvTimeoutError::Timeout) if left.is_zero() => return Err(NoReply::TimedOut),
             Err(RecvTimeoutError::Timeout) => {}
         }
     };
     let (reply, rest) =
-        postcard::take_from_bytes::<Reply>(&bytes).map_err(|error| Loss::Rubbish(error.to_string()))?;
+        postcard::take_from_bytes::<Reply>(&bytes).map_err(|error| NoReply::Malformed(error.to_string()))?;
     if !rest.is_empty() || reply.fingerprint != wanted {
-        return Err(Loss::Rubbish("it answers another question".to_owned()));
+        return Err(NoReply::Malformed("it answers another question".to_owned()));
     }
     Ok(reply.result)
 }
 
-/// Tells questions apart; the same bytes always have the same one.
+/// A deterministic hash of a request, used to match a reply to it.
 fn fingerprint(bytes: &[u8]) -> u64 {
     let mut hasher = DefaultHasher::new();
     hasher.write(bytes);
@@ -315,7 +317,7 @@ fn write_frame(output: &mut impl Write, bytes: &[u8]) -> io::Result<()> {
     output.flush()
 }
 
-/// The next frame's contents; none at the end of `input`.
+/// Reads the payload of the next frame; `None` at the end of `input`.
 fn read_frame(input: &mut impl Read) -> io::Result<Option<Vec<u8>>> {
     let invalid = |what: &str| io::Error::new(io::ErrorKind::InvalidData, what.to_owned());
     let mut header = Vec::new();
@@ -334,6 +336,6 @@ fn read_frame(input: &mut impl Read) -> io::Result<Option<Vec<u8>>> {
     }
     let mut bytes = Vec::new();
     input.by_ref().take(u64::from(length)).read_to_end(&mut bytes)?;
-    // A frame that breaks off comes from a worker that died while it wrote.
+    // A truncated frame means that the worker died while writing it.
     Ok((bytes.len() == length as usize).then_some(bytes))
 }

@@ -1,4 +1,4 @@
-//! Tests of the crate `solver` from outside, on small conditions made by hand.
+//! Integration tests of the `solver` crate, on small hand-written verification conditions.
 
 #[path = "solver/build.rs"]
 mod build;

@@ -1,4 +1,5 @@
-//! A worker by itself, for this crate's tests and measurements; the product's worker is a hidden subcommand.
+//! A standalone worker, for this crate's tests and benchmarks; in the product, the worker is a hidden
+//! subcommand.
 
 use std::io;
 

@@ -1,7 +1,7 @@
-//! In which order the stages of many conditions run: the cheap ones of all come first, so that what is proved at once does
-//! not wait for what may never be.
+//! Schedules the stages of many verification conditions in rounds. The cheap stages of all conditions run
+//! first, so that easy conditions do not wait behind hard or unprovable ones.
 //!
-//! Invariant: what runs, and so what comes of it, does not depend on how many workers there are.
+//! Invariant: the set of stages that run, and hence the outcomes, do not depend on the number of workers.
 
 use std::borrow::Borrow;
 use std::collections::{BTreeMap, BTreeSet};
@@ -10,29 +10,30 @@ use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::thread;
 
-use super::{Begun, Discharged, Job, Outcome, begin};
+use super::{Discharged, InProgress, Job, Outcome, begin};
 use crate::backend::{Backend, Limits, SolverError};
 use crate::panic_text;
 
-/// Stack of a thread that handles conditions; only what is touched is ever taken from memory.
+/// The stack size of a worker thread; only the pages that are touched use memory.
 const STACK_BYTES: usize = 256 << 20;
 
-/// Stages with no larger budget run of all conditions before any other does.
+/// The largest budget of a cheap stage. The cheap stages of all conditions run before any other stage.
 pub const CHEAP: u32 = 200_000;
 
-/// So many conditions of a theorem that fail whatever is spent on them, and none that is proved, are enough: the theorem
-/// fails, and what else is open of it stays so. As long as there is a proof among them, more are tried at a time.
-const ENOUGH: usize = 12;
-const MORE: usize = 4;
+/// The number of a theorem's conditions that get their full budget in the first batch. If a whole batch
+/// fails, the theorem fails, and its remaining conditions stay unproved. Otherwise the next batch is
+/// `BATCH_GROWTH` times as large.
+const FIRST_BATCH_SIZE: usize = 12;
+const BATCH_GROWTH: usize = 4;
 
-/// Where a condition stands.
+/// The progress of a job.
 enum State {
     Waiting,
-    Begun(Begun),
+    InProgress(InProgress),
     Done(Discharged),
 }
 
-/// Conditions on their way, with the workers that try them.
+/// The scheduler's state: the jobs, their progress, and the workers' backends.
 struct Rounds<'a, J> {
     jobs: &'a [J],
     states: Vec<Mutex<State>>,
@@ -44,12 +45,12 @@ struct Rounds<'a, J> {
     on_done: &'a (dyn Fn(usize, &Discharged) + Sync),
 }
 
-/// Discharges `jobs` with `n_workers` threads, each with backends of its own out of `make_backend`.
+/// Discharges `jobs` on `n_workers` threads, each with its own backends from `make_backend`.
 ///
-/// `on_start` and `on_done` are called, from any thread and in any order, with the place of each job that begins and of
-/// each that is done; what is stopped may begin and is not done. A job that waits after its cheap stages has not begun.
-/// Once `stop` is set no further stage begins; a job that was not finished by then has no result. A backend that panics
-/// fails its job only.
+/// `on_start` and `on_done` are called, from any thread and in any order, with the index of each job that
+/// starts or finishes; a stopped job may start and never finish. A job that is waiting after its cheap stages
+/// does not count as started. Once `stop` is set no further stage begins, and an unfinished job has no
+/// result. A backend that panics fails only its current job.
 pub fn discharge<J: Borrow<Job> + Sync>(
     jobs: &[J],
     n_workers: usize,
@@ -64,19 +65,19 @@ pub fn discharge<J: Borrow<Job> + Sync>(
     let rounds = Rounds { jobs, states, backends, limits, make_backend, stop, on_start, on_done };
     let all: Vec<usize> = (0..jobs.len()).collect();
     let mut open = rounds.run(&all, CHEAP);
-    let mut n_at_a_time = ENOUGH;
+    let mut n_at_a_time = FIRST_BATCH_SIZE;
     while !open.is_empty() && !stop.load(Ordering::Relaxed) {
-        let (now, later) = rounds.first_of_each(&open, n_at_a_time);
+        let (now, later) = rounds.next_batch(&open, n_at_a_time);
         rounds.run(&now, u32::MAX);
         open = later;
         let hopeless = rounds.hopeless(&now);
         let is_hopeless = |job_idx: usize| rounds.theorem(job_idx).is_some_and(|own| hopeless.contains(own));
-        open.retain(|job_idx| !(is_hopeless(*job_idx) && rounds.gives_up(*job_idx)));
-        n_at_a_time *= MORE;
+        open.retain(|job_idx| !(is_hopeless(*job_idx) && rounds.abandon(*job_idx)));
+        n_at_a_time *= BATCH_GROWTH;
     }
     let result = |state: Mutex<State>| match state.into_inner().unwrap_or_else(PoisonError::into_inner) {
         State::Done(done) => Some(done),
-        State::Waiting | State::Begun(_) => None,
+        State::Waiting | State::InProgress(_) => None,
     };
     rounds.states.into_iter().map(result).collect()
 }
@@ -86,13 +87,14 @@ impl<J: Borrow<Job> + Sync> Rounds<'_, J> {
         self.states[job_idx].lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// The theorem that needs a job.
+    /// The theorem that depends on a job.
     fn theorem(&self, job_idx: usize) -> Option<&str> {
         self.jobs[job_idx].borrow().theorem.as_deref()
     }
 
-    /// Of each theorem so many of the open jobs, with those that no theorem needs, and the rest.
-    fn first_of_each(&self, open: &[usize], n_first: usize) -> (Vec<usize>, Vec<usize>) {
+    /// Splits `open` into the next batch and the rest. The batch has the first `n_first` jobs of each
+    /// theorem, and all jobs without a theorem.
+    fn next_batch(&self, open: &[usize], n_first: usize) -> (Vec<usize>, Vec<usize>) {
         let mut n_of: BTreeMap<&str, usize> = BTreeMap::new();
         open.iter().partition(|job_idx| {
             let Some(theorem) = self.theorem(**job_idx) else { return true };
@@ -102,11 +104,11 @@ impl<J: Borrow<Job> + Sync> Rounds<'_, J> {
         })
     }
 
-    /// The theorems of which all of these jobs failed.
+    /// The theorems for which every job in `tried` failed.
     fn hopeless(&self, tried: &[usize]) -> BTreeSet<&str> {
         let is_open = |job_idx: &usize| match &*self.state(*job_idx) {
             State::Done(done) => matches!(done.outcome, Outcome::Proved { .. }),
-            State::Waiting | State::Begun(_) => true,
+            State::Waiting | State::InProgress(_) => true,
         };
         let theorems = |is_wanted: &dyn Fn(&usize) -> bool| -> BTreeSet<&str> {
             tried
@@ -119,13 +121,13 @@ impl<J: Borrow<Job> + Sync> Rounds<'_, J> {
         all.difference(&hopeful).copied().collect()
     }
 
-    /// Leaves a job as it is after its cheap stages; whether it had any.
-    fn gives_up(&self, job_idx: usize) -> bool {
+    /// Finishes a job with the result of its cheap stages. Returns false, and does nothing, if it had none.
+    fn abandon(&self, job_idx: usize) -> bool {
         let mut state = self.state(job_idx);
         let so_far = match &*state {
-            // Where budgets are so large that nothing was cheap, all is wanted.
-            State::Begun(begun) if begun.next > 0 => begun.so_far.clone(),
-            State::Waiting | State::Begun(_) | State::Done(_) => return false,
+            // If the budgets are so large that no stage was cheap, the job is not abandoned.
+            State::InProgress(begun) if begun.next > 0 => begun.so_far.clone(),
+            State::Waiting | State::InProgress(_) | State::Done(_) => return false,
         };
         (self.on_start)(job_idx);
         (self.on_done)(job_idx, &so_far);
@@ -133,14 +135,15 @@ impl<J: Borrow<Job> + Sync> Rounds<'_, J> {
         true
     }
 
-    /// Runs the stages of these jobs whose budgets are not larger. Returns the jobs that are still open.
+    /// Runs the stages of the `wanted` jobs with budgets up to `largest`. Returns the jobs that are still
+    /// open.
     fn run(&self, wanted: &[usize], largest: u32) -> Vec<usize> {
         let next = AtomicUsize::new(0);
         let work = |worker_idx: usize| {
             let mut backend = self.backends[worker_idx].lock().unwrap_or_else(PoisonError::into_inner);
             while !self.stop.load(Ordering::Relaxed) {
                 let Some(job_idx) = wanted.get(next.fetch_add(1, Ordering::Relaxed)) else { return };
-                self.go_on(*job_idx, largest, worker_idx, &mut backend);
+                self.advance(*job_idx, largest, worker_idx, &mut backend);
             }
         };
         thread::scope(|scope| {
@@ -158,8 +161,8 @@ impl<J: Borrow<Job> + Sync> Rounds<'_, J> {
         wanted.iter().copied().filter(is_open).collect()
     }
 
-    /// Takes a job further.
-    fn go_on(
+    /// Runs a job's next stages with budgets up to `largest`.
+    fn advance(
         &self,
         job_idx: usize,
         largest: u32,
@@ -177,13 +180,13 @@ impl<J: Borrow<Job> + Sync> Rounds<'_, J> {
             let backend = &mut **backend.get_or_insert_with(|| (self.make_backend)(worker_idx));
             let mut begun = match known {
                 State::Waiting => begin(job, self.limits, backend),
-                State::Begun(begun) => begun,
+                State::InProgress(begun) => begun,
                 State::Done(_) => return known,
             };
-            begun.go_on(&job.vc, largest, self.limits, backend, self.stop);
-            // What was cut short by the user is not a result.
+            begun.advance(&job.vc, largest, self.limits, backend, self.stop);
+            // A job that the user interrupted has no result.
             let is_through = begun.next == job.vc.stages.len() && !self.stop.load(Ordering::Relaxed);
-            if begun.is_settled || is_through { State::Done(begun.so_far) } else { State::Begun(begun) }
+            if begun.is_settled || is_through { State::Done(begun.so_far) } else { State::InProgress(begun) }
         }));
         *state = attempt.unwrap_or_else(|payload| {
             *backend = None;

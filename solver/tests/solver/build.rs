@@ -1,4 +1,4 @@
-//! Conditions for tests, built with few words.
+//! Concise builders for the verification conditions used in tests.
 
 use lang::ids::Id;
 use solver::backend::{Check, Limits};
@@ -28,7 +28,7 @@ impl Builder {
         self.vc.hypotheses.push(Labelled { label: label.to_owned(), tier, is_close: false, formula });
     }
 
-    /// `\A x, y, ... : body`, with one trigger where `body` gives some terms for it.
+    /// `\A x, y, ... : body`, with one trigger if `body` returns trigger terms.
     pub(crate) fn forall<const N: usize>(
         &mut self,
         sorts: [VcSort; N],
@@ -96,7 +96,8 @@ pub(crate) fn limits() -> Limits {
     Limits::default()
 }
 
-/// Socrates: every man is mortal; two more hypotheses are of no use. `S`, `man` and `mortal` are named by `names`.
+/// The syllogism that Socrates is mortal, with two irrelevant hypotheses. `names` are the names of the sort,
+/// `man` and `mortal`.
 pub(crate) fn socrates(names: [&str; 3]) -> Vc {
     let mut b = Builder::default();
     let being = b.sort(names[0]);
@@ -114,7 +115,7 @@ pub(crate) fn socrates(names: [&str; 3]) -> Vc {
     b.prove(app(mortal, [socrates]))
 }
 
-/// Two quorums meet, everybody votes once: so two values chosen by quorums are one.
+/// Agreement: any two quorums intersect and each acceptor votes once, so two chosen values are equal.
 pub(crate) fn agreement() -> Vc {
     let mut b = Builder::default();
     let acceptor = b.sort("Acceptor");
@@ -154,7 +155,7 @@ pub(crate) fn agreement() -> Vc {
     b.prove(eq(v1, v2))
 }
 
-/// A claim about cubes of integers that keeps the solver busy for longer than anybody waits.
+/// A nonlinear problem about integer cubes, on which the solver does not finish in any practical time.
 pub(crate) fn endless() -> Vc {
     let mut b = Builder::default();
     let [x, y, z] = ["x", "y", "z"].map(|name| b.constant(name, VcSort::Int));
@@ -169,7 +170,8 @@ pub(crate) fn endless() -> Vc {
     b.prove(not(eq(sum, Term::Int(42))))
 }
 
-/// Five posts, two apart from each other, do not stand between 0 and 7: a search with many ways to begin.
+/// Five posts, pairwise at least 2 apart, do not fit between 0 and 7; the search has many possible first
+/// choices.
 pub(crate) fn posts() -> Vc {
     let mut b = Builder::default();
     let le = |left: Term, right: Term| Term::Le(Box::new(left), Box::new(right));
@@ -189,7 +191,7 @@ pub(crate) fn posts() -> Vc {
     b.prove(Term::Bool(false))
 }
 
-/// A quantifier whose instances feed it, twofold each time: only a budget ends it.
+/// A matching loop in which each instance triggers two more, so that only the budget stops it.
 pub(crate) fn matching_loop() -> Vc {
     let mut b = Builder::default();
     let sort = b.sort("S");

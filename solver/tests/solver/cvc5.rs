@@ -1,4 +1,4 @@
-//! The driver of cvc5, with a shell script in its place: what it makes of answers, and of none.
+//! Tests the cvc5 driver against a shell script: how it handles valid, invalid and missing output.
 
 use std::fs;
 use std::os::unix::fs::PermissionsExt;
@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 
 use solver::cvc5::{Cvc5, Reply};
 
-/// A program that does what a script says, with a folder of its own that goes with it.
+/// A fake cvc5 that runs a script, in a temporary folder that is removed on drop.
 struct Fake {
     folder: PathBuf,
     cvc5: Cvc5,
@@ -33,7 +33,7 @@ impl Drop for Fake {
 
 fn reply(name: &str, script: &str) -> Reply {
     let fake = Fake::new(name, script);
-    // A program that was just written may still be held open by another test that starts one.
+    // Retry: a process forked by another test may still hold the newly written script open.
     for _ in 0..50 {
         match fake.cvc5.ask("(check-sat)\n", &AtomicBool::new(false)) {
             Ok(reply) => return reply,

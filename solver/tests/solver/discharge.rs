@@ -1,4 +1,4 @@
-//! What becomes of jobs: stages, outcomes, order, stopping, and that the number of workers changes nothing.
+//! Tests of discharging: stages, outcomes, ordering, stopping, and independence of the number of workers.
 
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex};
@@ -30,7 +30,7 @@ fn unknown(why: &str) -> Answer {
     Answer::Unknown(UnknownReason::Incomplete(why.to_owned()))
 }
 
-/// What becomes of one condition under a script.
+/// The result of one job with a scripted backend.
 fn scripted(job: Job, answers: &[Result<Answer, SolverError>]) -> Discharged {
     let make = |_| -> Box<dyn Backend + Send> { Box::new(Scripted::in_order(answers.to_vec())) };
     let mut results = discharge(&[job], 1, limits(), &make, &AtomicBool::new(false), &|_| {}, &|_, _| {});
@@ -77,7 +77,7 @@ fn a_core_with_a_strange_label_is_no_proof() {
     let strange = Answer::Unsat { core: vec!["somebody else's".to_owned()] };
     let done = scripted(job(simple(), vec![stage(0)]), &[Ok(strange)]);
     assert!(matches!(done.outcome, Outcome::NotProved(NotProved::Failed(SolverError::Internal(_)))));
-    // A hypothesis of a later tier is strange to an early stage.
+    // A core may not name a hypothesis from a tier that the stage does not assert.
     let early = Answer::Unsat { core: vec!["one vote".to_owned()] };
     let done = scripted(job(agreement(), vec![stage(0)]), &[Ok(early)]);
     assert!(matches!(done.outcome, Outcome::NotProved(NotProved::Failed(_))));
@@ -204,15 +204,16 @@ fn a_panic_fails_one_job_only() {
     }
 }
 
-/// Notes which condition is asked about, at which budget; proves none but those whose stage says so.
-struct Noting {
+/// Records the condition and budget of each query; proves only the `provable` conditions, at the costly
+/// stage.
+struct RecordingBackend {
     asked: Arc<Mutex<Vec<(usize, u32)>>>,
     provable: Vec<usize>,
 }
 
-impl Backend for Noting {
+impl Backend for RecordingBackend {
     fn check(&mut self, vc: &Vc, stage: &Stage, _: Limits) -> Result<Check, SolverError> {
-        // The number of a condition is that of its sorts beside the usual ones.
+        // A condition's number is encoded as its number of extra sorts.
         let number = vc.sorts.len() - simple().sorts.len();
         self.asked.lock().expect("no thread panics").push((number, stage.rlimit));
         let answer = if self.provable.contains(&number) && stage.rlimit == COSTLY {
@@ -227,9 +228,9 @@ impl Backend for Noting {
 const CHEAP: u32 = 100_000;
 const COSTLY: u32 = 4_000_000;
 
-/// Discharges so many conditions of a theorem and one of another, each with a cheap stage and a costly one. Returns what was
-/// asked, and how many are proved.
-fn noted(n_jobs: usize, provable: &[usize]) -> (Vec<(usize, u32)>, usize) {
+/// Discharges `n_jobs` conditions of one theorem and one of another, each with a cheap and a costly stage.
+/// Returns the recorded queries and the number of conditions proved.
+fn record_queries(n_jobs: usize, provable: &[usize]) -> (Vec<(usize, u32)>, usize) {
     let numbered = |number: usize| {
         let mut vc = simple();
         for own in 0..number {
@@ -242,7 +243,7 @@ fn noted(n_jobs: usize, provable: &[usize]) -> (Vec<(usize, u32)>, usize) {
     let jobs: Vec<Job> = (0..=n_jobs).map(numbered).collect();
     let asked = Arc::new(Mutex::new(Vec::new()));
     let make = |_| -> Box<dyn Backend + Send> {
-        Box::new(Noting { asked: Arc::clone(&asked), provable: provable.to_vec() })
+        Box::new(RecordingBackend { asked: Arc::clone(&asked), provable: provable.to_vec() })
     };
     let results = discharge(&jobs, 1, limits(), &make, &AtomicBool::new(false), &|_| {}, &|_, _| {});
     let is_proved = |done: &&Discharged| matches!(done.outcome, Outcome::Proved { .. });
@@ -254,7 +255,7 @@ fn noted(n_jobs: usize, provable: &[usize]) -> (Vec<(usize, u32)>, usize) {
 
 #[test]
 fn cheap_stages_of_all_come_before_costly_ones() {
-    let (asked, n_proved) = noted(3, &[1, 3]);
+    let (asked, n_proved) = record_queries(3, &[1, 3]);
     let budgets: Vec<u32> = asked.iter().map(|(_, rlimit)| *rlimit).collect();
     assert_eq!(budgets, [[CHEAP; 4], [COSTLY; 4]].concat());
     assert_eq!(n_proved, 2);
@@ -262,13 +263,13 @@ fn cheap_stages_of_all_come_before_costly_ones() {
 
 #[test]
 fn a_theorem_of_which_much_fails_is_given_up_and_others_are_not() {
-    let (asked, n_proved) = noted(40, &[40]);
+    let (asked, n_proved) = record_queries(40, &[40]);
     let costly: Vec<usize> =
         asked.iter().filter(|(_, rlimit)| *rlimit == COSTLY).map(|(number, _)| *number).collect();
     assert_eq!(costly, (0..12).chain([40]).collect::<Vec<_>>());
     assert_eq!(n_proved, 1);
-    // One that is proved is reason to go on.
-    let (asked, n_proved) = noted(20, &[3, 19]);
+    // One proved condition in a batch is enough to continue.
+    let (asked, n_proved) = record_queries(20, &[3, 19]);
     assert_eq!(asked.iter().filter(|(_, rlimit)| *rlimit == COSTLY).count(), 21);
     assert_eq!(n_proved, 2);
 }

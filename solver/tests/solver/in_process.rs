@@ -1,4 +1,4 @@
-//! Z3 in this process: answers, cores, models, limits, and that the same question costs the same.
+//! Tests of in-process Z3: results, cores, models, limits, and reproducible costs.
 
 use std::thread;
 use std::time::Duration;

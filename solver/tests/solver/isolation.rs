@@ -1,4 +1,5 @@
-//! Solving in another process: the same answers, and whatever the worker does, never a lost run or a false proof.
+//! Tests of the worker process: it gives the same results, and no misbehavior aborts the run or yields a
+//! false proof.
 
 use std::path::PathBuf;
 use std::sync::Arc;

@@ -1,4 +1,4 @@
-//! The printed text means what the condition means: Z3 reads it back and answers the same.
+//! Tests that the printed SMT-LIB text is faithful: Z3 parses it and gives the same result.
 
 use solver::smtlib;
 use vcgen::vc::{ArithOp, Stage, Term, Vc, VcSort};
@@ -6,7 +6,7 @@ use z3::{Params, SatResult, Solver};
 
 use crate::build::{Builder, agreement, app, eq, implies, lt, not, socrates, stage};
 
-/// What Z3 says to the text, with the strategy of the in-process backend.
+/// Z3's result for the printed text, with the settings of the in-process backend.
 fn ask(vc: &Vc, stage: &Stage) -> SatResult {
     let text = smtlib::print(vc, stage);
     let solver = Solver::new();
