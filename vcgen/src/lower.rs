@@ -1,21 +1,22 @@
-//! `lower`: from an obligation to a verification condition in many-sorted first-order logic.
+//! Lowering: encodes an obligation as a verification condition (VC) in many-sorted first-order logic.
 //!
-//! The encoding, and why it is sound: every many-sorted model of the module's formulas gives a model of the
-//! condition, so that what has no model is contradictory in the module.
-//! - A sort becomes one or more SMT sorts: tuples and records of one shape are taken apart into their
-//!   components; sets, functions and records of several shapes are elements of uninterpreted sorts, about
-//!   which membership, application and field symbols speak. In a model of the module these sorts hold all
-//!   sets (functions, records), so any set that a formula describes may be given a name.
-//! - A state variable or constant that is a set is a predicate, one that is a function a function symbol with
-//!   a predicate for its domain; in the next state they are other symbols.
-//! - A set, record, function or `CHOOSE` that stands where an element is needed is a symbol applied to what it is
-//!   made of, with its defining property as an axiom: a record to its fields, whatever else is described to the
-//!   names and values in it. So equal parts make equal values. A description that has no axiom is an arbitrary
-//!   value.
-//! - Equality of sets follows from equal members, of records from equal domain and fields: it is stated
-//!   where an equality is to be proved, and where two elements are arguments of one symbol; where an equality is
-//!   known, congruence suffices.
-//! - `CHOOSE x \in S : P` has its property only if some element has it.
+//! The encoding is sound because every many-sorted model of the module's formulas yields a model of the VC.
+//! So if the VC is unsatisfiable, the module's formulas are contradictory.
+//! - A sort becomes one or more SMT sorts. Tuples and records of a single shape are flattened into their
+//!   components. Sets, functions and records of several shapes are *elements*: first-class values of
+//!   uninterpreted sorts, accessed through membership, application and field symbols. In a model of the
+//!   module these sorts contain all sets (functions, records), so a symbol may be introduced for any set that
+//!   a formula describes.
+//! - A set-valued state variable or constant becomes a predicate. A function-valued one becomes a function
+//!   symbol, with a predicate for its domain. The next state uses separate symbols.
+//! - A set, record, function or `CHOOSE` expression (a *description*) in a position that needs an element is
+//!   replaced by a fresh symbol (its *name*), with its defining property as an axiom. The symbol is applied
+//!   to the fields of a record, or to the variables and values in any other description, so equal parts give
+//!   equal values by congruence. A description without an axiom is an arbitrary value.
+//! - Extensionality (sets with equal members, and records with equal domains and fields, are equal) is stated
+//!   only where an equality must be proved, and where two elements are arguments of the same symbol. For an
+//!   assumed equality, congruence suffices.
+//! - `CHOOSE x \in S : P` satisfies `P` only if some element does.
 //!
 //! Quantifiers get their triggers in [`clauses`](self).
 
@@ -35,40 +36,40 @@ use crate::obligation::{Hypothesis, Obligation, ObligationKind, Worth};
 use crate::program::Program;
 use crate::stack::with_room;
 use crate::vc::{Labelled, Stage, Term, Vc};
-use clauses::Stated;
+use clauses::Lowered;
 pub(crate) use templates::Templates;
 use terms::{Bodies, Lowering, Polarity, declared};
 pub use triggers::makes_witnesses;
 
 /// Budgets of the stages, in Z3 resource units.
 pub mod budget {
-    /// The nearest hypotheses only.
+    /// The first stage: only the hypotheses of the lowest tier.
     pub const NEAR: u32 = 100_000;
-    /// More, but not all of them.
+    /// An intermediate stage: more hypotheses, but not all.
     pub const MORE: u32 = 1_000_000;
     /// All hypotheses.
     pub const ALL: u32 = 4_000_000;
-    /// All hypotheses, before something else than more of the same is tried.
+    /// All hypotheses, in the attempt that precedes the fallback strategies.
     pub const USUAL: u32 = 1_500_000;
     /// The hypotheses that are close to the goal.
     pub const CLOSE: u32 = 100_000;
-    /// All hypotheses, where another way to prove the same is left.
+    /// All hypotheses, when another way to prove the same goal remains.
     pub const TENTATIVE: u32 = 1_000_000;
-    /// All hypotheses, where others are left to try.
+    /// All hypotheses, when the obligation is one of several guesses.
     pub const GUESS: u32 = 200_000;
     /// All hypotheses, with model-based instantiation of quantifiers.
     pub const MODELS: u32 = 500_000;
-    /// A vacuity check: looked for, not insisted upon.
+    /// A vacuity check, which is best-effort.
     pub const VACUITY: u32 = 200_000;
 }
 
-/// The tier of what lowering states of all sets and functions: it seldom matters, and comes after all else.
+/// The tier of the axioms about all sets and functions. They rarely matter, so they come last.
 const EXTRA: u8 = 9;
 
 /// The label of the negated goal.
 pub const GOAL: &str = "goal";
 
-/// Lowers an obligation. The condition has the hypotheses, and the negated goal as the hypothesis [`GOAL`].
+/// Lowers an obligation to a VC that has its hypotheses, and its negated goal as the hypothesis [`GOAL`].
 pub fn lower(program: &Program, obligation: &Obligation) -> Vc {
     with_room(|| program.scratch(|| condition(program, obligation)))
 }
@@ -81,12 +82,12 @@ fn condition(program: &Program, obligation: &Obligation) -> Vc {
     for formula in premises.iter().copied().chain([&goal]) {
         declared::declared(formula, &mut declared);
     }
-    let seeks_hidden = witnesses::hidden(program, &obligation.goal).is_some();
-    let question = Question { obligation, goal, seeks_hidden, declared };
-    let (mut lowering, mut labelled) = formulas(program, &question, Bodies::new());
+    let has_opaque_existential = witnesses::hidden(program, &obligation.goal).is_some();
+    let prepared = PreparedObligation { obligation, goal, has_opaque_existential, declared };
+    let (mut lowering, mut labelled) = formulas(program, &prepared, Bodies::new());
     let repeated = lowering.bodies();
     if !repeated.is_empty() {
-        (lowering, labelled) = formulas(program, &question, repeated);
+        (lowering, labelled) = formulas(program, &prepared, repeated);
     }
     let mut vc = lowering.vc;
     let (hypotheses, templates) = clauses::clausify(&mut vc, labelled, instance_tier(&obligation.kind));
@@ -100,29 +101,30 @@ fn condition(program: &Program, obligation: &Obligation) -> Vc {
     vc
 }
 
-/// What is lowered.
-struct Question<'o> {
+/// An obligation prepared for lowering.
+struct PreparedObligation<'o> {
     obligation: &'o Obligation,
-    /// Its goal, with what it seeks.
+    /// Its goal, extended with candidate witnesses.
     goal: Expr,
-    /// Whether the goal is an operator that hides what is sought.
-    seeks_hidden: bool,
-    /// Variables and constants that goal and premises speak of, if they are sets or functions.
+    /// Whether the goal is an opaque operator whose definition is an existential that needs a witness.
+    has_opaque_existential: bool,
+    /// The set-valued and function-valued variables and constants that the goal and the premises mention.
     declared: Vec<Expr>,
 }
 
-/// The negated goal and the hypotheses. Descriptions with one of the `repeated` bodies are functions of their parts.
+/// Lowers the negated goal and the hypotheses. A description whose body is in `repeated` is named by a
+/// function of its parts.
 fn formulas<'p>(
     program: &'p Program,
-    question: &Question<'_>,
+    prepared: &PreparedObligation<'_>,
     repeated: Bodies,
-) -> (Lowering<'p>, Vec<(String, u8, Stated)>) {
-    let Question { obligation, goal, seeks_hidden, declared } = question;
+) -> (Lowering<'p>, Vec<(String, u8, Lowered)>) {
+    let PreparedObligation { obligation, goal, has_opaque_existential, declared } = prepared;
     let mut lowering = Lowering::new(program, obligation, repeated);
-    let mut labelled: Vec<(String, u8, Stated)> = Vec::new();
+    let mut labelled: Vec<(String, u8, Lowered)> = Vec::new();
     lowering.read_sums(obligation);
     let negated = lowering.formula(goal, Polarity::Refuted);
-    labelled.push((GOAL.to_owned(), 0, Stated::Plain(Term::Not(Box::new(negated)))));
+    labelled.push((GOAL.to_owned(), 0, Lowered::Plain(Term::Not(Box::new(negated)))));
     lowering.flush(0, &mut labelled);
     let mut last_tier = 0;
     for (label, tier, hypothesis) in levels::leveled(program, obligation) {
@@ -130,8 +132,8 @@ fn formulas<'p>(
             lowering.state_sizes(last_tier, &mut labelled);
             last_tier = tier;
         }
-        // What was found for the one may be of use for the other.
-        let opened = if *seeks_hidden { witnesses::hidden(program, &hypothesis) } else { None };
+        // Unfold such operators in the hypotheses too: their witnesses may serve for the goal.
+        let opened = if *has_opaque_existential { witnesses::hidden(program, &hypothesis) } else { None };
         let hypothesis = match opened {
             Some(opened) => expr::and([hypothesis, opened], obligation.goal.span),
             None => hypothesis,
@@ -144,20 +146,21 @@ fn formulas<'p>(
     lowering.name_declared(declared);
     lowering.flush(EXTRA, &mut labelled);
     if let Some(distinct) = lowering.strings_differ() {
-        labelled.push(("background:strings".to_owned(), 0, Stated::Plain(distinct)));
+        labelled.push(("background:strings".to_owned(), 0, Lowered::Plain(distinct)));
     }
     (lowering, labelled)
 }
 
-/// Whether an obligation has an expression of this form.
+/// Whether an obligation contains an expression of the given form.
 fn has(obligation: &Obligation, form: Form) -> bool {
     let formulas = obligation.hypotheses.iter().map(|hypothesis| &hypothesis.formula);
     formulas.chain([&obligation.goal]).any(|formula| formula.has(form))
 }
 
-/// Whether the condition of an obligation says all that matters of what it speaks of, so that a model of it
-/// means something. Of sizes and lengths only some laws are stated; and that equal functions have equal values
-/// outside of their domain, too, is not stated of functions that are written out.
+/// Whether the VC of an obligation captures all relevant properties of its terms, so that a model of it is
+/// meaningful. It does not for cardinalities and lengths, which are only partly axiomatized, nor for
+/// applications of function constructors, for which it omits that equal functions also agree outside their
+/// domain.
 pub fn says_all(obligation: &Obligation) -> bool {
     use lang::typed::ExprKind as K;
     let formulas = obligation.hypotheses.iter().map(|hypothesis| &hypothesis.formula);
@@ -170,8 +173,8 @@ pub fn says_all(obligation: &Obligation) -> bool {
         && !formulas.chain([&obligation.goal]).any(|formula| expr::any(formula, &mut { is_partial }))
 }
 
-/// Where there is a step, instances at integers come last: the step's own terms usually do. Where there is
-/// none, there is little else to start from.
+/// The tier of ground instances at integers. In an obligation about a step they come last, since the step's
+/// own terms usually suffice; in other obligations there are few other terms to start from.
 fn instance_tier(kind: &ObligationKind) -> u8 {
     match kind {
         ObligationKind::Initiation
@@ -189,7 +192,7 @@ fn stages(obligation: &Obligation, hypotheses: &[Labelled]) -> Vec<Stage> {
     let stage = |tier, rlimit, mbqi| Stage { tier, rlimit, mbqi, is_close: false, depth: None };
     if obligation.kind == ObligationKind::Vacuity {
         let mut stages = vec![stage(u8::MAX, budget::VACUITY, false)];
-        // Assumptions about all values of something need not name any: there are no terms to start from.
+        // Universally quantified assumptions may contain no ground terms for E-matching to start from.
         if obligation.hypotheses.iter().all(|hypothesis| !hypothesis.sources.is_empty()) {
             stages.push(stage(u8::MAX, budget::VACUITY, true));
         }
@@ -199,7 +202,7 @@ fn stages(obligation: &Obligation, hypotheses: &[Labelled]) -> Vec<Stage> {
     tiers.sort_unstable();
     tiers.dedup();
     if let (Worth::Guess, [.., before, EXTRA]) = (obligation.worth, tiers.as_slice()) {
-        // A guess is not tried once more for it.
+        // A guess gets no additional stage for the `EXTRA` tier: merge it with the one before.
         let before = *before;
         tiers.retain(|tier| *tier != before);
     }
@@ -220,7 +223,7 @@ fn stages(obligation: &Obligation, hypotheses: &[Labelled]) -> Vec<Stage> {
         tiers.iter().enumerate().map(|(position, tier)| stage(*tier, budget_of(position), false)).collect();
     if obligation.worth >= Worth::Likely {
         if hypotheses.iter().any(|hypothesis| !hypothesis.is_close) {
-            // What is proved as a rule is proved by now; if not, something irrelevant may be in the way.
+            // Most provable goals are proved by now; otherwise irrelevant hypotheses may be in the way.
             let all = stages.len() - 1;
             let usual = (!has_extra).then(|| stage(last, budget::USUAL, false));
             let close = |mbqi| Stage { is_close: true, ..stage(last, budget::CLOSE, mbqi) };
@@ -231,14 +234,14 @@ fn stages(obligation: &Obligation, hypotheses: &[Labelled]) -> Vec<Stage> {
     stages
 }
 
-/// The label of the obligation's hypothesis that a label of the condition stands for.
+/// Maps a label of the VC back to the label of the obligation's hypothesis.
 pub fn hypothesis_of(label: &str) -> &str {
     let label = label.trim_end_matches('#');
     let label = label.strip_suffix(clauses::INTEGERS).unwrap_or(label);
     label.strip_suffix(levels::TWINS[0]).unwrap_or(label)
 }
 
-/// Whether the expression is an element by itself: a name, a field, an application.
+/// Whether the expression denotes an element directly: a bound variable, a field, an application.
 fn is_element(expr: &Expr) -> bool {
     use lang::typed::ExprKind as K;
     match &expr.kind {

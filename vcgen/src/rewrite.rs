@@ -1,14 +1,15 @@
-//! Rewriting: an expression becomes an equal one (equivalent under what is known) with fewer set and record
-//! constructors. Every rule is an equation of TLA+'s set theory read in many-sorted logic; the file of each
-//! group of rules says which.
+//! Contextual rewriting: simplifies an expression to an equal one (under the known formulas) with fewer set
+//! and record constructors. Every rule is an equation of TLA+ set theory, read in many-sorted logic; each
+//! submodule documents its rules.
 //!
-//! What is *known* are formulas that hold wherever the rewritten expression is read: premises met on the
-//! way down (`P => Q` rewrites `Q` knowing `P`; `P /\ Q` rewrites `Q` knowing `P`; a bounded quantifier
-//! rewrites its body knowing the membership), and what the caller supplies.
+//! The *known* formulas are those that hold wherever the rewritten expression is evaluated: the formulas that
+//! the caller supplies, and the premises collected on the way down. `P => Q` and `P /\ Q` rewrite `Q`
+//! assuming `P`, and a bounded quantifier rewrites its body assuming the membership.
 //!
-//! NOTE(sharing): what is shared in memory is rewritten at each place, since more may be known there. After
-//! `SHARED_AFTER` steps for one obligation it is rewritten once, with what is known at all places where it stands:
-//! the result is the same everywhere, and is shared again. Less is known then than could be, which is sound.
+//! NOTE(sharing): a subexpression that is shared in memory is rewritten at each occurrence, since more may be
+//! known there. After `SHARED_AFTER` steps for one obligation it is rewritten only once, with the formulas
+//! known at all its occurrences; the result is the same everywhere and is shared again. This uses fewer
+//! assumptions than it could, which is sound.
 
 mod cardinality;
 mod functions;
@@ -36,16 +37,16 @@ use known::{Layers, Mark};
 use log::Log;
 use patterns::inclusions;
 
-/// After so many steps what is shared is rewritten once.
+/// After this many steps, shared subexpressions are rewritten only once.
 const SHARED_AFTER: u64 = 50_000;
-/// What is nested more deeply stays as it is.
+/// Subexpressions nested deeper than this are left unchanged.
 const MAX_LEVELS: usize = 5_000;
-/// With less stack than this left, more is taken.
+/// The stack is grown when fewer bytes than this remain.
 const RED_ZONE: usize = 1 << 20;
-/// So much is taken then.
+/// The size of each new stack segment.
 const MORE_STACK: usize = 64 << 20;
 
-/// Rewrites an expression, knowing `known`.
+/// Rewrites an expression under the assumptions `known`.
 pub fn rewrite(program: &Program, known: &Known, expr: &Expr) -> Expr {
     let mut rewriter = Rewriter {
         program,
@@ -67,7 +68,7 @@ pub fn rewrite(program: &Program, known: &Known, expr: &Expr) -> Expr {
     rewritten
 }
 
-/// Whether a rewritten formula that holds tells rewriting of the domains of functions.
+/// Whether a rewritten formula, if assumed, gives the rewriter the domains of functions.
 fn states_domains(formula: &Expr) -> bool {
     let of_variable = matches!(
         &formula.kind,
@@ -76,7 +77,7 @@ fn states_domains(formula: &Expr) -> bool {
     of_variable || patterns::states_domains(formula)
 }
 
-/// The domain that a rewritten formula states of a state variable.
+/// The domain `D` in a rewritten formula `DOMAIN f = D`.
 fn stated_domain(formula: &Expr) -> Option<&Expr> {
     match &formula.kind {
         ExprKind::Equal(left, right) if matches!(left.kind, ExprKind::Domain(_)) => Some(right),
@@ -84,8 +85,8 @@ fn stated_domain(formula: &Expr) -> Option<&Expr> {
     }
 }
 
-/// Which of some formulas that hold tell rewriting whether a function is applied in its domain: those that state
-/// domains, and those that say what lies in such a domain.
+/// For each assumed formula, whether it helps the rewriter to show that a function is applied within its
+/// domain: it states a domain, or states membership in such a domain.
 pub fn typing(formulas: &[Expr]) -> Vec<bool> {
     let parts: Vec<Vec<Expr>> = formulas.iter().map(expr::conjuncts).collect();
     let domains: Vec<Expr> = parts.iter().flatten().filter_map(stated_domain).cloned().collect();
@@ -94,7 +95,7 @@ pub fn typing(formulas: &[Expr]) -> Vec<bool> {
     parts.iter().map(|parts| parts.iter().any(is_typing)).collect()
 }
 
-/// Rewrites with nothing known.
+/// Rewrites an expression without assumptions.
 pub fn rewrite_closed(program: &Program, expr: &Expr) -> Expr {
     rewrite(program, &Known::default(), expr)
 }
@@ -102,32 +103,32 @@ pub fn rewrite_closed(program: &Program, expr: &Expr) -> Expr {
 struct Rewriter<'p> {
     program: &'p Program,
     known: Layers<'p>,
-    /// How many patterns are being looked at.
+    /// The nesting depth of pattern side conditions being checked.
     depth: usize,
-    /// A number for what is known at present: equal numbers, equal knowledge.
+    /// Identifies the current set of known formulas: equal versions mean equal knowledge.
     version: usize,
-    /// What each version becomes when a formula is learned.
+    /// The successor of each version after assuming a formula.
     versions: IndexMap<(usize, Alike), usize>,
-    /// Memberships that were looked into for a pattern, and whether they hold.
-    members: IndexMap<(Moment, Alike), bool>,
-    /// Sums that were looked into, and whether they are known not to be negative.
-    signs: BTreeMap<(Moment, integers::Identity), bool>,
-    /// What became of expressions, by their addresses; see [NOTE(sharing)](self). The expressions are kept, so that no
-    /// other gets the address of one.
+    /// A memo table of the memberships checked for patterns.
+    members: IndexMap<(MemoContext, Alike), bool>,
+    /// A memo table of whether linear sums are known to be non-negative.
+    signs: BTreeMap<(MemoContext, integers::Identity), bool>,
+    /// The rewritten form of expressions, by address; see [NOTE(sharing)](self). The original is stored too,
+    /// so that its address is not reused.
     shared: IndexMap<usize, (Expr, Expr)>,
-    /// How deep the expression at hand is nested.
+    /// The nesting depth of the current expression.
     n_levels: usize,
-    /// How many copies of it the quantifiers around have made that were taken apart.
+    /// The number of copies of the current expression made by expanding the enclosing quantifiers.
     n_copies: u64,
-    /// What is done, if somebody wants to know.
+    /// The log of rewrite steps, if a trail is being recorded.
     log: Option<RefCell<Log>>,
 }
 
-/// What an answer depends on beside the question: what is known, and how many patterns are being looked at.
-type Moment = (usize, usize);
+/// The context on which a memoized result depends: the version of the known formulas, and the pattern depth.
+type MemoContext = (usize, usize);
 
 impl Rewriter<'_> {
-    fn moment(&self) -> Moment {
+    fn memo_context(&self) -> MemoContext {
         (self.version, self.depth)
     }
 
@@ -141,14 +142,14 @@ impl Rewriter<'_> {
         (self.known.mark(), self.version, self.shared.len())
     }
 
-    /// Forgets what was learned since, and what that led to.
+    /// Retracts the formulas assumed since the mark, and the memoized rewrites that depend on them.
     fn forget(&mut self, (since, version, n_shared): (Mark, usize, usize)) {
         self.known.forget(since);
         self.version = version;
         self.shared.truncate(n_shared);
     }
 
-    /// Runs `body` while `formula` is known.
+    /// Runs `body` with `formulas` assumed.
     fn under<T>(&mut self, formulas: &[Expr], body: impl FnOnce(&mut Self) -> T) -> T {
         if formulas.is_empty() {
             return body(self);
@@ -260,7 +261,7 @@ impl Rewriter<'_> {
                 own
             }
             K::Quantifier(q, binders, body) => self.quantifier(*q, binders, body, expr.span),
-            // Read in both states before anything that is known of one of them is used.
+            // Expand to both states first, before any assumption about one of them is used.
             K::Unchanged(_) | K::ActionBox(..) => {
                 let Some(primed) = expr::with_primes(self.program, expr) else { return expr.clone() };
                 self.becomes_by(Rule::Unchanged, Vec::new(), || expr.clone(), &primed)
@@ -396,7 +397,7 @@ impl Rewriter<'_> {
         }
     }
 
-    /// Operands are rewritten from left to right, each knowing the earlier ones (their negations, for `\/`).
+    /// Rewrites operands from left to right, each assuming the earlier ones (their negations, for `\/`).
     fn junction(&mut self, items: &[Expr], expr: &Expr, conjunction: bool) -> Expr {
         if !conjunction && let Some(at_most_one) = self.at_most_one(items, expr.span) {
             return self.becomes_by(Rule::AtMostOne, Vec::new(), || expr.clone(), &at_most_one);
@@ -418,7 +419,7 @@ impl Rewriter<'_> {
         self.lookup(joined)
     }
 
-    /// Negations move inward over junctions, implications and quantifiers.
+    /// Negates a formula, pushing the negation inward over junctions, implications and quantifiers.
     fn negate(&mut self, expr: &Expr) -> Expr {
         use ExprKind as K;
         match &expr.kind {
@@ -468,7 +469,7 @@ fn arithmetic(op: Arithmetic, left: &Expr, right: &Expr, expr: &Expr) -> Expr {
     value.map_or_else(|| expr.clone(), |value| Expr::new(ExprKind::Int(value), expr.sort.clone(), expr.span))
 }
 
-/// `base ^ exponent`; `0 ^ 0` has no value that anybody knows, and a negative power is no integer.
+/// Simplifies `base ^ exponent`. `0 ^ 0` is unspecified, and a negative power is not an integer.
 fn power(base: &Expr, exponent: i128, expr: &Expr) -> Expr {
     let int = |kind| Expr::new(kind, expr.sort.clone(), expr.span);
     match (&base.kind, exponent) {

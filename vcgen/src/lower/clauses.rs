@@ -1,15 +1,15 @@
-//! Formulas to clauses: negations inward, existentials to Skolem symbols, universals outward, one
-//! quantifier for each conjunct, with a trigger.
+//! Clausification: pushes negations inward, Skolemizes existentials, and moves universals outward, giving one
+//! quantifier with a trigger for each conjunct.
 //!
-//! Sound because: Skolem symbols preserve satisfiability; SMT sorts are not empty, so that a universal may
-//! be pulled over a disjunction and over a conjunction that does not mention its variable; a variable that
-//! an equation among the premises fixes may be replaced by its value; an instance of a hypothesis follows
-//! from it.
+//! This is sound because Skolemization preserves satisfiability; SMT sorts are non-empty, so a universal may
+//! be moved out of a disjunction, and out of a conjunction that does not mention its variable; a variable
+//! that is fixed by an equation among the premises may be replaced by its value (the one-point rule); and an
+//! instance of a hypothesis follows from it.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use super::templates::{Identity, Numbers, Part, Recording, Template, template};
+use super::templates::{IdMap, Identity, Part, Recording, Template, template};
 use super::terms::NAME;
 use super::triggers::{self, Candidates};
 use crate::vc::{Labelled, Quant, Symbol, SymbolId, Term, VarId, Vc, VcSort};
@@ -17,66 +17,69 @@ use crate::vc::{Labelled, Quant, Symbol, SymbolId, Term, VarId, Vc, VcSort};
 /// Quantified variables with their sorts.
 pub(super) type Vars = Vec<(VarId, VcSort)>;
 
-/// A universally quantified, quantifier-free formula.
+/// The universal closure of a quantifier-free formula.
 #[derive(Clone, Debug)]
 pub(super) struct Clause {
     pub(super) vars: Vars,
     pub(super) body: Term,
 }
 
-/// How the names of Skolem symbols begin.
+/// The name prefix of Skolem symbols.
 pub(super) const SKOLEM: &str = "skolem!";
 
-/// What follows the label of a hypothesis in that of its instances.
+/// The suffix added to a hypothesis's label for its ground instances at integers.
 pub(super) const INTEGERS: &str = "(integers)";
 
-/// How the names of quantified parts of disjunctions begin.
+/// The name prefix of the predicates that name quantified disjuncts.
 pub(super) const PART: &str = "part!";
 
 /// At most this many clauses come from distributing one disjunction over conjunctions.
 const MAX_PRODUCT: usize = 12;
 
-/// A formula on its way to clauses.
-pub(super) enum Stated {
-    /// One that is not looked up.
+/// A lowered formula before clausification.
+pub(super) enum Lowered {
+    /// A formula that is not cached.
     Plain(Term),
-    /// One to be kept for other conditions.
+    /// A formula whose clauses will be cached as a template for other VCs.
     New(Term, Box<Recording>),
-    /// One that was kept, with numbers of this condition.
-    Known(Arc<Template>, Numbers),
+    /// A cached template, with the mapping of its ids to those of this VC.
+    Known(Arc<Template>, IdMap),
 }
 
-/// Symbols that were made, with how their names begin.
-type Made = Vec<(&'static str, SymbolId)>;
+/// The symbols introduced by clausification, each with its name prefix.
+type FreshSymbols = Vec<(&'static str, SymbolId)>;
 
-/// What became of a labelled formula.
-struct Found {
+/// The clauses of a labelled formula.
+struct Clausified {
     label: String,
     tier: u8,
     parts: Vec<Part>,
-    /// If it is to be kept: what it took from the condition, and the symbols that were made for it.
-    recording: Option<(Box<Recording>, Made)>,
+    /// If it is to be cached: the symbols and sorts that it used, and the symbols introduced for it.
+    recording: Option<(Box<Recording>, FreshSymbols)>,
 }
 
-/// Turns labelled formulas into labelled conjunctions of clauses. Returns what is to be kept of them, too.
+/// Turns labelled formulas into labelled conjunctions of clauses. Also returns the new templates to cache.
 ///
-/// Instances that may help are further hypotheses, not before `instance_tier`.
+/// Heuristic ground instances become further hypotheses, with a tier of at least `instance_tier`.
 pub(super) fn clausify(
     vc: &mut Vc,
-    labelled: Vec<(String, u8, Stated)>,
+    labelled: Vec<(String, u8, Lowered)>,
     instance_tier: u8,
 ) -> (Vec<Labelled>, Vec<(Identity, Template)>) {
-    let mut skolem = Skolem { vc, count: 0, named: Vec::new(), made: Vec::new() };
-    let all: Vec<Found> =
-        labelled.into_iter().map(|(label, tier, stated)| skolem.found(label, tier, stated)).collect();
+    let mut clausifier = Clausifier { vc, count: 0, named: Vec::new(), made: Vec::new() };
+    let all: Vec<Clausified> = labelled
+        .into_iter()
+        .map(|(label, tier, stated)| clausifier.clausify_formula(label, tier, stated))
+        .collect();
     let ground = triggers::ground_integers(vc, all.iter().flat_map(|found| &found.parts).map(Part::term));
     let mut counter = 0;
     let mut by_label: BTreeSet<String> = BTreeSet::new();
     let mut out = Vec::new();
     let mut templates = Vec::new();
-    for Found { label, tier, parts: found, recording } in all {
+    for Clausified { label, tier, parts: found, recording } in all {
         let defined = defined_symbol(vc, &label);
-        // The definition of an operator is for its own applications, and must not make new ones.
+        // An operator's definition should apply only to its existing applications, and must not create new
+        // ones.
         let unfolds = defined.is_some_and(|symbol| !vc.symbols[symbol].name.starts_with(NAME));
         let (mut parts, mut extra, mut kept) = (Vec::new(), Vec::new(), Vec::new());
         for part in found {
@@ -103,7 +106,7 @@ pub(super) fn clausify(
             for clause in instantiated.extra {
                 extra.push(quantified(vc, clause, &label, defined, &mut counter));
             }
-            // Nothing else of the condition matters to what becomes of it.
+            // The result is independent of the rest of the VC, so cache it with its triggers.
             if let (true, Some(last), Some(whole)) = (is_whole, kept.last_mut(), parts.last()) {
                 *last = Part::Whole(whole.clone());
             }
@@ -123,7 +126,7 @@ pub(super) fn clausify(
     (out, templates)
 }
 
-/// A quantified formula with a name.
+/// Gives a quantifier a unique name derived from `label`.
 fn named(whole: Term, label: &str, counter: &mut usize) -> Term {
     match whole {
         Term::Quant(mut quant) => {
@@ -135,7 +138,7 @@ fn named(whole: Term, label: &str, counter: &mut usize) -> Term {
     }
 }
 
-/// The symbol that a definition defines: that of an opaque operator, or a name.
+/// The symbol that a hypothesis labelled as a definition defines: an opaque operator or a named description.
 fn defined_symbol(vc: &Vc, label: &str) -> Option<SymbolId> {
     let name = label.strip_prefix("definition:")?;
     vc.symbols.iter_enumerated().find(|(_, symbol)| symbol.name == name).map(|(id, _)| id)
@@ -148,7 +151,7 @@ fn quantified(vc: &Vc, clause: Clause, label: &str, defined: Option<SymbolId>, c
     }
     let candidates = Candidates::of(vc, &body);
     vars.retain(|(id, _)| candidates.are_of(*id));
-    // A clause made of several that came from one quantifier mentions its variables once for each.
+    // A clause merged from several clauses of one quantifier lists its variables once for each.
     vars.sort_unstable();
     vars.dedup_by_key(|(id, _)| *id);
     if vars.is_empty() {
@@ -177,7 +180,7 @@ fn variables(term: &Term, into: &mut Vec<VarId>) {
     each_child(term, |child| variables(child, into));
 }
 
-/// Visits each direct part; those in triggers are none.
+/// Visits each direct subterm, excluding triggers.
 pub(super) fn each_child<'t>(term: &'t Term, mut visit: impl FnMut(&'t Term)) {
     match term {
         Term::Bool(_) | Term::Int(_) | Term::Var(_) => {}
@@ -198,14 +201,14 @@ pub(super) fn each_child<'t>(term: &'t Term, mut visit: impl FnMut(&'t Term)) {
     }
 }
 
-/// Replaces variables.
+/// Substitutes terms for variables.
 pub(super) fn replace(term: &Term, map: &BTreeMap<VarId, Term>) -> Term {
     let mut replaced = term.clone();
     replace_in(&mut replaced, map);
     replaced
 }
 
-/// Replaces variables where they stand.
+/// Substitutes terms for variables, in place.
 fn replace_in(term: &mut Term, map: &BTreeMap<VarId, Term>) {
     match term {
         Term::Var(id) => {
@@ -296,7 +299,8 @@ fn literal(atom: Term, positive: bool) -> Vec<Clause> {
     vec![Clause { vars: Vec::new(), body }]
 }
 
-/// An atom with a conditional inside whose condition quantifies: the condition, and the atom in either case.
+/// Lifts a conditional out of an atom, to expose quantifiers in its condition. Returns the condition and the
+/// atom for each branch.
 fn lift_condition(atom: &Term) -> Option<(Term, Term, Term)> {
     if let Term::Ite(condition, then, otherwise) = atom {
         return Some((condition.as_ref().clone(), then.as_ref().clone(), otherwise.as_ref().clone()));
@@ -339,13 +343,13 @@ fn lift_condition(atom: &Term) -> Option<(Term, Term, Term)> {
     }
 }
 
-struct Skolem<'v> {
+struct Clausifier<'v> {
     vc: &'v mut Vc,
     count: usize,
-    /// Clauses of the parts that were given names.
+    /// The defining clauses of the disjuncts that were named.
     named: Vec<Clause>,
-    /// For the formula at hand.
-    made: Made,
+    /// The symbols introduced for the current formula.
+    made: FreshSymbols,
 }
 
 fn and(items: Vec<Term>) -> Term {
@@ -382,19 +386,19 @@ fn or(items: Vec<Term>) -> Term {
     }
 }
 
-impl Skolem<'_> {
-    fn found(&mut self, label: String, tier: u8, stated: Stated) -> Found {
+impl Clausifier<'_> {
+    fn clausify_formula(&mut self, label: String, tier: u8, stated: Lowered) -> Clausified {
         let (formula, recording) = match stated {
-            Stated::Plain(formula) => (formula, None),
-            Stated::New(formula, recording) => (formula, Some(recording)),
-            Stated::Known(template, numbers) => {
+            Lowered::Plain(formula) => (formula, None),
+            Lowered::New(formula, recording) => (formula, Some(recording)),
+            Lowered::Known(template, numbers) => {
                 let parts = template.parts(self.vc, numbers, &mut self.count);
-                return Found { label, tier, parts, recording: None };
+                return Clausified { label, tier, parts, recording: None };
             }
         };
-        // Who says when to use a formula has it used as it is.
+        // A formula that already has triggers is used unchanged.
         if matches!(&formula, Term::Quant(quant) if !quant.triggers.is_empty()) {
-            return Found { label, tier, parts: vec![Part::Whole(formula)], recording: None };
+            return Clausified { label, tier, parts: vec![Part::Whole(formula)], recording: None };
         }
         self.made.clear();
         let mut found = self.clauses(formula, true, &[]);
@@ -404,10 +408,10 @@ impl Skolem<'_> {
         }
         found.retain(|clause| clause.body != Term::Bool(true));
         let recording = recording.map(|recording| (recording, std::mem::take(&mut self.made)));
-        Found { label, tier, parts: found.into_iter().map(Part::Clause).collect(), recording }
+        Clausified { label, tier, parts: found.into_iter().map(Part::Clause).collect(), recording }
     }
 
-    /// A new symbol, whose name begins so.
+    /// Declares a fresh symbol with the given name prefix.
     fn symbol(&mut self, prefix: &'static str, params: &[(VarId, VcSort)], result: VcSort) -> SymbolId {
         self.count += 1;
         let args = params.iter().map(|(_, sort)| *sort).collect();
@@ -416,7 +420,7 @@ impl Skolem<'_> {
         symbol
     }
 
-    /// The clauses of a formula (of its negation, if not `positive`) below universals `scope`.
+    /// The clauses of a formula (of its negation, if not `positive`) under the universal variables `scope`.
     fn clauses(&mut self, term: Term, positive: bool, scope: &[(VarId, VcSort)]) -> Vec<Clause> {
         match term {
             Term::And(items) => {
@@ -442,9 +446,9 @@ impl Skolem<'_> {
                 let back = [(*left, true), (*right, !positive)];
                 self.pairs([there, back], scope)
             }
-            // What is looked at is a formula, and so are its cases.
+            // The term is a formula here, so both branches are formulas too.
             Term::Ite(condition, then, otherwise) => {
-                // Negated, a conditional has its branches negated.
+                // Negating a conditional negates its branches.
                 let when = [(condition.as_ref().clone(), false), (*then, positive)];
                 let unless = [(*condition, true), (*otherwise, positive)];
                 self.pairs([when, unless], scope)
@@ -475,7 +479,7 @@ impl Skolem<'_> {
         }
     }
 
-    /// A conjunction of disjunctions.
+    /// The clauses of a conjunction of two binary disjunctions.
     fn pairs(&mut self, pairs: [[(Term, bool); 2]; 2], scope: &[(VarId, VcSort)]) -> Vec<Clause> {
         let mut found = Vec::new();
         for pair in pairs {
@@ -484,8 +488,8 @@ impl Skolem<'_> {
         found
     }
 
-    /// A conjunction gives the clauses of all items; a disjunction their product, or, if that is large, one
-    /// clause of all. Each item comes with its sign.
+    /// The clauses of a conjunction or disjunction of items, each with its polarity. A conjunction has the
+    /// clauses of all items; a disjunction has their product or, if that is too large, merged clauses.
     fn junction(
         &mut self,
         items: impl Iterator<Item = (Term, bool)>,
@@ -537,8 +541,9 @@ impl Skolem<'_> {
         product.into_iter().map(|(vars, disjuncts)| Clause { vars, body: or(disjuncts) }).collect()
     }
 
-    /// Gives a quantified part of a disjunction a name: where several disjuncts quantify, one quantifier over
-    /// all of them would need a trigger that mentions the variables of all.
+    /// Replaces a quantified disjunct by a fresh predicate (definitional, or Tseitin, encoding). If several
+    /// disjuncts are quantified, a single quantifier over all of them would need a trigger that mentions all
+    /// their variables.
     fn name(&mut self, clause: &mut Clause, scope: &[(VarId, VcSort)]) {
         if clause.vars.is_empty() {
             return;
@@ -556,7 +561,7 @@ impl Skolem<'_> {
         clause.body = name;
     }
 
-    /// Existential variables become functions of the universals that occur with them.
+    /// Replaces existential variables by Skolem functions of the universal variables that occur in the body.
     fn skolemize(&mut self, quant: Quant, scope: &[(VarId, VcSort)]) -> Term {
         let used = if scope.is_empty() { Vec::new() } else { variables_of(&quant.body) };
         let params: Vec<(VarId, VcSort)> =
@@ -589,7 +594,8 @@ fn is_literal(term: &Term) -> bool {
     }
 }
 
-/// Replaces variables that an equation among the premises fixes: `~(x = t) \/ P(x)` is `P(t)`.
+/// The one-point rule: eliminates variables fixed by an equation among the premises; `~(x = t) \/ P(x)`
+/// becomes `P(t)`.
 fn eliminate(clause: &mut Clause) {
     loop {
         let literals = match &clause.body {
@@ -663,7 +669,7 @@ mod tests {
     use super::*;
     use lang::ids::Id;
 
-    /// A condition over one sort `S` with `c: S`, `f: S -> S`, and predicates `p`, `q`, `r(_, _)` and `b`.
+    /// A VC over one sort `S` with `c: S`, `f: S -> S`, and predicates `p`, `q`, `r(_, _)` and `b`.
     struct Terms {
         vc: Vc,
         sort: VcSort,
@@ -705,11 +711,12 @@ mod tests {
             self.quant(false, &vars, body)
         }
 
-        /// What becomes of formulas: the condition as text, without what was declared before.
+        /// Clausifies `formulas` and compares the printed VC, without the existing declarations, with
+        /// `expected`.
         fn check(mut self, formulas: &[Term], expected: &[&str]) {
             let n_symbols = self.vc.symbols.len();
             let labelled =
-                formulas.iter().map(|formula| ("h".to_owned(), 0, Stated::Plain(formula.clone()))).collect();
+                formulas.iter().map(|formula| ("h".to_owned(), 0, Lowered::Plain(formula.clone()))).collect();
             self.vc.hypotheses = clausify(&mut self.vc, labelled, 1).0;
             let text = crate::print::vc(&self.vc);
             let found: Vec<&str> = text.lines().skip(1 + n_symbols).collect();

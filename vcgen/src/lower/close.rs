@@ -1,9 +1,9 @@
-//! Which hypotheses are *close* to a goal: those that speak of nothing but what the goal, its premises and the
-//! guards of its step speak of, and the definitions of that.
+//! Relevance filtering: marks the hypotheses that are *close* to the goal. A close hypothesis mentions only
+//! symbols that occur in the goal, its premises, the guards of its step, or the definitions of those symbols.
 //!
-//! A stage of its own looks at these alone, so that whatever else a module assumes (that a set is finite, the facts
-//! of a library) does not keep a proof from being found. Sound, since what follows from fewer hypotheses follows
-//! from all.
+//! A separate stage asserts only these, so that unrelated assumptions (that a set is finite, the facts of a
+//! library) do not prevent a proof from being found. This is sound because a consequence of some hypotheses
+//! is a consequence of all.
 
 use std::collections::BTreeSet;
 
@@ -12,14 +12,14 @@ use super::clauses::{PART, SKOLEM, each_child};
 use super::terms::{DOMAIN, NAME};
 use crate::vc::{Labelled, SymbolId, Term, Vc};
 
-/// How the labels of hypotheses begin that belong to the goal itself.
+/// The label prefixes of the hypotheses that belong to the goal itself.
 const OWN: [&str; 2] = ["premise.", "guard."];
 
-/// How the label of a definition begins.
+/// The label prefix of a definition.
 const DEFINITION: &str = "definition:";
 
-/// How the names of symbols begin that speak of nothing by themselves: of what values are made of, and what lowering
-/// made up.
+/// The name prefixes of symbols that are ignored for relevance: accessors of values, and symbols introduced
+/// by lowering.
 const STRUCTURE: [&str; 16] = [
     NAME,
     SKOLEM,
@@ -39,11 +39,11 @@ const STRUCTURE: [&str; 16] = [
     "shape:",
 ];
 
-/// A hypothesis, and the symbols that it mentions.
-struct Speaks {
-    /// Those that speak of something.
-    of: BTreeSet<SymbolId>,
-    /// Names of described values.
+/// The symbols that a hypothesis mentions.
+struct Mentions {
+    /// The symbols that count for relevance.
+    relevant: BTreeSet<SymbolId>,
+    /// The names of descriptions.
     names: BTreeSet<SymbolId>,
 }
 
@@ -52,9 +52,10 @@ pub(super) fn is_own(label: &str) -> bool {
     OWN.iter().any(|prefix| label.starts_with(prefix))
 }
 
-/// Marks the hypotheses of a condition that are close to its goal.
+/// Marks the hypotheses of a VC that are close to its goal.
 pub(super) fn mark(vc: &mut Vc) {
-    let speaks: Vec<Speaks> = vc.hypotheses.iter().map(|hypothesis| Speaks::new(vc, hypothesis)).collect();
+    let mentions: Vec<Mentions> =
+        vc.hypotheses.iter().map(|hypothesis| Mentions::new(vc, hypothesis)).collect();
     let symbol_of = |label: &str| {
         let name =
             label.strip_prefix(DEFINITION).filter(|name| name.contains('@') || name.starts_with(NAME))?;
@@ -66,31 +67,31 @@ pub(super) fn mark(vc: &mut Vc) {
     let mut is_close: Vec<bool> = vc.hypotheses.iter().map(|hypothesis| starts(&hypothesis.label)).collect();
     let mut known: BTreeSet<SymbolId> = BTreeSet::new();
     let mut names: BTreeSet<SymbolId> = BTreeSet::new();
-    for (speaks, _) in speaks.iter().zip(&is_close).filter(|(_, is_close)| **is_close) {
-        known.extend(&speaks.of);
-        names.extend(&speaks.names);
+    for (mentions, _) in mentions.iter().zip(&is_close).filter(|(_, is_close)| **is_close) {
+        known.extend(&mentions.relevant);
+        names.extend(&mentions.names);
     }
-    // Definitions of operators and of described values that are known, and of what they mention.
+    // Transitively add the definitions of the relevant operators and descriptions.
     let mut is_done = false;
     while !is_done {
         is_done = true;
-        for (position, speaks) in speaks.iter().enumerate() {
+        for (position, mentions) in mentions.iter().enumerate() {
             let is_wanted = defined[position].is_some_and(|own| known.contains(&own) || names.contains(&own));
             if is_wanted && !is_close[position] {
                 is_close[position] = true;
                 is_done = false;
-                known.extend(&speaks.of);
-                names.extend(&speaks.names);
+                known.extend(&mentions.relevant);
+                names.extend(&mentions.names);
             }
         }
     }
-    for (position, speaks) in speaks.iter().enumerate() {
-        if defined[position].is_none() && speaks.of.is_subset(&known) {
+    for (position, mentions) in mentions.iter().enumerate() {
+        if defined[position].is_none() && mentions.relevant.is_subset(&known) {
             is_close[position] = true;
-            names.extend(&speaks.names);
+            names.extend(&mentions.names);
         }
     }
-    // What they name is defined, too, but speaks of nothing that would be known now.
+    // Include the definitions of their descriptions too, without making further symbols relevant.
     for (position, own) in defined.iter().enumerate() {
         is_close[position] |= own.is_some_and(|own| names.contains(&own));
     }
@@ -99,22 +100,22 @@ pub(super) fn mark(vc: &mut Vc) {
     }
 }
 
-impl Speaks {
+impl Mentions {
     fn new(vc: &Vc, hypothesis: &Labelled) -> Self {
-        let mut speaks = Self { of: BTreeSet::new(), names: BTreeSet::new() };
-        speaks.look(vc, &hypothesis.formula);
-        speaks
+        let mut mentions = Self { relevant: BTreeSet::new(), names: BTreeSet::new() };
+        mentions.collect_symbols(vc, &hypothesis.formula);
+        mentions
     }
 
-    fn look(&mut self, vc: &Vc, term: &Term) {
+    fn collect_symbols(&mut self, vc: &Vc, term: &Term) {
         if let Term::App(symbol, _) = term {
             let name = vc.symbols[*symbol].name.as_str();
             if name.starts_with(NAME) {
                 self.names.insert(*symbol);
             } else if !name.starts_with('.') && !STRUCTURE.iter().any(|prefix| name.starts_with(prefix)) {
-                self.of.insert(*symbol);
+                self.relevant.insert(*symbol);
             }
         }
-        each_child(term, |child| self.look(vc, child));
+        each_child(term, |child| self.collect_symbols(vc, child));
     }
 }

@@ -1,10 +1,11 @@
-//! Sets with the same members are equal, and functions with the same domain and values.
+//! Extensionality axioms: sets with the same members are equal, and so are functions with the same domain and
+//! values.
 //!
-//! This is stated where it can matter: where two different elements of a sort of sets or functions are arguments of
-//! the same symbol, at the same position (`S \in Quorums` and `T \in Quorums`, `weight[S]` and `weight[T]`, two
-//! records with a set in the same field), and the solver looks at two such arguments at a time. Sound because the
-//! sorts of sets and functions hold values that differ only if their contents do; the new symbol is interpreted as
-//! something in which two different ones differ.
+//! An axiom is added only where it can matter: where two different sets or functions are arguments of the
+//! same symbol at the same position (`S \in Quorums` and `T \in Quorums`, `weight[S]` and `weight[T]`, two
+//! records with a set in the same field). Its trigger matches pairs of such arguments. This is sound because
+//! values of a set or function sort differ only if their contents do; the new Skolem symbol is interpreted as
+//! a point at which two different values differ.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -15,10 +16,11 @@ use super::clauses::{PART, SKOLEM, each_child};
 use super::terms::{DOMAIN, NAME};
 use crate::vc::{Labelled, Quant, Symbol, SymbolId, Term, VarId, Vc, VcSort};
 
-/// The label of what is stated.
+/// The label of the axioms.
 const LABEL: &str = "background:extensionality";
 
-/// How the names of symbols begin that are applied to contents, or were made up.
+/// The name prefixes of symbols that need no axiom: accessors of contents, and symbols introduced by
+/// lowering.
 const CONTENTS: [&str; 12] = [
     NAME,
     SKOLEM,
@@ -34,47 +36,48 @@ const CONTENTS: [&str; 12] = [
     "region!",
 ];
 
-/// An argument of a symbol.
-type Place = (SymbolId, usize);
+/// A symbol and one of its argument positions.
+type ArgPosition = (SymbolId, usize);
 
-/// What stands at a place: where it is known, and where it is denied; both for functions.
+/// The terms at an argument position, in positive (`known`) and negative (`denied`) occurrences of a
+/// predicate. Arguments of a function are in both sets.
 #[derive(Default)]
-struct Met {
+struct Occurrences {
     known: BTreeSet<Term>,
     denied: BTreeSet<Term>,
 }
 
-impl Met {
+impl Occurrences {
     /// Whether the equality of two elements could matter.
     fn differ(&self) -> bool {
         self.known.iter().any(|known| self.denied.iter().any(|denied| known != denied))
     }
 }
 
-/// What an element of a sort is made of: the symbol for its members or its domain, and those for its values.
+/// The accessors of a set or function sort: the membership or domain predicate, and the application symbols.
 struct Contents {
     inside: SymbolId,
     values: Vec<SymbolId>,
 }
 
-/// States for each place where it can matter that equal contents make equal elements.
+/// Adds an extensionality axiom for each argument position where it can matter.
 pub(super) fn state(vc: &mut Vc) {
     let contents = contents(vc);
     if contents.is_empty() {
         return;
     }
-    let mut places: BTreeMap<Place, Met> = BTreeMap::new();
+    let mut positions: BTreeMap<ArgPosition, Occurrences> = BTreeMap::new();
     for hypothesis in &vc.hypotheses {
-        look(vc, &contents, &hypothesis.formula, Some(true), &mut places);
+        collect_arguments(vc, &contents, &hypothesis.formula, Some(true), &mut positions);
     }
     let mut next = next_variable(vc);
     let mut witnesses: BTreeMap<VcSort, Vec<SymbolId>> = BTreeMap::new();
     let mut formulas = Vec::new();
-    for ((symbol, position), _) in places.into_iter().filter(|(_, met)| met.differ()) {
+    for ((symbol, position), _) in positions.into_iter().filter(|(_, occurrences)| occurrences.differ()) {
         let sort = vc.symbols[symbol].args[position];
         let of = &contents[&sort];
         let witness = witnesses.entry(sort).or_insert_with(|| difference(vc, sort, of)).clone();
-        formulas.push(statement(vc, (symbol, position), of, &witness, &mut next));
+        formulas.push(axiom(vc, (symbol, position), of, &witness, &mut next));
     }
     if !formulas.is_empty() {
         let formula = Term::And(formulas);
@@ -82,7 +85,7 @@ pub(super) fn state(vc: &mut Vc) {
     }
 }
 
-/// The contents of elements, by their sorts.
+/// The accessors of each set and function sort.
 fn contents(vc: &Vc) -> BTreeMap<VcSort, Contents> {
     let mut found: BTreeMap<VcSort, Contents> = BTreeMap::new();
     for (id, symbol) in vc.symbols.iter_enumerated() {
@@ -98,18 +101,18 @@ fn contents(vc: &Vc) -> BTreeMap<VcSort, Contents> {
             of.values.push(id);
         }
     }
-    // Where nobody speaks of values, functions with one domain may still be different.
+    // Without an application symbol no axiom is possible: functions with the same domain may still differ.
     found.retain(|_, of| !vc.symbols[of.inside].name.starts_with(DOMAIN) || !of.values.is_empty());
     found
 }
 
-/// Notes the elements that stand as arguments; `known` says whether a formula holds, if that is settled.
-fn look(
+/// Records the sets and functions that occur as arguments; `known` is the polarity of `term`, if it has one.
+fn collect_arguments(
     vc: &Vc,
     contents: &BTreeMap<VcSort, Contents>,
     term: &Term,
     known: Option<bool>,
-    into: &mut BTreeMap<Place, Met>,
+    into: &mut BTreeMap<ArgPosition, Occurrences>,
 ) {
     match term {
         Term::App(symbol, args) => {
@@ -118,35 +121,35 @@ fn look(
             if !CONTENTS.iter().any(|prefix| of.name.starts_with(prefix)) {
                 for (position, arg) in args.iter().enumerate() {
                     if contents.contains_key(&of.args[position]) && !matches!(arg, Term::Var(_)) {
-                        let met = into.entry((*symbol, position)).or_default();
+                        let occurrences = into.entry((*symbol, position)).or_default();
                         if !is_predicate || known != Some(false) {
-                            met.known.insert(arg.clone());
+                            occurrences.known.insert(arg.clone());
                         }
                         if !is_predicate || known != Some(true) {
-                            met.denied.insert(arg.clone());
+                            occurrences.denied.insert(arg.clone());
                         }
                     }
                 }
             }
             for arg in args {
-                look(vc, contents, arg, None, into);
+                collect_arguments(vc, contents, arg, None, into);
             }
         }
-        Term::Not(inner) => look(vc, contents, inner, known.map(|known| !known), into),
+        Term::Not(inner) => collect_arguments(vc, contents, inner, known.map(|known| !known), into),
         Term::And(items) | Term::Or(items) => {
             for item in items {
-                look(vc, contents, item, known, into);
+                collect_arguments(vc, contents, item, known, into);
             }
         }
         Term::Implies(premise, conclusion) => {
-            look(vc, contents, premise, known.map(|known| !known), into);
-            look(vc, contents, conclusion, known, into);
+            collect_arguments(vc, contents, premise, known.map(|known| !known), into);
+            collect_arguments(vc, contents, conclusion, known, into);
         }
-        Term::Quant(quant) => look(vc, contents, &quant.body, known, into),
+        Term::Quant(quant) => collect_arguments(vc, contents, &quant.body, known, into),
         Term::Ite(condition, then, otherwise) => {
-            look(vc, contents, condition, None, into);
-            look(vc, contents, then, known, into);
-            look(vc, contents, otherwise, known, into);
+            collect_arguments(vc, contents, condition, None, into);
+            collect_arguments(vc, contents, then, known, into);
+            collect_arguments(vc, contents, otherwise, known, into);
         }
         Term::Bool(_)
         | Term::Int(_)
@@ -155,11 +158,11 @@ fn look(
         | Term::Distinct(_)
         | Term::Arith(..)
         | Term::Lt(..)
-        | Term::Le(..) => each_child(term, |child| look(vc, contents, child, None, into)),
+        | Term::Le(..) => each_child(term, |child| collect_arguments(vc, contents, child, None, into)),
     }
 }
 
-/// A number that no variable has.
+/// An unused variable number.
 fn next_variable(vc: &Vc) -> usize {
     fn last(term: &Term) -> usize {
         let own = match term {
@@ -173,7 +176,7 @@ fn next_variable(vc: &Vc) -> usize {
     vc.hypotheses.iter().map(|hypothesis| last(&hypothesis.formula)).max().unwrap_or(0) + 1
 }
 
-/// Symbols for something in which two elements of a sort differ.
+/// Declares the Skolem functions for a point at which two elements of a sort differ.
 fn difference(vc: &mut Vc, sort: VcSort, contents: &Contents) -> Vec<SymbolId> {
     let args = &vc.symbols[contents.inside].args;
     let results: Vec<VcSort> = args[..args.len() - 1].to_vec();
@@ -186,10 +189,10 @@ fn difference(vc: &mut Vc, sort: VcSort, contents: &Contents) -> Vec<SymbolId> {
         .collect()
 }
 
-/// That two elements at a place are equal unless their contents differ.
-fn statement(
+/// The axiom that two elements at an argument position are equal unless their contents differ.
+fn axiom(
     vc: &Vc,
-    (symbol, position): Place,
+    (symbol, position): ArgPosition,
     contents: &Contents,
     witness: &[SymbolId],
     next: &mut usize,

@@ -1,12 +1,14 @@
-//! How far recursive operators are unfolded.
+//! Bounded unfolding of recursive operators, like the *fuel* encoding of Dafny.
 //!
-//! An equation `\A x : Op(x) = ... Op(x - 1) ...` whose trigger is `Op(x)` makes the terms that trigger it, for
-//! ever. So it is stated of other names of the same operator, its twins: `Op(x) = ... Op1(x - 1) ...` with
-//! `Op(x) = Op1(x)`, and in a later tier `Op1(x) = ... Op0(x - 1) ...` with `Op1(x) = Op0(x)`. What the
-//! obligation mentions is unfolded once, then twice, and no more. Hypotheses about all `Op(x)` are stated of
-//! the twins too, so that they are met after unfolding. All of this is true where `Op`, `Op1` and `Op0` are the
-//! same operator, which a model of the module may take them to be. At literal numbers the equation is applied
-//! until nothing is left, or [`MAX_COMPUTED`] times: instances, which follow from it.
+//! An equation `\A x : Op(x) = ... Op(x - 1) ...` with the trigger `Op(x)` is a matching loop. It is
+//! therefore stated with synonyms of the operator, its *twins*: `Op(x) = ... Op1(x - 1) ...` with
+//! `Op(x) = Op1(x)`, and in a later tier `Op1(x) = ... Op0(x - 1) ...` with `Op1(x) = Op0(x)`. Each
+//! application in the obligation is thus unfolded once, then twice, and no further. Hypotheses about all
+//! `Op(x)` are also stated for the twins, so that they still match after unfolding. This is sound because a
+//! model of the module may interpret `Op`, `Op1` and `Op0` as the same operator.
+//!
+//! For literal arguments the equation is instantiated until the recursion ends, or [`MAX_COMPUTED`] times.
+//! These instances follow from the equation.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
@@ -21,23 +23,24 @@ use crate::obligation::{Hypothesis, Obligation, ObligationKind};
 use crate::program::Program;
 use crate::rewrite::rewrite_closed;
 
-/// What follows the label of the definition of a recursive operator in that of its twin.
+/// The suffixes of the names and definition labels of a recursive operator's twins.
 pub(super) const TWINS: [&str; 2] = ["(deeper)", "(deepest)"];
 
-/// The tier of the equations of sums.
+/// The tier of the defining equations of sums.
 const LAST: u8 = 3;
 
-/// At most so many values are computed for an obligation.
+/// Maximum number of equation instances computed for one obligation.
 const MAX_COMPUTED: usize = 200;
-/// Values at sets and functions that come up after more instances than this are not computed.
+/// Applications to sets and functions are not instantiated if they first appear after more unfoldings than
+/// this.
 const MAX_DEPTH: usize = 1;
-/// Where an induction mentions no more values than these, their arguments are compared.
+/// If an induction mentions at most this many applications, their arguments are compared pairwise.
 const MAX_COMPARED: usize = 6;
 
-/// A hypothesis as it is lowered: its label, its tier, and the formula.
+/// A hypothesis ready for lowering: its label, its tier and its formula.
 pub(super) type Leveled = (String, u8, Expr);
 
-/// The hypotheses of an obligation, in the order of their tiers, with recursive operators unfolded so far.
+/// The hypotheses of an obligation in tier order, with the bounded unfolding of recursive operators applied.
 pub(super) fn leveled(program: &Program, obligation: &Obligation) -> Vec<Leveled> {
     let mut order: Vec<&Hypothesis> = obligation.hypotheses.iter().collect();
     order.sort_by_key(|hypothesis| hypothesis.tier);
@@ -74,7 +77,7 @@ pub(super) fn leveled(program: &Program, obligation: &Obligation) -> Vec<Leveled
     out
 }
 
-/// Whether an operator adds something up: more is known of it than its equation says, which comes last.
+/// Whether an operator is a sum. Sums have dedicated axioms, so their defining equations come last.
 fn is_sum(program: &Program, operator: OperatorId) -> bool {
     program.recursion(operator).is_some_and(|known| known.adds.is_some())
 }
@@ -104,7 +107,7 @@ fn unfolded(
         .collect()
 }
 
-/// Equations with `own` for the operator on their left, and `below` on their right.
+/// Renames `operator` to `own` on the left sides of its equations, and to `below` on the right sides.
 fn between(formula: &Expr, operator: OperatorId, own: OperatorId, below: OperatorId) -> Expr {
     use ExprKind as K;
     let inner = |part: &Expr| between(part, operator, own, below);
@@ -121,7 +124,7 @@ fn between(formula: &Expr, operator: OperatorId, own: OperatorId, below: Operato
     Expr::new(kind, Sort::Bool, formula.span)
 }
 
-/// `\A x : own(x) = below(x)`; of functions, that their values are the same.
+/// `\A x : own(x) = below(x)`; for recursive functions, pointwise equality.
 fn same_values(program: &Program, own: OperatorId, below: OperatorId, time: Time, is_function: bool) -> Expr {
     let definition = &program.module.operators[own];
     let mut binders: Vec<Binder> =
@@ -139,7 +142,7 @@ fn same_values(program: &Program, own: OperatorId, below: OperatorId, time: Time
     expr::quantifier(Quantifier::Forall, binders, expr::equal(&own, &below))
 }
 
-/// A formula that says something of all values of recursive operators, said of their twins too.
+/// Extends a formula that quantifies over the arguments of recursive operators with copies for their twins.
 fn of_twins(program: &Program, formula: &Expr) -> Expr {
     let mut found = BTreeSet::new();
     below_binders(program, formula, &mut Vec::new(), &mut found);
@@ -153,7 +156,7 @@ fn of_twins(program: &Program, formula: &Expr) -> Expr {
     expr::and([formula.clone(), at(0), at(1)], formula.span)
 }
 
-/// The recursive operators that are applied to bound names.
+/// Collects the recursive operators that are applied to bound variables.
 fn below_binders(program: &Program, e: &Expr, bound: &mut Vec<LocalId>, found: &mut BTreeSet<OperatorId>) {
     let mentions = |e: &Expr, bound: &[LocalId]| {
         !bound.is_empty() && expr::free_locals(e).iter().any(|local| bound.contains(local))
@@ -178,7 +181,7 @@ fn below_binders(program: &Program, e: &Expr, bound: &mut Vec<LocalId>, found: &
     bound.truncate(depth);
 }
 
-/// The expression with operators under other names.
+/// Renames operators in an expression.
 fn renamed(e: &Expr, names: &BTreeMap<OperatorId, OperatorId>) -> Expr {
     let mapped = expr::map_children(e, &mut |child| renamed(child, names));
     match &mapped.kind {
@@ -189,25 +192,26 @@ fn renamed(e: &Expr, names: &BTreeMap<OperatorId, OperatorId>) -> Expr {
     }
 }
 
-/// Instances of the equations, by the label of the definition: at literal numbers that the obligation mentions
-/// and all that these lead to; at what it mentions else, if sets or functions are among it, and a step further.
-/// Rewriting, which knows what sets are made of, then decides more than the solver would.
+/// Ground instances of the defining equations, keyed by the label of the definition. Applications to literal
+/// numbers are unfolded transitively; applications to sets or functions are unfolded once and one step
+/// further. The instances are rewritten, and since rewriting knows the set constructors, it decides more than
+/// the solver would.
 fn computed(
     program: &Program,
     obligation: &Obligation,
     defined: &[(&Hypothesis, OperatorId, Time)],
 ) -> BTreeMap<String, Vec<Expr>> {
-    let mut todo: VecDeque<Value> = VecDeque::new();
+    let mut todo: VecDeque<Application> = VecDeque::new();
     let mut seen: BTreeSet<Key> = BTreeSet::new();
     let formulas = obligation.hypotheses.iter().map(|hypothesis| &hypothesis.formula);
     for formula in formulas.chain([&obligation.goal]) {
-        values(program, formula, 0, &mut seen, &mut todo);
+        collect_applications(program, formula, 0, &mut seen, &mut todo);
     }
     let mut out: BTreeMap<String, Vec<Expr>> = BTreeMap::new();
     let compares = obligation.kind == ObligationKind::Induction && todo.len() <= MAX_COMPARED;
     let mut mentioned: Vec<Expr> = Vec::new();
     let mut n_computed = 0;
-    while let Some(Value { value, depth }) = todo.pop_front() {
+    while let Some(Application { value, depth }) = todo.pop_front() {
         if n_computed >= MAX_COMPUTED {
             break;
         }
@@ -215,7 +219,7 @@ fn computed(
             for equation in expr::conjuncts(&hypothesis.formula) {
                 let Some(instance) = instance(program, &equation, &value, *operator, *time) else { continue };
                 n_computed += 1;
-                values(program, &instance, depth + 1, &mut seen, &mut todo);
+                collect_applications(program, &instance, depth + 1, &mut seen, &mut todo);
                 let same = mentioned.iter().filter_map(|other| same_if_equal(&value, other));
                 out.entry(hypothesis.label.clone())
                     .or_default()
@@ -227,8 +231,8 @@ fn computed(
     out
 }
 
-/// `s = t => Op(s) = Op(t)`, which is true anyway. It makes a solver compare two sequences item by item, such as
-/// `Tail(Append(s, x))` in a goal and `Append(Tail(s), x)` in the hypothesis of an induction.
+/// The congruence `s = t => Op(s) = Op(t)`. It is valid anyway, but makes the solver compare two sequences
+/// item by item, such as `Tail(Append(s, x))` in a goal and `Append(Tail(s), x)` in an induction hypothesis.
 fn same_if_equal(one: &Expr, other: &Expr) -> Option<Expr> {
     let (ExprKind::Apply(own, args, time), ExprKind::Apply(its, others, when)) = (&one.kind, &other.kind)
     else {
@@ -243,14 +247,20 @@ fn same_if_equal(one: &Expr, other: &Expr) -> Option<Expr> {
         .then(|| expr::implies(&expr::equal(left, right), &expr::equal(one, other)))
 }
 
-/// A value of a recursive operator, and after how many instances it came up.
-struct Value {
+/// An application of a recursive operator, and the number of unfoldings after which it appeared.
+struct Application {
     value: Expr,
     depth: usize,
 }
 
-/// Values of recursive operators that an expression mentions, as far as instances at them are wanted.
-fn values(program: &Program, e: &Expr, depth: usize, seen: &mut BTreeSet<Key>, out: &mut VecDeque<Value>) {
+/// Queues the applications of recursive operators in `e` that should be instantiated.
+fn collect_applications(
+    program: &Program,
+    e: &Expr,
+    depth: usize,
+    seen: &mut BTreeSet<Key>,
+    out: &mut VecDeque<Application>,
+) {
     expr::any(e, &mut |node| {
         let args = match &node.kind {
             ExprKind::Apply(id, args, _) if program.is_recursive(*id) => args.as_slice(),
@@ -262,13 +272,13 @@ fn values(program: &Program, e: &Expr, depth: usize, seen: &mut BTreeSet<Key>, o
         let structured = args.iter().any(|arg| matches!(arg.sort, Sort::Set(_) | Sort::Function(..)));
         let wanted = at_literals(program, node, args) || (structured && depth <= MAX_DEPTH);
         if wanted && is_closed(e, node) && seen.insert(key(node)) {
-            out.push_back(Value { value: node.clone(), depth });
+            out.push_back(Application { value: node.clone(), depth });
         }
         false
     });
 }
 
-/// Whether the arguments that get smaller with each call are literal numbers.
+/// Whether the decreasing arguments of the recursion are literal numbers.
 fn at_literals(program: &Program, value: &Expr, args: &[Expr]) -> bool {
     let operator = match &value.kind {
         ExprKind::Apply(id, _, _) => *id,
@@ -283,7 +293,7 @@ fn at_literals(program: &Program, value: &Expr, args: &[Expr]) -> bool {
         && known.measured.iter().all(|position| args.get(*position).is_some_and(is_literal))
 }
 
-/// Whether a part of a formula mentions no name that the formula binds.
+/// Whether `part` mentions no variable that is bound inside `whole`.
 fn is_closed(whole: &Expr, part: &Expr) -> bool {
     let free = expr::free_locals(whole);
     expr::free_locals(part).iter().all(|local| free.contains(local))
@@ -297,7 +307,7 @@ fn is_literal(e: &Expr) -> bool {
     }
 }
 
-/// `\A x : guard => left(x) = right(x)` where `left(x)` is the value.
+/// Instantiates `\A x : guard => left(x) = right(x)` so that `left(x)` is `value`.
 fn instance(
     program: &Program,
     equation: &Expr,
@@ -355,7 +365,8 @@ fn local(name: &Expr) -> Option<LocalId> {
     }
 }
 
-/// What is written for a recursive operator's name and number: those of the operator, for its twins too.
+/// The symbol name of an operator: its name and index, which a twin shares with its original, plus a suffix
+/// for a twin.
 pub(super) fn symbol(program: &Program, operator: OperatorId, time: Time) -> String {
     let prime = if time == Time::Next { "'" } else { "" };
     let (own, suffix) = match program.twin_of(operator) {

@@ -1,9 +1,9 @@
-//! What lowering a hypothesis yields, kept for other obligations with the very same hypothesis.
+//! A cache of lowered hypotheses (*templates*), shared by the obligations that have the identical hypothesis.
 //!
-//! Sound because a template is what lowering yielded, with other numbers for symbols, sorts and variables. It is
-//! kept only if lowering looked at nothing that came before in the condition; and what it adds to the condition
-//! (symbols, sorts, sets that are noticed) is added again, in the same order. So a condition does not depend on
-//! whether templates were at hand.
+//! This is sound because a template is the output of lowering with its symbols, sorts and variables
+//! renumbered. It is cached only if lowering did not depend on the earlier contents of the VC, and its side
+//! effects on the VC (new symbols, sorts and noticed sets) are replayed in the same order. A VC is therefore
+//! the same with and without the cache.
 
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -15,19 +15,19 @@ use lang::typed::Expr;
 use super::clauses::{Clause, Vars};
 use crate::vc::{Quant, Symbol, SymbolId, Term, VarId, Vc, VcSort, VcSortId};
 
-/// What tells templates apart: the hypothesis, its label if it is a definition, and whether lengths matter.
+/// The cache key: the hypothesis's address, its label if it is a definition, and whether lengths matter.
 pub(super) type Identity = (usize, String, bool);
 
 /// The templates of a program.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Templates {
-    /// What was met once: many a hypothesis never comes up again.
+    /// The hypotheses seen so far. Many occur only once, so a template is made at the second occurrence.
     met: BTreeSet<Identity>,
     known: BTreeMap<Identity, Arc<Template>>,
 }
 
 impl Templates {
-    /// What identifies a hypothesis.
+    /// The cache key of a hypothesis.
     pub(super) fn identity(formula: &Expr, label: &str, has_lengths: bool) -> Identity {
         let definition = if label.starts_with("definition:") { label.to_owned() } else { String::new() };
         (formula.address(), definition, has_lengths)
@@ -37,7 +37,7 @@ impl Templates {
         self.known.get(identity).cloned()
     }
 
-    /// Whether it was met before.
+    /// Records an occurrence of a hypothesis; returns whether it was seen before.
     pub(super) fn meet(&mut self, identity: &Identity) -> bool {
         !self.met.insert(identity.clone())
     }
@@ -47,7 +47,7 @@ impl Templates {
     }
 }
 
-/// A symbol or sort, when a hypothesis mentions it first.
+/// The first use of a symbol or sort by a hypothesis.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) enum Touch {
     Sort(VcSortId),
@@ -63,26 +63,26 @@ impl Touch {
     }
 }
 
-/// What lowering a hypothesis took from the condition.
+/// The symbols, sorts and variables that lowering a hypothesis used.
 #[derive(Clone, Debug)]
 pub(super) struct Recording {
     pub(super) identity: Identity,
     pub(super) formula: Expr,
     pub(super) touched: Vec<Touch>,
     pub(super) noticed: Vec<Expr>,
-    /// The number of the last variable before.
+    /// The number of the last variable before this hypothesis.
     pub(super) base: usize,
     pub(super) n_vars: usize,
 }
 
-/// A part of a hypothesis: a clause, or what became of it if nothing else of the condition matters to it.
+/// A clause of a hypothesis, or its final form with triggers if that is independent of the rest of the VC.
 #[derive(Clone, Debug)]
 pub(super) enum Part {
     Clause(Clause),
     Whole(Term),
 }
 
-/// A hypothesis with numbers of its own: positions in the lists below, variables from 1 on.
+/// A lowered hypothesis with local ids: symbols and sorts index the lists below, and variables start at 1.
 #[derive(Debug)]
 pub(crate) struct Template {
     /// Keeps the expression, whose address identifies it, alive.
@@ -90,34 +90,35 @@ pub(crate) struct Template {
     order: Vec<Touch>,
     sorts: Vec<String>,
     symbols: Vec<Symbol>,
-    /// Symbols that making clauses introduced: how their names begin, and their sorts.
+    /// The symbols that clausification introduced: their name prefixes and their sorts.
     made: Vec<(&'static str, Vec<VcSort>, VcSort)>,
     pub(super) noticed: Vec<Expr>,
     pub(super) n_vars: usize,
     parts: Vec<Part>,
 }
 
-/// Numbers of one condition for those of a template.
+/// Maps the local ids of a template to the ids of one VC.
 #[derive(Clone, Debug)]
-pub(super) struct Numbers {
+pub(super) struct IdMap {
     sorts: Vec<Option<VcSortId>>,
     symbols: Vec<SymbolId>,
     base: usize,
 }
 
-/// Whoever adds symbols and sorts to a condition by their names.
+/// The symbol table of a VC, in which symbols and sorts are looked up by name.
 pub(super) trait Table {
     fn sort(&mut self, name: &str) -> VcSortId;
     fn find(&self, name: &str) -> Option<SymbolId>;
     fn add(&mut self, symbol: Symbol) -> SymbolId;
-    /// A symbol was mentioned.
+    /// Records that a symbol was mentioned.
     fn mention(&mut self, name: &str, symbol: SymbolId);
 }
 
 impl Template {
-    /// Adds to a condition what lowering the hypothesis adds. `base` is the number of its last variable.
-    pub(super) fn replay(&self, table: &mut impl Table, base: usize) -> Numbers {
-        let mut numbers = Numbers {
+    /// Declares in a VC the symbols and sorts that lowering the hypothesis would. `base` is the number of the
+    /// VC's last variable.
+    pub(super) fn replay(&self, table: &mut impl Table, base: usize) -> IdMap {
+        let mut numbers = IdMap {
             sorts: vec![None; self.sorts.len()],
             symbols: vec![SymbolId::from_index(0); self.symbols.len()],
             base,
@@ -148,12 +149,13 @@ impl Template {
         numbers
     }
 
-    fn sort(&self, table: &mut impl Table, numbers: &mut Numbers, own: VcSortId) -> VcSortId {
+    fn sort(&self, table: &mut impl Table, numbers: &mut IdMap, own: VcSortId) -> VcSortId {
         *numbers.sorts[own.index()].get_or_insert_with(|| table.sort(&self.sorts[own.index()]))
     }
 
-    /// The parts of the hypothesis in a condition; symbols that making clauses introduces are numbered by `count`.
-    pub(super) fn parts(&self, vc: &mut Vc, mut numbers: Numbers, count: &mut usize) -> Vec<Part> {
+    /// The clauses of the hypothesis with the ids of `vc`; `count` numbers the symbols that clausification
+    /// introduces.
+    pub(super) fn parts(&self, vc: &mut Vc, mut numbers: IdMap, count: &mut usize) -> Vec<Part> {
         for (prefix, args, result) in &self.made {
             *count += 1;
             let name = format!("{prefix}{count}");
@@ -165,7 +167,7 @@ impl Template {
     }
 }
 
-impl Numbers {
+impl IdMap {
     fn sort(&self, sort: VcSort) -> VcSort {
         match sort {
             VcSort::Uninterpreted(own) => {
@@ -185,7 +187,7 @@ impl Numbers {
 }
 
 impl Part {
-    /// The formula itself, with or without its quantifier.
+    /// The underlying term: the body of a clause, or the whole formula.
     pub(super) fn term(&self) -> &Term {
         match self {
             Self::Clause(clause) => &clause.body,
@@ -199,7 +201,7 @@ impl Part {
         var: &mut dyn FnMut(VarId) -> VarId,
         sort: &mut dyn FnMut(VcSort) -> VcSort,
     ) -> Self {
-        let mut map = Map { symbol, var, sort };
+        let mut map = Renumbering { symbol, var, sort };
         match self {
             Self::Clause(Clause { vars, body }) => {
                 Self::Clause(Clause { vars: map.vars(vars), body: map.term(body) })
@@ -209,14 +211,14 @@ impl Part {
     }
 }
 
-/// Other numbers.
-struct Map<'m> {
+/// A renumbering of symbols, variables and sorts.
+struct Renumbering<'m> {
     symbol: &'m mut dyn FnMut(SymbolId) -> SymbolId,
     var: &'m mut dyn FnMut(VarId) -> VarId,
     sort: &'m mut dyn FnMut(VcSort) -> VcSort,
 }
 
-impl Map<'_> {
+impl Renumbering<'_> {
     fn vars(&mut self, vars: &[(VarId, VcSort)]) -> Vars {
         vars.iter().map(|(id, sort)| ((self.var)(*id), (self.sort)(*sort))).collect()
     }
@@ -256,8 +258,8 @@ impl Map<'_> {
     }
 }
 
-/// Makes a template of what became of a hypothesis in a condition. `made` are the symbols that making clauses
-/// introduced for it, with how their names begin.
+/// Makes a template from the clauses of a hypothesis in `vc`. `made` lists the symbols that clausification
+/// introduced for it, with their name prefixes.
 pub(super) fn template(
     vc: &Vc,
     recording: Recording,
@@ -308,7 +310,7 @@ pub(super) fn template(
             (*prefix, args.iter().map(|sort| sort_of(*sort)).collect(), sort_of(*result))
         })
         .collect();
-    // All that parts mention was touched; if not, nothing is kept.
+    // Every id in the clauses must have been recorded; otherwise the template is not cached.
     let mut is_whole = true;
     let mut known = |own: Option<usize>| {
         is_whole &= own.is_some();

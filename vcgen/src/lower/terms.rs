@@ -1,4 +1,4 @@
-//! Expressions to terms: see the encoding in [`super`].
+//! Translates expressions to first-order terms; the encoding is described in [`super`].
 
 mod arithmetic;
 mod cardinality;
@@ -20,7 +20,7 @@ use lang::ids::Id;
 use lang::sort::Sort;
 use lang::typed::{Binder, Comparison, Expr, ExprKind, Form, LocalId, Quantifier};
 
-use super::clauses::Stated;
+use super::clauses::Lowered;
 use super::templates::{Recording, Templates};
 use super::{has, levels};
 use crate::alpha::Key;
@@ -31,28 +31,28 @@ use crate::vc::{ArithOp, Quant, SymbolId, Term, VarId, Vc, VcSort};
 use cardinality::Measured;
 use symbols::Symbols;
 
-/// How the names of described values begin.
+/// The name prefix of the symbols that name descriptions.
 pub(super) const NAME: &str = "name!";
 
-/// How the names of strings begin.
+/// The name prefix of string constants.
 const STRING: &str = "string:";
 
-/// Of more strings than these, it is not said pair by pair that they differ.
+/// Above this number of strings, their distinctness is not stated pairwise.
 const MANY_STRINGS: usize = 64;
 
-/// How the names of domains begin.
+/// The name prefix of domain predicates.
 pub(super) const DOMAIN: &str = "DOMAIN";
 
-/// A description up to bound names, and its sort.
+/// A description up to alpha-equivalence, and its sort.
 type DescriptionKey = (Key, Sort);
 
-/// Bodies of descriptions, which are functions of what the descriptions are made of.
+/// A set of description bodies: descriptions with their parts abstracted to parameters.
 pub(super) type Bodies = BTreeSet<DescriptionKey>;
 
-/// Whether a formula stands where it is known, where it is to be proved, or both.
+/// The polarity of a formula: assumed, to be proved, or both.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Polarity {
-    /// Known.
+    /// Assumed.
     Asserted,
     /// To be proved.
     Refuted,
@@ -75,27 +75,28 @@ pub(super) struct Lowering<'p> {
     program: &'p Program,
     pub(super) vc: Vc,
     symbols: Symbols,
-    /// What bound names are at present.
+    /// The current terms for each bound variable.
     env: BTreeMap<LocalId, Vec<Term>>,
-    /// Constants for rigid names.
+    /// The constants for rigid (free) variables.
     rigid: BTreeMap<LocalId, Vec<Term>>,
     bound: Vec<LocalId>,
     n_vars: usize,
     named: BTreeMap<DescriptionKey, usize>,
-    /// The descriptions that were met, by their bodies.
+    /// The descriptions seen so far, grouped by body.
     bodies: BTreeMap<DescriptionKey, Bodies>,
-    /// Bodies that are known to be those of several descriptions.
+    /// The bodies that a previous pass found to be shared by several descriptions.
     repeated: Bodies,
     strings: IndexSet<SymbolId>,
     /// Defining axioms of names, not yet labelled.
     axioms: Vec<(String, Term)>,
-    /// Sorts of sets and functions of which something is known, or denied, for all of them.
-    sought: BTreeSet<Sort>,
+    /// The set and function sorts over which some formula quantifies universally, after accounting for
+    /// polarity.
+    quantified_sorts: BTreeSet<Sort>,
     /// Sets under `Cardinality` and `IsFiniteSet`.
     measured: Measured,
-    /// Whether the obligation speaks of lengths: else nothing need be said of them.
+    /// Whether the obligation mentions lengths; if not, no length axioms are needed.
     has_lengths: bool,
-    /// Whether it matters which elements a set of one or two has.
+    /// Whether the exact elements of sets of size one or two matter.
     counts_few: bool,
 }
 
@@ -126,28 +127,28 @@ impl<'p> Lowering<'p> {
             repeated,
             strings: IndexSet::new(),
             axioms: Vec::new(),
-            sought: BTreeSet::new(),
+            quantified_sorts: BTreeSet::new(),
             measured: Measured::default(),
             has_lengths: has(obligation, Form::Length),
             counts_few: has(obligation, Form::Few),
         }
     }
 
-    /// What descriptions have in common: bodies that several of them have, with different parts.
+    /// The bodies that are shared by several descriptions with different parts.
     pub(super) fn bodies(&self) -> Bodies {
         let repeated = self.bodies.iter().filter(|(_, descriptions)| descriptions.len() > 1);
         repeated.map(|(body, _)| body.clone()).collect()
     }
 
-    /// Moves the axioms of names that were made since the last call to the labelled formulas.
-    pub(super) fn flush(&mut self, tier: u8, into: &mut Vec<(String, u8, Stated)>) {
+    /// Moves the axioms created since the last call to the labelled formulas.
+    pub(super) fn flush(&mut self, tier: u8, into: &mut Vec<(String, u8, Lowered)>) {
         for (label, axiom) in self.axioms.drain(..) {
-            into.push((label, tier, Stated::Plain(axiom)));
+            into.push((label, tier, Lowered::Plain(axiom)));
         }
     }
 
-    /// Different strings are different. A solver compares each pair of what is `distinct`; many strings get numbers, bit by
-    /// bit, so that there is no more to say of each than its number has bits.
+    /// The axiom that distinct string literals are different. A solver expands `distinct` pairwise, so many
+    /// strings are instead numbered in binary, which takes a logarithmic number of facts per string.
     pub(super) fn strings_differ(&mut self) -> Option<Term> {
         let strings: Vec<Term> = self.strings.iter().map(|id| Term::App(*id, Vec::new())).collect();
         if strings.len() <= MANY_STRINGS {
@@ -194,7 +195,7 @@ impl<'p> Lowering<'p> {
             vars.extend(own);
         }
         let result = body(self);
-        // Whoever binds names within has put back what was there before.
+        // Nested binders have restored their own entries; restore the outer values.
         for (local, terms) in saved.into_iter().rev() {
             match terms {
                 Some(terms) => self.env.insert(local, terms),
@@ -229,8 +230,9 @@ impl<'p> Lowering<'p> {
 
     // Formulas.
 
-    /// A hypothesis: out of what is kept, if it can be, or else lowered, and kept if it comes up again.
-    pub(super) fn hypothesis(&mut self, label: &str, formula: &Expr) -> Stated {
+    /// Lowers a hypothesis, using its cached template if there is one. At its second occurrence, it is
+    /// recorded for caching.
+    pub(super) fn hypothesis(&mut self, label: &str, formula: &Expr) -> Lowered {
         let templates = &self.program.templates;
         let identity = Templates::identity(formula, label, self.has_lengths);
         let known = templates.borrow().find(&identity);
@@ -241,18 +243,18 @@ impl<'p> Lowering<'p> {
             for set in &template.noticed {
                 self.notice_again(set);
             }
-            return Stated::Known(template, numbers);
+            return Lowered::Known(template, numbers);
         }
         if !templates.borrow_mut().meet(&identity) {
-            return Stated::Plain(self.formula(formula, Polarity::Asserted));
+            return Lowered::Plain(self.formula(formula, Polarity::Asserted));
         }
         let base = self.n_vars;
         self.symbols.record();
         let term = self.formula(formula, Polarity::Asserted);
-        let Some((touched, noticed)) = self.symbols.recorded() else { return Stated::Plain(term) };
+        let Some((touched, noticed)) = self.symbols.recorded() else { return Lowered::Plain(term) };
         let n_vars = self.n_vars - base;
         let formula = formula.clone();
-        Stated::New(term, Box::new(Recording { identity, formula, touched, noticed, base, n_vars }))
+        Lowered::New(term, Box::new(Recording { identity, formula, touched, noticed, base, n_vars }))
     }
 
     pub(super) fn formula(&mut self, e: &Expr, polarity: Polarity) -> Term {

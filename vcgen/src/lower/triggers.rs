@@ -1,9 +1,9 @@
-//! Triggers: for each quantified clause, the terms whose occurrence makes the solver take an instance.
+//! Trigger (E-matching pattern) selection for quantified clauses.
 //!
-//! A trigger is made of predicates and function applications that the clause itself mentions: predicates
-//! (memberships, opaque operators) before functions, one term before two, two before three. Integer
-//! variables that occur under arithmetic and comparisons only have no such term; for them instances are
-//! taken here, at the integers that the condition names and at their successors.
+//! A trigger consists of predicates and function applications that occur in the clause. Predicates
+//! (memberships, opaque operators) are preferred to functions, and one term to two, two to three. An integer
+//! variable that occurs only under arithmetic and comparisons has no such term; it is instantiated here, at
+//! the ground integer terms of the VC and their successors.
 
 mod candidates;
 
@@ -17,20 +17,20 @@ use crate::vc::{AUXILIARY, ArithOp, Quant, Symbol, SymbolId, Term, VarId, Vc, Vc
 pub(super) use candidates::Candidates;
 use candidates::{Candidate, VarSet, covers};
 
-/// At most so many alternative triggers for a clause.
+/// Maximum number of alternative triggers for a clause.
 const MAX_ALTERNATIVES: usize = 4;
-/// At most so many integers are used for instances.
+/// Maximum number of ground integer terms used for instances.
 const MAX_INTEGERS: usize = 16;
-/// At most so many ways to shift a variable of a clause.
+/// Maximum number of shifted copies for one variable of a clause.
 const MAX_SHIFTS: usize = 2;
-/// At most so many instances of one clause, and of a long one so many that they have this many parts together.
+/// Limits on the instances of one clause: their number, and their total number of subterms.
 const MAX_INSTANCES: usize = 40;
 const MAX_PARTS: usize = 4_000;
 
-/// Alternative triggers for a clause; none if no set of candidates covers the variables.
+/// Alternative triggers for a clause; empty if no set of candidates covers the variables.
 ///
-/// `defined` is the symbol that the clause helps to define, if it does: a clause that says what follows from
-/// the symbol waits for it to occur, and so does every clause about a function or a name.
+/// `defined` is the symbol that the clause helps to define, if any. A clause that states a consequence of
+/// that symbol is triggered by it, and so is every clause that defines a function or a name.
 pub(super) fn choose(
     vc: &Vc,
     vars: &[(VarId, VcSort)],
@@ -66,8 +66,8 @@ pub(super) fn choose(
     if let Some(value) = typed_value(vc, body, &candidates, wanted) {
         return vec![vec![value]];
     }
-    // A value of a named function is looked up whatever is known of its domain, and so is the value of what
-    // it names.
+    // For a named function, also trigger on its application and on the application of the function that it
+    // names, even if nothing is known about the domain.
     let names = defined.filter(|symbol| vc.symbols[*symbol].name.starts_with(NAME));
     let of_name = |candidate: &&Candidate<'_>| {
         !candidate.predicate
@@ -103,8 +103,8 @@ pub(super) fn choose(
     Vec::new()
 }
 
-/// Whether a term speaks of a witness that its own clause makes, as the premise of `(\A x : P(f[x])) => Q(Sum(f))` does: it
-/// occurs only where the clause was used already.
+/// Whether a term mentions a Skolem function of its own clause, as the premise of
+/// `(\A x : P(f[x])) => Q(Sum(f))` does. Such a term exists only after the clause has been instantiated.
 fn is_of_witness(vc: &Vc) -> impl Fn(&Term) -> bool {
     move |term| {
         has(
@@ -114,7 +114,7 @@ fn is_of_witness(vc: &Vc) -> impl Fn(&Term) -> bool {
     }
 }
 
-/// For a lemma about an operator that is no predicate: its value, with as few guards as it takes.
+/// Triggers for a lemma about a non-Boolean operator: its application, with as few guards as necessary.
 fn of_operators(vc: &Vc, candidates: &[Candidate<'_>], wanted: VarSet) -> Vec<Vec<Term>> {
     let is_operator = |own: &Candidate<'_>| own.flat && !own.predicate;
     let is_guard = |own: &Candidate<'_>| own.premise && own.predicate && !is_of_witness(vc)(own.term);
@@ -129,15 +129,16 @@ fn of_operators(vc: &Vc, candidates: &[Candidate<'_>], wanted: VarSet) -> Vec<Ve
         .collect()
 }
 
-/// For processes that are numbers: their values in some function, `pc[i]` and `pc[j]`.
+/// A trigger for processes that are integers: applications of some function to them, such as `pc[i]` and
+/// `pc[j]`.
 ///
-/// That they are in `1..N` is no term to wait for, and what the clause concludes of them in one of its cases need not be
-/// spoken of in the others.
+/// Membership in `1..N` is arithmetic and cannot be a trigger, and the terms in one case of the clause's
+/// conclusion need not occur in the other cases.
 fn of_numbered(vars: &[(VarId, VcSort)], candidates: &[Candidate<'_>], wanted: VarSet) -> Option<Vec<Term>> {
     if vars.iter().any(|(_, sort)| *sort != VcSort::Int) {
         return None;
     }
-    // An instance for `pc[i]` that speaks of `pc[next[i]]` would ask for the next one.
+    // Avoid a matching loop: an instance for `pc[i]` that mentions `pc[next[i]]` would trigger the next one.
     let leads_on = |own: &Candidate<'_>| {
         candidates.iter().any(|other| matches!((own.term, other.term), (Term::App(a, _), Term::App(b, _)) if a == b && !is_value(other.term)))
     };
@@ -146,10 +147,10 @@ fn of_numbered(vars: &[(VarId, VcSort)], candidates: &[Candidate<'_>], wanted: V
     (1..=2).find_map(|size| covers(&values, wanted, size).into_iter().next())
 }
 
-/// The value of the one function whose values a clause says where they lie, `x \in S => f[x] \in T`.
+/// For a typing clause about a single function, `x \in S => f[x] \in T`, the trigger `f[x]`.
 ///
-/// It waits for such a value. If it were told that `f[x] \in T` for every `x \in S`, each would be another element
-/// of `T`, of which other clauses may make elements of `S`, without end.
+/// With the trigger `x \in S`, each element of `S` would create a new element of `T`, from which other
+/// clauses may create elements of `S`: a matching loop.
 fn typed_value(vc: &Vc, body: &Term, candidates: &[Candidate<'_>], wanted: VarSet) -> Option<Term> {
     let mut values = candidates.iter().filter(|candidate| !candidate.predicate);
     let (value, None) = (values.next()?, values.next()) else { return None };
@@ -158,7 +159,7 @@ fn typed_value(vc: &Vc, body: &Term, candidates: &[Candidate<'_>], wanted: VarSe
     let mut guards = candidates.iter().filter(is_guard).peekable();
     let has_plain_guards = guards.peek().is_some() && guards.all(|guard| is_plain(guard.term));
     let Term::Or(disjuncts) = body else { return None };
-    let says_where = disjuncts.iter().any(|disjunct| match disjunct {
+    let states_type = disjuncts.iter().any(|disjunct| match disjunct {
         Term::App(symbol, args) => {
             vc.symbols[*symbol].result == VcSort::Bool
                 && !vc.symbols[*symbol].name.contains('@')
@@ -166,11 +167,11 @@ fn typed_value(vc: &Vc, body: &Term, candidates: &[Candidate<'_>], wanted: VarSe
         }
         _ => false,
     });
-    let fits = value.vars == wanted && is_plain(value.term) && has_plain_guards && says_where;
+    let fits = value.vars == wanted && is_plain(value.term) && has_plain_guards && states_type;
     fits.then(|| value.term.clone())
 }
 
-/// Whether a term is another one in some case.
+/// Whether `term` is `other`, or a conditional with `other` as a branch.
 fn may_be(term: &Term, other: &Term) -> bool {
     match term {
         Term::Ite(_, then, otherwise) => may_be(then, other) || may_be(otherwise, other),
@@ -178,8 +179,8 @@ fn may_be(term: &Term, other: &Term) -> bool {
     }
 }
 
-/// `P(x) => Q(x)` for opaque predicates is of use in both directions: to learn `Q`, and to refute `P`. So is
-/// `P(x) => Q(x) \/ R(x)` where it helps to define `Q`.
+/// A trigger on the conclusion. For opaque predicates, `P(x) => Q(x)` is useful in both directions: to derive
+/// `Q` and to refute `P`. So is `P(x) => Q(x) \/ R(x)` if it helps to define `Q`.
 fn converse(
     vc: &Vc,
     body: &Term,
@@ -202,21 +203,21 @@ fn converse(
     (premises == 1 && found.flat && found.vars == wanted).then(|| vec![found.term.clone()])
 }
 
-/// Whether a term applies a symbol to arguments; for an operator's, also whether it speaks of a member or a
-/// value of what that is.
+/// Whether a term is an application of `symbol` or, for an operator's symbol, a membership in or an
+/// application of its result.
 fn heads(vc: &Vc, term: &Term, symbol: SymbolId) -> bool {
     let Term::App(own, args) = term else { return false };
     let is_operator = vc.symbols[symbol].name.contains('@');
     *own == symbol || (is_operator && matches!(args.last(), Some(Term::App(of, _)) if *of == symbol))
 }
 
-/// Whether a term applies something to the symbol.
+/// Whether a term has an application of `symbol` as a direct argument.
 fn is_of(term: &Term, symbol: SymbolId) -> bool {
     let is_symbol = |arg: &Term| matches!(arg, Term::App(own, _) if *own == symbol);
     matches!(term, Term::App(_, args) if args.iter().any(is_symbol))
 }
 
-/// Triggers with further ones, and beside each that an argument lies in a domain the value there.
+/// Extends `triggers` with `values`, and with `f[x]` for each trigger `x \in DOMAIN f`.
 fn with_values(
     vc: &Vc,
     mut triggers: Vec<Vec<Term>>,
@@ -233,8 +234,8 @@ fn with_values(
     triggers
 }
 
-/// The value of a function where a trigger is that the argument lies in its domain: as a rule a function is
-/// applied where it is defined, though nobody has said so yet.
+/// For a trigger `x \in DOMAIN f`, the alternative `f[x]`: a function is usually applied within its domain,
+/// even if that has not been derived yet.
 fn value_inside(vc: &Vc, trigger: &[Term], candidates: &[Candidate<'_>]) -> Option<Vec<Term>> {
     let [Term::App(symbol, args)] = trigger else { return None };
     if !vc.symbols[*symbol].name.starts_with(DOMAIN) {
@@ -246,7 +247,7 @@ fn value_inside(vc: &Vc, trigger: &[Term], candidates: &[Candidate<'_>]) -> Opti
     candidates.iter().find(is_value).map(|candidate| vec![candidate.term.clone()])
 }
 
-/// Whether a term is a state function or constant function of variables.
+/// Whether a term is an application whose arguments are all variables.
 fn is_value(term: &Term) -> bool {
     matches!(term, Term::App(_, args) if args.iter().all(|arg| matches!(arg, Term::Var(_))))
 }
@@ -260,7 +261,7 @@ fn mentions(term: &Term, symbol: SymbolId) -> bool {
     found
 }
 
-/// Whether an instance of a quantifier speaks of a witness that its triggers do not wait for.
+/// Whether instantiating a quantifier creates a Skolem term that does not occur in its triggers.
 pub fn makes_witnesses(vc: &Vc, quant: &Quant) -> bool {
     has(&quant.body, &|term| {
         let Term::App(symbol, _) = term else { return false };
@@ -270,23 +271,24 @@ pub fn makes_witnesses(vc: &Vc, quant: &Quant) -> bool {
     })
 }
 
-/// The integers that the condition names.
+/// The ground integer terms of a VC.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Integers {
     /// Constants that occur.
     constants: Vec<Term>,
-    /// Values of functions and fields at closed terms, whether they occur or not; the named ones first.
+    /// Applications of functions and fields to ground terms, whether or not they occur; those that occur come
+    /// first.
     reachable: Vec<Term>,
 }
 
-/// A closed term that the condition mentions, of a sort that is not `Bool`, after its size.
+/// A non-Boolean ground term of the VC, preceded by its size for ordering.
 type Closed<'t> = (usize, &'t Term, VcSort);
 
-/// Collects the integers that the condition names.
+/// Collects the ground integer terms of a VC.
 pub(super) fn ground_integers<'t>(vc: &Vc, formulas: impl Iterator<Item = &'t Term>) -> Integers {
-    let mut ground = Ground { vc, constants: vec![false; vc.symbols.len()], found: BTreeSet::new() };
+    let mut ground = GroundTerms { vc, constants: vec![false; vc.symbols.len()], found: BTreeSet::new() };
     for formula in formulas {
-        ground.look(formula);
+        ground.collect_ground(formula);
     }
     let found = ground.found;
     let closed = |term: &Term, sort| (sort, term.clone());
@@ -312,7 +314,7 @@ pub(super) fn ground_integers<'t>(vc: &Vc, formulas: impl Iterator<Item = &'t Te
     let known: BTreeSet<&Term> = found.iter().map(|(_, term, _)| *term).collect();
     let mut all: Vec<(VcSort, Term)> = Vec::new();
     for _ in 0..2 {
-        // Terms of a level are different, and so is what is made of them.
+        // The terms of a level are distinct, so the applications to them are distinct too.
         let mut next = Vec::new();
         for (sort, term) in &level {
             for (symbol, result) in projections.get(sort).into_iter().flatten() {
@@ -329,26 +331,27 @@ pub(super) fn ground_integers<'t>(vc: &Vc, formulas: impl Iterator<Item = &'t Te
     Integers { reachable: integers(&mut { reachable }), constants }
 }
 
-/// State functions and record fields, not what lowering made up.
+/// Whether a symbol is a state function or a record field, and not one introduced by lowering.
 fn is_projection(name: &str) -> bool {
     !name.contains(['!', '#', '@', ':']) || name.starts_with('.')
 }
 
-/// A walk that finds closed terms.
-struct Ground<'t, 'v> {
+/// A traversal that collects ground terms.
+struct GroundTerms<'t, 'v> {
     vc: &'v Vc,
-    /// Whether a symbol without arguments was met.
+    /// For each symbol without arguments, whether it has been seen.
     constants: Vec<bool>,
     found: BTreeSet<Closed<'t>>,
 }
 
-impl<'t> Ground<'t, '_> {
-    /// The size of the term, if it has uninterpreted symbols and numbers only.
-    fn look(&mut self, term: &'t Term) -> Option<usize> {
+impl<'t> GroundTerms<'t, '_> {
+    /// Collects the ground subterms of `term`. Returns its size if it has only uninterpreted symbols and
+    /// numbers.
+    fn collect_ground(&mut self, term: &'t Term) -> Option<usize> {
         let is_closed = matches!(term, Term::App(..) | Term::Int(_));
         let mut size = is_closed.then_some(1);
         each_child(term, |child| {
-            let part = self.look(child);
+            let part = self.collect_ground(child);
             size = size.zip(part).map(|(size, part)| size + part);
         });
         if let (Term::App(symbol, args), Some(size)) = (term, size) {
@@ -364,22 +367,22 @@ impl<'t> Ground<'t, '_> {
     }
 }
 
-/// What becomes of a clause with integer variables that would otherwise wait in vain.
+/// The result of instantiating a clause's integer variables that no trigger would match.
 pub(super) struct Instantiated {
-    /// The clause, unless it would be of no use itself.
+    /// The clause itself, unless it is useless without a trigger.
     pub(super) clauses: Vec<Clause>,
-    /// Instances that may help.
+    /// Heuristic ground instances.
     pub(super) extra: Vec<Clause>,
-    /// Whether the integers of the condition matter.
+    /// Whether the result depends on the ground integers of the VC.
     pub(super) depends: bool,
 }
 
-/// Instances for integer variables without a trigger.
+/// Instantiates the integer variables that have no trigger.
 ///
-/// An integer variable that no possible trigger mentions is replaced by each integer that the condition can
-/// name and by its successor; the clause itself, without a trigger, is of no use and left out. One that only
-/// conclusions mention (`SafeAt(v, b) => \A c \in 0..b-1 : N(v, c)`) is replaced by the integer constants, in
-/// addition.
+/// An integer variable that no candidate trigger mentions is replaced by each ground integer term and by its
+/// successor; the clause itself is useless without a trigger and is dropped. A variable that only conclusions
+/// mention (`SafeAt(v, b) => \A c \in 0..b-1 : N(v, c)`) is replaced by the integer constants, and the clause
+/// is retained.
 pub(super) fn instantiate(vc: &Vc, clause: Clause, integers: &Integers) -> Instantiated {
     let is_open = |(_, sort): &(VarId, VcSort)| *sort == VcSort::Int;
     let as_it_is = |clause| Instantiated { clauses: vec![clause], extra: Vec::new(), depends: false };
@@ -418,9 +421,10 @@ pub(super) fn instantiate(vc: &Vc, clause: Clause, integers: &Integers) -> Insta
     Instantiated { clauses: vec![clause], extra, depends: true }
 }
 
-/// `P(f(i - k))` for all `i` as `P(f(i))` with `i + k` for `i`: now `f(i)` is a trigger.
+/// Shifts integer variables: substituting `i + k` for `i` turns `P(f(i - k))` into `P(f(i))`, for which
+/// `f(i)` is a trigger.
 ///
-/// An instance of the clause, and as strong, since every integer is some `i + k`.
+/// The result is an instance of the clause, and equally strong, since every integer is some `i + k`.
 pub(super) fn shifted(clause: &Clause) -> Vec<Clause> {
     let mut out = Vec::new();
     for (id, sort) in &clause.vars {
@@ -439,7 +443,7 @@ pub(super) fn shifted(clause: &Clause) -> Vec<Clause> {
     out
 }
 
-/// The `k` for which something is applied to `i + k` or `i - k`.
+/// Collects each offset `k` such that `i + k` or `i - k` is an argument of an application.
 fn argument_offsets(term: &Term, id: VarId, into: &mut Vec<(ArithOp, Term)>) {
     let is_own = |term: &Term| matches!(term, Term::Var(own) if *own == id);
     if let Term::App(_, args) = term {
@@ -459,7 +463,7 @@ fn argument_offsets(term: &Term, id: VarId, into: &mut Vec<(ArithOp, Term)>) {
     each_child(term, |child| argument_offsets(child, id, into));
 }
 
-/// `(a + k) - k` and `(a - k) + k` are `a`.
+/// Simplifies `(a + k) - k` and `(a - k) + k` to `a`.
 fn cancel(term: &Term) -> Term {
     let is_sum = |term: &Term| matches!(term, Term::Arith(..));
     if !has(term, &is_sum) {
@@ -479,7 +483,7 @@ fn cancel(term: &Term) -> Term {
     cancelled.unwrap_or(mapped)
 }
 
-/// Whether the term, or a part of it, is of a kind.
+/// Whether the term or one of its subterms satisfies `kind`.
 fn has(term: &Term, kind: &dyn Fn(&Term) -> bool) -> bool {
     let mut found = kind(term);
     each_child(term, |child| found = found || has(child, kind));
@@ -522,8 +526,8 @@ mod tests {
     use super::*;
     use crate::vc::{Quant, Symbol};
 
-    /// A condition over one sort `S` with `f: S -> S`, `n: S -> Int`, the number `k`, and predicates: `p`, `q`,
-    /// `r(_, _)`, the opaque `op@1` and `op@2`, `at(S, Int)`, and `skolem!1: S -> S`.
+    /// A VC over one sort `S` with `f: S -> S`, `n: S -> Int`, the integer `k`, the predicates `p`, `q`,
+    /// `r(_, _)` and `at(S, Int)`, the opaque predicates `op@1` and `op@2`, and `skolem!1: S -> S`.
     fn condition() -> (Vc, VcSort) {
         let mut vc = Vc::default();
         let sort = VcSort::Uninterpreted(vc.sorts.push("S".to_owned()));
@@ -565,14 +569,14 @@ mod tests {
         Term::Le(Box::new(low), Box::new(high))
     }
 
-    /// The triggers of a clause about variables of the sort, as text.
+    /// Asserts the printed triggers of a clause over variables of sort `S`.
     fn check(vars: &[usize], body: impl Fn(&Vc) -> Term, defined: Option<&str>, expected: &str) {
         let (mut vc, sort) = condition();
         let body = body(&vc);
         let vars: Vec<_> = vars.iter().map(|var| (VarId::from_index(*var), sort)).collect();
         let candidates = Candidates::of(&vc, &body);
         let triggers = choose(&vc, &vars, &body, candidates, defined.map(|name| symbol(&vc, name)));
-        // Shown with a body of no interest.
+        // Print the triggers with a dummy body.
         let body = Term::Bool(true);
         vc.goal =
             Some(Term::Quant(Box::new(Quant { forall: true, vars, triggers, body, name: String::new() })));

@@ -1,11 +1,11 @@
-//! Sets, functions, sequences and bounds that a goal seeks and describes.
+//! Guesses witnesses for existential goals over sets, functions, sequences and integer bounds.
 //!
-//! A solver makes no sets. But what is said of the set that is sought often is its definition:
-//! `\E T \in SUBSET S : \A x \in S : x \in T <=> P(x)` seeks `{x \in S : P(x)}`, and
-//! `\E g \in [S -> T] : \A x \in S : g[x] = e` seeks `[x \in S |-> e]`. Such a goal `G` becomes `W \/ G`, where `W` says
-//! of the value that is described what `G` says that something satisfies. Sound because `W` implies `G`, whatever the
-//! value is: so it may be guessed, and the equations of the premises may be used for it without a look at where they
-//! hold.
+//! An SMT solver does not synthesize sets. But the goal often defines the witness:
+//! `\E T \in SUBSET S : \A x \in S : x \in T <=> P(x)` needs `{x \in S : P(x)}`, and
+//! `\E g \in [S -> T] : \A x \in S : g[x] = e` needs `[x \in S |-> e]`. Such a goal `G` becomes `W \/ G`,
+//! where `W` is the body of `G` instantiated with the guessed witness. This is sound because `W` implies `G`
+//! for any witness. The guess can therefore be heuristic, and may use equations from the premises without
+//! checking their side conditions.
 
 use lang::sort::Sort;
 use lang::typed::{Binder, Expr, ExprKind, LocalId, Quantifier};
@@ -15,31 +15,31 @@ use crate::expr;
 use crate::program::Program;
 use crate::rewrite::rewrite_closed;
 
-/// Equations of the premises are used so many times for one value.
+/// Maximum number of times that equations from the premises are applied to one value.
 const MAX_STEPS: usize = 4;
 
-/// The same goal, with what it says of the values that it describes.
+/// Extends the existentials of a goal with disjuncts for their guessed witnesses.
 pub(super) fn offer(program: &Program, premises: &[&Expr], goal: &Expr) -> Expr {
     use ExprKind as K;
     let within = |part: &Expr| offer(program, premises, part);
     match &goal.kind {
-        K::Quantifier(Quantifier::Exists, binders, body) if seeks_bound(program, binders, body) => {
+        K::Quantifier(Quantifier::Exists, binders, body) if needs_bound(program, binders, body) => {
             let at = |bound: &Expr| expr::substitute_one(program, body, binders[0].local, bound);
             expr::or(bounds(program, premises, goal).iter().map(at).chain([goal.clone()]), goal.span)
         }
         K::Quantifier(Quantifier::Exists, binders, body) => {
-            let seeker = Seeker { program, equations: equations(premises) };
+            let finder = WitnessFinder { program, equations: equations(premises) };
             let found = binders.iter().enumerate().find_map(|(position, binder)| {
-                let value = seeker.described(binder, body)?;
+                let value = finder.described(binder, body)?;
                 let mut rest = binders.clone();
                 rest.remove(position);
                 let own = expr::substitute_one(program, body, binder.local, &value);
                 let typed = binder.domain.as_ref().map(|domain| expr::is_in(&value, domain));
-                let said = expr::and(typed.into_iter().chain([own]), goal.span);
-                Some(rewrite_closed(program, &expr::quantifier(Quantifier::Exists, rest, said)))
+                let constraint = expr::and(typed.into_iter().chain([own]), goal.span);
+                Some(rewrite_closed(program, &expr::quantifier(Quantifier::Exists, rest, constraint)))
             });
             match found {
-                Some(said) => expr::or([within(&said), goal.clone()], goal.span),
+                Some(constraint) => expr::or([within(&constraint), goal.clone()], goal.span),
                 None => goal.clone(),
             }
         }
@@ -53,13 +53,14 @@ pub(super) fn offer(program: &Program, premises: &[&Expr], goal: &Expr) -> Expr 
     }
 }
 
-/// `\E n : \A x \in S : ...` for a number `n`.
-fn seeks_bound(program: &Program, binders: &[Binder], body: &Expr) -> bool {
+/// Whether this is `\E n : \A x \in S : ...` for an integer `n`, which typically asks for a bound.
+fn needs_bound(program: &Program, binders: &[Binder], body: &Expr) -> bool {
     matches!(binders, [Binder { local, domain: None }] if program.sort_of(*local) == Sort::Int)
         && matches!(body.kind, ExprKind::Quantifier(Quantifier::Forall, ..))
 }
 
-/// What premises compare all members of a set with, said of the names in the goal.
+/// Candidate bounds: the terms with which premises compare all members of a set, instantiated with the goal's
+/// free variables.
 fn bounds(program: &Program, premises: &[&Expr], goal: &Expr) -> Vec<Expr> {
     let names = expr::free_locals(goal);
     let like = |own: LocalId| names.iter().find(|name| program.sort_of(**name) == program.sort_of(own));
@@ -81,8 +82,8 @@ fn bounds(program: &Program, premises: &[&Expr], goal: &Expr) -> Vec<Expr> {
     found
 }
 
-/// What an operator hides, if it says that there is a number, a set or a function: no term that is there already need
-/// be it.
+/// The definition of an opaque predicate, if it is an existential over integers, sets or functions. The
+/// witness for such a formula need not be an existing term.
 pub(super) fn hidden(program: &Program, formula: &Expr) -> Option<Expr> {
     let ExprKind::Apply(operator, args, time) = &formula.kind else { return None };
     if !program.is_opaque(*operator) || program.is_recursive(*operator) || formula.sort != Sort::Bool {
@@ -137,14 +138,14 @@ fn equations(premises: &[&Expr]) -> Vec<Equation> {
     found
 }
 
-/// What a body says of a value.
-struct Said<'e> {
-    /// For all of these.
+/// A conjunct of an existential's body, which may constrain the witness.
+struct Constraint<'e> {
+    /// The variables over which `formula` is universally quantified.
     binders: &'e [Binder],
     formula: &'e Expr,
 }
 
-impl<'e> Said<'e> {
+impl<'e> Constraint<'e> {
     fn of(part: &'e Expr) -> Self {
         match &part.kind {
             ExprKind::Quantifier(Quantifier::Forall, binders, formula) => Self { binders, formula },
@@ -158,43 +159,43 @@ impl<'e> Said<'e> {
     }
 }
 
-struct Seeker<'p> {
+struct WitnessFinder<'p> {
     program: &'p Program,
     equations: Vec<Equation>,
 }
 
-impl Seeker<'_> {
-    /// The set or function that the formula describes, if it does.
+impl WitnessFinder<'_> {
+    /// The set or function that `body` defines for `binder`, if it defines one.
     fn described(&self, binder: &Binder, body: &Expr) -> Option<Expr> {
         let sort = self.program.sort_of(binder.local);
         let parts = expr::conjuncts(body);
-        let said: Vec<Said<'_>> = parts.iter().map(Said::of).collect();
+        let constraints: Vec<Constraint<'_>> = parts.iter().map(Constraint::of).collect();
         match &sort {
-            Sort::Set(_) => said
-                .iter()
-                .find_map(|said| Self::set(binder, &sort, said).or_else(|| self.unlike(binder, &sort, said))),
-            Sort::Function(from, _) => self.function(binder, (&sort, from), &said),
+            Sort::Set(_) => constraints.iter().find_map(|constraint| {
+                Self::set(binder, &sort, constraint).or_else(|| self.diagonal_set(binder, &sort, constraint))
+            }),
+            Sort::Function(from, _) => self.function(binder, (&sort, from), &constraints),
             _ => None,
         }
     }
 
     /// `\A x \in S : x \in T <=> P(x)`
-    fn set(binder: &Binder, sort: &Sort, said: &Said<'_>) -> Option<Expr> {
+    fn set(binder: &Binder, sort: &Sort, constraint: &Constraint<'_>) -> Option<Expr> {
         use ExprKind as K;
         let own = |part: &Expr| match &part.kind {
             K::In(element, set) if matches!(set.kind, K::Local(id) if id == binder.local) => {
-                said.binds(element).cloned()
+                constraint.binds(element).cloned()
             }
             _ => None,
         };
-        let span = said.formula.span;
-        let (element, condition) = match &said.formula.kind {
+        let span = constraint.formula.span;
+        let (element, condition) = match &constraint.formula.kind {
             K::Iff(left, right) => match own(left) {
                 Some(element) => (element, right.clone()),
                 None => (own(right)?, left.clone()),
             },
             K::Not(inner) => (own(inner)?, expr::bool(false, span)),
-            _ => (own(said.formula)?, expr::bool(true, span)),
+            _ => (own(constraint.formula)?, expr::bool(true, span)),
         };
         let domain =
             element.domain.clone().or_else(|| match binder.domain.as_ref().map(|set| &set.kind) {
@@ -203,16 +204,17 @@ impl Seeker<'_> {
             })?;
         let filter = Binder { local: element.local, domain: Some(domain) };
         let set = Expr::new(K::SetFilter(filter, condition), sort.clone(), span);
-        let others = |local: &LocalId| said.binders.iter().any(|binder| binder.local == *local);
+        let others = |local: &LocalId| constraint.binders.iter().any(|binder| binder.local == *local);
         let is_closed =
             !expr::mentions_free(&set, binder.local) && !expr::free_locals(&set).iter().any(others);
         is_closed.then_some(set)
     }
 
-    /// `\A x \in S : T # F(x)`: the set that differs from each `F(x)` in whether it has `x`.
-    fn unlike(&self, binder: &Binder, sort: &Sort, said: &Said<'_>) -> Option<Expr> {
+    /// Diagonalization for `\A x \in S : T # F(x)`: the set that differs from each `F(x)` in whether it
+    /// contains `x`.
+    fn diagonal_set(&self, binder: &Binder, sort: &Sort, constraint: &Constraint<'_>) -> Option<Expr> {
         use ExprKind as K;
-        let ([each], K::Not(same)) = (said.binders, &said.formula.kind) else { return None };
+        let ([each], K::Not(same)) = (constraint.binders, &constraint.formula.kind) else { return None };
         let K::Equal(left, right) = &same.kind else { return None };
         let is_own = |side: &Expr| matches!(side.kind, K::Local(id) if id == binder.local);
         let (_, other) = [(left, right), (right, left)].into_iter().find(|(own, _)| is_own(own))?;
@@ -226,22 +228,27 @@ impl Seeker<'_> {
         (fits && !expr::mentions_free(&set, binder.local)).then_some(set)
     }
 
-    /// `\A x \in S : g[x] = e`, `g[1] = e`, several of these.
-    fn function(&self, binder: &Binder, (sort, from): (&Sort, &Sort), said: &[Said<'_>]) -> Option<Expr> {
+    /// Builds a function from constraints such as `\A x \in S : g[x] = e` and `g[1] = e`.
+    fn function(
+        &self,
+        binder: &Binder,
+        (sort, from): (&Sort, &Sort),
+        constraints: &[Constraint<'_>],
+    ) -> Option<Expr> {
         use ExprKind as K;
         let is_own = |e: &Expr| matches!(e.kind, K::Local(id) if id == binder.local);
-        let span = said.first()?.formula.span;
+        let span = constraints.first()?.formula.span;
         let argument = self.program.fresh("x", from.clone(), span);
         let argument_is = |e: &Expr| expr::equal(&self.program.named(argument), e);
-        // Values with the conditions under which they are taken; the last for all else.
+        // Each value with the condition under which it applies; the last one is the default.
         let mut values: Vec<(Expr, Expr)> = Vec::new();
         let mut domain = match binder.domain.as_ref().map(|set| &set.kind) {
             Some(K::FunctionSet(domain, _)) => Some(domain.clone()),
             _ => None,
         };
         let mut fallback = None;
-        for said in said {
-            let (K::Equal(left, right) | K::Iff(left, right)) = &said.formula.kind else { continue };
+        for constraint in constraints {
+            let (K::Equal(left, right) | K::Iff(left, right)) = &constraint.formula.kind else { continue };
             for (left, right) in [(left, right), (right, left)] {
                 if expr::mentions_free(right, binder.local) {
                     continue;
@@ -256,12 +263,12 @@ impl Seeker<'_> {
                         domain = Some(Expr::new(K::Range(one, right.clone()), set, span));
                     }
                     K::Index(function, at) if is_own(function) && !expr::mentions_free(at, binder.local) => {
-                        let Some(value) = self.value_at(said, at, right, argument) else { continue };
-                        let binder = said.binds(at);
+                        let Some(value) = self.value_at(constraint, at, right, argument) else { continue };
+                        let binder = constraint.binds(at);
                         let bound = binder.and_then(|binder| binder.domain.clone());
                         let condition = match (&bound, binder) {
                             (Some(domain), _) => expr::is_in(&self.program.named(argument), domain),
-                            (None, None) if said.binders.is_empty() => argument_is(at),
+                            (None, None) if constraint.binders.is_empty() => argument_is(at),
                             (None, _) => expr::bool(true, span),
                         };
                         fallback = fallback.or(bound);
@@ -282,10 +289,17 @@ impl Seeker<'_> {
         Some(Expr::new(K::Function(function, body), sort.clone(), span))
     }
 
-    /// The value at an argument as a function of it: `f[x]` at `f[x]` is the argument itself.
-    fn value_at(&self, said: &Said<'_>, at: &Expr, value: &Expr, argument: LocalId) -> Option<Expr> {
+    /// Expresses `value` as a function of the argument `at`; for example, `f[x]` at `f[x]` is the argument
+    /// itself.
+    fn value_at(
+        &self,
+        constraint: &Constraint<'_>,
+        at: &Expr,
+        value: &Expr,
+        argument: LocalId,
+    ) -> Option<Expr> {
         let named = self.program.named(argument);
-        let is_bound = |local: &LocalId| said.binders.iter().any(|binder| binder.local == *local);
+        let is_bound = |local: &LocalId| constraint.binders.iter().any(|binder| binder.local == *local);
         let mut value = value.clone();
         for _ in 0..=MAX_STEPS {
             let abstracted = replace(&value, at, &named);
@@ -297,7 +311,7 @@ impl Seeker<'_> {
         None
     }
 
-    /// The expression with one value of a function replaced by what the premises say that it is.
+    /// Rewrites one function application in `e` with an equation from the premises.
     fn unfolded(&self, e: &Expr) -> Option<Expr> {
         if let ExprKind::Index(function, at) = &e.kind
             && let Some(equation) = self.equations.iter().find(|equation| alike(&equation.function, function))
@@ -316,7 +330,7 @@ impl Seeker<'_> {
     }
 }
 
-/// The expression with another one in place of a part.
+/// Replaces each subexpression that is alpha-equivalent to `part` with `by`.
 fn replace(e: &Expr, part: &Expr, by: &Expr) -> Expr {
     if alike(e, part) {
         return by.clone();

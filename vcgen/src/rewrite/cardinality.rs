@@ -1,8 +1,8 @@
-//! `IsFiniteSet` and `Cardinality`: what a set is made of decides whether it is finite, and elements that
-//! are added to a finite set or taken from it count by whether they were in it.
+//! Rules for `IsFiniteSet` and `Cardinality`: finiteness follows from a set's constructors, and adding or
+//! removing an element changes the size of a finite set according to whether it was a member.
 //!
-//! Each rule is an equation of set theory. How many elements a set has is said only where rewriting knows
-//! the set to be finite: `Cardinality` of an infinite set is some integer, the same for the same set.
+//! Each rule is an equation of set theory. A size is computed only if the set is known to be finite: the
+//! `Cardinality` of an infinite set is an unspecified integer that depends only on the set.
 
 use lang::sort::Sort;
 use lang::typed::{Arithmetic, Binder, BuiltinSet, Expr, ExprKind, LocalId};
@@ -11,10 +11,10 @@ use super::Rewriter;
 use crate::alpha::alike;
 use crate::expr;
 
-/// An enumeration of at most so many elements is counted where they may be equal.
+/// Maximum length of an enumeration that is counted by cases when its elements may be equal.
 const MAX_UNDECIDED: usize = 3;
 
-/// A set is taken apart at most so deep.
+/// Maximum depth to which a set is decomposed.
 const MAX_DEPTH: usize = 6;
 
 impl Rewriter<'_> {
@@ -27,7 +27,7 @@ impl Rewriter<'_> {
         if matches!(known.kind, K::Bool(_)) {
             return known;
         }
-        let set = self.apart(set, MAX_DEPTH);
+        let set = self.distribute(set, MAX_DEPTH);
         match &set.kind {
             K::SetEnum(_) | K::Range(..) | K::Builtin(BuiltinSet::Boolean) => expr::bool(true, span),
             K::Builtin(BuiltinSet::Nat | BuiltinSet::Int) => expr::bool(false, span),
@@ -35,7 +35,7 @@ impl Rewriter<'_> {
             K::If(condition, then, otherwise) => {
                 self.rewrite(&expr::formula(K::If(condition.clone(), of(then), of(otherwise)), span))
             }
-            // There are as many subsets with one element as there are elements.
+            // `SUBSET S` is finite exactly if `S` is, since it has a singleton for each element.
             K::Powerset(inner) => self.finite(inner, &of(inner)),
             K::Intersect(left, right) => self.finite_if(&[left], &set, span, |this| this.is_finite(right)),
             K::Minus(left, right) => {
@@ -69,7 +69,7 @@ impl Rewriter<'_> {
         }
     }
 
-    /// A set that is finite if all of `parts` are, or if `otherwise` says so.
+    /// `IsFiniteSet(set)`, for a set that is finite if all `parts` are, or if `otherwise` returns true.
     fn finite_if(
         &mut self,
         parts: &[&Expr],
@@ -96,7 +96,7 @@ impl Rewriter<'_> {
         let span = expr.span;
         let int = |kind| Expr::new(kind, Sort::Int, span);
         let of = |set: &Expr| int(K::Cardinality(set.clone()));
-        let set = self.apart(set, MAX_DEPTH);
+        let set = self.distribute(set, MAX_DEPTH);
         match &set.kind {
             K::SetEnum(items) => self.enumerated(items, &set, span),
             K::Builtin(BuiltinSet::Boolean) => int(K::Int(2)),
@@ -122,8 +122,8 @@ impl Rewriter<'_> {
         }
     }
 
-    /// The last of the elements that are added to a finite set or taken from it: it counts unless it was in
-    /// the set (was not) before.
+    /// The size of a finite set with `items` added or removed, by cases on the last item: an added item
+    /// counts unless it was already a member, and a removed one only if it was.
     fn with_elements(
         &mut self,
         set: &Expr,
@@ -152,7 +152,7 @@ impl Rewriter<'_> {
         self.rewrite(&int(K::If(expr::is_in(last, &before), then, otherwise)))
     }
 
-    /// How many elements an enumeration has.
+    /// The size of an enumeration.
     fn enumerated(&mut self, items: &[Expr], set: &Expr, span: lang::source::Span) -> Expr {
         use ExprKind as K;
         let int = |kind| Expr::new(kind, Sort::Int, span);
@@ -184,34 +184,34 @@ impl Rewriter<'_> {
         }
     }
 
-    /// The same set, with filters and images of unions, enumerations and conditionals taken apart, so that
-    /// what a step adds to a set, or changes at one argument, stands by itself.
-    fn apart(&mut self, set: &Expr, depth: usize) -> Expr {
+    /// Distributes filters and images over unions, enumerations and conditionals, to isolate the elements
+    /// that a step adds to a set or changes at one argument.
+    fn distribute(&mut self, set: &Expr, depth: usize) -> Expr {
         use ExprKind as K;
         let Some(depth) = depth.checked_sub(1) else { return set.clone() };
         let same = |kind| Expr::new(kind, set.sort.clone(), set.span);
         match &set.kind {
-            K::Union(left, right) => self.both_apart(K::Union, left, right, set, depth),
-            K::Intersect(left, right) => self.both_apart(K::Intersect, left, right, set, depth),
-            K::Minus(left, right) => self.both_apart(K::Minus, left, right, set, depth),
+            K::Union(left, right) => self.distribute_operands(K::Union, left, right, set, depth),
+            K::Intersect(left, right) => self.distribute_operands(K::Intersect, left, right, set, depth),
+            K::Minus(left, right) => self.distribute_operands(K::Minus, left, right, set, depth),
             K::If(condition, then, otherwise) => {
-                let (then, otherwise) = (self.apart(then, depth), self.apart(otherwise, depth));
+                let (then, otherwise) = (self.distribute(then, depth), self.distribute(otherwise, depth));
                 same(K::If(condition.clone(), then, otherwise))
             }
-            K::SetFilter(binder, body) => match self.filter_apart(binder, body, set) {
-                Some(parts) => self.apart(&parts, depth),
+            K::SetFilter(binder, body) => match self.distribute_filter(binder, body, set) {
+                Some(parts) => self.distribute(&parts, depth),
                 None => set.clone(),
             },
-            K::SetMap(image, binders) => match self.image_apart(image, binders, set, depth) {
-                Some(parts) => self.apart(&parts, depth),
+            K::SetMap(image, binders) => match self.distribute_image(image, binders, set, depth) {
+                Some(parts) => self.distribute(&parts, depth),
                 None => set.clone(),
             },
             _ => set.clone(),
         }
     }
 
-    /// Two sets joined by an operator; a conditional operand becomes a conditional set.
-    fn both_apart(
+    /// Distributes both operands of a set operation, and lifts a conditional operand to a conditional set.
+    fn distribute_operands(
         &mut self,
         join: fn(Expr, Expr) -> ExprKind,
         left: &Expr,
@@ -221,7 +221,7 @@ impl Rewriter<'_> {
     ) -> Expr {
         use ExprKind as K;
         let same = |kind| Expr::new(kind, set.sort.clone(), set.span);
-        let (left, right) = (self.apart(left, depth), self.apart(right, depth));
+        let (left, right) = (self.distribute(left, depth), self.distribute(right, depth));
         let (condition, then, otherwise) = match (&left.kind, &right.kind) {
             (K::If(condition, then, otherwise), _) => {
                 (condition, join(then.clone(), right.clone()), join(otherwise.clone(), right.clone()))
@@ -232,10 +232,10 @@ impl Rewriter<'_> {
             _ => return self.head(&same(join(left, right))),
         };
         let (then, otherwise) = (self.head(&same(then)), self.head(&same(otherwise)));
-        self.apart(&same(K::If(condition.clone(), then, otherwise)), depth)
+        self.distribute(&same(K::If(condition.clone(), then, otherwise)), depth)
     }
 
-    fn filter_apart(&mut self, binder: &Binder, body: &Expr, set: &Expr) -> Option<Expr> {
+    fn distribute_filter(&mut self, binder: &Binder, body: &Expr, set: &Expr) -> Option<Expr> {
         use ExprKind as K;
         let domain = binder.domain.as_ref()?;
         let same = |kind| Expr::new(kind, set.sort.clone(), set.span);
@@ -281,16 +281,16 @@ impl Rewriter<'_> {
         }
     }
 
-    /// `{x \in S : P(x)}` where `P` asks whether `x = e`: with `e` or without it, what `P` says of the other
-    /// elements.
+    /// Splits `{x \in S : P(x)}`, where `P` tests `x = e`, into the filter under the assumption `x # e`, with
+    /// `e` added or removed.
     fn at_one_element(&mut self, binder: &Binder, domain: &Expr, body: &Expr, set: &Expr) -> Option<Expr> {
         use ExprKind as K;
         let same = |kind| Expr::new(kind, set.sort.clone(), set.span);
-        let value = asked_about(body, binder.local)?;
+        let value = compared_value(body, binder.local)?;
         let own = expr::local(binder.local, self.program.sort_of(binder.local), set.span);
         let known = [expr::is_in(&own, domain), expr::not(&expr::equal(&own, &value))];
         let elsewhere = self.under(&known, |this| this.rewrite(body));
-        if asked_about(&elsewhere, binder.local).is_some_and(|again| alike(&again, &value)) {
+        if compared_value(&elsewhere, binder.local).is_some_and(|again| alike(&again, &value)) {
             return None;
         }
         let others = same(K::SetFilter(binder.clone(), elsewhere));
@@ -301,7 +301,13 @@ impl Rewriter<'_> {
         Some(self.rewrite(&same(chosen)))
     }
 
-    fn image_apart(&mut self, image: &Expr, binders: &[Binder], set: &Expr, depth: usize) -> Option<Expr> {
+    fn distribute_image(
+        &mut self,
+        image: &Expr,
+        binders: &[Binder],
+        set: &Expr,
+        depth: usize,
+    ) -> Option<Expr> {
         use ExprKind as K;
         let [binder] = binders else { return None };
         let domain = binder.domain.as_ref()?;
@@ -329,7 +335,7 @@ impl Rewriter<'_> {
                 Some(self.rewrite(&same(images)))
             }
             K::SetFilter(..) => {
-                let parts = self.apart(domain, depth);
+                let parts = self.distribute(domain, depth);
                 (!alike(&parts, domain)).then(|| over(self, &parts))
             }
             _ => None,
@@ -337,8 +343,8 @@ impl Rewriter<'_> {
     }
 }
 
-/// The value that a formula compares a name with, if it does, and if the value depends on nothing bound.
-fn asked_about(formula: &Expr, local: LocalId) -> Option<Expr> {
+/// The `e` of an equation `local = e` in `formula`, if there is one in which `e` mentions no bound variable.
+fn compared_value(formula: &Expr, local: LocalId) -> Option<Expr> {
     fn search(formula: &Expr, local: LocalId, bound: &mut Vec<LocalId>) -> Option<Expr> {
         if let ExprKind::Equal(left, right) = &formula.kind {
             for (name, value) in [(left, right), (right, left)] {

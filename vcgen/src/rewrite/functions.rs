@@ -1,9 +1,9 @@
-//! Fields, applications and domains.
+//! Rules for fields, function applications and domains.
 //!
-//! A function literal or `EXCEPT` is applied only where its argument is known to lie in the domain:
-//! elsewhere the value is unspecified, and the application stays as it is. `[f EXCEPT ![i] = v]` has the
-//! domain of `f`, and changes nothing if `i` lies outside: for arguments in the domain, `x = i` implies
-//! that `i` is in it.
+//! An application of a function literal or `EXCEPT` is reduced only if its argument is known to be in the
+//! domain; otherwise the value is unspecified, and the application is unchanged. `[f EXCEPT ![i] = v]` has
+//! the domain of `f`, and equals `f` if `i` is outside it. That case needs no test, because for an argument
+//! `x` in the domain, `x = i` implies that `i` is in it.
 
 use std::sync::Arc;
 
@@ -83,7 +83,7 @@ impl Rewriter<'_> {
         expr::is_bool(&member, true)
     }
 
-    /// `DOMAIN r`: the names of the fields, where the record, or its sort, has one shape.
+    /// `DOMAIN r`: the set of field names, if the record or its sort has a single shape.
     fn record_domain(&mut self, id: RecordId, record: &Expr, expr: &Expr) -> Expr {
         use ExprKind as K;
         let sort = &self.program.module.sorts.records[id];

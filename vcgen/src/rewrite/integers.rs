@@ -1,10 +1,10 @@
-//! Linear arithmetic: sums in normal form, and comparisons that follow from what is known.
+//! Lightweight linear arithmetic: normal forms of sums, and comparisons that follow from the known formulas.
 //!
-//! A sum is a linear combination of expressions that are no sums themselves, compared by their keys.
-//! What is known of numbers is kept as sums that are not negative or not zero. `0 <= s` follows if `s` is
-//! one or two sums that are known not to be negative, plus a constant that is not; `s # 0` turns `0 <= s`
-//! into `1 <= s`. That is far from all of linear arithmetic, and enough for bounds of sequences: what stays
-//! open is the solver's.
+//! A sum is a linear combination of non-sum expressions, which are compared up to alpha-equivalence. Known
+//! arithmetic facts are stored as sums that are non-negative or non-zero. `0 <= s` is derived if `s` is the
+//! total of one or two known non-negative sums and a non-negative constant; `s # 0` strengthens `0 <= s` to
+//! `1 <= s`. This is far from complete, but suffices for the bounds of sequences; the rest is left to the
+//! solver.
 
 use std::collections::BTreeMap;
 use std::hash::{DefaultHasher, Hash, Hasher};
@@ -18,24 +18,24 @@ use super::Rewriter;
 use crate::alpha::{Key, alike, key};
 use crate::expr;
 
-/// With more than so many known bounds, pairs of them are not tried.
+/// With more known bounds than this, pairs of them are not tried.
 const MAX_BOUNDS: usize = 48;
 
 /// A linear combination plus a constant; no coefficient is 0.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Linear {
-    /// Each term with its coefficient and the position at which it was met.
+    /// Each term with its coefficient and its position in order of occurrence.
     terms: BTreeMap<Key, (i128, usize, Expr)>,
     constant: i128,
-    /// The digests of the terms' keys, times their coefficients, added up: equal terms have equal ones, and that of a sum of
-    /// sums is the sum of theirs.
+    /// A linear hash: the sum of the terms' hashes times their coefficients. Sums with equal terms have equal
+    /// digests, and adding sums adds their digests.
     digest: i128,
 }
 
-/// What tells sums apart: terms with their coefficients, and the constant.
+/// The identity of a sum: its terms with their coefficients, and its constant.
 pub(super) type Identity = (Vec<(Key, i128)>, i128);
 
-/// What is known of a sum.
+/// A known fact about a sum.
 #[derive(Clone, Debug)]
 pub(super) enum Bound {
     /// It is not negative.
@@ -45,7 +45,7 @@ pub(super) enum Bound {
 }
 
 impl Linear {
-    /// An integer expression as a sum; `None` if numbers grow too large.
+    /// Normalizes an integer expression; `None` on overflow.
     pub(crate) fn of(expr: &Expr) -> Option<Self> {
         let mut sum = Self::default();
         sum.add(expr, 1)?;
@@ -118,7 +118,7 @@ impl Linear {
         Self::default().minus(self)
     }
 
-    /// The number that it is, if it is one whatever its terms are.
+    /// The value of the sum, if it has no terms.
     pub(crate) fn constant(&self) -> Option<i128> {
         self.terms.is_empty().then_some(self.constant)
     }
@@ -128,7 +128,7 @@ impl Linear {
         (terms.map(|(key, (coefficient, _, _))| (key.clone(), *coefficient)).collect(), self.constant)
     }
 
-    /// Whether it is the other one plus a constant that is not negative.
+    /// Whether this sum is `other` plus a non-negative constant.
     fn is_at_least(&self, other: &Self) -> bool {
         self.digest == other.digest
             && self.constant >= other.constant
@@ -144,7 +144,7 @@ impl Linear {
         self.terms.keys().any(|key| other.terms.contains_key(key))
     }
 
-    /// The sum as an expression: terms in the order in which they were met, positive ones first.
+    /// The sum as an expression: positive terms first, otherwise in order of occurrence.
     pub(crate) fn to_expr(&self, span: Span) -> Expr {
         let int = |value: i128| Expr::new(ExprKind::Int(value), Sort::Int, span);
         let binary = |op, a: Expr, b: Expr| Expr::new(ExprKind::Arithmetic(op, a, b), Sort::Int, span);
@@ -173,7 +173,7 @@ impl Linear {
     }
 }
 
-/// How many operands a sum has as it is written.
+/// The number of operands of a sum as written.
 fn operands(expr: &Expr) -> usize {
     match &expr.kind {
         ExprKind::Arithmetic(Arithmetic::Add | Arithmetic::Subtract, a, b) => operands(a) + operands(b),
@@ -181,7 +181,7 @@ fn operands(expr: &Expr) -> usize {
     }
 }
 
-/// A sum with fewer operands, if terms cancel or numbers can be added.
+/// An equal sum with fewer operands, if terms cancel or constants can be folded.
 pub(super) fn simplified(expr: &Expr) -> Option<Expr> {
     let sum = Linear::of(expr)?;
     let fewer = sum.terms.len() + usize::from(sum.constant != 0) < operands(expr);
@@ -189,14 +189,14 @@ pub(super) fn simplified(expr: &Expr) -> Option<Expr> {
     (fewer && plain).then(|| sum.to_expr(expr.span))
 }
 
-/// The two numbers of which `IF a <= b THEN b ELSE a` is the larger.
+/// Recognizes the maximum `IF a <= b THEN b ELSE a`, and returns its two operands.
 fn larger(expr: &Expr) -> Option<(&Expr, &Expr)> {
     let ExprKind::If(condition, then, otherwise) = &expr.kind else { return None };
     let ExprKind::Compare(Comparison::LessEqual, a, b) = &condition.kind else { return None };
     (alike(a, otherwise) && alike(b, then)).then_some((then, otherwise))
 }
 
-/// What a formula, or its negation, says of sums.
+/// Collects the bounds that follow from a formula, or from its negation if not `holds`.
 pub(super) fn bounds(formula: &Expr, holds: bool, into: &mut Vec<Bound>) {
     let difference = |greater: &Expr, less: &Expr, slack: i128| {
         Linear::of(greater)?.minus(&Linear::of(less)?)?.plus_constant(slack)
@@ -235,13 +235,13 @@ pub(super) fn bounds(formula: &Expr, holds: bool, into: &mut Vec<Bound>) {
 }
 
 impl Rewriter<'_> {
-    /// Whether `low <= high` follows from what is known.
+    /// Whether `low <= high` follows from the known formulas.
     pub(super) fn at_most(&mut self, low: &Expr, high: &Expr) -> bool {
         let difference = || Linear::of(high)?.minus(&Linear::of(low)?);
         difference().is_some_and(|difference| self.not_negative(&difference))
     }
 
-    /// Whether `low < high` follows from what is known.
+    /// Whether `low < high` follows from the known formulas.
     pub(super) fn below(&mut self, low: &Expr, high: &Expr) -> bool {
         let difference = || Linear::of(high)?.minus(&Linear::of(low)?)?.plus_constant(-1);
         difference().is_some_and(|difference| self.not_negative(&difference))
@@ -252,12 +252,12 @@ impl Rewriter<'_> {
         if let Some(constant) = sum.constant() {
             return constant >= 0;
         }
-        let question = (self.moment(), sum.identity());
-        if let Some(answer) = self.signs.get(&question) {
+        let memo_key = (self.memo_context(), sum.identity());
+        if let Some(answer) = self.signs.get(&memo_key) {
             return *answer;
         }
         let answer = self.not_negative_by_bounds(sum);
-        self.signs.insert(question, answer);
+        self.signs.insert(memo_key, answer);
         answer
     }
 
@@ -284,7 +284,7 @@ impl Rewriter<'_> {
                 known.extend(Linear::of(term).map(Arc::new));
             }
         }
-        // A question that a pattern asks is a small one.
+        // The side conditions of patterns are simple, so skip the search for pairs there.
         let with_pairs = self.depth == 0;
         for sum in not_zero {
             for signed in [Some(sum.as_ref().clone()), sum.negated()].into_iter().flatten() {
@@ -296,7 +296,7 @@ impl Rewriter<'_> {
         follows(sum, &known, with_pairs)
     }
 
-    /// The truth value of a comparison, as far as what is known decides it.
+    /// The truth value of a comparison, if the known formulas decide it.
     pub(super) fn comparison(&mut self, op: Comparison, left: &Expr, right: &Expr) -> Option<bool> {
         let (holds, fails) = match op {
             Comparison::Less => (self.below(left, right), self.at_most(right, left)),
@@ -308,7 +308,7 @@ impl Rewriter<'_> {
         fails.then_some(false)
     }
 
-    /// Whether two numbers are equal, as far as what is known decides it.
+    /// Whether two integers are equal, if the known formulas decide it.
     pub(super) fn equal_numbers(&mut self, left: &Expr, right: &Expr) -> Option<bool> {
         if self.below(left, right) || self.below(right, left) {
             return Some(false);
@@ -327,7 +327,7 @@ impl Rewriter<'_> {
     }
 }
 
-/// Whether a sum is one (or two, if pairs are to be tried) of the known ones plus a constant that is not negative.
+/// Whether `sum` is the total of one `known` sum (or two, if `with_pairs`) and a non-negative constant.
 fn follows(sum: &Linear, known: &[Arc<Linear>], with_pairs: bool) -> bool {
     if let Some(constant) = sum.constant() {
         return constant >= 0;
@@ -339,7 +339,7 @@ fn follows(sum: &Linear, known: &[Arc<Linear>], with_pairs: bool) -> bool {
         return false;
     }
     known.iter().filter(|bound| bound.mentions_any_of(sum)).any(|first| {
-        // Most pairs are told apart without subtracting anything.
+        // The digests rule out most pairs without a subtraction.
         let rest = sum.digest.wrapping_sub(first.digest);
         let mut fitting = known.iter().filter(|second| second.digest == rest).peekable();
         fitting.peek().is_some()
@@ -347,7 +347,7 @@ fn follows(sum: &Linear, known: &[Arc<Linear>], with_pairs: bool) -> bool {
     })
 }
 
-/// A bound `e + c` for a small `c`: `e`, and `e + 1` to `e + c`.
+/// Splits an upper bound `e + by`, for a small `by`, into `e` and the numbers `e + 1` to `e + by`.
 pub(crate) fn grown(high: &Expr, by: i128) -> Option<(Expr, Vec<Expr>)> {
     let sum = Linear::of(high)?;
     let base = sum.plus_constant(by.checked_neg()?)?;
@@ -356,7 +356,7 @@ pub(crate) fn grown(high: &Expr, by: i128) -> Option<(Expr, Vec<Expr>)> {
     Some((base.to_expr(high.span), new?))
 }
 
-/// By how much a bound exceeds what it is made of: `c` of `e + c`; nothing for a number.
+/// The constant `c` of a bound `e + c`; `None` if the bound is a plain number.
 pub(super) fn excess(high: &Expr) -> Option<i128> {
     let sum = Linear::of(high)?;
     (!sum.terms.is_empty()).then_some(sum.constant)

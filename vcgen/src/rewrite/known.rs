@@ -1,4 +1,4 @@
-//! What is known where an expression is rewritten.
+//! The rewriting context: the formulas that are known to hold where an expression is rewritten.
 
 use std::collections::BTreeMap;
 
@@ -17,13 +17,13 @@ pub struct Known {
     domains: BTreeMap<(VariableId, bool), Expr>,
     bounds: Vec<Bound>,
     patterns: Vec<Pattern>,
-    /// What is known not to be in which set.
+    /// Known non-memberships, as pairs of an element and a set.
     absent: Vec<(Expr, Expr)>,
-    /// What was assumed, in parts: trails tell it, and nothing is decided by it.
+    /// The conjuncts of the assumed formulas, which trails report.
     formulas: Vec<Expr>,
 }
 
-/// How much was known at a time.
+/// A checkpoint to which the context can be rolled back.
 #[derive(Clone, Copy)]
 pub(super) struct Mark {
     values: usize,
@@ -34,7 +34,7 @@ pub(super) struct Mark {
 }
 
 impl Known {
-    /// Records that a rewritten formula holds; conjunctions and negations are taken apart.
+    /// Assumes a rewritten formula, decomposing conjunctions and negations.
     pub fn assume(&mut self, formula: &Expr) {
         for part in expr::conjuncts(formula) {
             if let ExprKind::Equal(left, right) = &part.kind
@@ -47,13 +47,13 @@ impl Known {
         self.assume_value(formula);
     }
 
-    /// The same without a look at domains of variables: entries are only added at the end, so that a caller
-    /// can take them back.
+    /// Like `assume`, but without recording the domains of variables. It only appends entries, so that a
+    /// caller can roll them back.
     fn assume_value(&mut self, formula: &Expr) {
         self.assume_above(None, formula);
     }
 
-    /// The same above what is known already, which it adds nothing to.
+    /// Like `assume_value`, as a layer over `base`; truth values that `base` already has are not repeated.
     fn assume_above(&mut self, base: Option<&Self>, formula: &Expr) {
         match &formula.kind {
             ExprKind::And(items) => items.iter().for_each(|item| self.assume_above(base, item)),
@@ -74,7 +74,7 @@ impl Known {
         }
     }
 
-    /// What is entered first stays.
+    /// Records the truth value of a formula, unless it already has one.
     fn enter(&mut self, base: Option<&Self>, formula: &Expr, value: bool) {
         let formula = Alike(formula.clone());
         if base.is_none_or(|base| !base.values.contains_key(&formula)) {
@@ -92,7 +92,7 @@ impl Known {
         }
     }
 
-    /// Forgets what was learned since.
+    /// Rolls back to a checkpoint.
     fn forget(&mut self, since: Mark) {
         self.values.truncate(since.values);
         self.bounds.truncate(since.bounds);
@@ -101,7 +101,7 @@ impl Known {
         self.formulas.truncate(since.formulas);
     }
 
-    /// What was assumed, in parts.
+    /// The conjuncts of the assumed formulas.
     pub(crate) fn formulas(&self) -> &[Expr] {
         &self.formulas
     }
@@ -112,7 +112,7 @@ impl Known {
     }
 }
 
-/// What is known at a place: what was known before, and what was learned on the way there.
+/// The context at a subexpression: the caller's assumptions, and those collected on the way down.
 pub(super) struct Layers<'k> {
     base: &'k Known,
     own: Known,
@@ -123,7 +123,7 @@ impl<'k> Layers<'k> {
         Self { base, own: Known::default() }
     }
 
-    /// Records that a rewritten formula holds here.
+    /// Assumes a rewritten formula in the local layer.
     pub(super) fn assume(&mut self, formula: &Expr) {
         self.own.assume_above(Some(self.base), formula);
     }
@@ -132,7 +132,7 @@ impl<'k> Layers<'k> {
         self.own.mark()
     }
 
-    /// Forgets what was learned since.
+    /// Rolls the local layer back to a checkpoint.
     pub(super) fn forget(&mut self, since: Mark) {
         self.own.forget(since);
     }
@@ -155,7 +155,7 @@ impl<'k> Layers<'k> {
         self.base.domains.get(&(variable, next))
     }
 
-    /// What was assumed, in parts.
+    /// The conjuncts of the assumed formulas.
     pub(super) fn formulas(&self) -> impl Iterator<Item = &Expr> {
         self.base.formulas.iter().chain(&self.own.formulas)
     }

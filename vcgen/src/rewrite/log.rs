@@ -1,7 +1,7 @@
-//! What rewriting does, written down where somebody wants a trail of it.
+//! Records rewrite steps (*moves*) when a trail is requested.
 //!
-//! Invariants: nothing is decided here, and no name is made; what is written down are equations that rewriting
-//! used, each of a part of what it rewrites, from the inside out.
+//! Invariants: logging decides nothing and creates no fresh names. Each move is an equation that rewriting
+//! applied to a subexpression, and moves are listed innermost first.
 
 use std::sync::Arc;
 
@@ -16,13 +16,13 @@ use crate::trail::{Move, Rule};
 #[derive(Debug, Default)]
 pub(super) struct Log {
     pub(super) moves: Vec<Move>,
-    /// For each rule that is being applied: how it has gone on.
+    /// For each rule application in progress, its last move, if any.
     frames: Vec<Option<Tail>>,
-    /// What was known at a time, so that moves share it.
+    /// The most recent snapshot of the known formulas, so that moves can share it.
     known: Option<(usize, usize, Arc<[Expr]>)>,
 }
 
-/// What a rule has turned into something else: by which move, and what became of that in the end.
+/// The last move of a rule application: its index, its input, and the final result of rewriting its output.
 #[derive(Debug)]
 struct Tail {
     at: usize,
@@ -31,7 +31,7 @@ struct Tail {
 }
 
 impl Rewriter<'_> {
-    /// An equation that is used.
+    /// Records an equation that was applied.
     pub(super) fn note(&self, rule: Rule, before: &Expr, after: &Expr) {
         if self.log.is_some() && key(before) != key(after) {
             let at = self.push(rule, before.clone(), after.clone(), Vec::new());
@@ -39,12 +39,12 @@ impl Rewriter<'_> {
         }
     }
 
-    /// Rewrites what the expression becomes by the meaning of its form.
+    /// Records that `before` equals `after` by the definition of its constructor, and rewrites `after`.
     pub(super) fn becomes(&mut self, before: &Expr, after: &Expr) -> Expr {
         self.becomes_by(Rule::Form, Vec::new(), || before.clone(), after)
     }
 
-    /// Rewrites what something becomes by a rule, for which this was found out.
+    /// Records that `before` equals `after` by `rule`, justified by the moves `since`, and rewrites `after`.
     pub(super) fn becomes_by(
         &mut self,
         rule: Rule,
@@ -62,28 +62,28 @@ impl Rewriter<'_> {
         result
     }
 
-    /// Begins with an expression.
+    /// Opens a frame for an expression.
     pub(super) fn enter(&self) {
         if let Some(log) = &self.log {
             log.borrow_mut().frames.push(None);
         }
     }
 
-    /// Ends with it.
+    /// Closes the innermost frame.
     pub(super) fn leave(&self) {
         if let Some(log) = &self.log {
             log.borrow_mut().frames.pop();
         }
     }
 
-    /// Finds something out, apart from what is written down.
-    pub(super) fn aside<T>(&mut self, work: impl FnOnce(&mut Self) -> T) -> (T, Vec<Move>) {
+    /// Runs `work`, and returns its moves separately instead of leaving them in the log.
+    pub(super) fn capture_moves<T>(&mut self, work: impl FnOnce(&mut Self) -> T) -> (T, Vec<Move>) {
         let mark = self.n_moves();
         let result = work(self);
         (result, self.taken_from(mark))
     }
 
-    /// Applies a rule to an expression. What it asks on its way belongs to it.
+    /// Applies a rule to an expression; the moves made to check its side conditions become its justification.
     pub(super) fn framed(
         &mut self,
         rule: Rule,
@@ -121,7 +121,7 @@ impl Rewriter<'_> {
         self.log.as_ref().map(|log| log.borrow_mut().moves.split_off(mark)).unwrap_or_default()
     }
 
-    /// Lets the moves from `mark` up to a later one belong to that.
+    /// Turns the moves in `mark..at` into the justification of the move at `at`.
     fn gather(&self, mark: usize, at: usize) {
         let Some(log) = &self.log else { return };
         let moves = &mut log.borrow_mut().moves;
@@ -131,7 +131,7 @@ impl Rewriter<'_> {
         }
     }
 
-    /// Puts a move in front of the one at `mark`, which goes on from it.
+    /// Inserts a move from `before` to the input of the move at `mark`.
     fn lead_to(&self, mark: usize, rule: Rule, before: Expr) {
         let Some(log) = &self.log else { return };
         let moves = &mut log.borrow_mut().moves;

@@ -15,7 +15,8 @@ use crate::expr;
 use crate::expr::flatten_union;
 use crate::trail::Rule;
 
-/// Membership in a set of more literals is not written out: each of so many places of a program would have as many cases.
+/// Membership in a set with more literals than this is not expanded: a program with that many labels would
+/// have that many cases at each of them.
 const MANY: usize = 64;
 
 fn is_literal(item: &Expr) -> bool {
@@ -47,7 +48,8 @@ impl Rewriter<'_> {
                 if parts.len() <= MANY {
                     parts = vec![left.clone(), right.clone()];
                 } else if matches!(element.kind, K::Local(_)) {
-                    // As many kinds of messages: nobody would look at each.
+                    // A union of very many message kinds: splitting a variable into all of them is not
+                    // useful.
                     return expr.clone();
                 } else {
                     parts.retain(|part| !self.is_plainly_outside(element, part));
@@ -132,7 +134,8 @@ impl Rewriter<'_> {
         if self.same_field_names(id, *own, shape) { expr.clone() } else { expr::bool(false, expr.span) }
     }
 
-    /// Whether a record is not in a set of records, as other field names or literals in its fields say at once.
+    /// Whether a record is evidently not in a record set, because the field names or literal field values
+    /// differ.
     fn is_plainly_outside(&self, element: &Expr, set: &Expr) -> bool {
         let (ExprKind::Record(id, own, values), ExprKind::RecordSet(_, shape, sets)) =
             (&element.kind, &set.kind)
@@ -188,8 +191,8 @@ impl Rewriter<'_> {
         self.becomes_by(Rule::Form, Vec::new(), own, &all)
     }
 
-    /// `S = {} \/ \E v \in T : S = {v}` is `S \subseteq T /\ \A v, w \in S : v = w`: then neither side needs a
-    /// witness.
+    /// Rewrites `S = {} \/ \E v \in T : S = {v}` to `S \subseteq T /\ \A v, w \in S : v = w`, which needs no
+    /// witness in either polarity.
     pub(super) fn at_most_one(&self, items: &[Expr], span: Span) -> Option<Expr> {
         use ExprKind as K;
         let sides = |item: &Expr| match &item.kind {
@@ -242,7 +245,7 @@ impl Rewriter<'_> {
     }
 
     /// `(IF c THEN a ELSE b) = b` is `c => a = b`, and `(IF c THEN a ELSE b) = a` is `c \/ b = a`.
-    fn same_but_where(&mut self, conditional: &Expr, other: &Expr, span: Span) -> Option<Expr> {
+    fn equal_to_branch(&mut self, conditional: &Expr, other: &Expr, span: Span) -> Option<Expr> {
         let ExprKind::If(condition, then, otherwise) = &conditional.kind else { return None };
         let (condition, value) = if alike(otherwise, other) {
             (condition.clone(), then)
@@ -265,9 +268,9 @@ impl Rewriter<'_> {
         if expr::is_bool(&lifted, true) { lifted } else { expr.clone() }
     }
 
-    /// Whether one of two names is known to be in a set that the other is known not to be in: equal ones are in the
-    /// same sets.
-    fn is_apart(&self, left: &Expr, right: &Expr) -> bool {
+    /// Whether one of two terms is known to be in a set that the other is known not to be in, which proves
+    /// that they differ.
+    fn are_known_distinct(&self, left: &Expr, right: &Expr) -> bool {
         let is_in = |element: &Expr, set: &Expr| self.known.value(&expr::is_in(element, set)) == Some(true);
         self.known.absent().any(|(element, set)| {
             (alike(element, left) && is_in(right, set)) || (alike(element, right) && is_in(left, set))
@@ -311,7 +314,7 @@ impl Rewriter<'_> {
             }
             _ => {}
         }
-        if self.is_apart(left, right) {
+        if self.are_known_distinct(left, right) {
             return expr::bool(false, span);
         }
         if let Some(sequence) = self.domain_up_to(left, right, span) {
@@ -321,7 +324,7 @@ impl Rewriter<'_> {
             return sequence;
         }
         if let Some(same) =
-            self.same_but_where(left, right, span).or_else(|| self.same_but_where(right, left, span))
+            self.equal_to_branch(left, right, span).or_else(|| self.equal_to_branch(right, left, span))
         {
             return same;
         }
@@ -356,7 +359,7 @@ impl Rewriter<'_> {
                 let constructor = if is_function_constructor(left) { left } else { right };
                 let binder = Binder { local, domain: Some(domain(constructor)) };
                 let mut parts = vec![expr::equal(&domain(left), &domain(right))];
-                // Where one function is updated, there it is looked at by itself.
+                // If one side is an `EXCEPT`, treat the updated argument as a separate case.
                 let updated =
                     [(left, right), (right, left)].into_iter().find_map(|(own, other)| match &own.kind {
                         K::Except(before, at, value) => Some((other, before, at, value)),
@@ -380,7 +383,7 @@ impl Rewriter<'_> {
     }
 }
 
-/// Whether a conditional yields a constructed function in one case.
+/// Whether some branch of a conditional is a function constructor.
 fn is_conditional_constructor(expr: &Expr) -> bool {
     let ExprKind::If(_, then, otherwise) = &expr.kind else { return false };
     [then, otherwise].iter().any(|part| is_function_constructor(part) || is_conditional_constructor(part))

@@ -1,9 +1,10 @@
-//! Sets as unions of parts, and their equality part by part.
+//! Decomposes sets into unions of parts, and reduces their equality to the parts that differ.
 //!
 //! `{x \in S \cup T : p}` is `{x \in S : p} \cup {x \in T : p}`, and `{e : x \in S \cup T}` is
-//! `{e : x \in S} \cup {e : x \in T}`; of `{a}`, the first is `{a}` or empty, and the second one element. If `C` is
-//! what two unions have in common, then `C \cup S = C \cup T` says that `S \subseteq C \cup T` and
-//! `T \subseteq C \cup S`: what a set has had before is not looked at again.
+//! `{e : x \in S} \cup {e : x \in T}`. Over `{a}`, the filter is `{a}` or empty, and the image is a
+//! singleton. If two unions have the common part `C`, then `C \cup S = C \cup T` is equivalent to
+//! `S \subseteq C \cup T` and `T \subseteq C \cup S`, so the elements that a set had before a step are not
+//! examined again.
 
 use std::collections::BTreeMap;
 
@@ -16,7 +17,7 @@ use crate::expr;
 use crate::trail::Rule;
 
 impl Rewriter<'_> {
-    /// The equality of two sets in normal form that have parts in common.
+    /// Rewrites the equality of two sets in normal form, if they have parts in common.
     pub(super) fn equal_by_parts(&mut self, left: &Expr, right: &Expr, span: Span) -> Option<Expr> {
         let (mut own, mut others) = (Vec::new(), Vec::new());
         self.spread(left, &mut own);
@@ -37,7 +38,7 @@ impl Rewriter<'_> {
         Some(self.becomes_by(Rule::Form, Vec::new(), own, &required))
     }
 
-    /// `part \subseteq whole`, not rewritten where the part has elements that are named.
+    /// `part \subseteq whole`; for an enumerated part, the memberships of its elements, not yet rewritten.
     fn part_included(&mut self, part: &Expr, whole: &Expr, span: Span) -> Expr {
         match &part.kind {
             ExprKind::SetEnum(items) => expr::and(items.iter().map(|item| expr::is_in(item, whole)), span),
@@ -52,7 +53,7 @@ impl Rewriter<'_> {
         }
     }
 
-    /// The parts that a set in normal form is the union of, in normal form.
+    /// Collects the parts of which a set in normal form is the union, each in normal form.
     fn spread(&mut self, set: &Expr, into: &mut Vec<Expr>) {
         let like = |kind| Expr::new(kind, set.sort.clone(), set.span);
         match &set.kind {
@@ -91,7 +92,7 @@ impl Rewriter<'_> {
         }
     }
 
-    /// The parts of a set that is made from the parts of what its binder ranges over.
+    /// Collects the parts of a filter or image, by applying `over` to each part of its binder's domain.
     fn of_parts(
         &mut self,
         set: &Expr,
@@ -117,7 +118,7 @@ impl Rewriter<'_> {
         }
     }
 
-    /// What is made from a part, which may depend on a condition.
+    /// Applies `over` to a part, or to both branches of a conditional part.
     fn over_conditional(&mut self, part: &Expr, over: &impl Fn(&mut Self, &Expr) -> Expr) -> Expr {
         match &part.kind {
             ExprKind::If(condition, then, otherwise) => {
@@ -136,14 +137,14 @@ impl Rewriter<'_> {
         }
     }
 
-    /// The binder over a part of its domain, with a new name, and what its name becomes.
+    /// A fresh binder that ranges over `part`, and the substitution for the old variable.
     fn over_part(&mut self, binder: &Binder, part: &Expr) -> (Binder, BTreeMap<LocalId, Expr>) {
         let (mut binders, map) = self.refresh(&[Binder { local: binder.local, domain: Some(part.clone()) }]);
         (binders.swap_remove(0), map)
     }
 }
 
-/// The element of a set that is written with one.
+/// The element of a singleton enumeration.
 fn single(set: &Expr) -> Option<Expr> {
     match &set.kind {
         ExprKind::SetEnum(items) => match items.as_slice() {

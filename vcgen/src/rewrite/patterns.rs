@@ -1,7 +1,8 @@
-//! What is known of all values of a form: `\A x \in S : DOMAIN f[x] = D`, `\A x \in S : f[x] \in Seq(T)`.
+//! Known universal facts used as conditional rewrite patterns: `\A x \in S : DOMAIN f[x] = D`,
+//! `\A x \in S : f[x] \in Seq(T)`.
 //!
-//! An instance is used where its form is met and the memberships of the bound names are known: it follows
-//! from the formula that is known.
+//! A fact is instantiated for an expression that matches its subject, provided that the matched values are
+//! known to be in the domains of the bound variables. The instance follows from the known formula.
 
 use std::collections::BTreeMap;
 
@@ -14,13 +15,13 @@ use crate::alpha::{Alike, alike};
 use crate::expr;
 use crate::program::Program;
 
-/// Inside the memberships of a pattern, patterns are used no deeper than this.
+/// Maximum nesting of patterns used to check the side conditions of other patterns.
 const MAX_DEPTH: usize = 3;
 
-/// From one stated domain to the next, so many steps are followed.
+/// Maximum length of a chain of stated domains, each of which mentions the next function.
 const MAX_STEPS: usize = 2;
 
-/// What is known of values of a form.
+/// A fact about all expressions that match `subject`.
 #[derive(Clone, Debug)]
 pub(super) struct Pattern {
     binders: Vec<Binder>,
@@ -28,7 +29,7 @@ pub(super) struct Pattern {
     fact: Fact,
 }
 
-/// What is known of a value.
+/// A known property of a value.
 #[derive(Clone, Debug)]
 pub(super) enum Fact {
     /// It is a sequence.
@@ -39,7 +40,7 @@ pub(super) enum Fact {
     In(Expr),
 }
 
-/// Collects what a formula that holds says of domains, and of membership in sets that tell of them.
+/// Collects the patterns in an assumed formula: stated domains, and memberships in sets that imply domains.
 pub(super) fn collect(formula: &Expr, binders: &[Binder], into: &mut Vec<Pattern>) {
     use ExprKind as K;
     let mut add = |subject: &Expr, fact: Fact| {
@@ -72,7 +73,7 @@ pub(super) fn collect(formula: &Expr, binders: &[Binder], into: &mut Vec<Pattern
     }
 }
 
-/// Whether an expression is a bound name, or the value of a state variable at something.
+/// Whether an expression is a bound variable, or an application of a state variable.
 fn is_name_or_value(expr: &Expr) -> bool {
     match &expr.kind {
         ExprKind::Local(_) => true,
@@ -81,8 +82,8 @@ fn is_name_or_value(expr: &Expr) -> bool {
     }
 }
 
-/// The constant sets that a formula says something is in: bound names, values of state variables, members of fields
-/// of records.
+/// The constant sets in which a formula states membership, for bound variables, applications of state
+/// variables, and members of record fields.
 pub(super) fn inclusions(formula: &Expr) -> Vec<Expr> {
     let mut found = Vec::new();
     collect(formula, &[], &mut found);
@@ -100,7 +101,7 @@ pub(super) fn inclusions(formula: &Expr) -> Vec<Expr> {
     found.into_iter().flat_map(sets).filter(|set| matches!(set.kind, ExprKind::Constant(_))).collect()
 }
 
-/// Whether a formula says of functions of some form that they are sequences, or what their domains are.
+/// Whether a formula gives a pattern that states that functions are sequences, or states their domains.
 pub(super) fn states_domains(formula: &Expr) -> bool {
     let mut found = Vec::new();
     collect(formula, &[], &mut found);
@@ -116,9 +117,9 @@ pub(super) fn states_domains(formula: &Expr) -> bool {
 }
 
 impl Layers<'_> {
-    /// Whether stated domains that an expression leads to lead no further after a few steps. Those that lead
-    /// back do not come to an end.
-    pub(super) fn comes_to_an_end(&self, program: &Program, domain: &Expr) -> bool {
+    /// Whether repeatedly expanding the stated domains of the functions in `domain` terminates within a few
+    /// steps. It does not if they form a cycle.
+    pub(super) fn domain_terminates(&self, program: &Program, domain: &Expr) -> bool {
         self.ends_within(program, domain, MAX_STEPS)
     }
 
@@ -132,7 +133,7 @@ impl Layers<'_> {
         })
     }
 
-    /// The domains that a function is stated to have, whether or not the bound names are in their sets.
+    /// The stated domains of a function, ignoring the side conditions of the patterns.
     fn possible_domains(&self, program: &Program, function: &Expr) -> Vec<Expr> {
         let of_variable = match &function.kind {
             ExprKind::Variable(id, at) => self.domain(*id, *at == Time::Next).cloned(),
@@ -149,7 +150,7 @@ impl Layers<'_> {
 }
 
 impl Rewriter<'_> {
-    /// What `wanted` finds in something that is known of an expression.
+    /// The first result of `wanted` on a known fact about `subject` whose side conditions hold.
     pub(super) fn stated<T>(
         &mut self,
         subject: &Expr,
@@ -192,19 +193,19 @@ impl Rewriter<'_> {
         None
     }
 
-    /// Whether a membership follows from what is known.
+    /// Whether a membership follows from the known formulas.
     fn is_member(&mut self, member: &Expr) -> bool {
-        let question = (self.moment(), Alike(member.clone()));
-        if let Some(answer) = self.members.get(&question) {
+        let memo_key = (self.memo_context(), Alike(member.clone()));
+        if let Some(answer) = self.members.get(&memo_key) {
             return *answer;
         }
         let answer = expr::is_bool(&self.rewrite(member), true);
-        self.members.insert(question, answer);
+        self.members.insert(memo_key, answer);
         answer
     }
 
-    /// Whether an element is known to be in the constant set: `\A x \in S : x \in T` is known, and that it is in
-    /// `S`.
+    /// Whether an element is known to be in the constant set `T`, because `\A x \in S : x \in T` is known and
+    /// so is its membership in `S`.
     pub(super) fn is_included(&mut self, element: &Expr, constant: &Expr) -> bool {
         let same = |fact: &Fact| match fact {
             Fact::In(set) => alike(set, constant).then_some(()),
@@ -213,8 +214,8 @@ impl Rewriter<'_> {
         self.stated(element, &mut { same }).is_some() || self.is_in_field_within(element, constant)
     }
 
-    /// Whether an element is known to be in a field that is a subset of the constant set: `r \in [f : SUBSET T]` is
-    /// known, and that the element is in `r.f`.
+    /// Whether an element is known to be in the constant set `T`, because `r \in [f : SUBSET T]` is known and
+    /// so is its membership in `r.f`.
     fn is_in_field_within(&mut self, element: &Expr, constant: &Expr) -> bool {
         let field_of = |formula: &Expr| match &formula.kind {
             ExprKind::In(own, set) if alike(own, element) => match &set.kind {
@@ -241,7 +242,7 @@ impl Rewriter<'_> {
         self.is_field_in(record, *field, &|set| matches!(set.kind, ExprKind::Builtin(BuiltinSet::Nat)))
     }
 
-    /// Whether a record is known to be in a set of records whose field is in a set of this kind.
+    /// Whether a record is known to be in a record set whose set for `field` satisfies `kind`.
     pub(super) fn is_field_in(&mut self, record: &Expr, field: usize, kind: &dyn Fn(&Expr) -> bool) -> bool {
         let program = self.program;
         let in_field = &mut |fact: &Fact| {
@@ -255,7 +256,7 @@ impl Rewriter<'_> {
     }
 }
 
-/// Whether a pattern becomes the expression by putting `values` for the bound names.
+/// Matches `subject` against `pattern`, recording in `values` the substitution for the bound variables.
 fn matches(pattern: &Expr, subject: &Expr, binders: &[Binder], values: &mut BTreeMap<LocalId, Expr>) -> bool {
     use ExprKind as K;
     if pattern.sort != subject.sort {

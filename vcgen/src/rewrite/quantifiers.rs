@@ -1,10 +1,10 @@
-//! Quantifiers over set constructors, and elimination of variables that an equation fixes.
+//! Rules for quantifiers over set constructors, and the one-point rule.
 //!
-//! Bounded quantification over a constructor is quantification over what it is made of:
-//! `\A x \in S \cup T : P` is `(\A x \in S : P) /\ (\A x \in T : P)`, over `{a, b}` it is `P(a) /\ P(b)`,
-//! over a filter its condition is a premise, over an image it ranges over the arguments, over `1..n + 1`
-//! over `1..n` and `n + 1` if `n` is known not to be negative. Equations fix
-//! variables: `\E x \in S : x = e /\ P(x)` is `e \in S /\ P(e)`.
+//! A quantifier over a constructor is reduced to its operands. `\A x \in S \cup T : P` is
+//! `(\A x \in S : P) /\ (\A x \in T : P)`. Over `{a, b}` it is `P(a) /\ P(b)`; over a filter, the filter's
+//! condition becomes a premise; over an image, it ranges over the arguments; over `1..n + 1`, it splits into
+//! `1..n` and `n + 1` if `n` is known to be non-negative. The one-point rule eliminates a variable that an
+//! equation fixes: `\E x \in S : x = e /\ P(x)` is `e \in S /\ P(e)`.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -17,13 +17,14 @@ use crate::alpha::alike;
 use crate::expr;
 use crate::trail::Rule;
 
-/// A range of at most one more than so many numbers is taken apart, or so many numbers are split off.
+/// A range of at most `MAX_NUMBERS + 1` numbers is enumerated; of a longer one, at most this many are split
+/// off.
 const MAX_NUMBERS: i128 = 2;
 
-/// Quantifiers below others that were taken apart are so, too, as long as no more parts than this come of it.
+/// A quantifier inside an expanded quantifier is expanded too only if the result has at most this many nodes.
 const MAX_PARTS: u64 = 5_000;
 
-/// How many copies of what is below a quantifier over a set are made by taking the set apart.
+/// The number of copies of a quantifier's body that expanding its domain makes.
 fn copies(domain: &Expr) -> u64 {
     match &domain.kind {
         ExprKind::SetEnum(items) => u64::try_from(items.len()).unwrap_or(u64::MAX),
@@ -34,7 +35,7 @@ fn copies(domain: &Expr) -> u64 {
 }
 
 impl Rewriter<'_> {
-    /// Fresh names for binders, and the map that renames a body accordingly.
+    /// Fresh variables for `binders`, and the substitution that renames a body accordingly.
     pub(super) fn refresh(&self, binders: &[Binder]) -> (Vec<Binder>, BTreeMap<LocalId, Expr>) {
         let mut map = BTreeMap::new();
         let fresh = binders
@@ -53,7 +54,7 @@ impl Rewriter<'_> {
         expr::local(local, self.program.sort_of(local), span)
     }
 
-    /// The memberships that a binder list states, for the bodies below.
+    /// The memberships that hold in the body of a list of binders.
     fn memberships(&self, binders: &[Binder], span: Span) -> Vec<Expr> {
         binders
             .iter()
@@ -63,7 +64,7 @@ impl Rewriter<'_> {
             .collect()
     }
 
-    /// `CHOOSE`, set filters, images and function literals: children only.
+    /// Rewrites the children of a `CHOOSE`, a set filter, an image or a function literal.
     pub(super) fn binding(&mut self, expr: &Expr) -> Expr {
         use ExprKind as K;
         let mut binders: Vec<Binder> = expr
@@ -82,7 +83,7 @@ impl Rewriter<'_> {
                 let binder = Binder { local, domain: Some(domain.clone()) };
                 Expr::new(K::SetFilter(binder, body.clone()), expr.sort.clone(), expr.span)
             };
-            let (rest, _) = self.aside(|this| this.sifted(&set, local, body));
+            let (rest, _) = self.capture_moves(|this| this.sifted(&set, local, body));
             if !rest.same_node(&set) {
                 self.note(Rule::Sifted, &filter(&set), &filter(&rest));
             }
@@ -113,7 +114,7 @@ impl Rewriter<'_> {
         Expr::new(kind, expr.sort.clone(), expr.span)
     }
 
-    /// A set without the added elements that a filter leaves out: `{x \in S \cup {e} : P(x)}` is
+    /// Drops from `set` the added elements that a filter rejects: `{x \in S \cup {e} : P(x)}` is
     /// `{x \in S : P(x)}` if `P(e)` is false.
     fn sifted(&mut self, set: &Expr, local: LocalId, condition: &Expr) -> Expr {
         let ExprKind::Union(rest, added) = &set.kind else { return set.clone() };
@@ -148,7 +149,7 @@ impl Rewriter<'_> {
                 kept.push(Binder { local: binder.local, domain: Some(domain) });
                 continue;
             }
-            let (split, since) = self.aside(|this| this.over(q, binder, &domain, rest, body, span));
+            let (split, since) = self.capture_moves(|this| this.over(q, binder, &domain, rest, body, span));
             if let Some(split) = split {
                 let whole = expr::quantifier(q, kept.clone(), split);
                 let own = || {
@@ -176,8 +177,9 @@ impl Rewriter<'_> {
             let own = || expr::quantifier(q, kept, body);
             return self.becomes_by(Rule::OnePoint, Vec::new(), own, &reduced);
         }
-        // A sort is never empty, so a binder without a set (or over all integers) that is not used can go; and so can
-        // one over a set in which something else is known to be, or over which another name ranges.
+        // An unused binder can be dropped if its domain is non-empty. That holds if it is unbounded (sorts
+        // are non-empty) or ranges over the integers, if the domain has a known member, or if another
+        // variable ranges over it.
         let free = expr::free_locals(&body);
         let all = kept.clone();
         kept.retain(|binder| {
@@ -191,12 +193,12 @@ impl Rewriter<'_> {
         self.lookup(stated)
     }
 
-    /// Whether an unused binder ranges over a set that has elements wherever `body` matters.
+    /// Whether the domain of an unused binder is non-empty wherever `body` matters.
     fn has_elements(
         &self,
         q: Quantifier,
         binder: &Binder,
-        beside: &[Binder],
+        siblings: &[Binder],
         free: &BTreeSet<LocalId>,
         body: &Expr,
     ) -> bool {
@@ -210,14 +212,14 @@ impl Rewriter<'_> {
             _ => &[],
         };
         let is_member = |formula: &Expr| matches!(&formula.kind, ExprKind::In(_, set) if alike(set, domain));
-        // Of several that are not used the first one stays.
-        let before = beside.iter().take_while(|other| other.local != binder.local);
-        before.chain(beside.iter().filter(|other| free.contains(&other.local))).any(same)
+        // Of several unused binders with the same domain, the first is retained.
+        let before = siblings.iter().take_while(|other| other.local != binder.local);
+        before.chain(siblings.iter().filter(|other| free.contains(&other.local))).any(same)
             || below.iter().any(same)
             || self.known.formulas().any(is_member)
     }
 
-    /// One binder over a constructor; `None` if the set stays as it is.
+    /// Expands one binder whose domain is a constructor; `None` if no rule applies.
     fn over(
         &mut self,
         q: Quantifier,
@@ -315,8 +317,8 @@ impl Rewriter<'_> {
         }
     }
 
-    /// What a range is made of: its numbers, if there are few; or a smaller range and the numbers above it,
-    /// as in `1..n + 1` for an `n` that is known not to be negative.
+    /// Splits a range into its numbers, if there are few, or into a smaller range and the numbers above it,
+    /// as for `1..n + 1` if `n` is known to be non-negative.
     fn parts(&mut self, low: &Expr, high: &Expr, range: &Expr) -> Option<(Option<Expr>, Vec<Expr>)> {
         let sum = Linear::of(low)?;
         let excess = match Linear::of(high)?.minus(&sum)?.constant() {
@@ -342,7 +344,8 @@ impl Rewriter<'_> {
         Some((Some(Expr::new(rest, range.sort.clone(), range.span)), numbers))
     }
 
-    /// `\E x : x = e /\ P(x)` and `\A x : x = e => P(x)`, `x` not in `e`.
+    /// The one-point rule for `\E x : x = e /\ P(x)` and `\A x : x = e => P(x)`, where `x` is not free in
+    /// `e`.
     fn one_point(&mut self, q: Quantifier, binders: &[Binder], body: &Expr, span: Span) -> Option<Expr> {
         let candidates = match (q, &body.kind) {
             (Quantifier::Exists, _) => expr::conjuncts(body),

@@ -1,9 +1,9 @@
-//! Sequences: functions whose domain is `1..n` for a natural number `n`.
+//! Rules for sequences: functions whose domain is `1..n` for a natural number `n`.
 //!
-//! `Len(s)` is a number for every function `s`: the `n` with `DOMAIN s = 1..n` if there is one, and else
-//! any number, the same for the same function. So `Len([i \in 1..k |-> e])` is `k`, or 0 if `k` is
-//! negative; an update keeps the length; and `s` equals a sequence `t` if and only if `s` is a sequence, the
-//! lengths are equal, and the values are.
+//! `Len(s)` is an integer for every function `s`: the `n` with `DOMAIN s = 1..n` if there is one, and
+//! otherwise an unspecified integer that depends only on `s`. So `Len([i \in 1..k |-> e])` is `k`, or 0 if
+//! `k` is negative; an update preserves the length; and `s` equals a sequence `t` if and only if `s` is a
+//! sequence with the same length and values.
 
 use lang::sort::Sort;
 use lang::source::Span;
@@ -35,14 +35,14 @@ impl Rewriter<'_> {
         }
     }
 
-    /// Whether it is a field of a record that is known to be in a set of records with sequences there.
+    /// Whether `function` is a record field that is known to be in some `Seq(S)`.
     fn is_sequence_field(&mut self, function: &Expr) -> bool {
         let ExprKind::Field(record, field) = &function.kind else { return false };
         self.is_field_in(record, *field, &|set| matches!(set.kind, ExprKind::SequenceSet(_)))
     }
 
-    /// The domain that something known gives a function which is no constructor, unless it leads back to
-    /// the function: `DOMAIN f = {i \in S : i # Cardinality(DOMAIN f)}` would be used for ever.
+    /// The known domain of a function that is not a constructor, unless it refers back to the function:
+    /// rewriting with `DOMAIN f = {i \in S : i # Cardinality(DOMAIN f)}` would not terminate.
     pub(super) fn stated_domain(&mut self, function: &Expr) -> Option<Expr> {
         let domain = if let ExprKind::Variable(id, at) = &function.kind
             && let Some(domain) = self.known.domain(*id, *at == lang::typed::Time::Next)
@@ -54,7 +54,7 @@ impl Rewriter<'_> {
                 Fact::Sequence | Fact::In(_) => None,
             })?
         };
-        self.known.comes_to_an_end(self.program, &domain).then_some(domain)
+        self.known.domain_terminates(self.program, &domain).then_some(domain)
     }
 
     /// `IsSequence(f)`.
@@ -99,7 +99,7 @@ impl Rewriter<'_> {
         }
     }
 
-    /// How many numbers there are in `1..k`, which is the length of a function with this domain.
+    /// The size of `1..k`, which is the length of a function with this domain.
     fn count(&mut self, domain: &Expr, expr: &Expr) -> Expr {
         if !starts_at_one(domain) {
             return expr.clone();
@@ -117,7 +117,7 @@ impl Rewriter<'_> {
         Expr::new(ExprKind::If(some, high.clone(), zero), Sort::Int, expr.span)
     }
 
-    /// `DOMAIN f = 1..k`: it is a sequence of length `k`, or empty if `k` is negative.
+    /// Rewrites `DOMAIN f = 1..k`: `f` is a sequence of length `k`, or empty if `k` is negative.
     pub(super) fn domain_up_to(&mut self, domain: &Expr, range: &Expr, span: Span) -> Option<Expr> {
         let ExprKind::Domain(function) = &domain.kind else { return None };
         if !starts_at_one(range) {

@@ -1,7 +1,7 @@
-//! Arithmetic: division and remainder where TLA+ defines them, and powers.
+//! Arithmetic: division and remainder where TLA+ defines them, and exponentiation.
 //!
-//! A power is an uninterpreted function of base and exponent, of which a few facts are stated that TLA+'s
-//! definition implies. `0 ^ 0` and negative exponents are left open.
+//! Exponentiation is an uninterpreted function of base and exponent, with a few axioms that follow from its
+//! TLA+ definition. `0 ^ 0` and negative exponents are unspecified.
 
 use lang::sort::Sort;
 use lang::typed::{Arithmetic, Expr, ExprKind};
@@ -9,10 +9,10 @@ use lang::typed::{Arithmetic, Expr, ExprKind};
 use super::{Lowering, equal, implies, not};
 use crate::vc::{ArithOp, Term, VcSort};
 
-/// The symbol of powers.
+/// The symbol for exponentiation.
 const POWER: &str = "^";
 
-/// The symbol of remainders by what is no literal number.
+/// The symbol for a remainder whose divisor is not a literal.
 const REMAINDER: &str = "%";
 
 fn plain(op: ArithOp, left: Term, right: Term) -> Term {
@@ -24,7 +24,8 @@ fn at_most(left: Term, right: Term) -> Term {
 }
 
 impl Lowering<'_> {
-    /// TLA+ defines `\div` and `%` for positive divisors, where they are those of SMT-LIB.
+    /// Lowers an arithmetic operation. TLA+ defines `\div` and `%` only for positive divisors, where they
+    /// agree with SMT-LIB.
     pub(super) fn arithmetic(&mut self, op: Arithmetic, left: &Expr, right: &Expr, e: &Expr) -> Term {
         let (a, b) = (self.one(left), self.one(right));
         let smt = match op {
@@ -47,9 +48,9 @@ impl Lowering<'_> {
         Term::Ite(Box::new(defined), Box::new(value), Box::new(unspecified))
     }
 
-    /// `a % b` for a `b` that is positive and no literal number. Solvers know little of such remainders: that two of
-    /// them are equal only if the numbers are, or lie `b` apart at least, is an argument about products. So a few
-    /// facts are stated, and the remainder is a symbol that can bring them up.
+    /// `a % b` for a positive, non-literal `b`. Solvers are weak on such remainders: showing that two are
+    /// equal only if the numbers are equal or at least `b` apart needs nonlinear reasoning. So the remainder
+    /// is an uninterpreted symbol that triggers a few axioms.
     fn remainder(&mut self, a: Term, b: Term) -> Term {
         if !self.symbols.has(REMAINDER) {
             let facts = self.remainders();
@@ -59,8 +60,9 @@ impl Lowering<'_> {
         Term::App(symbol, vec![a, b])
     }
 
-    /// For a positive `b`: `a % b` is that of SMT-LIB, lies in `0..b - 1`, and is `a` if that does; it is another one
-    /// for the numbers less than `b` away, the same for `a + b`, and one more or 0 for `a + 1`.
+    /// The axioms of remainders, for a positive `b`: `a % b` agrees with SMT-LIB, is in `0..b - 1`, and
+    /// equals `a` if `a` is in that range. It differs for two numbers less than `b` apart, is unchanged for
+    /// `a + b`, and is one more or 0 for `a + 1`.
     fn remainders(&mut self) -> Term {
         let symbol = self.symbol(REMAINDER.to_owned(), vec![VcSort::Int; 2], VcSort::Int);
         let of = |a: &Term, b: &Term| Term::App(symbol, vec![a.clone(), b.clone()]);

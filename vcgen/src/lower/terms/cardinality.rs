@@ -1,15 +1,15 @@
-//! How many elements sets have, and whether they are finite.
+//! Axioms for `Cardinality` and `IsFiniteSet`, by Venn region decomposition (as in BAPA).
 //!
-//! `Cardinality` and `IsFiniteSet` are an uninterpreted function and predicate of sets as elements. What is
-//! known of them is stated for the sets that the condition measures, by a diagram: the sets that they are
-//! made of (five at most) cut their sort into regions, each of which has a size, a flag that says
-//! whether it is finite, and an element if it has any, two if it has as many. A finite set has as many elements as its regions
-//! together, and a set is finite if its regions are. This decides whatever follows from unions, intersections,
-//! differences, inclusions and sizes of finitely many sets: that majorities meet, for one.
+//! `Cardinality` and `IsFiniteSet` are an uninterpreted function and predicate on sets as elements. They are
+//! axiomatized by a Venn diagram for the *measured* sets, those to which the VC applies them. The atomic sets
+//! (at most five) divide their sort into regions. Each region has a size, a finiteness flag, and one or two
+//! witness elements if it is that large. The size of a finite set is the sum of the sizes of its regions, and
+//! a set is finite if its regions are. This decides the consequences of unions, intersections, differences,
+//! inclusions and sizes of finitely many sets, for example that two majorities intersect.
 //!
-//! Sound because every model interprets the new symbols: the size of a region is the number of its elements,
-//! 1 if it is infinite, and its witnesses are among them. Diagrams of any sets may be added, so that which sets
-//! get one decides only what is proved.
+//! This is sound because every model can interpret the new symbols: the size of a region is its number of
+//! elements, or 1 if it is infinite, and its witnesses are among its elements. A diagram of any sets may be
+//! added, so the choice of sets affects only completeness.
 
 mod diagram;
 mod sums;
@@ -19,36 +19,36 @@ use lang::sort::Sort;
 use lang::typed::{Binder, Comparison, Expr, ExprKind, Quantifier};
 
 use self::sums::Sums;
-use super::super::clauses::Stated;
+use super::super::clauses::Lowered;
 use super::{Lowering, Polarity, equal, implies, not};
 use crate::alpha::{Key, key};
 use crate::expr;
 use crate::vc::{ArithOp, Term, VarId, VcSort};
 
-/// Sets that a set is made of are measured, too, up to so many sets.
+/// The operands of measured sets are measured too, until there are this many sets.
 const MAX_MEASURED: usize = 16;
 
-/// At most so many measured sets are compared with each other.
+/// Maximum number of measured sets that are compared with each other.
 const MAX_COMPARED: usize = 4;
 
-/// Statements about all sets are made for at most so many sets that include them.
+/// Maximum number of bounding supersets for which axioms about all subsets are stated.
 const MAX_BOUNDS: usize = 2;
 
-/// How a hypothesis about measured sets is labelled.
+/// The label of the axioms about measured sets.
 const LABEL: &str = "background:cardinality";
 
-/// What is measured in a condition.
+/// The sets whose cardinality or finiteness a VC mentions.
 #[derive(Debug, Default)]
 pub(super) struct Measured {
-    /// Sets that depend on nothing bound, in the order in which they occur.
+    /// The sets without bound variables, in order of occurrence.
     closed: IndexMap<Key, Expr>,
-    /// Sets that formulas speak of without naming them.
+    /// Sets that formulas describe only implicitly; see `notice`.
     noticed: IndexMap<Key, Expr>,
-    /// Sorts of sets that depend on bound names.
+    /// The sorts of the sets that depend on bound variables.
     open: IndexMap<String, Sort>,
-    /// How many of either were seen to.
+    /// The numbers of `closed` and `open` entries that have been axiomatized.
     stated: (usize, usize),
-    /// How many regions were made.
+    /// The number of regions created, used for fresh names.
     n_regions: usize,
     /// Sums over sets.
     sums: Sums,
@@ -66,7 +66,7 @@ fn arith(op: ArithOp, left: Term, right: Term) -> Term {
     Term::Arith(op, Box::new(left), Box::new(right))
 }
 
-/// The sets whose finiteness and size say something of those of a set.
+/// The operands whose finiteness and size constrain those of `set`.
 fn parts(set: &Expr) -> Vec<Expr> {
     use ExprKind as K;
     match &set.kind {
@@ -83,7 +83,7 @@ fn parts(set: &Expr) -> Vec<Expr> {
     }
 }
 
-/// What a name is one of: `a` and `b` in `x = a \/ x = b`.
+/// The possible values of a variable: `a` and `b` in `x = a \/ x = b`.
 fn one_of(formula: &Expr, is_own: &impl Fn(&Expr) -> bool) -> Option<Vec<Expr>> {
     match &formula.kind {
         ExprKind::Or(parts) => {
@@ -101,7 +101,7 @@ fn one_of(formula: &Expr, is_own: &impl Fn(&Expr) -> bool) -> Option<Vec<Expr>> 
 }
 
 impl Lowering<'_> {
-    /// Notes that a set is measured.
+    /// Records that a set is measured.
     fn measure(&mut self, set: &Expr) {
         self.symbols.depends();
         if self.parameters(set).is_empty() {
@@ -112,9 +112,9 @@ impl Lowering<'_> {
         }
     }
 
-    /// Notes sets that a universal formula speaks of without naming them, since rewriting took them apart:
-    /// the enumeration in `\A x \in S : x = a \/ x = b`, the range in `\A x \in S : a =< x /\ x =< b`, the image in `\A x \in S : f[x] \in T` and in
-    /// `\A y \in T : \E x \in S : y = f[x]`.
+    /// Records the sets that a universal formula describes implicitly, because rewriting expanded them: the
+    /// enumeration in `\A x \in S : x = a \/ x = b`, the range in `\A x \in S : a =< x /\ x =< b`, and the
+    /// image in `\A x \in S : f[x] \in T` and in `\A y \in T : \E x \in S : y = f[x]`.
     pub(super) fn notice(&mut self, binder: &Binder, body: &Expr) {
         use ExprKind as K;
         let Some(domain) = &binder.domain else { return };
@@ -164,12 +164,12 @@ impl Lowering<'_> {
         }
     }
 
-    /// Notes a set that was noticed when the same hypothesis was lowered before.
+    /// Records a set that was noticed when a cached hypothesis was first lowered.
     pub(super) fn notice_again(&mut self, set: &Expr) {
         self.measured.noticed.entry(key(set)).or_insert_with(|| set.clone());
     }
 
-    /// Measures the noticed sets that may say something of those measured already.
+    /// Measures the noticed sets that may constrain the sets already measured.
     fn measure_noticed(&mut self) {
         let mut n_measured = 0;
         for set in self.measured.noticed.values().cloned().collect::<Vec<_>>() {
@@ -220,9 +220,9 @@ impl Lowering<'_> {
         Term::App(symbol, vec![element])
     }
 
-    /// States what is known of the sets that were measured since the last call.
-    pub(in super::super) fn state_sizes(&mut self, tier: u8, into: &mut Vec<(String, u8, Stated)>) {
-        // A later hypothesis may say what bounds a set that was measured before.
+    /// Adds the axioms for the sets that were measured since the last call.
+    pub(in super::super) fn state_sizes(&mut self, tier: u8, into: &mut Vec<(String, u8, Lowered)>) {
+        // A later hypothesis may bound a set that was measured earlier.
         self.measure_noticed();
         let seen = (self.measured.closed.len(), self.measured.open.len());
         into.extend(self.state_sums(tier));
@@ -234,7 +234,7 @@ impl Lowering<'_> {
         let sets: Vec<Expr> = self.measured.closed.values().cloned().collect();
         let mut stated = Vec::new();
         for set in &sets {
-            stated.extend(self.made_of(set));
+            stated.extend(self.constructor_axioms(set));
         }
         let mut by_sort: IndexMap<String, Vec<Expr>> = IndexMap::new();
         for set in sets {
@@ -244,33 +244,33 @@ impl Lowering<'_> {
             self.diagrams(sets, &mut stated);
         }
         if !stated.is_empty() {
-            into.push((LABEL.to_owned(), tier, Stated::Plain(Term::And(stated))));
+            into.push((LABEL.to_owned(), tier, Lowered::Plain(Term::And(stated))));
         }
         let pairs: Vec<Term> = by_sort
             .values()
             .flat_map(|sets| sets.iter().take(MAX_COMPARED))
-            .map(|set| self.two(set))
+            .map(|set| self.two_element_axiom(set))
             .collect();
         if !pairs.is_empty() {
-            into.push((LABEL.to_owned(), tier.max(1), Stated::Plain(Term::And(pairs))));
+            into.push((LABEL.to_owned(), tier.max(1), Lowered::Plain(Term::And(pairs))));
         }
         for sort in self.measured.open.values().cloned().collect::<Vec<_>>() {
             let name = self.sort_name(&sort);
             let bounds: Vec<Expr> =
                 by_sort.get(&name).into_iter().flatten().take(MAX_BOUNDS).cloned().collect();
             let all = self.all_sets(&sort, &bounds);
-            // The label says which symbol the clauses are about, so that they wait for it.
+            // Label the clauses as a definition of the cardinality symbol, so that it becomes their trigger.
             into.push((
                 format!("definition:{}", self.cardinality_symbol(&sort)),
                 tier.max(1),
-                Stated::Plain(all),
+                Lowered::Plain(all),
             ));
         }
         self.measured.stated = (self.measured.closed.len(), self.measured.open.len());
         self.flush(tier, into);
     }
 
-    /// Measures what the measured sets are made of, where that says something of them.
+    /// Measures the operands of the measured sets, where they constrain those sets.
     fn measure_parts(&mut self) {
         let mut next = self.measured.stated.0;
         while next < self.measured.closed.len() && self.measured.closed.len() < MAX_MEASURED {
@@ -296,8 +296,8 @@ impl Lowering<'_> {
         }
     }
 
-    /// What the sets that a set is made of say of it.
-    fn made_of(&mut self, set: &Expr) -> Vec<Term> {
+    /// The axioms that relate the size and finiteness of a constructed set to those of its operands.
+    fn constructor_axioms(&mut self, set: &Expr) -> Vec<Term> {
         use ExprKind as K;
         if !matches!(
             set.kind,
@@ -364,7 +364,7 @@ impl Lowering<'_> {
         out
     }
 
-    /// Different arguments have different images, as a premise.
+    /// The formula that `image` is injective, for use as a premise.
     fn injective(&mut self, image: &Expr, binder: &Binder) -> Term {
         let fresh: Vec<Expr> = (0..2).map(|_| self.program.rigid(binder.local)).collect();
         let images: Vec<Expr> =
@@ -382,8 +382,8 @@ impl Lowering<'_> {
         self.formula(&injective, Polarity::Refuted)
     }
 
-    /// A finite set has two elements if and only if its size is 2 at least.
-    fn two(&mut self, set: &Expr) -> Term {
+    /// A finite set has two distinct elements if and only if its size is at least 2.
+    fn two_element_axiom(&mut self, set: &Expr) -> Term {
         let Sort::Set(inner) = &set.sort else { return Term::Bool(true) };
         let own = self.one(set);
         let (finite, size) =
@@ -405,12 +405,12 @@ impl Lowering<'_> {
         Term::And(vec![up, implies(Term::And(vec![finite, has_two]), witnesses)])
     }
 
-    /// What is true of all sets of a sort, for conditions that measure sets with bound names: no set is made
-    /// that was not there, so that the solver does not go round in circles.
+    /// Axioms about all sets of a sort, for VCs that measure sets with bound variables. They create no new
+    /// set terms, so they cause no matching loop.
     fn all_sets(&mut self, sort: &Sort, bounds: &[Expr]) -> Term {
         let Sort::Set(inner) = sort else { return Term::Bool(true) };
         let mut out = Vec::new();
-        // A finite set has elements if its size is not 0.
+        // A finite set is non-empty if and only if its size is not 0.
         let (vars, own) = self.set_variable(sort);
         let (element_vars, element) = self.element_variable(inner);
         let (finite, size) = (self.finite_element(sort, own.clone()), self.cardinality_of(sort, own.clone()));
@@ -429,7 +429,7 @@ impl Lowering<'_> {
             let whole = self.one(bound);
             let whole_finite = self.finite_element(sort, whole.clone());
             let whole_size = self.cardinality_of(sort, whole);
-            // A part of a finite set is finite and has no more elements.
+            // A subset of a finite set is finite and no larger.
             let (vars, own) = self.set_variable(sort);
             let size = self.cardinality_of(sort, own.clone());
             let finite = self.finite_element(sort, own.clone());
@@ -437,7 +437,7 @@ impl Lowering<'_> {
             let premise = Term::And(vec![whole_finite.clone(), included]);
             let less = Term::And(vec![finite, at_least(&size, 0), at_most(&size, &whole_size)]);
             out.push(Self::quant(true, vars, implies(premise, less)));
-            // Two parts that are larger than the whole together have an element in common.
+            // Two subsets whose sizes add up to more than that of the whole set intersect.
             let (mut vars, left) = self.set_variable(sort);
             let (more, right) = self.set_variable(sort);
             vars.extend(more);

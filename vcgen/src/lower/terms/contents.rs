@@ -1,4 +1,4 @@
-//! What records and functions are made of: domains, fields, values at arguments.
+//! Accessors of records and functions: domains, fields and applications.
 
 use lang::ids::Id;
 use lang::sort::{RecordId, Sort};
@@ -13,7 +13,7 @@ impl Lowering<'_> {
         i128::try_from(self.program.same_domain(id, shape).0).unwrap_or(0)
     }
 
-    /// The number that stands for a record's set of field names.
+    /// The integer that encodes a record's set of field names.
     pub(super) fn domain_of(&mut self, id: RecordId, record: &[Term]) -> Term {
         let result = self.vc_sort(&Sort::Int);
         let arg = self.vc_sort(&Sort::Record(id));
@@ -21,7 +21,7 @@ impl Lowering<'_> {
         Term::App(symbol, record.to_vec())
     }
 
-    /// That a record has the field names of a shape.
+    /// The formula that a record has the field names of a shape.
     fn domain_is(&mut self, id: RecordId, shape: usize, record: &[Term]) -> Term {
         equal(self.domain_of(id, record), Term::Int(self.domain_number(id, shape)))
     }
@@ -31,8 +31,8 @@ impl Lowering<'_> {
         if !self.shares_names(id, shape) {
             return domain;
         }
-        // Another shape has these fields at other sorts: `r \in [from : Int]` must not follow from `from`
-        // being a field of `r`, whatever its sort.
+        // Another shape has the same fields with other sorts. `r \in [from : Int]` must not follow merely
+        // from `r` having a field `from` of some sort.
         let own = format!("shape:Record{}.{shape}", id.index());
         let own = self.predicate(&own, &[Sort::Record(id)], record.to_vec());
         Term::And(vec![domain, own])
@@ -62,7 +62,7 @@ impl Lowering<'_> {
             }
         }
         if let Some(further) = sort.further() {
-            // What has none of the shapes that the module writes down may have any other field.
+            // A record of none of the shapes written in the module may have any other field.
             let closed = sort.shapes.iter().enumerate().filter(|(_, shape)| !shape.contains(&further));
             let is_closed = Term::Or(closed.map(|(number, _)| self.domain_is(id, number, &terms)).collect());
             let name = format!("further:Record{}", id.index());
@@ -152,7 +152,7 @@ impl Lowering<'_> {
         }
     }
 
-    /// `f[x]` for an argument in terms.
+    /// `f[x]`, for an argument that is already lowered.
     pub(super) fn apply_function(
         &mut self,
         from: &Sort,

@@ -1,8 +1,9 @@
-//! Variables and constants that are sets or functions, as elements.
+//! Names for set-valued and function-valued variables and constants, so that they can be used as elements.
 //!
-//! They are predicates and function symbols, so that what is known of all sets does not speak of them. Where
-//! something is known of all of them, or one is sought, those that the goal and its premises speak of get names, too.
-//! Sound because a name only says what it names.
+//! They are encoded as predicates and function symbols, so a quantifier over all sets cannot be instantiated
+//! with them. If a hypothesis quantifies over all values of such a sort, or the goal needs a witness of it,
+//! those that the goal and its premises mention also get names. This is sound because the axiom of a name
+//! only defines it.
 
 use lang::sort::Sort;
 use lang::typed::{Binder, Expr, ExprKind, Quantifier};
@@ -10,7 +11,7 @@ use lang::typed::{Binder, Expr, ExprKind, Quantifier};
 use super::{Lowering, Polarity};
 use crate::alpha::alike;
 
-/// Whether a set holds everything of a kind, rather than what somebody put into it.
+/// Whether a domain consists of all sets or functions of some kind, as opposed to explicitly given ones.
 fn is_wide(domain: Option<&Expr>) -> bool {
     use ExprKind as K;
     match domain.map(|domain| &domain.kind) {
@@ -21,7 +22,7 @@ fn is_wide(domain: Option<&Expr>) -> bool {
     }
 }
 
-/// The variables and constants in an expression that are sets or functions.
+/// Collects the set-valued and function-valued variables and constants in an expression.
 pub(in super::super) fn declared(of: &Expr, into: &mut Vec<Expr>) {
     let is_composite = matches!(of.sort, Sort::Set(_) | Sort::Function(..));
     if matches!(of.kind, ExprKind::Variable(..) | ExprKind::Constant(_)) {
@@ -34,7 +35,8 @@ pub(in super::super) fn declared(of: &Expr, into: &mut Vec<Expr>) {
 }
 
 impl Lowering<'_> {
-    /// Notes that something is known, or denied, of all sets or functions of a sort.
+    /// Records the set and function sorts over which a quantifier is universal, after accounting for
+    /// polarity.
     pub(super) fn note_sorts(&mut self, quantifier: Quantifier, binders: &[Binder], polarity: Polarity) {
         let exception = match quantifier {
             Quantifier::Forall => Polarity::Refuted,
@@ -47,15 +49,15 @@ impl Lowering<'_> {
             let sort = self.program.sort_of(binder.local);
             if matches!(sort, Sort::Set(_) | Sort::Function(..)) && is_wide(binder.domain.as_ref()) {
                 self.symbols.depends();
-                self.sought.insert(sort);
+                self.quantified_sorts.insert(sort);
             }
         }
     }
 
-    /// Names those of the declared sets and functions whose sorts were noted.
+    /// Names those of the `declared` sets and functions whose sorts were recorded.
     pub(in super::super) fn name_declared(&mut self, declared: &[Expr]) {
-        let sought = std::mem::take(&mut self.sought);
-        for own in declared.iter().filter(|own| sought.contains(&own.sort)) {
+        let quantified_sorts = std::mem::take(&mut self.quantified_sorts);
+        for own in declared.iter().filter(|own| quantified_sorts.contains(&own.sort)) {
             self.term(own);
         }
     }

@@ -1,4 +1,5 @@
-//! Equality: of elements by the solver's own equality, of contents where an equality is to be proved.
+//! Equality: the solver's own equality for elements, extended by extensionality where an equality must be
+//! proved.
 
 use lang::sort::{RecordId, Sort};
 use lang::typed::{Expr, ExprKind};
@@ -44,7 +45,7 @@ impl Lowering<'_> {
         }
     }
 
-    /// An element equals the value of an expression; a record literal is compared field by field.
+    /// The formula that an element equals an expression; a record literal is compared field by field.
     pub(super) fn element_equality(
         &mut self,
         sort: &Sort,
@@ -83,7 +84,7 @@ impl Lowering<'_> {
         Term::And(parts)
     }
 
-    /// Equality of elements; where it is to be proved, equal contents suffice.
+    /// Equality of elements; where it must be proved, equal contents suffice.
     pub(super) fn component_equal(
         &mut self,
         sort: &Sort,
@@ -120,7 +121,8 @@ impl Lowering<'_> {
         Term::Or(vec![plain, contents])
     }
 
-    /// Two records of the same domain with the same value, at each sort that it might have, in each field.
+    /// The formula that two records have the same domain and equal fields, at each sort that a field name may
+    /// have.
     pub(super) fn same_contents(&mut self, id: RecordId, left: &Term, right: &Term) -> Term {
         let record = &self.program.module.sorts.records[id];
         let mut cases = Vec::new();

@@ -1,9 +1,9 @@
-//! Described values are instances of what they have in common: what each is made of.
+//! Abstracts a description into a *body* and the *parts* that it is applied to.
 //!
-//! `f[r] \cup {c}` and `T \cup {e}` have one body, `S \cup {x}`: they are one function, of `f[r]` and `c`, and of `T`
-//! and `e`. So a description that a hypothesis has for all `r` and the goal for one is the same symbol in both, and
-//! equal parts give equal values by congruence, wherever the descriptions stand. Sound because a description with
-//! other names for its free parts has the value that its parts give it.
+//! `f[r] \cup {c}` and `T \cup {e}` have the same body, `S \cup {x}`: they are one function, applied to
+//! `f[r]` and `c`, and to `T` and `e`. A description that occurs in a hypothesis for all `r` and in the goal
+//! for one `r` therefore gets the same symbol in both, and equal parts give equal values by congruence. This
+//! is sound because the body, with the parts substituted for its parameters, is the original description.
 
 use lang::sort::Sort;
 use lang::typed::{Expr, ExprKind, LocalId};
@@ -14,23 +14,23 @@ use crate::program::Program;
 
 /// A description as a function of its parts.
 pub(super) struct Instance {
-    /// The description with names for its parts.
+    /// The description, with parameters in place of its parts.
     pub(super) body: Expr,
-    /// These names, in the order in which they occur.
+    /// The parameters, in order of occurrence.
     pub(super) parameters: Vec<LocalId>,
     /// The parts.
     pub(super) values: Vec<Expr>,
 }
 
 impl Instance {
-    /// Takes a description apart.
+    /// Splits a description into its body and its parts.
     pub(super) fn of(program: &Program, described: &Expr) -> Self {
         let mut found = Self { body: described.clone(), parameters: Vec::new(), values: Vec::new() };
         found.body = found.within(program, described, &mut Vec::new());
         found
     }
 
-    /// The same expression with names for those parts that mention nothing bound in it.
+    /// Replaces by parameters the parts of `of` that mention no variable bound inside the description.
     fn within(&mut self, program: &Program, of: &Expr, bound: &mut Vec<LocalId>) -> Expr {
         let depth = bound.len();
         bound.extend(of.binders().iter().map(|binder| binder.local));
@@ -46,7 +46,7 @@ impl Instance {
         mapped
     }
 
-    /// The name of a part, the same for the same part.
+    /// The parameter for a part; alpha-equivalent parts share one.
     fn part(&mut self, program: &Program, part: &Expr) -> Expr {
         let known = self.values.iter().position(|value| alike(value, part));
         let position = known.unwrap_or_else(|| {
@@ -58,8 +58,8 @@ impl Instance {
     }
 }
 
-/// Whether a set or function that is described is changed further, as `S \ {x}` in `(S \ {x}) \ {y}`: then that is made
-/// of it, too.
+/// Whether `part` is a set or function operation nested in another, as `S \ {x}` in `(S \ {x}) \ {y}`. It
+/// then counts as a part too.
 fn is_operand(part: &Expr, of: &Expr) -> bool {
     use ExprKind as K;
     let is_operation =
@@ -67,8 +67,8 @@ fn is_operand(part: &Expr, of: &Expr) -> bool {
     part.sort == of.sort && is_operation(part) && is_operation(of)
 }
 
-/// Whether an expression is a value by itself, rather than a formula, a literal, or the description of a value.
-/// Variables and constants that are sets or functions are no elements: what is made of them speaks of them.
+/// Whether an expression is a part: a plain value, and not a formula, a literal or a description. Set-valued
+/// and function-valued variables and constants are not elements, so they stay in the body.
 fn is_part(part: &Expr) -> bool {
     use ExprKind as K;
     match &part.kind {

@@ -1,4 +1,4 @@
-//! Membership in sets as they are described, without naming the set where it can be avoided.
+//! Lowers membership by expanding set constructors, without naming the set where possible.
 
 use lang::sort::Sort;
 use lang::typed::{BuiltinSet, Expr, ExprKind, LocalId};

@@ -1,4 +1,4 @@
-//! Names for described values, with their defining properties, and `CHOOSE`.
+//! Fresh symbols (names) for set, function and `CHOOSE` expressions, with their defining axioms.
 
 use lang::sort::Sort;
 use lang::typed::{Binder, Expr, ExprKind, LocalId};
@@ -13,18 +13,18 @@ use crate::values::{holds_anything, is_beside, is_plain};
 use crate::vc::Term;
 
 /// A description with its symbol.
-struct Named {
-    /// The symbol applied, once for each component.
+struct NamedDescription {
+    /// The applications of the symbol, one for each component.
     terms: Vec<Term>,
-    /// What it describes, for all values of the parameters.
+    /// The expression that the symbol denotes, for all values of the parameters.
     described: Expr,
     parameters: Vec<LocalId>,
     name: String,
-    /// Whether it is met for the first time.
+    /// Whether this is its first occurrence.
     is_new: bool,
 }
 
-/// The elements that a set is made of by their names: `x` in `S \cup {x}` and in `S \ {x}`.
+/// The elements that are explicitly added or removed: `x` in `S \cup {x}` and in `S \ {x}`.
 fn listed(set: &Expr) -> Vec<Expr> {
     use ExprKind as K;
     let (K::Union(_, right) | K::Minus(_, right)) = &set.kind else { return Vec::new() };
@@ -35,14 +35,14 @@ fn listed(set: &Expr) -> Vec<Expr> {
 }
 
 impl Lowering<'_> {
-    /// The bound names that occur in an expression, which its name is a function of.
+    /// The bound variables that are free in an expression; its name is a function of these.
     pub(super) fn parameters(&self, e: &Expr) -> Vec<LocalId> {
         expr::free_locals(e).into_iter().filter(|id| self.bound.contains(id)).collect()
     }
 
-    /// The symbol for a description, applied. Descriptions that were found to have one body are one function of
-    /// what they are made of; others are functions of the bound names in them.
-    fn name_symbols(&mut self, prefix: &str, e: &Expr) -> Named {
+    /// The application of a description's symbol. Descriptions known to share a body are one function of
+    /// their parts; any other is a function of its bound variables.
+    fn name_symbols(&mut self, prefix: &str, e: &Expr) -> NamedDescription {
         self.symbols.depends();
         let parameters = self.parameters(e);
         let key = (key_with(e, &parameters), e.sort.clone());
@@ -62,10 +62,10 @@ impl Lowering<'_> {
         let name = format!("{prefix}{number}");
         let sorts: Vec<Sort> = parameters.iter().map(|id| self.program.sort_of(*id)).collect();
         let terms = self.apply_symbols(&name, &sorts, &args, &e.sort);
-        Named { terms, described, parameters, name, is_new }
+        NamedDescription { terms, described, parameters, name, is_new }
     }
 
-    /// Whether a description is met for the first time.
+    /// Records a description; returns whether this is its first occurrence.
     pub(super) fn is_first(&mut self, e: &Expr) -> bool {
         self.symbols.depends();
         let key = (key_with(e, &self.parameters(e)), e.sort.clone());
@@ -73,16 +73,16 @@ impl Lowering<'_> {
         self.named.insert(key, next).is_none()
     }
 
-    /// A value about which nothing is said, the same for the same description.
+    /// An unconstrained value, which is the same for the same description.
     pub(super) fn unspecified(&mut self, e: &Expr) -> Vec<Term> {
         self.name_symbols("unspecified!", e).terms
     }
 
-    /// A name for a value, with its defining property.
+    /// A name for a value, adding its defining axiom at the first occurrence.
     pub(super) fn name(&mut self, e: &Expr) -> Vec<Term> {
-        let Named { terms, described, parameters, name, is_new } = self.name_symbols(NAME, e);
+        let NamedDescription { terms, described, parameters, name, is_new } = self.name_symbols(NAME, e);
         if is_new {
-            // The axiom speaks of all values of the parameters; outer bindings do not concern it.
+            // The axiom quantifies over the parameters itself, so the outer bindings do not apply.
             let saved = std::mem::take(&mut self.bound);
             let (vars, body) = self.binding(&parameters, |this| this.defining(&described));
             self.bound = saved;
@@ -104,7 +104,8 @@ impl Lowering<'_> {
                 let member = self.member(inner, &element, own.first().cloned()?);
                 let described = self.membership(inner, &element, e, Polarity::Both);
                 let contents = Self::quant(true, vars, equal(member, described));
-                // Whether `x` is in `S \ {x}` is of use where nobody asks, since then no other fact speaks of it.
+                // Also state the axiom at `x` for `S \ {x}`: it is useful even if no term `x \in S \ {x}`
+                // exists to trigger it.
                 let listed = if self.bound.is_empty() { Vec::new() } else { listed(e) };
                 let of_listed = listed.into_iter().map(|item| {
                     let item = self.term(&item);
@@ -135,7 +136,7 @@ impl Lowering<'_> {
         }
     }
 
-    /// The value of a described function at an argument of its domain.
+    /// The value of a function expression at an argument in its domain.
     pub(super) fn value_at(
         &mut self,
         from: &Sort,
@@ -167,7 +168,7 @@ impl Lowering<'_> {
         }
     }
 
-    /// What suffices for `\E x \in S : P` if it asks for a greatest or least element.
+    /// A sufficient condition for `\E x \in S : P`, if that asks for a greatest or least element.
     pub(super) fn has_extreme(&mut self, binder: &Binder, body: &Expr) -> Option<Term> {
         let [has_some, is_bounded] = crate::extremes::suffices(self.program, binder, body)?;
         let is_made = binder
@@ -179,8 +180,8 @@ impl Lowering<'_> {
         Some(Term::And(parts.map(|part| self.formula(&part, Polarity::Refuted)).into()))
     }
 
-    /// What is chosen has the property if anything has it. For sets the empty set is tried as a witness by
-    /// rewriting: if it has the property, no solver need look for one.
+    /// The axiom of `CHOOSE`: the chosen value satisfies the predicate if any value does. For sets, rewriting
+    /// first tries the empty set as a witness; if that works, the solver need not find one.
     pub(super) fn choice(&mut self, own: &[Term], binder: &Binder, body: &Expr) -> Term {
         let sort = self.program.sort_of(binder.local);
         let property = |this: &mut Self, element: &[Term], polarity| {
@@ -219,7 +220,7 @@ impl Lowering<'_> {
     }
 }
 
-/// When there is something to choose, if the choice is a `CASE`: `CHOOSE v : (p /\ v = a) \/ (q /\ v = b)` has a value where
+/// The guards of a `CHOOSE` that encodes a `CASE`: `CHOOSE v : (p /\ v = a) \/ (q /\ v = b)` has a witness if
 /// `p \/ q`.
 fn guards(binder: &Binder, body: &Expr) -> Option<Vec<Expr>> {
     let ExprKind::Or(cases) = &body.kind else { return None };

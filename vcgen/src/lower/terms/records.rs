@@ -1,8 +1,9 @@
-//! Records of several shapes: each is made by the constructor of its shape, a function of its fields.
+//! Records of sorts with several shapes: each shape has a constructor, a function of the fields.
 //!
-//! So two records with equal fields are one by congruence, wherever they are written. Sound because a model of the
-//! module interprets the constructor of a shape as what makes the record of these fields: the record has them, and
-//! a record of that shape is what its own fields make. Both are stated of shapes only of which a record is written.
+//! Two records with equal fields are thus equal by congruence, wherever they occur. This is sound because a
+//! model of the module can interpret a constructor as the function that builds the record. Both axioms then
+//! hold: the constructed record has those fields, and any record of that shape is the constructor applied to
+//! its own fields. They are stated only for shapes that are actually constructed.
 
 use lang::ids::Id;
 use lang::sort::{RecordId, Sort};
@@ -34,7 +35,7 @@ impl Lowering<'_> {
     fn state_constructor(&mut self, id: RecordId, shape: usize, name: &str) {
         let record = &self.program.module.sorts.records[id];
         let fields = &record.shapes[shape];
-        // What is made has the fields that it was made of.
+        // A constructed record has the fields that it was constructed from.
         let mut vars = Vec::new();
         let mut values = Vec::new();
         for field in fields {
@@ -49,7 +50,7 @@ impl Lowering<'_> {
             parts.extend(stored.into_iter().zip(value).map(|(stored, value)| equal(stored, value)));
         }
         self.state(name, vars, made, Term::And(parts));
-        // Whatever has that shape is made of its fields.
+        // Every record of this shape is the constructor applied to its fields.
         let vars = self.fresh_vars(&Sort::Record(id));
         let any: Vec<Term> = vars.iter().map(|(id, _)| Term::Var(*id)).collect();
         let values: Vec<Term> = fields.iter().flat_map(|field| self.field(id, *field, &any)).collect();
@@ -60,15 +61,15 @@ impl Lowering<'_> {
         self.state(name, vars, domain, implies(has_it, Term::And(is_it)));
     }
 
-    /// States of a constructor what is of use where `trigger` occurs.
+    /// Adds an axiom of a constructor, with the given trigger.
     fn state(&mut self, name: &str, vars: Vec<(VarId, VcSort)>, trigger: Term, body: Term) {
         let triggers = vec![vec![trigger]];
         let quant = Quant { forall: true, vars, triggers, body, name: String::new() };
         self.axioms.push((format!("background:{name}"), Term::Quant(Box::new(quant))));
     }
 
-    /// `[r EXCEPT !.f = e]`: a record of each shape that has a field of that name is made anew with the value in
-    /// its place, at the sort of the value; one without it stays as it is.
+    /// `[r EXCEPT !.f = e]`. If the shape of `r` has a field of that name, the record is rebuilt with the new
+    /// value, at the value's sort; otherwise it is unchanged.
     pub(super) fn field_update(&mut self, record: &Expr, field: usize, value: &Expr, e: &Expr) -> Vec<Term> {
         let Sort::Record(id) = record.sort else { return self.unspecified(e) };
         let sort = &self.program.module.sorts.records[id];
@@ -92,7 +93,7 @@ impl Lowering<'_> {
             }
             let made = match sort.shapes.iter().position(|other| *other == wanted) {
                 Some(shape) => vec![self.record(id, shape, &values)],
-                // The module has no sort for such a record.
+                // The sort has no shape for such a record.
                 None => self.unspecified(e),
             };
             let has_it = self.has_domain(id, shape, &old);

@@ -1,24 +1,24 @@
-//! What does not mention a bound name goes outside of its quantifier.
+//! Miniscoping: moves subformulas that do not mention a bound variable out of its quantifier.
 //!
-//! `\E x \in S : P(x) \/ Q` is `(\E x \in S : P(x)) \/ Q /\ \E x \in S : TRUE`. As it was written it would name an
-//! element of `S` wherever it is looked at, of which other hypotheses may say that it gives new ones; now it does so
-//! only where `Q` fails. `\A x \in S : Q` is `(\A x \in S : FALSE) \/ Q`, so that nobody has to find an `x` for each
-//! use of `Q`.
+//! `\E x \in S : P(x) \/ Q` becomes `(\E x \in S : P(x)) \/ Q /\ \E x \in S : TRUE`. In the original form,
+//! every instance creates a Skolem element of `S`, from which other hypotheses may generate further elements;
+//! in the new form that happens only if `Q` is false. `\A x \in S : Q` becomes `(\A x \in S : FALSE) \/ Q`,
+//! so that the solver need not find an `x` for each use of `Q`.
 
 use lang::typed::{Binder, Expr, ExprKind, Quantifier};
 
 use crate::alpha::alike;
 use crate::expr;
 
-/// The same formula with some of it outside of the quantifier; nothing if all of it belongs there.
+/// An equivalent formula with some parts moved out of the quantifier; `None` if nothing can be moved.
 pub(super) fn apart(quantifier: Quantifier, binders: &[Binder], body: &Expr) -> Option<Expr> {
     match quantifier {
-        Quantifier::Exists => disjuncts_apart(binders, body),
-        Quantifier::Forall => binders_apart(binders, body),
+        Quantifier::Exists => miniscope_exists(binders, body),
+        Quantifier::Forall => miniscope_forall(binders, body),
     }
 }
 
-fn disjuncts_apart(binders: &[Binder], body: &Expr) -> Option<Expr> {
+fn miniscope_exists(binders: &[Binder], body: &Expr) -> Option<Expr> {
     let mentions = |part: &Expr| binders.iter().any(|binder| expr::mentions_free(part, binder.local));
     let (inside, outside): (Vec<Expr>, Vec<Expr>) = disjuncts(body).into_iter().partition(mentions);
     if outside.is_empty() || (inside.is_empty() && expr::is_bool(body, true)) {
@@ -34,7 +34,7 @@ fn disjuncts_apart(binders: &[Binder], body: &Expr) -> Option<Expr> {
     Some(expr::or([exists(expr::or(inside, body.span)), outside], body.span))
 }
 
-/// What a formula is a disjunction of.
+/// The disjuncts of a formula, treating an implication as a disjunction.
 fn disjuncts(formula: &Expr) -> Vec<Expr> {
     match &formula.kind {
         ExprKind::Or(items) => items.iter().flat_map(disjuncts).collect(),
@@ -46,7 +46,7 @@ fn disjuncts(formula: &Expr) -> Vec<Expr> {
     }
 }
 
-fn binders_apart(binders: &[Binder], body: &Expr) -> Option<Expr> {
+fn miniscope_forall(binders: &[Binder], body: &Expr) -> Option<Expr> {
     let (used, unused): (Vec<Binder>, Vec<Binder>) =
         binders.iter().cloned().partition(|binder| expr::mentions_free(body, binder.local));
     if unused.is_empty() || expr::is_bool(body, false) {

@@ -1,10 +1,10 @@
-//! Sequences: their lengths, and that a function is a sequence.
+//! Sequences: their lengths, and the predicate that a function is a sequence.
 //!
-//! Each function of numbers has a length, and is a sequence or not: for a variable or constant these are
-//! symbols of their own, for an element functions of it, so that equal functions have equal ones. The axiom
-//! of [`Lowering::sequence_axiom`] is the definition: `f` is a sequence if and only if `0 <= Len(f)` and
-//! `DOMAIN f = 1..Len(f)`. In a model of the module `Len(f)` is the `n` with `DOMAIN f = 1..n` if there is
-//! one, and for other functions whatever `CHOOSE` chooses.
+//! Every function on integers has a length and an is-sequence flag. For a variable or constant these are
+//! separate symbols; for an element they are functions of it, so that equal functions agree on both. The
+//! axiom of [`Lowering::sequence_axiom`] is the definition: `f` is a sequence if and only if `0 <= Len(f)`
+//! and `DOMAIN f = 1..Len(f)`. In a model of the module, `Len(f)` is the `n` with `DOMAIN f = 1..n` if there
+//! is one, and an unspecified `CHOOSE` value otherwise.
 
 use lang::sort::Sort;
 use lang::typed::{Expr, ExprKind};
@@ -38,7 +38,7 @@ fn from_one(set: &Expr) -> Option<&Expr> {
     matches!(low.kind, ExprKind::Int(1)).then_some(high)
 }
 
-/// Whether a sort is that of functions of numbers.
+/// Whether a function with the argument sort `from` can be a sequence.
 pub(super) fn is_of_numbers(from: &Sort) -> bool {
     *from == Sort::Int
 }
@@ -78,7 +78,7 @@ impl Lowering<'_> {
         }
     }
 
-    /// How many numbers there are in `1..k`.
+    /// The size of `1..k`.
     pub(super) fn range_length(&mut self, set: &Expr) -> Option<Term> {
         let high = self.one(from_one(set)?);
         let some = at_most(Term::Int(0), high.clone());
@@ -150,7 +150,8 @@ impl Lowering<'_> {
         self.predicate(&name, std::slice::from_ref(sort), vec![element])
     }
 
-    /// That a function is a sequence means that its length is natural and its domain is up to it.
+    /// The axiom that a function is a sequence if and only if its length is natural and its domain is
+    /// `1..Len`.
     fn sequence_axiom(name: &str, atom: Term, length: Term, contents: Term) -> (String, Term) {
         let natural = at_most(Term::Int(0), length);
         (format!("background:{name}"), equal(atom, Term::And(vec![natural, contents])))
@@ -161,7 +162,7 @@ impl Lowering<'_> {
         in_range(argument, number(n_items))
     }
 
-    /// The item of a literal at an argument of its domain; nothing if it has none.
+    /// The item of a sequence literal at an index in its domain; `None` if the literal is empty.
     pub(super) fn item(&mut self, argument: &[Term], items: &[Expr]) -> Option<Vec<Term>> {
         let own = argument.first()?;
         let (last, rest) = items.split_last()?;
@@ -174,21 +175,22 @@ impl Lowering<'_> {
         Some(chosen)
     }
 
-    /// That two functions agree in length, and in being sequences; where they are equal they do.
+    /// The formula that two functions agree in length and in being sequences, which follows from their
+    /// equality.
     pub(super) fn same_length(&mut self, left: &Expr, right: &Expr) -> Term {
         let lengths = equal(self.length(left), self.length(right));
         let sequences = equal(self.is_sequence(left), self.is_sequence(right));
         Term::And(vec![lengths, sequences])
     }
 
-    /// What a name for a described function says of its length.
+    /// The axiom for the length of a named function, if its description determines it.
     pub(super) fn named_length(&mut self, own: &Term, described: &Expr) -> Option<Term> {
         use ExprKind as K;
-        let tells = match &described.kind {
+        let is_determined = match &described.kind {
             K::Variable(..) | K::Constant(_) | K::Sequence(_) | K::Except(..) => true,
             _ => literal_domain(described).is_some(),
         };
-        if !tells {
+        if !is_determined {
             return None;
         }
         let length = self.length_of(&described.sort, own.clone());

@@ -1,4 +1,4 @@
-//! Sorts and symbols of a condition: each gets an entry when it is first met.
+//! The symbol table of a VC: sorts and symbols are declared on first use.
 
 use std::borrow::Cow;
 use std::cell::RefCell;
@@ -12,18 +12,18 @@ use super::{Lowering, STRING};
 use crate::lower::templates::{Table, Touch};
 use crate::vc::{Symbol, SymbolId, Term, VcSort, VcSortId};
 
-/// Sorts and symbols that were met.
+/// The sorts and symbols declared so far.
 #[derive(Default)]
 pub(super) struct Symbols {
     by_name: IndexMap<String, SymbolId>,
     sorts: IndexMap<String, VcSortId>,
-    /// The SMT sorts of sorts that were looked up.
+    /// A cache of the SMT sort for each sort.
     by_sort: IndexMap<Sort, VcSort>,
-    /// What a hypothesis has taken so far, if that is wanted and depends on nothing before.
+    /// The recording for the current hypothesis's template; `None` if none is wanted or it has been canceled.
     record: RefCell<Option<Record>>,
 }
 
-/// What was touched, in order, and sets that were noticed.
+/// The symbols and sorts used, in order, and the sets noticed.
 #[derive(Default)]
 struct Record {
     touched: IndexSet<Touch>,
@@ -37,30 +37,30 @@ impl Symbols {
         self.by_name.contains_key(name)
     }
 
-    /// Begins to record what a hypothesis takes.
+    /// Starts recording the symbols and sorts that a hypothesis uses.
     pub(super) fn record(&self) {
         self.record.replace(Some(Record::default()));
     }
 
-    /// What was recorded; nothing if it depends on what the condition had before.
+    /// Ends the recording; `None` if the hypothesis depended on the earlier contents of the VC.
     pub(super) fn recorded(&self) -> Option<(Vec<Touch>, Vec<Expr>)> {
         let Record { touched, noticed } = self.record.take()?;
         Some((touched.into_iter().collect(), noticed))
     }
 
-    /// What is being lowered depends on what the condition has already.
+    /// Cancels the recording, because the current formula depends on the earlier contents of the VC.
     pub(super) fn depends(&self) {
         self.record.take();
     }
 
-    /// A set was noticed.
+    /// Records a noticed set.
     pub(super) fn noticed(&self, set: &Expr) {
         if let Some(record) = &mut *self.record.borrow_mut() {
             record.noticed.push(set.clone());
         }
     }
 
-    /// Terms that are symbols applied were looked up elsewhere.
+    /// Records the use of the head symbols of terms that were obtained without a lookup in this table.
     pub(super) fn touch_all(&self, terms: &[Term]) {
         for term in terms {
             if let Term::App(symbol, _) = term {
@@ -84,7 +84,7 @@ impl<'p> Lowering<'p> {
         }
     }
 
-    /// The components of a sort that have one SMT sort each.
+    /// Flattens a sort into components that have one SMT sort each.
     pub(super) fn components<'s>(&self, sort: &'s Sort) -> Cow<'s, [Sort]> {
         match sort {
             Sort::Tuple(items) => items.iter().flat_map(|item| self.components(item).into_owned()).collect(),
@@ -160,8 +160,8 @@ impl<'p> Lowering<'p> {
         id
     }
 
-    /// What an operator without a definition is called. That of `NEW F(_)` is known in one theorem only, so that something
-    /// else may have its name.
+    /// The symbol name of a declared operator. The `F` of `NEW F(_)` is local to one theorem, so another
+    /// symbol may have the same name and a suffix is then added.
     pub(super) fn declared_operator(&self, id: ConstantId) -> String {
         let module = &self.program.module;
         let name = &module.constants[id].name;
@@ -170,7 +170,7 @@ impl<'p> Lowering<'p> {
         if is_shared { format!("{name}#of{}", id.index()) } else { name.clone() }
     }
 
-    /// The symbol of that name. Its sorts are looked at if there is none yet.
+    /// The symbol called `name`, which is declared with these sorts if it does not exist yet.
     pub(super) fn symbol_of(&mut self, name: &str, arg_sorts: &[Sort], result: &Sort) -> SymbolId {
         if let Some(id) = self.symbols.by_name.get(name) {
             self.symbols.touch(Touch::Symbol(*id));
@@ -194,7 +194,7 @@ impl<'p> Lowering<'p> {
             return vec![Term::App(self.symbol_of(name, arg_sorts, component), args.to_vec())];
         }
         if components.is_empty() {
-            // A value without components still has arguments, whose sorts the condition then has.
+            // A value without components still has arguments, whose sorts must be declared.
             for sort in arg_sorts {
                 self.vc_sorts(sort);
             }

@@ -1,17 +1,17 @@
-//! Terms that may be triggers, and the sets of them that mention all variables of a clause.
+//! Candidate trigger terms, and *covers*: sets of candidates that mention all variables of a clause.
 //!
-//! Invariant: candidates stand in the order in which a clause mentions them, each once; a term comes before
-//! its parts.
+//! Invariant: candidates are listed once each, in order of occurrence in the clause; a term precedes its
+//! subterms.
 
 use super::{MAX_ALTERNATIVES, PART, SKOLEM};
 use crate::lower::clauses::each_child;
 use crate::lower::terms::NAME;
 use crate::vc::{SymbolId, Term, VarId, Vc, VcSort};
 
-/// After so many covers no more are sought.
+/// The search stops after this many covers.
 const MAX_COVERS: usize = 64;
 
-/// A set of variables of one clause, by their positions among those that it mentions.
+/// A bit set of the variables of one clause, indexed by order of occurrence.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) struct VarSet(u128);
 
@@ -33,7 +33,7 @@ pub(super) struct Candidate<'t> {
     pub(super) term: &'t Term,
     pub(super) vars: VarSet,
     pub(super) predicate: bool,
-    /// Whether it stands in a premise.
+    /// Whether it occurs in a premise.
     pub(super) premise: bool,
     /// Whether it is an opaque operator or a name, applied to variables and constants only.
     pub(super) flat: bool,
@@ -50,7 +50,7 @@ pub(crate) struct Candidates<'t> {
 impl<'t> Candidates<'t> {
     /// The candidates of a clause: its premises are the negated disjuncts.
     pub(crate) fn of(vc: &Vc, body: &'t Term) -> Self {
-        let mut search = Search { vc, found: Vec::new(), ids: Vec::new() };
+        let mut search = CandidateCollector { vc, found: Vec::new(), ids: Vec::new() };
         let disjuncts = match body {
             Term::Or(items) => items.as_slice(),
             single => std::slice::from_ref(single),
@@ -69,8 +69,8 @@ impl<'t> Candidates<'t> {
         self.ids.contains(&id)
     }
 
-    /// Those of these variables that the clause mentions; none at all if it mentions too many for any term to be
-    /// of use.
+    /// The set of those `ids` that the clause mentions; `None` if the clause has too many variables for a
+    /// `VarSet`.
     pub(super) fn set(&self, ids: impl IntoIterator<Item = VarId>) -> Option<VarSet> {
         if self.ids.len() > VarSet::MAX {
             return None;
@@ -80,67 +80,68 @@ impl<'t> Candidates<'t> {
     }
 }
 
-/// What a walk through a clause has found.
-struct Search<'t, 'v> {
+/// A traversal that collects the candidates of a clause.
+struct CandidateCollector<'t, 'v> {
     vc: &'v Vc,
-    /// A place for each application, empty if that is no candidate.
+    /// A slot for each application; `None` if it is not a candidate.
     found: Vec<Option<Candidate<'t>>>,
     ids: Vec<VarId>,
 }
 
-/// What matters of a term.
+/// The properties of a term that decide whether it is a candidate.
 #[derive(Clone, Copy)]
-struct Facts {
+struct TermInfo {
     size: usize,
     vars: VarSet,
     /// Whether it has uninterpreted symbols and variables only.
     pure: bool,
-    /// Whether it mentions symbols that making clauses introduced.
-    made_up: bool,
+    /// Whether it mentions symbols that clausification introduced.
+    is_synthetic: bool,
 }
 
-impl<'t> Search<'t, '_> {
-    fn look(&mut self, term: &'t Term, premise: bool) -> Facts {
+impl<'t> CandidateCollector<'t, '_> {
+    fn look(&mut self, term: &'t Term, premise: bool) -> TermInfo {
         let place = self.found.len();
         let is_application = matches!(term, Term::App(_, args) if !args.is_empty());
         if is_application {
             self.found.push(None);
         }
         let pure = matches!(term, Term::Var(_) | Term::Int(_) | Term::App(..));
-        let mut facts = Facts { size: 1, vars: VarSet::default(), pure, made_up: false };
+        let mut info = TermInfo { size: 1, vars: VarSet::default(), pure, is_synthetic: false };
         if let Term::Var(id) = term {
-            facts.vars = self.bit(*id);
+            info.vars = self.bit(*id);
         }
         each_child(term, |child| {
             let part = self.look(child, premise);
-            facts.size += part.size;
-            facts.vars = facts.vars.with(part.vars);
-            facts.pure &= part.pure;
-            facts.made_up |= part.made_up;
+            info.size += part.size;
+            info.vars = info.vars.with(part.vars);
+            info.pure &= part.pure;
+            info.is_synthetic |= part.is_synthetic;
         });
         if let (Term::App(symbol, args), true) = (term, is_application) {
             let name = &self.vc.symbols[*symbol].name;
-            facts.made_up |= [SKOLEM, PART].iter().any(|prefix| name.starts_with(prefix));
-            self.found[place] = self.candidate((*symbol, args), term, facts, premise);
+            info.is_synthetic |= [SKOLEM, PART].iter().any(|prefix| name.starts_with(prefix));
+            self.found[place] = self.candidate((*symbol, args), term, info, premise);
         }
-        facts
+        info
     }
 
     fn candidate(
         &self,
         (symbol, args): (SymbolId, &[Term]),
         term: &'t Term,
-        facts: Facts,
+        info: TermInfo,
         premise: bool,
     ) -> Option<Candidate<'t>> {
-        let Facts { size, vars, pure, made_up } = facts;
+        let TermInfo { size, vars, pure, is_synthetic } = info;
         if !pure || vars == VarSet::default() {
             return None;
         }
         let symbol = &self.vc.symbols[symbol];
         let predicate = symbol.result == VcSort::Bool;
-        // What a clause claims of its own Skolem symbols occurs only where the clause was used already.
-        if made_up && !(premise && predicate) {
+        // A conclusion about the clause's own Skolem symbols exists only after the clause has been
+        // instantiated.
+        if is_synthetic && !(premise && predicate) {
             return None;
         }
         let is_same = |other: &Candidate<'_>| other.size == size && other.vars == vars && other.term == term;
@@ -160,7 +161,7 @@ impl<'t> Search<'t, '_> {
             self.ids.push(id);
             self.ids.len() - 1
         });
-        // Too many are noticed when all have been met.
+        // An overflow is detected later, in `Candidates::set`.
         VarSet(u32::try_from(position).ok().and_then(|position| 1_u128.checked_shl(position)).unwrap_or(0))
     }
 }

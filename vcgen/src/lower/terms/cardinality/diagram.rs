@@ -1,8 +1,9 @@
-//! Diagrams: sets cut their sort into regions, whose sizes add up to theirs.
+//! Venn diagrams: sets divide their sort into regions, and the size of a set is the sum of the sizes of its
+//! regions.
 //!
-//! What is stated of a region is true of the elements that lie in it, whatever the sets are; which sets share a
-//! diagram decides only what is proved. Where not all fit, those that are made of others come first: they say how
-//! these meet.
+//! The axioms of a region hold for any sets, so the choice of the sets that share a diagram affects only
+//! completeness. If not all sets fit, compound sets (unions, intersections, ...) have priority, because they
+//! determine how their operands overlap.
 
 use lang::sort::Sort;
 use lang::typed::{BuiltinSet, Expr, ExprKind};
@@ -12,13 +13,13 @@ use crate::alpha::{Key, alike, key};
 use crate::lower::terms::{Lowering, Polarity, equal, implies, not};
 use crate::vc::{AUXILIARY, ArithOp, Term, VcSort};
 
-/// A diagram has at most so many sets that are not made of others: one region for each combination.
+/// Maximum number of atomic sets in a diagram, which has one region for each combination of them.
 const MAX_ATOMS: usize = 5;
 
-/// At most so many sets that did not fit into the first diagram of a sort get one of their own.
+/// Maximum number of additional diagrams, for sets that did not fit into the first diagram of their sort.
 const MAX_DIAGRAMS: usize = 4;
 
-/// A set by what it is made of.
+/// A set as a Boolean combination of a diagram's atoms.
 pub(super) enum Area {
     Empty,
     Atom(usize),
@@ -35,15 +36,15 @@ pub(super) struct Region {
     pub(super) finite: Term,
 }
 
-/// What a diagram is about: the sets that are not made of others, and all that are made of these.
+/// The contents of a diagram: its atomic sets, and the sets that are combinations of them.
 #[derive(Default)]
-pub(super) struct Drawn {
+pub(super) struct DiagramSets {
     pub(super) atoms: Vec<Expr>,
     pub(super) sets: Vec<(Expr, Area)>,
 }
 
-/// Whether a set is made of others, of which a diagram shows how they meet.
-fn is_made(set: &Expr) -> bool {
+/// Whether a set is a Boolean or conditional combination of other sets.
+fn is_compound(set: &Expr) -> bool {
     use ExprKind as K;
     matches!(set.kind, K::Union(..) | K::Intersect(..) | K::Minus(..) | K::If(..))
 }
@@ -61,7 +62,7 @@ fn negated(term: Term) -> Term {
     }
 }
 
-/// Whether a region lies in an area.
+/// The formula that the region `mask` is contained in `area`.
 pub(super) fn lies_in(area: &Area, mask: usize) -> Term {
     let chosen = |condition: Term, then: Term, otherwise: Term| match (&condition, &then, &otherwise) {
         (Term::Bool(true), _, _) => then,
@@ -86,16 +87,16 @@ pub(super) fn lies_in(area: &Area, mask: usize) -> Term {
 }
 
 impl Lowering<'_> {
-    /// One diagram for the sets that fit, and one for each of the others together with the first. Where not all
-    /// fit, those that are made of others come first: they say how others meet.
+    /// Adds one diagram for the sets that fit, and one for each remaining set together with as many others as
+    /// fit. If not all sets fit, compound sets have priority.
     pub(super) fn diagrams(&mut self, sets: &[Expr], out: &mut Vec<Term>) {
         let mut drawn = self.fitting(None, sets);
-        let made_first: Vec<Expr>;
+        let compound_first: Vec<Expr>;
         let mut sets = sets;
         if drawn.sets.len() < sets.len() {
-            let (made, others): (Vec<&Expr>, Vec<&Expr>) = sets.iter().partition(|set| is_made(set));
-            made_first = made.into_iter().chain(others).cloned().collect();
-            sets = &made_first;
+            let (compound, others): (Vec<&Expr>, Vec<&Expr>) = sets.iter().partition(|set| is_compound(set));
+            compound_first = compound.into_iter().chain(others).cloned().collect();
+            sets = &compound_first;
             drawn = self.fitting(None, sets);
         }
         let mut has_one: Vec<Key> = drawn.sets.iter().map(|(set, _)| key(set)).collect();
@@ -112,9 +113,9 @@ impl Lowering<'_> {
         }
     }
 
-    /// The sets that fit into one diagram, in this order, after one that has to be in it.
-    pub(super) fn fitting(&mut self, first: Option<&Expr>, sets: &[Expr]) -> Drawn {
-        let mut drawn = Drawn::default();
+    /// Greedily selects, in order, the sets that fit into one diagram that must contain `first`.
+    pub(super) fn fitting(&mut self, first: Option<&Expr>, sets: &[Expr]) -> DiagramSets {
+        let mut drawn = DiagramSets::default();
         if first.is_some_and(|first| !self.fit(first, &mut drawn.atoms, &mut drawn.sets)) {
             return drawn;
         }
@@ -176,7 +177,7 @@ impl Lowering<'_> {
         }
     }
 
-    /// States a diagram, and gives its regions.
+    /// Adds the axioms of a diagram, and returns its regions.
     pub(super) fn diagram(
         &mut self,
         atoms: &[Expr],
@@ -246,8 +247,9 @@ impl Lowering<'_> {
         Region { mask, size: Term::App(size, Vec::new()), finite: Term::App(finite, Vec::new()) }
     }
 
-    /// A region has elements if its size is not 0, two if its size is 2 at least or if it is infinite, and if an
-    /// element lies in it, its size is not 0. Where sizes are compared with 1 or 2, one or two elements are all of it.
+    /// The axioms of a region: it has an element if and only if its size is not 0, and it has two if its size
+    /// is at least 2 or it is infinite. If the VC compares sizes with 1 or 2, the witnesses of a region of
+    /// that size are its only elements.
     fn state_region(&mut self, region: &Region, inner: &Sort, atoms: &[Expr], out: &mut Vec<Term>) {
         out.push(at_least(&region.size, 0));
         let has_some = at_least(&region.size, 1);
@@ -269,7 +271,7 @@ impl Lowering<'_> {
         let inside = self.inside(region.mask, inner, &element, atoms);
         out.push(Self::quant(true, vars.clone(), implies(inside.clone(), has_some)));
         if self.counts_few {
-            // Beside these two there are others only if there are three.
+            // There is an element other than the two witnesses only if the size is at least 3.
             let is_first = self.components_equal(inner, &element, &witness, Polarity::Asserted);
             let is_second = self.components_equal(inner, &element, &second, Polarity::Asserted);
             let is_second = Term::And(vec![at_least(&region.size, 2), is_second]);
@@ -304,7 +306,7 @@ impl Lowering<'_> {
         }
     }
 
-    /// What is known of a set that is an atom, by the regions that it has.
+    /// The axioms for an atom of known size (a singleton, a range, a built-in set), in terms of its regions.
     fn state_atom(&mut self, atom: &Expr, inside: &[&Region], out: &mut Vec<Term>) {
         use ExprKind as K;
         let size =

@@ -1,13 +1,13 @@
-//! Sums over finite sets: what recursive definitions add up ([`Adds`]), as far as that follows
-//! from which sets have which elements.
+//! Axioms for sums over finite sets, that is, for recursive definitions recognized as sums ([`Adds`]).
 //!
-//! The sets of the sums of a condition, and single elements at which functions were changed, cut their sort into
-//! regions, as in a diagram of sizes. What is added up over a region is a number; a sum over a set is that of its
-//! regions. So a sum does not depend on the order, is larger by what is added for one more element, and that of
-//! disjoint sets is the sum of theirs.
+//! The index sets of a VC's sums, and the single points at which functions are updated, divide their sort
+//! into Venn regions, as for cardinalities. Each region has an integer for its partial sum, and a sum over a
+//! set is the total of its regions. It follows that a sum is independent of the order, grows by the summand
+//! of an added element, and is additive over disjoint sets.
 //!
-//! Sound because every model interprets the numbers: as the sum over the elements of the region, 0 if it is infinite.
-//! Witnesses are elements of the region that are as they say, if there are any.
+//! This is sound because every model can interpret each partial sum as the sum over the region's elements, or
+//! 0 if the region is infinite. Each witness is an element of the region with the required property, if there
+//! is one.
 
 use std::collections::BTreeMap;
 
@@ -20,38 +20,38 @@ use super::{arith, at_most};
 use crate::alpha::{Key, alike, key};
 use crate::decompose::{Adds, Sum, adds_after, definition_label};
 use crate::expr;
-use crate::lower::clauses::Stated;
+use crate::lower::clauses::Lowered;
 use crate::lower::terms::{Lowering, equal, implies, not};
 use crate::obligation::Obligation;
 use crate::rewrite::rewrite_closed;
 use crate::vc::{AUXILIARY, ArithOp, Term, VcSort};
 
-/// Sums are stated of at most so many sets.
+/// Maximum number of sums that are axiomatized.
 const MAX_SUMS: usize = 12;
 
-/// Of more summands than that only those are compared that speak of the same function.
+/// With more summands than this, only those that mention a common function are compared.
 const MAX_COMPARED: usize = 3;
 
-/// The tier of what is known of single elements.
+/// The tier of the axioms about individual elements.
 const LATE: u8 = 2;
 
-/// How a hypothesis about sums is labelled.
+/// The label of the axioms about sums.
 const LABEL: &str = "background:sums";
 
-/// The sums of a condition.
+/// The sums of a VC.
 #[derive(Debug, Default)]
 pub(super) struct Sums {
-    /// What operators add up after the step, where that is stated.
+    /// The sum that each operator computes in the next state, if its definition there is a hypothesis.
     after: BTreeMap<OperatorId, Adds>,
-    /// Sums over sets that depend on nothing bound.
+    /// The sums without bound variables.
     met: IndexMap<Key, Sum>,
-    /// How many of them were seen to.
+    /// The number of them that have been axiomatized.
     n_stated: usize,
-    /// What is known of single elements, which few proofs need.
+    /// The axioms about individual elements, which few proofs need.
     of_elements: Vec<Term>,
 }
 
-/// What is added up for each element, and the sum of it over each region.
+/// A summand as an expression in `element`, and its partial sum over each region.
 struct Summand {
     element: LocalId,
     value: Expr,
@@ -59,7 +59,7 @@ struct Summand {
 }
 
 impl Summand {
-    /// Whether the summands speak of the same variable, constant or name, other than that of the element.
+    /// Whether the summands mention a common variable or constant, other than the summation variable.
     fn shares(&self, other: &Self) -> bool {
         let names = |of: &Self| {
             let mut names = Vec::new();
@@ -81,7 +81,8 @@ impl Summand {
 }
 
 impl Lowering<'_> {
-    /// Looks for what recursive operators add up after the step: their equations there have next values.
+    /// Recognizes the sums that recursive operators compute in the next state, from their primed defining
+    /// equations.
     pub(in crate::lower) fn read_sums(&mut self, obligation: &Obligation) {
         let program = self.program;
         for operator in program.recursive() {
@@ -95,8 +96,8 @@ impl Lowering<'_> {
         }
     }
 
-    /// Notes that a value of a recursive operator, or of a recursive function, is a sum; and sets of numbers of which
-    /// an operator says something, such as which is the greatest.
+    /// Records an application of a recursive operator or function that is a sum. Also notices the integer
+    /// sets that are passed to a non-recursive operator, such as a maximum.
     pub(in crate::lower::terms) fn notice_sum(&mut self, value: &Expr) {
         let program = self.program;
         let applied = match &value.kind {
@@ -126,8 +127,8 @@ impl Lowering<'_> {
         }
     }
 
-    /// States what is known of the sums, if there are new ones.
-    pub(super) fn state_sums(&mut self, tier: u8) -> Vec<(String, u8, Stated)> {
+    /// Returns the axioms for the sums, if new ones have been recorded.
+    pub(super) fn state_sums(&mut self, tier: u8) -> Vec<(String, u8, Lowered)> {
         if self.measured.sums.met.len() == self.measured.sums.n_stated {
             return Vec::new();
         }
@@ -146,7 +147,7 @@ impl Lowering<'_> {
         self.measured.sums.n_stated = self.measured.sums.met.len();
         let later = std::mem::take(&mut self.measured.sums.of_elements);
         [(tier, out), (tier.max(LATE), later)]
-            .map(|(tier, known)| (LABEL.to_owned(), tier, Stated::Plain(Term::And(known))))
+            .map(|(tier, known)| (LABEL.to_owned(), tier, Lowered::Plain(Term::And(known))))
             .into()
     }
 
@@ -165,7 +166,7 @@ impl Lowering<'_> {
                 }
             });
         }
-        // What is known to be finite may include what is added up over.
+        // A set that is known to be finite may contain an index set.
         sets.extend(self.measured.closed.values().filter(|set| set.sort == *sort).cloned());
         let drawn = self.fitting(None, &sets);
         let regions = self.diagram(&drawn.atoms, &drawn.sets, out);
@@ -216,8 +217,8 @@ impl Lowering<'_> {
         alike(&expr::substitute_one(self.program, &sum.summand, sum.element, &name), &known.value)
     }
 
-    /// What is added up over each region: 0 if it is empty, what is added for an element if it is the only one, and
-    /// nothing below 0 (above 0) unless that is so of what is added for some element.
+    /// Declares the partial sum of each region, with its axioms: it is 0 for an empty region, the summand for
+    /// a singleton, and negative (positive) only if some summand is.
     fn over_regions(
         &mut self,
         inner: &Sort,
@@ -264,7 +265,7 @@ impl Lowering<'_> {
         over
     }
 
-    /// Over each region the first sum is at most the second, unless more is added for some element.
+    /// In each region the first sum is at most the second, unless some element has a larger first summand.
     fn compared(
         &mut self,
         inner: &Sort,
@@ -291,7 +292,8 @@ impl Lowering<'_> {
         }
     }
 
-    /// What is `added` for an element of a finite region is at most the total, unless for some element it `is_negative`.
+    /// In a finite region, the summand `added` of each element is at most `total`, unless `is_negative` holds
+    /// (some summand is negative).
     fn each_at_most(
         &mut self,
         (inner, atoms, region): (&Sort, &[Expr], &Region),
@@ -323,7 +325,7 @@ impl Lowering<'_> {
     }
 }
 
-/// The only element of a set that is written out.
+/// The element of a singleton enumeration.
 fn only(set: &Expr) -> Option<&Expr> {
     match &set.kind {
         ExprKind::SetEnum(items) => match items.as_slice() {
@@ -334,12 +336,13 @@ fn only(set: &Expr) -> Option<&Expr> {
     }
 }
 
-/// Whether a region lies in a set of one element, whose summand says all.
+/// Whether a region is contained in a singleton, so that one summand determines its sum.
 fn has_one_element(region: &Region, atoms: &[Expr]) -> bool {
     atoms.iter().enumerate().any(|(position, atom)| region.mask >> position & 1 == 1 && only(atom).is_some())
 }
 
-/// The elements that a summand treats by themselves: where functions were changed, and what is asked for.
+/// Finds the points that a summand treats specially: the indices of `EXCEPT` updates, and the values that the
+/// summation variable is compared with.
 fn points(summand: &Expr, element: LocalId, found: &mut dyn FnMut(&Expr)) {
     let is_element = |e: &Expr| matches!(e.kind, ExprKind::Local(id) if id == element);
     let mut bound = Vec::new();
