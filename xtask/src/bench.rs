@@ -1,8 +1,8 @@
-//! `cargo xtask bench`: what proving the specs costs, as a Markdown table.
+//! `cargo xtask bench`: measures the cost of proving the specs, and prints a Markdown table.
 //!
-//! Each figure is the median of several runs of the release build; resource units must agree in all runs,
-//! since they do not depend on the machine. The warm figure is the wall time of a whole process that finds all
-//! answers kept.
+//! Each figure is the median of several runs of the release build. Resource units must be equal in all runs,
+//! since they do not depend on the machine. The warm figure is the wall time of a whole process that finds
+//! all solver results in the cache.
 
 use std::path::Path;
 use std::process::Command;
@@ -23,7 +23,7 @@ const STAGES: [&str; 7] = ["parse", "resolve", "check", "decompose", "lower", "s
 /// Builds the release program, runs it, and prints the table.
 pub(crate) fn bench(root: &Path) -> Result<(), Problem> {
     let (program, target) = release(root)?;
-    let kept = target.join("bench-answers");
+    let cache_dir = target.join("bench-answers");
     let mut rows = Vec::new();
     for spec in SPECS {
         let file = format!("specs/{spec}.pax");
@@ -31,20 +31,20 @@ pub(crate) fn bench(root: &Path) -> Result<(), Problem> {
             .map(|_| report(&program, root, &[&file, "--format", "json", "--cache", "off"]))
             .collect::<Result<_, _>>()?;
         let mut row = row(spec, &reports)?;
-        row.push(warm(&program, root, &file, &kept)?);
+        row.push(warm(&program, root, &file, &cache_dir)?);
         rows.push(row);
     }
     print(&table(&rows));
     Ok(())
 }
 
-/// The median time of a whole run that solves nothing, in ms; the first run, which may solve, is left out.
-fn warm(program: &Path, root: &Path, file: &str, kept: &Path) -> Result<String, Problem> {
+/// The median time in ms of a run with a warm cache; the first run, which fills the cache, is excluded.
+fn warm(program: &Path, root: &Path, file: &str, cache_dir: &Path) -> Result<String, Problem> {
     let mut times = Vec::new();
     for _ in 0..=N_RUNS {
         let start = Instant::now();
         let mut command = Command::new(program);
-        command.args([file, "-q", "--cache", "rw", "--cache-dir"]).arg(kept).current_dir(root);
+        command.args([file, "-q", "--cache", "rw", "--cache-dir"]).arg(cache_dir).current_dir(root);
         command.output().map_err(|error| format!("cannot run `{}`: {error}", program.display()))?;
         times.push(start.elapsed().as_secs_f64() * 1000.0);
     }

@@ -1,14 +1,14 @@
-//! `cargo xtask mutants`: small changes to `vcgen`, one by one, and whether a test notices each of them.
+//! `cargo xtask mutants`: mutation testing of `vcgen` with cargo-mutants.
 //!
-//! A change that no test notices may be one that proves what is false. Which files are changed and which tests
-//! are asked stands in `.cargo/mutants.toml`; what to do with the outcomes in `docs/mutation-testing.md`.
+//! A mutant that no test detects may be one that proves false theorems. `.cargo/mutants.toml` lists the
+//! mutated files and the tests to run; `docs/mutation-testing.md` explains how to handle the results.
 
 use std::path::Path;
 use std::process::{Command, Stdio};
 
 use crate::{Problem, cargo};
 
-/// Runs all mutants, or the part `shard`, such as `0/50`. The outcomes stay outside the checkout.
+/// Runs all mutants, or only `shard`, such as `0/50`. The results are written to the target folder.
 pub(crate) fn mutants(root: &Path, shard: Option<&str>) -> Result<(), Problem> {
     if !is_installed() {
         return Err("cargo-mutants is missing: `cargo install cargo-mutants --locked`".to_owned());
@@ -28,7 +28,7 @@ pub(crate) fn mutants(root: &Path, shard: Option<&str>) -> Result<(), Problem> {
     cargo(&args, &[("INSTA_UPDATE", "no")])
 }
 
-/// Whether cargo knows the command.
+/// Whether cargo-mutants is installed.
 fn is_installed() -> bool {
     let program = std::env::var("CARGO").unwrap_or_else(|_| "cargo".to_owned());
     let mut version = Command::new(program);

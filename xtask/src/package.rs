@@ -1,19 +1,20 @@
-//! What people install: a wheel and a tarball, each with the program and its Z3, and a trial of both.
+//! Builds the release packages, a wheel and a tarball that each contain the program and its Z3, and tests
+//! both.
 //!
-//! Invariant: a package is tried outside of the checkout, by somebody who has nothing of the builder's.
+//! Invariant: a package is tested outside the checkout, without anything from the build environment.
 
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use crate::{Problem, build_for_tests, cargo, root};
 
-/// Builds the program for people, and packs it into a folder.
+/// Builds the release program and writes its packages to `folder`.
 pub(crate) fn package(folder: &str) -> Result<(), Problem> {
     cargo(&["build", "--release"], &[])?;
     pack("release", &std::path::absolute(folder).map_err(|error| format!("`{folder}`: {error}"))?)
 }
 
-/// Packs the program that the tests have built, and installs it as a user would.
+/// Packages the debug build used by the tests, and installs it as a user would.
 pub(crate) fn trial() -> Result<(), Problem> {
     build_for_tests()?;
     let folder = target()?.join("package-trial");
@@ -24,7 +25,7 @@ pub(crate) fn trial() -> Result<(), Problem> {
     python(&[&root().join("packaging/trial.py"), &folder, &root().join("specs/voting.pax")])
 }
 
-/// Has Cargo build and install what was committed last, as a user does who has Rust.
+/// Installs the latest commit with Cargo, as a user with a Rust toolchain would.
 pub(crate) fn install() -> Result<(), Problem> {
     python(&[
         &root().join("packaging/trial.py"),
@@ -40,7 +41,7 @@ fn pack(profile: &str, folder: &Path) -> Result<(), Problem> {
     python(&[&root().join("packaging/package.py"), &program, &library, folder])
 }
 
-/// The Z3 that a program is linked to, as the loader finds it here.
+/// The path of the Z3 library that the dynamic loader resolves for `program`.
 fn linked(program: &Path) -> Result<PathBuf, Problem> {
     let output = Command::new("ldd").arg(program).output().map_err(|error| format!("`ldd`: {error}"))?;
     let text = String::from_utf8_lossy(&output.stdout);
@@ -49,7 +50,7 @@ fn linked(program: &Path) -> Result<PathBuf, Problem> {
     path.map(PathBuf::from).ok_or_else(|| format!("`{}` finds no shared Z3", program.display()))
 }
 
-/// Where Cargo builds: this program lies there, too, in a folder for its profile.
+/// Cargo's target folder, derived from the path of this executable.
 fn target() -> Result<PathBuf, Problem> {
     let own = std::env::current_exe().map_err(|error| format!("this program has no path: {error}"))?;
     own.ancestors().nth(2).map(Path::to_owned).ok_or_else(|| format!("`{}` is in no folder", own.display()))

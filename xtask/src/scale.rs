@@ -1,7 +1,7 @@
-//! `cargo xtask scale`: what large modules cost, and how that grows, as a Markdown table.
+//! `cargo xtask scale`: measures how cost grows with the size of a module, and prints a Markdown table.
 //!
-//! The modules are generated. Each is read by `list` and proved once for each form of report; times are those of
-//! the whole process, memory is its peak.
+//! The modules are generated. Each is processed by `list`, and proved once for each report format. Times are
+//! those of the whole process, and memory is its peak.
 
 #[path = "../../tests/src/scale.rs"]
 #[expect(unreachable_pub, reason = "the library of the tests has it, too")]
@@ -29,8 +29,8 @@ const HEADING: [&str; 10] = [
     "worker MB",
 ];
 
-/// Builds the release program, runs it on modules of some 100, 1,000 and 10,000 obligations and on some of odd
-/// shapes, or on those of so many obligations, and prints the table.
+/// Builds the release program, runs it on generated modules, and prints the table. `wanted` lists numbers of
+/// obligations; the default is about 100, 1,000 and 10,000, plus some modules of unusual shape.
 pub(crate) fn scale(root: &Path, wanted: &[&str]) -> Result<(), Problem> {
     let (program, target) = release(root)?;
     let folder = target.join("scale");
@@ -49,7 +49,7 @@ pub(crate) fn scale(root: &Path, wanted: &[&str]) -> Result<(), Problem> {
     Ok(())
 }
 
-/// Prints the module with so many actions, conjuncts, theorems and lemmas.
+/// Prints a generated module with the given numbers of actions, conjuncts, theorems and lemmas.
 pub(crate) fn generate(sizes: &[&str]) -> Result<(), Problem> {
     let numbers: Vec<usize> = sizes.iter().map(|word| number(word)).collect::<Result<_, _>>()?;
     let [actions, conjuncts, rest @ ..] = numbers.as_slice() else {
@@ -69,7 +69,7 @@ fn number(word: &str) -> Result<usize, Problem> {
     word.parse().map_err(|_| format!("`{word}` is no number"))
 }
 
-/// The modules, with what they are called in the table.
+/// The sizes of the modules, with their titles in the table.
 fn sizes(wanted: &[&str]) -> Result<Vec<(String, Size)>, Problem> {
     let plain = |side: usize| (format!("{side} actions x {side} conjuncts"), Size::of(side, side));
     if !wanted.is_empty() {
@@ -110,7 +110,7 @@ fn row(program: &Path, file: &Path, title: String) -> Result<Vec<String>, Proble
     Ok(row)
 }
 
-/// Runs the program once: how long that took, and what it printed.
+/// Runs the program once; returns its wall time and standard output.
 fn run(program: &Path, args: &[&str], file: &Path) -> Result<(Duration, Vec<u8>), Problem> {
     let start = Instant::now();
     let output = Command::new(program)

@@ -1,4 +1,4 @@
-//! `cargo xtask survivors`: whether `docs/mutants.md` tells the survivors of the specs, all of them and no other.
+//! `cargo xtask survivors`: checks that `docs/mutants.md` lists exactly the surviving mutants of the specs.
 
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -9,7 +9,8 @@ use crate::{Problem, release, say};
 /// The page.
 const PAGE: &str = "docs/mutants.md";
 
-/// Builds the release program, judges the mutants of each spec on the page, and compares.
+/// Builds the release program, runs the mutants of each spec on the page, and compares the results with the
+/// page.
 pub(crate) fn survivors(root: &Path) -> Result<(), Problem> {
     let (program, _) = release(root)?;
     let page =
@@ -31,11 +32,11 @@ pub(crate) fn survivors(root: &Path) -> Result<(), Problem> {
     if problems.is_empty() { Ok(()) } else { Err(problems.join("\n")) }
 }
 
-/// What the page says of a spec.
+/// The page's section on one spec.
 #[derive(Debug, PartialEq, Eq)]
 struct Chapter {
     file: String,
-    /// The last line of the report, as the page has it.
+    /// The last line of the report, as quoted on the page.
     conclusion: String,
     survivors: BTreeSet<String>,
 }
@@ -56,7 +57,7 @@ fn chapters(page: &str) -> Vec<Chapter> {
         .collect()
 }
 
-/// Where the page and a report in the form `short` differ.
+/// The differences between a section of the page and a report in the `short` format.
 fn differences(chapter: &Chapter, report: &str) -> Vec<Problem> {
     let prefix = format!("{}:", chapter.file);
     // `file:line:column: name (role): change`

@@ -1,6 +1,7 @@
-//! `cargo xtask systems`: brings the figures in `docs/systems.md` up to date, row by row.
+//! `cargo xtask systems`: updates the figures in `docs/systems.md`, row by row.
 //!
-//! A row is a spec's if a cell of it has the spec's path; its last cells are what the release program says of it.
+//! A row belongs to the spec whose path is in one of its cells; its last cells are measured with the release
+//! build.
 
 use std::path::Path;
 
@@ -10,10 +11,10 @@ use crate::{LARGE, Problem, release, report, say};
 
 /// The page.
 const PAGE: &str = "docs/systems.md";
-/// How many cells a row ends with that are figures.
+/// The number of measured cells at the end of a row.
 const N_FIGURES: usize = 6;
 
-/// Builds the release program, and writes what it says of each spec into the page.
+/// Builds the release program, and writes the measurements for each spec into the page.
 pub(crate) fn systems(root: &Path) -> Result<(), Problem> {
     let (program, _) = release(root)?;
     let page = root.join(PAGE);
@@ -24,7 +25,7 @@ pub(crate) fn systems(root: &Path) -> Result<(), Problem> {
             let figures = figures(&program, root, &spec)?;
             say(&format!("{spec}: {}", figures.join(", ")));
             lines[position] = with_figures(&lines[position], &figures);
-            // What was measured stays, even if the next spec is not proved.
+            // Save after each spec, so that earlier measurements survive a later failure.
             let text = lines.join("\n") + "\n";
             std::fs::write(&page, text).map_err(|error| format!("`{PAGE}`: {error}"))?;
         }
@@ -39,7 +40,7 @@ fn spec_of(line: &str) -> Option<String> {
     Some(format!("specs/{spec}.pax"))
 }
 
-/// A row with other figures at its end.
+/// Replaces the figures at the end of a row.
 fn with_figures(line: &str, figures: &[String; N_FIGURES]) -> String {
     let cells: Vec<&str> = line.trim_matches(['|', ' ']).split(" | ").collect();
     let kept = cells.len().saturating_sub(N_FIGURES);
@@ -47,7 +48,7 @@ fn with_figures(line: &str, figures: &[String; N_FIGURES]) -> String {
     format!("| {} |", cells.collect::<Vec<_>>().join(" | "))
 }
 
-/// Lines of the spec, conjuncts, obligations, lines of proof, seconds, and whether other seeds matter.
+/// Measures a spec: lines, conjuncts, obligations, lines of proof, seconds, and stability under other seeds.
 fn figures(program: &Path, root: &Path, spec: &str) -> Result<[String; N_FIGURES], Problem> {
     let proof = report(program, root, &[spec, "--format", "json", "--cache", "off"])?;
     let module = &proof["modules"][0];
@@ -74,11 +75,11 @@ fn figures(program: &Path, root: &Path, spec: &str) -> Result<[String; N_FIGURES
     ])
 }
 
-/// Whether all trials of all conditions were proved, or how many conditions have one that was not.
+/// `yes` if every verification condition was proved in every trial; otherwise the number that were not.
 fn stable(report: &Value) -> String {
     let conditions = report["modules"][0]["conditions"].as_array().map_or(&[][..], Vec::as_slice);
-    let is_shaken = |condition: &&Value| condition["trials"] != condition["proved"];
-    match conditions.iter().filter(is_shaken).count() {
+    let is_unstable = |condition: &&Value| condition["trials"] != condition["proved"];
+    match conditions.iter().filter(is_unstable).count() {
         0 => "yes".to_owned(),
         n => format!("all but {n} of {}", conditions.len()),
     }

@@ -1,4 +1,5 @@
-//! Benchmarks `paxprove model-check` against TLC, and checks that both find the same number of distinct states.
+//! Benchmarks `paxprove model-check` against TLC, and checks that both find the same number of distinct
+//! states.
 //!
 //! Each figure is from one run of a whole process, so it includes parsing and the start of the JVM.
 
@@ -35,8 +36,8 @@ struct Row {
     speed_up: f64,
 }
 
-/// Measures the models of this repository and those of the further configurations, and prints a Markdown table.
-/// `Foo.cfg` belongs to the `Foo.tla` beside it.
+/// Measures the models of this repository and those of the `further` configurations, and prints a Markdown
+/// table. `Foo.cfg` belongs to the `Foo.tla` in the same folder.
 #[expect(clippy::print_stdout, reason = "the table is this task's output")]
 pub(crate) fn compare(root: &Path, class_path: &str, further: &[&str]) -> Result<(), Problem> {
     let program = match std::env::var_os("PAXPROVE_PROGRAM") {
