@@ -1,4 +1,5 @@
-//! What symbolic evaluation works on: a circuit, the values made, the state, and the size of what is tried.
+//! The context of symbolic evaluation: the circuit, the interned values, the symbolic states and the size
+//! bounds.
 
 use std::rc::Rc;
 use std::sync::Arc;
@@ -15,42 +16,44 @@ use crate::families::Possible;
 use crate::reads::{Dependencies, Reads};
 use crate::value::{Atom, Node, V, Values};
 
-/// How large the states are that are tried.
+/// The size bounds of one round of the counterexample search.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Size {
-    /// How many elements an uninterpreted sort has of which a constant is a set of sets, such as quorums. A constant
-    /// that is an element is one more.
+    /// The number of elements of an uninterpreted sort for which some constant is a set of sets, such as
+    /// quorums. Each constant of the sort itself adds one element, up to three.
     pub elements: u32,
-    /// How many elements the other uninterpreted sorts have.
+    /// The number of elements of every other uninterpreted sort.
     pub few: u32,
-    /// The highest integer that a free value may be; the lowest is -1.
+    /// The highest integer that an unknown may take; the lowest is -1.
     pub highest: i64,
-    /// How many elements a set may have whose elements are not listed one by one.
+    /// The number of slots of an unknown set. A set with too many possible elements to give each a guard is
+    /// encoded as slots, each holding one optional unknown element.
     pub slots: usize,
-    /// The same for sets inside of other values.
+    /// The number of slots of an unknown set nested in another value.
     pub inner_slots: usize,
 }
 
-/// How many gates are too many.
+/// The limit on the number of gates, and on the number of interned values.
 pub(crate) const MAX_GATES: usize = 6_000_000;
-/// The largest number of values that a set is expanded into.
+/// The maximum number of elements that a set is expanded into.
 pub(crate) const MAX_EXPANSION: usize = 64;
 
-/// Identity of an evaluation: the expression, the reading of its variables, the values of its names.
+/// The memoization key of an evaluation: the expression's address, whether it is primed, the version of the
+/// state, the polarity, and the values of the bound variables that occur free in it.
 pub(crate) type Key = (usize, bool, u32, u8, Box<[V]>);
 
-/// `p` of a set `{x \in S : p}`, with what it captures.
+/// The predicate `p` of a set `{x \in S : p}`, with its captured environment.
 #[derive(Clone, Debug)]
 pub(crate) struct Closure {
     pub(crate) local: LocalId,
     pub(crate) body: Expr,
     pub(crate) captured: Vec<(LocalId, V)>,
     pub(crate) is_primed: bool,
-    /// The states that it speaks of.
+    /// The states in which the predicate is evaluated.
     pub(crate) moment: Moment,
 }
 
-/// The states that formulas speak of.
+/// The current and next state in which formulas are evaluated, with their versions.
 #[derive(Clone, Debug)]
 pub(crate) struct Moment {
     now: IdVec<VariableId, Option<V>>,
@@ -59,22 +62,22 @@ pub(crate) struct Moment {
     version: u32,
 }
 
-/// A constant operator that is known: values at arguments, and the value at all others.
+/// A constant operator with a fixed interpretation: a table of entries and a default value.
 #[derive(Clone, Debug)]
 pub(crate) struct Known {
     pub(crate) entries: Vec<(Vec<V>, V)>,
     pub(crate) otherwise: V,
 }
 
-/// A constant operator's values so far.
+/// The unknown results created so far for applications of constant operators.
 pub(crate) type Table = IndexMap<(ConstantId, Vec<V>), V>;
 
-/// Everything that symbolic evaluation works on.
+/// The context of symbolic evaluation, which translates expressions into a circuit.
 #[allow(clippy::struct_excessive_bools, reason = "each says how something else is read")]
 pub(crate) struct Builder<'m> {
     pub(crate) module: &'m Module,
     pub(crate) size: Size,
-    /// Integers that free values may be, ascending.
+    /// The integers that an unknown may take, ascending.
     pub(crate) integers: Vec<i64>,
     pub(crate) strings: IndexSet<Arc<str>>,
     pub(crate) circuit: Circuit,
@@ -82,15 +85,15 @@ pub(crate) struct Builder<'m> {
     pub(crate) locals: IndexMap<LocalId, V, FastHash>,
     pub(crate) constants: IdVec<ConstantId, Option<V>>,
     pub(crate) tables: Table,
-    /// Constant operators that are known.
+    /// The constant operators with a fixed interpretation.
     pub(crate) operators: IndexMap<ConstantId, Known>,
-    /// How many elements each sort has, if that is given and not for the size to say.
+    /// The number of elements of each sort, if an instance fixes it. Overrides `size`.
     pub(crate) sizes: Option<IdVec<SortId, u32>>,
     pub(crate) now: IdVec<VariableId, Option<V>>,
     pub(crate) next: IdVec<VariableId, Option<V>>,
     /// Changes whenever `next` does.
     pub(crate) version: u32,
-    /// Changes whenever `now` does, once it was made.
+    /// Changes whenever `now` does, after its initial construction.
     pub(crate) now_version: u32,
     pub(crate) n_versions: u32,
     /// Whether variables are read in the next state.
@@ -101,40 +104,42 @@ pub(crate) struct Builder<'m> {
     pub(crate) equal_known: IndexMap<(V, V), Truth, FastHash>,
     pub(crate) member_known: IndexMap<(V, V), Truth, FastHash>,
     pub(crate) dependencies: Dependencies,
-    /// Formulas about the state before that the free values satisfy by how they were made.
+    /// The addresses of formulas about the pre-state that the unknowns satisfy by construction.
     pub(crate) granted: IndexSet<usize, FastHash>,
     pub(crate) choices: Vec<Choice>,
     pub(crate) of_nothing: IndexMap<Sort, V>,
-    /// Guards of presence of what should rather be absent, most important last.
+    /// The presence guards that minimization tries to make false, most important last.
     pub(crate) presence: Vec<Lit>,
-    /// Guards of the cases of free scalars, with how much the case is to be avoided.
+    /// The guards of the cases of unknown scalars, each with its cost for minimization.
     pub(crate) ranks: Vec<(u64, Lit)>,
-    /// Whether what is made is part of the state or a constant.
+    /// Whether the value under construction belongs to a state or a constant.
     pub(crate) is_state: bool,
-    /// Whether the circuit is to show that there is no counterexample, rather than to find one soon. Then sets have a guard
-    /// for each possible element, and `CHOOSE` takes the first candidate, so that equal choices are equal.
+    /// Whether the encoding is tuned for showing that no counterexample exists, rather than for finding one
+    /// quickly. If so, sets get a guard for each possible element, and `CHOOSE` takes the first candidate,
+    /// which makes it deterministic by construction.
     pub(crate) is_exhaustive: bool,
-    /// Whether sets may have families.
+    /// Whether sets may contain infinite families (see `families.rs`).
     pub(crate) has_families: bool,
-    /// The families that sets may have.
+    /// The families that sets may contain.
     pub(crate) families: Vec<Possible>,
-    /// Whether numbers are expanded only into what free values may be.
+    /// Whether `Nat` and `Int` expand only to the integers that an unknown may take, rather than to the wider
+    /// range of quantifiers.
     pub(crate) is_choosing: bool,
-    /// The record sorts whose values are being listed: fields may be of their own sort.
+    /// The stack of record sorts being enumerated, which bounds the recursion on recursive record sorts.
     pub(crate) outer: Vec<RecordId>,
-    /// Sorts whose elements have been put in order.
+    /// The sorts for which a symmetry-breaking constraint has been added.
     pub(crate) ordered: IndexSet<SortId>,
     pub(crate) depth: usize,
-    /// Expressions that were made here, whose addresses are in the tables.
+    /// Expressions kept alive because their addresses are keys in the memo tables.
     pub(crate) keep_alive: Vec<Expr>,
-    /// Asked now and then: whether to stop.
+    /// Polled periodically: whether to stop.
     pub(crate) is_over: &'m dyn Fn() -> bool,
     pub(crate) n_steps: u64,
     pub(crate) has_stopped: bool,
 }
 
 impl<'m> Builder<'m> {
-    /// Nothing is known of constants and variables yet.
+    /// Creates a builder in which no constant or variable has a value yet.
     pub(crate) fn new(
         module: &'m Module,
         size: Size,
@@ -197,7 +202,8 @@ impl<'m> Builder<'m> {
         }
     }
 
-    /// Whether the circuit is too large, or time is up: then nothing that is made any more matters.
+    /// Whether the circuit is too large or time is up. From then on, the results of evaluation are
+    /// meaningless.
     pub(crate) fn is_stopped(&mut self) -> bool {
         self.n_steps += 1;
         if !self.has_stopped
@@ -210,12 +216,12 @@ impl<'m> Builder<'m> {
         self.has_stopped
     }
 
-    /// What the value is.
+    /// The node of a value.
     pub(crate) fn node(&self, value: V) -> &Node {
         self.values.get(value)
     }
 
-    /// What an expression depends on.
+    /// The dependencies of an expression.
     pub(crate) fn reads(&mut self, expr: &Expr) -> Rc<Reads> {
         self.dependencies.of(self.module, expr)
     }
@@ -225,7 +231,7 @@ impl<'m> Builder<'m> {
         (0..self.n_elements(sort)).map(|element| Atom::Element(sort, element)).collect()
     }
 
-    /// How many elements an uninterpreted sort has.
+    /// The number of elements of an uninterpreted sort.
     pub(crate) fn n_elements(&self, sort: SortId) -> u32 {
         if let Some(sizes) = &self.sizes {
             return sizes[sort];
@@ -247,7 +253,7 @@ impl<'m> Builder<'m> {
         self.values.intern(Node::Truth(truth))
     }
 
-    /// The truth that a value is.
+    /// Converts a value to a truth value; unknown if it is not Boolean.
     pub(crate) fn as_truth(&self, value: V) -> Truth {
         if let Node::Truth(truth) = self.node(value) { *truth } else { Truth::UNKNOWN }
     }
@@ -260,7 +266,7 @@ impl<'m> Builder<'m> {
         self.atom(Atom::Int(integer))
     }
 
-    /// A scalar from cases in any order, with atoms perhaps repeated.
+    /// Builds a scalar from cases in any order, merging repeated atoms.
     pub(crate) fn scalar(&mut self, mut cases: Vec<(Atom, Lit)>, total: bool) -> V {
         cases.retain(|(_, guard)| *guard != Lit::FALSE);
         if let Some((atom, _)) = cases.iter().find(|(_, guard)| *guard == Lit::TRUE) {
@@ -282,7 +288,7 @@ impl<'m> Builder<'m> {
         self.values.intern(Node::Scalar(merged.into(), total))
     }
 
-    /// Reads `next` as these values from here on.
+    /// Sets the next state, with a new version if it differs.
     pub(crate) fn set_next(&mut self, next: IdVec<VariableId, Option<V>>) {
         if self.next != next {
             self.next = next;
@@ -291,13 +297,13 @@ impl<'m> Builder<'m> {
         }
     }
 
-    /// The states that formulas speak of here.
+    /// The states in which formulas are currently evaluated.
     pub(crate) fn moment(&self) -> Moment {
         let (now, next) = (self.now.clone(), self.next.clone());
         Moment { now, next, now_version: self.now_version, version: self.version }
     }
 
-    /// Has formulas speak of these states; returns those that they spoke of.
+    /// Switches evaluation to the given states, and returns the previous ones.
     pub(crate) fn enter(&mut self, moment: Moment) -> Moment {
         let Moment { now, next, now_version, version } = moment;
         Moment {
@@ -308,7 +314,7 @@ impl<'m> Builder<'m> {
         }
     }
 
-    /// Binds a name while `body` runs.
+    /// Binds a bound variable or parameter while `body` runs.
     pub(crate) fn with<T>(&mut self, local: LocalId, value: V, body: impl FnOnce(&mut Self) -> T) -> T {
         let outer = self.locals.insert(local, value);
         let result = body(self);
@@ -324,11 +330,11 @@ impl<'m> Builder<'m> {
     }
 }
 
-/// The numbers and strings that a module writes.
+/// The integer and string literals of a module.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Literals {
-    /// Those that are worth trying, ascending.
+    /// The integers worth trying, ascending.
     pub(crate) integers: Vec<i64>,
-    /// All of them, and one more.
+    /// All string literals, plus the extra string `"other"`.
     pub(crate) strings: IndexSet<Arc<str>>,
 }

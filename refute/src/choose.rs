@@ -1,7 +1,7 @@
-//! `CHOOSE`: one of the candidates, or where there are none, some value of the sort.
+//! The encoding of `CHOOSE`: one of the candidates or, if there is none, some value of the sort.
 //!
-//! Equal sets of candidates demand equal choices. That is not required beforehand, but checked of each model,
-//! and required of the pairs that violate it.
+//! Equal candidate sets must give equal choices. This constraint is added lazily: each model is checked, and
+//! the constraint is added only for the pairs of choices that violate it.
 
 use lang::sort::Sort;
 use lang::typed::{Binder, Expr};
@@ -11,14 +11,14 @@ use crate::circuit::{Lit, Truth};
 use crate::express::Want;
 use crate::value::V;
 
-/// A `CHOOSE` as evaluated once.
+/// One evaluation of a `CHOOSE`.
 #[derive(Clone, Debug)]
 pub(crate) struct Choice {
-    /// The sort of what is chosen.
+    /// The sort of the chosen value.
     pub(crate) sort: Sort,
-    /// What may be chosen, and when.
+    /// The candidates, each with the condition under which it qualifies.
     pub(crate) candidates: Vec<(V, Truth)>,
-    /// What is chosen.
+    /// The chosen value.
     pub(crate) chosen: V,
 }
 
@@ -74,12 +74,12 @@ impl Builder<'_> {
         chosen
     }
 
-    /// What a `CHOOSE` of this sort takes where there is nothing to choose from.
+    /// The value of a `CHOOSE` of this sort that has no witness.
     pub(crate) fn of_nothing(&mut self, sort: &Sort) -> V {
         if let Some(known) = self.of_nothing.get(sort) {
             return *known;
         }
-        // It is part of the instance, so that small values are preferred.
+        // The value is part of the instance, so minimization should prefer small ones.
         let outer = std::mem::replace(&mut self.is_state, true);
         let value = self.fresh_of_sort(sort, 1);
         self.is_state = outer;
@@ -87,7 +87,7 @@ impl Builder<'_> {
         value
     }
 
-    /// Requires of two choices that equal sets of candidates give equal choices.
+    /// Returns a clause stating that two choices are equal if their candidate sets are equal.
     pub(crate) fn make_consistent(&mut self, left: usize, right: usize) -> Vec<Lit> {
         let (left, right) = (self.choices[left].clone(), self.choices[right].clone());
         let left_set = self.listed(left.candidates);

@@ -1,7 +1,8 @@
-//! Boolean circuits: literals, conjunctions with structural hashing, and truth that may be unknown.
+//! Boolean circuits: an and-inverter graph with n-ary conjunctions and structural hashing, and three-valued
+//! truth on top of it.
 //!
-//! Invariants: a gate mentions only gates made before it; equal conjunctions are one gate; constants, repeated
-//! and complementary inputs are folded away.
+//! Invariants: a gate refers only to earlier gates; equal conjunctions share one gate; constant, repeated and
+//! complementary inputs are folded away.
 
 use eval::hash::FastHash;
 use indexmap::IndexSet;
@@ -33,12 +34,13 @@ impl std::ops::Not for Lit {
     }
 }
 
-/// A formula that may be known to be true, known to be false, or neither, where TLA+ leaves its value open.
+/// A three-valued truth value in dual-rail encoding: true, false, or neither where TLA+ leaves the value
+/// unspecified.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) struct Truth {
-    /// That it is true.
+    /// Holds if the formula is true.
     pub(crate) yes: Lit,
-    /// That it is false.
+    /// Holds if the formula is false.
     pub(crate) no: Lit,
 }
 
@@ -47,18 +49,18 @@ impl Truth {
     pub(crate) const TRUE: Truth = Truth { yes: Lit::TRUE, no: Lit::FALSE };
     /// `FALSE`.
     pub(crate) const FALSE: Truth = Truth { yes: Lit::FALSE, no: Lit::TRUE };
-    /// Neither.
+    /// Neither true nor false.
     pub(crate) const UNKNOWN: Truth = Truth { yes: Lit::FALSE, no: Lit::FALSE };
 
-    /// The formula that is true where `lit` is, and false elsewhere.
+    /// The two-valued formula that is true exactly when `lit` holds.
     pub(crate) fn total(lit: Lit) -> Truth {
         Truth { yes: lit, no: !lit }
     }
-    /// Whether it is either true or false everywhere.
+    /// Whether the formula is two-valued: either true or false under every assignment.
     pub(crate) fn is_total(self) -> bool {
         self.no == !self.yes
     }
-    /// The constant.
+    /// `TRUE` or `FALSE`.
     pub(crate) fn constant(value: bool) -> Truth {
         if value { Truth::TRUE } else { Truth::FALSE }
     }
@@ -71,35 +73,35 @@ impl std::ops::Not for Truth {
     }
 }
 
-/// What a gate is.
+/// A node of the circuit.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(crate) enum Gate {
     /// Always true: the first gate.
     True,
     /// A free input; numbered so that no two are equal.
     Input(u32),
-    /// All of these, ascending.
+    /// The conjunction of these literals, which are sorted.
     And(Box<[Lit]>),
 }
 
-/// A circuit, and what must hold of its inputs.
+/// A circuit, with side constraints on its inputs.
 #[derive(Debug)]
 pub(crate) struct Circuit {
     gates: IndexSet<Gate, FastHash>,
     n_inputs: u32,
-    /// Clauses that hold: they define inputs and never contradict each other.
+    /// The side constraints, as clauses. They define inputs and never contradict each other.
     pub(crate) clauses: Vec<Vec<Lit>>,
-    /// Inputs of which exactly one is true.
+    /// One-hot groups: in each, exactly one input is true.
     pub(crate) cases: Vec<Vec<Lit>>,
 }
 
 impl Circuit {
-    /// The circuit without inputs.
+    /// Creates a circuit without inputs.
     pub(crate) fn new() -> Self {
         Self { gates: IndexSet::from_iter([Gate::True]), n_inputs: 0, clauses: Vec::new(), cases: Vec::new() }
     }
 
-    /// How many gates there are.
+    /// The number of gates.
     pub(crate) fn len(&self) -> usize {
         self.gates.len()
     }
@@ -111,7 +113,7 @@ impl Circuit {
 
     fn intern(&mut self, gate: Gate) -> Lit {
         let (position, _) = self.gates.insert_full(gate);
-        // Memory ends long before numbers do; the search stops by its size limit earlier still.
+        // Memory runs out long before the index overflows, and the search hits its size limit earlier still.
         Lit(u32::try_from(position).unwrap_or(u32::MAX >> 1) << 1)
     }
 
@@ -121,7 +123,7 @@ impl Circuit {
         self.intern(Gate::Input(self.n_inputs))
     }
 
-    /// Fresh inputs of which exactly one is true.
+    /// Creates `n` fresh inputs of which exactly one is true.
     pub(crate) fn one_of(&mut self, n: usize) -> Vec<Lit> {
         if n == 1 {
             return vec![Lit::TRUE];
@@ -133,10 +135,10 @@ impl Circuit {
         lits
     }
 
-    /// That at most one of these is true.
+    /// Constrains at most one of the literals to be true.
     pub(crate) fn at_most_one(&mut self, lits: &[Lit]) {
         if lits.len() > 12 {
-            // A chain: `seen` is that one of those so far is true.
+            // Sequential encoding: `seen` holds if one of the literals so far is true.
             let mut seen = lits[0];
             for lit in &lits[1..] {
                 self.clauses.push(vec![!seen, !*lit]);
@@ -154,7 +156,7 @@ impl Circuit {
         }
     }
 
-    /// All of these.
+    /// The conjunction of the literals.
     pub(crate) fn and(&mut self, lits: impl IntoIterator<Item = Lit>) -> Lit {
         let mut inputs: Vec<Lit> = Vec::new();
         for lit in lits {
@@ -177,17 +179,17 @@ impl Circuit {
         }
     }
 
-    /// Both.
+    /// The conjunction of two literals.
     pub(crate) fn both(&mut self, left: Lit, right: Lit) -> Lit {
         self.and([left, right])
     }
 
-    /// One of these or more.
+    /// The disjunction of the literals.
     pub(crate) fn or(&mut self, lits: impl IntoIterator<Item = Lit>) -> Lit {
         !self.and(lits.into_iter().map(|lit| !lit))
     }
 
-    /// Whether both are alike.
+    /// The equivalence of two literals.
     pub(crate) fn same(&mut self, left: Lit, right: Lit) -> Lit {
         if left == right {
             return Lit::TRUE;
@@ -200,7 +202,7 @@ impl Circuit {
         self.or([yes, no])
     }
 
-    /// All of these.
+    /// Three-valued conjunction.
     pub(crate) fn all(&mut self, truths: &[Truth]) -> Truth {
         let yes = self.and(truths.iter().map(|truth| truth.yes));
         if truths.iter().all(|truth| truth.is_total()) {
@@ -210,7 +212,7 @@ impl Circuit {
         Truth { yes, no }
     }
 
-    /// One of these or more.
+    /// Three-valued disjunction.
     pub(crate) fn any(&mut self, truths: &[Truth]) -> Truth {
         let yes = self.or(truths.iter().map(|truth| truth.yes));
         if truths.iter().all(|truth| truth.is_total()) {
@@ -220,12 +222,12 @@ impl Circuit {
         Truth { yes, no }
     }
 
-    /// Both.
+    /// Three-valued conjunction of two formulas.
     pub(crate) fn meet(&mut self, left: Truth, right: Truth) -> Truth {
         self.all(&[left, right])
     }
 
-    /// Whether both are alike.
+    /// Three-valued equivalence.
     pub(crate) fn iff(&mut self, left: Truth, right: Truth) -> Truth {
         if left.is_total() && right.is_total() {
             return Truth::total(self.same(left.yes, right.yes));
@@ -235,7 +237,8 @@ impl Circuit {
         Truth { yes: self.or(yes), no: self.or(no) }
     }
 
-    /// The one whose weight holds. Weights exclude each other; if `total`, one of them holds.
+    /// A multiplexer: selects the case whose guard holds. The guards are mutually exclusive; if `total`, one
+    /// of them holds.
     pub(crate) fn select(&mut self, cases: &[(Lit, Truth)], total: bool) -> Truth {
         if let [(_, first), rest @ ..] = cases
             && total

@@ -1,4 +1,4 @@
-//! From a model back to concrete values.
+//! Decodes a SAT model into concrete values.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -15,7 +15,7 @@ use crate::value::{Atom, Node, V};
 use eval::replay::Counterexample;
 
 impl Builder<'_> {
-    /// The concrete value in a model; nothing if the model leaves it open.
+    /// The concrete value of `value` in a model, or `None` if the model leaves it undefined.
     pub(crate) fn decode(&mut self, model: &Model, value: V) -> Option<Value> {
         match self.node(value).clone() {
             Node::Undefined => None,
@@ -84,7 +84,7 @@ impl Builder<'_> {
         Some(Value::set(found))
     }
 
-    /// The candidates of a choice, ascending, and what is chosen.
+    /// Decodes a choice into its candidates, ascending, and the chosen value.
     pub(crate) fn decode_choice(&mut self, model: &Model, choice: usize) -> Option<(Vec<Value>, Value)> {
         let choice = self.choices[choice].clone();
         let mut found = Vec::new();
@@ -99,7 +99,7 @@ impl Builder<'_> {
         Some((found, chosen))
     }
 
-    /// The whole candidate that a model is.
+    /// Decodes a model into a candidate counterexample: an instance and its states.
     pub(crate) fn decode_all(
         &mut self,
         model: &Model,
@@ -148,7 +148,7 @@ impl Builder<'_> {
         Some(Counterexample { instance, before, after })
     }
 
-    /// What `CHOOSE` takes in a model.
+    /// Records in `choices` the value that each `CHOOSE` takes in a model.
     pub(crate) fn decode_choices(&mut self, model: &Model, choices: &mut Choices) {
         for choice in 0..self.choices.len() {
             if let Some((candidates, chosen)) = self.decode_choice(model, choice)
@@ -164,7 +164,7 @@ impl Builder<'_> {
         }
     }
 
-    /// A state in a model.
+    /// Decodes a symbolic state.
     pub(crate) fn decode_state(
         &mut self,
         model: &Model,

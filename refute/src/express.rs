@@ -1,8 +1,10 @@
-//! Symbolic evaluation: an expression ↦ a symbolic value, a formula ↦ when it is true and when it is false.
+//! Symbolic evaluation: maps an expression to a symbolic value, and a formula to the conditions under which
+//! it is true and false.
 //!
-//! Invariant: a formula is said to be true or false only where TLA+ says so, except that quantifiers over too
-//! many values are read over some of them. Whoever asks says which of the two matters: what is asserted to be
-//! true may have unknowns of its own for `\E`, what is asserted to be false for `\A`.
+//! Invariant: a formula evaluates to true or false only where it does in TLA+, except that a quantifier over
+//! too many values ranges over a sample of them. The caller states which polarity it needs. This allows
+//! Skolemization: a fresh unknown serves as the witness of a `\E` that is asserted true, or of a `\A` that is
+//! asserted false.
 #![allow(clippy::wildcard_enum_match_arm, reason = "formulas and terms are handled apart")]
 
 use std::rc::Rc;
@@ -14,21 +16,21 @@ use crate::builder::{Builder, Closure, Key};
 use crate::circuit::{Lit, Truth};
 use crate::value::{Atom, Node, V};
 
-/// Which sides of a formula matter.
+/// The polarities of a formula that the caller needs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Want {
-    /// Whether it is true.
+    /// The condition under which it is true is needed.
     pub(crate) yes: bool,
-    /// Whether it is false.
+    /// The condition under which it is false is needed.
     pub(crate) no: bool,
 }
 
 impl Want {
-    /// Either.
+    /// Both polarities.
     pub(crate) const BOTH: Want = Want { yes: true, no: true };
-    /// That it is true.
+    /// Positive polarity only.
     pub(crate) const YES: Want = Want { yes: true, no: false };
-    /// That it is false.
+    /// Negative polarity only.
     pub(crate) const NO: Want = Want { yes: false, no: true };
 
     fn flipped(self) -> Want {
@@ -36,9 +38,9 @@ impl Want {
     }
 }
 
-/// How deep recursive operators are unfolded.
+/// The maximum unfolding depth of recursive operators.
 const MAX_DEPTH: usize = 10;
-/// Sets of composite values with more elements than this are not expanded where one unknown element will do.
+/// A set of composite values with more elements than this is not expanded if one unknown witness suffices.
 const FEW: usize = 8;
 
 impl Builder<'_> {
@@ -57,7 +59,7 @@ impl Builder<'_> {
         (expr.address(), is_primed, version, want, locals)
     }
 
-    /// When a formula is true, and when it is false.
+    /// Evaluates a formula to the conditions under which it is true and false.
     pub(crate) fn formula(&mut self, expr: &Expr, want: Want) -> Truth {
         match &expr.kind {
             ExprKind::Bool(value) => return Truth::constant(*value),
@@ -180,7 +182,7 @@ impl Builder<'_> {
         }
     }
 
-    /// The conjunction of these.
+    /// Evaluates the conjunction of `items`.
     pub(crate) fn all_of(&mut self, items: &[Expr], want: Want) -> Truth {
         let mut parts = Vec::with_capacity(items.len());
         for item in items {
@@ -201,7 +203,8 @@ impl Builder<'_> {
         result
     }
 
-    /// The body of an operator, with its parameters bound.
+    /// Runs `body` on an operator's definition with its parameters bound. Returns `too_deep` at the recursion
+    /// limit.
     fn applied<T>(
         &mut self,
         operator: OperatorId,
@@ -244,7 +247,7 @@ impl Builder<'_> {
         result
     }
 
-    /// What a bound name ranges over.
+    /// The set that a bound variable ranges over.
     pub(crate) fn domain_of(&mut self, binder: &Binder) -> V {
         if let Some(domain) = &binder.domain {
             return self.value(domain);
@@ -253,7 +256,7 @@ impl Builder<'_> {
         self.universe(&sort)
     }
 
-    /// Whether the elements of a set are composite, and not listed.
+    /// Whether a set has composite elements and is represented lazily, rather than as a list of elements.
     pub(crate) fn is_composite(&self, set: V) -> bool {
         match self.node(set) {
             Node::Powerset(_)
@@ -268,7 +271,7 @@ impl Builder<'_> {
         }
     }
 
-    /// `\E x \in S : body`, or if the flag is set, `\E x \in S : ~body`.
+    /// Evaluates `\E x \in S : body` or, if `is_negated`, `\E x \in S : ~body`.
     fn exists(
         &mut self,
         binders: &[Binder],
@@ -407,7 +410,7 @@ impl Builder<'_> {
         items.iter().map(|item| self.value(item)).collect()
     }
 
-    /// The value of an expression that is no formula by its form.
+    /// Evaluates an expression that is not syntactically a formula.
     fn term(&mut self, expr: &Expr) -> V {
         use ExprKind as K;
         match &expr.kind {

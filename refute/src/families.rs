@@ -1,9 +1,11 @@
-//! Infinite sets: the first element of a set may stand for a family, which has all naturals in one place of it.
+//! Infinite sets in states. The first slot of a set may represent a family: the tuples or records that agree
+//! with it except in one component, which ranges over all naturals.
 //!
-//! The circuit knows finite sets only. A family is in it with each natural that quantifiers range over, and with one
-//! above them all. These are more than the numbers that single elements have; so what is true of all numbers that
-//! are tried, such as that a ballot was used, or that there is a larger one, is true of no other set. In the
-//! candidate the family has all naturals: whether that is a counterexample is for the evaluator to say, as ever.
+//! The circuit can represent only finite sets. It approximates a family by one member for each natural that
+//! quantifiers range over, plus one larger natural. Ordinary elements draw from fewer numbers, so only a set
+//! with a family satisfies a property of all the numbers tried, such as "this ballot was used" or "there is a
+//! larger one". In the decoded candidate the family ranges over all naturals; as always, the evaluator
+//! decides whether the candidate is a counterexample.
 #![allow(clippy::wildcard_enum_match_arm, reason = "few kinds of value have a place for a number")]
 
 use std::collections::BTreeSet;
@@ -20,22 +22,22 @@ use crate::reads::Dependencies;
 use crate::sat::Model;
 use crate::value::{Atom, Node, V};
 
-/// A family that may be in a set.
+/// A family that a set may contain.
 #[derive(Clone, Debug)]
 pub(crate) struct Possible {
-    /// Whether it is.
+    /// Holds if the set contains the family.
     pub(crate) guard: Lit,
-    /// What it is like.
+    /// The element that serves as the family's pattern.
     pub(crate) element: V,
-    /// The component or the field with the number.
+    /// The index of the component or field that ranges over the naturals.
     pub(crate) place: usize,
-    /// Its member with the greatest number.
+    /// The member with the greatest number.
     last: Option<V>,
 }
 
 impl Builder<'_> {
-    /// Lets an element of a set, present if the literal holds, stand for a family in the set. Adds its members to the
-    /// items of the set, and what must hold of them to the parts.
+    /// Allows `element`, which is in the set if `present` holds, to represent a family. Adds the family's
+    /// members to `items`, and the constraints that they belong to `of` to `parts`.
     pub(crate) fn with_family(
         &mut self,
         (element, present): (V, Lit),
@@ -64,7 +66,7 @@ impl Builder<'_> {
         self.circuit.at_most_one(&guards);
     }
 
-    /// The naturals that quantifiers range over, and one that is greater, ascending.
+    /// The naturals that quantifiers range over, plus one larger natural, ascending.
     fn family_numbers(&mut self) -> Vec<i64> {
         let naturals = self.values.intern(Node::Naturals);
         let (items, _) = self.expand(naturals).unwrap_or_default();
@@ -78,7 +80,7 @@ impl Builder<'_> {
         numbers
     }
 
-    /// Whether there are infinitely many among listed items: all of a family.
+    /// Holds if the listed items contain a whole family, and so represent an infinite set.
     pub(crate) fn has_family(&mut self, items: &[(V, Truth)]) -> Lit {
         let last_ones = self.families.iter().filter_map(|family| Some((family.guard, family.last?)));
         let there = last_ones.flat_map(|(guard, last)| {
@@ -89,7 +91,7 @@ impl Builder<'_> {
         self.circuit.or(there)
     }
 
-    /// The components or fields that are numbers, and what says that the value has them.
+    /// The integer components or fields of a value, each with the guard under which the value has it.
     fn places(&self, value: V) -> Vec<(usize, Lit)> {
         let is_number = |part: V| match self.node(part) {
             Node::Scalar(cases, _) => matches!(cases.first(), Some((Atom::Int(_), _))),
@@ -106,7 +108,7 @@ impl Builder<'_> {
                 for (place, field) in fields.iter().enumerate() {
                     let has = |shape: usize| record.shapes[shape].binary_search(&place).is_ok();
                     if field.is_some_and(is_number) {
-                        // Of several shapes with the field one is as good as another.
+                        // If several shapes have the field, any of them will do.
                         let guards = shapes.iter().filter(|(shape, _)| has(*shape));
                         found.extend(guards.map(|(_, guard)| (place, *guard)));
                     }
@@ -132,7 +134,8 @@ impl Builder<'_> {
         }
     }
 
-    /// The state with the families that a model has, where all that was tried of them is in a set.
+    /// Lifts a decoded state to infinite sets: a set that contains all sampled members of a family in the
+    /// model gets the whole family.
     pub(crate) fn lifted(&mut self, model: &Model, state: State) -> State {
         let mut families = Vec::new();
         for Possible { guard, element, place, .. } in self.families.clone() {
@@ -170,7 +173,8 @@ impl Builder<'_> {
     }
 }
 
-/// Whether a variable that the question reads may hold families: a set of tuples or records with a number.
+/// Whether the query reads a variable that can hold families: a set of tuples or records with an integer
+/// component.
 pub(crate) fn may_matter(question: &Question<'_>) -> bool {
     let module: &Module = question.module;
     let mut dependencies = Dependencies::default();

@@ -1,4 +1,4 @@
-//! Unknown values: of a sort, or of a set that is known to hold them.
+//! Creates unknowns: fresh symbolic values that range over a sort or over a given set.
 #![allow(clippy::wildcard_enum_match_arm, reason = "sets of the rarer kinds are expanded")]
 
 use indexmap::IndexMap;
@@ -8,18 +8,19 @@ use crate::builder::Builder;
 use crate::circuit::{Lit, Truth};
 use crate::value::{Atom, Node, V};
 
-/// Sets of at most so many composite elements get a presence guard for each, for each slot that they would get.
+/// An unknown subset gets one presence guard per possible composite element if there are at most this many
+/// elements per slot. Otherwise it gets slots.
 const LISTED_ONE_BY_ONE: usize = 4;
-/// The same for any number of slots, where all cases are to be excluded.
+/// The corresponding limit in exhaustive mode, where it is independent of the number of slots.
 pub(crate) const MAX_LISTED: usize = 700;
-/// How deep records lie in records of their own sort.
+/// The maximum nesting depth of recursive record sorts.
 const MAX_DEPTH: usize = 2;
 
 /// A shape of a record sort, with sets for its fields.
 type Shape = (usize, Box<[V]>);
 
 impl Builder<'_> {
-    /// The set of all values of a sort, where functions have all arguments.
+    /// The set of all values of a sort, with functions restricted to total ones.
     pub(crate) fn universe(&mut self, sort: &Sort) -> V {
         let node = match sort {
             Sort::Bool => {
@@ -61,7 +62,7 @@ impl Builder<'_> {
         self.values.intern(node)
     }
 
-    /// An unknown value of a sort; `level` counts how deep inside of other values it is.
+    /// Creates an unknown value of a sort; `level` is its nesting depth inside other values.
     pub(crate) fn fresh_of_sort(&mut self, sort: &Sort, level: usize) -> V {
         match sort {
             Sort::Bool => {
@@ -81,7 +82,7 @@ impl Builder<'_> {
         }
     }
 
-    /// A function with any domain.
+    /// Creates an unknown function with an unknown domain.
     fn fresh_function(&mut self, from: &Sort, to: &Sort, level: usize) -> V {
         let universe = self.universe(from);
         let is_scalar = matches!(from, Sort::Bool | Sort::Int | Sort::Str | Sort::Uninterpreted(_));
@@ -108,7 +109,7 @@ impl Builder<'_> {
         self.values.intern(Node::Function(entries.into()))
     }
 
-    /// Expands sets of numbers only into what free values may be.
+    /// Runs `body` with `Nat` and `Int` expanding only to the integers that an unknown may take.
     fn choosing<T>(&mut self, body: impl FnOnce(&mut Self) -> T) -> T {
         let outer = std::mem::replace(&mut self.is_choosing, true);
         let result = body(self);
@@ -116,14 +117,14 @@ impl Builder<'_> {
         result
     }
 
-    /// Remembers a guard of something that smaller counterexamples do without.
+    /// Records a presence guard, which minimization will try to make false.
     pub(crate) fn note_presence(&mut self, guard: Lit) {
         if self.is_state && guard != Lit::TRUE {
             self.presence.push(guard);
         }
     }
 
-    /// An unknown set of elements of another, and whether it is one.
+    /// Creates an unknown subset of `of`. Returns it with the condition under which it is a subset.
     pub(crate) fn fresh_subset(&mut self, of: V, level: usize) -> (V, Truth) {
         let n = if level == 0 { self.size.slots } else { self.size.inner_slots };
         let listed = match self.node(of) {
@@ -131,7 +132,7 @@ impl Builder<'_> {
             _ => match self.choosing(|this| this.expand(of)) {
                 Some((items, is_exact)) => {
                     let is_scalar = !self.is_composite(of);
-                    // What is expanded into some of its elements only is not listed one by one.
+                    // A partial expansion is not used for one guard per element.
                     let is_bounded = !self.has_families && self.is_bounded(of);
                     let is_whole = is_exact || is_scalar || is_bounded;
                     let most = if self.is_exhaustive { MAX_LISTED } else { LISTED_ONE_BY_ONE * n };
@@ -155,7 +156,7 @@ impl Builder<'_> {
         for _ in 0..n {
             let present = self.circuit.input();
             self.note_presence(present);
-            // The first slots are used first.
+            // Slots are filled in order.
             self.circuit.clauses.push(vec![!present, before]);
             before = present;
             let (value, inside) = self.fresh_member(of, level + 1);
@@ -164,7 +165,7 @@ impl Builder<'_> {
         }
         let mut slots: Vec<(V, Lit)> = items.iter().map(|(value, present)| (*value, present.yes)).collect();
         if self.has_families && self.is_state && level == 0 && n > 0 {
-            // The first is no longer like the others.
+            // The first slot is no longer interchangeable with the others.
             let first = slots.remove(0);
             self.with_family(first, of, &mut items, &mut parts);
         }
@@ -173,7 +174,8 @@ impl Builder<'_> {
         (self.listed(items), inside)
     }
 
-    /// Whether expanding the set gives all that free values may be, though the set is infinite.
+    /// Whether the expansion of the set covers every value that an unknown may take, even if the set is
+    /// infinite.
     fn is_bounded(&self, set: V) -> bool {
         match self.node(set) {
             Node::Listed(_) | Node::Naturals | Node::Integers | Node::Strings => true,
@@ -184,7 +186,7 @@ impl Builder<'_> {
         }
     }
 
-    /// One of these, unknown which.
+    /// Creates an unknown choice among `items`. Returns it with the condition under which it is present.
     fn fresh_among(&mut self, items: &[(V, Truth)]) -> (V, Truth) {
         let guards = self.circuit.one_of(items.len());
         if self.is_state {
@@ -207,7 +209,7 @@ impl Builder<'_> {
         (value, self.circuit.select(&inside, true))
     }
 
-    /// An unknown element of a set, and whether it is one.
+    /// Creates an unknown element of a set. Returns it with the condition under which it is a member.
     pub(crate) fn fresh_member(&mut self, set: V, level: usize) -> (V, Truth) {
         if self.is_stopped() {
             return (self.undefined(), Truth::UNKNOWN);
@@ -319,7 +321,8 @@ impl Builder<'_> {
         }
     }
 
-    /// A record of one of these sets; fields that range over one set are one unknown for all shapes.
+    /// Creates an unknown record from one of the record sets. Shapes share the unknown of a field that ranges
+    /// over the same set.
     fn fresh_record(&mut self, id: RecordId, sets: &[Shape], level: usize) -> (V, Truth) {
         let chosen = self.circuit.one_of(sets.len());
         let record = self.module.sorts.records[id].clone();
@@ -355,7 +358,7 @@ impl Builder<'_> {
         (value, self.circuit.all(&parts))
     }
 
-    /// `F(args)` for a declared operator: an unknown value for each combination of arguments.
+    /// Evaluates `F(args)` for a constant operator, with one unknown result for each tuple of arguments.
     pub(crate) fn constant_apply(&mut self, id: lang::typed::ConstantId, args: &[V], sort: &Sort) -> V {
         if let Some(known) = self.operators.get(&id).cloned() {
             return self.known_apply(&known, args);

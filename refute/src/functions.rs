@@ -1,4 +1,4 @@
-//! Functions, sequences and numbers.
+//! Symbolic operations on functions, sequences and integers.
 #![allow(clippy::wildcard_enum_match_arm, reason = "an operation is about few kinds of value")]
 
 use lang::typed::{Arithmetic, Comparison};
@@ -7,7 +7,7 @@ use crate::builder::Builder;
 use crate::circuit::{Lit, Truth};
 use crate::value::{Atom, Node, V};
 
-/// The most cases that a computed number may have.
+/// The maximum number of cases of a computed integer.
 const MAX_CASES: usize = 96;
 
 impl Builder<'_> {
@@ -77,7 +77,8 @@ impl Builder<'_> {
         self.values.intern(Node::Function(entries))
     }
 
-    /// For each key of a function of numbers: whether it is in the domain; ascending.
+    /// The keys of a function on integers, ascending, each with the condition under which it is in the
+    /// domain.
     fn positions(&self, function: V) -> Option<Vec<(i64, Truth)>> {
         let Node::Function(entries) = self.node(function) else { return None };
         let mut found = Vec::with_capacity(entries.len());
@@ -224,7 +225,7 @@ impl Builder<'_> {
     }
 }
 
-/// TLA+'s arithmetic; nothing where it gives no value, or one that is too large.
+/// TLA+ integer arithmetic. Returns `None` if the result is undefined or overflows.
 fn compute(op: Arithmetic, left: i64, right: i64) -> Option<i64> {
     match op {
         Arithmetic::Add => left.checked_add(right),

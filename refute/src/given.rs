@@ -1,4 +1,5 @@
-//! Values that are given, and values made smaller: constants of an instance, and states between steps.
+//! Converts concrete values, such as the constants of an instance, to symbolic ones, and compacts symbolic
+//! states between steps.
 
 use eval::instance::Constant;
 use eval::value::{Infinite, Value};
@@ -9,11 +10,11 @@ use crate::builder::{Builder, Known};
 use crate::circuit::{Lit, Truth};
 use crate::value::{Atom, Node, V};
 
-/// A composite element is written as its cases if it has no more than these.
+/// The maximum number of cases that a composite element is split into.
 const MAX_CASES: usize = 1024;
 
 impl Builder<'_> {
-    /// Gives a constant its value.
+    /// Fixes a constant to a concrete value.
     pub(crate) fn fix_constant(&mut self, id: ConstantId, constant: &Constant) {
         match constant {
             Constant::Value(value) => self.constants[id] = Some(self.given(value)),
@@ -28,7 +29,8 @@ impl Builder<'_> {
         }
     }
 
-    /// A concrete value; what has no form here is undefined.
+    /// Converts a concrete value to a symbolic one. A value without a symbolic representation becomes
+    /// undefined.
     pub(crate) fn given(&mut self, value: &Value) -> V {
         match value {
             Value::Bool(value) => self.truth(Truth::constant(*value)),
@@ -69,7 +71,7 @@ impl Builder<'_> {
         }
     }
 
-    /// `F(args)` for a declared operator that is known.
+    /// Evaluates `F(args)` for a constant operator with a fixed interpretation.
     pub(crate) fn known_apply(&mut self, known: &Known, args: &[V]) -> V {
         let mut cases = Vec::new();
         let mut others = Vec::new();
@@ -85,8 +87,8 @@ impl Builder<'_> {
         self.select(&cases, total)
     }
 
-    /// The same value, with sets of composite elements listed by what these may be, so that a set that grows step
-    /// after step has no more elements than there are values.
+    /// Compacts a value by splitting the composite elements of its sets into their concrete cases. A set that
+    /// grows with every step then never has more entries than there are possible elements.
     pub(crate) fn settled(&mut self, value: V) -> V {
         match self.node(value).clone() {
             Node::Listed(items) => {
@@ -139,7 +141,8 @@ impl Builder<'_> {
         }
     }
 
-    /// What a tuple of scalars may be, each with its guard; one of the guards holds. Anything else is itself.
+    /// Splits a tuple of scalars into its concrete cases, each with a guard; one of the guards holds. Any
+    /// other value is its own single case.
     fn cases_of(&mut self, value: V) -> Vec<(V, Lit)> {
         let Node::Tuple(items) = self.node(value).clone() else { return vec![(value, Lit::TRUE)] };
         let mut rows: Vec<(Vec<V>, Lit)> = vec![(Vec::new(), Lit::TRUE)];

@@ -1,10 +1,10 @@
-//! `refute`: bounded search for counterexamples to induction.
+//! `refute`: bounded, SAT-based search for counterexamples to induction.
 //!
 //! ```text
-//! question ─unknowns→ symbolic states ─evaluate→ circuit ─solve→ model ─decode→ candidate ─replay→ counterexample
+//! query ─unknowns→ states ─evaluate→ circuit ─solve→ model ─decode→ candidate ─replay→ counterexample
 //! ```
 //!
-//! Invariant: nothing here is trusted. What it finds is a pair of concrete states that `eval` replays.
+//! Invariant: this crate is not trusted. Its result is a pair of concrete states, which `eval` replays.
 #![warn(clippy::disallowed_methods)]
 
 mod builder;

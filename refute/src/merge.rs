@@ -1,4 +1,4 @@
-//! One value out of several, each with a guard; and whether two values are equal.
+//! Merges guarded symbolic values into one, and encodes equality and definedness of values.
 #![allow(clippy::wildcard_enum_match_arm, reason = "an operation is about few kinds of value")]
 
 use indexmap::{IndexMap, IndexSet};
@@ -13,7 +13,7 @@ impl Builder<'_> {
         self.select(&[(condition.yes, then), (condition.no, otherwise)], condition.is_total())
     }
 
-    /// The value whose guard holds. Guards exclude each other; if `total`, one of them holds.
+    /// Selects the value whose guard holds. The guards are mutually exclusive; if `total`, one of them holds.
     pub(crate) fn select(&mut self, cases: &[(Lit, V)], total: bool) -> V {
         if let Some((_, value)) = cases.iter().find(|(guard, _)| *guard == Lit::TRUE) {
             return *value;
@@ -108,7 +108,7 @@ impl Builder<'_> {
                 Node::Record(_, _, _, fields) => fields.get(position).copied().flatten(),
                 _ => None,
             });
-            // Where no part has the field the record's shape has not got it either.
+            // If no case has the field, then no shape of the merged record has it.
             let field = match &parts[..] {
                 [] => None,
                 [(_, first), rest @ ..] if rest.iter().all(|(_, value)| value == first) => Some(*first),
@@ -120,7 +120,7 @@ impl Builder<'_> {
         self.record(id, shapes, total, fields)
     }
 
-    /// A record; shapes whose guards are false are dropped.
+    /// Builds a record, dropping the shapes whose guard is false.
     pub(crate) fn record(
         &mut self,
         id: lang::sort::RecordId,
@@ -171,7 +171,7 @@ impl Builder<'_> {
             };
             lists.push((*guard, items.to_vec()));
         }
-        // What is the same value stays one element; of the rest, the first of each are one element, and so on.
+        // A value shared by several sets stays one element. The remaining elements are merged by position.
         let mut counts: IndexMap<V, usize> = IndexMap::new();
         for (_, items) in &lists {
             for (item, _) in items {
@@ -332,7 +332,7 @@ impl Builder<'_> {
         Truth { yes, no: self.circuit.or(differ) }
     }
 
-    /// That the value is known entirely.
+    /// Holds if the value and all its parts are defined.
     pub(crate) fn defined(&mut self, value: V) -> Lit {
         match self.node(value).clone() {
             Node::Undefined => Lit::FALSE,
@@ -384,7 +384,7 @@ impl Builder<'_> {
             | Node::Within(..)
             | Node::Filter(..)
             | Node::Cases(_) => {
-                // Such a set is stored in a state only if its elements can be listed.
+                // A lazy set can be stored in a state only if its elements can be enumerated exactly.
                 match self.expand(value) {
                     Some((items, true)) => {
                         let listed = self.listed(items);

@@ -1,7 +1,8 @@
-//! One step of one instance, of which much is asked: the circuit is made once, and formulas about the state before the
-//! step and after it are gates of it, to be assumed or denied in any combination.
+//! Incremental SAT queries about one step of one finite instance. The circuit is built once; formulas about
+//! the pre-state and the post-state become gates, which a query may assume true or false in any combination.
 //!
-//! Invariant: nothing here is trusted. An answer guides a search; what comes of it has to be proved elsewhere.
+//! Invariant: this module is not trusted. Its results only guide a search, whose outcome must be proved
+//! separately.
 
 use std::sync::atomic::AtomicBool;
 use std::time::Instant;
@@ -19,30 +20,31 @@ use crate::sat::{Answer, Model, Sat, Watch};
 use crate::search::literals_among;
 use crate::vary::varied;
 
-/// How many elements sets have that are not listed one by one.
+/// The number of slots of an unknown set.
 const SLOTS: usize = 16;
-/// The same where all cases are to be excluded, and for sets inside of other values.
+/// The number of slots in exhaustive mode, for top-level sets and for nested sets.
 const FEW_SLOTS: usize = 6;
 const INNER_SLOTS: usize = 3;
-/// Conflicts for each attempt to do without a part of a state.
+/// The conflict budget of each attempt to remove part of a state.
 const WITHOUT: u64 = 100;
 
-/// Which step is asked about.
+/// The step that [`OneStep`] encodes.
 #[derive(Clone, Debug)]
 pub struct StepOf<'m> {
-    /// Operators, names, constants, variables.
+    /// The module that declares the operators, bound variables, constants and variables.
     pub module: &'m Module,
-    /// What constants are, how many elements there are, and which integers.
+    /// The finite instance: values of constants, sizes of sorts and range of integers.
     pub instance: &'m Instance,
-    /// Where each variable lies before the step.
+    /// The type invariant of the pre-state.
     pub typing: &'m [Expr],
-    /// True of each step.
+    /// The next-state relation.
     pub next: &'m Expr,
-    /// Whether most questions are expected to be impossible, rather than possible; that takes another circuit.
+    /// Whether most queries are expected to be unsatisfiable, which calls for a different encoding.
     pub is_exhaustive: bool,
 }
 
-/// The truth of a formula in any state, or after any step. There is no telling which until a question is answered.
+/// The symbolic truth value of a formula in the pre-state or the post-state. It takes a concrete value only
+/// in the model of a query.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Gate(Truth);
 
@@ -53,28 +55,28 @@ impl std::ops::Not for Gate {
     }
 }
 
-/// A step that shows a question to be possible.
+/// A step that satisfies a query.
 #[derive(Clone, Debug)]
 pub struct Case {
-    /// The state before it.
+    /// The pre-state.
     pub before: State,
-    /// The state after it.
+    /// The post-state.
     pub after: State,
-    /// States that differ from the one before it in what the step does not depend on.
+    /// Variants of the pre-state that differ only in parts on which the step does not depend.
     pub alike: Vec<State>,
 }
 
-/// The circuit of a step, with the solver that answers.
+/// The circuit of one step, with an incremental SAT solver for queries about it.
 pub struct OneStep<'a> {
     builder: Builder<'a>,
     sat: Sat<'a>,
     watch: Watch<'a>,
-    /// What must hold of the state before the step, and of the step.
+    /// The constraints on the pre-state and on the step.
     typed: Lit,
     step: Lit,
-    /// How many gates make up the two states.
+    /// The number of gates that encode the two states.
     n_gates_of_states: usize,
-    /// For all that the solver was asked to assume, the input that requires it.
+    /// The activation literal of each literal that a query has assumed.
     switches: IndexMap<Lit, Lit>,
 }
 
@@ -85,8 +87,8 @@ impl std::fmt::Debug for OneStep<'_> {
 }
 
 impl<'a> OneStep<'a> {
-    /// Makes the circuit. From `deadline` on, or once `stop` is set, no question has an answer; `is_over` tells the same
-    /// while gates are made.
+    /// Builds the circuit. After `deadline`, or once `stop` is set, every query is inconclusive; `is_over`
+    /// reports the same condition during circuit construction.
     pub fn new(
         of: &StepOf<'a>,
         (stop, deadline): (&'a AtomicBool, Instant),
@@ -120,43 +122,44 @@ impl<'a> OneStep<'a> {
         Self { builder, sat, watch, typed, step: is_step, n_gates_of_states, switches: IndexMap::new() }
     }
 
-    /// Whether there was no time, or no room, for the whole circuit: then answers mean nothing.
+    /// Whether construction hit the time or size limit. If so, query results are meaningless.
     pub fn is_incomplete(&self) -> bool {
         self.builder.has_stopped
     }
 
-    /// A formula about the state before the step, or about the step.
+    /// Encodes a formula about the pre-state or the step.
     pub fn before(&mut self, formula: &Expr) -> Gate {
         self.builder.keep_alive.push(formula.clone());
         Gate(self.builder.formula(formula, Want::BOTH))
     }
 
-    /// A formula about the state after the step.
+    /// Encodes a formula about the post-state.
     pub fn after(&mut self, formula: &Expr) -> Gate {
         self.builder.keep_alive.push(formula.clone());
         Gate(self.builder.primed(|builder| builder.formula(formula, Want::BOTH)))
     }
 
-    /// That a step of the module leads from the state before to the state after.
+    /// The gate stating that the next-state relation holds between the two states.
     pub fn is_taken(&self) -> Gate {
         Gate(Truth::total(self.step))
     }
 
-    /// That all of these are true.
+    /// The conjunction of the gates.
     pub fn all(&mut self, items: &[Gate]) -> Gate {
         let items: Vec<Truth> = items.iter().map(|item| item.0).collect();
         Gate(self.builder.circuit.all(&items))
     }
 
-    /// Begins with a new solver: what earlier questions were about slows down those about something else.
+    /// Resets the SAT solver, because clauses from earlier queries slow down unrelated ones.
     pub fn forget(&mut self) {
         self.sat = Sat::new(self.watch.clone());
         self.switches.clear();
     }
 
-    /// Whether all of these can be true at once; nothing if that is not found out within so many conflicts.
+    /// Whether the assumed gates are jointly satisfiable. Returns `None` if that is not decided within
+    /// `conflicts` conflicts.
     pub fn is_possible(&mut self, assumed: &[Gate], conflicts: u64) -> Option<bool> {
-        // Making clauses of a circuit that was too large to finish would take longer than making it did.
+        // Converting an oversized circuit to clauses would take longer than building it did.
         if self.is_incomplete() {
             return None;
         }
@@ -180,20 +183,20 @@ impl<'a> OneStep<'a> {
         [*typed].into_iter().chain(assumed.iter().map(|item| item.0.yes)).map(switch).collect()
     }
 
-    /// Whether something that was assumed is a reason why the last question was not possible.
+    /// Whether an assumed gate is in the unsat core of the last query.
     pub fn is_reason(&mut self, item: Gate) -> bool {
         let Some(switch) = self.switches.get(&item.0.yes) else { return false };
         let lit = self.sat.literal(&self.builder.circuit, *switch);
         self.sat.core_contains(lit)
     }
 
-    /// The states before and after the step in the case that showed the last question to be possible.
+    /// The pre-state and post-state in the model of the last query.
     pub fn states(&mut self) -> Option<(State, State)> {
         self.decoded(&self.model())
     }
 
-    /// A case of the last question, `assumed`, with as few elements in sets and sequences as can be. `reasons` are those of
-    /// its gates that make it a case of interest.
+    /// Returns a model of the last query, `assumed`, with sets and sequences minimized. `reasons` are the
+    /// gates that make the model interesting; the variants in [`Case::alike`] keep them true.
     pub fn small_case(&mut self, assumed: &[Gate], reasons: &[Gate]) -> Option<Case> {
         let small = self.small_model(assumed);
         let (before, after) = self.decoded(&small)?;
@@ -211,7 +214,7 @@ impl<'a> OneStep<'a> {
         let mut model = self.model();
         let mut fixed = self.switches(assumed);
         let mut present = self.builder.presence.clone();
-        // How many are left out at once: mostly nearly all can be.
+        // The number of guards to drop at once. Usually almost all can be dropped.
         let mut n_tried = present.len();
         loop {
             fixed.extend(present.extract_if(.., |guard| !model.holds(*guard)).map(|guard| !guard));

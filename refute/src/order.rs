@@ -1,11 +1,13 @@
-//! Of the behaviours that differ only in the names of elements, one is enough.
+//! Symmetry breaking for bounded model checking: of the behaviours that differ only by a renaming of
+//! elements, one is enough.
 //!
-//! Soundness: a permutation within a group of interchangeable elements turns a behaviour into a behaviour, and keeps
-//! what it violates. Each element has a history: for each state, and each variable that is a set of such elements or
-//! a function from them to scalars, whether it is inside, or its value; values that are elements themselves are left
-//! out, so that the permutations of other sorts do not change it. Sorting the elements of a group by their histories
-//! is such a permutation. So every behaviour has one like it in which histories descend, and only those are looked
-//! for. A variable whose form does not say is left out for all elements alike.
+//! Soundness: a permutation within a group of interchangeable elements maps behaviours to behaviours and
+//! preserves violations. The history of an element lists, for each state, its membership in each variable
+//! that is a set of such elements, and its value under each variable that is a function from them to scalars.
+//! Values that are themselves elements are omitted, so that permuting other sorts does not change a history.
+//! Sorting the elements of a group by history is such a permutation. Hence every behaviour has a symmetric
+//! one whose histories are in descending lexicographic order, and only those are searched. A variable whose
+//! symbolic form yields no history is omitted for all elements.
 #![allow(clippy::wildcard_enum_match_arm, reason = "few forms of value have a history")]
 
 use lang::sort::{Sort, SortId};
@@ -15,17 +17,17 @@ use crate::builder::Builder;
 use crate::circuit::Lit;
 use crate::value::{Atom, Node, V};
 
-/// Two elements of a group, of which the history of the first should not be less.
+/// Two adjacent elements of a group. The history of the first must not be less than that of the second.
 #[derive(Clone, Debug)]
 pub(crate) struct Neighbours {
     sort: SortId,
     first: u32,
     second: u32,
-    /// That their histories so far are the same.
+    /// Holds if their histories are equal so far.
     same: Lit,
 }
 
-/// The neighbours in groups of interchangeable elements.
+/// The adjacent pairs in groups of interchangeable elements.
 pub(crate) fn neighbours(groups: &[(SortId, Vec<Vec<u32>>)]) -> Vec<Neighbours> {
     let groups = groups.iter().flat_map(|(sort, groups)| groups.iter().map(move |group| (*sort, group)));
     groups
@@ -41,7 +43,7 @@ pub(crate) fn neighbours(groups: &[(SortId, Vec<Vec<u32>>)]) -> Vec<Neighbours> 
 }
 
 impl Builder<'_> {
-    /// Requires that histories descend, with the present state.
+    /// Extends the histories by the current state, and constrains them to descend.
     pub(crate) fn order_neighbours(&mut self, order: &mut [Neighbours]) {
         for variable in self.module.variables.ids() {
             for pair in order.iter_mut() {
@@ -53,7 +55,8 @@ impl Builder<'_> {
         }
     }
 
-    /// What a variable says of two elements: guards of the same cases, one of which holds, the least first.
+    /// The history entries of two elements for one variable, as one-hot guards over the same cases in
+    /// ascending order.
     fn histories(&self, variable: VariableId, pair: &Neighbours) -> Option<(Vec<Lit>, Vec<Lit>)> {
         let value = self.now[variable]?;
         let atoms = [pair.first, pair.second].map(|element| Atom::Element(pair.sort, element));
@@ -95,7 +98,7 @@ impl Builder<'_> {
         }
     }
 
-    /// The guards of two scalars, case by case.
+    /// The guards of two scalars, aligned case by case.
     fn aligned(&self, first: V, second: V) -> Option<(Vec<Lit>, Vec<Lit>)> {
         match (self.node(first), self.node(second)) {
             (Node::Truth(first), Node::Truth(second)) => {
@@ -118,7 +121,7 @@ impl Builder<'_> {
         }
     }
 
-    /// Whether two values are the same, and whether the first is less, by the guards of their cases.
+    /// Compares two one-hot values. Returns the literals for `first = second` and `first < second`.
     fn compared(&mut self, first: &[Lit], second: &[Lit]) -> (Lit, Lit) {
         let mut same = Vec::with_capacity(first.len());
         let mut less = Vec::with_capacity(first.len());

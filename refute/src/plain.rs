@@ -1,8 +1,9 @@
-//! Claims about constants on instances that are not made to violate them.
+//! A fallback for goals about constants: tries arbitrary instances that satisfy the assumptions.
 //!
-//! The search knows finite sets only. The evaluator may see more: that a claim about all sets of numbers is false
-//! for all of `Nat`, say. So where the search finds nothing, a few instances that satisfy the assumptions are
-//! offered as they are, with simple values for what is chosen from nothing.
+//! The SAT search represents only finite sets, but the evaluator can decide more: for example, that a
+//! property of all sets of numbers fails for `Nat`. So if the search finds nothing, a few instances that
+//! satisfy the assumptions are submitted as candidates without regard to the goal, with simple values for
+//! each `CHOOSE` that has no witness.
 
 use std::collections::BTreeSet;
 use std::time::Instant;
@@ -18,7 +19,7 @@ use crate::question::{Budget, Question};
 use crate::reads::children;
 use crate::sat::{Answer, Sat, Watch};
 
-/// Offers a few instances; returns the first that is confirmed.
+/// Submits a few instances as candidates, and returns the first that is confirmed.
 pub(crate) fn offer(
     question: &Question<'_>,
     budget: &Budget<'_>,
@@ -76,7 +77,7 @@ fn simple(sort: &Sort, variant: i64) -> Option<Value> {
     }
 }
 
-/// The sorts of what the question chooses, through operators.
+/// The sorts of the `CHOOSE` expressions in the query, including those in the operators that it uses.
 fn chosen(question: &Question<'_>) -> BTreeSet<Sort> {
     fn visit(module: &Module, expr: &Expr, seen: &mut BTreeSet<usize>, into: &mut BTreeSet<Sort>) {
         if !seen.insert(expr.address()) {

@@ -1,4 +1,4 @@
-//! What is asked, what may be spent on it, and what the answer may be.
+//! The interface of the counterexample search: the query, its budget and its outcome.
 
 use std::sync::atomic::AtomicBool;
 use std::time::Duration;
@@ -8,69 +8,70 @@ use lang::typed::{Expr, Module};
 
 use crate::builder::Size;
 
-/// Whether there are an instance and states for which all of this holds except the goal.
+/// A query: are there an instance and states that satisfy all the hypotheses and falsify the goal?
 #[derive(Clone, Debug)]
 pub struct Question<'m> {
-    /// Operators, names, constants, variables.
+    /// The module that declares the operators, bound variables, constants and variables.
     pub module: &'m Module,
-    /// True: formulas about constants.
+    /// Hypotheses about constants.
     pub assumptions: Vec<Expr>,
-    /// True in the state before the step, or in the only state.
+    /// Hypotheses about the pre-state, or about the only state if there is no step.
     pub before: Vec<Expr>,
-    /// True of the step.
+    /// The action that the step satisfies.
     pub step: Option<Expr>,
-    /// To be false: a formula about constants or the state before, or if there is a step, about the state after.
+    /// The formula to falsify. It is about the post-state if there is a step, and otherwise about constants
+    /// or the only state.
     pub goal: Expr,
 }
 
-/// What may be spent.
+/// The resource limits of a search.
 #[derive(Clone, Debug)]
 pub struct Budget<'a> {
-    /// All the time there is: a watchdog.
+    /// The total wall-clock limit, as a backstop.
     pub time: Duration,
-    /// Conflicts of the SAT solver for each size.
+    /// The SAT conflict budget for each size.
     pub conflicts: u64,
     /// The sizes to try, in this order.
     pub sizes: Vec<Size>,
-    /// Set from outside to end the search.
+    /// Set by the caller to cancel the search.
     pub stop: &'a AtomicBool,
 }
 
 impl<'a> Budget<'a> {
-    /// The usual sizes, and what they usually take.
+    /// A budget with the default sizes and conflict limit.
     pub fn new(time: Duration, stop: &'a AtomicBool) -> Self {
         Self { time, conflicts: 200_000, sizes: Size::schedule(), stop }
     }
 }
 
-/// What came of a search.
+/// The result of a search.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Outcome {
-    /// A counterexample that was confirmed, made as small as the budget allowed.
+    /// A confirmed counterexample, minimized as far as the budget allowed.
     Found {
-        /// It.
+        /// The counterexample.
         counterexample: Box<Counterexample>,
         /// The size at which it was found.
         size: Size,
     },
-    /// There is none at these sizes, as far as the search reads the question.
+    /// The encoding of the query, which is approximate, has no counterexample at these sizes.
     NotFound {
-        /// The sizes that were searched to the end.
+        /// The sizes that were searched exhaustively.
         tried: Vec<Size>,
     },
-    /// The search did not come to an end.
+    /// The search did not finish.
     GaveUp {
-        /// Why.
+        /// The reason.
         why: Why,
-        /// The sizes that were searched to the end.
+        /// The sizes that were searched exhaustively.
         tried: Vec<Size>,
     },
 }
 
-/// Why a search did not come to an end.
+/// The reason why a search did not finish.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Why {
-    /// Time or conflicts were used up, or it was stopped.
+    /// The time or conflict budget ran out, or the search was cancelled.
     Budget,
     /// There were candidates, but none was confirmed.
     Unconfirmed,
@@ -95,7 +96,7 @@ impl std::fmt::Display for Size {
 }
 
 impl Size {
-    /// The usual sizes, ascending; each covers the smaller sets and functions too.
+    /// The default sizes, ascending. Each also covers smaller sets and functions.
     pub fn schedule() -> Vec<Size> {
         [
             (1, 1, 1, 2, 1),

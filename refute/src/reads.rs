@@ -1,4 +1,5 @@
-//! What an expression depends on: its free names, and the variables it reads, through operators.
+//! Dependency analysis: the parameters and bound variables that occur free in an expression, and the
+//! constants and variables that it reads, directly or through operators.
 
 #![allow(clippy::wildcard_enum_match_arm, reason = "few expressions read something or bind names")]
 
@@ -9,25 +10,25 @@ use eval::hash::FastHash;
 use indexmap::IndexMap;
 use lang::typed::{ConstantId, Expr, ExprKind, LocalId, Module, OperatorId, Time, VariableId};
 
-/// What an expression depends on.
+/// The dependencies of an expression.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Reads {
-    /// Bound names and parameters that are free in it, ascending.
+    /// The bound variables and parameters that occur free in it, ascending.
     pub(crate) locals: BTreeSet<LocalId>,
     /// The constants that it reads.
     pub(crate) constants: BTreeSet<ConstantId>,
-    /// The variables that it reads, and when.
+    /// The variables that it reads, each in the current or the next state.
     pub(crate) variables: BTreeSet<(VariableId, Time)>,
 }
 
 impl Reads {
-    /// Whether it speaks of the next state.
+    /// Whether the expression mentions the next state.
     pub(crate) fn is_primed(&self) -> bool {
         self.variables.iter().any(|(_, time)| *time == Time::Next)
     }
 }
 
-/// Dependencies of the expressions of one module, by address: it lives no longer than they do.
+/// A cache of dependencies for one module. It is keyed by address, so it must not outlive the expressions.
 #[derive(Debug, Default)]
 pub(crate) struct Dependencies {
     known: IndexMap<usize, Rc<Reads>, FastHash>,
@@ -35,7 +36,7 @@ pub(crate) struct Dependencies {
 }
 
 impl Dependencies {
-    /// What `expr` depends on.
+    /// The dependencies of `expr`.
     pub(crate) fn of(&mut self, module: &Module, expr: &Expr) -> Rc<Reads> {
         if let Some(known) = self.known.get(&expr.address()) {
             return Rc::clone(known);
@@ -61,7 +62,8 @@ impl Dependencies {
             }
             _ => {}
         }
-        // Binders of one head do not see each other, but no domain mentions them either: ids are unique.
+        // Binders of one quantifier are not in scope in each other's domains. Ids are unique, so no domain
+        // mentions them and they can be removed from the union.
         for child in children(expr) {
             let of_child = self.of(module, child);
             reads.locals.extend(&of_child.locals);
@@ -88,7 +90,7 @@ impl Dependencies {
         if let Some(known) = self.operators.get(&operator) {
             return Rc::clone(known);
         }
-        // What a recursive operator reads is what the rest of its body reads.
+        // The recursive call contributes nothing beyond the dependencies of the rest of the body.
         self.operators.insert(operator, Rc::default());
         let reads = self.of(module, &module.operators[operator].body);
         self.operators.insert(operator, Rc::clone(&reads));
@@ -96,7 +98,7 @@ impl Dependencies {
     }
 }
 
-/// The expressions directly inside another, with the domains of its binders.
+/// The direct subexpressions of an expression, including the domains of its binders.
 pub(crate) fn children(expr: &Expr) -> Vec<&Expr> {
     let mut found = Vec::new();
     expr.for_each_child(&mut |child| found.push(child));

@@ -1,4 +1,4 @@
-//! Replay: a candidate against the evaluator, which shares no code with the search.
+//! Replays a candidate counterexample on the evaluator, which shares no code with the search.
 
 use eval::evaluate::{Bounds, Evaluator, Moment};
 use lang::typed::Expr;
@@ -7,12 +7,12 @@ use eval::replay::Counterexample;
 
 use crate::question::Question;
 
-/// Whether the candidate makes all formulas of the question true, and its goal false, as TLA+ reads them.
+/// Whether the candidate satisfies all hypotheses of the query and falsifies its goal, under TLA+ semantics.
 pub fn replay(question: &Question<'_>, candidate: &Counterexample) -> bool {
     failing(question, candidate, Bounds::Strict).is_none()
 }
 
-/// What the evaluator does not confirm of a candidate: the formula, and what it says of it.
+/// The first formula on which the evaluator rejects the candidate, with the reason.
 pub fn failing<'q>(
     question: &'q Question<'_>,
     candidate: &Counterexample,

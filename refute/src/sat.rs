@@ -1,8 +1,9 @@
-//! The SAT solver under a circuit: gates become clauses when something asks for them, in the direction asked.
+//! The SAT solver interface. Gates are converted to clauses on demand, and only in the polarity in which they
+//! are used (Plaisted-Greenbaum encoding).
 //!
-//! Invariant: a gate's variable implies (or is implied by) its definition once that direction was asked for;
-//! so a model of the clauses is a model of what was required. Once time is up, clauses are left unwritten and nothing is
-//! solved any more.
+//! Invariant: once a polarity has been requested, a gate's variable implies (or is implied by) its
+//! definition, so a model of the clauses satisfies every asserted literal. After the deadline, clauses are no
+//! longer emitted and every query is inconclusive.
 
 use std::cell::Cell;
 use std::collections::BTreeSet;
@@ -13,21 +14,21 @@ use batsat::{Callbacks, Solver, SolverInterface, SolverOpts, lbool};
 
 use crate::circuit::{Circuit, Gate, Lit};
 
-/// Disjunctions with more parts than these get a variable.
+/// The maximum length of an inlined clause. A longer disjunction gets its own variable.
 const LONGEST_CLAUSE: usize = 6;
 
-/// What a solver said.
+/// The result of a SAT query.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Answer {
     /// There is a model.
     Satisfiable,
-    /// There is none.
+    /// There is no model.
     Unsatisfiable,
     /// The budget is used up.
     Unknown,
 }
 
-/// When to give up: asked often by the solver.
+/// The stop condition, which the solver polls frequently.
 #[derive(Clone, Debug)]
 pub(crate) struct Watch<'a> {
     stop: &'a AtomicBool,
@@ -49,7 +50,8 @@ impl<'a> Watch<'a> {
         self.is_over.get() || self.stop.load(Ordering::Relaxed) || Instant::now() >= self.deadline
     }
 
-    /// The same for inner loops: looks at the clock only now and then. Once true, both stay true.
+    /// A cheap `is_over` for inner loops, which reads the clock only occasionally. Once it returns true, both
+    /// methods keep returning true.
     fn is_over_by_a_glance(&self) -> bool {
         self.n_asked.set(self.n_asked.get().wrapping_add(1));
         if self.n_asked.get().is_multiple_of(256) {
@@ -71,18 +73,18 @@ impl Callbacks for Watch<'_> {
     }
 }
 
-/// A solver for requirements on the gates of a circuit.
+/// An incremental SAT solver for constraints on the gates of a circuit.
 pub(crate) struct Sat<'a> {
     solver: Solver<Watch<'a>>,
-    /// For each gate: its variable, and which directions of its definition the solver has.
+    /// For each gate, its variable and the polarities of its definition that have been emitted.
     gates: Vec<Option<(batsat::Var, [bool; 2])>>,
-    /// Gates that were written into clauses once: what is shared gets a variable.
+    /// The gates that have been inlined into clauses once. A gate that is used again gets a variable.
     spelt_out: BTreeSet<usize>,
     n_clauses_seen: usize,
 }
 
 impl<'a> Sat<'a> {
-    /// A solver without requirements.
+    /// Creates a solver without constraints.
     pub(crate) fn new(watch: Watch<'a>) -> Self {
         Self {
             solver: Solver::new(SolverOpts::default(), watch),
@@ -92,7 +94,7 @@ impl<'a> Sat<'a> {
         }
     }
 
-    /// Requires that one of these holds.
+    /// Asserts a clause.
     pub(crate) fn require(&mut self, circuit: &Circuit, clause: &[Lit]) {
         if let [only] = clause
             && !only.is_negated()
@@ -111,7 +113,7 @@ impl<'a> Sat<'a> {
             if *lit == Lit::FALSE {
                 continue;
             }
-            // A disjunction in a clause is its parts.
+            // Flatten a disjunction into the clause.
             match circuit.gate(lit.gate()) {
                 Gate::And(inputs) if lit.is_negated() && inputs.len() < 64 => {
                     literals.extend(inputs.iter().map(|input| self.literal(circuit, !*input)));
@@ -122,8 +124,8 @@ impl<'a> Sat<'a> {
         self.solver.add_clause_reuse(&mut literals);
     }
 
-    /// Requires that `lit` holds unless one of `others` does. Quantified disjunctions become clauses as they stand, without
-    /// a variable for each.
+    /// Asserts that `lit` or one of `others` holds. The instances of a quantified disjunction become clauses
+    /// directly, without a variable for each.
     pub(crate) fn require_unless(&mut self, circuit: &Circuit, others: &mut Vec<Lit>, lit: Lit) {
         if self.solver.cb_mut().is_over_by_a_glance() {
             return;
@@ -133,7 +135,7 @@ impl<'a> Sat<'a> {
             Gate::And(inputs) if !lit.is_negated() => {
                 inputs.iter().for_each(|input| self.require_unless(circuit, others, *input));
             }
-            // The latest gate is the innermost part of a formula.
+            // The most recent gate is the innermost subformula.
             Gate::And(inputs) if n_others + inputs.len() <= LONGEST_CLAUSE => {
                 let (last, rest) = inputs.split_last().expect("a conjunction has parts");
                 others.extend(rest.iter().map(|input| !*input));
@@ -153,7 +155,7 @@ impl<'a> Sat<'a> {
         self.solver.add_clause_reuse(&mut literals);
     }
 
-    /// The solver's literal, with the definition of its gate in the direction in which it is used.
+    /// Returns the solver's literal for `lit`, emitting the definition of its gate in that polarity.
     pub(crate) fn literal(&mut self, circuit: &Circuit, lit: Lit) -> batsat::Lit {
         let mut work = vec![lit];
         while let Some(lit) = work.pop()
@@ -209,7 +211,7 @@ impl<'a> Sat<'a> {
         (var, [false; 2])
     }
 
-    /// Looks for a model of everything required, with these assumed, within a number of conflicts.
+    /// Solves the asserted constraints under the assumptions, with at most `conflicts` conflicts.
     pub(crate) fn solve(&mut self, circuit: &Circuit, assumed: &[Lit], conflicts: u64) -> Answer {
         while let Some(clause) = circuit.clauses.get(self.n_clauses_seen) {
             self.n_clauses_seen += 1;
@@ -230,12 +232,12 @@ impl<'a> Sat<'a> {
         }
     }
 
-    /// How many of the conflicts that the last search was given it needed.
+    /// The number of conflicts that the last query used out of its budget, `given`.
     pub(crate) fn spent(&mut self, given: u64) -> u64 {
         given.saturating_sub(u64::try_from(self.solver.cb_mut().conflicts_left.get()).unwrap_or(0))
     }
 
-    /// Whether the last refutation rests on an assumption.
+    /// Whether an assumption is in the last unsat core.
     pub(crate) fn core_contains(&self, lit: batsat::Lit) -> bool {
         self.solver.unsat_core_contains_var(lit.var())
     }
@@ -245,7 +247,7 @@ impl<'a> Sat<'a> {
         self.model_of_first(circuit, circuit.len())
     }
 
-    /// The same of so many gates, from the first on.
+    /// The values of the first `n_gates` gates in the last model.
     pub(crate) fn model_of_first(&self, circuit: &Circuit, n_gates: usize) -> Model {
         Model::of(circuit, n_gates, |input| {
             let known = self.gates.get(input).copied().flatten();
@@ -254,14 +256,14 @@ impl<'a> Sat<'a> {
     }
 }
 
-/// The values of the gates that the inputs of one model give.
+/// The values of the gates under one assignment to the inputs.
 #[derive(Clone, Debug)]
 pub(crate) struct Model {
     pub(crate) values: Vec<bool>,
 }
 
 impl Model {
-    /// The first so many gates, where the inputs at these positions are true.
+    /// Evaluates the first `n_gates` gates; `is_true` gives the value of the input at each position.
     pub(crate) fn of(circuit: &Circuit, n_gates: usize, is_true: impl Fn(usize) -> bool) -> Self {
         let mut values: Vec<bool> = Vec::with_capacity(n_gates);
         for position in 0..n_gates {
@@ -274,7 +276,7 @@ impl Model {
         Self { values }
     }
 
-    /// Whether a literal is true; gates made later than the model are unknown, and said to be false.
+    /// Whether a literal is true. Returns false for gates created after the model.
     pub(crate) fn holds(&self, lit: Lit) -> bool {
         self.values.get(lit.gate()).is_some_and(|value| *value != lit.is_negated())
     }

@@ -1,4 +1,4 @@
-//! The search: size after size, candidate after candidate, and then the smallest.
+//! The search loop: tries increasing sizes, checks each candidate, and minimizes the first confirmed one.
 #![allow(clippy::wildcard_enum_match_arm, reason = "few goals have premises")]
 
 use std::collections::BTreeMap;
@@ -20,36 +20,36 @@ use crate::sat::{Answer, Model, Sat, Watch};
 use crate::shrink::shrink;
 use eval::replay::Counterexample;
 
-/// Conflicts of the first turn at each size, and how many times more there are in each turn after it.
+/// The conflict budget of the first turn at each size, and its growth factor per turn.
 const FIRST_CONFLICTS: u64 = 3_000;
 const MORE_CONFLICTS: u64 = 4;
-/// How many sizes come up in the first turn.
+/// The number of sizes started in the first turn.
 const FIRST_SIZES: usize = 4;
-/// Candidates that may fail to be confirmed at one size.
+/// The maximum number of unconfirmed candidates at one size.
 const MAX_UNCONFIRMED: usize = 12;
-/// Times that choices may have to be made consistent before a candidate is given up.
+/// The maximum number of rounds of `CHOOSE` consistency constraints before a candidate is abandoned.
 const MAX_INCONSISTENT: usize = 200;
-/// Conflicts for each attempt to do without something.
+/// The conflict budget of each minimization attempt.
 const MINIMISING_CONFLICTS: u64 = 1_000;
-/// Of the time, the share that is left for infinite sets, where these may matter: one part of so many.
+/// The time limit is divided by this to get the share reserved for infinite sets, if they may matter.
 const SHARE_FOR_FAMILIES: u32 = 10;
-/// How many sizes are tried with infinite sets.
+/// The number of sizes tried with infinite sets.
 const SIZES_WITH_FAMILIES: usize = 3;
-/// All the time for making a counterexample smaller.
+/// The time limit for minimizing a counterexample.
 const MINIMISING_TIME: Duration = Duration::from_millis(1_500);
 
-/// What one turn at one size gave.
+/// The result of one turn at one size.
 enum Turn {
     /// A confirmed counterexample.
     Found(Counterexample),
     /// There are no more candidates.
     Exhausted,
-    /// The turn's conflicts, or all time, are used up.
+    /// The turn's conflict budget or the total time ran out.
     Unfinished,
 }
 
-/// Searches for a counterexample, size after size, and in turns: what is not finished after a few conflicts comes
-/// up again after the other sizes, with more. `confirm` is asked of each candidate.
+/// Searches for a counterexample, interleaving the sizes: a size that is undecided after a few conflicts is
+/// resumed with a larger budget after the other sizes. `confirm` checks each candidate.
 pub fn refute(
     question: &Question<'_>,
     budget: &Budget<'_>,
@@ -74,7 +74,7 @@ pub fn refute(
         let started = sizes.by_ref().take(n_due).map(|(position, size)| {
             (position, Search::new(question, size, &literals, &is_over, (budget, deadline), false))
         });
-        // Those that were tried before come first, with more conflicts; each turn starts one size more.
+        // Unfinished sizes come first, with a larger budget; each turn starts one more size.
         for (position, mut search) in std::mem::take(&mut waiting).into_iter().chain(started) {
             match search.turn(deadline, confirm) {
                 Turn::Found(counterexample) => {
@@ -119,8 +119,8 @@ pub fn refute(
     }
 }
 
-/// Searches among states in which sets may have families. Others were searched before; that nothing is found here
-/// says nothing of sizes.
+/// Searches states whose sets may contain infinite families. Finite states have already been searched, and
+/// failure here does not count as exhausting a size.
 fn among_infinite(
     question: &Question<'_>,
     literals: &Literals,
@@ -129,7 +129,8 @@ fn among_infinite(
 ) -> Option<(Counterexample, Size)> {
     let watch = Watch::new(budget.stop, deadline);
     let is_over = || watch.is_over();
-    // What cannot be evaluated is not even a possible counterexample: quantifiers over infinite sets seldom can.
+    // Reject candidates that cannot be evaluated, rather than report them as possible counterexamples:
+    // quantifiers over infinite sets are rarely decidable.
     let mut confirm = |candidate: &Counterexample| {
         let infinite = candidate.before.iter().chain(&candidate.after).flat_map(|state| state.iter());
         infinite.into_iter().any(|value| matches!(value, Value::Families(_)))
@@ -148,7 +149,7 @@ fn among_infinite(
     None
 }
 
-/// The question with the premises of its goal among what is known.
+/// Normalizes a query by moving the premises of its goal to the hypotheses.
 fn normal<'m>(question: &Question<'m>) -> Question<'m> {
     let mut question = question.clone();
     if question.step.is_some() {
@@ -175,9 +176,9 @@ struct Search<'a> {
     sat: Sat<'a>,
     has_step: bool,
     has_states: bool,
-    /// Candidates so far that were not confirmed.
+    /// The number of unconfirmed candidates so far.
     n_unconfirmed: usize,
-    /// Conflicts of the next turn.
+    /// The conflict budget of the next turn.
     conflicts_next: u64,
 }
 
@@ -201,7 +202,7 @@ impl<'a> Search<'a> {
         Self { builder, sat, has_step, has_states, n_unconfirmed: 0, conflicts_next: FIRST_CONFLICTS }
     }
 
-    /// The candidate that a model is, if it is confirmed.
+    /// Decodes a model, and returns the candidate if it is confirmed.
     fn confirmed(
         &mut self,
         model: &Model,
@@ -211,7 +212,7 @@ impl<'a> Search<'a> {
         if !self.builder.has_families {
             return confirm(&candidate).then_some(candidate);
         }
-        // Quantifiers over infinite sets are decided only where `CHOOSE` takes the least.
+        // The evaluator decides quantifiers over infinite sets only if `CHOOSE` takes the least candidate.
         let shrunk = shrink(&candidate);
         let mut variants = vec![shrunk.clone()];
         if !shrunk.instance.choices.table.is_empty() {
@@ -222,7 +223,7 @@ impl<'a> Search<'a> {
         variants.into_iter().find(|candidate| confirm(candidate))
     }
 
-    /// Searches for some conflicts, and for more the next time.
+    /// Runs one turn within the current conflict budget, and raises the budget for the next.
     fn turn(&mut self, deadline: Instant, confirm: &mut dyn FnMut(&Counterexample) -> bool) -> Turn {
         let conflicts = self.conflicts_next;
         self.conflicts_next = conflicts.saturating_mul(MORE_CONFLICTS);
@@ -239,7 +240,7 @@ impl<'a> Search<'a> {
                 let until = Some(deadline.min(Instant::now() + MINIMISING_TIME));
                 let minimising = Minimising { conflicts: MINIMISING_CONFLICTS, total: u64::MAX, until };
                 let smallest = minimise(&mut self.builder, &mut self.sat, model, &[], minimising);
-                // What is shown must have been confirmed itself.
+                // The counterexample that is reported must itself have been confirmed.
                 let best = self.confirmed(&smallest, confirm).unwrap_or(candidate);
                 let shrunk = shrink(&best);
                 return Turn::Found(if shrunk != best && confirm(&shrunk) { shrunk } else { best });
@@ -252,7 +253,7 @@ impl<'a> Search<'a> {
     }
 }
 
-/// What must hold for the question to be answered with a counterexample.
+/// Encodes the query as literals that a counterexample must satisfy.
 fn require(builder: &mut Builder<'_>, question: &Question<'_>) -> Vec<Lit> {
     let mut required = vec![builder.make_unknowns(&question.assumptions, &question.before)];
     for formula in question.assumptions.iter().chain(&question.before) {
@@ -265,7 +266,7 @@ fn require(builder: &mut Builder<'_>, question: &Question<'_>) -> Vec<Lit> {
     required
 }
 
-/// A model in which equal sets of candidates have equal choices.
+/// Finds a model in which equal candidate sets have equal choices, adding those constraints lazily.
 pub(crate) fn consistent_model(
     builder: &mut Builder<'_>,
     sat: &mut Sat<'_>,
@@ -290,7 +291,7 @@ pub(crate) fn consistent_model(
     Err(Answer::Unknown)
 }
 
-/// Pairs of choices from equal sets that are not equal.
+/// The pairs of choices that have equal candidate sets but different values.
 fn inconsistent(builder: &mut Builder<'_>, model: &Model) -> Vec<(usize, usize)> {
     let mut seen: BTreeMap<(Sort, Vec<Value>), (usize, Value)> = BTreeMap::new();
     let mut found = Vec::new();
@@ -311,7 +312,7 @@ fn inconsistent(builder: &mut Builder<'_>, model: &Model) -> Vec<(usize, usize)>
     found
 }
 
-/// A clause that is false in this state and constants, and true in others.
+/// A blocking clause that excludes exactly this model's state and constants.
 pub(crate) fn distinguishing(builder: &Builder<'_>, model: &Model) -> Vec<Lit> {
     let mut clause = Vec::new();
     for lit in &builder.presence {
@@ -325,18 +326,18 @@ pub(crate) fn distinguishing(builder: &Builder<'_>, model: &Model) -> Vec<Lit> {
     clause
 }
 
-/// What may be spent on making something smaller.
+/// The budget for minimization.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Minimising {
-    /// Conflicts for each attempt.
+    /// The conflict budget of each attempt.
     pub(crate) conflicts: u64,
-    /// Conflicts for all of them.
+    /// The conflict budget of all attempts together.
     pub(crate) total: u64,
-    /// When to stop.
+    /// The deadline.
     pub(crate) until: Option<Instant>,
 }
 
-/// Does without one thing after another, while the assumptions hold: elements and messages first, then large
+/// Minimizes a model greedily while `kept` holds: first removes elements and messages, then avoids large
 /// numbers.
 pub(crate) fn minimise(
     builder: &mut Builder<'_>,
@@ -381,13 +382,13 @@ fn reads_states(question: &Question<'_>) -> bool {
         .any(|formula| !dependencies.of(question.module, formula).variables.is_empty())
 }
 
-/// The numbers and strings that the module and the question write.
+/// The integer and string literals of the module and the query.
 fn literals(question: &Question<'_>) -> Literals {
     let formulas = question.assumptions.iter().chain(&question.before).chain(&question.step);
     literals_among(question.module, formulas.chain([&question.goal]).cloned().collect())
 }
 
-/// The numbers and strings that the module and these formulas write.
+/// The integer and string literals of the module and the given formulas.
 pub(crate) fn literals_among(module: &Module, mut work: Vec<Expr>) -> Literals {
     let mut found = Literals::default();
     work.extend(module.operators.iter().map(|operator| operator.body.clone()));
@@ -405,10 +406,10 @@ pub(crate) fn literals_among(module: &Module, mut work: Vec<Expr>) -> Literals {
     }
     found.integers.sort_unstable();
     found.integers.dedup();
-    // Few are worth trying: those of small size.
+    // Keep only a few, those of smallest magnitude.
     found.integers.sort_by_key(|value| value.unsigned_abs());
     found.integers.truncate(6);
-    // What is compared with a number fails next to it. Small numbers are tried in any case.
+    // A comparison with a literal tends to fail at a neighbouring value. Small numbers are always tried.
     let large = found.integers.iter().filter(|value| value.unsigned_abs() > 3);
     let near: Vec<i64> = large.flat_map(|value| [value - 1, value + 1]).collect();
     found.integers.extend(near);

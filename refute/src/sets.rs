@@ -1,4 +1,4 @@
-//! Sets: membership, inclusion, the elements one by one.
+//! Symbolic operations on sets: membership, inclusion, and expansion into elements.
 #![allow(clippy::wildcard_enum_match_arm, reason = "an operation is about few kinds of value")]
 
 use lang::typed::Expr;
@@ -8,14 +8,14 @@ use crate::circuit::{Lit, Truth};
 use crate::fresh::MAX_LISTED;
 use crate::value::{Atom, Node, V};
 
-/// One element of each of several sets, and what says that they are in them.
+/// One element from each of several sets, with the condition under which all are members.
 type Row = (Vec<V>, Truth);
 
-/// The elements of a set, with what says that they are in it; and whether these are all.
+/// The expansion of a set: its elements with their membership conditions, and whether the list is complete.
 pub(crate) type Elements = Option<(Vec<(V, Truth)>, bool)>;
 
 impl Builder<'_> {
-    /// The set of the elements that are present. Scalars are split into their atoms.
+    /// Builds a set from elements and their presence conditions. Scalars are split into their atoms.
     pub(crate) fn listed(&mut self, items: Vec<(V, Truth)>) -> V {
         let mut atoms: std::collections::BTreeMap<Atom, Vec<Truth>> = std::collections::BTreeMap::new();
         let mut truths: [Vec<Truth>; 2] = [Vec::new(), Vec::new()];
@@ -220,7 +220,7 @@ impl Builder<'_> {
         }
     }
 
-    /// Those of `set` that are in `other`, or those that are not.
+    /// `set \cap other` or, if `is_negated`, `set \ other`.
     pub(crate) fn within(&mut self, set: V, other: V, is_negated: bool) -> V {
         match (self.node(set).clone(), self.node(other).clone()) {
             (Node::Listed(items), _) => {
@@ -238,7 +238,7 @@ impl Builder<'_> {
         }
     }
 
-    /// The elements one by one; not all of them where there are too many.
+    /// Expands a set into its elements, or into a sample of them if there are too many.
     pub(crate) fn expand(&mut self, set: V) -> Elements {
         if self.is_stopped() {
             return None;
@@ -347,7 +347,7 @@ impl Builder<'_> {
         }
     }
 
-    /// Integers that quantifiers range over: one more on each side than free values may be.
+    /// The integers that quantifiers range over: the range of unknowns, extended by one at each end.
     fn integers_from(&mut self, lowest: i64) -> Vec<(V, Truth)> {
         let mut all = self.integers.clone();
         if !self.is_choosing {
@@ -359,7 +359,7 @@ impl Builder<'_> {
         self.constants_present(all.into_iter().map(Atom::Int))
     }
 
-    /// These atoms, all present.
+    /// Turns atoms into elements that are unconditionally present.
     pub(crate) fn constants_present(&mut self, atoms: impl IntoIterator<Item = Atom>) -> Vec<(V, Truth)> {
         atoms.into_iter().map(|atom| (self.atom(atom), Truth::TRUE)).collect()
     }
@@ -383,7 +383,7 @@ impl Builder<'_> {
             }
             return Some((found, is_exact));
         }
-        // Too many: the smallest and the largest stand for all.
+        // Too many subsets: sample the empty set, singletons and the full set.
         let mut found = vec![(self.listed(Vec::new()), Truth::TRUE)];
         for (item, present) in items.iter().take(MAX_EXPANSION / 2) {
             let single = self.listed(vec![(*item, Truth::TRUE)]);
@@ -416,7 +416,7 @@ impl Builder<'_> {
                 }
                 all
             }
-            // Too many: those with the same value everywhere stand for all.
+            // Too many functions: sample the constant ones.
             _ => values.iter().take(MAX_EXPANSION).map(|value| vec![*value; keys.len()]).collect(),
         };
         let is_exact = keys_exact && values_exact && count.is_some_and(|count| count <= MAX_EXPANSION);
@@ -502,7 +502,7 @@ impl Builder<'_> {
         union
     }
 
-    /// How many elements the set has, if it is listed.
+    /// `Cardinality(set)`; undefined unless the set can be expanded exactly.
     pub(crate) fn cardinality(&mut self, set: V) -> V {
         let Some((items, true)) = self.expand(set) else { return self.undefined() };
         let mut counts: Vec<Lit> = vec![Lit::TRUE];

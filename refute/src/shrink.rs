@@ -1,4 +1,5 @@
-//! A counterexample without what it does not use: elements that occur nowhere, and choices that are made anyway.
+//! Removes the unused parts of a counterexample: elements that occur nowhere, and choices that equal the
+//! default.
 
 use eval::instance::Constant;
 use eval::replay::Counterexample;
@@ -6,10 +7,10 @@ use eval::value::{Family, Value};
 use lang::ids::IdVec;
 use lang::sort::SortId;
 
-/// The counterexample without what it does not use.
+/// Returns the counterexample without its unused parts.
 pub(crate) fn shrink(counterexample: &Counterexample) -> Counterexample {
     let mut smaller = counterexample.clone();
-    // Without an entry the least candidate is taken.
+    // Without an entry, `CHOOSE` takes the least candidate.
     smaller.instance.choices.table.retain(|candidates, chosen| candidates.first() != Some(chosen));
     let mut used: IdVec<SortId, u32> = IdVec::new();
     for _ in &smaller.instance.sizes {
@@ -37,7 +38,7 @@ pub(crate) fn shrink(counterexample: &Counterexample) -> Counterexample {
     smaller
 }
 
-/// Makes room for the elements in a value.
+/// Raises the sort sizes in `used` to cover the elements that occur in a value.
 fn count(value: &Value, used: &mut IdVec<SortId, u32>) {
     match value {
         Value::Element(sort, element) => used[*sort] = used[*sort].max(element.saturating_add(1)),

@@ -1,7 +1,8 @@
-//! Steps: an action formula read as a program that makes the next state.
+//! Symbolic execution of an action, read as a program that computes the next state.
 //!
-//! `x' = e` gives `x'` its value, `\E` picks one of what it ranges over, `\/` and `IF` branch; every other
-//! conjunct waits until what it reads is there, and what nothing has fixed in the end may be anything.
+//! `x' = e` assigns to `x'`, `\E` picks an element of its domain, and `\/` and `IF` branch. Any other
+//! conjunct is deferred until the variables that it reads are assigned. A variable that is never assigned is
+//! unconstrained.
 #![allow(clippy::wildcard_enum_match_arm, reason = "actions have few forms")]
 
 use lang::ids::IdVec;
@@ -12,24 +13,24 @@ use crate::circuit::{Lit, Truth};
 use crate::express::Want;
 use crate::value::V;
 
-/// One way through an action.
+/// One path through an action.
 #[derive(Clone, Debug)]
 struct Branch {
-    /// What must hold.
+    /// The path condition.
     guards: Vec<Lit>,
     next: IdVec<VariableId, Option<V>>,
-    /// Formulas that read what is not there yet.
+    /// Deferred formulas, which read variables that are not yet assigned.
     waiting: Vec<Waiting>,
 }
 
-/// A formula with the values of its names, and whether it is primed.
+/// A deferred formula, the values of its bound variables, and whether it is primed.
 type Waiting = (Expr, Vec<(LocalId, V)>, bool);
 
-/// Ways through an action that are followed, at most.
+/// The maximum number of paths followed through an action.
 const MAX_BRANCHES: usize = 64;
 
 impl Builder<'_> {
-    /// Makes the next state; returns what must hold for the step to be one.
+    /// Builds the next state, and returns the condition under which the step satisfies `action`.
     pub(crate) fn step(&mut self, action: &Expr) -> Lit {
         let mut none = IdVec::new();
         for _ in &self.module.variables {
@@ -73,7 +74,7 @@ impl Builder<'_> {
         self.is_primed && !self.reads(expr).variables.is_empty() || self.reads(expr).is_primed()
     }
 
-    /// Whether all next values that a formula reads are there.
+    /// Whether all primed variables that a formula reads are assigned.
     fn is_ready(&mut self, expr: &Expr, branch: &Branch) -> bool {
         let is_primed = self.is_primed;
         let reads = self.reads(expr);
@@ -213,7 +214,7 @@ impl Builder<'_> {
         }
     }
 
-    /// The variable that `x'` is, if it has no value yet.
+    /// The variable `x`, if `expr` is `x'` and it is not yet assigned.
     fn target(&self, expr: &Expr, branch: &Branch) -> Option<VariableId> {
         match &expr.kind {
             ExprKind::Variable(variable, time)
@@ -246,7 +247,7 @@ impl Builder<'_> {
                 self.assign_unchanged(&body, branch);
             }
             _ => {
-                // `UNCHANGED f[a]`: what it reads may change otherwise.
+                // `UNCHANGED f[a]` is not an assignment: other parts of `f` may change.
                 let unchanged =
                     Expr::new(ExprKind::Unchanged(expr.clone()), lang::sort::Sort::Bool, expr.span);
                 let locals = self.captured(&unchanged);
@@ -267,7 +268,8 @@ impl Builder<'_> {
         vec![branch]
     }
 
-    /// Takes assignments that have become ready, gives the rest any value, and reads what was left.
+    /// Completes a path: performs the assignments that have become ready, gives the unassigned variables
+    /// unknown values, and evaluates the remaining deferred formulas.
     fn finish(&mut self, mut branch: Branch) -> (Lit, IdVec<VariableId, Option<V>>) {
         loop {
             let n_assigned = branch.next.iter().flatten().count();

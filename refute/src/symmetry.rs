@@ -1,7 +1,8 @@
-//! Of many states that differ only in names or in the order of slots, one is enough.
+//! Symmetry breaking within a state: of the states that differ only by renaming elements or reordering slots,
+//! one is enough.
 //!
-//! Invariant: every state has one like it that satisfies what is required here: the slots of a set may be put in
-//! any order, and the elements of an uninterpreted sort may be named in any order.
+//! Invariant: every state has a symmetric one that satisfies the constraints added here, because the slots of
+//! a set and the elements of an uninterpreted sort can be permuted freely.
 
 use lang::sort::Sort;
 
@@ -9,14 +10,15 @@ use crate::builder::Builder;
 use crate::circuit::{Lit, Truth};
 use crate::value::{Node, V};
 
-/// The most slots that are put in order.
+/// The maximum number of slots that are ordered.
 const MAX_ORDERED: usize = 4;
 
 impl Builder<'_> {
-    /// Requires that slots ascend: `items` are the slots of one set, with their guards of presence, which only
-    /// the slots that are used first have.
+    /// Constrains the slots of one set to ascend. `items` are the slots with their presence guards; the slots
+    /// in use form a prefix.
     ///
-    /// It ends a search among few slots sooner, but makes a counterexample of many harder to find.
+    /// This speeds up an exhaustive search with few slots, but makes a counterexample with many slots harder
+    /// to find.
     pub(crate) fn order_slots(&mut self, items: &[(V, Lit)]) {
         if items.len() > MAX_ORDERED {
             return;
@@ -29,7 +31,7 @@ impl Builder<'_> {
         }
     }
 
-    /// The scalars that a value begins with, each as the guards of its cases.
+    /// The sort key of a value: its leading scalars, each as the one-hot guards of its cases.
     fn key_of(&self, value: V) -> Vec<Vec<Lit>> {
         match self.node(value) {
             Node::Record(_, shapes, _, fields) => {
@@ -62,7 +64,7 @@ impl Builder<'_> {
         }
     }
 
-    /// Whether one key comes before another, or is the same; keys of different form are not compared.
+    /// Holds if `before` is lexicographically at most `after`. Keys of different shapes are not compared.
     fn at_most(&mut self, before: &[Vec<Lit>], after: &[Vec<Lit>]) -> Lit {
         let ([left, before @ ..], [right, after @ ..]) = (before, after) else { return Lit::TRUE };
         if left.len() != right.len() {
@@ -81,8 +83,8 @@ impl Builder<'_> {
         self.circuit.or(less)
     }
 
-    /// Requires of the first constant that is a set of elements of an uninterpreted sort that it has the first
-    /// elements.
+    /// Constrains the first constant that is a set over an uninterpreted sort to contain a prefix of that
+    /// sort's elements.
     pub(crate) fn order_elements(&mut self, sort: &Sort, value: V) {
         let Sort::Set(of) = sort else { return };
         let Sort::Uninterpreted(id) = **of else { return };

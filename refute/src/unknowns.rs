@@ -1,4 +1,5 @@
-//! The unknown constants and variables, made from what is known of where they lie.
+//! Creates the unknown constants and variables from their type constraints (`x = e`, `x \in S`,
+//! `x \subseteq S`).
 #![allow(clippy::wildcard_enum_match_arm, reason = "few formulas tell where a name lies")]
 
 use lang::typed::{ConstantId, Expr, ExprKind, Module, Time, VariableId};
@@ -14,7 +15,7 @@ enum Name {
     Variable(VariableId),
 }
 
-/// How a name lies in something.
+/// The relation in a type constraint.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Lies {
     Equal,
@@ -22,7 +23,7 @@ enum Lies {
     Subset,
 }
 
-/// The conjuncts of formulas, through operators without parameters.
+/// Collects the conjuncts of a formula, expanding operators without parameters.
 pub(crate) fn conjuncts(module: &Module, formula: &Expr, into: &mut Vec<Expr>) {
     match &formula.kind {
         ExprKind::And(items) => items.iter().for_each(|item| conjuncts(module, item, into)),
@@ -43,7 +44,8 @@ fn name(expr: &Expr) -> Option<Name> {
     }
 }
 
-/// `x = e`, `x \in S`, `S \subseteq T`: the name and where it lies.
+/// Recognizes the type constraints `x = e`, `x \in S` and `x \subseteq S`. Returns the symbol, the relation
+/// and the other side.
 fn placed(formula: &Expr) -> Vec<(Name, Lies, Expr)> {
     match &formula.kind {
         ExprKind::Equal(left, right) => {
@@ -62,15 +64,15 @@ fn placed(formula: &Expr) -> Vec<(Name, Lies, Expr)> {
 }
 
 impl Builder<'_> {
-    /// Makes all constants and variables, each in the order in which others are told from it. Returns what must
-    /// hold of them besides.
+    /// Creates all constants and variables, in the dependency order of their type constraints. Returns their
+    /// side condition.
     pub(crate) fn make_unknowns(&mut self, assumptions: &[Expr], before: &[Expr]) -> Lit {
         let names = self.module.constants.ids().map(Name::Constant);
         let waiting = names.chain(self.module.variables.ids().map(Name::Variable)).collect();
         self.make(waiting, assumptions, before)
     }
 
-    /// Makes all variables where the constants are known. Returns what must hold of them besides.
+    /// Creates all variables, given that the constants are fixed. Returns their side condition.
     pub(crate) fn make_variables(&mut self, before: &[Expr]) -> Lit {
         let waiting = self.module.variables.ids().map(Name::Variable).collect();
         self.make(waiting, &[], before)
@@ -88,7 +90,7 @@ impl Builder<'_> {
                 places.push((name, lies, set, formula.clone()));
             }
         }
-        // Equations tell most.
+        // Equations are the strongest constraints, so they come first.
         places.sort_by_key(|(_, lies, _, _)| *lies != Lies::Equal);
         let mut required = Vec::new();
         while !waiting.is_empty() {
@@ -102,7 +104,8 @@ impl Builder<'_> {
             }
             waiting = still;
             if waiting.len() == n_waiting {
-                // What is told of the first needs another: it may be anything of its sort.
+                // No progress: every constraint needs another symbol. Let the first symbol range over its
+                // whole sort.
                 let name = waiting.remove(0);
                 self.make_any(name);
             }
@@ -112,7 +115,8 @@ impl Builder<'_> {
         self.circuit.and(required)
     }
 
-    /// Makes a name where it is told to lie; nothing if that reads what is not made yet.
+    /// Creates a symbol from its type constraint, and returns the side condition. Returns `None` if no
+    /// constraint is usable yet, for example because it reads a symbol that has not been created.
     fn place(&mut self, name: Name, places: &[(Name, Lies, Expr, Expr)]) -> Option<Lit> {
         let mut is_told = false;
         for (other, lies, set, formula) in places {
@@ -144,7 +148,7 @@ impl Builder<'_> {
         Some(Lit::TRUE)
     }
 
-    /// Makes a name of which nothing is told.
+    /// Creates a symbol that ranges over its whole sort.
     fn make_any(&mut self, name: Name) {
         let module = self.module;
         let sort = match name {
@@ -158,7 +162,7 @@ impl Builder<'_> {
         self.set_name(name, value);
     }
 
-    /// Whether all that an expression reads has been made.
+    /// Whether every symbol that an expression reads has been created.
     fn is_known(&mut self, expr: &Expr) -> bool {
         let reads = self.reads(expr);
         let variables =

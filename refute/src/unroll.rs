@@ -1,11 +1,11 @@
-//! Bounded model checking: the states of a behaviour, step after step, as one circuit.
+//! Bounded model checking: unrolls the next-state relation into one circuit.
 //!
 //! ```text
-//! Init ─step→ state 0 ─step→ state 1 ─step→ … ; after each: is there a model in which the claim is false?
+//! Init ─step→ state 0 ─step→ state 1 ─step→ … ; after each: is there a model that violates an invariant?
 //! ```
 //!
-//! Invariant: nothing here is trusted. What is found are concrete states, for the evaluator to judge; that nothing
-//! is found says something of the circuit only, which leaves out what the search does not read.
+//! Invariant: this module is not trusted. It finds concrete states, which the evaluator checks. Finding
+//! nothing is a statement about the circuit only, and the circuit is an approximation.
 
 use std::ops::RangeInclusive;
 use std::sync::atomic::AtomicBool;
@@ -25,79 +25,79 @@ use crate::sat::{Answer, Model, Sat, Watch};
 use crate::search::{Minimising, consistent_model, distinguishing, literals_among, minimise};
 use crate::value::V;
 
-/// Conflicts for each depth: time ends a search sooner.
+/// The conflict budget of each depth. It is effectively unlimited: the deadline comes first.
 const CONFLICTS: u64 = u64::MAX >> 1;
-/// How many elements sets have that are not listed one by one.
+/// The number of slots of an unknown set.
 const SLOTS: usize = 4;
 const INNER_SLOTS: usize = 2;
-/// Attempts to do without something in what was found are counted, so that the result is the same in every run.
+/// Minimization is limited by conflicts, not time, so that its result is deterministic.
 const MINIMISING: Minimising = Minimising { conflicts: 300, total: 20_000, until: None };
-/// Candidates that may fail to be confirmed.
+/// The maximum number of unconfirmed candidates.
 const MAX_UNCONFIRMED: usize = 12;
 
-/// What is unrolled.
+/// The transition system to unroll, with the invariants to check.
 #[derive(Clone, Debug)]
 pub struct Behaviours<'m> {
-    /// Operators, names, constants, variables.
+    /// The module that declares the operators, bound variables, constants and variables.
     pub module: &'m Module,
-    /// What constants are, how many elements there are, and which integers.
+    /// The finite instances to search.
     pub on: On<'m>,
-    /// True of the first state.
+    /// The initial predicate.
     pub init: Expr,
-    /// True of each step.
+    /// The next-state relation.
     pub next: Expr,
-    /// One of these is to be false in the last state.
+    /// The invariants. The search looks for a last state that violates one of them.
     pub claims: Vec<Expr>,
 }
 
 /// The instances whose behaviours are searched.
 #[derive(Clone, Copy, Debug)]
 pub enum On<'m> {
-    /// This one.
+    /// One given instance.
     Instance(&'m Instance),
-    /// Those of a size that satisfy the module's assumptions.
+    /// All instances of a size that satisfy the module's assumptions.
     Size(&'m Size),
 }
 
-/// When a search ends.
+/// The limits of a search.
 #[derive(Clone, Debug)]
 pub struct Bound<'a> {
-    /// Violations after so many steps are looked for.
+    /// The numbers of steps after which to check for a violation.
     pub depths: RangeInclusive<usize>,
-    /// Then.
+    /// The wall-clock deadline.
     pub deadline: Instant,
-    /// Set from outside.
+    /// Set by the caller to cancel the search.
     pub stop: &'a AtomicBool,
 }
 
-/// What a search found: states, of which the last violates a claim.
+/// A trace whose last state violates an invariant.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Run {
-    /// The instance, with what `CHOOSE` has to take.
+    /// The instance, including the values that `CHOOSE` must take.
     pub instance: Instance,
-    /// The states; the first is an initial one.
+    /// The states, starting with an initial state.
     pub states: Vec<State>,
-    /// Which claim, by its position.
+    /// The index of the violated invariant.
     pub claim: usize,
 }
 
-/// What came of unrolling.
+/// The result of unrolling.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Unrolled {
-    /// How it ended.
+    /// How the search ended.
     pub end: Ending,
-    /// Up to so many steps, from the first depth on, were searched to the end; if any were.
+    /// The greatest depth searched exhaustively, starting from the first requested depth, if any.
     pub searched: Option<usize>,
 }
 
 /// How unrolling ended.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Ending {
-    /// This was found, and confirmed.
+    /// A confirmed violation was found.
     Found(Box<Run>),
-    /// Nothing was found in as many steps as were asked for.
+    /// No violation was found at the requested depths.
     Searched,
-    /// The time was up, or it was interrupted.
+    /// Time ran out, or the search was cancelled.
     Stopped,
     /// The circuit became too large.
     TooLarge,
@@ -105,7 +105,7 @@ pub enum Ending {
     Unconfirmed,
 }
 
-/// Looks for a behaviour that ends in a violation, the shortest first. `confirm` is asked of each candidate.
+/// Searches for a behaviour that ends in a violation, shortest first. `confirm` checks each candidate.
 pub fn unroll(
     behaviours: &Behaviours<'_>,
     bound: &Bound<'_>,
@@ -165,12 +165,12 @@ impl<'a> Unrolling<'a> {
             }
             Vec::new()
         };
-        // All that is chosen is remembered.
+        // Record every nondeterministic choice, for minimization and blocking clauses.
         builder.is_state = true;
         Self { builder, sat, states: Vec::new(), order }
     }
 
-    /// One more state: the first one, or the next.
+    /// Appends a state: the initial state at depth 0, and otherwise a successor.
     fn grow(&mut self, behaviours: &Behaviours<'_>, depth: usize) {
         let builder = &mut self.builder;
         let required =
@@ -181,7 +181,7 @@ impl<'a> Unrolling<'a> {
         self.sat.require(&builder.circuit, &[required]);
     }
 
-    /// What ends the search at the last state; nothing if no claim is false there.
+    /// Checks the last state for a violation. Returns `None` if there is none and the search should continue.
     fn violation(
         &mut self,
         behaviours: &Behaviours<'_>,
@@ -196,14 +196,15 @@ impl<'a> Unrolling<'a> {
         let mut unconfirmed = None;
         let assumed = [builder.circuit.or(claims.iter().copied())];
         for _ in 0..MAX_UNCONFIRMED {
-            // Nothing that is so by its form needs the solver.
+            // The invariants simplified to true, so the solver is not needed.
             if assumed.contains(&Lit::FALSE) {
                 return unconfirmed;
             }
             let model = match consistent_model(&mut self.builder, &mut self.sat, &assumed, CONFLICTS) {
                 Ok(model) => model,
                 Err(Answer::Unsatisfiable) => {
-                    // That is so of longer behaviours, too, and helps to search them.
+                    // The invariants also hold at this depth in longer behaviours; asserting that speeds up
+                    // deeper searches.
                     self.sat.require(&self.builder.circuit, &[!assumed[0]]);
                     return unconfirmed;
                 }
@@ -222,7 +223,7 @@ impl<'a> Unrolling<'a> {
         unconfirmed
     }
 
-    /// The run with less chosen in it, if that is confirmed, too.
+    /// Returns the minimized trace if it is also confirmed, and `run` otherwise.
     fn smallest(
         &mut self,
         behaviours: &Behaviours<'_>,
@@ -253,16 +254,16 @@ impl<'a> Unrolling<'a> {
 }
 
 impl Builder<'_> {
-    /// Makes the first state; returns what must hold for it to be one.
+    /// Builds the initial state, and returns the condition under which it satisfies `init`.
     fn first(&mut self, init: &Expr) -> Lit {
-        // Read of the next state, an initial predicate is a step from nowhere.
+        // When primed, an initial predicate is an action without a pre-state.
         self.is_primed = true;
         let required = self.step(init);
         self.is_primed = false;
         required
     }
 
-    /// Goes on to the next state.
+    /// Makes the next state the current one.
     fn advance(&mut self) {
         let next = self.next.clone();
         let mut none = IdVec::new();
@@ -278,7 +279,7 @@ impl Builder<'_> {
         self.now_version = self.n_versions;
     }
 
-    /// Takes sizes, integers and constants from an instance.
+    /// Fixes the sort sizes, the integers and the constants to those of an instance.
     pub(crate) fn fix(&mut self, instance: &Instance) {
         self.sizes = Some(instance.sizes.clone());
         self.integers = instance.integers.clone().collect();

@@ -1,8 +1,8 @@
-//! Symbolic values: concrete values with guards.
+//! Symbolic values: guarded unions of concrete values.
 //!
-//! Invariants: values are interned, so that equal ones have equal ids; the guards of the cases of one scalar,
-//! and of the shapes of one record, exclude each other. What stands behind a guard (a field of a shape, an
-//! element of a slot, a value at a key) has a meaning only where the guard holds.
+//! Invariants: values are interned, so structurally equal values have equal ids. The guards of the cases of a
+//! scalar, and of the shapes of a record, are mutually exclusive. A guarded part (a field of a shape, the
+//! element in a slot, the value at a key) is meaningful only when its guard holds.
 #![allow(clippy::wildcard_enum_match_arm, reason = "an operation is about few kinds of value")]
 
 use eval::hash::FastHash;
@@ -15,34 +15,36 @@ use crate::circuit::{Lit, Truth};
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) struct V(u32);
 
-/// A concrete scalar that is no truth value.
+/// A concrete non-Boolean scalar.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) enum Atom {
     /// An integer.
     Int(i64),
-    /// A string, by its position among those known.
+    /// A string, by its index in the builder's string table.
     Str(u32),
     /// An element of an uninterpreted sort.
     Element(SortId, u32),
 }
 
-/// What a value is.
+/// The structure of a symbolic value.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(crate) enum Node {
-    /// TLA+ does not say.
+    /// A value that TLA+ leaves unspecified.
     Undefined,
     /// A truth value.
     Truth(Truth),
-    /// One of these atoms, ascending; if the flag is set, one of the guards holds.
+    /// Guarded atoms, ascending. If the flag is set, one of the guards holds.
     Scalar(Box<[(Atom, Lit)]>, bool),
     /// A tuple.
     Tuple(Box<[V]>),
-    /// A record: the guards of its shapes, whether one of them holds, and values by position in the sort's fields.
+    /// A record: the guards of its shapes, whether one of them holds, and its field values, indexed like the
+    /// sort's fields.
     Record(RecordId, Box<[(usize, Lit)]>, bool, Box<[Option<V>]>),
-    /// A function: keys, whether they are in the domain, values. Equal keys that are present have equal values.
+    /// A function, as entries of key, domain membership and value. Equal keys that are present have equal
+    /// values.
     Function(Box<[(V, Truth, V)]>),
-    /// The set of the elements that are present; duplicates are allowed, but not among scalars, which are
-    /// constants in ascending order.
+    /// An explicit set: elements with their presence conditions. Duplicates are allowed, except among
+    /// scalars, which are constants in ascending order.
     Listed(Box<[(V, Truth)]>),
     /// `Nat`
     Naturals,
@@ -62,7 +64,7 @@ pub(crate) enum Node {
     Sequences(V),
     /// `S \cup T`
     Join(V, V),
-    /// Those of the first that are in the second, or if the flag is set, those that are not.
+    /// `S \cap T` or, if the flag is set, `S \ T`.
     Within(V, V, bool),
     /// `{x \in S : p}`, with `p` by its position among the closures.
     Filter(V, usize),
@@ -70,30 +72,30 @@ pub(crate) enum Node {
     Cases(Box<[(Lit, V)]>),
 }
 
-/// All values made so far.
+/// The table of interned values.
 #[derive(Debug, Default)]
 pub(crate) struct Values {
     nodes: IndexSet<Node, FastHash>,
 }
 
 impl Values {
-    /// The id of a value.
+    /// Interns a node and returns its id.
     pub(crate) fn intern(&mut self, node: Node) -> V {
         let (position, _) = self.nodes.insert_full(node);
         V(u32::try_from(position).unwrap_or(u32::MAX))
     }
 
-    /// What the value is.
+    /// The node of a value.
     pub(crate) fn get(&self, value: V) -> &Node {
         &self.nodes[value.0 as usize]
     }
 
-    /// How many there are.
+    /// The number of interned values.
     pub(crate) fn len(&self) -> usize {
         self.nodes.len()
     }
 
-    /// The only atom that the value can be.
+    /// The value's atom, if it is a constant scalar.
     pub(crate) fn constant(&self, value: V) -> Option<Atom> {
         match self.get(value) {
             Node::Scalar(cases, true) if cases.len() == 1 => Some(cases[0].0),

@@ -1,14 +1,13 @@
-//! Other cases for the same reason: models that agree with one in the inputs that make some gates true, and differ from it
-//! in the others.
+//! Generalizes a model: keeps the inputs that justify some gates, and varies the don't-care inputs.
 
 use crate::circuit::{Circuit, Gate, Lit};
 use crate::sat::Model;
 
-/// About so many elements that do not matter are put into sets.
+/// The approximate number of don't-care elements added to sets.
 const MAX_ADDED: usize = 24;
 
-/// Two models of the first `n_gates` gates: one with as little in its sets as can be, and one with more. `presence` are the
-/// guards of the elements of sets.
+/// Returns two variants of the model, over the first `n_gates` gates, that keep `reasons` true: one with
+/// minimal sets and one with larger sets. `presence` holds the guards of set elements.
 pub(crate) fn varied(
     circuit: &Circuit,
     model: &Model,
@@ -25,7 +24,7 @@ pub(crate) fn varied(
             .filter(|cases| cases.iter().all(|case| case.gate() < n_gates && !matters[case.gate()]))
         {
             for (position, case) in cases.iter().enumerate() {
-                // The next case, and the one before.
+                // The two variants rotate the one-hot group in opposite directions.
                 let from = if turn == 1 { position + 1 } else { position + cases.len() - 1 };
                 inputs[case.gate()] = model.holds(cases[from % cases.len()]);
             }
@@ -38,7 +37,7 @@ pub(crate) fn varied(
     })
 }
 
-/// For each gate, whether the values of these rest on it: a conjunction is false by one of its parts.
+/// Marks the gates that justify the values of `reasons`. A false conjunction needs only one false input.
 fn justifying(circuit: &Circuit, model: &Model, reasons: &[Lit]) -> Vec<bool> {
     let mut matters = vec![false; circuit.len()];
     let mut work = reasons.to_vec();
@@ -47,7 +46,8 @@ fn justifying(circuit: &Circuit, model: &Model, reasons: &[Lit]) -> Vec<bool> {
             (std::mem::replace(&mut matters[lit.gate()], true), circuit.gate(lit.gate()))
         {
             let false_ones = inputs.iter().filter(|input| !model.holds(**input));
-            // What matters anyway, or else which action is taken, which is decided last.
+            // Prefer a gate that is already marked, and otherwise the latest input, which is the choice of
+            // action.
             let rank =
                 |input: &&Lit| (matters[input.gate()], matches!(circuit.gate(input.gate()), Gate::Input(_)));
             match false_ones.max_by_key(rank) {
