@@ -1,11 +1,14 @@
-//! Baselines: how a module is proved, and what that costs, written down beside it so that a change of either is seen.
+//! Baselines: a file next to a module that records how each obligation is proved and at which cost, so that a
+//! change in either is noticed.
 //!
 //! ```text
-//! run ─observe→ baseline ─text→ file            run ─observe→ baseline ─compare, with the recorded one→ findings
+//! run ─observe→ baseline ─print→ file
+//! run ─observe→ baseline ─compare, with the recorded one→ findings
 //! ```
 //!
-//! Invariants: there is nothing in a baseline that differs between two runs of one program on one text: no times, no
-//! paths; costs are those of conditions by themselves, so that a cache must give no hints. No verdict rests on one.
+//! Invariants: a baseline is deterministic for a given program and source, so it contains no times and no
+//! paths. Each cost is that of solving the verification condition from scratch, so the cache must not supply
+//! hints. No verdict depends on a baseline.
 
 pub mod compare;
 pub mod file;
@@ -26,32 +29,33 @@ use vcgen::obligation::{Means, Node, NodeId, Obligation, ObligationIdx, Obligati
 
 use crate::stability::{median, proved, with_seed};
 
-/// So many seeds are tried for a median, the usual one among them.
+/// The number of seeds over which a median is taken, including the default seed.
 pub const N_SEEDS: u32 = 5;
 
-/// How a module is proved.
+/// A record of how a module is proved.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Baseline {
-    /// The solver, as exactly as it can be told.
+    /// The solver build, identified as exactly as possible.
     pub solver: String,
-    /// The sources that put a condition into its terms.
+    /// The identity of the source code that encodes verification conditions for the solver.
     pub encoding: String,
-    /// The largest budget of a stage, if not what lowering chose.
+    /// The largest resource limit of a stage, if it overrides the limits chosen by lowering.
     pub rlimit: Option<u32>,
     /// The file name of the TLC configuration, if there is one.
     pub configuration: Option<String>,
-    /// The theorems that have obligations, in the order of the proof tree, and lemmas outside of them.
+    /// The theorems that have obligations, in proof tree order, and the auxiliary lemmas outside them.
     pub theorems: Vec<Theorem>,
 }
 
-/// A theorem with what its proof needs.
+/// A theorem with the obligations that its proof needs.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Theorem {
     /// Its name.
     pub name: String,
     /// The rule that proves it: `induction`, `implied`, ...
     pub by: String,
-    /// Whether it is no theorem, but serves others: that a recursion ends.
+    /// Whether this is an auxiliary lemma rather than a theorem, such as the termination of a recursive
+    /// operator.
     pub is_helper: bool,
     /// The needed obligations below its node, in the order of the tree.
     pub entries: Vec<Entry>,
@@ -62,51 +66,50 @@ pub struct Theorem {
 pub struct Entry {
     /// Its id.
     pub id: String,
-    /// What it is about: the same for all cases of one conjunct in one place, whatever they are called; none for what
-    /// only serves others.
+    /// The formula that the obligation proves. All cases of one conjunct under one action share it, whatever
+    /// their ids. `None` for auxiliary obligations.
     pub about: Option<About>,
-    /// What closed it.
+    /// How the obligation was discharged.
     pub closed: By,
 }
 
-/// A claim, as far as it can be told again after an edit.
+/// Identifies a formula under an action in a way that survives edits elsewhere in the module.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct About {
-    /// `init`, or the branch of the action; empty for what is about no step.
+    /// `init`, or the branch of the action; empty if the obligation is about neither.
     pub place: String,
-    /// A digest of the formula as written, whatever its bound names: 8 hexadecimal digits.
+    /// A digest of the formula as written, up to renaming of bound variables: 8 hexadecimal digits.
     pub formula: String,
 }
 
-/// What closed an obligation.
+/// How an obligation was discharged.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum By {
     /// The action changes nothing that the conjunct reads.
     Frame,
-    /// It is about old elements of a growing set.
+    /// The obligation is about the old elements of a growing set.
     Increment,
     /// Rewriting.
     Rewriting,
     /// The solver, at this cost.
     Z3(Cost),
-    /// Nothing: such an obligation is in no file.
+    /// Not discharged. Such an obligation is never written to a file.
     Nothing,
 }
 
-/// What a condition costs.
+/// The cost of a verification condition.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Cost {
-    /// The first digits of its key.
+    /// The first digits of its cache key.
     pub key: String,
-    /// Resource units with the usual seed.
+    /// Resource units with the default seed.
     pub usual: u64,
-    /// The median with [`N_SEEDS`] seeds; none if it was not asked for, or if the clock ended so many trials that there
-    /// is none.
+    /// The median over [`N_SEEDS`] seeds. `None` if it was not requested, or if too many trials timed out.
     pub median: Option<u64>,
 }
 
 impl By {
-    /// The word for it.
+    /// The keyword used in baseline files.
     pub fn word(&self) -> &'static str {
         match self {
             Self::Frame => "frame",
@@ -117,7 +120,7 @@ impl By {
         }
     }
 
-    /// The cost, if the solver closed it.
+    /// The cost, if the solver discharged the obligation.
     pub fn cost(&self) -> Option<&Cost> {
         match self {
             Self::Z3(cost) => Some(cost),
@@ -138,14 +141,14 @@ impl Baseline {
         self.theorems.iter().flat_map(|theorem| &theorem.entries)
     }
 
-    /// Whether costs can be compared: they are those of one solver that is asked in one way.
+    /// Whether costs are comparable: both baselines use the same solver build and the same encoding.
     pub fn is_of_same_solver(&self, other: &Self) -> bool {
         (&self.solver, &self.encoding) == (&other.solver, &other.encoding)
     }
 }
 
-/// What a run shows, with the conditions that the solver closed, by their obligations' ids. Medians are not known yet.
-/// Nothing if the module has errors, or if the run was stopped.
+/// Builds the baseline of a run, without medians. Also returns the verification conditions that the solver
+/// proved, by obligation id. Returns `None` if the module has errors or the run was interrupted.
 pub fn observe(run: &Run, solving: &Solving<'_>) -> Option<(Baseline, BTreeMap<String, Job>)> {
     let (Some(decomposition), Some(proof)) = (&run.front.decomposition, &run.proof) else { return None };
     let tree = &decomposition.tree;
@@ -197,7 +200,7 @@ fn cost(job: &Job, seed: u32, usual: u64) -> Cost {
     Cost { key, usual, median: None }
 }
 
-/// Finds the medians of the entries with these ids. Says whether the run went on to the end.
+/// Measures the median cost of the entries whose ids are in `wanted`. Returns false if interrupted.
 pub fn add_medians(
     baseline: &mut Baseline,
     wanted: &[String],
@@ -224,10 +227,10 @@ pub fn add_medians(
     true
 }
 
-/// The cost of what has none, which is more than all others.
+/// The placeholder for an unknown cost, which sorts after all real costs.
 const NONE: u64 = u64::MAX;
 
-/// What a trial cost. Where the clock ended it, that is not known.
+/// The cost of a trial, or `NONE` if it timed out or failed.
 fn cost_of(trial: &Discharged) -> u64 {
     match &trial.outcome {
         Outcome::Proved { .. } | Outcome::NotProved(NotProved::Satisfiable(_)) => trial.rlimit_total,
@@ -236,7 +239,8 @@ fn cost_of(trial: &Discharged) -> u64 {
     }
 }
 
-/// The theorem below whose node an obligation stands, without entries; or, if it is below none, what that node is.
+/// The theorem at the root of `node`, without entries. If that root is not a theorem, returns it as an
+/// auxiliary lemma.
 fn theorem_of(tree: &ProofTree, proof: &Proof, mut node: NodeId) -> Theorem {
     while let Some(parent) = tree.nodes[node].parent {
         node = parent;
@@ -252,9 +256,9 @@ fn theorem_of(tree: &ProofTree, proof: &Proof, mut node: NodeId) -> Theorem {
     })
 }
 
-/// Makes digests of formulas.
+/// Computes digests of formulas.
 struct Digests {
-    /// The module with all names of locals, which are given others formula by formula.
+    /// A copy of the module with all its locals, which are renamed for each formula.
     module: Module,
 }
 
@@ -269,7 +273,7 @@ impl Digests {
             ObligationKind::Initiation => "init",
             ObligationKind::Consecution { branch } | ObligationKind::Simulation { branch } => branch,
             ObligationKind::Implication => "",
-            // These serve others, or stand for a formula that is not proved case by case.
+            // These are auxiliary, or represent a formula that is not proved case by case.
             ObligationKind::Continuity { .. }
             | ObligationKind::Induction
             | ObligationKind::Termination { .. }
@@ -279,12 +283,12 @@ impl Digests {
         Some(About { place: place.to_owned(), formula: self.digest(claim.goal.as_written()) })
     }
 
-    /// The digest of a formula, whose bound names are numbers in it.
+    /// The digest of a formula, with its bound variables replaced by numbers.
     fn digest(&mut self, formula: &Expr) -> String {
         let mut bound = Vec::new();
         collect_bound(formula, &mut bound);
         for (position, local) in bound.into_iter().enumerate() {
-            // No name that anybody can write.
+            // A name that cannot occur in source code.
             self.module.locals[local].name = format!("${position}");
         }
         let text = lang::print_typed::expr(&self.module, formula);
@@ -294,7 +298,7 @@ impl Digests {
     }
 }
 
-/// The locals that are bound in an expression, in the order in which they are met.
+/// Collects the variables bound in an expression, in preorder.
 fn collect_bound(expr: &Expr, out: &mut Vec<LocalId>) {
     out.extend(expr.binders().iter().map(|binder| binder.local));
     expr.for_each_child(&mut |child| collect_bound(child, out));

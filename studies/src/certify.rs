@@ -1,8 +1,10 @@
-//! A second opinion: the whole of a proof is put to cvc5, a solver that shares no code with Z3. What Z3 proved
-//! goes there as its condition, what decomposition closed as the formula before any rewriting.
+//! Cross-checks a whole proof with cvc5, a solver that shares no code with Z3. An obligation that Z3 proved
+//! is sent as its verification condition; one that decomposition closed is sent as the formula before any
+//! rewriting.
 //!
-//! Invariant: a question counts as agreed only if cvc5 said unsat of that very condition, or of fewer
-//! hypotheses; that it has a model of what Z3 refuted is a disagreement, and ends the run as an internal error.
+//! Invariant: a query counts as agreed only if cvc5 returned unsat for exactly that condition, or for it with
+//! fewer hypotheses. If cvc5 finds a model where Z3 returned unsat, that is a disagreement, and the run ends
+//! with an internal error.
 
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
@@ -26,54 +28,54 @@ use vcgen::lower::says_all;
 use vcgen::obligation::{Means, Obligation};
 use vcgen::vc::{Stage, Vc};
 
-/// The kind of what decomposition closed or split by itself.
+/// The kind given to formulas that decomposition closed or split without a solver.
 pub const SPLIT: &str = "decomposition";
 
-/// What cvc5 thinks of one condition.
+/// The result of cross-checking one verification condition.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Certified {
-    /// The obligation, or the formula that was split.
+    /// The id of the obligation, or of the formula that was split.
     pub id: String,
-    /// What kind of obligation it is.
+    /// The kind of obligation.
     pub kind: &'static str,
-    /// How many obligations of the proof it stands for.
+    /// The number of obligations of the proof that it covers.
     pub n_obligations: usize,
-    /// What was found.
+    /// The outcome.
     pub second: Second,
     /// Wall time.
     pub time: Duration,
 }
 
-/// A second opinion.
+/// The outcome of a cross-check.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Second {
-    /// cvc5 found the same.
+    /// cvc5 also proved the condition.
     Agreed,
-    /// It found nothing, because of this.
+    /// cvc5 gave up, for this reason.
     GaveUp(String),
-    /// It has a model where there should be none.
+    /// cvc5 found a model where there should be none.
     Disagreement,
-    /// The run was stopped before.
+    /// The run was interrupted first.
     Stopped,
 }
 
-/// A condition with the ways in which it is put, the most promising first.
+/// A query for cvc5: variants of one verification condition, the most promising first.
 struct Question {
     id: String,
     kind: &'static str,
     n_obligations: usize,
-    /// Whether a model means that somebody is wrong.
+    /// Whether a model implies that one of the solvers, or decomposition, is wrong.
     is_decisive: bool,
     conditions: Vec<Vc>,
 }
 
-/// Where cvc5 is: as the user says, as the environment says, or on the path.
+/// The path of cvc5: `wanted` if given, else `PAXPROVE_CVC5`, else `cvc5` on the `PATH`.
 pub fn find_cvc5(wanted: Option<PathBuf>) -> PathBuf {
     let of_environment = || std::env::var_os("PAXPROVE_CVC5").map(PathBuf::from);
     wanted.or_else(of_environment).unwrap_or_else(|| PathBuf::from("cvc5"))
 }
 
-/// What the program says of its version; an error that tells how to get it, if it does not run.
+/// The version that cvc5 reports. If it does not run, the error explains how to install it.
 pub fn version(cvc5: &Cvc5) -> Result<String> {
     cvc5.version().context(
         "cvc5 is needed for a second opinion: install it (Debian: `apt-get install cvc5`), or say where it is \
@@ -81,8 +83,8 @@ pub fn version(cvc5: &Cvc5) -> Result<String> {
     )
 }
 
-/// Puts to cvc5 what the theorems of a run need, in the order of the proof tree: what Z3 proved, then what
-/// decomposition did.
+/// Cross-checks the obligations that a run's theorems need, in proof tree order: first those that Z3 proved,
+/// then the steps of decomposition.
 pub fn certify(run: &Run, cvc5: &Cvc5, solving: &Solving<'_>) -> Result<Vec<Certified>> {
     let questions = questions(run, solving);
     let names: Vec<&str> = questions.iter().map(|question| question.id.as_str()).collect();
@@ -117,7 +119,7 @@ fn ask(question: &Question, cvc5: &Cvc5, solving: &Solving<'_>) -> Result<Certif
             second = Second::Stopped;
             break;
         }
-        // Which hypotheses there are was decided when the condition was made.
+        // The hypotheses were already selected when the condition was built.
         let everything = Stage { tier: u8::MAX, rlimit: 0, mbqi: false, is_close: false, depth: None };
         second = match cvc5.ask(&smtlib::print(vc, &everything), solving.stop.flag())? {
             Reply::Unsat => Second::Agreed,
@@ -193,7 +195,7 @@ fn questions(run: &Run, solving: &Solving<'_>) -> Vec<Question> {
         .collect()
 }
 
-/// What is known of a question beside its condition.
+/// The metadata of a query, apart from its verification condition.
 struct About<'a> {
     core: &'a [String],
     kind: &'static str,

@@ -1,4 +1,5 @@
-//! `studies`: what can be learnt of a module and its proof beyond whether it is proved.
+//! `studies`: analyses of a module and its proof beyond the verdict: baselines, cross-checks, mutation, size,
+//! stability and vacuity.
 
 pub mod baseline;
 pub mod certify;

@@ -1,12 +1,12 @@
-//! Mutants of a spec: what becomes of its theorems when one thing in an action, an assumption or an invariant is
-//! changed.
+//! Mutation analysis of a spec: checks whether its theorems are still proved after one change to an action,
+//! an assumption or an invariant.
 //!
 //! ```text
-//! ast ─reach→ roles ─operators→ candidates ─run→ mutants that are specs, and what becomes of each ─report→ text
+//! ast ─reach→ roles ─operators→ candidates ─run→ well-formed mutants and their outcomes ─report→ text
 //! ```
 //!
-//! Invariant: a mutant differs from the spec in one place, goes through the whole of `prove`, and survives only if
-//! that says that every theorem of the module is proved.
+//! Invariant: a mutant differs from the spec at one location and goes through the whole `prove` pipeline. It
+//! survives only if every theorem of the module is proved.
 
 pub mod operators;
 pub mod reach;
@@ -19,23 +19,23 @@ use lang::source::{SourceMap, Span};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// A change of one place.
+/// A change to the spec at one location.
 #[derive(Clone, Debug)]
 pub struct Mutant {
-    /// `Phase1b.2.at-least`: the definition, the way to the place, and the operator; unique, and stable under edits
-    /// elsewhere.
+    /// A name such as `Phase1b.2.at-least`: the definition, the path to the location, and the mutation
+    /// operator. It is unique, and stable under edits elsewhere.
     pub name: String,
     /// The definition, assumption or theorem that is changed.
     pub definition: String,
-    /// What that is a part of.
+    /// The role of that definition in the spec.
     pub role: Role,
-    /// What the change does to that part.
+    /// Whether the change weakens or strengthens the formula that has this role.
     pub effect: Effect,
-    /// What is changed, in the user's text.
+    /// The source span of the changed expression.
     pub span: Span,
-    /// That text, as it is printed.
+    /// The original expression, pretty-printed.
     pub before: String,
-    /// What stands there instead; none if the place is left out.
+    /// The replacement, pretty-printed; `None` if the expression is deleted.
     pub after: Option<String>,
     place: Place,
     replacement: Expr,
@@ -48,7 +48,7 @@ struct Place {
     module: usize,
     /// The unit of the module.
     unit: usize,
-    /// From the unit's formula to the place, by the positions of operands.
+    /// The operand indices that lead from the unit's formula to the changed expression.
     path: Vec<usize>,
 }
 
@@ -84,7 +84,7 @@ impl Role {
         Self::Property,
     ];
 
-    /// The word for it.
+    /// The name used in reports.
     pub fn word(self) -> &'static str {
         match self {
             Self::Assumption => "assumption",
@@ -111,8 +111,8 @@ pub enum Effect {
 }
 
 impl Mutant {
-    /// Whether the theorems of the mutant follow from those of the spec: less is assumed to happen, or less is
-    /// said of it. Such a mutant should survive, whatever the spec, and does not count.
+    /// Whether the mutant's theorems follow from those of the spec, because it allows fewer behaviours or
+    /// states a weaker property. Such a mutant should survive for any spec, so it does not count.
     pub fn is_implied(&self) -> bool {
         match self.role {
             Role::Assumption | Role::Initial | Role::Action => self.effect == Effect::Strengthens,
@@ -121,7 +121,7 @@ impl Mutant {
         }
     }
 
-    /// The change in words, in one line; of long texts, what differs and a little around it.
+    /// Describes the change in one line. Long expressions are cut to the difference and a little context.
     pub fn change(&self) -> String {
         match &self.after {
             Some(after) => {
@@ -132,20 +132,20 @@ impl Mutant {
         }
     }
 
-    /// Where it is: `file:line:column`.
+    /// The location, as `file:line:column`.
     pub fn place_text(&self, sources: &SourceMap) -> String {
         let (line, column) = sources.line_col(self.span);
         format!("{}:{line}:{column}", sources.files[self.span.file].name)
     }
 
-    /// What tells the change from all others of the same texts.
+    /// A string that distinguishes this change from all other changes to the same sources.
     fn identity(&self) -> String {
         let Span { file: _, start, end } = self.span;
         let Place { module, unit, path } = &self.place;
         format!("{module} {unit} {path:?} {start} {end} {}", lang::print::expr(&self.replacement))
     }
 
-    /// The module that is changed, 0 for the root, as it is with the change.
+    /// Applies the change. Returns the index of the changed module (0 for the root) and the mutated module.
     pub fn apply(&self, modules: &[&ast::Module]) -> (usize, ast::Module) {
         let mut module = modules[self.place.module].clone();
         if let Some(formula) = formula_mut(&mut module.units[self.place.unit]) {

@@ -1,6 +1,6 @@
-//! How long a module is: lines of specification and lines of proof, as published tables count them.
+//! Counts a module's lines of specification and lines of proof, as published comparisons do.
 //!
-//! Comments and blank lines count as nothing; a line that a proof shares with a statement counts as proof.
+//! Comments and blank lines are not counted. A line shared by a proof and a statement counts as proof.
 
 use std::collections::BTreeSet;
 
@@ -9,16 +9,16 @@ use lang::ast::{Module, ProofKind, UnitKind};
 use lang::ids::Id;
 use lang::source::Span;
 
-/// Lines of a module's own file.
+/// The line counts of a module's own file.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Size {
-    /// Of specification, statements of theorems included.
+    /// Lines of specification, including theorem statements.
     pub specification: usize,
-    /// Of proof text.
+    /// Lines of proof.
     pub proof: usize,
 }
 
-/// The size of a module, extended modules left out.
+/// The size of a module, excluding the modules that it extends.
 pub fn size(front: &Front) -> Size {
     let Some(file) = front.sources.files.iter_enumerated().find(|(file, _)| file.index() == 0) else {
         return Size::default();
@@ -73,7 +73,7 @@ fn size_of(text: &str, proofs: &[Span]) -> Size {
     size
 }
 
-/// The text with each character of a comment replaced by blanks of the same length, line ends kept.
+/// Replaces comments with spaces, preserving byte offsets and line breaks.
 fn without_comments(text: &str) -> String {
     let mut out = String::with_capacity(text.len());
     let mut depth = 0usize;

@@ -1,7 +1,7 @@
-//! How much proofs depend on luck: each condition that the solver proved is tried with other seeds, and in
-//! other orders with other names.
+//! Measures proof stability: retries each verification condition that the solver proved with other seeds, and
+//! with shuffled orders and names.
 //!
-//! No verdict rests on a trial. Invariant: the same module, seeds and budgets give the same figures.
+//! No verdict depends on a trial. Invariant: the same module, seeds and budgets give the same figures.
 
 use std::collections::BTreeSet;
 
@@ -16,52 +16,53 @@ use vcgen::lower::{GOAL, hypothesis_of};
 use vcgen::obligation::{Means, ObligationIdx};
 use vcgen::vc::Vc;
 
-/// A condition whose costliest trial costs so many times the median is unstable, though it is always proved.
+/// A condition is unstable, even if always proved, when its costliest trial exceeds this multiple of the
+/// median.
 const MAX_RATIO: f64 = 5.0;
-/// Of so many unstable conditions, worst first, it is looked for what steadies them.
+/// The number of unstable conditions, worst first, for which a stabilizing change is searched.
 const MAX_STEADIED: usize = 10;
-/// So many hypotheses outside of the core are left out in turn.
+/// The maximum number of hypotheses outside the unsat core that are dropped, one at a time.
 const MAX_LEFT_OUT: usize = 8;
 
-/// What came of the trials of one condition.
+/// The results of the trials of one verification condition.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Stability {
     /// The obligation.
     pub id: String,
-    /// How many trials there were.
+    /// The number of trials.
     pub n_trials: usize,
-    /// How many of them proved it.
+    /// The number of trials that proved the condition.
     pub n_proved: usize,
     /// Resource units of the trials, in ascending order.
     pub costs: Vec<u64>,
-    /// What steadies it, if it is unstable and something was found.
+    /// A change that stabilizes the condition, if it is unstable and one was found.
     pub steadied_by: Option<String>,
 }
 
 impl Stability {
-    /// Whether each trial proved it at much the same cost.
+    /// Whether every trial proved the condition, at a similar cost.
     pub fn is_stable(&self) -> bool {
         self.n_proved == self.n_trials && self.ratio() <= MAX_RATIO
     }
 
-    /// The cost in the middle.
+    /// The median cost.
     pub fn median(&self) -> u64 {
         median(&self.costs)
     }
 
-    /// The least and the largest cost.
+    /// The lowest and highest cost.
     pub fn range(&self) -> (u64, u64) {
         (self.costs.first().copied().unwrap_or(0), self.costs.last().copied().unwrap_or(0))
     }
 
-    /// How many times the median the costliest trial costs.
+    /// The highest cost divided by the median.
     pub fn ratio(&self) -> f64 {
         #[expect(clippy::cast_precision_loss, reason = "a ratio of costs, for people")]
         let ratio = self.range().1 as f64 / self.median().max(1) as f64;
         ratio
     }
 
-    /// Worst first: those that fail most often, then those whose costs differ most.
+    /// The sort key for instability: the number of failures, then the cost ratio.
     fn badness(&self) -> (usize, u64) {
         #[expect(
             clippy::cast_possible_truncation,
@@ -73,24 +74,24 @@ impl Stability {
     }
 }
 
-/// The cost in the middle, of costs in ascending order.
+/// The median of costs that are in ascending order.
 pub fn median(costs: &[u64]) -> u64 {
     costs.get(costs.len() / 2).copied().unwrap_or(0)
 }
 
-/// A condition that the solver proved, with the labels that sufficed.
+/// A verification condition that the solver proved, with its unsat core.
 #[derive(Clone, Debug)]
 pub struct Proved {
-    /// Whose condition it is.
+    /// The obligation that it encodes.
     pub obligation: ObligationIdx,
     /// The condition.
     pub job: Job,
-    /// The labels.
+    /// The labels of the hypotheses in the unsat core.
     pub core: BTreeSet<String>,
 }
 
-/// Tries the conditions of a run that the solver proved and that its theorems need; worst first. Nothing if
-/// the run was stopped.
+/// Runs trials of the verification conditions that the solver proved and the run's theorems need. Returns the
+/// least stable first, or `None` if interrupted.
 pub fn stability(run: &Run, n_seeds: u32, solving: &Solving<'_>) -> Option<Vec<Stability>> {
     let conditions = proved(run, solving)?;
     let all: Vec<Vc> = conditions.iter().map(|condition| condition.job.vc.clone()).collect();
@@ -109,8 +110,8 @@ pub fn stability(run: &Run, n_seeds: u32, solving: &Solving<'_>) -> Option<Vec<S
     Some(order.into_iter().map(|idx| out[idx].clone()).collect())
 }
 
-/// The conditions of a run that the solver proved and that its theorems need, as they were proved. Nothing if the run was
-/// stopped.
+/// The verification conditions that the solver proved and the run's theorems need, in the form in which they
+/// were proved. Returns `None` if interrupted.
 pub fn proved(run: &Run, solving: &Solving<'_>) -> Option<Vec<Proved>> {
     let (Some(decomposition), Some(proof)) = (&run.front.decomposition, &run.proof) else {
         return Some(Vec::new());
@@ -130,15 +131,16 @@ pub fn proved(run: &Run, solving: &Solving<'_>) -> Option<Vec<Proved>> {
     Some(jobs.map(|(job, (obligation, core))| Proved { obligation, job, core }).collect())
 }
 
-/// What solvers say of each condition with this seed, in order. Nothing if the run was stopped.
+/// Solves each condition with the given seed, and returns the results in order. Returns `None` if
+/// interrupted.
 pub fn with_seed(jobs: &mut [Job], seed: u32, solving: &Solving<'_>) -> Option<Vec<Discharged>> {
     let solving = Solving { limits: Limits { seed, ..solving.limits }, ..*solving };
-    // A trial that fails is an answer to a question that somebody may put in earnest: it is not kept.
+    // A failed trial is not cached, because a real proof may later make the same query.
     let answered = answers("", jobs, &|_| false, &solving);
     answered.into_iter().map(|answered| answered.discharged).collect()
 }
 
-/// The results of the trials of each condition: so many with other seeds, and as many in other orders.
+/// Runs the trials of each condition: `n_seeds` with other seeds, and `n_seeds` shuffled.
 fn trials(
     names: &[&str],
     conditions: &[Vc],
@@ -177,8 +179,8 @@ fn summary(id: String, trials: &[Discharged]) -> Stability {
     Stability { id, n_trials: trials.len(), n_proved, costs, steadied_by: None }
 }
 
-/// A change of a condition under which all trials are alike: the hypotheses of the usual proof alone, or all
-/// stages but the last at once, or one hypothesis less. Nothing if the run was stopped.
+/// Searches for a change that makes a condition stable: keeping only its unsat core, using all hypotheses in
+/// a single stage, or dropping one hypothesis. Returns `None` if interrupted.
 #[expect(clippy::option_option, reason = "stopped, or looked and found nothing")]
 fn steadier(condition: &Proved, n_seeds: u32, solving: &Solving<'_>) -> Option<Option<String>> {
     let Proved { obligation: _, job, core } = condition;

@@ -1,11 +1,11 @@
-//! What makes a proof hollow: premises that nothing satisfies, and parts that nothing needs.
+//! Vacuity detection: finds unsatisfiable premises and unused parts of a spec.
 //!
-//! Contradictions (`engine::vacuity::contradiction`) are looked for in every run, since they make "proved" worthless.
-//! The rest is for `paxprove vacuity`: probes ([`probes`]) ask the solver for what must not follow, and what is not
-//! used ([`usage`]) is read off the proofs of the run.
+//! Every run checks for contradictions (`engine::vacuity::contradiction`), because they make "proved"
+//! worthless. The other checks belong to `paxprove vacuity`: [`probes`] asks the solver to prove formulas
+//! that should not be provable, and [`usage`] finds unused hypotheses from the run's unsat cores.
 //!
-//! Invariant: nothing here makes anything proved. A finding may be missed, since the solver gives up; one that
-//! is told rests on an unsat of the solver, or on what the cores of all proofs leave out.
+//! Invariant: nothing here can make a theorem proved. A finding may be missed when the solver gives up, but
+//! every reported finding is backed by an unsat result or by absence from all unsat cores.
 
 pub mod contradictions;
 pub mod probes;
@@ -28,16 +28,16 @@ use vcgen::program::Program;
 
 use crate::vacuity::contradictions::subject_text;
 
-/// What is looked for.
+/// The kind of a vacuity check.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Kind {
     /// Assumptions that contradict each other.
     Assumptions,
     /// Specifications without an initial state.
     Initial,
-    /// Actions, or branches of them, that cannot happen.
+    /// Actions, or branches of actions, that are never enabled.
     Action,
-    /// Alternatives within an action that are never taken.
+    /// Disjuncts within an action that are never taken.
     Disjunct,
     /// Premises that are never true.
     Antecedent,
@@ -50,7 +50,7 @@ pub enum Kind {
 }
 
 impl Kind {
-    /// All kinds, in the order of reports.
+    /// All kinds, in report order.
     pub const ALL: [Self; 8] = [
         Self::Assumptions,
         Self::Initial,
@@ -62,7 +62,7 @@ impl Kind {
         Self::Use,
     ];
 
-    /// What is checked, for a table.
+    /// The title of the check in a table.
     pub fn title(self) -> &'static str {
         match self {
             Self::Assumptions => "contradictory assumptions",
@@ -76,7 +76,7 @@ impl Kind {
         }
     }
 
-    /// A word for programs.
+    /// The name used in machine-readable output.
     pub fn word(self) -> &'static str {
         match self {
             Self::Assumptions => "assumptions",
@@ -91,35 +91,35 @@ impl Kind {
     }
 }
 
-/// What came of a check.
+/// The result of a vacuity check.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Answer {
-    /// An example was met: a step, on an instance, in which it is not hollow.
+    /// A witness of non-vacuity was found: a state or step of a finite instance.
     Witnessed,
-    /// The solver has a model in which it is not hollow, or a proof uses it.
+    /// The solver found a model that shows non-vacuity, or a proof uses the subject.
     Fine,
-    /// The solver looked at all that it could and found nothing.
+    /// The solver finished its incomplete search without finding vacuity.
     NoneFound,
-    /// Something is hollow; a finding says what.
+    /// The subject is vacuous, as the diagnostic explains.
     Found(Box<Diagnostic>),
-    /// It is hollow for a reason that another finding tells.
+    /// The subject is vacuous for a reason that another finding reports.
     FoundAlready,
-    /// It could not be settled within the budget, or not at all.
+    /// The check was inconclusive, for this reason.
     Unsettled(String),
 }
 
-/// A check and what came of it.
+/// A vacuity check with its result.
 #[derive(Clone, Debug)]
 pub struct Row {
-    /// What was looked for.
+    /// The kind of check.
     pub kind: Kind,
-    /// In what: an id of the proof tree, or a name.
+    /// The subject of the check: an id in the proof tree, or a name.
     pub subject: String,
-    /// What came of it.
+    /// The result.
     pub answer: Answer,
-    /// A formula about a step that, where it is true, shows that nothing is hollow here.
+    /// A formula about a step. Any step that satisfies it is a witness of non-vacuity.
     pub witness: Option<Expr>,
-    /// What was asked, where that is about single states.
+    /// The solver query, if it is about a single state.
     pub question: Option<Question>,
     /// Resource units.
     pub rlimit: u64,
@@ -128,7 +128,7 @@ pub struct Row {
 }
 
 impl Row {
-    /// What it contributes to the exit code.
+    /// The exit status that this row contributes.
     pub fn exit(&self) -> ExitStatus {
         match &self.answer {
             Answer::Witnessed | Answer::Fine | Answer::NoneFound | Answer::FoundAlready => ExitStatus::Proved,
@@ -141,10 +141,10 @@ impl Row {
     }
 }
 
-/// Looks at a module that was proved, or tried, for all that may be hollow in it.
+/// Runs all vacuity checks on a module after a proof attempt.
 pub fn look(run: &Run, selection: &Selection, solving: &Solving<'_>) -> Vec<Row> {
     let mut rows = contradictory(run);
-    // From contradictory assumptions every probe would follow.
+    // Under contradictory assumptions, every probe would be provable.
     if !rows.iter().any(|row| row.kind == Kind::Assumptions && matches!(row.answer, Answer::Found(_))) {
         rows.extend(probes::rows(run, selection, solving));
     }
@@ -156,7 +156,7 @@ pub fn look(run: &Run, selection: &Selection, solving: &Solving<'_>) -> Vec<Row>
     rows
 }
 
-/// Looks for examples where the solver found nothing.
+/// Searches for witnesses of non-vacuity for the checks that have no finding.
 fn witness(program: &Program, rows: &mut [Row], solving: &Solving<'_>) {
     let is_open = |row: &Row| match row.answer {
         Answer::NoneFound | Answer::Fine | Answer::Unsettled(_) => true,
@@ -182,7 +182,7 @@ fn witness(program: &Program, rows: &mut [Row], solving: &Solving<'_>) {
     }
 }
 
-/// The checks that every run makes.
+/// The rows of the contradiction checks that every run performs.
 fn contradictory(run: &Run) -> Vec<Row> {
     let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) else {
         return Vec::new();
@@ -205,7 +205,7 @@ fn contradictory(run: &Run) -> Vec<Row> {
             VacuitySubject::Initial { .. } => Kind::Initial,
             VacuitySubject::Action { .. } => Kind::Action,
         };
-        // That there is a step shows that there are states, initial ones too, and that the assumptions hold.
+        // Any step shows that states exist, including initial ones, and that the assumptions are satisfiable.
         let witness = check.branch.as_ref().filter(|_| kind == Kind::Action).map_or_else(
             || vcgen::expr::bool(true, check.span),
             |branch| branch.formula(&decomposition.program),
@@ -222,7 +222,7 @@ fn row(kind: Kind, subject: String, answer: Answer, attempt: Option<&Attempt>) -
     Row { kind, subject, answer, witness: None, question: None, rlimit, time }
 }
 
-/// What it means that the solver did not say unsat.
+/// Interprets a solver result other than unsat.
 fn not_found(finding: &Finding) -> Answer {
     match finding {
         Finding::PossibleCounterexample { .. } => Answer::Fine,

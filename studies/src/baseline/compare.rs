@@ -1,11 +1,13 @@
-//! What a run says against a baseline: in two tiers, so that nothing is told that is noise.
+//! Compares a run with a baseline, in two tiers so that noise is not reported.
 //!
-//! A condition with the same key, which covers its text and the build of the solver, has to cost the same, but for what
-//! processors make of it: the solver computes with floating-point numbers here and there.
-//! Where the text changed, a single cost says little: medians of several seeds are compared, with room. Where the
-//! solver or the encoding is another, costs are not compared at all: neither one by one nor in sum.
+//! A verification condition with an unchanged key, which covers its text and the solver build, must have the
+//! same cost. A small tolerance allows for differences between processors, because the solver uses
+//! floating-point arithmetic in places. If the text changed, a single cost means little, so medians over
+//! several seeds are compared with a margin. If the solver or the encoding differs, costs are not compared at
+//! all, individually or in total.
 //!
-//! Invariant: a comparison depends on the two baselines and the thresholds only, and comes in one order.
+//! Invariant: a comparison depends only on the two baselines and the thresholds, and its order is
+//! deterministic.
 
 use std::collections::BTreeSet;
 
@@ -15,19 +17,20 @@ use serde::Serialize;
 use super::matching::{Matching, Resplit, match_up};
 use super::{Baseline, By, Entry};
 
-/// Costs are the same if they differ by one in so many. Between processors 3 in 10,000 were seen.
+/// Two costs count as equal if they differ by at most one part in `SAME`. Differences of 3 in 10,000 have
+/// been measured between processors.
 const SAME: u64 = 100;
 
-/// From where on costs are told.
+/// The thresholds above which cost increases are reported.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Thresholds {
-    /// A median that is so many times the recorded one is a warning.
+    /// A median above this multiple of the recorded one is a warning.
     pub warn_ratio: f64,
-    /// So many times, it is a regression.
+    /// A median above this multiple of the recorded one is a regression.
     pub max_ratio: f64,
-    /// The sum of the medians may be so many times the recorded one.
+    /// The sum of the medians may be at most this multiple of the recorded sum.
     pub max_total: f64,
-    /// Medians below are no regression, however they grew; nor is a sum that grew by less.
+    /// A median below this is never a regression, and neither is a sum that grew by less than this.
     pub floor: u64,
 }
 
@@ -37,92 +40,93 @@ impl Default for Thresholds {
     }
 }
 
-/// How much a finding matters.
+/// The severity of a finding.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Level {
     /// The check fails.
     Error,
-    /// Somebody should look.
+    /// The user should review it.
     Warning,
-    /// It is told.
+    /// For information only.
     Note,
 }
 
-/// What kind of finding.
+/// The kind of a finding.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Kind {
-    /// The same condition has another cost.
+    /// An unchanged verification condition has a different cost.
     Inconsistent,
-    /// Something has no obligation any more.
+    /// A recorded theorem, action or conjunct no longer has any obligation.
     Gone,
-    /// A condition costs more.
+    /// A verification condition costs more.
     #[serde(rename = "dearer")]
     Costlier,
-    /// All together cost more.
+    /// The total cost increased.
     Total,
-    /// The clock ended too many trials.
+    /// Too many trials timed out to compute a median.
     NoMedian,
-    /// The solver or the encoding is another.
+    /// The solver or the encoding differs.
     Solver,
-    /// Another rule proves a theorem.
+    /// A theorem is proved by a different rule.
     Rule,
-    /// A conjunct is another formula.
+    /// The formula of a conjunct changed.
     Edited,
-    /// The cases of a conjunct are others.
+    /// A conjunct is split into different cases.
     Resplit,
-    /// Something else closes an obligation.
+    /// An obligation is discharged by a different method.
     Closed,
-    /// An obligation was not recorded.
+    /// An obligation is not in the baseline.
     Added,
-    /// An obligation that nothing is missing without is not needed any more.
+    /// An obligation is no longer needed, and no formula is lost with it.
     Dropped,
 }
 
-/// Something to tell.
+/// A difference between a run and its baseline.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Finding {
-    /// How much it matters.
+    /// The severity.
     pub level: Level,
-    /// What kind.
+    /// The kind of difference.
     pub kind: Kind,
-    /// What it is about: an id, or a path that ids are below; empty for the whole.
+    /// An obligation id or a prefix of ids; empty for the whole module.
     pub subject: String,
-    /// What there is to say about that.
+    /// The message.
     pub detail: String,
 }
 
-/// A cost that changed: of a condition, or of all new cases of a conjunct.
+/// A changed cost, of one verification condition or of all new cases of a conjunct.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct Change {
-    /// Whose.
+    /// The id of the obligation or conjunct.
     pub subject: String,
     /// The recorded median.
     pub before: u64,
-    /// The median now.
+    /// The current median.
     pub after: u64,
-    /// How many times the recorded one it is.
+    /// The current median divided by the recorded one.
     pub ratio: f64,
 }
 
-/// What a run says against a baseline.
+/// The result of comparing a run with a baseline.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct Comparison {
-    /// Conditions with the same text.
+    /// The number of unchanged verification conditions.
     pub n_same: usize,
-    /// Conditions with another text.
+    /// The number of changed verification conditions.
     pub n_changed: usize,
-    /// The medians of what both have, recorded and now; none if the solver is another.
+    /// The recorded and current sums of the medians, over the obligations that both have. `None` if the
+    /// solver differs.
     pub total: Option<(u64, u64)>,
-    /// Costs that changed, the most first.
+    /// The changed costs, largest ratio first.
     pub changes: Vec<Change>,
-    /// What there is to tell, the worst first.
+    /// The findings, most severe first.
     pub findings: Vec<Finding>,
 }
 
 impl Comparison {
-    /// How a check ends, as far as the comparison is concerned.
+    /// The exit status that the comparison contributes to a check.
     pub fn exit(&self) -> ExitStatus {
         let of_one = |finding: &Finding| match (finding.level, finding.kind) {
             (Level::Error, Kind::NoMedian) => ExitStatus::Undecided,
@@ -133,7 +137,7 @@ impl Comparison {
     }
 }
 
-/// The conditions of a run whose medians a comparison needs: those whose text is not recorded.
+/// The ids of the verification conditions whose medians must be measured: those that are new or changed.
 pub fn wanted(old: &Baseline, new: &Baseline) -> Vec<String> {
     if !old.is_of_same_solver(new) {
         return Vec::new();
@@ -149,7 +153,8 @@ pub fn wanted(old: &Baseline, new: &Baseline) -> Vec<String> {
     conditions.map(|entry| entry.id.clone()).filter(|id| !same.contains(id.as_str())).collect()
 }
 
-/// Compares a run with what was recorded. The medians of what is [`wanted`] are known, if there are any.
+/// Compares a run with the recorded baseline. The medians of the [`wanted`] conditions must have been
+/// measured, where possible.
 pub fn compare(old: &Baseline, new: &Baseline, thresholds: &Thresholds) -> Comparison {
     let matching = match_up(old, new);
     let mut judge = Judge {
@@ -193,7 +198,7 @@ impl Judge<'_> {
         self.out.findings.push(Finding { level, kind, subject: subject.to_owned(), detail });
     }
 
-    /// What is there, apart from costs.
+    /// Reports structural differences, ignoring costs.
     fn obligations(&mut self, matching: &Matching<'_>) {
         for (path, n_obligations) in &matching.gone {
             let detail =
@@ -260,7 +265,7 @@ impl Judge<'_> {
         self.total.1 = self.total.1.saturating_add(after.unwrap_or(0));
     }
 
-    /// Two medians of something whose text changed.
+    /// Compares the recorded and current medians of a changed condition or conjunct.
     fn costs(&mut self, subject: &str, before: u64, after: Option<u64>) {
         if !self.has_costs {
             return;
@@ -270,7 +275,8 @@ impl Judge<'_> {
             return self.tell(Level::Error, Kind::NoMedian, subject, detail.to_owned());
         };
         if before == 0 {
-            // The solver had nothing to do here before: what is new is told, and counts in the sum.
+            // The solver was not needed here before. The change is reported elsewhere, and its cost counts in
+            // the total.
             return;
         }
         let ratio = ratio(before, after);
@@ -335,7 +341,7 @@ mod tests {
     use super::super::{About, Cost, Theorem};
     use super::*;
 
-    /// A theorem with conditions of these names, keys, and medians, which are also their costs.
+    /// A baseline of one theorem, from the name, key and cost of each condition. The cost is also the median.
     fn baseline(conditions: &[(&str, &str, u64)]) -> Baseline {
         let entries = conditions.iter().map(|(id, key, cost)| Entry {
             id: format!("T.{id}"),
@@ -348,7 +354,7 @@ mod tests {
         Baseline { solver, encoding, rlimit: None, configuration: None, theorems: vec![theorem] }
     }
 
-    /// What is told of the change, and how a check ends.
+    /// The findings for a change, and the exit code of the check.
     fn told(old: &[(&str, &str, u64)], new: &[(&str, &str, u64)]) -> (Vec<(Level, Kind)>, u8) {
         let comparison = compare(&baseline(old), &baseline(new), &Thresholds::default());
         let told = comparison.findings.iter().map(|finding| (finding.level, finding.kind)).collect();
@@ -396,7 +402,7 @@ mod tests {
         assert_eq!((found, code), (vec![(Level::Error, Kind::Total)], 6));
         let (found, code) = told(&old, &[old[0], old[1], ("c", "o", 900_000)]);
         assert_eq!((found, code), (vec![(Level::Note, Kind::Added)], 0));
-        // What is gone makes nothing else cheaper.
+        // A removed obligation does not offset increases elsewhere.
         let (found, code) = told(&[("a", "k", 900_000), ("b", "l", 50_000)], &[("b", "m", 140_000)]);
         assert_eq!((found.len(), code), (2, 6), "{found:?}");
         assert!(found.contains(&(Level::Error, Kind::Total)), "{found:?}");

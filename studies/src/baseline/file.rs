@@ -1,7 +1,8 @@
-//! Baselines as text, made to be read in differences: a line for each obligation, in the order of the proof tree.
+//! The baseline file format, designed for readable diffs: one line per obligation, in proof tree order.
 //!
-//! Invariants: what is written is read back as it was; a line depends on its own obligation only, so that a change of
-//! one shows as one line; whatever is not exactly of this form is an error with its line, never passed over.
+//! Invariants: printing and parsing round-trip. A line depends only on its own obligation, so a change to one
+//! obligation changes one line. Any deviation from the format is an error with a line number, and is never
+//! skipped.
 
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
@@ -17,32 +18,32 @@ use super::{About, Baseline, By, Cost, Entry, Theorem};
 
 /// The version of the format, which changes whenever an older reader would misread a newer file.
 pub const VERSION: u32 = 1;
-/// How many digits of a key are written.
+/// The number of digits of a key that are written.
 pub const KEY_DIGITS: usize = 16;
-/// How many digits a digest of a formula has.
+/// The number of digits of a formula's digest.
 pub const ABOUT_DIGITS: usize = 8;
 
-/// How the first line begins.
+/// The first word of the file.
 const MAGIC: &str = "paxprove-baseline";
-/// What tells a reader of the file what it is.
+/// The header comment that explains the file to its reader.
 const REMARKS: &str = "\
 # How the theorems are proved, and what that costs: `paxprove baseline write` writes this, `check` compares.
 # Each line: obligation, digest of its formula, what closed it; of z3: key of the condition, cost, median of 5 seeds.
 ";
-/// What git writes where it could not merge.
+/// Git's merge conflict markers.
 const CONFLICT: [&str; 4] = ["<<<<<<<", "|||||||", "=======", ">>>>>>>"];
 
-/// Why a text is no baseline.
+/// A syntax error in a baseline file.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
 #[error("line {line}: {problem}")]
 pub struct Malformed {
     /// The line, from 1.
     pub line: usize,
-    /// What is wrong with it, and what to do.
+    /// The problem, and how to fix it.
     pub problem: String,
 }
 
-/// Where the baseline of a module is, unless somebody says otherwise: beside it.
+/// The default path of a module's baseline: next to the module.
 pub fn usual_path(module: &Path) -> PathBuf {
     module.with_extension("baseline")
 }
@@ -66,13 +67,13 @@ pub fn read(path: &Path) -> Result<Baseline> {
     parse(&text).with_context(|| format!("cannot use the baseline `{}`", path.display()))
 }
 
-/// Writes a baseline, which is there as a whole or not at all.
+/// Writes a baseline atomically.
 pub fn write(path: &Path, baseline: &Baseline) -> Result<()> {
     folder::write(path, print(baseline).as_bytes())
         .with_context(|| format!("cannot write `{}`", path.display()))
 }
 
-/// The text of a baseline, whose medians are all known.
+/// Prints a baseline. All its medians must be known.
 pub fn print(baseline: &Baseline) -> String {
     let Baseline { solver, encoding, rlimit, configuration, theorems } = baseline;
     let mut out = format!("{MAGIC} {VERSION}\n{REMARKS}solver {solver}\nencoding {encoding}\n");
@@ -97,14 +98,14 @@ pub fn print(baseline: &Baseline) -> String {
     out
 }
 
-/// How a theorem begins, and what only serves theorems.
+/// The keywords that start a theorem and an auxiliary lemma.
 const THEOREM: &str = "theorem";
 const HELPER: &str = "helper";
 
-/// The last line: a file that was cut short has none.
+/// The last line, which reveals truncation by its absence.
 const END: &str = "end";
 
-/// The place of what is about no step, after other places.
+/// The heading that ends a list of actions, before obligations that belong to no action.
 const NOWHERE: &str = "-";
 
 fn print_entry(out: &mut String, entry: &Entry) {
@@ -118,7 +119,7 @@ fn print_entry(out: &mut String, entry: &Entry) {
     out.push('\n');
 }
 
-/// A baseline from its text.
+/// Parses a baseline.
 pub fn parse(text: &str) -> Result<Baseline, Malformed> {
     let numbered = text.lines().enumerate().map(|(position, line)| (position + 1, line.trim_end()));
     let mut lines = Vec::new();
@@ -201,7 +202,7 @@ fn version(first: Option<(usize, &str)>) -> Result<(), Malformed> {
     }
 }
 
-/// A theorem without entries, if the line begins one.
+/// Parses a theorem heading into a theorem without entries. Returns `None` if the line is not a heading.
 fn parse_heading(number: usize, line: &str) -> Result<Option<Theorem>, Malformed> {
     let Some((word @ (THEOREM | HELPER), rest)) = line.split_once(' ') else { return Ok(None) };
     let (name, by) =
@@ -212,7 +213,8 @@ fn parse_heading(number: usize, line: &str) -> Result<Option<Theorem>, Malformed
 
 fn parse_entry(number: usize, line: &str, place: &str) -> Result<Entry, Malformed> {
     let line = line.trim_start();
-    // An id may name the operators that another one is given, `Fold[+, F]`; nothing after it has a comma.
+    // An id may contain spaces after commas, in a list of operator arguments such as `Fold[+, F]`. The rest
+    // of the line has no commas.
     let is_end = |&(at, own): &(usize, char)| own.is_whitespace() && !line[..at].ends_with(',');
     let (id, rest) = line.split_at(line.char_indices().find(is_end).map_or(line.len(), |(at, _)| at));
     let words: Vec<&str> = rest.split_whitespace().collect();

@@ -1,47 +1,49 @@
-//! Which obligation of a run is which of a baseline, though ids count conjuncts and cases, and texts change.
+//! Matches the obligations of a run to those of a baseline. Ids alone are not enough, because they number
+//! conjuncts and cases, and formulas get edited.
 //!
-//! Obligations are paired within a theorem: those of one text first, then those that are about the same formula in the
-//! same place, then those with the same id. What is left over of one formula is a re-split of it.
+//! Obligations are paired within a theorem: first those with the same verification condition, then those for
+//! the same formula and action, then those with the same id. The unpaired obligations of one formula form a
+//! re-split: the same formula, split into different cases.
 //!
-//! Invariants: each obligation is in one pair, or one re-split, or left over; a formula that a theorem had is *gone* if
-//! nothing of the run is about it, and nothing that stands where it stood is about a formula that is new. No two
-//! formulas that were recorded are covered by one such, so that fewer conjuncts are never taken for edited ones.
+//! Invariants: each obligation is in exactly one pair, in one re-split, or unmatched. A recorded formula is
+//! *gone* if the run has no obligation for it and no new formula has taken its position. A new formula
+//! replaces at most one recorded formula, so a removed conjunct is never mistaken for an edited one.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::{About, Baseline, By, Entry, Theorem};
 
-/// What of a baseline is what of a run.
+/// The correspondence between a baseline and a run.
 #[derive(Debug, Default)]
 pub(super) struct Matching<'a> {
-    /// Obligations that are recorded, and what they are now.
+    /// Recorded obligations, each with its current counterpart.
     pub(super) pairs: Vec<(&'a Entry, &'a Entry)>,
-    /// Formulas whose cases are others now.
+    /// Formulas that are now split into different cases.
     pub(super) resplit: Vec<Resplit<'a>>,
-    /// Formulas that stand where others stood.
+    /// The paths of formulas that were replaced by new ones.
     pub(super) edited: Vec<String>,
-    /// Theorems that another rule proves now: their name, the rule before, the rule now.
+    /// Theorems now proved by a different rule: the name, the old rule and the new rule.
     pub(super) rules: Vec<(&'a str, &'a str, &'a str)>,
-    /// What had obligations and has none, with the number of these.
+    /// The paths that no longer have any obligation, each with the number that it had.
     pub(super) gone: BTreeMap<String, usize>,
-    /// Obligations that nothing is missing without.
+    /// Recorded obligations that disappeared without the loss of a formula.
     pub(super) dropped: Vec<&'a Entry>,
     /// Obligations that were not recorded.
     pub(super) added: Vec<&'a Entry>,
 }
 
-/// A formula whose cases are others now.
+/// A formula that is now split into different cases.
 #[derive(Debug)]
 pub(super) struct Resplit<'a> {
-    /// The path that all its obligations were below.
+    /// The common path prefix of its recorded obligations.
     pub(super) name: String,
-    /// Its recorded cases that are not there any more.
+    /// Its recorded cases that no longer exist.
     pub(super) before: Vec<&'a Entry>,
     /// Its cases that were not recorded.
     pub(super) after: Vec<&'a Entry>,
 }
 
-/// Pairs what was recorded with what there is.
+/// Matches the recorded baseline, `old`, to the current one, `new`.
 pub(super) fn match_up<'a>(old: &'a Baseline, new: &'a Baseline) -> Matching<'a> {
     let mut out = Matching::default();
     let ids: BTreeSet<&str> = new.entries().map(|entry| entry.id.as_str()).collect();
@@ -60,7 +62,7 @@ pub(super) fn match_up<'a>(old: &'a Baseline, new: &'a Baseline) -> Matching<'a>
     out
 }
 
-/// The obligations of one formula in one place.
+/// Obligations grouped by formula and action.
 type Groups<'a> = BTreeMap<&'a About, Vec<&'a Entry>>;
 
 fn match_theorem<'a>(old: &'a Theorem, new: &'a Theorem, ids: &BTreeSet<&str>, out: &mut Matching<'a>) {
@@ -103,7 +105,7 @@ fn match_theorem<'a>(old: &'a Theorem, new: &'a Theorem, ids: &BTreeSet<&str>, o
     out.added.append(&mut left.new);
 }
 
-/// What is not paired yet.
+/// The obligations that are not yet paired.
 struct Left<'a> {
     old: Vec<&'a Entry>,
     new: Vec<&'a Entry>,
@@ -144,10 +146,10 @@ fn groups(theorem: &Theorem) -> Groups<'_> {
     groups
 }
 
-/// Whether the second of two formulas, by their obligations, may be what became of the first.
+/// A test, on their obligations, of whether the second formula may be an edited version of the first.
 type IsHeir = dyn Fn(&[&Entry], &[&Entry]) -> bool;
 
-/// For each formula that was recorded, the one that it is now: itself, or one that is new and stands in its place.
+/// Maps each recorded formula to its successor: itself, or a new formula in its position.
 fn heirs<'a>(old: &Groups<'a>, new: &Groups<'a>) -> BTreeMap<&'a About, &'a About> {
     let mut heirs: BTreeMap<&About, &About> = BTreeMap::new();
     for about in old.keys() {
@@ -162,7 +164,8 @@ fn heirs<'a>(old: &Groups<'a>, new: &Groups<'a>) -> BTreeMap<&'a About, &'a Abou
         let (old, new) = (common_path(old), common_path(new));
         is_below(&old, &new) || is_below(&new, &old)
     };
-    // The conjuncts of one definition are numbered, so that one that was edited and moved has another number.
+    // The conjuncts of a definition are numbered, so one that was both edited and moved has a different
+    // number.
     let has_same_parent = |old: &[&Entry], new: &[&Entry]| {
         let (old, new) = (common_path(old), common_path(new));
         old.rsplit_once('.').map(|(above, _)| above) == new.rsplit_once('.').map(|(above, _)| above)
@@ -182,12 +185,13 @@ fn heirs<'a>(old: &Groups<'a>, new: &Groups<'a>) -> BTreeMap<&'a About, &'a Abou
     heirs
 }
 
-/// Whether another rule proves what this is about: the same formula in whatever place, or the theorem as a whole.
+/// Whether the theorem's new rule still proves this formula, either under any action or by proving the
+/// theorem as a whole.
 fn is_said_elsewhere(about: &About, new: &Groups<'_>) -> bool {
     new.is_empty() || new.keys().any(|own| own.formula == about.formula)
 }
 
-/// The path that all of these are below.
+/// The longest common path prefix of the entries' ids.
 fn common_path(entries: &[&Entry]) -> String {
     let mut ids = entries.iter().map(|entry| entry.id.split('.').collect::<Vec<_>>());
     let first = ids.next().unwrap_or_default();
@@ -197,7 +201,7 @@ fn common_path(entries: &[&Entry]) -> String {
     first[..n_common].join(".")
 }
 
-/// What the id of an obligation has after the path of its formula.
+/// The part of an obligation's id that follows the path of its formula.
 fn tail(groups: &Groups<'_>, entry: &Entry) -> Option<String> {
     let path = common_path(groups.get(entry.about.as_ref()?)?);
     entry.id.strip_prefix(&path).map(str::to_owned)
@@ -207,8 +211,8 @@ fn is_below(id: &str, path: &str) -> bool {
     id.strip_prefix(path).is_some_and(|rest| rest.is_empty() || rest.starts_with('.'))
 }
 
-/// The shortest path above this one that nothing is below any more: a theorem or an action that is gone, rather than
-/// each of its conjuncts; the path itself if there is none.
+/// The shortest prefix of `path` that no longer has any obligation, or `path` itself if there is none. This
+/// reports a removed theorem or action once, rather than once per conjunct.
 fn empty_path(path: &str, ids: &BTreeSet<&str>) -> String {
     let ends = path.match_indices('.').map(|(end, _)| end).chain([path.len()]);
     let mut above = ends.map(|end| &path[..end]);
@@ -216,7 +220,7 @@ fn empty_path(path: &str, ids: &BTreeSet<&str>) -> String {
 }
 
 impl Entry {
-    /// Whether it is the same condition as another.
+    /// Whether both entries have the same verification condition.
     pub(super) fn has_same_key(&self, other: &Self) -> bool {
         match (&self.closed, &other.closed) {
             (By::Z3(own), By::Z3(other)) => own.key == other.key,
@@ -305,15 +309,15 @@ mod tests {
 
     #[test]
     fn a_conjunct_that_is_gone_is_gone_whatever_the_others_are_called() {
-        // The last of two: the other one has no number any more.
+        // The last of two is removed, so the remaining one loses its number.
         assert_eq!(
             told(&TWO, &["T.init.I init a", "T.A.I.old A a", "T.A.I.new A a"]),
             "T.init.I.1 is T.init.I; T.A.I.1.old is T.A.I.old; T.A.I.1.new is T.A.I.new; \
              gone T.A.I.2 1; gone T.init.I.2 1"
         );
-        // The first of two.
+        // The first of two is removed.
         assert!(told(&TWO, &["T.init.I init b", "T.A.I A b"]).contains("gone T.A.I.1 2; gone T.init.I.1 1"));
-        // One of two, while the other is edited.
+        // One of two is removed, and the other is edited.
         assert!(told(&TWO, &["T.init.I init c", "T.A.I A c"]).contains("gone T.A.I.2 1; gone T.init.I.2 1"));
     }
 

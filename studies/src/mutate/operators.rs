@@ -1,9 +1,10 @@
-//! The mutation operators: from the definitions that theorems reach to candidates, in the order of the text.
+//! The mutation operators: generate candidate mutants, in source order, from the definitions that theorems
+//! depend on.
 //!
-//! Each operator changes one place. What it does to the formula around, [`Effect`], is computed from the operator and
-//! from the signs of the places on the way; where that is not certain, it is [`Effect::Changes`].
-//! Nothing is proposed that says nothing: an invariant or initial predicate is not negated where it is asserted, a step
-//! not at all, since what is then said of next values has no meaning as an action.
+//! Each operator changes one location. Its [`Effect`] on the enclosing formula is computed from the operator
+//! and the polarity of the location; if it is uncertain, it is [`Effect::Changes`]. Uninformative mutants are
+//! not generated: an invariant or initial predicate is not negated where it is asserted, and a formula with
+//! primes is never negated, because the result would not be a meaningful action.
 
 mod forms;
 mod formulas;
@@ -21,11 +22,11 @@ use self::walk::Walk;
 use super::reach::{Reach, Sign, UnitId, Use, definition, implication};
 use super::{Effect, Mutant, Role};
 
-/// The sorts of expressions and of bound names, by their spans.
+/// The sorts of expressions and bound variables, by span.
 pub type Sorts = BTreeMap<Span, Sort>;
 
-/// The candidates for mutants of the root module, which comes first, and of the other modules. `ends` are the
-/// positions, among the root's theorems, of those whose statements are properties.
+/// Generates the candidate mutants of all modules; the root module comes first. `ends` holds the indices of
+/// the root's theorems that are final properties rather than lemmas or inductive invariants.
 pub fn candidates(modules: &[&Module], sorts: &Sorts, ends: &[usize]) -> Vec<Mutant> {
     let reach = Reach::new(modules.to_vec());
     let mut found = Vec::new();
@@ -63,7 +64,8 @@ pub fn candidates(modules: &[&Module], sorts: &Sorts, ends: &[usize]) -> Vec<Mut
     with_unique_names(found)
 }
 
-/// A lemma may be left out as a whole; of `Spec => []P`, it is `P` that is mutated, if it is written out there.
+/// Mutates a theorem. A lemma can be dropped as a whole. In `Spec => []P`, `P` is mutated if it is written
+/// inline.
 fn in_theorem(
     reach: &Reach<'_>,
     sorts: &Sorts,
@@ -106,7 +108,7 @@ fn in_definition(
     let Some(uses) = reach.uses(this) else {
         return;
     };
-    // A specification as a whole is the frame for the mutants of its parts.
+    // A temporal specification is not mutated itself; only its parts are.
     if reach.is_temporal(body) {
         return;
     }
@@ -124,7 +126,7 @@ fn in_definition(
     roles.dedup();
     let role = match roles.as_slice() {
         [role] => *role,
-        // What invariants and properties share, invariants rest on.
+        // Invariants depend on a definition that they share with properties.
         [Role::Invariant, Role::Property] => Role::Invariant,
         _ => Role::Common,
     };
@@ -150,7 +152,7 @@ fn in_definition(
     found.append(&mut walk.found);
 }
 
-/// Where names repeat, all but the first get a number.
+/// Makes names unique by numbering all repetitions after the first.
 fn with_unique_names(mut mutants: Vec<Mutant>) -> Vec<Mutant> {
     let mut n_seen: BTreeMap<String, usize> = BTreeMap::new();
     for mutant in &mut mutants {

@@ -1,9 +1,9 @@
-//! Which definitions the theorems of a module reach, and as what: part of the initial predicate, of an action,
-//! of an assumption, or of a statement.
+//! Finds the definitions that a module's theorems depend on, and their roles: part of the initial predicate,
+//! an action, an assumption or a theorem's statement.
 //!
-//! Names are followed as text, through every module that does not come with the program: first in the module where
-//! they stand, or in that of the instance before the `!`, and else in all. Where two definitions have one name, both
-//! count as reached: that makes mutants that change nothing, which are found out later.
+//! Names are resolved textually, across all non-standard modules: first in the module where they occur, or in
+//! the module of the instance before `!`, and otherwise in all modules. If two definitions share a name, both
+//! count as reached. That only produces mutants that change nothing, which are filtered out later.
 
 #![expect(
     clippy::wildcard_enum_match_arm,
@@ -14,19 +14,19 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use lang::ast::{Bound, Expr, ExprKind, Instance, Module, Statement, Theorem, Unit, UnitKind};
 
-/// Where a formula stands: if it holds more often, what contains it holds more often, less often, or neither.
+/// The polarity of a subformula: how weakening it affects the enclosing formula.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Sign {
-    /// More often.
+    /// The enclosing formula gets weaker.
     Positive,
-    /// Less often.
+    /// The enclosing formula gets stronger.
     Negative,
-    /// Nobody knows.
+    /// Mixed or unknown polarity.
     Both,
 }
 
 impl Sign {
-    /// The sign under a negation.
+    /// The polarity under a negation.
     #[must_use]
     pub fn flipped(self) -> Self {
         match self {
@@ -36,7 +36,7 @@ impl Sign {
         }
     }
 
-    /// The sign of what stands in a place of sign `other` within something of this sign.
+    /// Composes polarities: `other` is relative to a subformula of polarity `self`.
     #[must_use]
     pub fn times(self, other: Self) -> Self {
         match other {
@@ -46,13 +46,13 @@ impl Sign {
         }
     }
 
-    /// The sign of what stands in two places.
+    /// Joins the polarities of two occurrences.
     fn and(self, other: Self) -> Self {
         if self == other { self } else { Self::Both }
     }
 }
 
-/// What a definition is reached as.
+/// The role in which a definition is used.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Use {
     /// Part of an `ASSUME` or `AXIOM`.
@@ -61,30 +61,31 @@ pub enum Use {
     Initial,
     /// Part of its next-state relation.
     Action,
-    /// Part of what the theorem with this position among the theorems of the root module says.
+    /// Part of the statement of the root module's theorem with this index.
     Statement(usize),
 }
 
-/// A unit of a module: the module's position, 0 for the root, and the unit's.
+/// A unit of a module: the index of the module (0 for the root) and the index of the unit.
 pub type UnitId = (usize, usize);
 
-/// What is known of the definitions of some modules.
+/// The result of the reachability analysis for a set of modules.
 #[derive(Debug)]
 pub struct Reach<'a> {
     /// The modules, the root first.
     modules: Vec<&'a Module>,
     /// Definitions by name.
     named: BTreeMap<&'a str, Vec<UnitId>>,
-    /// Definitions of which a prime or `UNCHANGED` is a part.
+    /// The definitions that contain a prime or `UNCHANGED`.
     steps: BTreeSet<&'a str>,
-    /// Definitions of which a temporal operator is a part.
+    /// The definitions that contain a temporal operator.
     temporal: BTreeSet<&'a str>,
-    /// What each reached definition is reached as, and how it stands there.
+    /// The roles of each reached definition, with its polarity in each.
     uses: BTreeMap<UnitId, BTreeMap<Use, Sign>>,
 }
 
 impl<'a> Reach<'a> {
-    /// Follows the names from the assumptions of all modules and from the theorems of the root, which comes first.
+    /// Runs the analysis, starting from the assumptions of all modules and the theorems of the root, which
+    /// comes first.
     pub fn new(modules: Vec<&'a Module>) -> Self {
         let mut named: BTreeMap<&str, Vec<UnitId>> = BTreeMap::new();
         for (module_idx, module) in modules.iter().enumerate() {
@@ -102,24 +103,25 @@ impl<'a> Reach<'a> {
         reach
     }
 
-    /// What a definition is reached as; nothing if it is not reached.
+    /// The roles of a definition, or `None` if it is not reached.
     pub fn uses(&self, unit: UnitId) -> Option<&BTreeMap<Use, Sign>> {
         self.uses.get(&unit)
     }
 
-    /// Whether a prime or `UNCHANGED` is a part of an expression.
+    /// Whether an expression contains a prime or `UNCHANGED`, directly or through definitions.
     pub fn is_step(&self, expr: &Expr) -> bool {
         any(expr, &mut |part| is_step(part) || names(part).iter().any(|name| self.steps.contains(name)))
     }
 
-    /// Whether a temporal operator is a part of an expression.
+    /// Whether an expression contains a temporal operator, directly or through definitions.
     pub fn is_temporal(&self, expr: &Expr) -> bool {
         any(expr, &mut |part| {
             is_temporal(part) || names(part).iter().any(|name| self.temporal.contains(name))
         })
     }
 
-    /// The names of definitions with a part that `is_wanted`, directly or through names.
+    /// The names of the definitions that contain a subexpression satisfying `is_wanted`, directly or
+    /// transitively.
     fn closure(&self, is_wanted: fn(&Expr) -> bool) -> BTreeSet<&'a str> {
         let mut found: BTreeSet<&'a str> = BTreeSet::new();
         loop {
@@ -175,7 +177,8 @@ impl<'a> Reach<'a> {
             references_in(expr, sign, &mut references);
             for Reference { path, name, sign } in references {
                 let (found, given) = self.find(module_idx, &path, name);
-                // What stands for a constant or a variable may stand anywhere in the instance.
+                // An expression substituted for a constant or variable may occur with any polarity in the
+                // instance.
                 todo.extend(given.into_iter().map(|(expr, module_idx)| Waiting {
                     expr,
                     module_idx,
@@ -200,8 +203,9 @@ impl<'a> Reach<'a> {
         }
     }
 
-    /// The definitions that a name may mean in a module, after the names of instances before it; and what these
-    /// instances put for constants and variables, with the modules where that stands.
+    /// Resolves `name`, qualified by the instance names in `path`, to the definitions that it may denote.
+    /// Also returns the expressions that those instances substitute for constants and variables, each with
+    /// the module where it occurs.
     fn find(&self, module_idx: usize, path: &[&str], name: &str) -> (Vec<UnitId>, Vec<(&'a Expr, usize)>) {
         let mut at = Some(module_idx);
         let mut given = Vec::new();
@@ -220,7 +224,7 @@ impl<'a> Reach<'a> {
         (if own.is_empty() { all } else { own }, given)
     }
 
-    /// The named instance of this name in a module.
+    /// Looks up a named instance in a module.
     fn instance(&self, module_idx: usize, name: &str) -> Option<&'a Instance> {
         self.modules[module_idx].units.iter().find_map(|unit| match &unit.kind {
             UnitKind::InstanceDef(def) if def.name.text == name => Some(&def.instance),
@@ -243,7 +247,7 @@ impl<'a> Reach<'a> {
                 }
                 _ => todo.push(waiting(formula, Sign::Positive)),
             },
-            // What a sequent assumes and claims is followed without regard to which is which.
+            // The assumptions and the goal of a sequent are all followed with mixed polarity.
             Statement::AssumeProve(sequent) => {
                 let mut sequents = vec![sequent];
                 while let Some(sequent) = sequents.pop() {
@@ -264,8 +268,8 @@ impl<'a> Reach<'a> {
         }
     }
 
-    /// Takes a specification apart: what is in a `[][N]_v` is an action, what is not temporal is initial, and
-    /// fairness is nothing that safety rests on.
+    /// Splits a specification: `N` in `[][N]_v` is an action, non-temporal conjuncts are initial predicates,
+    /// and fairness is ignored because safety does not depend on it.
     fn system(&self, expr: &'a Expr, todo: &mut Vec<Waiting<'a>>) {
         let found = |expr, as_what, module_idx| Waiting { expr, module_idx, as_what, sign: Sign::Positive };
         let mut waiting = vec![(expr, 0)];
@@ -320,7 +324,7 @@ pub fn implication(expr: &Expr) -> Option<(&Expr, &Expr)> {
     }
 }
 
-/// Whether `wanted` holds of an expression or a part of it.
+/// Whether `wanted` holds for an expression or any subexpression.
 pub fn any(expr: &Expr, wanted: &mut dyn FnMut(&Expr) -> bool) -> bool {
     let mut waiting = vec![expr];
     while let Some(expr) = waiting.pop() {
@@ -349,7 +353,7 @@ fn is_temporal(expr: &Expr) -> bool {
     }
 }
 
-/// The names that an expression mentions itself, not in its operands.
+/// The names that an expression mentions at its root, excluding its operands.
 fn names(expr: &Expr) -> Vec<&str> {
     match expr.kind.as_ref() {
         ExprKind::Name(name)
@@ -374,7 +378,7 @@ fn names(expr: &Expr) -> Vec<&str> {
     }
 }
 
-/// An expression whose names are to be followed: the module where it stands, and what it is part of.
+/// A worklist item: an expression whose names are still to be followed, with its module, role and polarity.
 struct Waiting<'a> {
     expr: &'a Expr,
     module_idx: usize,
@@ -382,14 +386,14 @@ struct Waiting<'a> {
     sign: Sign,
 }
 
-/// A name that is mentioned, after those of instances, and how it stands.
+/// An occurrence of a name, with its instance qualifiers and its polarity.
 struct Reference<'a> {
     path: Vec<&'a str>,
     name: &'a str,
     sign: Sign,
 }
 
-/// The names that an expression mentions anywhere.
+/// Collects all occurrences of names in an expression.
 fn references_in<'a>(expr: &'a Expr, sign: Sign, into: &mut Vec<Reference<'a>>) {
     let mut waiting = vec![(expr, sign)];
     while let Some((expr, sign)) = waiting.pop() {
@@ -399,7 +403,7 @@ fn references_in<'a>(expr: &'a Expr, sign: Sign, into: &mut Vec<Reference<'a>>) 
     }
 }
 
-/// Calls `visit` on the operands of a formula, each with how it stands.
+/// Calls `visit` on each operand of a formula, with its polarity.
 fn for_each_signed<'a>(expr: &'a Expr, sign: Sign, mut visit: impl FnMut(&'a Expr, Sign)) {
     let domains = |bounds: &'a [Bound], visit: &mut dyn FnMut(&'a Expr, Sign)| {
         bounds.iter().filter_map(|bound| bound.domain.as_ref()).for_each(|domain| visit(domain, Sign::Both));

@@ -1,8 +1,8 @@
-//! What became of mutants, in a file: one line of JSON for each, written as soon as it is known, so that a run that
-//! was stopped goes on where it was.
+//! The log of mutant outcomes: one JSON line per mutant, written as soon as the outcome is known, so that an
+//! interrupted run can resume.
 //!
-//! Invariant: a line counts only for the same texts, the same change, the same options and the same versions, all of
-//! which are in its key. A line that cannot be read is told, and its mutant is judged again.
+//! Invariant: a line is reused only for the same sources, change, options and versions, all of which are
+//! hashed into its key. An unreadable line is reported, and its mutant is run again.
 
 use std::fs::{File, OpenOptions};
 use std::io::{ErrorKind, Read, Write};
@@ -36,17 +36,17 @@ pub struct Line {
     because: String,
 }
 
-/// What a file holds.
+/// The outcomes read from a log.
 #[derive(Debug, Default)]
 pub struct Known {
     judged: IndexMap<String, Judged>,
-    /// The numbers of lines that could not be read.
+    /// The line numbers that could not be parsed.
     pub damaged: Vec<usize>,
     ends_in_line: bool,
 }
 
 impl Known {
-    /// Reads a file; one that does not exist holds nothing.
+    /// Reads a log. A missing file is an empty log.
     pub fn read(path: &Path) -> Result<Self> {
         let mut bytes = Vec::new();
         match File::open(path) {
@@ -58,7 +58,7 @@ impl Known {
         Ok(Self::parse(&bytes))
     }
 
-    /// Reads lines. Of two about one mutant the later counts.
+    /// Parses a log. If two lines have the same key, the later one wins.
     fn parse(bytes: &[u8]) -> Self {
         let mut known =
             Self { ends_in_line: !bytes.is_empty() && !bytes.ends_with(b"\n"), ..Self::default() };
@@ -76,20 +76,20 @@ impl Known {
         known
     }
 
-    /// What is known of a mutant.
+    /// The recorded outcome of the mutant with this key.
     pub fn of(&self, key: &str) -> Option<&Judged> {
         self.judged.get(key)
     }
 }
 
-/// A file to which lines are added.
+/// A log that is open for appending.
 #[derive(Debug)]
 pub struct Log {
     file: File,
 }
 
 impl Log {
-    /// A file that does not exist yet.
+    /// Creates a new log; fails if the file exists.
     pub fn create(path: &Path) -> Result<Self> {
         let file = OpenOptions::new().write(true).create_new(true).open(path);
         let file = file.with_context(|| {
@@ -98,18 +98,18 @@ impl Log {
         Ok(Self { file })
     }
 
-    /// A file that `known` was read from, or that does not exist yet.
+    /// Opens the log that `known` was read from, creating it if necessary.
     pub fn append(path: &Path, known: &Known) -> Result<Self> {
         let file = OpenOptions::new().append(true).create(true).open(path);
         let mut file = file.with_context(|| format!("cannot write `{}`", path.display()))?;
         if known.ends_in_line {
-            // What was cut off stays a line of its own.
+            // Terminate a truncated last line, so that it does not corrupt the next one.
             file.write_all(b"\n").with_context(|| format!("cannot write `{}`", path.display()))?;
         }
         Ok(Self { file })
     }
 
-    /// Adds a line, in one piece.
+    /// Appends a line with a single write.
     pub fn add(&mut self, sources: &SourceMap, mutant: &Mutant, key: &str, judged: &Judged) -> Result<()> {
         let line = Line {
             key: key.to_owned(),
@@ -125,7 +125,7 @@ impl Log {
     }
 }
 
-/// The key of a mutant: a hash of all that its fate depends on.
+/// The key of a mutant: a hash of everything that its outcome depends on.
 pub fn key(sources: &SourceMap, mutant: &Mutant, judging: &Judging<'_>) -> String {
     let mut hash = Fnv::default();
     hash.add(identity::VERSION);
@@ -141,7 +141,7 @@ pub fn key(sources: &SourceMap, mutant: &Mutant, judging: &Judging<'_>) -> Strin
     format!("{:032x}", hash.state)
 }
 
-/// The hash function FNV-1a, of 128 bits: the same on every machine and with every compiler.
+/// The 128-bit FNV-1a hash, which is the same on every machine and with every compiler.
 struct Fnv {
     state: u128,
 }
@@ -153,7 +153,7 @@ impl Default for Fnv {
 }
 
 impl Fnv {
-    /// Adds a text with its length, so that two texts are not taken for one.
+    /// Hashes a string with a length prefix, so that string boundaries are unambiguous.
     fn add(&mut self, text: &str) {
         for byte in (text.len() as u64).to_le_bytes().into_iter().chain(text.bytes()) {
             self.state =

@@ -1,9 +1,9 @@
-//! What becomes of mutants: the spec itself is proved first, then each mutant, several at a time.
+//! Runs mutants: proves the original spec first, then the mutants in parallel.
 //!
-//! Invariants: a mutant survives only if the whole of `prove` says that all its theorems are proved. An answer is
-//! taken from the run of the spec itself only for a condition and a stage that are the same, byte for byte; answers do
-//! not depend on what was solved before, so that this only spares time. A mutant that fails is given up at the first
-//! obligation without which one of its theorems cannot be proved, whatever becomes of the others.
+//! Invariants: a mutant survives only if the whole `prove` pipeline proves all its theorems. A solver result
+//! from the original spec is reused only for a byte-identical verification condition and stage. Results do
+//! not depend on earlier queries, so reuse only saves time. A mutant is abandoned at the first failed
+//! obligation that one of its theorems cannot do without, regardless of the other obligations.
 
 mod because;
 mod parallel;
@@ -40,12 +40,12 @@ use self::watch::Watch;
 use super::Mutant;
 use super::operators::candidates;
 
-/// How mutants are judged.
+/// The options for running mutants.
 #[derive(Clone, Copy)]
 pub struct Judging<'a> {
-    /// How each is proved; as many mutants at a time as there would be solvers.
+    /// The solver options. Its number of workers is the number of mutants run in parallel.
     pub solving: Solving<'a>,
-    /// Whether all obligations of a mutant are tried.
+    /// Whether to try all obligations of a mutant, even after one fails.
     pub is_exhaustive: bool,
 }
 
@@ -68,11 +68,11 @@ pub enum Fate {
 }
 
 impl Fate {
-    /// All of them, in the order of reports.
+    /// All outcomes, in report order.
     pub const ALL: [Self; 6] =
         [Self::Refuted, Self::Undecided, Self::Vacuous, Self::Survives, Self::NoSpec, Self::Disagreement];
 
-    /// The word for it.
+    /// The name used in reports.
     pub fn word(self) -> &'static str {
         match self {
             Self::Survives => "survives",
@@ -84,7 +84,7 @@ impl Fate {
         }
     }
 
-    /// Whether somebody noticed the change; none if that is not a question.
+    /// Whether the mutant was killed; `None` if that does not apply to this outcome.
     pub fn is_killed(self) -> Option<bool> {
         match self {
             Self::Survives => Some(false),
@@ -94,29 +94,29 @@ impl Fate {
     }
 }
 
-/// What became of a mutant, and where that was seen.
+/// The outcome of a mutant, with its evidence.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Judged {
-    /// What became of it.
+    /// The outcome.
     pub fate: Fate,
-    /// The obligation, the premises, or the message that shows it; empty for what survives.
+    /// The obligation, premises or message that shows the outcome; empty for a survivor.
     pub because: String,
 }
 
-/// A spec with what became of it, and with its mutants.
+/// A spec with its proof result and its mutants.
 pub struct Subject {
-    /// The spec, proved.
+    /// The result of proving the original spec.
     pub run: Run,
-    /// Its mutants, in the order of the text.
+    /// Its mutants, in source order.
     pub mutants: Vec<Mutant>,
-    /// How many changes make no spec: names or sorts do not fit.
+    /// The number of candidates rejected because of name or sort errors.
     pub n_no_spec: usize,
-    /// How many changes change nothing, or the same as another one.
+    /// The number of candidates that are identical to the spec or to another mutant.
     pub n_same: usize,
     material: Material,
 }
 
-/// What mutants are made and judged with.
+/// The inputs needed to build and run mutants.
 struct Material {
     file: PathBuf,
     table: Table,
@@ -127,7 +127,7 @@ struct Material {
 }
 
 impl Subject {
-    /// Whether the spec itself is proved; of another one, nothing can be learned from mutants.
+    /// Whether the original spec is proved. If it is not, its mutants are uninformative.
     pub fn is_proved(&self) -> bool {
         exit(&self.run) == ExitStatus::Proved
             && self.run.proof.as_ref().is_some_and(|proof| proof.verdicts.is_verified())
@@ -160,7 +160,7 @@ fn backend(judging: &Judging<'_>, worker_idx: usize) -> Box<dyn Backend + Send> 
     judging.solving.backends.backend(worker_idx, judging.solving.stop)
 }
 
-/// Keeps, of the candidates, those that are specs, and of those that are the same spec the first.
+/// Keeps the candidates that are well formed, dropping those that duplicate the spec or an earlier candidate.
 fn find_mutants(subject: &mut Subject, judging: &Judging<'_>) {
     let Some(typed) = &subject.run.front.typed else {
         return;
@@ -188,9 +188,9 @@ fn find_mutants(subject: &mut Subject, judging: &Judging<'_>) {
     }
 }
 
-/// The front end of a mutant, as far as `until`.
+/// Runs the front end on a mutant, up to the stage `until`.
 fn mutated(material: &Material, mutant: &Mutant, until: Until) -> Front {
-    // Positions count the modules that do not come with the program.
+    // A mutant's module index counts only non-standard modules.
     let own: Vec<usize> =
         (0..material.modules.len()).filter(|idx| !material.modules[*idx].standard).collect();
     let modules: Vec<&ast::Module> = own.iter().map(|idx| &material.modules[*idx]).collect();
@@ -202,8 +202,8 @@ fn mutated(material: &Material, mutant: &Mutant, until: Until) -> Front {
     driver::front(&material.file, loaded, StageTimes::default(), until)
 }
 
-/// Judges mutants; `on_done` is told of each as soon as it is, from any thread. One that was not judged because the
-/// user wanted no more has no result.
+/// Runs mutants, calling `on_done` from any thread as each finishes. A mutant that was not finished because
+/// of an interrupt has no result.
 pub fn judge(
     subject: &Subject,
     mutants: &[&Mutant],
@@ -234,7 +234,8 @@ fn judge_one(material: &Material, mutant: &Mutant, judging: &Judging<'_>) -> Opt
         })
     };
     let tell = |event: Event<'_>| watch.see(event);
-    // Of a mutant that some other invariant would save, the first failure would say nothing.
+    // Invariant inference and retries are off: if they could rescue a mutant, its first failure would mean
+    // nothing.
     let solving = Solving {
         n_workers: 1,
         backends: &make_backend,
@@ -254,9 +255,10 @@ fn judge_one(material: &Material, mutant: &Mutant, judging: &Judging<'_>) -> Opt
         ExitStatus::Proved if run.proof.as_ref().is_some_and(|proof| proof.verdicts.is_verified()) => {
             Fate::Survives
         }
-        // The proof fails for a reason that was confirmed, whether a behaviour comes to it or not.
+        // The proof fails with a confirmed counterexample to induction, whether or not its state is
+        // reachable.
         ExitStatus::Undecided if has_counterexample(&run) => Fate::Refuted,
-        // It has the theorems of the spec, so something is selected, and nobody compares costs.
+        // The last two cannot occur: the mutant has the spec's theorems, and no baseline is compared.
         ExitStatus::Proved | ExitStatus::Undecided | ExitStatus::NothingSelected | ExitStatus::Regressed => {
             Fate::Undecided
         }

@@ -1,13 +1,13 @@
-//! Texts of changes that fit in a line.
+//! Abbreviates the description of a mutation to fit on one line.
 
-/// What is shown as it is.
+/// The maximum length, in characters, of a text that is shown in full.
 const SHORT: usize = 64;
-/// How many words are shown on each side of a difference in a long text.
+/// The number of context words shown on each side of a difference in a long text.
 const N_AROUND: usize = 3;
-/// What stands for words that are left out.
+/// The marker for omitted words.
 const GAP: &str = "...";
 
-/// A text in one line, cut off where it is long.
+/// Puts a text on one line, truncating it if it is long.
 pub(super) fn beginning(text: &str) -> String {
     let words: Vec<&str> = text.split_whitespace().collect();
     let mut out = String::new();
@@ -25,7 +25,7 @@ pub(super) fn beginning(text: &str) -> String {
     out
 }
 
-/// Two texts in one line each; of what both begin with and end with, only a little where they are long.
+/// Puts two texts on one line each. If they are long, their common prefix and suffix are cut to a few words.
 pub(super) fn difference(before: &str, after: &str) -> [String; 2] {
     let words = [before, after].map(|text| text.split_whitespace().collect::<Vec<&str>>());
     let [before, after] = &words;

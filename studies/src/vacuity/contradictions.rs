@@ -1,5 +1,5 @@
-//! What is to be said of premises that contradict each other: which they are, where they stand, and a case that
-//! shows it.
+//! Diagnostics for contradictory premises: which premises are involved, their locations, and an instance that
+//! shows the contradiction.
 
 use engine::driver::Proof;
 use engine::unfinished::is_untried;
@@ -10,7 +10,7 @@ use lang::diag::{Code, Diagnostic};
 use vcgen::decompose::Decomposition;
 use vcgen::obligation::{VacuityCheck, VacuitySubject};
 
-/// For each vacuity check, what is to be told of it, if that is not told already: each contradiction once.
+/// The diagnostic of each vacuity check, if any. Each contradiction is reported only once.
 pub fn by_check(decomposition: &Decomposition, proof: &Proof) -> Vec<Option<Diagnostic>> {
     let checks = decomposition.tree.vacuity.iter().zip(&proof.verdicts.vacuity);
     let are_assumptions_contradictory = checks.clone().any(|(check, verdict)| {
@@ -94,7 +94,7 @@ fn explained(check: &VacuityCheck, contradiction: &Contradiction) -> Diagnostic 
     finding.help(case_help(contradiction).unwrap_or(help))
 }
 
-/// What to do about an instance that goes wrong.
+/// A suggested fix for a quantifier instance that is false.
 fn case_help(contradiction: &Contradiction) -> Option<String> {
     let instance = contradiction.instance.as_ref().filter(|instance| instance.is_false)?;
     let of_set = |wanted: &[&str]| {
@@ -162,7 +162,7 @@ fn unchecked(decomposition: &Decomposition, check: &VacuityCheck, why: &str) -> 
     Diagnostic::error(Code("vacuity-unchecked"), message, check.span, why)
 }
 
-/// What a vacuity check looks at, in words, as a plural.
+/// Describes the subject of a vacuity check as a plural noun phrase.
 pub fn subject_text(subject: &VacuitySubject) -> String {
     match subject {
         VacuitySubject::Assumptions => "the assumptions".to_owned(),

@@ -1,7 +1,8 @@
-//! Probes put to the solver, and what is to be said where the answer is yes.
+//! Runs vacuity probes, which are obligations that should not be provable, and reports those that the solver
+//! proves.
 //!
-//! Soundness: a finding rests on an unsat for just what it names; an answer of no is never more than "none
-//! found". Probes have a budget of their own, so that none of them holds up the others.
+//! Soundness: a finding is backed by an unsat result for exactly the formulas that it names. Any other result
+//! means only "none found". Each probe has its own budget, so that none delays the others.
 
 use std::collections::BTreeSet;
 
@@ -19,10 +20,10 @@ use vcgen::program::Program;
 
 use super::{Answer, Kind, Row, not_found, row};
 
-/// Resource units of a stage of a probe, if nothing else is asked for.
+/// The default resource limit of each stage of a probe.
 const BUDGET: u32 = 1_000_000;
 
-/// All probes of a run's module that are selected.
+/// Runs the selected probes of a run's module.
 pub fn rows(run: &Run, selection: &Selection, solving: &Solving<'_>) -> Vec<Row> {
     let Some(decomposition) = &run.front.decomposition else {
         return Vec::new();
@@ -30,7 +31,8 @@ pub fn rows(run: &Run, selection: &Selection, solving: &Solving<'_>) -> Vec<Row>
     let program = &decomposition.program;
     let mut found = probes(program);
     found.retain(|probe| selection.selects(&probe.obligation.id, Some(&probe.theorem)));
-    // What says nothing is told as that, and not as what follows from the others.
+    // Redundancy probes come last, so that a vacuous conjunct is reported as vacuous rather than as
+    // redundant.
     found.sort_by_key(|probe| matches!(probe.subject, Subject::Redundant));
     let attempts = attempts(program, &found, solving);
     let mut idle: BTreeSet<(&str, &str)> = BTreeSet::new();
@@ -58,7 +60,7 @@ pub fn rows(run: &Run, selection: &Selection, solving: &Solving<'_>) -> Vec<Row>
     rows
 }
 
-/// What came of each probe.
+/// Solves the probes, and returns one attempt for each.
 fn attempts(program: &Program, probes: &[Probe], solving: &Solving<'_>) -> Vec<Attempt> {
     let open = probes.iter().filter(|probe| probe.obligation.closed.is_none());
     let jobs: Vec<Job> = open
@@ -91,7 +93,7 @@ fn kind(probe: &Probe) -> Kind {
     }
 }
 
-/// What is to be said of a probe that is answered with yes; nothing if `rows` say it already.
+/// Builds the finding for a probe that was proved. It is `FoundAlready` if `rows` already report it.
 fn told(program: &Program, probe: &Probe, solving: &Solving<'_>, rows: &[Row]) -> Option<(Kind, Answer)> {
     let (kind, finding) = match &probe.subject {
         Subject::Redundant => (Kind::Redundant, redundant(program, probe, solving)),
@@ -171,8 +173,8 @@ fn surrounding(
     because(finding, probe, &reasons).warning().help(help)
 }
 
-/// The first of the surroundings that, with those further out, contradicts what is known; and the obligation
-/// that says so.
+/// Finds the outermost enclosing premise or domain that, together with those outside it, contradicts the
+/// hypotheses. Returns it with the obligation that shows this.
 fn outermost<'p>(
     program: &Program,
     obligation: &Obligation,
@@ -190,7 +192,8 @@ fn outermost<'p>(
     None
 }
 
-/// The hypotheses that suffice, a smallest set of them, without those that are not `named`.
+/// A minimal set of hypotheses that proves the obligation. Only those that satisfy `is_removable` may be
+/// dropped.
 fn reasons(
     program: &Program,
     obligation: &Obligation,
@@ -213,7 +216,7 @@ fn is_definition(hypothesis: &Hypothesis) -> bool {
     matches!(hypothesis.sources.as_slice(), [Source::Definition(_), ..])
 }
 
-/// Whether a hypothesis is a condition of the probe itself.
+/// Whether a hypothesis is one of the probe's own conditions.
 fn is_own(hypothesis: &Hypothesis) -> bool {
     let is_numbered = |prefix: &str| {
         hypothesis
@@ -224,7 +227,7 @@ fn is_own(hypothesis: &Hypothesis) -> bool {
     hypothesis.sources.is_empty() && (is_numbered("around.") || is_numbered("condition."))
 }
 
-/// The names of facts and conjuncts.
+/// The names of the facts and conjuncts among `reasons`.
 fn names(program: &Program, theorem: &str, reasons: &[Hypothesis]) -> Vec<String> {
     let mut names: Vec<String> = Vec::new();
     for reason in reasons.iter().filter(|reason| !is_own(reason) && !is_definition(reason)) {
@@ -242,7 +245,7 @@ fn names(program: &Program, theorem: &str, reasons: &[Hypothesis]) -> Vec<String
     names
 }
 
-/// Points to the reasons.
+/// Adds to a diagnostic a secondary label for each reason.
 fn because(mut finding: Diagnostic, probe: &Probe, reasons: &[Hypothesis]) -> Diagnostic {
     for reason in reasons.iter().filter(|reason| !is_definition(reason)) {
         let span = reason.formula.span;

@@ -1,10 +1,10 @@
-//! What no proof uses: assumptions, lemmas, and conjuncts of an invariant, read off the cores of a run in which
-//! everything was proved.
+//! Finds unused assumptions, lemmas and invariant conjuncts, from the unsat cores of a run that proved
+//! everything.
 //!
-//! A core names hypotheses that suffice, not those that are needed; so what is told to be unused is, and what is
-//! used may be dispensable all the same. Where a core does not say all that a proof rests on, more is taken to
-//! be used: what states the domain of a function is used by rewriting everywhere, and a lemma whose premises are
-//! conjuncts uses these.
+//! A core is sufficient but not necessarily minimal. So an item reported as unused really is unused, while a
+//! used item may still be dispensable. Where a core does not list all dependencies of a proof, use is
+//! over-approximated: a conjunct that states the domain of a function counts as used everywhere, because
+//! rewriting relies on it, and a lemma whose premises are conjuncts uses those conjuncts.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -20,18 +20,19 @@ use vcgen::obligation::{Conjunct, NodeId, ObligationIdx, ProofTree, Source};
 
 use super::{Answer, Kind, Row, row};
 
-/// Something that a proof may use.
+/// An item that a proof may depend on.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Item {
-    /// A fact of the module, by its position.
+    /// A fact of the module, by index.
     Fact(usize),
-    /// A conjunct of a theorem's invariant: the theorem's position in the tree, and the conjunct's.
+    /// A conjunct of a theorem's invariant: the index of the theorem in the tree, and the index of the
+    /// conjunct.
     Conjunct(usize, usize),
     /// Another obligation, such as a continuity lemma.
     Obligation(ObligationIdx),
 }
 
-/// What is not used, as findings; or that nobody can tell.
+/// Checks for unused items. If a theorem is unproved, returns a single inconclusive row.
 pub fn rows(run: &Run) -> Vec<Row> {
     let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) else {
         return Vec::new();
@@ -49,7 +50,7 @@ pub fn rows(run: &Run) -> Vec<Row> {
             format!("only proofs tell what is used, and these theorems are not proved: {}", listed(&names));
         return vec![row(Kind::Use, "all hypotheses".to_owned(), Answer::Unsettled(why), None)];
     }
-    // What is vacuous has to be repaired first, whatever it uses.
+    // A vacuous theorem must be fixed first, whatever its proof uses.
     if !vacuous.is_empty() {
         return Vec::new();
     }
@@ -59,7 +60,7 @@ pub fn rows(run: &Run) -> Vec<Row> {
     rows
 }
 
-/// Whether each assumption and lemma of the root module is used.
+/// Checks whether each assumption and lemma of the root module is used.
 fn facts(ast: &ast::Module, decomposition: &Decomposition, uses: &Uses<'_>) -> Vec<Row> {
     let in_use: BTreeSet<Item> = uses.by_theorem.values().flatten().copied().collect();
     let mut rows = Vec::new();
@@ -92,7 +93,7 @@ fn facts(ast: &ast::Module, decomposition: &Decomposition, uses: &Uses<'_>) -> V
     rows
 }
 
-/// Whether the fact whose name (or statement) stands there was written `LEMMA`.
+/// Whether the fact whose name or statement is at `span` was declared with `LEMMA`.
 fn is_lemma(ast: &ast::Module, span: lang::source::Span) -> bool {
     ast.units.iter().any(|unit| match &unit.kind {
         UnitKind::Theorem(theorem) => {
@@ -114,8 +115,9 @@ fn is_lemma(ast: &ast::Module, span: lang::source::Span) -> bool {
     })
 }
 
-/// For each invariant that other theorems use, whether they, or conjuncts that they use, need each of its
-/// conjuncts. Of an invariant that nothing uses, each conjunct is what somebody wants to know.
+/// For each invariant that other theorems use, checks whether they need each of its conjuncts, directly or
+/// through other conjuncts. An invariant that nothing uses is a goal in itself, so its conjuncts are not
+/// checked.
 fn conjuncts(decomposition: &Decomposition, uses: &Uses<'_>) -> Vec<Row> {
     let mut rows = Vec::new();
     for (theorem_idx, plan) in decomposition.tree.theorems.iter().enumerate() {
@@ -149,18 +151,18 @@ fn conjuncts(decomposition: &Decomposition, uses: &Uses<'_>) -> Vec<Row> {
     rows
 }
 
-/// Who uses what.
+/// The dependency relation between proofs and the items that they use.
 pub struct Uses<'a> {
     decomposition: &'a Decomposition,
     proof: &'a Proof,
-    /// Which conjunct an obligation belongs to.
+    /// The conjunct that each obligation belongs to.
     owners: BTreeMap<ObligationIdx, (usize, usize)>,
-    /// For each theorem, what its proofs use, through helpers.
+    /// The items that each theorem's proof uses, including through auxiliary lemmas.
     by_theorem: BTreeMap<usize, BTreeSet<Item>>,
 }
 
 impl<'a> Uses<'a> {
-    /// What the proofs of a run use.
+    /// Computes the dependencies of a run's proofs.
     pub fn of(decomposition: &'a Decomposition, proof: &'a Proof) -> Self {
         let mut uses = Self { decomposition, proof, owners: BTreeMap::new(), by_theorem: BTreeMap::new() };
         let theorems = &decomposition.tree.theorems;
@@ -184,7 +186,7 @@ impl<'a> Uses<'a> {
         alternative.map_or(&[], |alternative| plan.alternatives[alternative].conjuncts.as_slice())
     }
 
-    /// What the proof of an obligation of a theorem uses directly.
+    /// The items that the proof of one obligation of a theorem uses directly.
     pub fn by_obligation(&self, theorem_idx: usize, obligation_idx: ObligationIdx) -> BTreeSet<Item> {
         let obligation = &self.decomposition.tree.obligations[obligation_idx];
         let mut items: BTreeSet<Item> = self.by_sources(&obligation.rests_on);
@@ -195,7 +197,7 @@ impl<'a> Uses<'a> {
         };
         let labels: BTreeSet<&str> = core.iter().map(|label| vcgen::lower::hypothesis_of(label)).collect();
         for label in labels {
-            // Of its own invariant in the state before.
+            // The label may name a conjunct of the theorem's own invariant, in the pre-state.
             items.extend(self.position(theorem_idx, label));
             let hypothesis = obligation.hypotheses.iter().find(|hypothesis| hypothesis.label == label);
             let Some(hypothesis) = hypothesis else { continue };
@@ -236,14 +238,14 @@ impl<'a> Uses<'a> {
         })
     }
 
-    /// The conjunct of a theorem with this name.
+    /// Looks up a theorem's conjunct by name.
     fn position(&self, theorem_idx: usize, name: &str) -> Option<Item> {
         let position = self.conjuncts(theorem_idx).iter().position(|conjunct| conjunct.name == name)?;
         Some(Item::Conjunct(theorem_idx, position))
     }
 
-    /// The conjuncts of earlier invariants that a hypothesis states: the one that its label names, or all of
-    /// them where it names none.
+    /// The conjuncts of an earlier invariant that a hypothesis asserts: the one that its label names, or all
+    /// of them if it names none.
     fn of_earlier(&self, label: &str, sources: &[Source]) -> Vec<Item> {
         let [Source::Fact(fact_idx)] = sources else { return Vec::new() };
         let theorems = &self.decomposition.tree.theorems;
@@ -260,7 +262,7 @@ impl<'a> Uses<'a> {
         }
     }
 
-    /// The conjuncts of a theorem that `users` use, or that the proofs of these conjuncts use, and so on.
+    /// The conjuncts of a theorem that `users` depend on, transitively.
     fn needed_conjuncts(&self, theorem_idx: usize, users: &BTreeSet<Item>) -> BTreeSet<usize> {
         let conjuncts = self.conjuncts(theorem_idx);
         let typing = conjuncts.iter().enumerate().filter(|(_, conjunct)| conjunct.is_typing);
@@ -279,7 +281,7 @@ impl<'a> Uses<'a> {
                 Item::Obligation(idx) if is_below(&self.decomposition.tree, idx, theorem_idx) => {
                     todo.extend(self.by_obligation(theorem_idx, idx));
                 }
-                // What other theorems use is among the users already.
+                // The dependencies of other theorems are already in `users`.
                 Item::Conjunct(..) | Item::Obligation(_) | Item::Fact(_) => {}
             }
         }
@@ -291,7 +293,7 @@ impl<'a> Uses<'a> {
     }
 }
 
-/// Whether an obligation stands below a theorem.
+/// Whether an obligation belongs to a theorem's subtree.
 fn is_below(tree: &ProofTree, obligation: ObligationIdx, theorem_idx: usize) -> bool {
     let mut node: NodeId = tree.obligations[obligation].node;
     while let Some(parent) = tree.nodes[node].parent {

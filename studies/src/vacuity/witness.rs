@@ -1,12 +1,13 @@
-//! Examples: states and steps of a small instance in which something is true that would be hollow otherwise.
+//! Finds witnesses of non-vacuity: states and steps of a small instance that satisfy a formula suspected of
+//! being unsatisfiable.
 //!
-//! What no walk meets is searched for among all states, those that do not come about included; the evaluator
-//! replays what is found.
+//! Random walks are tried first. If they find no witness, `refute` searches all states, including unreachable
+//! ones, and the evaluator replays its result.
 //!
-//! Soundness: a witness says that a formula is true in a step that was found by walking from an initial state,
-//! as the strict evaluator reads it, on an instance that satisfies the assumptions. So what the formula says can
-//! come about, and no finding is suppressed by it that is right; a state that was searched for shows that the
-//! solver was asked for what does not follow. Not to meet a witness says nothing.
+//! Soundness: a witness from a walk is a step, reachable from an initial state of an instance that satisfies
+//! the assumptions, in which the strict evaluator finds the formula true. So the formula is satisfiable, and
+//! the witness cannot suppress a correct finding. A state found by `refute` shows that the probe is not
+//! provable. Failure to find a witness means nothing.
 
 use std::sync::atomic::AtomicBool;
 use std::time::Duration;
@@ -20,20 +21,20 @@ use lang::typed::{Expr, Fact, FactKind, Module};
 use vcgen::decompose::probes;
 use vcgen::program::Program;
 
-/// All the time for a search for a state.
+/// The time limit of one search for a state.
 const SEARCH_TIME: Duration = Duration::from_secs(6);
-/// How many of the usual sizes are searched for it.
+/// The number of default sizes that the search tries.
 const N_SIZES: usize = 5;
-/// How many walks are taken on each instance.
+/// The number of random walks on each instance.
 const N_WALKS: usize = 24;
-/// How many steps each of them has at most.
+/// The maximum length of a walk.
 const MAX_STEPS: usize = 14;
-/// How many instances are looked at.
+/// The maximum number of instances.
 const MAX_INSTANCES: usize = 2;
-/// Numbers that names take which range over infinite sets.
+/// The integers that stand in for an infinite set of numbers.
 const INTEGERS: std::ops::RangeInclusive<i64> = 0..=2;
 
-/// Whether the goal of a question was found to be false in a state in which all that is known is true.
+/// Whether a state was found that satisfies the query's hypotheses and falsifies its goal.
 pub fn is_denied(program: &Program, question: &probes::Question, stop: &AtomicBool) -> bool {
     let module = Module { locals: program.all_locals(), ..program.module.clone() };
     let is_assumed = |fact: &&Fact| match fact.kind {
@@ -57,7 +58,7 @@ pub fn is_denied(program: &Program, question: &probes::Question, stop: &AtomicBo
     }
 }
 
-/// For each formula about a step, or about a state, whether it is true in one that was met.
+/// For each action or state formula, whether some step of a random walk satisfies it.
 pub fn witnessed(program: &Program, formulas: &[Expr], is_stopped: &dyn Fn() -> bool) -> Vec<bool> {
     let module = Module { locals: program.all_locals(), ..program.module.clone() };
     let mut met = vec![false; formulas.len()];
@@ -105,7 +106,7 @@ fn walk(
     }
 }
 
-/// Numbers that look random, the same ones each time.
+/// A deterministic pseudorandom generator (linear congruential).
 struct Dice(u64);
 
 impl Dice {

@@ -1,4 +1,4 @@
-//! Forms of expressions, taken apart and put together.
+//! Helpers that build and match syntax trees for the mutation operators.
 
 #![expect(clippy::wildcard_enum_match_arm, reason = "each looks for one form")]
 
@@ -47,7 +47,7 @@ pub(super) fn negation(expr: &Expr) -> ExprKind {
     ExprKind::Prefix { operator: name("~", expr.span), operand }
 }
 
-/// A chain of two is no chain.
+/// Turns a chain of two operands into an infix expression.
 pub(super) fn folded(kind: ExprKind) -> ExprKind {
     match kind {
         ExprKind::Chain { operator, operands } => match <[Expr; 2]>::try_from(operands) {
@@ -58,7 +58,7 @@ pub(super) fn folded(kind: ExprKind) -> ExprKind {
     }
 }
 
-/// What is primed, if the expression is `e'`.
+/// The operand `e`, if the expression is `e'`.
 pub(super) fn primed(expr: &Expr) -> Option<&Expr> {
     match expr.kind.as_ref() {
         ExprKind::Paren(inner) => primed(inner),
@@ -75,7 +75,7 @@ pub(super) fn has_number(expr: &Expr) -> bool {
     crate::mutate::reach::any(expr, &mut |part| matches!(part.kind.as_ref(), ExprKind::Number(_)))
 }
 
-/// A word for an operand: its name, or else its position.
+/// The label of an operand in a mutant's name: its identifier, or else its position.
 pub(super) fn word_of(expr: &Expr, position: usize) -> String {
     match expr.kind.as_ref() {
         ExprKind::Name(name) => name.text.clone(),

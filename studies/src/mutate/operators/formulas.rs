@@ -1,4 +1,4 @@
-//! Changes of formulas: guards, assignments, connectives, quantifiers, comparisons.
+//! Mutations of formulas: guards, assignments, connectives, quantifiers and comparisons.
 
 #![expect(
     clippy::wildcard_enum_match_arm,
@@ -13,7 +13,7 @@ use crate::mutate::Effect;
 use crate::mutate::reach::{Sign, definition, implication};
 
 impl Walk<'_> {
-    /// Of `left => []P`, what is in `P`.
+    /// Mutates `P` in `left => []P`.
     pub(super) fn claim(&mut self, statement: &Expr, right: &Expr) {
         match statement.kind.as_ref() {
             ExprKind::Paren(inner) => {
@@ -35,7 +35,8 @@ impl Walk<'_> {
         }
     }
 
-    /// A formula or a term, as its form shows. What could be either is left alone.
+    /// Mutates an expression as a formula or a term, depending on its syntax. An ambiguous one is not mutated
+    /// as a formula.
     pub(super) fn either(&mut self, expr: &Expr, sign: Sign) {
         match expr.kind.as_ref() {
             ExprKind::Paren(inner) | ExprKind::Label { body: inner, .. } => {
@@ -60,7 +61,7 @@ impl Walk<'_> {
         }
     }
 
-    /// A formula that stands, among those around it, with this sign.
+    /// Mutates a formula that occurs with polarity `sign`.
     pub(super) fn formula(&mut self, expr: &Expr, sign: Sign) {
         match expr.kind.as_ref() {
             ExprKind::Paren(inner) | ExprKind::Label { body: inner, .. } => {
@@ -236,7 +237,7 @@ impl Walk<'_> {
         }
     }
 
-    /// `IF`, `CASE` and `LET`, whose branches are formulas or terms, as they are.
+    /// Mutates `IF`, `CASE` and `LET`, whose branches may be formulas or terms.
     pub(super) fn branches(&mut self, expr: &Expr, sign: Sign, is_formula: bool) {
         let branch = |walk: &mut Self, branch: &Expr| {
             if is_formula { walk.formula(branch, sign) } else { walk.either(branch, sign) }
@@ -272,7 +273,7 @@ impl Walk<'_> {
         }
     }
 
-    /// A condition: it is negated as a whole, and, where it is a list, part by part.
+    /// Mutates a branch condition: negates it as a whole and, if it is a junction, item by item.
     pub(super) fn condition(&mut self, expr: &Expr) {
         match expr.kind.as_ref() {
             ExprKind::Junction { .. } | ExprKind::Chain { .. } | ExprKind::Quantifier { .. } => {

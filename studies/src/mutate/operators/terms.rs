@@ -1,4 +1,4 @@
-//! Changes of terms: numbers, sets, functions, records.
+//! Mutations of terms: numbers, sets, functions and records.
 
 use lang::ast::{Bound, Expr, ExprKind, Name};
 
@@ -8,7 +8,7 @@ use crate::mutate::Effect;
 use crate::mutate::reach::Sign;
 
 impl Walk<'_> {
-    /// A term: a number, a set, a function, a record.
+    /// Mutates a term.
     pub(super) fn term(&mut self, expr: &Expr) {
         match expr.kind.as_ref() {
             ExprKind::Number(digits) => self.number(expr, digits, false),
@@ -117,7 +117,7 @@ impl Walk<'_> {
         }
     }
 
-    /// The body of what binds names, a formula.
+    /// Mutates the formula that is the body of a binder.
     pub(super) fn scoped(&mut self, expr: &Expr, bounds: &[Bound], body: &Expr) {
         self.within(bounds, |walk| {
             walk.not_asserted(|walk| walk.down(expr, body, |walk| walk.formula(body, Sign::Both)));
@@ -180,7 +180,7 @@ impl Walk<'_> {
         }
     }
 
-    /// `e + 1` and `e - 1`.
+    /// Proposes `e + 1` and `e - 1`.
     pub(super) fn shifted(&mut self, expr: &Expr) {
         for (word, symbol) in [("plus-1", "+"), ("minus-1", "-")] {
             let one = Expr { kind: Box::new(ExprKind::Number("1".to_owned())), span: expr.span };
@@ -189,13 +189,14 @@ impl Walk<'_> {
         }
     }
 
-    /// Each field gets the value of each other one, and each bound name, of the same sort.
+    /// Replaces the value of each field with that of each other field, and with each bound variable in scope,
+    /// of the same sort.
     pub(super) fn record(&mut self, expr: &Expr, fields: &[(Name, Expr)]) {
         for (field_idx, (field, value)) in fields.iter().enumerate() {
             self.down_to(expr, value, &field.text, |walk| {
                 let text = lang::print::expr(value);
                 let sort = walk.sorts.get(&value.span).cloned();
-                // What kind of record it is, is a literal.
+                // Skip string literals: they are tags that identify the kind of record.
                 if sort.is_some() && !matches!(value.kind.as_ref(), ExprKind::Str(_)) {
                     let mut others: Vec<(String, Expr)> = Vec::new();
                     for (other_idx, (other, other_value)) in fields.iter().enumerate() {

@@ -1,4 +1,4 @@
-//! A walk through one definition: where it is, and what may be proposed there.
+//! The traversal of one definition: tracks the current location and collects the mutants proposed there.
 
 use lang::ast::{Bound, Expr, ExprKind, Name};
 
@@ -7,22 +7,22 @@ use super::forms::bound_names;
 use crate::mutate::reach::{Reach, Sign, UnitId};
 use crate::mutate::{Effect, Mutant, Place, Role};
 
-/// A walk through one definition.
+/// The state of a traversal of one definition.
 pub(super) struct Walk<'a> {
     pub(super) reach: &'a Reach<'a>,
     pub(super) sorts: &'a Sorts,
     pub(super) unit: UnitId,
     pub(super) definition: &'a str,
     pub(super) role: Role,
-    /// How the definition as a whole stands where it is used.
+    /// The polarity with which the definition is used.
     pub(super) sign: Sign,
-    /// The way from the definition's formula to where the walk is, by positions of operands.
+    /// The operand indices that lead from the definition's formula to the current location.
     pub(super) path: Vec<usize>,
-    /// The same, as the names of mutants tell it.
+    /// The same path, as the labels used in mutant names.
     pub(super) way: Vec<String>,
-    /// The names that are bound here.
+    /// The bound variables in scope.
     pub(super) scope: Vec<Name>,
-    /// Whether what is here holds whenever the definition does.
+    /// Whether the current subformula holds whenever the definition does.
     pub(super) is_asserted: bool,
     pub(super) found: Vec<Mutant>,
 }
@@ -51,7 +51,7 @@ impl<'a> Walk<'a> {
         }
     }
 
-    /// Goes from an expression to its operand and back.
+    /// Runs `visit` at `child`, an operand of `parent`.
     pub(super) fn down(&mut self, parent: &Expr, child: &Expr, visit: impl FnOnce(&mut Self)) {
         let mut position = None;
         let mut n_seen = 0;
@@ -68,7 +68,7 @@ impl<'a> Walk<'a> {
         }
     }
 
-    /// The same, with a word for the names of the mutants there.
+    /// Like `down`, and adds `word` to the names of the mutants proposed there.
     pub(super) fn down_to(
         &mut self,
         parent: &Expr,
@@ -81,8 +81,8 @@ impl<'a> Walk<'a> {
         self.way.pop();
     }
 
-    /// Proposes that `expr`, which is where the walk is, becomes `replacement`; `after` is its text, if it is
-    /// not left out.
+    /// Proposes replacing `expr`, at the current location, with `replacement`. `after` is the text to
+    /// display, or `None` for a deletion.
     pub(super) fn propose(
         &mut self,
         operator: &str,
@@ -109,14 +109,15 @@ impl<'a> Walk<'a> {
         });
     }
 
-    /// Proposes another expression, which is shown as it is.
+    /// Proposes a replacement that is displayed as printed.
     pub(super) fn propose_kind(&mut self, operator: &str, expr: &Expr, effect: Effect, kind: ExprKind) {
         let replacement = Expr { kind: Box::new(kind), span: expr.span };
         let after = lang::print::expr(&replacement);
         self.propose(operator, expr, effect, replacement, Some(after));
     }
 
-    /// What a change that makes the formula here hold more often does to what the definition is a part of.
+    /// The effect of weakening the current subformula, of polarity `here`, on the formula that uses the
+    /// definition.
     pub(super) fn weaker(&self, here: Sign) -> Effect {
         match self.sign.times(here) {
             _ if self.role == Role::Common => Effect::Changes,
@@ -130,7 +131,7 @@ impl<'a> Walk<'a> {
         self.weaker(here.flipped())
     }
 
-    /// Whether a negation here would say something worth trying.
+    /// Whether negating the current subformula gives an informative mutant.
     pub(super) fn may_negate(&self) -> bool {
         match self.role {
             Role::Assumption | Role::Action => true,
@@ -141,14 +142,14 @@ impl<'a> Walk<'a> {
         }
     }
 
-    /// Visits what does not hold by itself if the definition does.
+    /// Runs `visit` on a subformula that the definition does not imply.
     pub(super) fn not_asserted(&mut self, visit: impl FnOnce(&mut Self)) {
         let before = std::mem::replace(&mut self.is_asserted, false);
         visit(self);
         self.is_asserted = before;
     }
 
-    /// Visits the scope of bound names.
+    /// Runs `visit` with the variables of `bounds` in scope.
     pub(super) fn within(&mut self, bounds: &[Bound], visit: impl FnOnce(&mut Self)) {
         let n_before = self.scope.len();
         self.scope.extend(bound_names(bounds).into_iter().cloned());

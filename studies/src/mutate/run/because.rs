@@ -1,4 +1,4 @@
-//! Where the fate of a mutant was seen.
+//! Finds the evidence for a mutant's outcome.
 
 use std::collections::BTreeSet;
 
@@ -10,7 +10,8 @@ use vcgen::obligation::{ProofTree, VacuitySubject};
 
 use super::Fate;
 
-/// What shows the fate of a mutant.
+/// Describes the evidence for an outcome: an obligation, a theorem, contradictory premises or an internal
+/// error.
 pub(super) fn because(run: &Run, fate: Fate, first_failed: Option<String>) -> String {
     let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) else {
         return String::new();
@@ -35,7 +36,7 @@ fn refuted(proof: &Proof, tree: &ProofTree) -> Option<String> {
     Some(tree.obligations[*idx].id.clone())
 }
 
-/// The first obligation that is needed, that somebody waited for, and that is not proved.
+/// The first needed obligation that failed, ignoring blocked and interrupted ones.
 fn failed(proof: &Proof, tree: &ProofTree) -> Option<String> {
     let needed = needed(proof);
     let is_failed = |verdict: &ObligationVerdict| match verdict {
@@ -52,7 +53,7 @@ fn failed(proof: &Proof, tree: &ProofTree) -> Option<String> {
     Some(tree.obligations[*idx].id.clone())
 }
 
-/// The first theorem that is not proved, or else the first check that nobody could make.
+/// The first unproved theorem, or else the first vacuity check that could not be run.
 fn unproved(proof: &Proof, tree: &ProofTree) -> Option<String> {
     let theorem = || {
         let mut theorems = tree.theorems.iter().zip(&proof.verdicts.theorems);
@@ -68,7 +69,7 @@ fn unproved(proof: &Proof, tree: &ProofTree) -> Option<String> {
     theorem().or_else(check)
 }
 
-/// What the vacuity checks found.
+/// Describes the contradictions that the vacuity checks found.
 fn contradictory(proof: &Proof, tree: &ProofTree) -> String {
     let found = tree.vacuity.iter().zip(&proof.verdicts.vacuity).filter_map(|(check, verdict)| {
         let VacuityVerdict::Contradictory { .. } = verdict else {

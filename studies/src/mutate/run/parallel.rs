@@ -1,4 +1,4 @@
-//! Several at a time.
+//! An order-preserving parallel map.
 
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Mutex, PoisonError};
@@ -6,11 +6,11 @@ use std::thread;
 
 use engine::stop::Stop;
 
-/// Stack of a thread that takes mutants through the pipeline; only what is touched is taken from memory.
+/// The stack size of a worker thread. Only the pages that it touches use memory.
 const STACK_BYTES: usize = 256 << 20;
 
-/// Calls `work` on each item, several at a time, and returns the results in the order of the items. Once `stop` is
-/// set no item is begun.
+/// Calls `work` on each item in parallel, and returns the results in item order. Once `stop` is set, no new
+/// item is started.
 pub(super) fn in_parallel<T: Sync, R: Send>(
     n_workers: usize,
     items: &[T],

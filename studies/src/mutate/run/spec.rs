@@ -1,4 +1,4 @@
-//! What the spec itself, proved and with sorts, tells of its mutants.
+//! Extracts from the original spec the inputs of mutant generation: its final properties and its sorts.
 
 use engine::driver::Run;
 use indexmap::IndexMap;
@@ -9,8 +9,8 @@ use vcgen::obligation::ObligationKind;
 
 use crate::mutate::operators::Sorts;
 
-/// The theorems of the root, by their positions, whose statements nothing rests on and that are not their own
-/// induction: what the spec is for.
+/// The indices of the root's final properties: theorems that no other theorem uses and that are not
+/// themselves proved by induction. They are the purpose of the spec.
 pub(super) fn ends(run: &Run) -> Vec<usize> {
     let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) else {
         return Vec::new();
@@ -38,8 +38,8 @@ pub(super) fn ends(run: &Run) -> Vec<usize> {
     ends.map(|(theorem_idx, _)| theorem_idx).collect()
 }
 
-/// The sorts of all expressions and names of a module, by their spans. Where one span has several sorts, as an
-/// operator does that is used at several, it has none here.
+/// The sorts of all expressions and bound variables of a module, by span. A span with several sorts, as in an
+/// operator used at several sorts, is omitted.
 pub(super) fn sorts(module: &typed::Module) -> Sorts {
     let mut found: IndexMap<Span, Option<Sort>> = IndexMap::new();
     let mut add = |span: Span, sort: &Sort| {
@@ -52,7 +52,7 @@ pub(super) fn sorts(module: &typed::Module) -> Sorts {
     let mut waiting: Vec<typed::Expr> =
         bodies.chain(module.facts.iter().map(|fact| &fact.statement)).cloned().collect();
     while let Some(expr) = waiting.pop() {
-        // What sugar leaves behind has the span of what it came from, and sorts of its own.
+        // A node introduced by desugaring has the span of its source expression, but its own sort.
         if !matches!(expr.kind, ExprKind::Not(_)) {
             add(expr.span, &expr.sort);
         }

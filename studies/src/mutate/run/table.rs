@@ -1,7 +1,7 @@
-//! Answers that are known already.
+//! An in-memory cache of the original spec's solver results, for reuse by its mutants.
 //!
-//! Invariant: an answer is given again only for a condition and a stage that are the same, byte for byte, and under the
-//! same limits.
+//! Invariant: a result is reused only for a byte-identical verification condition and stage, under the same
+//! limits.
 
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -11,11 +11,12 @@ use indexmap::IndexMap;
 use solver::backend::{Answer, Backend, Check, Limits, SolverError, UnknownReason};
 use vcgen::vc::{Stage, Vc};
 
-/// The answers of a run, by condition and stage.
+/// The solver results of a run, by verification condition and stage.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Table(Arc<Mutex<Answers>>);
 
-/// The stages of each condition, which is kept as a whole, so that no two are ever taken for one.
+/// The results for the stages of each condition. The key is the whole serialized condition rather than a
+/// hash, so collisions are impossible.
 type Answers = IndexMap<Vec<u8>, Vec<(Stage, Check)>>;
 
 impl Table {
@@ -30,12 +31,12 @@ impl Table {
     }
 }
 
-/// The bytes of a condition, if it has any.
+/// The serialized condition, or `None` if serialization fails.
 fn key(vc: &Vc) -> Option<Vec<u8>> {
     postcard::to_stdvec(vc).ok()
 }
 
-/// Whether an answer would be the same in another run.
+/// Whether a result is deterministic, and so would be the same in another run.
 fn is_lasting(answer: &Answer) -> bool {
     match answer {
         Answer::Unsat { .. } | Answer::Sat(_) => true,
@@ -49,7 +50,7 @@ fn is_lasting(answer: &Answer) -> bool {
     }
 }
 
-/// Keeps the answers of a backend.
+/// A backend wrapper that records its results in the table.
 pub(super) struct Recorder {
     pub(super) inner: Box<dyn Backend + Send>,
     pub(super) table: Table,
@@ -65,7 +66,7 @@ impl Backend for Recorder {
     }
 }
 
-/// Answers what was answered before, and asks a backend for the rest, until it is enough.
+/// A backend wrapper that answers from the table where it can. Once `is_enough` is set, it skips all queries.
 pub(super) struct Replayer {
     pub(super) table: Table,
     pub(super) is_enough: Arc<AtomicBool>,

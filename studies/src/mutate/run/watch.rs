@@ -1,4 +1,4 @@
-//! When a mutant need not be looked at any further.
+//! Early termination: detects when a mutant's outcome is settled.
 
 use std::collections::BTreeSet;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -9,15 +9,15 @@ use solver::discharge::Outcome;
 use vcgen::decompose::Decomposition;
 use vcgen::obligation::{Alternative, ObligationKind};
 
-/// Watches for the first obligation that fails and that its theorem cannot do without.
+/// Watches for the first failure of an obligation that its theorem cannot do without.
 pub(super) struct Watch {
-    /// Obligations of the last alternatives of theorems.
+    /// The obligations of each theorem's last alternative, which has no fallback.
     decisive: BTreeSet<String>,
-    /// Obligations that were tried. What is tried again may fail then and be proved all the same, by what was found
-    /// the first time.
+    /// The obligations already tried. Only a first attempt counts: an obligation may fail when retried and
+    /// still be proved using the first attempt's result.
     tried: Mutex<BTreeSet<String>>,
     failed: Mutex<Option<String>>,
-    /// Set when nothing more can change the verdict.
+    /// Set once no further result can change the verdict.
     pub(super) is_enough: Arc<AtomicBool>,
     is_exhaustive: bool,
 }
@@ -33,7 +33,8 @@ impl Watch {
             | ObligationKind::Implication
             | ObligationKind::Induction
             | ObligationKind::Simulation { .. } => true,
-            // A helper that fails is withdrawn, and what waits for a recursion may be proved in another way.
+            // A failed auxiliary lemma is withdrawn, and an obligation that waits for a termination proof may
+            // be proved another way.
             ObligationKind::Continuity { .. }
             | ObligationKind::Termination { .. }
             | ObligationKind::Vacuity => false,
@@ -51,7 +52,7 @@ impl Watch {
         self.failed.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
-    /// Notes what came of an obligation.
+    /// Records the result of an obligation.
     pub(super) fn see(&self, event: Event<'_>) {
         let (obligation, done) = match event {
             Event::Done(obligation, done) => (obligation, done),
