@@ -1,6 +1,6 @@
-//! The texts that the editor has open, and those on the disk beside them.
+//! The documents open in the editor, with a fallback to the files on disk next to them.
 //!
-//! Invariant: a text that is open is never read from the disk.
+//! Invariant: an open document is never read from disk.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -11,7 +11,7 @@ use engine::texts::{Folders, Text, Texts, above};
 use gen_lsp_types::Uri;
 use percent_encoding::{AsciiSet, CONTROLS, percent_decode_str, utf8_percent_encode};
 
-/// What stands for something else in the path of a URI.
+/// The characters that must be percent-encoded in the path of a URI.
 const RESERVED: &AsciiSet = &CONTROLS
     .add(b' ')
     .add(b'"')
@@ -24,27 +24,27 @@ const RESERVED: &AsciiSet = &CONTROLS
     .add(b'{')
     .add(b'}');
 
-/// A text that is open.
+/// An open document.
 #[derive(Clone, Debug)]
 pub(crate) struct Document {
-    /// How the editor calls it.
+    /// The URI that the editor uses for it.
     pub(crate) uri: Uri,
-    /// Counts the editor's changes.
+    /// The editor's version number, which increases with each change.
     pub(crate) version: i32,
-    /// What stands in it.
+    /// Its current content.
     pub(crate) text: Arc<str>,
 }
 
-/// All texts, as they are at one time.
+/// A snapshot of all documents.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Documents {
-    /// Those that are open.
+    /// The open documents.
     pub(crate) open: BTreeMap<PathBuf, Document>,
-    /// Where else modules are looked for.
+    /// Additional folders to search for modules.
     pub(crate) folders: Vec<PathBuf>,
 }
 
-/// The file that a URI names; what is no file has none, and is called by the URI itself.
+/// The file path of a URI. For a URI that is not a file, the URI itself serves as the path.
 pub(crate) fn path_of(uri: &Uri) -> PathBuf {
     let path = uri.0.strip_prefix("file://").map(|rest| rest.strip_prefix("localhost").unwrap_or(rest));
     match path {
@@ -54,7 +54,7 @@ pub(crate) fn path_of(uri: &Uri) -> PathBuf {
 }
 
 impl Documents {
-    /// How the editor calls a file, or would call it.
+    /// The URI that the editor uses, or would use, for a file.
     pub(crate) fn uri_of(&self, path: &Path) -> Uri {
         match self.open.get(path) {
             Some(document) => document.uri.clone(),
@@ -62,7 +62,7 @@ impl Documents {
         }
     }
 
-    /// An open text as a root, and the others as they are looked for from its folder.
+    /// An open document as the root module, with a loader for other modules that searches from its folder.
     pub(crate) fn around(&self, path: &Path) -> Option<(Text, Beside<'_>)> {
         let root = Text::new(&path.to_string_lossy(), &self.open.get(path)?.text);
         let folder = path.parent().unwrap_or(Path::new(""));
@@ -71,7 +71,7 @@ impl Documents {
     }
 }
 
-/// The texts in some folders, open or not.
+/// A module loader that searches a list of folders, preferring open documents to files on disk.
 pub(crate) struct Beside<'d> {
     documents: &'d Documents,
     folders: Vec<PathBuf>,

@@ -1,4 +1,4 @@
-//! What is wrong with a module, as the editor shows it.
+//! Converts paxprove's diagnostics to LSP diagnostics.
 
 use std::path::Path;
 
@@ -9,10 +9,11 @@ use lang::source::{FileId, SourceMap, Span};
 use crate::documents::Documents;
 use crate::places::range;
 
-/// Who says it.
+/// The `source` field of every diagnostic.
 const SOURCE: &str = "paxprove";
 
-/// A finding in the text of the root module. What is wrong in another module is shown at the root's name.
+/// Converts a diagnostic for display in the root module. One that belongs to another module is shown at the
+/// root module's name.
 pub(crate) fn diagnostic(
     sources: &SourceMap,
     documents: &Documents,
@@ -56,13 +57,13 @@ pub(crate) fn diagnostic(
     }
 }
 
-/// The place of a span, if its text is one that the editor can open.
+/// The LSP location of a span, if the editor can open its file.
 pub(crate) fn location(sources: &SourceMap, documents: &Documents, span: Span) -> Option<Location> {
     let path = file(sources, span.file)?;
     Some(Location { uri: documents.uri_of(path), range: range(sources, span) })
 }
 
-/// The file of a text; those that come with the program have none.
+/// The path of a source file. Standard modules have none.
 fn file(sources: &SourceMap, id: FileId) -> Option<&Path> {
     let path = Path::new(&sources.files[id].name);
     path.is_absolute().then_some(path)

@@ -1,4 +1,4 @@
-//! Edits that do what a message advises, where there is one way to do it.
+//! Quick fixes: edits that apply a diagnostic's suggestion, where there is only one way to do so.
 
 use engine::driver::Front;
 use gen_lsp_types::{Position, Range, TextEdit};
@@ -8,13 +8,13 @@ use lang::source::Span;
 
 use crate::places::{position, range};
 
-/// An edit with what it does, in words.
+/// A quick fix: a title and its edits.
 pub(crate) struct Fix {
     pub(crate) title: String,
     pub(crate) edits: Vec<TextEdit>,
 }
 
-/// The edit that settles a finding, if there is one.
+/// The quick fix for a diagnostic, if there is one.
 pub(crate) fn fix(front: &Front, found: &Diagnostic) -> Option<Fix> {
     match found.code.0 {
         "no-next-value" => unchanged(front, found),
@@ -23,7 +23,7 @@ pub(crate) fn fix(front: &Front, found: &Diagnostic) -> Option<Fix> {
     }
 }
 
-/// Adds `UNCHANGED x` to the action that says nothing of `x`.
+/// Adds `UNCHANGED x` to an action that leaves `x'` unconstrained.
 #[expect(clippy::wildcard_enum_match_arm, reason = "to other forms a conjunct cannot be added at the end")]
 fn unchanged(front: &Front, found: &Diagnostic) -> Option<Fix> {
     let added = found.help.as_ref()?.split('`').nth(1).filter(|text| text.starts_with("UNCHANGED "))?;
@@ -33,7 +33,7 @@ fn unchanged(front: &Front, found: &Diagnostic) -> Option<Fix> {
     let end = end_of(front, action.body.span);
     let text = &front.sources.files[end.file].text;
     let column = match action.body.kind.as_ref() {
-        // Below the other items of the list.
+        // Align with the other items of the list.
         ExprKind::Junction { conjunction: true, .. } => {
             position(text, action.body.span.start as usize).character
         }
@@ -52,7 +52,7 @@ fn unchanged(front: &Front, found: &Diagnostic) -> Option<Fix> {
     Some(Fix { title: format!("Add `{added}` to `{}`", action.name.text), edits })
 }
 
-/// The definition of the action that is named at a place.
+/// The definition of the action whose name is at a span.
 #[expect(clippy::wildcard_enum_match_arm, reason = "other declarations are no actions")]
 fn action(front: &Front, at: Span) -> Option<&ast::OperatorDef> {
     let named = front.sources.text(at).split('(').next().unwrap_or_default().trim();
@@ -62,14 +62,14 @@ fn action(front: &Front, at: Span) -> Option<&ast::OperatorDef> {
     })
 }
 
-/// The end of what is written in a span, without the blanks after it.
+/// The end of a span, excluding trailing whitespace.
 fn end_of(front: &Front, span: Span) -> Span {
     let blank = front.sources.text(span).len() - front.sources.text(span).trim_end().len();
     let end = span.end - u32::try_from(blank).unwrap_or_default();
     Span { start: end, end, ..span }
 }
 
-/// Writes `[]` before a claim.
+/// Inserts `[]` before a property.
 fn always(front: &Front, claim: Span) -> Fix {
     let Range { start, end } = range(&front.sources, claim);
     let insert = |at: Position, text: &str| TextEdit {

@@ -1,12 +1,13 @@
-//! `server`: the prover in an editor, by the language server protocol.
+//! `server`: editor integration through the Language Server Protocol (LSP).
 //!
 //! ```text
-//! editor ─messages→ serve ─text→ documents ─analyse→ diagnostics, names     while somebody writes
+//! editor ─messages→ serve ─text→ documents ─analyse→ diagnostics, names     on every edit
 //!                     └──── saved ────→ proofs (a thread) ─outcome→ diagnostics, marks
 //! ```
 //!
-//! Nothing is proved here that the command line would not prove: both call `engine::session`. The official extension for
-//! TLA+ shows what a server of the TLA+ proof system tells it; `marks` speaks that dialect.
+//! The server proves nothing that the command line would not, because both call `engine::session`. The
+//! official TLA+ extension displays proof status from the TLAPS language server; `marks` implements that
+//! server's protocol extensions.
 
 mod documents;
 mod findings;

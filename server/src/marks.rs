@@ -1,9 +1,9 @@
-//! How theorems, actions and conjuncts stand, at their places in the text; and how the official extension for TLA+ is
-//! told of it.
+//! Marks: the proof status of theorems, actions and conjuncts at their source locations, in the format of the
+//! official TLA+ extension.
 //!
-//! That extension talks to a server of the TLA+ proof system, whose steps are those of a written proof. Here the steps
-//! are those that decomposition found: a theorem, the actions that its induction goes through, the conjuncts of its
-//! invariant. `Marker`, `Details` and `Part` have the fields that the extension reads.
+//! That extension expects the TLAPS language server, whose steps are those of a written proof. Here the steps
+//! come from decomposition: a theorem, the actions of its induction, and the conjuncts of its invariant.
+//! `Marker`, `Details` and `Part` have the fields that the extension reads.
 
 use std::collections::BTreeMap;
 
@@ -19,42 +19,42 @@ use vcgen::obligation::ObligationIdx;
 
 use crate::places::{Moved, range};
 
-/// Kinds of marks, as the extension shows them.
+/// The kinds of marks, as the extension displays them.
 const THEOREM: &str = "theorem";
 const ACTION: &str = "action";
 const CONJUNCT: &str = "conjunct";
 
-/// How something stands; what is worse comes first.
+/// A proof status, ordered worst first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub(crate) enum Status {
-    /// It is not proved, or false.
+    /// Unproved or refuted.
     Failed,
-    /// Somebody works on it.
+    /// Being proved.
     Progress,
-    /// It was not tried to the end.
+    /// Not yet fully attempted.
     Pending,
-    /// It is taken for granted.
+    /// Assumed without proof.
     Omitted,
-    /// It is proved.
+    /// Proved.
     Proved,
 }
 
-/// Something in the text that is proved, or is to be.
+/// A theorem, action or conjunct in the source, with its proof status.
 #[derive(Clone, Debug)]
 pub(crate) struct Mark {
     range: Range,
-    /// From where in the text the editor is led to it: all of the declaration, for a theorem or an action.
+    /// The range in which the cursor selects this mark: for a theorem or an action, the whole declaration.
     whole: Range,
     status: Status,
-    /// What it is.
+    /// `THEOREM`, `ACTION` or `CONJUNCT`.
     kind: &'static str,
-    /// In words.
+    /// The hover text.
     hover: String,
     parts: Vec<Part>,
 }
 
-/// An obligation, as the extension shows it.
+/// An obligation, in the extension's format.
 #[derive(Clone, Debug, Serialize)]
 struct Part {
     role: &'static str,
@@ -64,7 +64,7 @@ struct Part {
     results: Vec<Outcome>,
 }
 
-/// What a prover said of an obligation, as the extension shows it.
+/// A prover's result for an obligation, in the extension's format.
 #[derive(Clone, Debug, Serialize)]
 struct Outcome {
     prover: &'static str,
@@ -74,7 +74,7 @@ struct Outcome {
     obligation: Option<String>,
 }
 
-/// A mark beside the text, as the extension shows it.
+/// A gutter marker, in the extension's format.
 #[derive(Clone, Debug, Serialize)]
 pub(crate) struct Marker<'m> {
     status: Status,
@@ -82,7 +82,7 @@ pub(crate) struct Marker<'m> {
     hover: &'m str,
 }
 
-/// All about the place of the cursor, as the extension shows it.
+/// The details of the proof step at the cursor, in the extension's format.
 #[derive(Clone, Debug, Serialize)]
 pub(crate) struct Details<'m> {
     kind: &'static str,
@@ -92,7 +92,7 @@ pub(crate) struct Details<'m> {
     sub_count: Count,
 }
 
-/// How many obligations stand in each way.
+/// The number of obligations with each status.
 #[derive(Clone, Copy, Debug, Default, Serialize)]
 struct Count {
     proved: usize,
@@ -121,19 +121,19 @@ impl Count {
 }
 
 impl Mark {
-    /// The mark beside the text.
+    /// The gutter marker of this mark.
     pub(crate) fn marker(&self) -> Marker<'_> {
         Marker { status: self.status, range: self.range, hover: &self.hover }
     }
 
-    /// All that there is to tell of it.
+    /// The details of this mark.
     pub(crate) fn details(&self, uri: Uri) -> Details<'_> {
         let location = Location { uri, range: self.range };
         let (obligations, sub_count) = (&*self.parts, Count::of(&self.parts));
         Details { kind: self.kind, status: self.status, location, obligations, sub_count }
     }
 
-    /// The same after an edit, unless that changed what it marks.
+    /// Moves the mark to follow an edit. Returns `None` if the edit changed the marked text.
     pub(crate) fn moved(mut self, moved: Moved) -> Option<Self> {
         self.range = moved.apply(self.range)?;
         self.whole = moved.apply(self.whole)?;
@@ -143,7 +143,7 @@ impl Mark {
             range.is_some()
         });
         if self.kind == THEOREM {
-            // It may rest on anything in the text.
+            // A theorem may depend on any part of the document.
             self.status = Status::Pending;
             "the text has changed since it was proved".clone_into(&mut self.hover);
         }
@@ -151,13 +151,13 @@ impl Mark {
     }
 }
 
-/// The mark at a place: the innermost around its line.
+/// The innermost mark that contains the line of a position.
 pub(crate) fn at(marks: &[Mark], place: Position) -> Option<&Mark> {
     let is_around = |mark: &&Mark| (mark.whole.start.line..=mark.whole.end.line).contains(&place.line);
     marks.iter().filter(is_around).max_by_key(|mark| mark.range.start)
 }
 
-/// Marks for the theorems of a module that somebody begins to prove.
+/// The in-progress marks for a module's theorems when a proof starts.
 pub(crate) fn begun(front: &Front) -> Vec<Mark> {
     let file = front.ast.name.span.file;
     let plans = front.decomposition.iter().flat_map(|it| &it.tree.theorems);
@@ -173,7 +173,7 @@ pub(crate) fn begun(front: &Front) -> Vec<Mark> {
     own.map(|plan| mark(plan.span, &plan.name)).collect()
 }
 
-/// Marks for what came of a proof.
+/// The marks for the result of a proof.
 pub(crate) fn marks(run: &Run) -> Vec<Mark> {
     let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) else {
         return Vec::new();
@@ -272,7 +272,7 @@ impl Maker<'_> {
         let told = verdict
             .and_then(|verdict| findings::counterexample(self.run, self.decomposition, idx, verdict))
             .map(|told| told.notes(true));
-        // The extension keeps the lines of this text only.
+        // This is the only field in which the extension preserves line breaks.
         let normalized = told
             .into_iter()
             .flatten()

@@ -1,7 +1,7 @@
-//! Names of a module: where each is declared, where it is used, and what it stands for.
+//! The symbol index of a module, for go-to-definition, references, rename, hover, completion and the outline.
 //!
-//! Invariant: a name is found by what it means, not by how it is spelt. What is used in another module is told of, but
-//! never renamed from here.
+//! Invariant: a name is matched by its resolved declaration, not by its spelling. A name that is declared in
+//! another module can be looked up, but never renamed from here.
 
 use std::collections::BTreeSet;
 
@@ -17,37 +17,37 @@ use report::picture::texts::declaration;
 
 use crate::places::range;
 
-/// So much of a definition is shown.
+/// The maximum number of lines of a definition shown on hover.
 const MAX_LINES: usize = 16;
 
-/// A name where it stands.
+/// An occurrence of a name.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 struct Use {
-    /// The name itself.
+    /// The span of the occurrence.
     at: Span,
-    /// The name where it is declared.
+    /// The span of the name in its declaration.
     declared: Span,
 }
 
-/// All names in the text of a root module.
+/// All occurrences of names in a root module.
 #[derive(Debug)]
 pub(crate) struct Names {
     module: Module,
     uses: BTreeSet<Use>,
 }
 
-/// Whether a character may stand in a name.
+/// Whether a character may occur in an identifier.
 fn is_part(character: char) -> bool {
     character.is_alphanumeric() || character == '_'
 }
 
-/// Whether a text is a name that somebody may declare.
+/// Whether a string is a valid identifier.
 pub(crate) fn is_name(text: &str) -> bool {
     text.chars().all(is_part) && text.chars().any(char::is_alphabetic) && text.is_ascii()
 }
 
 impl Names {
-    /// Finds the names of a module that was analysed; it may have errors.
+    /// Indexes an analysed module, which may have errors.
     pub(crate) fn of(front: &Front) -> Self {
         let module = resolve(&front.ast, &front.library, Lost::default()).value;
         let mut finder = Finder {
@@ -68,7 +68,7 @@ impl Names {
         Self { module, uses }
     }
 
-    /// Where the name at a byte is declared.
+    /// The declaration of the name at a byte offset.
     pub(crate) fn declared(&self, file: FileId, offset: usize) -> Option<Span> {
         self.at(file, offset).map(|found| found.declared)
     }
@@ -81,13 +81,14 @@ impl Names {
         self.uses.iter().filter(holds).min_by_key(|found| found.at.end - found.at.start).copied()
     }
 
-    /// All places in the root's text where what is named at a byte is named, its declaration included.
+    /// All occurrences in the root module of the name at a byte offset, including its declaration.
     pub(crate) fn same(&self, file: FileId, offset: usize) -> Vec<Span> {
         let Some(declared) = self.declared(file, offset) else { return Vec::new() };
         self.uses.iter().filter(|found| found.declared == declared).map(|found| found.at).collect()
     }
 
-    /// What there is to tell of the name at a byte: its definition, and its sort if all have one.
+    /// The hover text for the name at a byte offset: its definition, and its sort if sort inference
+    /// succeeded.
     pub(crate) fn told(&self, front: &Front, file: FileId, offset: usize) -> Option<(Span, String)> {
         let Use { at, declared } = self.at(file, offset)?;
         let text = words(front, declared).unwrap_or_else(|| front.sources.text(declared).to_owned());
@@ -96,7 +97,7 @@ impl Names {
         Some((at, format!("```tlaplus\n{text}\n```{sort}")))
     }
 
-    /// All that may be written where a name is expected.
+    /// The completion items: constants, variables and top-level definitions.
     pub(crate) fn items(&self, sources: &SourceMap) -> Vec<CompletionItem> {
         let item = |label: &str, kind: CompletionItemKind, detail: Option<String>| CompletionItem {
             label: label.to_owned(),
@@ -122,7 +123,7 @@ impl Names {
 struct Finder<'m> {
     module: &'m Module,
     sources: &'m SourceMap,
-    /// The root's text: only what stands there is noted.
+    /// The root module's file. Only occurrences in it are recorded.
     file: FileId,
     uses: BTreeSet<Use>,
 }
@@ -134,7 +135,7 @@ impl Finder<'_> {
         }
     }
 
-    /// Where names are declared, bound ones included.
+    /// The spans of all declared names, including bound variables.
     fn declared(&self) -> Vec<Span> {
         let constants = self.module.constants.iter().map(|own| own.name.span);
         let variables = self.module.variables.iter().map(|own| own.span);
@@ -142,7 +143,7 @@ impl Finder<'_> {
         let facts = self.module.facts.iter().map(|fact| fact.span);
         let locals = self.module.locals.iter().map(|own| own.span);
         let all = constants.chain(variables).chain(defs).chain(facts).chain(locals);
-        // What has no name of its own is called by its text.
+        // Skip unnamed items, whose span covers their text rather than a name.
         all.filter(|span| is_name(self.sources.text(*span))).collect()
     }
 
@@ -178,7 +179,7 @@ impl Finder<'_> {
         expr.kind.for_each_child(|child| self.expr(child));
     }
 
-    /// Notes a name of a tuple `<<x, y>>` that is taken apart, where it is used and where it is bound.
+    /// Records a variable of a tuple pattern `<<x, y>>`, both at its use and at its binding.
     fn component(&mut self, tuple: &Expr, at: Span) {
         let ExprKind::Local(local, _) = tuple.kind else { return };
         let name = self.sources.text(at);
@@ -188,7 +189,7 @@ impl Finder<'_> {
         }
     }
 
-    /// Where a name stands in an expression that begins with it, or has it between its operands.
+    /// Locates `name` in an expression that applies it as a prefix or infix operator, skipping the arguments.
     fn head(&self, span: Span, name: &str, args: &[Span]) -> Option<Span> {
         let text = self.sources.text(span);
         let is_in_args = |at: usize| {
@@ -206,7 +207,7 @@ impl Finder<'_> {
     }
 }
 
-/// The names of other modules in a module, with these modules' own names.
+/// The references to other modules in the root, each with the name in that module's header.
 fn modules(root: &ast::Module, library: &[ast::Module]) -> Vec<(Span, Span)> {
     let instances = root.units.iter().filter_map(|unit| match &unit.kind {
         UnitKind::Instance(instance) => Some(&instance.module),
@@ -226,7 +227,7 @@ fn modules(root: &ast::Module, library: &[ast::Module]) -> Vec<(Span, Span)> {
     names.filter_map(|name| Some((name.span, declared(name)?.name.span))).collect()
 }
 
-/// The text of the declaration that a name stands in, cut where it gets long.
+/// The source of the declaration that contains a name, truncated if it is long.
 fn words(front: &Front, declared: Span) -> Option<String> {
     let text = front.sources.text(declaration(front, declared)?).trim_end();
     let mut lines: Vec<&str> = text.lines().take(MAX_LINES).collect();
@@ -236,7 +237,7 @@ fn words(front: &Front, declared: Span) -> Option<String> {
     Some(lines.join("\n"))
 }
 
-/// The sort of what is declared at a place, in words.
+/// Describes the sort of the name declared at a span.
 fn sort_of(typed: &typed::Module, declared: Span) -> Option<String> {
     let show = |sort| print_typed::sort(&typed.sorts, sort);
     let symbols = typed.constants.iter().chain(typed.variables.iter()).chain(typed.locals.iter());
@@ -249,7 +250,7 @@ fn sort_of(typed: &typed::Module, declared: Span) -> Option<String> {
     Some(format!("`{}` is a `{}`{of}", operator.name, show(&operator.body.sort)))
 }
 
-/// What a module declares, as an outline.
+/// The outline of a module's declarations.
 pub(crate) fn outline(front: &Front) -> Vec<DocumentSymbol> {
     front.ast.units.iter().flat_map(|unit| symbols(front, unit)).collect()
 }

@@ -1,9 +1,10 @@
-//! Places in a text as editors count them: lines and, within a line, UTF-16 units, both from 0.
+//! Converts between byte offsets and LSP positions: zero-based lines, and zero-based UTF-16 code units within
+//! a line.
 
 use gen_lsp_types::{Position, Range};
 use lang::source::{SourceMap, Span};
 
-/// The place of a byte.
+/// The position of a byte offset.
 pub(crate) fn position(text: &str, offset: usize) -> Position {
     let before = text.get(..offset).unwrap_or(text);
     let line_start = before.rfind('\n').map_or(0, |newline| newline + 1);
@@ -13,7 +14,7 @@ pub(crate) fn position(text: &str, offset: usize) -> Position {
     }
 }
 
-/// The byte at a place, or the end of its line if the line is shorter.
+/// The byte offset of a position, clamped to the end of its line.
 pub(crate) fn offset(text: &str, at: Position) -> usize {
     let n_lines = usize::try_from(at.line).unwrap_or(usize::MAX);
     let Some(start) = line_start(text, n_lines) else { return text.len() };
@@ -40,7 +41,7 @@ pub(crate) fn range(sources: &SourceMap, span: Span) -> Range {
     range_in(&sources.files[span.file].text, span)
 }
 
-/// The range of a span in this text.
+/// The range of a span in the given source.
 pub(crate) fn range_in(text: &str, span: Span) -> Range {
     Range { start: position(text, span.start as usize), end: position(text, span.end as usize) }
 }
@@ -49,19 +50,19 @@ fn count(n: usize) -> u32 {
     u32::try_from(n).unwrap_or(u32::MAX)
 }
 
-/// How lines moved from one text to the next: the first lines that are the same, and the last ones.
+/// A line diff between two versions of a document, reduced to their common prefix and suffix.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Moved {
-    /// So many lines at the beginning are as before.
+    /// The number of unchanged lines at the start.
     n_first: u32,
-    /// From this line of the old text on, the rest is as before.
+    /// The first line of the unchanged suffix in the old version.
     old_rest: u32,
-    /// Where that rest is now.
+    /// The first line of that suffix in the new version.
     new_rest: u32,
 }
 
 impl Moved {
-    /// Compares two texts line by line.
+    /// Compares two versions of a document line by line.
     pub(crate) fn between(old: &str, new: &str) -> Self {
         let (old, new): (Vec<&str>, Vec<&str>) = (old.lines().collect(), new.lines().collect());
         let n_first = old.iter().zip(&new).take_while(|(a, b)| a == b).count();
@@ -71,7 +72,7 @@ impl Moved {
         Self { n_first, old_rest, new_rest }
     }
 
-    /// Where a range is now; nothing if its text has changed.
+    /// Maps a range to the new version. Returns `None` if its text has changed.
     pub(crate) fn apply(self, range: Range) -> Option<Range> {
         if range.end.line < self.n_first {
             return Some(range);

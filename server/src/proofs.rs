@@ -1,6 +1,6 @@
-//! Proofs that run beside the editor's questions, each in a thread of its own.
+//! Runs proofs in the background, each in its own thread, while the server handles requests.
 //!
-//! Invariant: of one text there is one proof at most; a newer one ends the one before.
+//! Invariant: each document has at most one running proof; starting a new one cancels the previous one.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -24,32 +24,33 @@ use crate::documents::Documents;
 use crate::findings::diagnostic;
 use crate::marks::{self, Mark};
 
-/// Trees may be deep. Only what is touched is ever taken from memory.
+/// The stack size of a proof thread, large because syntax trees may be deep. Only the pages that it touches
+/// use memory.
 const STACK_BYTES: usize = 1 << 30;
-/// How often the editor is told how far it is: once for so many conditions.
+/// Progress is reported once per this many verification conditions.
 const STEP: usize = 8;
 
-/// What a proof tells while it runs, and at its end.
+/// A message from a proof thread to the server loop.
 pub(crate) enum News {
-    /// It begins.
+    /// The proof has started.
     Begun { file: PathBuf, version: i32, marks: Vec<Mark> },
-    /// So many conditions of so many are done.
+    /// `n_done` of `n_all` verification conditions are done.
     Done { file: PathBuf, n_done: usize, n_all: usize },
-    /// It is over.
+    /// The proof has finished.
     Ended { file: PathBuf, version: i32, result: Result<Proved> },
 }
 
-/// What came of a proof.
+/// The result of a proof.
 pub(crate) struct Proved {
-    /// What is wrong beyond names and sorts, of which the editor knows already.
+    /// The diagnostics other than name and sort errors, which the editor already has.
     pub(crate) diagnostics: Vec<Diagnostic>,
-    /// How things stand.
+    /// The status of each theorem, action and conjunct.
     pub(crate) marks: Vec<Mark>,
-    /// In a line.
+    /// A one-line summary.
     pub(crate) conclusion: String,
 }
 
-/// The proofs that run.
+/// The running proofs.
 pub(crate) struct Proofs {
     session: Arc<Session>,
     news: Sender<News>,
@@ -57,17 +58,17 @@ pub(crate) struct Proofs {
 }
 
 impl Proofs {
-    /// None runs yet.
+    /// Creates an empty set of proofs.
     pub(crate) fn new(session: Session, news: Sender<News>) -> Self {
         Self { session: Arc::new(session), news, running: BTreeMap::new() }
     }
 
-    /// The session, for questions that are answered at once.
+    /// The session, for requests that are answered immediately.
     pub(crate) fn session(&self) -> &Session {
         &self.session
     }
 
-    /// Begins to prove an open text, as it and the others are now.
+    /// Starts proving an open document, on a snapshot of all documents.
     pub(crate) fn start(&mut self, documents: &Documents, file: &Path) -> Result<()> {
         self.stop(file);
         let stop = Stop::default();
@@ -83,7 +84,7 @@ impl Proofs {
         Ok(())
     }
 
-    /// Ends the proof of a text, if one runs.
+    /// Cancels the proof of a document, if one is running.
     pub(crate) fn stop(&mut self, file: &Path) {
         if let Some(stop) = self.running.remove(file) {
             stop.set(Reason::Asked);
@@ -112,7 +113,7 @@ impl Work {
         };
         let result = self.prove(version, stop);
         if !stop.is_set() {
-            // Nobody listens any more if the editor has gone.
+            // The receiver is gone if the editor has disconnected.
             let _ = self.news.send(News::Ended { file: self.file.clone(), version, result });
         }
     }
@@ -145,7 +146,7 @@ impl Work {
         }
         let (sources, root) = (&run.front.sources, run.front.ast.name.span);
         let own = run.front.diagnostics.iter().filter(|found| !known.contains(found)).cloned();
-        // Counterexamples in full, since nobody can ask an editor for more.
+        // Show counterexamples in full, because an editor has no way to request more detail.
         let whole = Request { is_whole: true, ..Request::default() };
         let found = findings::details(&run, &Request::default()).into_iter();
         let found = own.chain(found.map(|finding| finding.whole(&whole).diagnostic));

@@ -1,6 +1,8 @@
-//! The server's loop: one message after the other, and between them what proofs tell.
+//! The server's main loop: handles editor messages one at a time, interleaved with messages from proof
+//! threads.
 //!
-//! Invariant: a question is answered from the text as the editor has it at that moment, and never waits for a solver.
+//! Invariant: a request is answered from the editor's current version of the document, and never waits for a
+//! solver.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -30,17 +32,17 @@ use crate::names::{Names, is_name, outline};
 use crate::places::{Moved, offset, range};
 use crate::proofs::{News, Proofs, Proved};
 
-/// Commands of ours, and those that the official extension sends to a server of the TLA+ proof system.
+/// Our own command, and those that the official extension sends to the TLAPS language server.
 const PROVE: &str = "paxprove.prove";
 const CHECK_STEP: &str = "tlaplus.tlaps.check-step.lsp";
 const FETCH_MARKERS: &str = "tlaplus.tlaps.proofStepMarkers.fetch.lsp";
 const SET_CURRENT: &str = "tlaplus.tlaps.currentProofStep.set.lsp";
 
-/// An open text with what is known of it.
+/// The analysis results for an open document.
 struct Known {
     front: Front,
     names: Names,
-    /// What the last proof found, at its places in the text as it is now.
+    /// The diagnostics of the last proof, with ranges moved to follow later edits.
     found: Vec<Diagnostic>,
     marks: Vec<Mark>,
 }
@@ -55,7 +57,7 @@ struct Server<'c> {
     n_requests: i32,
 }
 
-/// Answers an editor until it says that it has had enough. Modules are looked for in these folders, too.
+/// Serves an editor until it shuts down. `folders` are additional module search paths.
 pub fn serve(connection: &Connection, session: Session, folders: Vec<PathBuf>) -> Result<()> {
     let (id, params) = connection.initialize_start()?;
     let server_info = json!({ "name": "paxprove", "version": env!("CARGO_PKG_VERSION") });
@@ -88,7 +90,7 @@ fn capabilities() -> Value {
     })
 }
 
-/// The parameters of a message.
+/// Deserializes the parameters of a message.
 fn params<T: DeserializeOwned>(params: Value) -> Result<T> {
     serde_json::from_value(params).context("the message has other parameters than it should have")
 }
@@ -111,7 +113,7 @@ impl Server<'_> {
                         }
                     }
                     Ok(Message::Response(_)) => {}
-                    // The editor has gone without a word.
+                    // The editor disconnected without a shutdown request.
                     Err(_) => return Ok(()),
                 },
                 recv(news) -> news => {
@@ -131,7 +133,7 @@ impl Server<'_> {
         self.send(Notification::new(method.to_owned(), params))
     }
 
-    /// Answers a question. What went wrong is an answer, too.
+    /// Handles a request. A failure becomes an error response.
     fn answer(&mut self, request: Request) -> Result<()> {
         let Request { id, method, params } = request;
         let response = match self.result(&method, params) {
@@ -180,7 +182,7 @@ impl Server<'_> {
         Ok(Some(answer))
     }
 
-    /// Takes note of what happened in the editor. What cannot be understood is no reason to end.
+    /// Handles a notification. The caller logs an error and continues.
     fn note(&mut self, notification: Notification) -> Result<()> {
         let Notification { method, params: given } = notification;
         match method.as_str() {
@@ -228,7 +230,7 @@ impl Server<'_> {
         let moved = Moved::between(&document.text, &change.text);
         document.text = change.text.into();
         document.version = given.text_document.version;
-        // What runs is about a text that is no more.
+        // The running proof is about an outdated version.
         self.proofs.stop(&path);
         self.end_progress(&path, "the text has changed")?;
         if let Some(known) = self.known.get_mut(&path) {
@@ -243,7 +245,7 @@ impl Server<'_> {
         self.look(&path)
     }
 
-    /// Analyses a text, and tells what is wrong with it.
+    /// Analyses a document and publishes its diagnostics.
     fn look(&mut self, path: &Path) -> Result<()> {
         let Some((root, beside)) = self.documents.around(path) else { return Ok(()) };
         let front = self.proofs.session().analyse(root, &beside, Until::Typed)?;
@@ -302,7 +304,7 @@ impl Server<'_> {
         self.notify("$/progress", json!({ "token": path, "value": { "kind": "end", "message": message } }))
     }
 
-    /// Passes on what a proof tells, if it is about the text as it is.
+    /// Forwards a message from a proof to the editor, if it is about the current version of the document.
     fn tell(&mut self, news: News) -> Result<()> {
         let is_current = |file: &Path, version: i32| {
             self.documents.open.get(file).is_some_and(|document| document.version == version)
@@ -362,7 +364,7 @@ impl Server<'_> {
         self.known.get(&path_of(&document.uri))
     }
 
-    /// The known text that a question is about, and the byte.
+    /// The document and byte offset that a request refers to.
     fn place(&self, at: &TextDocumentPositionParams) -> Option<(&Known, usize)> {
         let known = self.known(&at.text_document)?;
         let text = &known.front.sources.files[known.front.ast.name.span.file].text;
@@ -406,7 +408,7 @@ impl Server<'_> {
         })
     }
 
-    /// Edits that settle what is wrong in a range.
+    /// The quick fixes for the diagnostics in a range.
     fn fixes(&self, given: &CodeActionParams) -> Option<Vec<CodeAction>> {
         let path = path_of(&given.text_document.uri);
         let (root, beside) = self.documents.around(&path)?;
