@@ -1,14 +1,15 @@
-//! Answers that were kept: what was solved once is not solved again, and what changed is tried first with what
-//! sufficed before.
+//! The cache of solver results. An unchanged verification condition is not solved again, and a changed one is
+//! first tried with its previous unsat core, called a hint.
 //!
-//! Invariants: an answer is found by the [`Key`] of its question, which covers all that it may depend on; an answer
-//! that cannot be read, or is not whole, is no answer; that something is undecided is never kept of what a proof
-//! waits for. Where two answers to one question differ, the run ends as an internal error, and nothing that a shared
-//! cache said is kept.
+//! Invariants: a result is looked up by the [`Key`] of its query, which covers everything that the result may
+//! depend on. An unreadable or incomplete entry is a cache miss. An undecided result is never cached for an
+//! obligation that a proof needs. If two results for one query conflict, the run ends with an internal error,
+//! and no result from a shared cache is kept.
 //!
-//! NOTE(final failures): a guess that fails costs time in every run, and so does a check that looks for a
-//! contradiction and finds none. Their failures are kept where asking again must fail again
-//! ([`Entry::lasting`]). At worst such an entry hides a proof that a guess would have found; nothing is proved by it.
+//! NOTE(final failures): a speculative obligation that fails costs time in every run, and so does a vacuity
+//! check that finds no contradiction. Their failures are cached if they are deterministic
+//! ([`Entry::lasting`]). At worst such an entry hides a proof that the speculative obligation would have
+//! enabled; it never proves anything.
 
 pub mod archive;
 pub mod asking;
@@ -43,54 +44,56 @@ use spot::{Origin, Spot};
 #[cfg(not(feature = "shared-cache"))]
 use unshared::Shared;
 
-/// What a cache may be used for.
+/// How the cache is used.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Mode {
-    /// Nothing is looked up, nothing is kept.
+    /// Results are neither read nor written.
     Off,
-    /// Answers are looked up, and none is kept.
+    /// Results are read but not written.
     Read,
-    /// Answers are looked up and kept.
+    /// Results are read and written.
     Rw,
-    /// Answers are looked up, and nothing is solved: what is not there fails.
+    /// Results are read and the solver is never run: a cache miss is a failure.
     Enforce,
-    /// They are, and a sample of those that were looked up is solved again.
+    /// Results are read and written, and a sample of the cache hits is solved again.
     Verify,
 }
 
-/// What a shared cache may be used for.
+/// How a shared cache is used.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SharedMode {
-    /// Answers are looked up.
+    /// Results are read.
     Read,
-    /// Answers are looked up, and what is solved here is kept for others.
+    /// Results are read, and locally solved results are uploaded.
     Rw,
 }
 
-/// How long an answer stays that nobody uses, unless somebody says otherwise.
+/// The default time after which an unused entry is evicted.
 pub const MAX_AGE: Duration = Duration::from_secs(30 * 24 * 60 * 60);
-/// How large a cache grows, unless somebody says otherwise, in bytes.
+/// The default size limit of the cache, in bytes.
 pub const MAX_BYTES: u64 = 512 << 20;
-/// How many percent of the answers are solved again to verify them, unless somebody says otherwise.
+/// The default percentage of cache hits that are solved again for verification.
 pub const SAMPLE: u8 = 10;
 
-/// A cache, and what came of using it.
+/// A cache of solver results, with the statistics and problems of the current run.
 #[derive(Debug)]
 pub struct Cache {
     mode: Mode,
     folder: Folder,
-    /// What others keep, too.
+    /// The cache shared with other users and machines, if any.
     shared: Option<Shared>,
     spot: Spot,
-    /// How many percent of the answers are solved again in [`Mode::Verify`].
+    /// The percentage of cache hits that are solved again in [`Mode::Verify`].
     sample: u8,
-    /// Whether cores are tried first, and answers that came that way are taken: not where costs are compared.
+    /// Whether previous unsat cores are tried first, and results obtained that way are accepted. False when
+    /// costs are compared.
     has_hints: bool,
-    /// Answers of runs that were read from files, which come before the folder's.
+    /// Results loaded from saved runs, which take precedence over the cache folder.
     runs: BTreeMap<Key, Entry>,
-    /// All answers of this run, if somebody wants them.
+    /// All results of this run, if recording is on.
     record: Option<Mutex<BTreeMap<Key, Entry>>>,
-    /// What was taken from the shared cache; the folder gets it when the run is over and nothing of it was wrong.
+    /// The results fetched from the shared cache. They are written to the local folder at the end of the run,
+    /// unless one of them proved wrong.
     taken: Mutex<BTreeMap<Key, Entry>>,
     n_kept: AtomicUsize,
     n_solved: AtomicUsize,
@@ -101,18 +104,18 @@ pub struct Cache {
     troubles: Mutex<Troubles>,
 }
 
-/// What went wrong, in words.
+/// Descriptions of the problems that the cache encountered.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Troubles {
     /// Entries that could not be used.
     pub damaged: Vec<String>,
-    /// Why nothing could be written, if something could not.
+    /// The first write error, if any.
     pub unwritable: Option<String>,
-    /// Answers that are not those of the solver.
+    /// Cached results that the solver contradicted.
     pub disagreements: Vec<String>,
 }
 
-/// An answer that is known without the solver.
+/// A cache hit.
 #[derive(Clone, Debug)]
 struct Known {
     discharged: Discharged,
@@ -120,7 +123,7 @@ struct Known {
 }
 
 impl Cache {
-    /// A cache below a folder.
+    /// Creates a cache stored under `root`.
     pub fn new(mode: Mode, root: &Path) -> Self {
         Self {
             mode,
@@ -142,70 +145,71 @@ impl Cache {
         }
     }
 
-    /// A cache that looks nothing up and keeps nothing.
+    /// Creates a disabled cache, which neither reads nor writes.
     pub fn off() -> Self {
         Self::new(Mode::Off, Path::new(""))
     }
 
-    /// The same, with another sample to be verified, in percent.
+    /// Sets the percentage of cache hits that [`Mode::Verify`] solves again.
     #[must_use]
     pub fn with_sample(self, sample: u8) -> Self {
         Self { sample, ..self }
     }
 
-    /// The same, with another sample of what comes from a shared cache, in this run or an earlier one, in percent.
+    /// Sets the percentage of spot checks on results from a shared cache, whether fetched in this run or an
+    /// earlier one.
     #[must_use]
     pub fn with_spot(self, percent: u8) -> Self {
         Self { spot: Spot::new(percent), ..self }
     }
 
-    /// The same, with answers that others keep. Where answers are kept for others, cores are not tried: nobody else
-    /// could verify what depends on them.
+    /// Adds a shared cache. If it is writable, hints are disabled, because other users could not reproduce a
+    /// result that depends on one.
     #[must_use]
     pub fn with_shared(self, shared: Shared) -> Self {
         let has_hints = self.has_hints && !shared.may_write();
         Self { shared: Some(shared), has_hints, ..self }
     }
 
-    /// The same, with answers that others keep at this address.
+    /// Opens the shared cache at `url` and adds it.
     pub fn sharing(self, url: &str, mode: SharedMode) -> Result<Self> {
         Ok(self.with_shared(Shared::open(url, mode)?))
     }
 
-    /// The same, without cores: each condition costs what it costs by itself.
+    /// Disables hints, so that each cost is that of solving the condition from scratch.
     #[must_use]
     pub fn without_hints(self) -> Self {
         Self { has_hints: false, ..self }
     }
 
-    /// The same, with answers of runs, which are taken whatever the mode.
+    /// Adds results from saved runs, which are used in every mode.
     #[must_use]
     pub fn with_runs(self, runs: BTreeMap<Key, Entry>) -> Self {
         Self { runs, ..self }
     }
 
-    /// The same, and all answers of the run are kept until they are taken.
+    /// Records all results of the run until [`Cache::take_record`] is called.
     #[must_use]
     pub fn recording(self) -> Self {
         Self { record: Some(Mutex::default()), ..self }
     }
 
-    /// What was recorded.
+    /// Takes the recorded results.
     pub fn take_record(&self) -> BTreeMap<Key, Entry> {
         self.record.as_ref().map(|record| std::mem::take(&mut *locked(record))).unwrap_or_default()
     }
 
-    /// How many answers were kept from before, and how many come from the solver.
+    /// The number of results from the cache, and the number from the solver.
     pub fn counts(&self) -> (usize, usize) {
         (self.n_kept.load(Ordering::Relaxed), self.n_solved.load(Ordering::Relaxed))
     }
 
-    /// What went wrong so far.
+    /// The problems so far.
     pub fn troubles(&self) -> Troubles {
         locked(&self.troubles).clone()
     }
 
-    /// What there is to tell on standard error: what went wrong, and, if that is wanted, how many answers were kept.
+    /// Renders the text for standard error: warnings and, if `has_counts`, hit statistics.
     pub fn told(&self, has_counts: bool) -> String {
         let Troubles { damaged, unwritable, disagreements: _ } = self.troubles();
         let mut text = String::new();
@@ -233,17 +237,17 @@ impl Cache {
         text
     }
 
-    /// What answers were found not to be the solver's, once.
+    /// Takes the disagreements between cache and solver, so that each is reported once.
     pub fn take_disagreements(&self) -> Vec<String> {
         std::mem::take(&mut locked(&self.troubles).disagreements)
     }
 
-    /// Whether what is wanted of this file was answered before, in all likelihood.
+    /// Whether the cache probably holds the results for this file.
     pub fn has_seen(&self, file: &Path) -> bool {
         self.reads() && !self.folder.hint(&of_file(file)).is_empty()
     }
 
-    /// Notes that what is wanted of this file has been answered.
+    /// Records that the cache holds the results for this file.
     pub fn note_seen(&self, file: &Path) {
         let is_news = self.has_written.load(Ordering::Relaxed) || !locked(&self.taken).is_empty();
         if self.writes() && is_news && !self.has_seen(file) {
@@ -252,13 +256,14 @@ impl Cache {
         }
     }
 
-    /// Whether something that a shared cache said was found to be wrong, so that nothing of it is believed.
+    /// Whether a result from the shared cache was found to be wrong, in which case none of its results is
+    /// trusted.
     pub fn is_deceived(&self) -> bool {
         self.is_deceived.load(Ordering::Relaxed)
     }
 
-    /// Ends a run: keeps what came from the shared cache; and removes what is old, once a day, if something was
-    /// written.
+    /// Finishes a run: stores the results fetched from the shared cache and, if anything was written, evicts
+    /// old entries, at most once a day.
     pub fn tidy_up(&self) {
         if self.writes() && self.is_deceived() {
             self.note_write(self.folder.remove_shared());
@@ -273,7 +278,7 @@ impl Cache {
         }
     }
 
-    /// What is remembered of a module as a whole; none where each answer has to be looked at.
+    /// Loads the memo of a whole module. Returns `None` if results must be looked up individually.
     pub fn memo(&self, identity: &Identity<'_>) -> Option<Memo> {
         let is_used = match self.mode {
             Mode::Off | Mode::Verify => false,
@@ -293,7 +298,7 @@ impl Cache {
         })
     }
 
-    /// Keeps what is new of a module.
+    /// Writes a module's memo, if it has new results.
     pub fn keep_memo(&self, memo: &Memo) {
         if let (true, Some(text)) = (self.writes() && !self.is_deceived(), memo.text()) {
             let kept = text.map_err(std::io::Error::other);
@@ -301,12 +306,12 @@ impl Cache {
         }
     }
 
-    /// Whether answers may have come with the help of a core.
+    /// Whether results may have been obtained with a previous unsat core as a hint.
     pub fn has_hints(&self) -> bool {
         self.has_hints
     }
 
-    /// Counts answers that were kept.
+    /// Adds to the count of cache hits.
     pub fn count_kept(&self, n_answers: usize) {
         self.n_kept.fetch_add(n_answers, Ordering::Relaxed);
     }
@@ -325,7 +330,7 @@ impl Cache {
         }
     }
 
-    /// The answer to a job that is kept here.
+    /// Looks up a job in the saved runs and the local folder.
     fn recall(&self, key: Key, job: &Job) -> Option<Known> {
         if let Some(entry) = self.runs.get(&key) {
             let discharged = entry.clone().discharged(&job.vc).ok()?;
@@ -357,7 +362,7 @@ impl Cache {
         }
     }
 
-    /// Looks up in the shared cache what is not known of jobs.
+    /// Looks up in the shared cache the jobs that missed locally.
     fn ask_others(
         &self,
         jobs: &[Job],
@@ -371,7 +376,8 @@ impl Cache {
         let found = shared.answers(&missing.collect::<BTreeSet<Key>>());
         for (position, (key, known)) in known.iter_mut().enumerate() {
             let Some(Ok(entry)) = found.get(key).filter(|_| known.is_none()) else { continue };
-            // What depends on a core from before cannot be verified, and what may not be kept should not be there.
+            // Skip results that depend on a hint, which cannot be verified, and results that should never
+            // have been cached.
             let entry = entry.clone().lasting(is_failure_final(position)).filter(|entry| !entry.had_hint);
             let Some(entry) = entry.map(|entry| Entry { is_shared: true, ..entry }) else { continue };
             match entry.clone().discharged(&jobs[position].vc) {
@@ -387,7 +393,7 @@ impl Cache {
         locked(&self.troubles).damaged.extend(found.into_values().filter_map(Result::err));
     }
 
-    /// The positions of answers that are known and solved again all the same.
+    /// The indices of the cache hits that are solved again as a check.
     fn doubted(&self, known: &[(Key, Option<Known>)]) -> BTreeSet<usize> {
         let all = known.iter().enumerate();
         let all = all.filter_map(|(position, (key, known))| Some((position, *key, known.as_ref()?.origin)));
@@ -397,7 +403,7 @@ impl Cache {
         sample.chain(self.spot.choose(&all)).collect()
     }
 
-    /// Keeps an answer of the solver, if it may be kept.
+    /// Writes a cacheable solver result to the local folder, with its hint, if any.
     fn keep(&self, entry: &Entry, hint: Option<(&str, &[String])>) {
         let mut kept = self.folder.keep(entry);
         if let (Ok(()), Some((name, labels))) = (&kept, hint) {
@@ -406,7 +412,7 @@ impl Cache {
         self.note_write(kept);
     }
 
-    /// Keeps answers of the solver for others.
+    /// Uploads solver results to the shared cache.
     fn give(&self, entries: &[Entry]) {
         let writable = self.shared.as_ref().filter(|shared| shared.may_write() && !self.is_deceived());
         if let Some(shared) = writable {
@@ -424,18 +430,18 @@ impl Cache {
         }
     }
 
-    /// Whether an answer is one of those that are solved again.
+    /// Whether a result is in the sample that [`Mode::Verify`] solves again.
     fn is_in_sample(&self, key: Key) -> bool {
         self.mode == Mode::Verify && u32::from(key.bytes()[0]) * 100 < u32::from(self.sample) * 256
     }
 
-    /// Holds what is known against what the solver says.
+    /// Checks a cached result against a fresh solver result.
     fn compare(&self, job: &Job, key: Key, known: &Known, solved: &Discharged) {
         let [is_proved, is_proved_again] =
             [&known.discharged, solved].map(|it| says(&Entry::new(key, &job.vc, it)));
         let (Some(is_proved), Some(is_proved_again)) = (is_proved, is_proved_again) else { return };
         if known.discharged.had_hint && is_proved && !has_model(solved) {
-            // With another core to begin with, the solver may well give up.
+            // Without the same hint the solver may legitimately give up.
             return;
         }
         let is_shared = known.origin != Origin::Here;
@@ -460,7 +466,7 @@ impl Cache {
         }
     }
 
-    /// Notes that the solver says what a shared cache said.
+    /// Records that the solver confirmed a result from a shared cache.
     fn confirm(&self, key: Key, own: &Entry) {
         self.n_confirmed.fetch_add(1, Ordering::Relaxed);
         match locked(&self.taken).get_mut(&key) {
@@ -471,7 +477,8 @@ impl Cache {
     }
 }
 
-/// Whether an answer says that a condition is proved; none if it says nothing, since the clock had a part in it.
+/// Whether an entry proves its condition. Returns `None` if the result is not deterministic, such as a
+/// timeout.
 fn says(entry: &Entry) -> Option<bool> {
     let is_proved = entry.is_proved();
     entry.clone().lasting(true).map(|_| is_proved)
@@ -485,14 +492,14 @@ fn locked<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
-/// The name of a file among hints.
+/// The name under which a file is recorded among the hints.
 fn of_file(file: &Path) -> String {
     let whole = std::fs::canonicalize(file).unwrap_or_else(|_| file.to_owned());
     format!("file {}", whole.display())
 }
 
-/// The folder of caches of this user, where the system's conventions put it; none if nobody
-/// says where the user lives.
+/// The user's default cache folder, following the XDG convention. Returns `None` if the environment names
+/// neither a cache folder nor a home folder.
 pub fn usual_folder() -> Option<PathBuf> {
     let variable = |name: &str| std::env::var_os(name).map(PathBuf::from).filter(|path| path.is_absolute());
     let caches = variable("XDG_CACHE_HOME").or_else(|| Some(variable("HOME")?.join(".cache")));

@@ -1,7 +1,7 @@
-//! A cache as one file, to be carried elsewhere: a first line with the number of answers, then each answer in two
-//! lines, as it is kept.
+//! Exports and imports a cache as a single file: a header line with the number of entries, then each entry as
+//! two lines, in the same format as in the cache.
 //!
-//! Invariant: what is not whole is not taken over, and that something is missing at the end is noticed.
+//! Invariant: a damaged entry is not imported, and a truncated archive is detected.
 
 use std::fs::File;
 use std::io::{BufRead, BufReader, Write as _};
@@ -12,21 +12,21 @@ use anyhow::{Context, Result, bail};
 use super::entry::Entry;
 use super::folder::{Folder, in_place};
 
-/// Begins an archive; the digit is the version of the format.
+/// The magic word of an archive; the digit is the format version.
 const ARCHIVE: &str = "paxprove-answers-1";
 
-/// What came of carrying answers.
+/// The summary of an export or import.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Carried {
-    /// How many answers were written or taken over.
+    /// The number of entries exported or imported.
     pub n_answers: usize,
-    /// How many were there already.
+    /// The number of entries that were already present.
     pub n_known: usize,
-    /// What could not be used.
+    /// Descriptions of the unusable entries.
     pub damaged: Vec<String>,
 }
 
-/// Writes all answers of a folder into a file.
+/// Writes all entries of a cache folder to an archive.
 pub fn export(folder: &Folder, path: &Path) -> Result<Carried> {
     let mut carried = Carried::default();
     let mut text = Vec::new();
@@ -49,7 +49,7 @@ pub fn export(folder: &Folder, path: &Path) -> Result<Carried> {
     Ok(carried)
 }
 
-/// Takes over all answers of a file that the folder lacks.
+/// Imports the entries of an archive that the folder lacks.
 pub fn import(folder: &Folder, path: &Path) -> Result<Carried> {
     let readable = || format!("cannot read `{}`", path.display());
     let mut lines = BufReader::new(File::open(path).with_context(readable)?).split(b'\n');
@@ -69,7 +69,7 @@ pub fn import(folder: &Folder, path: &Path) -> Result<Carried> {
                 continue;
             }
         };
-        // Only what lasts may be kept, whoever wrote the file.
+        // Only deterministic results may be cached, whoever wrote the archive.
         let Some(entry) = entry.lasting(true) else { continue };
         if matches!(folder.answer(entry.key), Ok(Some(_))) {
             carried.n_known += 1;
@@ -84,7 +84,7 @@ pub fn import(folder: &Folder, path: &Path) -> Result<Carried> {
     Ok(carried)
 }
 
-/// The number in the first line.
+/// Parses the number of entries from the header line.
 fn number(head: &[u8]) -> Option<usize> {
     std::str::from_utf8(head).ok()?.strip_prefix(ARCHIVE)?.strip_prefix(' ')?.parse().ok()
 }

@@ -1,6 +1,7 @@
-//! Asks for answers: of what is kept first, then of the solver.
+//! Resolves a batch of solver jobs: from the cache first, then with the solver.
 //!
-//! Invariant: the answers come in the order of the jobs; what is known comes before what the solver says again.
+//! Invariant: results are returned in job order. If a cache hit is solved again as a check, the cached result
+//! is the one returned.
 
 use std::collections::BTreeMap;
 use std::sync::atomic::Ordering;
@@ -16,19 +17,20 @@ use super::{Cache, Known, Mode, locked};
 use crate::attempt::Solving;
 use crate::event::Done;
 
-/// What came of a job.
+/// The result of a job.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Answered {
-    /// The answer; none if the run was stopped before there was one.
+    /// The result, or `None` if the run was interrupted first.
     pub discharged: Option<Discharged>,
-    /// Whether it was kept from before.
+    /// Whether it came from the cache.
     pub is_kept: bool,
-    /// The answer as it may be remembered of a module, if it may: those of others are looked at one by one.
+    /// The result in the form that the module's memo may store, if it may. Results from a shared cache are
+    /// excluded, because they must be looked up individually.
     pub lasting: Option<Discharged>,
 }
 
-/// The answers to jobs of the module with this name, in order: those that were kept, and those of solvers.
-/// `is_failure_final` says of which jobs a failure may be kept, too.
+/// Resolves the jobs of the named module, in order, from the cache or the solver. `is_failure_final` tells,
+/// by index, whether a job's failure may be cached too.
 pub fn answers(
     module: &str,
     jobs: &mut [Job],
@@ -73,7 +75,7 @@ pub fn answers(
     all.into_iter().map(|(answered, _)| answered).collect()
 }
 
-/// Counts, records and keeps answers.
+/// Counts, records and caches results.
 fn note(
     cache: &Cache,
     module: &str,
@@ -110,12 +112,12 @@ fn note(
     cache.give(&new);
 }
 
-/// The name of an obligation's core among hints.
+/// The name under which an obligation's unsat core is stored as a hint.
 fn hint_name(module: &str, id: &str) -> String {
     format!("{module} {id}")
 }
 
-/// Adds the cores from before to jobs of which no answer is known.
+/// Attaches previous unsat cores as hints to the jobs that missed the cache.
 fn add_hints(cache: &Cache, module: &str, jobs: &mut [Job], known: &[(Key, Option<Known>)]) {
     if cache.has_hints && cache.reads() {
         for (job, _) in jobs.iter_mut().zip(known).filter(|(_, (_, known))| known.is_none()) {
@@ -128,7 +130,7 @@ fn fresh(discharged: Option<Discharged>) -> Answered {
     Answered { discharged, is_kept: false, lasting: None }
 }
 
-/// The keys of jobs, and the answers that are known, by as many threads as there are solvers.
+/// Computes the jobs' keys and looks them up locally, with one thread per solver worker.
 fn recall_all(cache: &Cache, jobs: &[Job], solving: &Solving<'_>) -> Vec<(Key, Option<Known>)> {
     let recall = |job: &Job| {
         let key = Key::of(&job.vc, solving.limits.seed);
@@ -147,7 +149,7 @@ fn recall_all(cache: &Cache, jobs: &[Job], solving: &Solving<'_>) -> Vec<(Key, O
     })
 }
 
-/// What solvers say of the jobs at these positions, or have said in this run.
+/// Solves the jobs at the given indices, reusing undecided results from earlier in this run.
 fn solved(jobs: &[Job], positions: Vec<usize>, solving: &Solving<'_>) -> Vec<Option<Discharged>> {
     let wanted: Vec<&Job> = positions.into_iter().map(|position| &jobs[position]).collect();
     let Some(failures) = solving.failures else { return solving.discharge(&wanted) };
@@ -164,7 +166,7 @@ fn solved(jobs: &[Job], positions: Vec<usize>, solving: &Solving<'_>) -> Vec<Opt
     answers
 }
 
-/// What is known, and nothing else: a job without an answer fails.
+/// Resolves jobs from the cache alone: a miss is a failure.
 fn enforced(jobs: &[Job], known: Vec<(Key, Option<Known>)>, solving: &Solving<'_>) -> Vec<Answered> {
     let answer = |(job, (_, known)): (&Job, (Key, Option<Known>))| {
         let is_kept = known.is_some();

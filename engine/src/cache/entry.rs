@@ -1,8 +1,8 @@
-//! What is kept of an answer, and its text.
+//! A cache entry and its serialized form.
 //!
-//! Invariants: an entry says whose answer it is, and a checksum covers all that it says, so that whatever else was
-//! written, half-written or changed is noticed; a core is kept as positions among the hypotheses, since the key of a
-//! condition does not depend on their names.
+//! Invariants: an entry identifies the solver that produced it, and a checksum covers all its content, so
+//! foreign, partial or modified data is detected. An unsat core is stored as hypothesis indices, because the
+//! key of a verification condition does not depend on the names of its hypotheses.
 
 use std::time::Duration;
 
@@ -13,21 +13,22 @@ use solver::discharge::{Discharged, NotProved, Outcome, Said, StageReport};
 use solver::model::Model;
 use vcgen::vc::Vc;
 
-/// An answer to the question with its key.
+/// The solver result of one query, with its key.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Entry {
-    /// The question.
+    /// The key of the query.
     pub key: Key,
-    /// Whose answer it is. The key covers it too; here it can be read.
+    /// The solver that produced the result. The key covers this too; here it is readable.
     pub by: Author,
-    /// Whether it was taken from a shared cache, and nobody here has solved the condition since.
+    /// Whether the entry came from a shared cache and has not been solved locally since.
     pub is_shared: bool,
     /// Whether the condition holds.
     pub answer: Answer,
     /// The stages that ran.
     pub stages: Vec<StageReport>,
-    /// Whether a core from before was tried first, so that the cost is not that of the condition alone.
+    /// Whether a previous unsat core was tried first, in which case the cost is not that of solving from
+    /// scratch.
     pub had_hint: bool,
     /// Resource units.
     pub rlimit: u64,
@@ -35,18 +36,18 @@ pub struct Entry {
     pub time_us: u64,
 }
 
-/// A solver, and the way in which conditions are put to it.
+/// A solver build and an encoding of verification conditions.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Author {
     /// The solver's build.
     pub solver: String,
-    /// A hash of the sources that put a condition into the solver's terms.
+    /// A hash of the source code that encodes verification conditions for the solver.
     pub encoding: String,
 }
 
 impl Author {
-    /// The solver of this program.
+    /// The solver and encoding of this build.
     pub fn own() -> Self {
         Self { solver: solver_build(), encoding: ENCODING.to_owned() }
     }
@@ -56,21 +57,21 @@ impl Author {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 pub enum Answer {
-    /// It does, from the hypotheses at these positions.
+    /// It holds, by the hypotheses in the unsat core.
     Proved {
-        /// Positions among the hypotheses, ascending.
+        /// Indices of hypotheses, ascending.
         core: Vec<usize>,
     },
-    /// There is a model of the hypotheses and the negated goal; it may have been left out.
+    /// The hypotheses and the negated goal are satisfiable. The model may have been omitted.
     Satisfiable(Model),
-    /// Neither was found.
+    /// The solver found neither a proof nor a model.
     Unknown(UnknownReason),
-    /// The question could not be put.
+    /// The query could not be run.
     Failed(SolverError),
 }
 
 impl Entry {
-    /// The entry of what came of a condition.
+    /// Builds the entry for a solver result.
     pub fn new(key: Key, vc: &Vc, discharged: &Discharged) -> Self {
         let answer = match &discharged.outcome {
             Outcome::Proved { core } => {
@@ -94,7 +95,7 @@ impl Entry {
         }
     }
 
-    /// An entry that cost nothing.
+    /// An entry with a nominal cost, for tests.
     #[cfg(test)]
     pub(crate) fn made(key: Key, answer: Answer) -> Self {
         let by = Author::own();
@@ -102,7 +103,8 @@ impl Entry {
         Self { key, by, is_shared, answer, stages, had_hint, rlimit: 1, time_us: 1 }
     }
 
-    /// What came of the condition, which has this entry's key; an error if that cannot be.
+    /// Converts the entry back to a solver result for `vc`, which must have the entry's key. Fails if the
+    /// core does not fit `vc`.
     pub fn discharged(self, vc: &Vc) -> Result<Discharged, String> {
         let outcome = match self.answer {
             Answer::Proved { core } => {
@@ -123,9 +125,9 @@ impl Entry {
         })
     }
 
-    /// The entry as a cache keeps it; nothing if it may not be kept. A proof may. That nothing was found may only be
-    /// kept of a question whose failure decides nothing that somebody waits for (`is_failure_final`), and only if
-    /// asking again must fail again: the clock, the memory, and the user are not such reasons.
+    /// The entry in the form that may be cached, or `None` if it may not be. A proof is always cacheable. A
+    /// failure is cacheable only if no proof needs the query to succeed (`is_failure_final`), and only if it
+    /// is deterministic, which excludes timeouts, memory limits and interrupts.
     #[must_use]
     pub fn lasting(self, is_failure_final: bool) -> Option<Self> {
         match self.answer {
@@ -149,12 +151,12 @@ impl Entry {
         matches!(self.answer, Answer::Proved { .. })
     }
 
-    /// The entry as text.
+    /// Serializes the entry.
     pub fn text(&self) -> serde_json::Result<Vec<u8>> {
         Ok(sealed(ANSWER, &serde_json::to_vec(self)?))
     }
 
-    /// An entry from its text, which must be this solver's answer to this question.
+    /// Parses an entry, and checks that it has the given key and comes from this solver build.
     pub fn of_text(text: &[u8], key: Key) -> Result<Self, String> {
         let entry = Self::of_any(text)?;
         if entry.key != key {
@@ -166,13 +168,13 @@ impl Entry {
         Ok(entry)
     }
 
-    /// An entry from its text, whatever it is about.
+    /// Parses an entry with any key and from any solver.
     pub fn of_any(text: &[u8]) -> Result<Self, String> {
         serde_json::from_slice(opened(ANSWER, text)?).map_err(|error| format!("it makes no sense: {error}"))
     }
 }
 
-/// Whether asking again, with the same budget, comes to the same.
+/// Whether repeating the query with the same budget would give the same result.
 pub fn is_lasting(reason: &UnknownReason) -> bool {
     match reason {
         UnknownReason::ResourceLimit | UnknownReason::Incomplete(_) => true,
@@ -183,30 +185,30 @@ pub fn is_lasting(reason: &UnknownReason) -> bool {
     }
 }
 
-/// Begins an answer; the digit is the version of the format.
+/// The magic word of an entry; the digit is the format version.
 const ANSWER: &str = "paxprove-answer-1";
 
-/// Begins the labels of a core.
+/// The magic word of a hint, which holds the labels of an unsat core.
 const HINT: &str = "paxprove-hint-1";
 
-/// The labels of a core, as text.
+/// Serializes the labels of an unsat core.
 pub fn hint_text(labels: &[String]) -> serde_json::Result<Vec<u8>> {
     Ok(sealed(HINT, &serde_json::to_vec(labels)?))
 }
 
-/// The labels of a core, from their text.
+/// Parses the labels of an unsat core.
 pub fn hint_of_text(text: &[u8]) -> Result<Vec<String>, String> {
     serde_json::from_slice(opened(HINT, text)?).map_err(|error| format!("it makes no sense: {error}"))
 }
 
-/// A text with a first line that says what it is, and that it is whole.
+/// Prefixes `body` with a header line that holds its kind and its checksum.
 pub fn sealed(kind: &str, body: &[u8]) -> Vec<u8> {
     let mut text = format!("{kind} {}\n", blake3::hash(body).to_hex()).into_bytes();
     text.extend_from_slice(body);
     text
 }
 
-/// What stands below the first line, if that is right.
+/// Verifies the header line written by [`sealed`], and returns the body.
 pub fn opened<'a>(kind: &str, text: &'a [u8]) -> Result<&'a [u8], String> {
     let end = text.iter().position(|byte| *byte == b'\n').ok_or("it is cut short")?;
     let (head, body) = (&text[..end], &text[end + 1..]);

@@ -1,6 +1,7 @@
-//! What stayed undecided in one run, so that it is not asked again when the module is decomposed in another way.
+//! An in-memory cache of one run's undecided verification conditions, so that they are not solved again when
+//! the module is decomposed differently.
 //!
-//! Invariant: only an answer that all stages would give again is remembered, and it is never a proof.
+//! Invariant: only a result that all stages would give again is stored, and it is never a proof.
 
 use std::collections::BTreeMap;
 use std::sync::Mutex;
@@ -16,7 +17,7 @@ use super::locked;
 pub struct Failures(Mutex<BTreeMap<Key, Discharged>>);
 
 impl Failures {
-    /// What came of the same condition before, if it stayed undecided.
+    /// The earlier result for the same condition, if it was undecided.
     pub(super) fn recall(&self, job: &Job, seed: u32) -> Option<Discharged> {
         let known = locked(&self.0);
         if known.is_empty() { None } else { known.get(&Key::of(&job.vc, seed)).cloned() }

@@ -1,8 +1,8 @@
-//! A cache in a folder: one small file for each answer, for each core that may help again, and for each module.
+//! The on-disk cache: one small file for each solver result, each hint (a previous unsat core) and each
+//! module memo.
 //!
-//! Invariants: a file appears whole or not at all (it is written under another name first), so that runs beside each
-//! other, or one that is killed, leave nothing half-written under its name; whatever goes wrong here costs an answer
-//! that could have been reused, and nothing else.
+//! Invariants: files are written atomically, under a temporary name first, so concurrent or killed runs never
+//! leave a partial file under its final name. Any failure here costs at most a cache hit.
 
 use std::fs::{self, File};
 use std::io::{self, Write as _};
@@ -13,51 +13,51 @@ use solver::canonical::Key;
 
 use super::entry::{Entry, hint_of_text, hint_text};
 
-/// The folder of this version of the format.
+/// The name of the folder for this format version.
 pub const VERSION: &str = "answers-1";
-/// Files that are larger are damaged: nobody writes such.
+/// The maximum size of a cache file. A larger one counts as damaged.
 pub const MAX_BYTES: u64 = 16 << 20;
-/// How the names of files begin that are being written.
+/// The name prefix of temporary files.
 const NEW: &str = ".new-";
-/// A use is noted again after this time, so that most uses write nothing.
+/// The minimum interval between updates of an entry's last-use time, so that most hits write nothing.
 const NOTE_AFTER: Duration = Duration::from_secs(24 * 60 * 60);
-/// What is being written for longer than this was given up.
+/// The age at which a temporary file counts as abandoned.
 const GIVEN_UP: Duration = Duration::from_secs(60 * 60);
 
-/// The folders of answers, of cores, and of modules as a whole.
+/// The subfolders for results, hints and module memos.
 const KINDS: [&str; 3] = ["a", "h", "m"];
 
-/// A folder with answers.
+/// A cache folder.
 #[derive(Clone, Debug)]
 pub struct Folder {
     root: PathBuf,
 }
 
-/// What a folder holds.
+/// The statistics of a cache folder.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Contents {
-    /// How many answers.
+    /// The number of solver results.
     pub n_answers: usize,
-    /// How many cores.
+    /// The number of hints.
     pub n_hints: usize,
-    /// How many modules as a whole.
+    /// The number of module memos.
     pub n_memos: usize,
-    /// Bytes of all.
+    /// The total size in bytes.
     pub n_bytes: u64,
 }
 
-/// What was removed, and what is left.
+/// The summary of an eviction pass.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Swept {
     /// Files removed.
     pub n_removed: usize,
-    /// Their bytes.
+    /// Bytes removed.
     pub n_bytes: u64,
-    /// What is left.
+    /// The remaining contents.
     pub left: Contents,
 }
 
-/// Something in a folder, found again by its path.
+/// A file in the cache folder, with its size and last-use time.
 #[derive(Clone, Debug)]
 struct Found {
     path: PathBuf,
@@ -66,36 +66,36 @@ struct Found {
 }
 
 impl Folder {
-    /// The folder of this version of the format, below `root`. It is made when something is written.
+    /// The cache folder for this format version under `root`. It is created on the first write.
     pub fn new(root: &Path) -> Self {
         Self { root: root.join(VERSION) }
     }
 
-    /// Where it is.
+    /// The path of the folder.
     pub fn path(&self) -> &Path {
         &self.root
     }
 
-    /// The answer to a question, if it is there; an error if something is there that cannot be used.
+    /// Looks up an entry. Returns an error if its file exists but is unusable.
     pub fn answer(&self, key: Key) -> Result<Option<Entry>, String> {
         let path = self.answer_path(key);
         let found = read(&path).and_then(|text| text.map(|text| Entry::of_text(&text, key)).transpose());
         found.map_err(|problem| format!("{}: {problem}", path.display()))
     }
 
-    /// Keeps an answer.
+    /// Writes an entry.
     pub fn keep(&self, entry: &Entry) -> io::Result<()> {
         let text = entry.text().map_err(io::Error::other)?;
         write(&self.answer_path(entry.key), &text)
     }
 
-    /// Removes the answers that were taken from a shared cache, of those that nobody here has solved since.
+    /// Removes the entries that came from a shared cache and have not been solved locally since.
     pub fn remove_shared(&self) -> io::Result<()> {
         let mut shared = self.answers().flatten().filter(|entry| entry.is_shared);
         shared.try_for_each(|entry| fs::remove_file(self.answer_path(entry.key)))
     }
 
-    /// Notes that an answer was used, so that it is not among the first to go.
+    /// Updates an entry's last-use time, which delays its eviction.
     pub fn note_use(&self, key: Key) {
         let path = self.answer_path(key);
         let is_old = |file: &File| {
@@ -104,34 +104,34 @@ impl Folder {
         if let Ok(file) = File::options().append(true).open(path)
             && is_old(&file)
         {
-            // At worst it is removed early, and solved again.
+            // If this fails, the entry is at worst evicted early and solved again.
             let _ = file.set_modified(SystemTime::now());
         }
     }
 
-    /// Labels of a core that sufficed for what has this name; none if nothing usable is there.
+    /// The labels of the unsat core stored under `name`; empty if it is missing or unusable.
     pub fn hint(&self, name: &str) -> Vec<String> {
         let text = read(&self.named_path("h", name)).ok().flatten();
         text.and_then(|text| hint_of_text(&text).ok()).unwrap_or_default()
     }
 
-    /// Keeps the labels of a core that sufficed for what has this name.
+    /// Stores the labels of an unsat core under `name`.
     pub fn keep_hint(&self, name: &str, labels: &[String]) -> io::Result<()> {
         write(&self.named_path("h", name), &hint_text(labels).map_err(io::Error::other)?)
     }
 
-    /// The text of what is remembered under this name.
+    /// Reads the memo stored under `name`.
     pub fn memo(&self, name: &str) -> Result<Option<Vec<u8>>, String> {
         let path = self.named_path("m", name);
         read(&path).map_err(|problem| format!("{}: {problem}", path.display()))
     }
 
-    /// Remembers a text under this name.
+    /// Stores a memo under `name`.
     pub fn keep_memo(&self, name: &str, text: &[u8]) -> io::Result<()> {
         write(&self.named_path("m", name), text)
     }
 
-    /// All answers whose text is whole, one after the other, and what is not.
+    /// Iterates over all entries, yielding an error for each damaged one.
     pub fn answers(&self) -> impl Iterator<Item = Result<Entry, String>> {
         self.files("a").into_iter().map(|found| {
             let entry = read(&found.path).and_then(|text| Entry::of_any(&text.unwrap_or_default()));
@@ -143,15 +143,15 @@ impl Folder {
         })
     }
 
-    /// What is there.
+    /// Counts the files and bytes in the cache.
     pub fn contents(&self) -> Contents {
         let [answers, hints, memos] = KINDS.map(|kind| self.files(kind));
         let n_bytes = [&answers, &hints, &memos].into_iter().flatten().map(|found| found.n_bytes).sum();
         Contents { n_answers: answers.len(), n_hints: hints.len(), n_memos: memos.len(), n_bytes }
     }
 
-    /// Removes what was not used for `max_age`, then what was used least recently, until no more than `max_bytes` are
-    /// left; and files that somebody began to write and did not finish.
+    /// Evicts files unused for `max_age`, then the least recently used until at most `max_bytes` remain. Also
+    /// removes abandoned temporary files.
     pub fn sweep(&self, max_age: Duration, max_bytes: u64) -> io::Result<Swept> {
         let mut swept = Swept::default();
         let mut remove = |found: &Found| match fs::remove_file(&found.path) {
@@ -160,7 +160,7 @@ impl Folder {
                 swept.n_bytes += found.n_bytes;
                 Ok(())
             }
-            // Somebody else was quicker.
+            // Another process removed it first.
             Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(()),
             Err(error) => Err(error),
         };
@@ -183,7 +183,8 @@ impl Folder {
         Ok(swept)
     }
 
-    /// Whether nobody has swept for a day. Whoever is told so is expected to.
+    /// Whether the last sweep was more than a day ago. Returning true resets the timer, so the caller is
+    /// expected to sweep.
     pub fn is_due(&self) -> bool {
         let path = self.root.join("swept");
         let is_recent =
@@ -196,13 +197,13 @@ impl Folder {
         self.root.join("a").join(&name[..2]).join(&name[2..])
     }
 
-    /// The file of one kind for what has this name.
+    /// The path of the file of the given kind for `name`.
     fn named_path(&self, kind: &str, name: &str) -> PathBuf {
         let name = blake3::hash(name.as_bytes()).to_hex();
         self.root.join(kind).join(&name[..2]).join(&name[2..])
     }
 
-    /// The finished files of one kind, in the order of their names.
+    /// The completely written files of one kind, sorted by name.
     fn files(&self, kind: &str) -> Vec<Found> {
         let folder = self.root.join(kind);
         let mut files: Vec<Found> = self
@@ -214,7 +215,7 @@ impl Folder {
         files
     }
 
-    /// All files two folders down. What cannot be listed is not there.
+    /// All files two levels below the root. Folders that cannot be listed are skipped.
     fn walk(&self) -> Vec<Found> {
         let list =
             |folder: PathBuf| fs::read_dir(folder).into_iter().flatten().flatten().map(|entry| entry.path());
@@ -232,12 +233,12 @@ fn is_new(found: &Found) -> bool {
     found.path.file_name().is_some_and(|name| name.to_string_lossy().starts_with(NEW))
 }
 
-/// How long ago something was; nothing is in the future.
+/// The time elapsed since `time`; zero if it is in the future.
 fn age(time: SystemTime) -> Duration {
     time.elapsed().unwrap_or_default()
 }
 
-/// What stands in a file; none if there is no file.
+/// Reads a file; `None` if it does not exist.
 fn read(path: &Path) -> Result<Option<Vec<u8>>, String> {
     match fs::read(path) {
         Ok(text) if text.len() as u64 > MAX_BYTES => Err("it is too large".to_owned()),
@@ -247,12 +248,12 @@ fn read(path: &Path) -> Result<Option<Vec<u8>>, String> {
     }
 }
 
-/// Writes a file, which is there only when it is whole.
+/// Writes a file atomically.
 pub fn write(path: &Path, text: &[u8]) -> io::Result<()> {
     in_place(path, |file| file.write_all(text))
 }
 
-/// Has a file written, which is there only when it is whole.
+/// Creates a file atomically, with the content that `write` produces.
 pub fn in_place(path: &Path, write: impl FnOnce(&mut File) -> io::Result<()>) -> io::Result<()> {
     let folder = path.parent().ok_or(io::ErrorKind::InvalidInput)?;
     let folder = if folder.as_os_str().is_empty() { Path::new(".") } else { folder };
@@ -269,7 +270,7 @@ fn new_file(folder: &Path) -> io::Result<tempfile::NamedTempFile> {
     let mut builder = tempfile::Builder::new();
     builder.prefix(NEW);
     #[cfg(unix)]
-    // As other files, so that a folder can be shared: what the user's mask leaves.
+    // Use ordinary permissions, limited only by the umask, so that the folder can be shared.
     builder.permissions(std::os::unix::fs::PermissionsExt::from_mode(0o666));
     builder.tempfile_in(folder)
 }

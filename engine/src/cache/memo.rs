@@ -1,9 +1,10 @@
-//! What a whole module came to: the answers to its obligations by their names, so that a text that has not changed at
-//! all is not even lowered again.
+//! The module memo: a module's solver results by obligation name, so that completely unchanged sources need
+//! not even be lowered again.
 //!
-//! Invariants: a memo is found by a hash of everything between the texts and the conditions: all texts that were read,
-//! the options that conditions depend on, the solver, and the sources of the program's own stages; an obligation that
-//! was tried without some of its hypotheses has another name. It holds what a cache may keep, and nothing else.
+//! Invariants: a memo is looked up by a hash of everything that determines the verification conditions and
+//! their results: all source files read, the relevant options, the solver, and the source code of paxprove's
+//! own stages. An obligation tried without some of its hypotheses has a different name. A memo holds only
+//! cacheable results.
 
 use std::collections::BTreeMap;
 use std::sync::Mutex;
@@ -16,13 +17,13 @@ use vcgen::obligation::Obligation;
 use super::entry::{opened, sealed};
 use super::locked;
 
-/// Changes with the sources of the stages that lead from a text to conditions.
+/// A hash of the source code of the stages that turn a module into verification conditions.
 pub const STAGES: &str = env!("PAXPROVE_STAGES");
 
-/// Begins the text of a memo; the digit is the version of the format.
+/// The magic word of a memo; the digit is the format version.
 const MEMO: &str = "paxprove-module-1";
 
-/// The answers of a module, and those that are new.
+/// A module's solver results: those loaded from the cache, and those added by this run.
 #[derive(Debug)]
 pub struct Memo {
     name: String,
@@ -30,18 +31,18 @@ pub struct Memo {
     new: Mutex<BTreeMap<String, Discharged>>,
 }
 
-/// What the answers of a module depend on.
+/// The inputs that a module's results depend on.
 #[derive(Clone, Debug)]
 pub struct Identity<'a> {
-    /// A hash of all texts.
+    /// A hash of all source files.
     pub texts: &'a str,
-    /// Which of the modules in them.
+    /// The name of the module.
     pub module: &'a str,
-    /// The largest budget of a stage, if not what lowering chose.
+    /// The largest resource limit of a stage, if it overrides the limits chosen by lowering.
     pub rlimit: Option<u32>,
     /// The solver's seed.
     pub seed: u32,
-    /// Whether answers may have come with the help of a core.
+    /// Whether results may have been obtained with a previous unsat core as a hint.
     pub has_hints: bool,
 }
 
@@ -55,27 +56,28 @@ impl Identity<'_> {
 }
 
 impl Memo {
-    /// A memo with what is known already.
+    /// Creates a memo from previously cached results.
     pub fn new(name: String, known: BTreeMap<String, Discharged>) -> Self {
         Self { name, known, new: Mutex::default() }
     }
 
-    /// What it is found by.
+    /// The name under which the memo is stored.
     pub fn name(&self) -> &str {
         &self.name
     }
 
-    /// The answer to an obligation, as it was offered to the solver.
+    /// Looks up the result for `offered`, which is the obligation `whole` with the hypotheses actually given
+    /// to the solver.
     pub fn recall(&self, whole: &Obligation, offered: &Obligation) -> Option<Discharged> {
         self.known.get(&name_of(whole, offered)).cloned()
     }
 
-    /// Remembers an answer that may be kept.
+    /// Adds a cacheable result.
     pub fn remember(&self, whole: &Obligation, offered: &Obligation, answer: &Discharged) {
         locked(&self.new).insert(name_of(whole, offered), answer.clone());
     }
 
-    /// The text of all that is known by now; none if nothing is new.
+    /// Serializes all results, old and new. Returns `None` if none is new.
     pub fn text(&self) -> Option<serde_json::Result<Vec<u8>>> {
         let new = locked(&self.new);
         if new.is_empty() {
@@ -87,7 +89,7 @@ impl Memo {
         Some(serde_json::to_vec(&contents).map(|body| sealed(MEMO, &body)))
     }
 
-    /// The answers in a text, which must be about the module of this name.
+    /// Parses the results of a memo, and checks that it has the given name.
     pub fn of_text(text: &[u8], name: &str) -> Result<BTreeMap<String, Discharged>, String> {
         let contents: Contents = serde_json::from_slice(opened(MEMO, text)?)
             .map_err(|error| format!("it makes no sense: {error}"))?;
@@ -106,7 +108,7 @@ struct Contents {
     answers: BTreeMap<String, Discharged>,
 }
 
-/// The name of an obligation with the hypotheses that were offered.
+/// The name of an obligation in the memo, which lists the hypotheses used if some were omitted.
 fn name_of(whole: &Obligation, offered: &Obligation) -> String {
     if whole.hypotheses.len() == offered.hypotheses.len() {
         return whole.id.clone();

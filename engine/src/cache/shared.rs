@@ -1,10 +1,9 @@
-//! A cache that several people and machines share, in S3-compatible storage or in a folder: one object for each
-//! answer, under the names that a folder has.
+//! A cache shared between users and machines, in S3-compatible storage or in a folder: one object per entry,
+//! with the same layout as the local cache.
 //!
-//! Invariants: whatever goes wrong here costs answers that could have been reused, a warning, and no more time than
-//! [`Patience`] has; after a few failures nothing more is asked. What is read is text of unknown origin: it is an
-//! answer only if it is whole, about the very question, and by the very solver, and it is believed no more than
-//! `spot` says.
+//! Invariants: any failure here costs only cache hits, a warning, and at most the time that [`Patience`]
+//! allows; after a few failures no more requests are made. Fetched data is untrusted: it is accepted only if
+//! its checksum, key and solver all match, and it remains subject to the spot checks in `spot`.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -29,12 +28,12 @@ use super::entry::Entry;
 use super::folder::{MAX_BYTES, VERSION};
 use super::{SharedMode, locked};
 
-/// How many requests are under way at a time.
+/// The maximum number of concurrent requests.
 const AT_A_TIME: usize = 32;
-/// After so many failures nothing more is asked.
+/// The number of failures after which no more requests are made.
 const MAX_FAILURES: usize = 3;
 
-/// How long somebody waits.
+/// The timeouts for a shared cache.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Patience {
     /// For one request.
@@ -44,23 +43,23 @@ pub struct Patience {
 }
 
 impl Patience {
-    /// What a run can spare.
+    /// The default timeouts.
     pub const USUAL: Self = Self { each: Duration::from_secs(2), all: Duration::from_secs(10) };
 }
 
 /// A shared cache.
 pub struct Shared {
-    /// Where it is, as the user wrote it.
+    /// Its location, as the user wrote it.
     url: String,
     mode: SharedMode,
     store: Option<Arc<dyn ObjectStore>>,
-    /// None only while it is being dropped.
+    /// `None` only during drop.
     runtime: Option<Runtime>,
     patience: Patience,
     state: Mutex<State>,
 }
 
-/// How well it goes.
+/// The failures and waiting time so far.
 #[derive(Debug, Default)]
 struct State {
     n_failures: usize,
@@ -69,7 +68,7 @@ struct State {
     is_left: bool,
 }
 
-/// A place that a user can name.
+/// The parsed location of a shared cache.
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum Place {
     Folder(PathBuf),
@@ -77,7 +76,7 @@ enum Place {
 }
 
 impl Shared {
-    /// The shared cache at this place. An error means that no place is named so; that nobody is there is none.
+    /// Opens the shared cache at `url`. An invalid location is an error; an unreachable one is not.
     pub fn open(url: &str, mode: SharedMode) -> Result<Self> {
         let place = place(url)?;
         let mut shared = Self::new(url, mode, None, Patience::USUAL)?;
@@ -95,7 +94,7 @@ impl Shared {
         Ok(shared)
     }
 
-    /// A shared cache in any store.
+    /// Creates a shared cache on any object store.
     pub fn new(
         url: &str,
         mode: SharedMode,
@@ -107,12 +106,12 @@ impl Shared {
         Ok(Self { url: url.to_owned(), mode, store, runtime, patience, state: Mutex::default() })
     }
 
-    /// Whether answers may be written.
+    /// Whether results may be uploaded.
     pub fn may_write(&self) -> bool {
         self.mode == SharedMode::Rw
     }
 
-    /// What is there under these keys: an answer, or why it is none.
+    /// Fetches the given keys. Each object that exists yields an entry, or the reason why it is unusable.
     pub fn answers(&self, keys: &BTreeSet<Key>) -> BTreeMap<Key, Result<Entry, String>> {
         let mut found = BTreeMap::new();
         let Some(store) = &self.store else { return found };
@@ -130,7 +129,7 @@ impl Shared {
         found
     }
 
-    /// Keeps answers, and says how many.
+    /// Uploads entries, and returns the number stored.
     pub fn keep(&self, entries: &[Entry]) -> usize {
         let mut n_kept = 0;
         let Some(store) = &self.store else { return n_kept };
@@ -146,12 +145,12 @@ impl Shared {
         n_kept
     }
 
-    /// Uses it no more.
+    /// Stops using the shared cache for the rest of the run.
     pub fn leave(&self) {
         locked(&self.state).is_left = true;
     }
 
-    /// What went wrong, if something did.
+    /// Describes the failures, if there were any.
     pub fn trouble(&self) -> Option<String> {
         let State { n_failures, first_failure, is_left, .. } = &*locked(&self.state);
         let first = first_failure.as_ref()?;
@@ -159,7 +158,8 @@ impl Shared {
         Some(format!("the shared cache `{}` failed ({n_failures}){left}: {first}", self.url))
     }
 
-    /// Makes requests, many at a time, and hands on what comes of them, until all are done or patience ends.
+    /// Runs requests concurrently and passes each result to `on_done`, until all are done or the time or
+    /// failure limit is reached.
     fn each<T, R: Future<Output = Result<T, String>>>(
         &self,
         requests: impl Iterator<Item = R>,
@@ -184,7 +184,7 @@ impl Shared {
         });
     }
 
-    /// Notes a failure, and whether more than `max` of them are too many.
+    /// Records a failure, and stops using the cache once there are `max` of them.
     fn note_failure(&self, problem: String, max: usize) {
         let mut state = locked(&self.state);
         state.n_failures += 1;
@@ -192,7 +192,8 @@ impl Shared {
         state.is_left |= state.n_failures >= max;
     }
 
-    /// The folder, which has to be there; whoever may write makes it. A folder may be far away, too.
+    /// Opens a folder, which must exist unless the cache is writable. This has a timeout too, because the
+    /// folder may be on a network file system.
     fn folder(&self, path: PathBuf) -> Option<LocalFileSystem> {
         let runtime = self.runtime.as_ref()?;
         let may_write = self.may_write();
@@ -229,7 +230,7 @@ impl fmt::Debug for Shared {
 }
 
 impl Drop for Shared {
-    /// Waits for nobody: a request that hangs ends with the process.
+    /// Does not wait for pending requests: one that hangs ends with the process.
     fn drop(&mut self) {
         if let Some(runtime) = self.runtime.take() {
             runtime.shutdown_background();
@@ -241,7 +242,8 @@ fn no_answer(time: Duration) -> String {
     format!("no answer within {} s", time.as_secs_f64())
 }
 
-/// What stands under a name; none if nothing does, and an inner error if it cannot be an answer.
+/// Fetches an object. Returns `None` if it does not exist, and an inner error if it is too large to be an
+/// entry.
 async fn text(
     store: &Arc<dyn ObjectStore>,
     location: &Location,
@@ -258,13 +260,14 @@ async fn text(
     Ok(Some(Ok(bytes.to_vec())))
 }
 
-/// Where an answer is: as in a folder, so that a shared folder can be looked after like any other.
+/// The path of an entry. It is the same as in a local cache, so a shared folder can be maintained with the
+/// same commands.
 fn location(key: Key) -> Location {
     let name = key.to_string();
     Location::from_iter([VERSION, "a", &name[..2], &name[2..]])
 }
 
-/// The place that is named so.
+/// Parses the location of a shared cache.
 fn place(url: &str) -> Result<Place> {
     if let Some(rest) = url.strip_prefix("s3://") {
         let (name, prefix) = rest.split_once('/').unwrap_or((rest, ""));
@@ -282,9 +285,10 @@ fn place(url: &str) -> Result<Place> {
     )
 }
 
-/// The bucket, with what the usual variables for AWS say: who asks, in which region, at which endpoint.
+/// Connects to a bucket, with the credentials, region and endpoint from the standard AWS environment
+/// variables.
 fn bucket(name: &str) -> Result<impl ObjectStore> {
-    // An error means that somebody else has chosen.
+    // An error only means that a provider is already installed.
     let _ = rustls::crypto::ring::default_provider().install_default();
     let is_plain = |name: &str| std::env::var(name).is_ok_and(|endpoint| endpoint.starts_with("http://"));
     let retry = RetryConfig { max_retries: 1, retry_timeout: Patience::USUAL.each, ..RetryConfig::default() };

@@ -1,7 +1,7 @@
-//! Spot checks: which of the answers that somebody else found are solved again here.
+//! Spot checks: selects the results from a shared cache that are solved again locally.
 //!
-//! Invariant: whoever wrote an answer cannot foresee whether it is chosen. Nothing but the time of a run depends on the
-//! choice, unless an answer is found to be wrong, which ends the run as an internal error.
+//! Invariant: the writer of a result cannot predict whether it will be selected. The selection affects only
+//! the running time, unless a result turns out to be wrong, which ends the run with an internal error.
 
 use std::collections::BTreeSet;
 use std::hash::{BuildHasher as _, RandomState};
@@ -9,21 +9,21 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use solver::canonical::Key;
 
-/// How many percent are solved again, unless somebody says otherwise.
+/// The default percentage of results that are solved again.
 pub const SAMPLE: u8 = 2;
 
-/// Where an answer comes from.
+/// The origin of a result.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Origin {
-    /// A solver that somebody started here.
+    /// A local solver run.
     Here,
-    /// A shared cache, in an earlier run, and nobody has solved the condition since.
+    /// A shared cache in an earlier run; not solved locally since.
     SharedBefore,
     /// A shared cache, in this run.
     SharedNow,
 }
 
-/// Chooses answers.
+/// A random sampler for spot checks.
 #[derive(Debug)]
 pub struct Spot {
     percent: u8,
@@ -32,12 +32,13 @@ pub struct Spot {
 }
 
 impl Spot {
-    /// Chooses so many percent of what comes from a shared cache, and of what came in this run one at least.
+    /// Creates a sampler that selects `percent` percent of the results from a shared cache, and at least one
+    /// of those fetched in this run.
     pub fn new(percent: u8) -> Self {
         Self { percent, chance: RandomState::new(), has_chosen: AtomicBool::new(false) }
     }
 
-    /// The positions of those that are chosen.
+    /// Returns the indices of the selected results.
     pub fn choose(&self, answers: &[(usize, Key, Origin)]) -> BTreeSet<usize> {
         let lot = |key: &Key| self.chance.hash_one(key);
         let shared = || answers.iter().filter(|(_, _, origin)| *origin != Origin::Here);

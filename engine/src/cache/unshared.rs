@@ -1,6 +1,7 @@
-//! What stands in for a shared cache in a program that was built without them.
+//! The replacement for the shared cache in builds without the `shared-cache` feature.
 //!
-//! Invariant: there is none, so nothing here is ever run but [`Shared::open`], which says so.
+//! Invariant: [`Shared`] is uninhabited, so only [`Shared::open`] can run, and it reports that the feature is
+//! missing.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -10,12 +11,12 @@ use solver::canonical::Key;
 use super::SharedMode;
 use super::entry::Entry;
 
-/// A shared cache, of which there is none.
+/// An uninhabited placeholder for the shared cache.
 #[derive(Debug)]
 pub enum Shared {}
 
 impl Shared {
-    /// Says how to get one.
+    /// Always fails, explaining how to enable the feature.
     pub fn open(_url: &str, _mode: SharedMode) -> Result<Self> {
         bail!(
             "this program was built without shared caches: build it with `cargo build --release --features \
@@ -23,27 +24,27 @@ impl Shared {
         )
     }
 
-    /// Whether answers may be written.
+    /// Whether results may be uploaded.
     pub fn may_write(&self) -> bool {
         match *self {}
     }
 
-    /// What is there under these keys.
+    /// Fetches the given keys.
     pub fn answers(&self, _keys: &BTreeSet<Key>) -> BTreeMap<Key, Result<Entry, String>> {
         match *self {}
     }
 
-    /// Keeps answers.
+    /// Uploads entries.
     pub fn keep(&self, _entries: &[Entry]) -> usize {
         match *self {}
     }
 
-    /// Uses it no more.
+    /// Stops using the shared cache.
     pub fn leave(&self) {
         match *self {}
     }
 
-    /// What went wrong.
+    /// Describes the failures.
     pub fn trouble(&self) -> Option<String> {
         match *self {}
     }
