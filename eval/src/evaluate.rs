@@ -1,11 +1,14 @@
-//! The evaluator: a typed expression, an instance, a state or two ↦ a value.
+//! The evaluator: computes the value of a typed expression on a finite instance, in one state or a pair of
+//! states.
 //!
-//! Invariant: in the strict mode an answer is that of TLA+ itself; see [`Stuck`] for what has no answer.
+//! Invariant: in strict mode, every result agrees with TLA+ semantics. An expression whose value cannot be
+//! determined is *stuck*; see [`Stuck`].
 //!
-//! An expression has a value or is stuck, and a formula is true, false or stuck. Stuck parts spread only as far
-//! as they matter: `FALSE /\ p` is false whatever `p` is, `x \in {}` is false whatever `x` is, and a universal
-//! quantifier is false as soon as one instance is. Arguments of operators are evaluated first, but a stuck one
-//! matters only where the body needs it, since TLA+ puts arguments into the places of parameters.
+//! Formulas follow Kleene's strong three-valued logic: they are true, false or stuck, and a stuck
+//! subexpression propagates only if it affects the result. `FALSE /\ p` is false for any `p`, `x \in {}` is
+//! false for any `x`, and a universal quantifier is false as soon as one instance is. Operator arguments are
+//! evaluated eagerly, but a stuck argument matters only where the body uses it, because TLA+ defines
+//! application by substitution.
 
 pub mod behaviours;
 mod binders;
@@ -41,58 +44,58 @@ use crate::instance::Instance;
 use crate::successors::{Enabling, Reads};
 use crate::value::{State, Value};
 
-/// How quantifiers over infinite sets are read.
+/// How quantifiers over infinite sets are interpreted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Bounds {
-    /// As TLA+ reads them: where the integers that are tried do not settle it, the evaluator is stuck.
+    /// As in TLA+: if the sampled integers do not decide a quantifier, evaluation is stuck.
     Strict,
-    /// As if the instance's integers were all there are; each place where that mattered is noted.
+    /// As if the instance's integers were the only ones. Each location where that mattered is recorded.
     Bounded,
 }
 
-/// The states that an expression is read in.
+/// The states in which an expression is evaluated.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Moment<'s> {
-    /// The state before the step; none for expressions about constants.
+    /// The current state; `None` for constant expressions.
     pub now: Option<&'s State>,
-    /// The state after it.
+    /// The next state.
     pub next: Option<&'s State>,
 }
 
-/// Why an expression has no value that the evaluator could tell.
+/// The failure to determine the value of an expression.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Stuck {
-    /// Why.
+    /// The reason.
     pub why: Why,
-    /// The expression that is to blame.
+    /// The location of the expression that caused it.
     pub span: Span,
 }
 
-/// The reasons for being stuck.
+/// The reason why evaluation is stuck.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, thiserror::Error)]
 pub enum Why {
-    /// It ranges over infinitely many values, and those that were tried do not settle it.
+    /// The expression ranges over infinitely many values, and the sampled ones do not decide it.
     #[error("it ranges over infinitely many values")]
     Infinite,
-    /// TLA+ gives it no particular value: a function outside its domain, a field that a record lacks, a `CHOOSE`
-    /// from nothing.
+    /// TLA+ leaves the value unspecified: a function applied outside its domain, a missing record field, or a
+    /// `CHOOSE` without a witness.
     #[error("TLA+ does not say what its value is")]
     Unspecified,
-    /// It has a value, but it would take too many steps or too much memory to find.
+    /// The value is defined, but computing it would take too many steps or too much memory.
     #[error("it is too large to work out")]
     TooLarge,
-    /// It reads a state that is not given.
+    /// The expression reads a state that was not supplied.
     #[error("it speaks of a state that is not given")]
     NoState,
-    /// It speaks of whole behaviours.
+    /// The expression is a temporal formula.
     #[error("it speaks of behaviours, not of states")]
     Temporal,
 }
 
-/// What is known of expressions, by their addresses; they are kept so that the addresses stay theirs.
+/// A cache keyed by expression address. It holds each expression so that its address cannot be reused.
 type Known<K, T> = IndexMap<K, (Expr, T)>;
 
-/// What is known of quantifiers, by the number of binders from one on.
+/// The cached analyses of quantifiers, keyed by address and number of remaining binders.
 type Fragments = Known<(usize, usize), Option<Rc<Fragment>>>;
 
 /// Evaluates the expressions of a module on an instance.
@@ -103,22 +106,22 @@ pub struct Evaluator<'m> {
     /// Whether some record sort has two shapes with the same field names.
     is_confusable: bool,
     noted: RefCell<BTreeSet<Span>>,
-    /// An environment that is not in use, with nothing in it.
+    /// An empty environment, kept to reuse its allocation.
     spare: RefCell<Vec<Option<Val>>>,
-    /// The names that an expression mentions and does not bind.
+    /// The free locals of each expression.
     free: RefCell<Known<usize, Rc<[LocalId]>>>,
-    /// What is known of quantifiers over integers, by the address and the number of binders from that on.
+    /// The cached analyses of quantifiers over integers.
     fragments: RefCell<Fragments>,
-    /// The integers of the constants.
+    /// The range of the integers that occur in constants.
     constants: Option<Hull>,
-    /// What operators read, and the actions that `ENABLED` was asked of, by their addresses.
+    /// The variables that each operator reads, and the analysed `ENABLED` actions by address.
     reads: OnceCell<Reads>,
     actions: RefCell<Known<usize, Rc<Enabling>>>,
-    /// How many values have been tried, and operators applied, for the expression that is evaluated.
+    /// The number of values tried and operators applied for the current top-level expression.
     n_steps: Cell<u64>,
-    /// How many actions are being asked about: one asks about the next state, in which another one may be asked about.
+    /// The nesting depth of `ENABLED`: evaluating an action in a next state may reach another `ENABLED`.
     n_actions: Cell<u32>,
-    /// Whether nobody waits for an answer any more.
+    /// Whether evaluation has been cancelled.
     is_over: &'m dyn Fn() -> bool,
 }
 
@@ -145,7 +148,7 @@ impl<'m> Evaluator<'m> {
         evaluator
     }
 
-    /// The same, but once `is_over`, what takes long is [`Why::TooLarge`].
+    /// Adds a cancellation check. Once `is_over` returns true, a long evaluation ends with [`Why::TooLarge`].
     #[must_use]
     pub fn until(self, is_over: &'m dyn Fn() -> bool) -> Self {
         Self { is_over, ..self }
@@ -156,12 +159,13 @@ impl<'m> Evaluator<'m> {
         self.run(moment, |run| run.truth(formula))
     }
 
-    /// The value of an expression. A set that is neither finite nor named nor one with families is stuck.
+    /// The value of an expression. An infinite set is stuck unless it is `Nat`, `Int`, `STRING` or a set with
+    /// families.
     pub fn value(&self, expr: &Expr, moment: Moment<'_>) -> Result<Value, Stuck> {
         self.run(moment, |run| run.value(expr))
     }
 
-    /// Like [`Evaluator::formula`], where names of the module have values.
+    /// Like [`Evaluator::formula`], with bindings for free locals.
     pub fn formula_with(
         &self,
         formula: &Expr,
@@ -174,7 +178,7 @@ impl<'m> Evaluator<'m> {
         })
     }
 
-    /// Like [`Evaluator::value`], where names of the module have values.
+    /// Like [`Evaluator::value`], with bindings for free locals.
     pub fn value_with(
         &self,
         expr: &Expr,
@@ -187,7 +191,8 @@ impl<'m> Evaluator<'m> {
         })
     }
 
-    /// The values of its names that decide a quantifier: a witness of a true `\\E`, a counterwitness of a false `\\A`.
+    /// The values of the bound variables that decide a quantifier: a witness of a true `\E`, or a
+    /// counterexample to a false `\A`.
     pub fn witness(
         &self,
         quantifier: &Expr,
@@ -202,7 +207,7 @@ impl<'m> Evaluator<'m> {
         })
     }
 
-    /// The member of `S` that keeps `S \\subseteq T` or `S \\in SUBSET T` from being true.
+    /// A member of `S` that falsifies `S \subseteq T` or `S \in SUBSET T`.
     pub fn stranger(&self, e: &Expr, names: &[(LocalId, Value)], moment: Moment<'_>) -> Option<Value> {
         self.run(moment, |run| {
             run.bind_all(names);
@@ -210,7 +215,7 @@ impl<'m> Evaluator<'m> {
         })
     }
 
-    /// The places where [`Bounds::Bounded`] mattered so far, in order, without duplicates.
+    /// The locations where [`Bounds::Bounded`] has mattered so far, in order and without duplicates.
     pub fn bounded_at(&self) -> Vec<Span> {
         self.noted.borrow().iter().copied().collect()
     }
@@ -225,7 +230,7 @@ impl<'m> Evaluator<'m> {
         self.instance
     }
 
-    /// Whether infinite sets are read as TLA+ does.
+    /// Whether infinite sets are interpreted as in TLA+.
     pub(crate) fn is_strict(&self) -> bool {
         match self.bounds {
             Bounds::Strict => true,
@@ -241,7 +246,8 @@ impl<'m> Evaluator<'m> {
         self.run(Moment::default(), |run| run.equal_values(a, b, span))
     }
 
-    /// What a reading as bounded would need: noted there, and stuck otherwise.
+    /// Accepts a result that holds only for bounded integers: records its location in bounded mode, and is
+    /// stuck in strict mode.
     pub(crate) fn bounded(&self, span: Span) -> Result<(), Stuck> {
         if self.is_strict() {
             return stuck(Why::Infinite, span);
@@ -250,7 +256,7 @@ impl<'m> Evaluator<'m> {
         Ok(())
     }
 
-    /// Counts a step.
+    /// Counts one step against the budget.
     pub(crate) fn charge(&self, span: Span) -> Result<(), Stuck> {
         let n_steps = self.n_steps.get() + 1;
         let gives_up = n_steps.is_multiple_of(PATIENCE) && (self.is_over)();
@@ -258,13 +264,13 @@ impl<'m> Evaluator<'m> {
         if self.is_exhausted() { stuck(Why::TooLarge, span) } else { Ok(()) }
     }
 
-    /// Whether no more steps may be taken for the expression that is evaluated.
+    /// Whether the step budget of the current expression is used up.
     pub(crate) fn is_exhausted(&self) -> bool {
         self.n_steps.get() > MAX_STEPS
     }
 
     fn run<R>(&self, moment: Moment<'_>, evaluate: impl FnOnce(&mut Run<'_>) -> R) -> R {
-        // What is evaluated to find out about an action is a part of the expression that asks.
+        // Evaluation on behalf of `ENABLED` shares the budget of the enclosing expression.
         if self.n_actions.get() == 0 {
             self.n_steps.set(0);
         }
@@ -296,49 +302,50 @@ impl<'m> Evaluator<'m> {
     }
 }
 
-/// The evaluation of one expression.
+/// The state of the evaluation of one top-level expression.
 struct Run<'e> {
     evaluator: &'e Evaluator<'e>,
     module: &'e Module,
     instance: &'e Instance,
     states: [Option<&'e IdVec<VariableId, Value>>; 2],
-    /// Whether the body of a primed operator is read: then the state after is the one that is meant.
+    /// Whether evaluation is under a prime, so that unprimed variables refer to the next state.
     shifted: bool,
-    /// What the names in scope stand for.
+    /// The environment: the binding of each local in scope.
     env: Vec<Option<Val>>,
-    /// The names that stand for something: a module may have thousands that do not.
+    /// The locals that are bound, for fast cleanup: a module may have thousands that are not.
     bound: Vec<LocalId>,
-    /// How many recursive operators are being applied.
+    /// The current recursion depth.
     n_calls: u32,
-    /// The values of operators at arguments, if they are recursive or took long: a `LET` may read the step before twice.
+    /// Memoized applications of recursive or costly operators. Without it, a chain of `LET` definitions that
+    /// each use the previous one twice would take exponential time.
     memo: IndexMap<(OperatorId, bool, Vec<Value>), Result<Val, Stuck>>,
-    /// Whether predicates hold of arguments, in the states at hand.
+    /// Memoized applications of predicates, in the current states.
     truths: IndexMap<(OperatorId, bool, Vec<Value>), bool, FastHash>,
-    /// What is known of quantifiers where variables are sets with families.
+    /// The cached analyses of quantifiers, for states in which a variable is a set with families.
     fragments: Fragments,
-    /// Whether there are such variables, once that is known.
+    /// Whether a variable is a set with families; computed on demand.
     with_families: Option<bool>,
-    /// The integers of states and constants, once they are known, if there are finitely many.
+    /// The range of the integers in the states and constants, if it is finite; computed on demand.
     hull: Option<Result<Hull, Endless>>,
-    /// The quantifier whose deciding values are asked for, by its address, and these.
+    /// The address of the quantifier whose witness is requested, and the witness once found.
     watched: Option<(usize, Option<Vec<Value>>)>,
 }
 
-/// Some value of the states or constants has infinite sets in it.
+/// Indicates that a value in the states or constants contains an infinite set.
 #[derive(Clone, Copy, Debug)]
 struct Endless;
 
-/// How deep recursion may go.
+/// The maximum recursion depth.
 const MAX_CALLS: u32 = 5_000;
-/// How many values may be tried, and operators applied, for one expression.
+/// The step budget of one expression, in values tried and operators applied.
 const MAX_STEPS: u64 = 20_000_000;
-/// How many steps lie between two questions whether that is enough.
+/// The number of steps between cancellation checks.
 const PATIENCE: u64 = 1 << 14;
-/// After so many steps the value of an operator is kept.
+/// An operator application that takes more steps than this is memoized.
 const COSTLY_STEPS: u64 = 1_000;
-/// How many elements a set may have that is written out.
+/// The maximum number of elements of a materialized set.
 const MAX_ELEMENTS: usize = 1 << 16;
-/// Stack that is kept free, and the stack that is added where that is used up.
+/// The stack space to keep free, and the size of the segment allocated when less remains.
 pub(crate) const RED_ZONE: usize = 256 * 1024;
 pub(crate) const MORE_STACK: usize = 4 * 1024 * 1024;
 
@@ -347,7 +354,7 @@ fn stuck<R>(why: Why, span: Span) -> Result<R, Stuck> {
 }
 
 impl<'e> Run<'e> {
-    /// Lets a name stand for a value; returns what it stood for.
+    /// Binds a local to a value, and returns its previous binding.
     fn bind(&mut self, local: LocalId, val: Val) -> Option<Val> {
         let before = self.env.get_mut(local.index())?.replace(val);
         if before.is_none() {
@@ -356,7 +363,7 @@ impl<'e> Run<'e> {
         before
     }
 
-    /// Lets names stand for values, for good.
+    /// Binds locals for the rest of the evaluation.
     fn bind_all(&mut self, names: &[(LocalId, Value)]) {
         for (local, value) in names {
             self.bind(*local, Val::Is(value.clone()));
@@ -373,12 +380,12 @@ impl<'e> Run<'e> {
         }
     }
 
-    /// Counts a step.
+    /// Counts one step against the budget.
     fn step(&mut self, span: Span) -> Result<(), Stuck> {
         self.evaluator.charge(span)
     }
 
-    /// The values of the variables at a time, seen from where the expression is read.
+    /// The state that `time` refers to, taking an enclosing prime into account.
     fn state(&self, time: Time) -> Option<&'e IdVec<VariableId, Value>> {
         match (time, self.shifted) {
             (Time::Now, false) => self.states[0],
@@ -387,7 +394,7 @@ impl<'e> Run<'e> {
         }
     }
 
-    /// Evaluates in the next state, or not.
+    /// Runs `evaluate` under a prime if `shifted`, and unprimed otherwise.
     fn shifted<R>(&mut self, shifted: bool, evaluate: impl FnOnce(&mut Self) -> R) -> R {
         let before = std::mem::replace(&mut self.shifted, shifted);
         let result = evaluate(self);
@@ -395,7 +402,7 @@ impl<'e> Run<'e> {
         result
     }
 
-    /// Evaluates the body of an operator at arguments.
+    /// Applies an operator: evaluates its body with the parameters bound to the arguments.
     fn apply<R: Outcome>(
         &mut self,
         (operator, args, time): (OperatorId, &[Expr], Time),
@@ -442,7 +449,7 @@ impl<'e> Run<'e> {
         result
     }
 
-    /// The value of an operator that took long before.
+    /// The memoized result of a costly application, if any.
     fn recalled(&self, operator: OperatorId, vals: &[Val], shifted: bool) -> Option<Result<Val, Stuck>> {
         if self.memo.is_empty() || self.watched.is_some() {
             return None;
@@ -450,8 +457,9 @@ impl<'e> Run<'e> {
         self.memo.get(&(operator, shifted, values(vals)?)).cloned()
     }
 
-    /// What the truth of a predicate is remembered by, where that saves work: a quantifier over nothing but values.
-    /// While a quantifier is asked for its deciding values, all of it has to be seen.
+    /// The memoization key of a predicate application, where memoizing pays off: the body is a quantifier and
+    /// all arguments are plain values. Memoization is off while a witness is requested, because the
+    /// quantifier must then really be evaluated.
     fn truth_key(
         &self,
         operator: OperatorId,
@@ -465,7 +473,7 @@ impl<'e> Run<'e> {
         Some((operator, shifted, values(vals)?))
     }
 
-    /// The value of a recursive operator.
+    /// Applies a recursive operator, with memoization.
     fn recur(
         &mut self,
         operator: OperatorId,
@@ -492,7 +500,7 @@ impl<'e> Run<'e> {
             definition.params.iter().zip(args).map(|(param, arg)| self.bind(*param, arg)).collect();
         self.n_calls += 1;
         let result = stacker::maybe_grow(RED_ZONE, MORE_STACK, || {
-            // A function that is defined by recursion is asked for values that its own values need.
+            // A recursively defined function must stay lazy, because its values depend on each other.
             self.shifted(shifted, |this| this.deferred(&definition.body))
         });
         self.n_calls -= 1;
@@ -505,7 +513,7 @@ impl<'e> Run<'e> {
         result
     }
 
-    /// Evaluates an expression that was put off.
+    /// Runs `evaluate` in the environment of a closure, with its bound variables set to `vals`.
     fn enter<R>(
         &mut self,
         closure: &Closure,
@@ -516,7 +524,7 @@ impl<'e> Run<'e> {
         self.with(names, |this| this.shifted(closure.shifted, evaluate))
     }
 
-    /// Evaluates while names stand for values.
+    /// Runs `evaluate` with additional bindings.
     fn with<R>(
         &mut self,
         names: impl IntoIterator<Item = (LocalId, Val)>,
@@ -530,7 +538,7 @@ impl<'e> Run<'e> {
         result
     }
 
-    /// Puts off the evaluation of an expression.
+    /// Builds a closure for `body`, capturing its free locals.
     fn close(&self, locals: Vec<LocalId>, body: &Expr) -> Closure {
         let free = self.evaluator.free_locals(body);
         let captured = free.iter().filter(|local| !locals.contains(local)).filter_map(|local| {
@@ -539,19 +547,19 @@ impl<'e> Run<'e> {
         Closure { captured: captured.collect(), body: body.clone(), shifted: self.shifted, locals }
     }
 
-    /// What a reading as bounded would need: noted there, and stuck otherwise.
+    /// See [`Evaluator::bounded`].
     fn bounded(&self, span: Span) -> Result<(), Stuck> {
         self.evaluator.bounded(span)
     }
 }
 
-/// What evaluation ends with: a truth value or any value.
+/// The result type of an evaluation: a Boolean or a general value.
 trait Outcome: Sized {
-    /// The outcome that a value is.
+    /// Converts a value to this type.
     fn from_val(run: &mut Run<'_>, val: Val, span: Span) -> Result<Self, Stuck>;
-    /// The truth value that it is, if it is one.
+    /// The result as a Boolean, if it is one.
     fn truth(&self) -> Option<bool>;
-    /// The same as a value.
+    /// The result as a general value.
     fn val(&self) -> Val;
 }
 
@@ -583,7 +591,7 @@ impl Outcome for Val {
     }
 }
 
-/// Arguments, if all of them are written out.
+/// The arguments as plain values, or `None` if any is lazy or stuck.
 fn values(vals: &[Val]) -> Option<Vec<Value>> {
     let value = |val: &Val| if let Val::Is(value) = val { Some(value.clone()) } else { None };
     vals.iter().map(value).collect()

@@ -1,8 +1,8 @@
-//! Values: what expressions mean on a finite instance.
+//! Values: the meaning of expressions on a finite instance.
 //!
-//! Invariant: values are canonical, so that two values of one sort are equal in TLA+ exactly if they are
-//! equal here: sets and functions are ascending and without duplicates, and no [`Value::Set`] stands for what
-//! [`Value::Whole`] can say. `family` has the normal form of [`Value::Families`].
+//! Invariant: values are canonical, so two values of one sort are equal in TLA+ exactly if they are equal in
+//! Rust. Sets and functions are sorted and free of duplicates, and a [`Value::Set`] never represents a set
+//! that [`Value::Whole`] can. `family` defines the normal form of [`Value::Families`].
 
 mod family;
 mod sparse;
@@ -29,14 +29,14 @@ pub enum Value {
     Element(SortId, u32),
     /// A finite set, ascending.
     Set(Arc<[Value]>),
-    /// An infinite set that has a name.
+    /// `Nat`, `Int` or `STRING`.
     Whole(Infinite),
-    /// An infinite set of tuples or records that have a number in one place.
+    /// An infinite set of tuples or records in which one integer component is unbounded.
     Families(Arc<Families>),
-    /// A function with a finite domain: arguments and values, ascending by argument. A sequence is the function
+    /// A function with a finite domain: arguments and values, ascending by argument. A sequence is a function
     /// on `1..n`.
     Function(Arc<[(Value, Value)]>),
-    /// A function on an infinite set that has one value nearly everywhere.
+    /// A function on an infinite set that is constant except at finitely many arguments.
     Sparse(Arc<Sparse>),
     /// A tuple.
     Tuple(Arc<[Value]>),
@@ -44,7 +44,7 @@ pub enum Value {
     Record(RecordId, usize, Arc<[Value]>),
 }
 
-/// Infinite sets that are values.
+/// The built-in infinite sets.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Infinite {
     /// `Nat`
@@ -56,7 +56,7 @@ pub enum Infinite {
 }
 
 impl Infinite {
-    /// Whether a value is in it.
+    /// Whether the set contains a value.
     pub fn contains(self, value: &Value) -> bool {
         matches!(
             (self, value),
@@ -77,7 +77,7 @@ impl Value {
         Self::Set(items.into())
     }
 
-    /// The set of these values and of the members of these families.
+    /// The set that contains `others` and the members of `families`.
     pub fn of_families(
         others: impl IntoIterator<Item = Value>,
         families: impl IntoIterator<Item = Family>,
@@ -85,7 +85,7 @@ impl Value {
         family::of_families(others, families)
     }
 
-    /// The function with these arguments and values; of two values for one argument the first counts.
+    /// The function with these arguments and values. If an argument is repeated, its first value is used.
     pub fn function(entries: impl IntoIterator<Item = (Value, Value)>) -> Self {
         let mut entries: Vec<(Value, Value)> = entries.into_iter().collect();
         entries.sort_by(|left, right| left.0.cmp(&right.0));

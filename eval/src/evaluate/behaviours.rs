@@ -1,9 +1,10 @@
-//! Formulas about behaviours, as far as they speak of the first state alone, or of each step alone.
+//! Evaluates the part of a temporal formula that constrains the initial state, or the part that constrains
+//! each step.
 //!
-//! `Init /\ [][A]_v` is true of a behaviour exactly if `Init` is true of its first state and `[A]_v` of each of
-//! its steps; and so is `\A x \in S : Init /\ [][A]_v`, for each `x`, if `S` is a constant. So what such a formula
-//! says of a first state is found by leaving out what is under `[]`, and what it says of a step by leaving out
-//! all else and the `[]`.
+//! A behaviour satisfies `Init /\ [][A]_v` exactly if its first state satisfies `Init` and each of its steps
+//! satisfies `[A]_v`. The same holds for each `x` in `\A x \in S : Init /\ [][A]_v`, if `S` is constant. So
+//! the constraint on the first state is obtained by dropping everything under `[]`, and the constraint on a
+//! step by keeping only the formulas under `[]`.
 
 use lang::typed::{Binder, Expr, ExprKind, Quantifier, Time};
 
@@ -12,7 +13,7 @@ use super::{Evaluator, Moment, Run, Stuck, Why, stuck};
 use crate::behaviour::is_temporal;
 use crate::value::Value;
 
-/// What of a behaviour is looked at.
+/// The part of a behaviour that is checked.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum View {
     /// Its first state.
@@ -22,7 +23,8 @@ pub enum View {
 }
 
 impl Evaluator<'_> {
-    /// What a formula about behaviours says of the first state, or of a step. What is neither is stuck.
+    /// Evaluates a temporal formula's constraint on the first state or on one step. Any other temporal
+    /// subformula is stuck.
     pub fn seen(&self, formula: &Expr, view: View, moment: Moment<'_>) -> Result<bool, Stuck> {
         self.run(moment, |run| run.seen(formula, view))
     }
@@ -54,7 +56,7 @@ impl Run<'_> {
         }
     }
 
-    /// The body for all values of the names: their domains are written out.
+    /// Evaluates the body for all values of the bound variables, whose domains must be finite sets.
     fn seen_for_all(&mut self, binders: &[Binder], body: &Expr, view: View) -> Result<bool, Stuck> {
         let [binder, rest @ ..] = binders else { return self.seen(body, view) };
         let Some(domain) = &binder.domain else { return stuck(Why::Infinite, body.span) };
@@ -68,7 +70,7 @@ impl Run<'_> {
         })
     }
 
-    /// Whether all of so many are true: a false one decides, whatever is stuck.
+    /// The conjunction of `n_items` items. One false item decides it, even if others are stuck.
     fn all_seen(
         &mut self,
         n_items: usize,

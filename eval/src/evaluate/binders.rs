@@ -1,7 +1,7 @@
-//! Quantifiers.
+//! Evaluates quantifiers.
 //!
-//! Invariant: a quantifier over a set that was not tried as a whole is settled by a witness or counterwitness,
-//! or by what `integers` and `narrow` say of the members that were not tried.
+//! Invariant: a quantifier over a set that was not fully enumerated is decided only by a witness or
+//! counterexample, or by the arguments in `integers` and `narrow` about the remaining members.
 
 use std::rc::Rc;
 
@@ -15,20 +15,21 @@ use super::tried::Tried;
 use super::{Evaluator, Run, Stuck, Why};
 use crate::value::Value;
 
-/// What a binder ranges over.
+/// The domain of a bound variable.
 enum Domain<'x> {
     /// A set.
     Set(Val),
-    /// The members of a set of which a formula is true.
+    /// The members of a set that satisfy a formula.
     Filter(Box<Domain<'x>>, LocalId, &'x Expr),
     /// All values of a sort.
     Sort,
-    /// A set without a value.
+    /// A set whose evaluation is stuck.
     Open(Stuck),
 }
 
 impl Run<'_> {
-    /// A quantifier; `decided` is the truth value that one instance decides it with.
+    /// Evaluates a quantifier. `decided` is the truth value with which a single instance decides it: true for
+    /// `\E`, false for `\A`.
     pub(super) fn quantifier(
         &mut self,
         e: &Expr,
@@ -69,7 +70,7 @@ impl Run<'_> {
         }
     }
 
-    /// Whether some instance decides; what stays open is put into `open`.
+    /// Whether some instance decides the quantifier. The first reason for being stuck is stored in `open`.
     fn over(
         &mut self,
         e: &Expr,
@@ -110,7 +111,8 @@ impl Run<'_> {
                 }
             },
             Domain::Sort => match self.of_sort(sort, e.span) {
-                // Values of all sorts are meant; that `p` is used as a truth value does not make it one.
+                // An unbounded quantifier ranges over values of all sorts: using `p` as a Boolean does not
+                // make it one.
                 Ok(Tried { list, .. }) => Tried { list, missing: Some(Why::Infinite) },
                 Err(reason) => {
                     open.get_or_insert(reason);
@@ -156,7 +158,7 @@ impl Run<'_> {
         false
     }
 
-    /// Notes the values that decide a quantifier, if they are asked for.
+    /// Records the values that decide a quantifier, if its witness was requested.
     fn witnessed(&mut self, e: &Expr) {
         if let Some((address, None)) = &self.watched
             && *address == e.address()
@@ -170,7 +172,7 @@ impl Run<'_> {
         }
     }
 
-    /// The member of `S` that keeps `S \subseteq T` or `S \in SUBSET T` from being true.
+    /// A member of `S` that falsifies `S \subseteq T` or `S \in SUBSET T`.
     #[expect(clippy::wildcard_enum_match_arm, reason = "only these speak of members")]
     pub(super) fn stranger(&mut self, e: &Expr) -> Option<Value> {
         let (a, b) = match &e.kind {
@@ -192,7 +194,7 @@ impl Run<'_> {
         members.next()
     }
 
-    /// Whether a value has the properties of a filter, which are ordered from the outside in.
+    /// Whether a value satisfies the conditions of nested filters, which are listed outermost first.
     fn passes(&mut self, conditions: &[(LocalId, &Expr)], value: &Value) -> Result<bool, Stuck> {
         self.all(conditions.iter().rev(), |this, (local, condition)| {
             let before = this.bind(*local, Val::Is(value.clone()));
@@ -202,7 +204,7 @@ impl Run<'_> {
         })
     }
 
-    /// The members of a set that have to be tried.
+    /// The members of a set that must be tried to decide a quantifier.
     fn tried_for(
         &mut self,
         e: &Expr,
@@ -230,7 +232,7 @@ impl Run<'_> {
 }
 
 impl Evaluator<'_> {
-    /// The names that an expression mentions and does not bind, ascending.
+    /// The free locals of an expression, ascending.
     pub(super) fn free_locals(&self, e: &Expr) -> Rc<[LocalId]> {
         if let Some((_, known)) = self.free.borrow().get(&e.address()) {
             return Rc::clone(known);

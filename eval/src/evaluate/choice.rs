@@ -1,6 +1,6 @@
-//! `CHOOSE`.
+//! Evaluates `CHOOSE`.
 //!
-//! Invariant: what is chosen is a function of the set of candidates and of nothing else, as TLA+ demands.
+//! Invariant: the chosen value depends only on the set of candidates, as TLA+ requires.
 
 use std::hash::{Hash, Hasher};
 
@@ -38,7 +38,7 @@ impl Run<'_> {
                 let is_infinite = e.sort == Sort::Int && self.is_finite(&set, e.span)? != Some(true);
                 match if is_infinite { self.deciding(e, std::slice::from_ref(binder), body) } else { None } {
                     Some((low, high)) => {
-                        // Zero is tried, so that the least natural number is among those that are.
+                        // Include zero, so that the least natural candidate is in the range.
                         let (low, high) = (low.min(-1), high.max(0));
                         beyond = Some((low, high));
                         Tried { list: self.between(&set, low, high, e.span)?, missing: None }
@@ -59,8 +59,8 @@ impl Run<'_> {
                 candidates.push(value);
             }
         }
-        // Without a set, values that the sort does not have may be meant; some element of the sort is as good as
-        // they are, if there is one.
+        // An unbounded `CHOOSE` may also range over values outside the sort. If the sort has a candidate,
+        // that one is as good a choice as any of them.
         let is_of_elements = binder.domain.is_none() && tried.missing.is_none();
         if candidates.is_empty() && is_of_elements {
             self.bounded(e.span)?;
@@ -77,8 +77,8 @@ impl Run<'_> {
         self.taken(&candidates, e)
     }
 
-    /// The guards and values of `CHOOSE x : (p /\ x = a) \/ (q /\ x = b)`, which is what a `CASE` means: nothing else can be
-    /// chosen, though the name has no set.
+    /// Recognizes `CHOOSE x : (p /\ x = a) \/ (q /\ x = b)`, the desugaring of `CASE`, and returns its guards
+    /// and values. These are the only candidates, even though `x` is unbounded.
     fn arms<'b>(&self, binder: &Binder, body: &'b Expr) -> Option<Vec<(Vec<&'b Expr>, &'b Expr)>> {
         let (ExprKind::Or(cases), None) = (&body.kind, &binder.domain) else { return None };
         let is_apart = |part: &&Expr| !self.evaluator.free_locals(part).contains(&binder.local);
@@ -92,7 +92,8 @@ impl Run<'_> {
         cases.iter().map(arm).collect()
     }
 
-    /// What is taken from candidates, which are ascending.
+    /// Chooses from the candidates, which are ascending. If there are none, uses the instance's default for
+    /// the sort.
     pub(super) fn taken(&self, candidates: &[Value], e: &Expr) -> Result<Value, Stuck> {
         let choices = &self.instance.choices;
         if candidates.is_empty() {
@@ -105,13 +106,13 @@ impl Run<'_> {
     }
 }
 
-/// What is taken from infinitely many integers: the least that is not negative, or else the greatest. Those that
-/// are given include it.
+/// Chooses from an infinite set of integers: the least non-negative member, or else the greatest member.
+/// `candidates` must include it.
 fn infinite(candidates: &[Value]) -> Option<Value> {
     candidates.iter().find(|value| **value >= Value::Int(0)).or(candidates.last()).cloned()
 }
 
-/// What is taken from candidates, which are ascending; nothing, if there are none.
+/// Chooses from ascending candidates by the instance's table or seed. Returns `None` if there are none.
 pub(super) fn pick<'v>(choices: &'v Choices, candidates: &'v [Value]) -> Option<&'v Value> {
     if let Some(value) = choices.table.get(candidates)
         && candidates.binary_search(value).is_ok()
@@ -129,7 +130,7 @@ pub(super) fn pick<'v>(choices: &'v Choices, candidates: &'v [Value]) -> Option<
     candidates.get(position)
 }
 
-/// A hash that is the same in every run.
+/// A deterministic hasher.
 struct Mixer(u64);
 
 impl Hasher for Mixer {

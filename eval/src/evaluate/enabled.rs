@@ -1,6 +1,6 @@
-//! `ENABLED A`: whether some next state makes `A` true.
+//! Evaluates `ENABLED A`: whether some next state satisfies `A`.
 //!
-//! Soundness: the question is answered by `successors::enabled`, which says what either answer rests on.
+//! Soundness: `successors::enabled` decides this, and documents the argument for each result.
 
 use std::rc::Rc;
 use std::sync::Arc;
@@ -13,11 +13,11 @@ use super::{Evaluator, Run, Stuck, Why, stuck};
 use crate::env::Env;
 use crate::successors::{Enabling, Reads};
 
-/// How deep one `ENABLED` may stand in another one, through operators.
+/// The maximum nesting depth of `ENABLED`, including through operators.
 const MAX_ACTIONS: u32 = 8;
 
 impl Run<'_> {
-    /// `ENABLED A`, in the state that is read where it stands.
+    /// Evaluates `ENABLED A` in the current state, or in the next state under a prime.
     pub(super) fn is_enabled(&mut self, action: &Expr, span: Span) -> Result<bool, Stuck> {
         let evaluator = self.evaluator;
         let n_actions = evaluator.n_actions.get();
@@ -27,7 +27,7 @@ impl Run<'_> {
         let now = self.state(Time::Now).map(|state| Arc::new(state.clone()));
         let mut names = Env::default();
         for local in evaluator.free_locals(action).iter() {
-            // A name without a value matters only where the action reads it.
+            // A stuck local matters only if the action reads it.
             let val = self.env.get(lang::ids::Id::index(*local)).and_then(Clone::clone);
             if let Some(Ok(value)) = val.map(|val: Val| self.force(val, span)) {
                 names = names.with(*local, value);
@@ -42,7 +42,7 @@ impl Run<'_> {
 }
 
 impl Evaluator<'_> {
-    /// What is known of an action before any state is.
+    /// The state-independent analysis of an action, cached.
     fn enabling(&self, action: &Expr) -> Rc<Enabling> {
         if let Some((_, known)) = self.actions.borrow().get(&action.address()) {
             return Rc::clone(known);

@@ -1,6 +1,7 @@
-//! Equality.
+//! Equality of values.
 //!
-//! Invariant: values are told apart only if they differ in TLA+, whatever values of different sorts are.
+//! Invariant: two values are reported unequal only if they differ in TLA+, which does not specify whether
+//! values of different sorts are equal.
 #![allow(clippy::wildcard_enum_match_arm, reason = "few kinds of values and sets are special")]
 
 use std::rc::Rc;
@@ -12,8 +13,8 @@ use super::lazy::{Lazy, Val};
 use super::{Run, Stuck, Why, stuck};
 use crate::value::Value;
 
-/// Whether some record sort has two shapes with the same field names: such records may be equal in TLA+, since
-/// values of different sorts may be.
+/// Whether some record sort has two shapes with the same field names. Records of those shapes may be equal in
+/// TLA+, because values of different sorts may be.
 pub(super) fn is_confusable(module: &Module) -> bool {
     module.sorts.records.iter().any(|record| {
         let names = |shape: &Vec<usize>| -> Vec<&str> {
@@ -46,10 +47,10 @@ impl Run<'_> {
         }
     }
 
-    /// Whether two values that differ are equal in TLA+; unknown where that depends on whether values of different
-    /// sorts are.
+    /// Whether two values are equal in TLA+. Returns `None` if that depends on the equality of values of
+    /// different sorts.
     fn compare(&self, a: &Value, b: &Value) -> Option<bool> {
-        /// All have to be equal.
+        /// The three-valued conjunction of the comparisons.
         fn all(parts: impl Iterator<Item = Option<bool>>) -> Option<bool> {
             let mut result = Some(true);
             for part in parts {
@@ -98,7 +99,7 @@ impl Run<'_> {
                 };
                 if lacks(items, others) || lacks(others, items) { Some(false) } else { None }
             }
-            // Members of the one may be equal to members of the other though they differ.
+            // Members with different representations may still be equal.
             (Value::Families(_), Value::Families(_)) | (Value::Sparse(_), Value::Sparse(_)) => None,
             (Value::Function(entries), Value::Function(others)) => {
                 let domain = |entries: &[(Value, Value)]| {
@@ -115,7 +116,7 @@ impl Run<'_> {
         }
     }
 
-    /// Whether two things are equal.
+    /// Whether two possibly lazy values are equal.
     pub(super) fn equal(&mut self, a: &Val, b: &Val, span: Span) -> Result<bool, Stuck> {
         match (a, b) {
             (Val::Open(reason), _) | (_, Val::Open(reason)) => return Err(reason.clone()),

@@ -1,6 +1,6 @@
-//! Truth: true, false or stuck.
+//! Evaluates formulas in three-valued logic: true, false or stuck.
 //!
-//! Invariant: a formula is stuck only if its parts that have a truth value leave it open.
+//! Invariant: a formula is stuck only if its decided subformulas do not determine its value.
 
 use lang::sort::Sort;
 use lang::source::Span;
@@ -123,7 +123,8 @@ impl Run<'_> {
         self.equal(&a, &b, span)
     }
 
-    /// A conjunction, which a false item decides, or a disjunction, which a true one decides.
+    /// Evaluates a conjunction or disjunction. `deciding` is the value with which one item decides it: false
+    /// and true, respectively.
     fn junction(&mut self, items: &[Expr], deciding: bool) -> Result<bool, Stuck> {
         let mut open = None;
         for item in items {
@@ -170,7 +171,7 @@ impl Run<'_> {
         let set = match self.eval(set) {
             Ok(set) => set,
             Err(reason) => {
-                // What is in the parts of the set that have a value is in the set.
+                // The set as a whole is stuck, but its defined parts may still decide membership.
                 if let ExprKind::SetEnum(_)
                 | ExprKind::Union(..)
                 | ExprKind::Intersect(..)
@@ -193,7 +194,7 @@ impl Run<'_> {
         }
     }
 
-    /// Membership in a set that has no value as a whole.
+    /// Decides membership in a set whose evaluation is stuck, from its syntactic parts.
     #[expect(clippy::wildcard_enum_match_arm, reason = "other sets have no parts")]
     fn is_member_of_parts(&mut self, val: &Val, set: &Expr, reason: &Stuck) -> Result<bool, Stuck> {
         match &set.kind {

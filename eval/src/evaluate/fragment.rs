@@ -1,7 +1,9 @@
-//! Which expressions see integers only through their order and small differences.
+//! Recognizes the decidable fragment of `integers`: expressions that use integers only through their order
+//! and bounded differences.
 //!
-//! Invariant: what is accepted is generic in the sense of `integers`: from integers in the same places it makes
-//! values with the same integers in the same places. Whatever is not listed as generic is refused.
+//! Invariant: an accepted expression is *generic*: equivalent assignments to the quantified integers, as
+//! defined in `integers`, give values of the same structure with corresponding integers in the same
+//! positions. Any form that is not listed as generic is rejected.
 
 use std::collections::BTreeMap;
 
@@ -14,18 +16,19 @@ use super::{Evaluator, integers};
 use crate::instance::Constant;
 use crate::value::{Infinite, Value};
 
-/// What a value is made of.
+/// The kind of a value, as far as this analysis distinguishes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Form {
-    /// A value, or a finite set with members that can be listed.
+    /// An ordinary value, or a finite set whose members can be enumerated.
     Plain,
-    /// A set of integers, or of values that are made of one and of nothing else that moves, to be asked for members.
+    /// A set that supports only membership tests, and whose members are integers or vary in a single integer.
     Integers,
-    /// Another set to be asked for members.
+    /// Any other set that supports only membership tests.
     Wide,
 }
 
-/// How far integers may lie from known ones: this much, and this many times the greatest magnitude of those.
+/// A bound on the distance from a known integer: `plain`, plus `scaled` times the greatest magnitude of the
+/// known integers.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) struct Reach {
     pub(super) plain: u64,
@@ -46,15 +49,15 @@ impl Reach {
     }
 }
 
-/// What is known of an expression.
+/// The abstract value of an expression.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct Facts {
     form: Form,
     /// Whether it may depend on a quantified integer.
     moves: bool,
-    /// How far its integers lie from quantified or known ones; nothing, if they may be any.
+    /// The maximum distance of its integers from quantified or known ones; `None` if it is unbounded.
     reach: Option<Reach>,
-    /// How deep quantifiers over integers nest in what it takes to evaluate it, or to ask it for a member.
+    /// The nesting depth of integer quantifiers needed to evaluate it or to test membership in it.
     rank: u32,
 }
 
@@ -63,34 +66,34 @@ impl Facts {
         Self { form: Form::Plain, moves: false, reach: Some(Reach { plain: 0, scaled: 0 }), rank: 0 };
     /// A quantified integer.
     const VARIABLE: Self = Self { moves: true, ..Self::CONSTANT };
-    /// Something that stays the same, whatever it is.
+    /// An arbitrary value that does not depend on the quantified integers.
     const UNKNOWN: Self = Self { reach: None, ..Self::CONSTANT };
 
-    /// A formula with these parts.
+    /// The facts of a formula whose operands have these facts.
     fn formula(self) -> Self {
         Self { form: Form::Plain, reach: Some(Reach::default()), ..self }
     }
 }
 
-/// What was found out about the body of a quantifier.
+/// The result of analysing the body of a quantifier.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Fragment {
-    /// The least and greatest number that is written in it, or that it knows otherwise.
+    /// The range of the integer literals in the body, and of other integers known to the analysis.
     pub(super) known: integers::Hull,
-    /// Names from outside.
+    /// The free locals.
     pub(super) free: Vec<LocalId>,
-    /// Expressions whose integers have to be known.
+    /// Subexpressions that must be evaluated first, so that their integers count as known.
     pub(super) needed: Vec<Expr>,
-    /// All that is ever added to a number.
+    /// The sum of all offsets that are added to integers: `T` in `integers`.
     pub(super) reach: Reach,
-    /// How deep quantifiers over integers nest in it.
+    /// The nesting depth of integer quantifiers: `r` in `integers`.
     pub(super) rank: u32,
 }
 
-/// How many nodes are looked at for one quantifier.
+/// The maximum number of nodes analysed for one quantifier.
 const MAX_NODES: u32 = 20_000;
 
-/// The states that variables are read in.
+/// The current and next state.
 type States<'a> = [Option<&'a IdVec<VariableId, Value>>; 2];
 
 /// The state of one analysis.
@@ -101,7 +104,7 @@ pub(super) struct Analysis<'a> {
     facts: BTreeMap<LocalId, Facts>,
     found: Fragment,
     nodes: u32,
-    /// How many bodies of operators are open: what is in them cannot be evaluated beforehand.
+    /// The number of enclosing operator bodies. Subexpressions inside one cannot be evaluated in advance.
     depth: u32,
 }
 
@@ -111,21 +114,21 @@ impl<'a> Analysis<'a> {
         Self { evaluator, module, states, facts: BTreeMap::new(), found, nodes: 0, depth: 0 }
     }
 
-    /// A quantifier over integers, by its binders and body; the first binder is the one that ranges over integers.
+    /// Analyses a quantifier whose first binder ranges over integers.
     pub(super) fn quantifier(mut self, binders: &[Binder], body: &Expr) -> Option<Fragment> {
         let (first, others) = binders.split_first()?;
         let domain = self.facts(first.domain.as_ref()?)?;
         if domain.form == Form::Wide {
             return None;
         }
-        // It matters to the body like any other integer.
+        // The body treats the bound variable like any other quantified integer.
         self.facts.insert(first.local, Facts::VARIABLE);
         let (inner, _) = self.under(others, body)?;
         self.found.rank = domain.rank.max(inner.rank);
         Some(self.found)
     }
 
-    /// Sets of integers, to be asked for members.
+    /// Analyses sets of integers for membership tests.
     pub(super) fn sets(mut self, sets: &[&Val]) -> Option<Fragment> {
         for set in sets {
             let facts = self.val(set)?;
@@ -137,8 +140,8 @@ impl<'a> Analysis<'a> {
         Some(self.found)
     }
 
-    /// A set of members of families, and others that these are looked for in. The number is in no sequence, so that
-    /// it does not matter which others have sequences.
+    /// Analyses a set with families, and the other sets in which its members are looked up. A family's
+    /// integer is never inside a sequence, so it does not matter whether the other sets contain sequences.
     pub(super) fn members(mut self, set: &Val, others: &[&Val]) -> Option<Fragment> {
         let facts = self.val(set)?;
         if facts.form == Form::Wide {
@@ -151,7 +154,7 @@ impl<'a> Analysis<'a> {
         Some(self.found)
     }
 
-    /// Lets a name from outside stand for what it stands for.
+    /// Analyses the actual value of a free local, and binds the local to the result.
     pub(super) fn assume(&mut self, local: LocalId, val: &Val) -> Option<()> {
         let facts = self.val(val)?;
         self.facts.insert(local, facts);
@@ -164,7 +167,7 @@ impl<'a> Analysis<'a> {
             return None;
         }
         let lazy = match val {
-            // Whoever needs it is stuck, whatever the integers are.
+            // Any use of a stuck value is stuck, for all values of the integers.
             Val::Open(_) => return Some(Facts::CONSTANT),
             Val::Is(value) => return self.value(value),
             Val::Lazy(lazy) => lazy,
@@ -186,8 +189,8 @@ impl<'a> Analysis<'a> {
                 let (a, b) = (self.val(a)?, self.val(b)?);
                 mixed(a, b)
             }
-            // The members are members of one of them, which the other is asked for. If that holds sequences, no member
-            // is one that depends on a quantified integer.
+            // Members come from one operand and are tested against the other. If that one contains sequences,
+            // no member is a sequence that depends on a quantified integer.
             Lazy::Intersect(a, b) => {
                 let (a, b) = (self.val(a)?, self.val(b)?);
                 known(Facts { form: narrower(a.form, b.form), ..join(a, b) })
@@ -203,7 +206,7 @@ impl<'a> Analysis<'a> {
                     self.assume(*local, val)?;
                 }
                 self.facts.insert(*locals.first()?, element(base, base.moves)?);
-                // Nothing in it can be evaluated beforehand, since its names are its own.
+                // Nothing in the closure can be evaluated in advance, because it has its own environment.
                 self.depth += 1;
                 let body = self.facts(body);
                 self.depth -= 1;
@@ -239,7 +242,7 @@ impl<'a> Analysis<'a> {
         }
     }
 
-    /// What is known of an expression; nothing, if it is not generic.
+    /// The facts of an expression, or `None` if it is not generic.
     fn facts(&mut self, e: &Expr) -> Option<Facts> {
         self.nodes += 1;
         if self.nodes > MAX_NODES {
@@ -251,10 +254,10 @@ impl<'a> Analysis<'a> {
         let found = stacker::maybe_grow(super::RED_ZONE, super::MORE_STACK, || self.kind(e, moves));
         if moves {
             let found = found?;
-            // What mixes quantified integers with unknown ones is not generic.
+            // Mixing quantified integers with unbounded ones is not generic.
             return (found.reach.is_some()).then_some(Facts { moves: true, ..found });
         }
-        // It is the same whatever the quantified integers are.
+        // The expression does not depend on the quantified integers.
         match found {
             Some(found) if found.reach.is_some() => {
                 let rank = if found.form == Form::Plain { 0 } else { found.rank };
@@ -294,7 +297,7 @@ impl<'a> Analysis<'a> {
         Some(all)
     }
 
-    /// What is below binders, and what they range over, all together.
+    /// Analyses a body under binders. Returns the facts of the whole, and the combined facts of the domains.
     fn under(&mut self, binders: &[Binder], body: &Expr) -> Option<(Facts, Facts)> {
         let mut n_integers = 0;
         let mut all = Facts::CONSTANT;
@@ -305,7 +308,7 @@ impl<'a> Analysis<'a> {
                     let domain = self.facts(domain)?;
                     (domain, element(domain, domain.moves)?)
                 }
-                // All values of the sort, in each case.
+                // An unbounded variable ranges over its whole sort, whatever the quantified integers are.
                 None => (Facts::UNKNOWN, Facts::UNKNOWN),
             };
             n_integers += u32::from(domain.form == Form::Integers);
@@ -332,7 +335,8 @@ impl<'a> Analysis<'a> {
         match &e.kind {
             ExprKind::Bool(_) | ExprKind::Str(_) => Some(Facts::CONSTANT),
             ExprKind::Variable(variable, _) => {
-                // Which of the states is meant matters little: what holds of families holds of finite sets.
+                // It is safe to ignore which state is read, because the facts for families also hold for
+                // finite sets.
                 let mut values = self.states.iter().flatten();
                 let has_families = values.any(|state| matches!(state[*variable], Value::Families(_)));
                 let form = if has_families { Form::Integers } else { Form::Plain };
@@ -374,7 +378,8 @@ impl<'a> Analysis<'a> {
                 }
             }
             ExprKind::ConstantApply(_, args) => {
-                // One of finitely many values by equality of the arguments, or the other one.
+                // The result is one of finitely many table entries, selected by equality of the arguments, or
+                // the default.
                 self.all(args).map(|facts| Facts { reach: Some(Reach::default()), ..facts })
             }
             ExprKind::Apply(operator, args, _) => self.apply(*operator, args),
@@ -390,7 +395,8 @@ impl<'a> Analysis<'a> {
                 match (a.form, b.form) {
                     (Form::Plain, Form::Plain) => Some(both.formula()),
                     (Form::Wide, _) | (_, Form::Wide) => None,
-                    // For all integers, membership in one is membership in the other.
+                    // Set equality is a quantifier: for all integers, membership in one set is equivalent to
+                    // membership in the other.
                     (Form::Integers, _) | (_, Form::Integers) => {
                         Some(Facts { rank: both.rank.saturating_add(1), ..both.formula() })
                     }
@@ -435,7 +441,7 @@ impl<'a> Analysis<'a> {
                 }
                 let (inner, domain) = self.under(std::slice::from_ref(binder), body)?;
                 (binder.domain.is_some() && domain.form == Form::Plain).then_some(())?;
-                // The least candidate.
+                // The result is the least candidate.
                 Some(Facts { moves: inner.moves, rank: inner.rank, ..domain })
             }
             ExprKind::SetEnum(items) | ExprKind::Record(_, _, items) | ExprKind::Tuple(items) => {
@@ -448,7 +454,7 @@ impl<'a> Analysis<'a> {
             }
             ExprKind::SetFilter(binder, body) => {
                 let (inner, base) = self.under(std::slice::from_ref(binder), body)?;
-                // Asking for a member is no quantifier.
+                // A membership test does not quantify over the base set.
                 let over = u32::from(base.form == Form::Integers);
                 Some(filter(base, Facts { rank: inner.rank.saturating_sub(over), ..inner }))
             }
@@ -457,7 +463,7 @@ impl<'a> Analysis<'a> {
                 (inner.form == Form::Plain).then_some(())?;
                 match (domains.form, inner.reach) {
                     (Form::Plain, _) => Some(inner),
-                    // Families: to ask for a member is to ask whether there is such a number.
+                    // A family: a membership test is an existential quantifier over its integer.
                     (Form::Integers, Some(Reach { plain: 0, scaled: 0 })) if binders.len() == 1 => {
                         Some(Facts { form: Form::Integers, ..inner })
                     }
@@ -486,7 +492,7 @@ impl<'a> Analysis<'a> {
             }
             ExprKind::Range(a, b) => {
                 let both = known(self.all([a, b])?)?;
-                // Between known numbers there are known numbers only.
+                // A range between known integers lies within the known range.
                 Some(if moves { Facts { form: Form::Integers, ..both } } else { both })
             }
             ExprKind::RecordSet(_, _, sets) | ExprKind::Product(sets) => {
@@ -498,7 +504,7 @@ impl<'a> Analysis<'a> {
             ExprKind::FieldUpdate(a, _, b) | ExprKind::Index(a, b) => self.all([a, b]),
             ExprKind::Except(a, b, c) => self.all([a, b, c]),
             ExprKind::Len(a) if !moves => {
-                // The length is in the domain, or zero.
+                // The length is in the domain of the sequence, or is zero.
                 self.found.known.add(0);
                 self.all([a])
             }
@@ -519,7 +525,7 @@ impl<'a> Analysis<'a> {
                     return Some(Facts::CONSTANT);
                 }
                 let inner = self.all([a])?;
-                // It differs from the number by twice its magnitude.
+                // The negation differs from the operand by twice its magnitude.
                 let once = self.shifted(inner, inner, a)?;
                 self.shifted(once, inner, a)
             }
@@ -528,13 +534,14 @@ impl<'a> Analysis<'a> {
         }
     }
 
-    /// Whether something is a sequence depends on the numbers `1..n`, which may not be known ones.
+    /// Rejects membership tests that may ask whether a value is a sequence. That depends on the integers
+    /// `1..n`, which need not be known ones.
     fn may_be_compared(&self, value: Facts, sort: &Sort, set: Facts) -> Option<()> {
         let may_hold_sequences = set.form == Form::Wide && value.moves && self.has_sequences(sort, 8);
         (!may_hold_sequences).then_some(())
     }
 
-    /// Whether values of a sort may hold sequences; `depth` ends the walk over records of records.
+    /// Whether values of a sort may contain sequences. `depth` bounds the recursion on nested record sorts.
     fn has_sequences(&self, sort: &Sort, depth: u32) -> bool {
         let Some(depth) = depth.checked_sub(1) else { return true };
         match sort {
@@ -551,7 +558,7 @@ impl<'a> Analysis<'a> {
         }
     }
 
-    /// The sum of a number and one that stays the same.
+    /// The facts of `number` shifted by `by`, an offset that does not depend on the quantified integers.
     fn shifted(&mut self, number: Facts, by: Facts, written: &Expr) -> Option<Facts> {
         let by = if let ExprKind::Int(by) = written.kind {
             Reach { plain: u64::try_from(by.unsigned_abs()).ok()?, scaled: 0 }
@@ -586,12 +593,12 @@ impl<'a> Analysis<'a> {
     }
 }
 
-/// That there are no unknown integers in what depends on quantified ones.
+/// Rejects facts that depend on a quantified integer and also contain unbounded integers.
 fn known(facts: Facts) -> Option<Facts> {
     (!facts.moves || facts.reach.is_some()).then_some(facts)
 }
 
-/// What is made of both.
+/// The facts of a value built from two others.
 fn join(a: Facts, b: Facts) -> Facts {
     Facts {
         form: Form::Plain,
@@ -601,7 +608,7 @@ fn join(a: Facts, b: Facts) -> Facts {
     }
 }
 
-/// A set made of two sets, or one of two values.
+/// The facts of a set built from two sets, or of a choice between two values.
 fn mixed(a: Facts, b: Facts) -> Option<Facts> {
     let form = match (a.form, b.form) {
         (Form::Plain, Form::Plain) => Form::Plain,
@@ -619,7 +626,7 @@ fn narrower(a: Form, b: Form) -> Form {
     }
 }
 
-/// A member of a set.
+/// The facts of a member of a set.
 fn element(set: Facts, moves: bool) -> Option<Facts> {
     match set.form {
         Form::Plain => Some(Facts { form: Form::Plain, moves, reach: set.reach, rank: 0 }),

@@ -1,42 +1,49 @@
-//! Quantifiers over infinitely many integers, decided by trying finitely many.
+//! Decides quantifiers over infinitely many integers by trying a finite range.
 //!
-//! **The claim.** Let `P(n)` be a formula in which integers are only compared, shifted by what stays the same, and
-//! put into and looked up in finite structures (`fragment` says which expressions are such). Let all integers of
-//! the states, the constants, the names in scope and the text lie between `L` and `U`, let `T` be the sum of
-//! all that is ever added to a number in it, and let quantifiers over integers nest `r` deep in `P`. Then there
-//! is a `D` that depends on `T` and `r` only, so that `P` has the same truth value for all `n > U + T + D`, and
-//! the same for all `n < L - T - D`. So one number beyond each end stands for all of them.
+//! **Theorem.** Let `P(n)` be a formula in which integers are only compared, shifted by offsets that do not
+//! depend on quantified integers, and stored in or looked up in finite structures (`fragment` recognizes
+//! these formulas). Let all integers in the states, the constants, the locals in scope and the source lie
+//! between `L` and `U`. Let `T` be the sum of all offsets in `P`, and `r` the nesting depth of its integer
+//! quantifiers. Then there is a `D`, depending only on `T` and `r`, such that `P` has one truth value for all
+//! `n > U + T + D`, and one for all `n < L - T - D`. So one integer beyond each end represents all the others
+//! there.
 //!
-//! **Why.** Call the integers from `L - T` to `U + T` fixed: what does not depend on a quantified integer is
-//! among them. Let `D(0) = 2 T` and `D(i + 1) = 2 D(i) + 1`. Two choices `x` and `y` of values for quantified
-//! integers are `i`-alike, if the difference of any two of them, or of one of them and a fixed integer, is the
-//! same in both, or is greater than `D(i)` in both, or less than `-D(i)` in both.
+//! **Proof**, by an Ehrenfeucht-Fraïssé (back-and-forth) argument. Call the integers from `L - T` to `U + T`
+//! fixed; they include every integer that does not depend on a quantified one. Let `D(0) = 2 T` and
+//! `D(i + 1) = 2 D(i) + 1`. Two assignments `x` and `y` to the quantified integers are `i`-equivalent if the
+//! difference between any two assigned integers, or between an assigned and a fixed integer, is equal in
+//! both, or greater than `D(i)` in both, or less than `-D(i)` in both.
 //!
-//! - *0-alike choices give the same truth value* where no integers are quantified. Each integer in a value is a
-//!   chosen or a fixed one plus at most `T`, and evaluation treats both choices alike, step by step: a comparison
-//!   of `a + c` with `b + d` depends on where `a - b` lies with respect to `d - c`, which is at most `2 T`. So
-//!   equal values stay equal, sets have as many elements, the least candidate of a `CHOOSE` is the least, and
-//!   what one choice leaves open the other one does, too.
-//! - *Of two `i + 1`-alike choices, each value for one more integer in the first has one in the second so that both are
-//!   `i`-alike again.* If the value is within `D(i)` of a chosen or fixed integer, take the same distance from
-//!   its fellow. Otherwise it lies in a gap between two neighbours that is longer than `2 D(i) + 1`, or beyond
-//!   them all; so is the gap in the second choice, and a number that is more than `D(i)` from both ends will do.
-//! - So `r`-alike choices give the same truth value where quantifiers nest `r` deep: one step for each.
-//! - Two integers beyond `U + T + D(r)` are `r`-alike as choices, and so are two below `L - T - D(r)`.
+//! - *0-equivalent assignments give the same truth value* to a formula without integer quantifiers. Each
+//!   integer in a value is an assigned or fixed one plus at most `T`, and evaluation takes the same steps
+//!   under both assignments: comparing `a + c` with `b + d` depends on how `a - b` compares with `d - c`,
+//!   which is at most `2 T`. So equal values stay equal, sets keep their size, the least candidate of a
+//!   `CHOOSE` stays the least, and an expression that is stuck under one assignment is stuck under the other.
+//! - *If two assignments are `i + 1`-equivalent, any extension of the first by one integer has an
+//!   `i`-equivalent extension of the second.* If the new value is within `D(i)` of an assigned or fixed
+//!   integer, take the value at the same distance from its counterpart. Otherwise it lies in a gap longer
+//!   than `2 D(i) + 1` between two neighbours, or beyond all of them. The corresponding gap in the second
+//!   assignment is also that long, and any integer more than `D(i)` from both of its ends will do.
+//! - By induction, `r`-equivalent assignments give the same truth value at quantifier depth `r`.
+//! - Any two integers above `U + T + D(r)` are `r`-equivalent as assignments, and so are any two below
+//!   `L - T - D(r)`.
 //!
-//! The integers from `L - T - D(r) - 1` to `U + T + D(r) + 1` are tried. A quantifier inside is decided in the
-//! same way, exactly, for each value of those around it, which count among its `L` and `U`; so it is tried over a
-//! wider range, and nothing depends on how it is decided.
+//! The evaluator tries the integers from `L - T - D(r) - 1` to `U + T + D(r) + 1`. A nested quantifier is
+//! decided exactly in the same way, for each value of the enclosing ones, which then count towards its `L`
+//! and `U`. It is therefore tried over a wider range, and the outer argument does not depend on how it is
+//! decided.
 //!
-//! **Families.** Sets may also hold the values that have a number in one place of a tuple or record, for all
-//! numbers from some on (`{<<a, n>> : n \in Nat}`). To quantify over such a set is to quantify over the numbers,
-//! family by family, and to ask each of the other members: a finite disjunction or conjunction of what the claim
-//! is about. What stands around the place is the same for all, and its numbers, the least ones, and those in the
-//! other members count among the known ones; whether a member is in the set depends on how its number compares
-//! with these. So the members with numbers up to the last that is tried stand for all, as the numbers do.
+//! **Families.** A set may also contain a family: the tuples or records that differ only in one integer
+//! component, for all integers from some lower bound on (`{<<a, n>> : n \in Nat}`). Quantifying over such a
+//! set means quantifying over the integer of each family and checking each remaining member, which is a
+//! finite disjunction or conjunction of formulas that the theorem covers. The other components are the same
+//! throughout a family. Their integers, the lower bounds, and the integers in the remaining members all count
+//! as known, and membership depends only on how a member's integer compares with them. So the members up to
+//! the last integer tried represent all members.
 //!
-//! Multiplication, sizes, recursion, sums of two quantified integers, and choices that are not the least candidate
-//! are outside of the claim, if they depend on a quantified integer. So are quantified functions and sets.
+//! The theorem does not cover multiplication, cardinalities, recursion, sums of two quantified integers, or a
+//! `CHOOSE` that does not take the least candidate, if they depend on a quantified integer. Nor does it cover
+//! quantification over functions and sets.
 
 use std::rc::Rc;
 
@@ -50,7 +57,7 @@ use super::{Endless, Evaluator, Run, Stuck};
 use crate::instance::Constant;
 use crate::value::{Families, Family, Infinite, Value};
 
-/// The least and the greatest of some integers.
+/// The smallest interval that contains some integers.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) struct Hull {
     ends: Option<(i64, i64)>,
@@ -69,7 +76,7 @@ impl Hull {
         }
     }
 
-    /// Adds the integers that tell the members of a set.
+    /// Adds the integers that determine membership in a set with families.
     pub(super) fn add_families(&mut self, set: &Families) -> bool {
         set.families().iter().for_each(|family| self.add(family.least()));
         let patterns = set.families().iter().map(Family::pattern);
@@ -81,7 +88,7 @@ impl Hull {
         if let Value::Families(set) = value { self.add_families(set) } else { self.add_value(value) }
     }
 
-    /// Adds the integers in a value; refuses infinite sets.
+    /// Adds the integers in a value. Returns false if it contains an infinite set.
     pub(super) fn add_value(&mut self, value: &Value) -> bool {
         match value {
             Value::Int(number) => {
@@ -100,19 +107,20 @@ impl Hull {
     }
 }
 
-/// A set of integers, or of members of families, by those that are tried: the others are like the last ones.
+/// A set of integers or of family members, represented by its membership on the candidates. Values beyond the
+/// candidates behave like the outermost ones.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Rays {
-    /// Whether there are infinitely many.
+    /// Whether the set is infinite.
     is_endless: bool,
     within: Vec<bool>,
 }
 
-/// What may be in a set, as far as it is tried.
+/// The finite sample of potential members of a set.
 struct Candidates {
-    /// They.
+    /// The sampled values.
     items: Vec<Value>,
-    /// The positions of those that stand for infinitely many.
+    /// The indices of the values that represent infinitely many others.
     last: Vec<usize>,
 }
 
@@ -125,21 +133,21 @@ impl Rays {
         !self.within.contains(&true)
     }
 
-    /// Both over the same integers.
+    /// Whether this set is a subset of `other`. Both must use the same candidates.
     pub(super) fn is_part_of(&self, other: &Self) -> bool {
         self.within.iter().zip(&other.within).all(|(own, others)| !own || *others)
     }
 }
 
-/// More integers are not tried.
+/// The maximum width of the range of integers tried.
 const MAX_WIDTH: i64 = 1 << 14;
 
 impl Run<'_> {
-    /// The integers that decide a quantifier, whose first binder ranges over integers: the first and the last of
-    /// them stand for all that are beyond.
+    /// The range of integers that decides a quantifier whose first binder ranges over integers. Its two ends
+    /// represent all integers beyond them.
     pub(super) fn deciding(&mut self, e: &Expr, binders: &[Binder], body: &Expr) -> Option<(i64, i64)> {
         let key = (e.address(), binders.len());
-        // What is known of all states says nothing of one in which variables have families.
+        // The cache shared between states is not valid for a state in which a variable has families.
         let own = self.has_families();
         let known = if own {
             self.fragments.get(&key).map(|(_, fragment)| fragment.clone())
@@ -162,7 +170,7 @@ impl Run<'_> {
         if fragment.free.iter().all(is_plain) {
             return self.ends(&fragment);
         }
-        // Some names stand for sets that are not written out.
+        // Some free locals are bound to lazy or infinite sets, so analyse again with their values.
         let mut analysis = self.analysis();
         for local in fragment.free.iter().filter(|local| !is_plain(local)) {
             if let Some(Some(val)) = self.env.get(local.index())
@@ -187,7 +195,7 @@ impl Run<'_> {
         })
     }
 
-    /// The range that the claim asks for.
+    /// The range that the theorem requires for a fragment, in the current environment.
     fn ends(&mut self, fragment: &Fragment) -> Option<(i64, i64)> {
         let mut hull = self.known_integers()?;
         hull.add_all(fragment.known);
@@ -209,7 +217,8 @@ impl Run<'_> {
                         return None;
                     }
                 }
-                // Whoever needs it is stuck, whatever the integers are; but sets can be asked for members.
+                // Any use of a stuck scalar is stuck for all integers. A stuck set, however, may still answer
+                // membership tests.
                 Err(_) if is_scalar(&needed.sort) => {}
                 Err(_) => return None,
             }
@@ -217,7 +226,7 @@ impl Run<'_> {
         widened(hull, fragment)
     }
 
-    /// The integers of states and constants; nothing, if there are infinite sets inside.
+    /// The range of the integers in the states and constants, or `None` if they contain infinite sets.
     fn known_integers(&mut self) -> Option<Hull> {
         if let Some(known) = self.hull {
             return known.ok();
@@ -232,14 +241,15 @@ impl Run<'_> {
         hull
     }
 
-    /// A set of integers, or of members of families.
+    /// The [`Rays`] of a set of integers or of family members.
     pub(super) fn rays(&mut self, set: &Val, span: Span) -> Result<Option<Rays>, Stuck> {
         let Some((low, high)) = self.range_of(&[set]) else { return Ok(None) };
         let candidates = candidates(set, low, high);
         self.rays_among(&candidates, set, span).map(Some)
     }
 
-    /// A set of integers, or of members of families, and which of what may be in it is in another set.
+    /// The [`Rays`] of two sets, both over the candidates of `a`, which is a set of integers or of family
+    /// members.
     pub(super) fn rays_of_both(
         &mut self,
         a: &Val,
@@ -251,7 +261,8 @@ impl Run<'_> {
         Ok(Some((self.rays_among(&candidates, a, span)?, self.rays_among(&candidates, b, span)?)))
     }
 
-    /// The members of a set of integers, or of members of families, that is finite, though what it is made of is not.
+    /// Enumerates a set of integers or of family members that is built from infinite sets but is itself
+    /// finite.
     pub(super) fn finitely_many(&mut self, set: &Val, span: Span) -> Result<Option<List>, Stuck> {
         let Val::Lazy(lazy) = set else { return Ok(None) };
         match &**lazy {
@@ -292,7 +303,7 @@ impl Run<'_> {
         } else {
             return None;
         };
-        // Names from outside are those that the sets have captured; they have been looked at.
+        // The only free locals should be those that the sets captured, and they have already been analysed.
         if !fragment.free.is_empty() || !fragment.needed.is_empty() {
             return None;
         }
@@ -311,8 +322,8 @@ impl Run<'_> {
         Ok(Rays { is_endless, within })
     }
 
-    /// The members of a set of integers between two numbers, or those of a set of members of families whose numbers
-    /// are not beyond the second.
+    /// The members of a set of integers in `low..=high`, or the members of a set with families whose integer
+    /// is at most `high`.
     pub(super) fn between(&mut self, set: &Val, low: i64, high: i64, span: Span) -> Result<List, Stuck> {
         let mut items = Vec::new();
         let is_whole = matches!(set, Val::Is(Value::Families(_)));
@@ -324,8 +335,9 @@ impl Run<'_> {
         Ok(List::Vec(items))
     }
 
-    /// The numbers of an infinite set of integers that has a least one, as those below a number and all from that
-    /// number on; nothing, if that is not how it is.
+    /// Describes a set of integers that is bounded below and contains all large integers: returns its members
+    /// below a threshold, and the threshold from which on every integer is a member. Returns `None` for any
+    /// other set.
     pub(super) fn numbers_from(&mut self, set: &Val, span: Span) -> Result<Option<(Vec<i64>, i64)>, Stuck> {
         if let Val::Is(Value::Whole(Infinite::Nat)) = set {
             return Ok(Some((Vec::new(), 0)));
@@ -343,8 +355,7 @@ impl Run<'_> {
     }
 }
 
-/// All that may be in a set of integers between two numbers, or in a set of members of families as far as the
-/// second number.
+/// The potential members of a set of integers in `low..=high`, or of a set with families up to `high`.
 fn candidates(set: &Val, low: i64, high: i64) -> Candidates {
     let mut others = Vec::new();
     let mut families = Vec::new();
@@ -366,7 +377,7 @@ fn candidates(set: &Val, low: i64, high: i64) -> Candidates {
     found
 }
 
-/// What a set is a part of: values, and families.
+/// Collects values and families that together form a superset of `set`.
 fn add_candidates(set: &Val, others: &mut Vec<Value>, families: &mut Vec<Family>) {
     match set {
         Val::Is(Value::Families(set)) => {
@@ -395,7 +406,7 @@ fn add_candidates(set: &Val, others: &mut Vec<Value>, families: &mut Vec<Family>
     }
 }
 
-/// Whether a set is made of families, and of finitely many other values.
+/// Whether a set is built from families and finitely many other values.
 pub(super) fn has_families(set: &Val) -> bool {
     let is_listed = |set: &Val| matches!(set, Val::Is(Value::Set(_))) || has_families(set);
     match set {
@@ -418,12 +429,12 @@ pub(super) fn has_families(set: &Val) -> bool {
     }
 }
 
-/// Whether a set is known to be one of integers.
+/// Whether a set is known to contain only integers.
 fn is_of_integers(set: &Val) -> bool {
     matches!(set, Val::Lazy(lazy) if matches!(**lazy, Lazy::Range(..))) || is_endless(set)
 }
 
-/// Whether a set is made of an infinite set of integers.
+/// Whether a set is built from `Nat` or `Int`.
 fn is_endless(set: &Val) -> bool {
     match set {
         Val::Is(Value::Whole(Infinite::Nat | Infinite::Int)) => true,
@@ -467,13 +478,13 @@ fn widened(hull: Hull, fragment: &Fragment) -> Option<(i64, i64)> {
     (high.checked_sub(low)? <= MAX_WIDTH).then_some((low, high))
 }
 
-/// The integers of all constants, and of what is chosen from nothing.
+/// The range of the integers in all constants and in the instance's values for `CHOOSE`.
 pub(super) fn of_constants(evaluator: &Evaluator<'_>) -> Option<Hull> {
     let mut hull = Hull::default();
     let mut is_finite = true;
     for constant in &evaluator.instance.constants {
         match constant {
-            // Sets with a name are known by it.
+            // `Nat`, `Int` and `STRING` are recognized by name and contribute no integers.
             Constant::Value(Value::Whole(_)) => {}
             Constant::Value(value) => is_finite &= hull.add_whole(value),
             Constant::Operator { entries, otherwise } => {

@@ -1,6 +1,7 @@
-//! What the evaluator works with: values, and sets and functions that are not written out.
+//! The evaluator's intermediate values: plain values, and lazy sets and functions.
 //!
-//! Invariant: a [`Lazy`] is never part of a [`Value`]; it is written out (`force`) or has no value.
+//! Invariant: a [`Lazy`] is never part of a [`Value`]. It is first materialized by `force`, or evaluation is
+//! stuck.
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -13,18 +14,19 @@ use lang::typed::{Expr, LocalId};
 use super::Stuck;
 use crate::value::Value;
 
-/// What a name stands for while an expression is evaluated.
+/// An intermediate result, or the binding of a local.
 #[derive(Clone, Debug)]
 pub(crate) enum Val {
-    /// A value.
+    /// A plain value.
     Is(Value),
-    /// A set or a function that is not written out.
+    /// A lazy set or function.
     Lazy(Rc<Lazy>),
-    /// An argument without a value: whoever needs it is stuck.
+    /// A stuck argument. Any use of it is stuck.
     Open(Stuck),
 }
 
-/// Sets and functions that are not written out, since they are infinite, or large, or since asking is cheaper.
+/// A set or function that is not materialized, because it is infinite or large, or because membership tests
+/// are cheaper.
 #[derive(Debug)]
 pub(crate) enum Lazy {
     /// `a..b`
@@ -51,30 +53,30 @@ pub(crate) enum Lazy {
     Filter(Val, Closure),
     /// `{e : x \in S, y \in T}`
     Map(Vec<Val>, Closure),
-    /// `[x \in S |-> e]`, with the values that have been worked out.
+    /// `[x \in S |-> e]`, with the results computed so far.
     Function(Val, Closure, RefCell<BTreeMap<Value, Result<Val, Stuck>>>),
 }
 
-/// An expression with the names that it mentions.
+/// An expression with its captured environment.
 #[derive(Debug)]
 pub(crate) struct Closure {
-    /// Its bound names.
+    /// Its bound variables.
     pub(crate) locals: Vec<LocalId>,
     /// The expression.
     pub(crate) body: Expr,
-    /// What its other names stand for.
+    /// The bindings of its other free locals.
     pub(crate) captured: Vec<(LocalId, Val)>,
-    /// Whether it is read in the next state.
+    /// Whether it is evaluated in the next state.
     pub(crate) shifted: bool,
 }
 
 impl Val {
-    /// A set or function that is not written out.
+    /// Wraps a lazy set or function.
     pub(crate) fn lazy(lazy: Lazy) -> Self {
         Self::Lazy(Rc::new(lazy))
     }
 
-    /// A function that is not written out.
+    /// Creates a lazy function.
     pub(crate) fn function(domain: Self, closure: Closure) -> Self {
         Self::lazy(Lazy::Function(domain, closure, RefCell::default()))
     }
@@ -86,24 +88,24 @@ impl From<Value> for Val {
     }
 }
 
-/// The members of a set, or some of them, by position.
+/// An indexable list of some or all members of a set.
 #[derive(Debug)]
 pub(crate) enum List {
-    /// Those of a set.
+    /// The members of a materialized set.
     Slice(Arc<[Value]>),
-    /// These.
+    /// An explicit list.
     Vec(Vec<Value>),
-    /// The numbers from the first to the second.
+    /// An inclusive range of integers.
     Range(i64, i64),
-    /// The parts of a set of at most [`List::MAX_BITS`] elements.
+    /// The subsets of a set of at most [`List::MAX_BITS`] elements.
     Power(Arc<[Value]>),
 }
 
 impl List {
-    /// Sets with more elements have too many parts.
+    /// The maximum size of a set whose subsets are enumerated.
     pub(crate) const MAX_BITS: usize = 16;
 
-    /// How many there are.
+    /// The number of members.
     pub(crate) fn len(&self) -> usize {
         match self {
             Self::Slice(items) => items.len(),
@@ -114,7 +116,7 @@ impl List {
         }
     }
 
-    /// The one at a position.
+    /// The member at an index.
     pub(crate) fn get(&self, position: usize) -> Option<Value> {
         match self {
             Self::Slice(items) => items.get(position).cloned(),

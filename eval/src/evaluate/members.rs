@@ -1,6 +1,6 @@
 //! Membership and inclusion.
 //!
-//! Invariant: sets are asked, not written out, wherever how they are made tells the answer.
+//! Invariant: a set is not materialized if its structure decides the test.
 #![allow(clippy::wildcard_enum_match_arm, reason = "few kinds of sets are special for each question")]
 
 use std::sync::Arc;
@@ -55,7 +55,8 @@ impl Run<'_> {
             Val::Is(Value::Families(families)) => {
                 let value = self.force(val.clone(), span)?;
                 return match families.contains(&value) {
-                    // Some member may be equal to it though its fields are of other sorts.
+                    // A member may still be equal to the value, even though their fields have different
+                    // sorts.
                     false if self.evaluator.is_confusable => stuck(Why::Unspecified, span),
                     is_member => Ok(is_member),
                 };
@@ -63,7 +64,8 @@ impl Run<'_> {
             Val::Is(_) => return stuck(Why::Unspecified, span),
             Val::Lazy(lazy) => lazy,
         };
-        // A recursion that takes one element after the other off an infinite set makes such sets of each other without end.
+        // Count a step: a recursion that removes one element at a time from an infinite set nests lazy sets
+        // without bound.
         self.evaluator.charge(span)?;
         match &**lazy {
             Lazy::Range(low, high) => match self.force(val.clone(), span)? {
@@ -131,7 +133,7 @@ impl Run<'_> {
         }
     }
 
-    /// That nothing is missing, or does not matter.
+    /// Succeeds if an enumeration was complete, or if bounded mode allows ignoring the missing members.
     pub(super) fn missing(&mut self, missing: Option<Why>, span: Span) -> Result<(), Stuck> {
         match missing {
             None => Ok(()),
@@ -140,7 +142,7 @@ impl Run<'_> {
         }
     }
 
-    /// Whether all are true: false as soon as one is false.
+    /// Three-valued conjunction over `items`, stopping at the first false one.
     pub(super) fn all<T>(
         &mut self,
         mut items: impl Iterator<Item = T>,
@@ -149,7 +151,7 @@ impl Run<'_> {
         Ok(!self.any(&mut items, |this, item| check(this, item).map(|truth| !truth))?)
     }
 
-    /// Whether one is true.
+    /// Three-valued disjunction over `items`, stopping at the first true one.
     pub(super) fn any<T>(
         &mut self,
         items: impl Iterator<Item = T>,
@@ -250,7 +252,8 @@ impl Run<'_> {
                 return Ok(false);
             }
         }
-        // Some set may be empty; whether values of different sorts are equal is open.
+        // The result is false if a field's set is empty. Otherwise it depends on the equality of values of
+        // different sorts, which is unspecified.
         for set in sets {
             if self.is_empty(set, span) == Ok(true) {
                 return Ok(false);
@@ -305,7 +308,7 @@ impl Run<'_> {
         self.missing(tried.missing, span).map(|()| true)
     }
 
-    /// Whether a set is a part of another one by how both are made.
+    /// Whether the structure of two sets shows that `a` is a subset of `b`.
     fn is_subset_by_form(&mut self, a: &Val, b: &Val, span: Span) -> Result<bool, Stuck> {
         if let (Val::Lazy(a), Val::Lazy(b)) = (a, b) {
             match (&**a, &**b) {

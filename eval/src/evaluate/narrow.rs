@@ -1,7 +1,8 @@
-//! Of infinitely many values a formula may leave few: `\E l \in Seq(S) : logs' = logs \cup {l}` is about members of `logs'`.
+//! Narrows an infinite quantifier domain to the finitely many values that the body allows. For example,
+//! `\E l \in Seq(S) : logs' = logs \cup {l}` only needs to try the members of `logs'`.
 //!
-//! Soundness: at every value that is not listed the formula does not decide its quantifier. The quantifier's names stand
-//! for nothing meanwhile, so that what has a value has it whatever they are.
+//! Soundness: no value outside the list can decide the quantifier. The bound variables are stuck during the
+//! analysis, so any subexpression that evaluates has that value for all of their values.
 #![allow(clippy::wildcard_enum_match_arm, reason = "other forms leave any value possible")]
 
 use lang::typed::{Binder, Expr, ExprKind as K, LocalId, Quantifier, Time};
@@ -12,7 +13,8 @@ use super::{Run, Stuck, Why};
 use crate::value::Value;
 
 impl Run<'_> {
-    /// The members of its `set` that the first of these names may be where `body` is `decided`, if that says so.
+    /// The members of `set` for which the first bound variable can make `body` equal to `decided`. Returns
+    /// `None` if the body does not restrict it to finitely many.
     pub(super) fn narrowed(
         &mut self,
         binders: &[Binder],
@@ -36,7 +38,7 @@ impl Run<'_> {
         Some(members)
     }
 
-    /// Values among which a name is wherever a formula has this truth value.
+    /// A finite superset of the values of `name` for which `formula` has the value `truth`.
     fn possible(&mut self, name: LocalId, formula: &Expr, truth: bool) -> Option<Vec<Value>> {
         self.step(formula.span).ok()?;
         if !self.evaluator.free_locals(formula).contains(&name) {
@@ -76,7 +78,8 @@ impl Run<'_> {
         }
     }
 
-    /// The same where a formula is true for some values of other names; of an infinite set that is any value.
+    /// Like `possible`, under an existential quantifier over `others`. A variable with an infinite domain is
+    /// treated as unknown.
     fn for_some(&mut self, name: LocalId, others: &[Binder], body: &Expr) -> Option<Vec<Value>> {
         let Some((first, rest)) = others.split_first() else { return self.possible(name, body, true) };
         let vals = match first.domain.as_ref().and_then(|set| self.all_members(set)) {
@@ -99,7 +102,7 @@ fn is_name(e: &Expr, name: LocalId) -> bool {
     matches!(e.kind, K::Local(own) if own == name)
 }
 
-/// Whether a set has a name as a member by its form.
+/// Whether `name` is syntactically an element of `set`.
 fn lists(set: &Expr, name: LocalId) -> bool {
     match &set.kind {
         K::SetEnum(items) => items.iter().any(|item| is_name(item, name)),

@@ -1,7 +1,7 @@
-//! The operators that make sets, and writing sets out.
+//! Set constructors, and the materialization of lazy sets.
 //!
-//! Invariant: a set that is written out is ascending and without duplicates, and no two of its members could be
-//! equal in TLA+ without being so here.
+//! Invariant: a materialized set is sorted and free of duplicates, and no two of its members could be equal
+//! in TLA+.
 #![allow(clippy::wildcard_enum_match_arm, reason = "few kinds of sets are special for each question")]
 
 use std::sync::Arc;
@@ -15,7 +15,7 @@ use super::{MAX_ELEMENTS, Run, Stuck, Why, stuck};
 use crate::value::{Family, Value};
 
 impl Run<'_> {
-    /// Writes out.
+    /// Materializes a lazy set or function.
     pub(super) fn force(&mut self, val: Val, span: Span) -> Result<Value, Stuck> {
         match val {
             Val::Is(value) => Ok(value),
@@ -51,7 +51,7 @@ impl Run<'_> {
         Ok(Value::function(entries))
     }
 
-    /// The set of these values.
+    /// Builds a set from values. It is stuck if two of them may be equal in TLA+.
     pub(super) fn set_of(&self, mut items: Vec<Value>, span: Span) -> Result<Value, Stuck> {
         items.sort_unstable();
         items.dedup();
@@ -82,7 +82,7 @@ impl Run<'_> {
             match truth {
                 Ok(true) => kept.push(item),
                 Ok(false) => {}
-                // Other questions about the set may have an answer.
+                // Stay lazy: some queries about the set may still be decidable.
                 Err(_) => return Ok(Val::lazy(Lazy::Filter(base, self.close(vec![binder.local], body)))),
             }
         }
@@ -122,8 +122,8 @@ impl Run<'_> {
         Ok(Val::lazy(Lazy::Map(sets, closure)))
     }
 
-    /// `{<<e, n>> : n \in Nat}` as a set with a family: what has the number in one place of a tuple or record, and
-    /// is the same for all numbers elsewhere.
+    /// Recognizes a set such as `{<<e, n>> : n \in Nat}` as a family: the integer occurs in one component of
+    /// a tuple or record, and the other components do not depend on it.
     fn families(
         &mut self,
         body: &Expr,
@@ -139,7 +139,7 @@ impl Run<'_> {
         let before = self.bind(local, Val::Is(Value::Int(least)));
         let pattern = self.value(body);
         self.unbind(local, before);
-        // Other questions about the set may have an answer.
+        // Stay lazy: some queries about the set may still be decidable.
         let Some(family) = pattern.ok().and_then(|pattern| Family::new(&pattern, &place, least)) else {
             return Ok(None);
         };
@@ -147,7 +147,7 @@ impl Run<'_> {
         Ok(Some(Value::of_families(others, [family])))
     }
 
-    /// Finds the only place of a name in tuples and records.
+    /// Finds the path to the only occurrence of a local in nested tuples and records.
     fn finds(&self, e: &Expr, local: LocalId, place: &mut Vec<usize>) -> bool {
         match &e.kind {
             ExprKind::Local(own) => *own == local,
@@ -247,7 +247,7 @@ impl Run<'_> {
     }
 }
 
-/// The members of a set that is easily written out.
+/// The members of a set, if it is cheap to enumerate.
 fn small(set: &Val, span: Span) -> Result<Option<List>, Stuck> {
     Ok(match set {
         Val::Is(Value::Set(items)) => Some(List::Slice(Arc::clone(items))),

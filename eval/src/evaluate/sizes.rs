@@ -1,6 +1,6 @@
-//! How many elements sets have: none, finitely many, this many.
+//! Emptiness, finiteness and cardinality of sets.
 //!
-//! Invariant: sets are counted by how they are made where that is possible.
+//! Invariant: these are computed from the structure of a set, without enumerating it, wherever possible.
 #![allow(clippy::wildcard_enum_match_arm, reason = "few kinds of sets are special for each question")]
 
 use lang::source::Span;
@@ -35,9 +35,9 @@ impl Run<'_> {
                 match (self.is_finite(domain, span)?, self.is_finite(range, span)?) {
                     (_, Some(false)) => Some(false),
                     (Some(true), range) => range,
-                    // One function, if there is one value.
+                    // With an infinite domain, the set is finite only if the range has one element.
                     (Some(false), Some(true)) => Some(self.count(range, span)? == 1),
-                    // There may be one value only, or finitely many arguments.
+                    // The range may have one element, or the domain may be finite.
                     (Some(false), None) | (None, _) => None,
                 }
             }
@@ -121,7 +121,7 @@ impl Run<'_> {
         }
     }
 
-    /// How many elements a finite set has; that of an infinite set is unspecified.
+    /// The cardinality of a finite set. That of an infinite set is unspecified.
     pub(super) fn count(&mut self, set: &Val, span: Span) -> Result<i64, Stuck> {
         let too_large = Stuck { why: Why::TooLarge, span };
         if let Val::Is(Value::Set(items)) = set {

@@ -1,4 +1,4 @@
-//! Values of expressions that are no formulas.
+//! Evaluates terms: expressions that are not formulas.
 #![allow(
     clippy::wildcard_enum_match_arm,
     reason = "values of other sorts than the expression's do not occur"
@@ -17,7 +17,7 @@ use crate::instance::Constant;
 use crate::value::{Infinite, Sparse, Value};
 
 impl Run<'_> {
-    /// The value of an expression where it is at hand.
+    /// Borrows the value of an expression, if it is available without computation.
     pub(super) fn peek(&self, e: &Expr) -> Option<&Value> {
         match &e.kind {
             ExprKind::Local(local) => match self.env.get(local.index())?.as_ref()? {
@@ -47,12 +47,12 @@ impl Run<'_> {
         }
     }
 
-    /// Where a field's value stands in records of a shape, if they have the field at this sort.
+    /// The index of a field among the values of a record shape, if the shape has that field with that sort.
     pub(super) fn slot(&self, sort: RecordId, shape: usize, field: usize) -> Option<usize> {
         self.module.sorts.records[sort].shapes.get(shape)?.binary_search(&field).ok()
     }
 
-    /// The value of an expression, with sets written out.
+    /// The value of an expression, fully materialized.
     pub(super) fn value(&mut self, e: &Expr) -> Result<Value, Stuck> {
         match self.eval(e)? {
             Val::Is(value) => Ok(value),
@@ -60,7 +60,7 @@ impl Run<'_> {
         }
     }
 
-    /// An integer.
+    /// Evaluates an integer expression.
     pub(super) fn int(&mut self, e: &Expr) -> Result<i64, Stuck> {
         match &e.kind {
             ExprKind::Int(number) => {
@@ -90,7 +90,7 @@ impl Run<'_> {
         items.iter().map(|item| self.eval(item)).collect()
     }
 
-    /// What an expression stands for.
+    /// Evaluates an expression to a possibly lazy value.
     pub(super) fn eval(&mut self, e: &Expr) -> Result<Val, Stuck> {
         if let Some(value) = self.peek(e) {
             return Ok(Val::Is(value.clone()));
@@ -197,7 +197,7 @@ impl Run<'_> {
                     None if self.has_field_of_name(sort, shape, *field) => {
                         return stuck(Why::Unspecified, e.span);
                     }
-                    // What is outside of the domain stays outside of it.
+                    // `EXCEPT` on a missing field leaves the record unchanged.
                     None => Value::Record(sort, shape, values),
                 }
             }
@@ -333,7 +333,7 @@ impl Run<'_> {
         }
     }
 
-    /// What an expression stands for, where values of a function are worked out only when they are asked for.
+    /// Like `eval`, but a function constructor stays lazy, so that its values are computed on demand.
     pub(super) fn deferred(&mut self, e: &Expr) -> Result<Val, Stuck> {
         if let ExprKind::Function(Binder { local, domain: Some(domain) }, body) = &e.kind {
             let domain = self.eval(domain)?;
@@ -435,8 +435,8 @@ pub(super) fn length(value: &Value) -> Option<i64> {
     if is_sequence { i64::try_from(entries.len()).ok() } else { None }
 }
 
-/// Arithmetic; division rounds down, and is left open for divisors that are not positive, like powers with
-/// exponents that are negative and the power `0 ^ 0`.
+/// Integer arithmetic. Division rounds down. Non-positive divisors, negative exponents and `0 ^ 0` are
+/// unspecified.
 fn arithmetic(operator: Arithmetic, a: i64, b: i64, span: Span) -> Result<i64, Stuck> {
     let result = match operator {
         Arithmetic::Add => a.checked_add(b),

@@ -1,6 +1,6 @@
-//! The members of a set: all of them, or those that are worth trying.
+//! Enumerates the members of a set: all of them, or a sample if it is infinite or too large.
 //!
-//! Invariant: what is listed is in the set; a list says whether it is all of it, and why not.
+//! Invariant: every listed value is a member, and an incomplete list records why it is incomplete.
 #![allow(clippy::wildcard_enum_match_arm, reason = "rows of products are tuples and nothing else")]
 
 use std::ops::ControlFlow;
@@ -13,12 +13,12 @@ use super::lazy::{Lazy, List, Val};
 use super::{MAX_ELEMENTS, Run, Stuck, Why, stuck};
 use crate::value::{Family, Infinite, Value};
 
-/// Some members of a set.
+/// A complete or partial enumeration of a set.
 #[derive(Debug)]
 pub(super) struct Tried {
     /// The members.
     pub(super) list: List,
-    /// Why these are not all.
+    /// The reason why the list is incomplete, if it is.
     pub(super) missing: Option<Why>,
 }
 
@@ -28,15 +28,15 @@ impl Tried {
     }
 }
 
-/// How many parts of infinite sets, and members of infinite sets of structures, are tried.
+/// The sample size for the subsets of an infinite set, and for infinite sets of composite values.
 const MAX_SAMPLES: usize = 1 << 10;
-/// How many integers are tried at most.
+/// The maximum number of integers sampled.
 const MAX_INTEGERS: i64 = 1 << 12;
-/// How long sequences are that are tried.
+/// The maximum length of sampled sequences.
 const MAX_LENGTH: usize = 3;
 
 impl Run<'_> {
-    /// All members of a set.
+    /// All members of a set. It is stuck if they cannot all be enumerated.
     pub(super) fn members(&mut self, set: &Val, span: Span) -> Result<List, Stuck> {
         let tried = self.tried(set, span)?;
         match tried.missing {
@@ -45,7 +45,7 @@ impl Run<'_> {
         }
     }
 
-    /// Members of a set.
+    /// Enumerates a set, or samples it.
     pub(super) fn tried(&mut self, set: &Val, span: Span) -> Result<Tried, Stuck> {
         let lazy = match set {
             Val::Is(Value::Set(items)) => {
@@ -188,7 +188,7 @@ impl Run<'_> {
         }
     }
 
-    /// The members that pass.
+    /// The enumerated members of `base` that satisfy `passes`.
     fn sifted(
         &mut self,
         base: &Val,
@@ -207,7 +207,7 @@ impl Run<'_> {
         Ok(Tried { list: List::Vec(items), missing })
     }
 
-    /// Tuples of members.
+    /// Enumerates the Cartesian product of the sets.
     pub(super) fn product(&mut self, sets: &[Val], span: Span) -> Result<Tried, Stuck> {
         let mut missing = None;
         let mut columns = Vec::with_capacity(sets.len());
@@ -231,8 +231,8 @@ impl Run<'_> {
     fn functions(&mut self, domain: &Val, range: &Val, span: Span) -> Result<Tried, Stuck> {
         let arguments = self.tried(domain, span)?;
         if let Some(why) = arguments.missing {
-            // None of them can be written out, except for the one without arguments. Into no values there is that one
-            // or none, so that it has to be known whether there are arguments.
+            // No function on this domain can be materialized, except the empty function. With an empty range,
+            // the set contains that function or nothing, depending on whether the domain is empty.
             return Ok(match self.is_empty(range, span)? {
                 false => Tried { list: List::Vec(Vec::new()), missing: Some(why) },
                 true if self.is_empty(domain, span)? => Tried::all(vec![Value::function([])]),
@@ -251,14 +251,14 @@ impl Run<'_> {
         Ok(Tried { list: List::Vec(functions.collect()), missing: rows.missing })
     }
 
-    /// The integers of the instance, from some number on.
+    /// The integers of the instance that are at least `least`.
     fn integers(&self, least: i64) -> List {
         let integers = &self.instance.integers;
         let low = (*integers.start()).max(least);
         List::Range(low, (*integers.end()).min(low.saturating_add(MAX_INTEGERS)))
     }
 
-    /// Strings that occur in the module's states or as names of fields, and the empty one.
+    /// The sample of `STRING`: the strings that occur in the states, and the empty string.
     fn strings(&self) -> Vec<Value> {
         let mut found = vec![Value::Str("".into())];
         let mut values: Vec<&Value> = self.states.iter().flatten().flat_map(|state| state.iter()).collect();
@@ -282,13 +282,13 @@ impl Run<'_> {
         found
     }
 
-    /// Values of a sort.
+    /// Enumerates or samples the values of a sort.
     pub(super) fn of_sort(&mut self, sort: &Sort, span: Span) -> Result<Tried, Stuck> {
         let set = self.sort_set(sort, 4).ok_or(Stuck { why: Why::Infinite, span })?;
         self.tried(&set, span)
     }
 
-    /// The values of a sort as a set, as far as sorts are nested no deeper than `depth`.
+    /// The set of all values of a sort, if the sort is nested at most `depth` deep.
     fn sort_set(&self, sort: &Sort, depth: u32) -> Option<Val> {
         let depth = depth.checked_sub(1)?;
         Some(match sort {
@@ -300,7 +300,7 @@ impl Run<'_> {
             }
             Sort::Set(element) => Val::lazy(Lazy::Power(self.sort_set(element, depth)?)),
             Sort::Function(from, to) => {
-                // Functions on any part of the sort; one of them is tried.
+                // The domain may be any subset of the sort; only the full domain is tried.
                 let domain = self.sort_set(from, depth)?;
                 Val::lazy(Lazy::Functions(domain, self.sort_set(to, depth)?))
             }
@@ -323,12 +323,12 @@ impl Run<'_> {
     }
 }
 
-/// What a list holds.
+/// Collects a list into a vector.
 pub(super) fn all_of(list: &List) -> Vec<Value> {
     (0..list.len()).filter_map(|position| list.get(position)).collect()
 }
 
-/// Of two reasons for not listing all, the one that no patience helps against.
+/// Combines two reasons for an incomplete list, preferring `Infinite`, which a larger budget cannot fix.
 fn worse(a: Option<Why>, b: Option<Why>) -> Option<Why> {
     match (a, b) {
         (Some(Why::Infinite), _) | (_, Some(Why::Infinite)) => Some(Why::Infinite),

@@ -1,9 +1,9 @@
-//! A walk over expressions.
+//! Traversal of expressions, with their binders.
 
 use lang::typed::{Binder, Expr, ExprKind, LocalId};
 
-/// Calls `each` with the parts of an expression and the names that it binds in them. Domains of binders come first,
-/// without names.
+/// Calls `each` on each direct subexpression, with the binders that `e` brings into scope there. The domains
+/// of binders come first, with no binders in scope.
 pub(super) fn parts<'x>(e: &'x Expr, each: &mut dyn FnMut(&'x Expr, &'x [Binder])) {
     let domains = |binders: &'x [Binder], each: &mut dyn FnMut(&'x Expr, &'x [Binder])| {
         binders.iter().filter_map(|binder| binder.domain.as_ref()).for_each(|domain| each(domain, &[]));
@@ -78,7 +78,7 @@ pub(super) fn parts<'x>(e: &'x Expr, each: &mut dyn FnMut(&'x Expr, &'x [Binder]
     }
 }
 
-/// Collects the names that an expression mentions and does not bind.
+/// Collects the free locals of an expression.
 pub(super) fn free(e: &Expr, bound: &mut Vec<LocalId>, into: &mut Vec<LocalId>) {
     if let ExprKind::Local(local) = e.kind
         && !bound.contains(&local)

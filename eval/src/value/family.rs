@@ -1,31 +1,34 @@
-//! Infinite sets of tuples and records: finitely many members, and families that have a number in one place.
+//! Infinite sets of tuples and records: finitely many individual members, plus families. A family is a set of
+//! values that differ only in one integer component, which takes all values from a lower bound on.
 //!
-//! Invariants, which make equal sets equal values. There is at least one family; no two have the same values
-//! around the same place. Each family begins as early as it could: the value with the number before its least is
-//! not in the set. The other members are ascending, and none is in a family.
+//! Invariants, which make the representation canonical: there is at least one family, and no two families
+//! have the same pattern and the same varying component. Each family's lower bound is minimal: the value just
+//! below it is not in the set. The individual members are sorted, and none belongs to a family.
 //!
-//! Why that is so: two families that have a place or something around it different share one value at most, so
-//! that what is infinite in the set tells which families there are; the rest is told by the set alone.
+//! This is canonical because two families that differ in the varying component or in the pattern share at
+//! most one value. So the infinite part of the set determines the families, and the set then determines the
+//! rest.
 
 use std::sync::Arc;
 
 use super::Value;
 
-/// How many values may leave a family one by one.
+/// The maximum number of members that a removal may split off from a family as individual values.
 const MAX_APART: u64 = 1 << 12;
 
-/// The values with one of the numbers from some on in one place: `{<<a, n>> : n \in Nat}`.
+/// A family: values that differ only in one integer component, which takes all values from a lower bound on,
+/// as in `{<<a, n>> : n \in Nat}`.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Family {
-    /// Such a value, with 0 in the place.
+    /// The common pattern of the members, with 0 in the varying component.
     pattern: Value,
-    /// The way from the value to the place: positions in tuples and records.
+    /// The path to the varying component, as indices into nested tuples and records.
     place: Arc<[usize]>,
-    /// The least number.
+    /// The lower bound.
     least: i64,
 }
 
-/// An infinite set: families, and other members.
+/// An infinite set: families, plus finitely many individual members.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Families {
     others: Arc<[Value]>,
@@ -33,8 +36,8 @@ pub struct Families {
 }
 
 impl Family {
-    /// The values that differ from `value` by the number at a place, with all numbers from `least` on; nothing, if
-    /// the place is the value itself or there is no number.
+    /// The family of values that agree with `value` except at the path `place`, where they have any integer
+    /// from `least` on. Returns `None` if the path is empty or does not lead to an integer.
     pub fn new(value: &Value, place: &[usize], least: i64) -> Option<Self> {
         if place.is_empty() || !matches!(at(value, place)?, Value::Int(_)) {
             return None;
@@ -42,43 +45,43 @@ impl Family {
         Some(Self { pattern: with(value, place, &Value::Int(0)), place: place.into(), least })
     }
 
-    /// The value with this number.
+    /// The pattern with `number` in the varying component.
     pub fn member(&self, number: i64) -> Value {
         self.with(&Value::Int(number))
     }
 
-    /// The value with something in the place.
+    /// The pattern with `item` in the varying component.
     pub(crate) fn with(&self, item: &Value) -> Value {
         with(&self.pattern, &self.place, item)
     }
 
-    /// The number that a value has in the place, if it is like the members but for that.
+    /// The integer in the varying component of `value`, if the rest of it matches the pattern.
     fn number(&self, value: &Value) -> Option<i64> {
         let Value::Int(number) = at(value, &self.place)? else { return None };
         (with(value, &self.place, &Value::Int(0)) == self.pattern).then_some(*number)
     }
 
-    /// Whether a value is in it.
+    /// Whether the family contains a value.
     pub fn contains(&self, value: &Value) -> bool {
         self.number(value).is_some_and(|number| number >= self.least)
     }
 
-    /// A value that is like its members.
+    /// The common pattern of the members.
     pub fn pattern(&self) -> &Value {
         &self.pattern
     }
 
-    /// The way from a member to its number.
+    /// The path to the varying component.
     pub fn place(&self) -> &[usize] {
         &self.place
     }
 
-    /// The least number.
+    /// The lower bound.
     pub fn least(&self) -> i64 {
         self.least
     }
 
-    /// The same with other parts; the number stays where it is.
+    /// Transforms the pattern, keeping the varying component and the lower bound.
     pub(crate) fn map(&self, change: impl FnOnce(&Value) -> Value) -> Self {
         Self { pattern: change(&self.pattern), ..self.clone() }
     }
@@ -100,8 +103,8 @@ impl Families {
         contains(&self.others, &self.families, value)
     }
 
-    /// Whether all members are in another such set. Infinitely many of one family can only be in the same
-    /// family there, which begins as early as it can.
+    /// Whether this set is a subset of `other`. Infinitely many members of one family can only lie in the
+    /// same family of `other`, whose lower bound is minimal.
     pub fn is_part_of(&self, other: &Self) -> bool {
         let same = |own: &Family, others: &Family| own.pattern == others.pattern && own.place == others.place;
         self.others.iter().all(|value| other.contains(value))
@@ -111,13 +114,13 @@ impl Families {
                 .all(|own| other.families.iter().any(|others| same(own, others) && others.least <= own.least))
     }
 
-    /// The set with more members.
+    /// The union of this set with more values and families.
     pub fn and(&self, values: &[Value], families: &[Family]) -> Value {
         let others = self.others.iter().chain(values).cloned();
         of_families(others, self.families.iter().chain(families).cloned())
     }
 
-    /// The set without some values; nothing, if too many would leave their family.
+    /// This set minus some values. Returns `None` if that would split off too many members of a family.
     pub fn without(&self, values: &[Value]) -> Option<Value> {
         let mut others: Vec<Value> = self.others.to_vec();
         let mut families = self.families.to_vec();
@@ -137,7 +140,7 @@ impl Families {
     }
 }
 
-/// The set of these values and of the members of these families.
+/// Builds the canonical set that contains `others` and the members of `families`.
 pub(super) fn of_families(
     others: impl IntoIterator<Item = Value>,
     families: impl IntoIterator<Item = Family>,
@@ -145,7 +148,7 @@ pub(super) fn of_families(
     let mut others: Vec<Value> = others.into_iter().collect();
     let mut families: Vec<Family> = families.into_iter().collect();
     families.sort_unstable();
-    // Of the same family with several least numbers the one with the least comes first.
+    // Among families that differ only in their lower bound, the lowest sorts first and is kept.
     families.dedup_by(|later, earlier| later.pattern == earlier.pattern && later.place == earlier.place);
     if families.is_empty() {
         return Value::set(others);
@@ -168,7 +171,7 @@ fn contains(others: &[Value], families: &[Family], value: &Value) -> bool {
     others.binary_search(value).is_ok() || families.iter().any(|family| family.contains(value))
 }
 
-/// The part of a value at a place.
+/// The component of a value at a path.
 fn at<'v>(value: &'v Value, place: &[usize]) -> Option<&'v Value> {
     let Some((first, rest)) = place.split_first() else { return Some(value) };
     match value {
@@ -185,7 +188,7 @@ fn at<'v>(value: &'v Value, place: &[usize]) -> Option<&'v Value> {
     }
 }
 
-/// The value with something else at a place that it has.
+/// Replaces the component of a value at a valid path.
 fn with(value: &Value, place: &[usize], item: &Value) -> Value {
     let Some((first, rest)) = place.split_first() else { return item.clone() };
     let changed = |items: &Arc<[Value]>| -> Arc<[Value]> {
@@ -240,7 +243,7 @@ mod tests {
         assert_eq!(set(&[(1, 1), (1, 0)], &[row(1, 2)]), whole);
         assert_ne!(set(&[(1, 0)], &[row(1, 2)]), whole);
         assert_ne!(set(&[(2, 0)], &[row(1, 0)]), whole);
-        // What comes before a family may be in another one.
+        // The value just below a family's lower bound may belong to another family.
         assert_eq!(set(&[], &[row(1, 1), column(0, 0)]), set(&[], &[row(1, 0), column(0, 0)]));
         assert_eq!(set(&[], &[row(1, 0), column(0, 2)]), set(&[(1, 0)], &[row(1, 1), column(0, 2)]));
         assert_eq!(set(&[(1, 1)], &[]), Value::set([pair(1, 1)]));

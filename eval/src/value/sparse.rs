@@ -1,13 +1,15 @@
-//! Functions on an infinite set that have one value nearly everywhere: `[b \in Nat |-> None]`, and what `EXCEPT` makes of it.
+//! Sparse functions: functions on an infinite set that are constant except at finitely many arguments, such
+//! as `[b \in Nat |-> None]` after some `EXCEPT` updates.
 //!
-//! Invariant: the exceptions lie in the domain, and none has the usual value, so that equal functions look the same.
+//! Invariant: every exception lies in the domain and differs from the default value, so the representation is
+//! canonical.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use super::{Infinite, Value};
 
-/// Such a function.
+/// A function on an infinite set: a default value with finitely many exceptions.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Sparse {
     domain: Infinite,
@@ -16,7 +18,7 @@ pub struct Sparse {
 }
 
 impl Sparse {
-    /// The function that has one value everywhere.
+    /// Creates a constant function.
     pub fn constant(domain: Infinite, usual: Value) -> Self {
         Self { domain, usual, exceptions: BTreeMap::new() }
     }
@@ -26,22 +28,22 @@ impl Sparse {
         Value::Whole(self.domain)
     }
 
-    /// The value that it has nearly everywhere.
+    /// The default value.
     pub fn usual(&self) -> &Value {
         &self.usual
     }
 
-    /// Where it has another, and which.
+    /// The arguments at which the value differs from the default, with their values.
     pub fn exceptions(&self) -> &BTreeMap<Value, Value> {
         &self.exceptions
     }
 
-    /// All values that it has.
+    /// All values in the function's range.
     pub fn values(&self) -> impl Iterator<Item = &Value> {
         self.exceptions.values().chain([&self.usual])
     }
 
-    /// Its value at an argument in its domain.
+    /// The value at an argument, or `None` outside the domain.
     pub fn at(&self, argument: &Value) -> Option<&Value> {
         self.domain.contains(argument).then(|| self.exceptions.get(argument).unwrap_or(&self.usual))
     }
@@ -57,7 +59,7 @@ impl Sparse {
         self
     }
 
-    /// The function with other values in the place of its own.
+    /// Applies `other` to every value of the function.
     #[must_use]
     pub fn map(&self, other: impl Fn(&Value) -> Value) -> Self {
         let constant = Self::constant(self.domain, other(&self.usual));
