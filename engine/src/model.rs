@@ -156,7 +156,7 @@ pub fn prepare(loaded: &mut Loaded, invariants: &[String]) {
 }
 
 /// The bindings to resolve a module with: those that its family keeps.
-pub(crate) fn bindings(model: Option<&ConfiguredModel>) -> &[Binding] {
+pub fn bindings(model: Option<&ConfiguredModel>) -> &[Binding] {
     model.map_or(&[], |model| &model.family().bindings)
 }
 

@@ -54,17 +54,22 @@ impl Deep {
 
 impl Backend for Deep {
     fn check(&mut self, vc: &Vc, stage: &Stage, limits: Limits) -> Result<Check, SolverError> {
-        static ASKING: RwLock<()> = RwLock::new(());
-        let Some(depth) = stage.depth else {
-            let _others = ASKING.read().unwrap_or_else(PoisonError::into_inner);
-            return self.0.check(vc, stage, limits);
-        };
-        let _alone = ASKING.write().unwrap_or_else(PoisonError::into_inner);
-        set_thresholds(thresholds(depth));
-        let checked = self.0.check(vc, stage, limits);
-        set_thresholds(DEFAULT_THRESHOLDS);
-        checked
+        with_thresholds(stage.depth.map(thresholds), || self.0.check(vc, stage, limits))
     }
+}
+
+/// Runs a check with these eager and lazy instantiation thresholds, or with Z3's own.
+pub(crate) fn with_thresholds<T>(thresholds: Option<[u32; 2]>, check: impl FnOnce() -> T) -> T {
+    static CHECKING: RwLock<()> = RwLock::new(());
+    let Some(thresholds) = thresholds else {
+        let _shared = CHECKING.read().unwrap_or_else(PoisonError::into_inner);
+        return check();
+    };
+    let _exclusive = CHECKING.write().unwrap_or_else(PoisonError::into_inner);
+    set_thresholds(thresholds);
+    let result = check();
+    set_thresholds(DEFAULT_THRESHOLDS);
+    result
 }
 
 fn set_thresholds([eager, lazy]: [u32; 2]) {

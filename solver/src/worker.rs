@@ -6,6 +6,7 @@
 //! [`UnknownReason::SolverDied`] or [`UnknownReason::Timeout`] for that check; the worker is then killed, and
 //! the next check starts a new one.
 
+use std::borrow::Cow;
 use std::hash::{DefaultHasher, Hasher};
 use std::io::{self, Read, Write};
 use std::path::PathBuf;
@@ -21,6 +22,7 @@ use vcgen::vc::{Stage, Vc};
 
 use crate::backend::{Answer, Backend, Check, Limits, SolverError, UnknownReason};
 use crate::depth::Deep;
+use crate::script::Script;
 
 /// Begins each frame; the digit is the version of the protocol.
 const MAGIC: [u8; 4] = *b"pxw1";
@@ -36,20 +38,11 @@ const GRACE: Duration = Duration::from_secs(1);
 /// How often the waiting parent checks its stop flag.
 const POLL: Duration = Duration::from_millis(20);
 
-/// A request to a worker, in the borrowed form that the parent serializes.
-#[derive(Serialize)]
-struct Request<'a> {
-    vc: &'a Vc,
-    stage: &'a Stage,
-    limits: Limits,
-}
-
-/// A request to a worker, in the owned form that the worker deserializes.
-#[derive(Deserialize)]
-struct OwnedRequest {
-    vc: Vc,
-    stage: Stage,
-    limits: Limits,
+/// A request to a worker.
+#[derive(Serialize, Deserialize)]
+enum Request<'a> {
+    Condition(Cow<'a, Vc>, Stage, Limits),
+    Script(Cow<'a, Script>, Limits),
 }
 
 /// A worker's reply.
@@ -86,10 +79,14 @@ pub fn serve(mut input: impl Read, mut output: impl Write + Send + 'static) -> i
 }
 
 fn answer(bytes: &[u8]) -> Result<Check, SolverError> {
-    let OwnedRequest { vc, stage, limits } = postcard::from_bytes(bytes)
+    let request = postcard::from_bytes(bytes)
         .map_err(|error| SolverError::Internal(format!("the worker cannot read the question: {error}")))?;
+    let (Request::Condition(_, _, limits) | Request::Script(_, limits)) = request;
     bound_address_space(limits.memory_mb)?;
-    Deep::new()?.check(&vc, &stage, limits)
+    match request {
+        Request::Condition(vc, stage, _) => Deep::new()?.check(&vc, &stage, limits),
+        Request::Script(script, _) => script.check(limits),
+    }
 }
 
 /// Bounds this process's address space, as a backstop to the solver's own accounting of its memory.
@@ -196,8 +193,19 @@ impl Drop for Subprocess {
 
 impl Backend for Subprocess {
     fn check(&mut self, vc: &Vc, stage: &Stage, limits: Limits) -> Result<Check, SolverError> {
+        self.send(&Request::Condition(Cow::Borrowed(vc), stage.clone(), limits), limits)
+    }
+}
+
+impl Subprocess {
+    /// Checks the assertions of an SMT-LIB script.
+    pub fn check_script(&mut self, script: &Script, limits: Limits) -> Result<Check, SolverError> {
+        self.send(&Request::Script(Cow::Borrowed(script), limits), limits)
+    }
+
+    fn send(&mut self, request: &Request<'_>, limits: Limits) -> Result<Check, SolverError> {
         let start = Instant::now();
-        let bytes = postcard::to_stdvec(&Request { vc, stage, limits })
+        let bytes = postcard::to_stdvec(request)
             .map_err(|error| SolverError::Internal(format!("the question cannot be written: {error}")))?;
         let wanted = fingerprint(&bytes);
         let stop = Arc::clone(&self.stop);

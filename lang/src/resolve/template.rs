@@ -199,7 +199,9 @@ impl<'a> Ctx<'a> {
         let (defs, locals) = (self.out.defs.len(), self.out.locals.len());
         let (templates, owned) = (self.templates.clone(), self.owned.clone());
         let recursion = self.recursion.clone();
+        let inherited = self.out.inherited.len();
         attempt(self);
+        self.out.inherited.truncate(inherited);
         self.templates = templates;
         self.owned = owned;
         self.recursion = recursion;

@@ -1,0 +1,208 @@
+//! The portfolio of queries for one goal: which hypotheses, triggers and budgets, cheapest first.
+
+use std::collections::BTreeSet;
+
+use kernel::certificate::{Attempt, Extensionality, Triggers, Witness};
+use kernel::{Advisor, GoalView, HypothesisView, Role};
+
+use crate::outline::Core;
+
+/// Proposes attempts from the prover's unsat cores and witnesses.
+#[derive(Clone, Copy)]
+pub(crate) struct Portfolio<'a> {
+    pub(crate) cores: &'a [Core],
+    pub(crate) witnesses: &'a [(String, Witness)],
+    /// Whether the goals are guesses, which get the cheap attempts only.
+    pub(crate) is_brief: bool,
+}
+
+/// A set of hypotheses. Each includes those before it.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Selection {
+    /// The prover's core, the goal's own conjunct, and types.
+    Core,
+    /// Also the type invariant in both states, and in turn each lemma that may show that a `CHOOSE` has a witness.
+    Typed,
+    /// The cores of all obligations of the branch or conjunct.
+    Near,
+    /// All that is known before the step.
+    Before,
+    /// All that is known.
+    All,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Tactic {
+    Plain,
+    Integers,
+    Guards,
+    Unfolded,
+    Extensional,
+    Pairs,
+    Models,
+}
+
+/// The attempts: hypotheses, tactic, instantiation depth, and budget in thousands of resource units.
+const ATTEMPTS: [(Selection, Tactic, u32, u32); 14] = [
+    (Selection::Core, Tactic::Plain, 24, 200),
+    (Selection::Core, Tactic::Guards, 14, 200),
+    (Selection::Core, Tactic::Integers, 22, 300),
+    (Selection::Before, Tactic::Plain, 14, 400),
+    (Selection::Typed, Tactic::Plain, 24, 400),
+    (Selection::Core, Tactic::Unfolded, 18, 300),
+    (Selection::Core, Tactic::Extensional, 26, 300),
+    (Selection::Core, Tactic::Models, 16, 200),
+    (Selection::Core, Tactic::Integers, 35, 1_000),
+    (Selection::Near, Tactic::Plain, 12, 1_000),
+    (Selection::Core, Tactic::Pairs, 18, 500),
+    (Selection::Core, Tactic::Guards, 9, 1_000),
+    (Selection::All, Tactic::Plain, 10, 1_000),
+    (Selection::Core, Tactic::Guards, 22, 2_000),
+];
+const MAX_CHOICE_LEMMAS: usize = 4;
+const N_BRIEF: usize = 4;
+
+impl Advisor for Portfolio<'_> {
+    fn attempts(&self, goal: &GoalView<'_>) -> Vec<Attempt> {
+        let mut witnesses: Vec<Option<Witness>> = Vec::new();
+        for (_, witness) in self.witnesses.iter().filter(|(branch, _)| goal.is_step && are_related(branch, &goal.path[1])) {
+            if !witnesses.contains(&Some(witness.clone())) {
+                witnesses.push(Some(witness.clone()));
+            }
+        }
+        witnesses.push(None);
+        let (core, near) = self.labels(goal);
+        let mut attempts = Vec::new();
+        let n_attempts = if self.is_brief { N_BRIEF } else { ATTEMPTS.len() };
+        for (selection, tactic, depth, budget) in dev(goal.name).into_iter().take(n_attempts) {
+            let using = using(goal, selection, if selection <= Selection::Typed { &core } else { &near });
+            let extras = if selection == Selection::Typed { choice_lemmas(goal, &using) } else { vec![None] };
+            for (extra, witness) in extras.iter().flat_map(|extra| witnesses.iter().map(move |witness| (extra, witness))) {
+                attempts.push(Attempt {
+                    using: using.iter().chain(extra).cloned().collect(),
+                    witness: witness.clone(),
+                    unfold: tactic == Tactic::Unfolded,
+                    triggers: match tactic {
+ Tactic::Guards | Tactic::Unfolded => Triggers::Bounds,
+ Tactic::Integers | Tactic::Pairs | Tactic::Extensional => Triggers::Integers,
+ Tactic::Plain | Tactic::Models => Triggers::Selective,
+},
+                    mbqi: tactic == Tactic::Models,
+                    extensionality: match tactic {
+                        Tactic::Extensional => Extensionality::Equations,
+                        Tactic::Pairs => Extensionality::Pairs,
+                        Tactic::Plain | Tactic::Integers | Tactic::Guards | Tactic::Unfolded | Tactic::Models => Extensionality::Goal,
+                    },
+                    depth,
+                    rlimit: budget * 1_000,
+                });
+            }
+        }
+        attempts
+    }
+}
+
+impl Portfolio<'_> {
+    /// The labels in the cores of the prover's obligations for this goal, and in those for its branch or conjunct.
+    fn labels(&self, goal: &GoalView<'_>) -> (BTreeSet<&str>, BTreeSet<&str>) {
+        let [kind, branch, conjunct] = goal.path;
+        let is_init = |core: &Core| core.id.contains(".init.");
+        let of_kind: Vec<&Core> = self.cores.iter().filter(|core| is_init(core) == (kind == "init")).collect();
+        let of_branch = narrowed(&of_kind, |core| are_related(&core.branch, branch));
+        let definition = definition(conjunct);
+        let of_conjunct: Vec<&Core> = of_kind.iter().copied().filter(|core| has_component(&core.id, definition)).collect();
+        let exact = if of_conjunct.is_empty() {
+            of_branch.clone()
+        } else {
+            let own: Vec<&Core> = of_branch.iter().copied().filter(|core| has_component(&core.id, definition)).collect();
+            narrowed(&own, |core| has_component(&core.id, conjunct))
+        };
+        let near = [of_branch, of_conjunct].concat();
+        [exact, near].map(|cores| cores.into_iter().flat_map(|core| &core.labels).map(String::as_str).collect()).into()
+    }
+}
+
+/// The definition that a conjunct belongs to.
+fn definition(conjunct: &str) -> &str {
+    conjunct.split('.').next().unwrap_or_default()
+}
+
+/// The cores that pass the test, or all if none does.
+fn narrowed<'a>(cores: &[&'a Core], test: impl Fn(&Core) -> bool) -> Vec<&'a Core> {
+    let passing: Vec<&Core> = cores.iter().copied().filter(|core| test(core)).collect();
+    if passing.is_empty() { cores.to_vec() } else { passing }
+}
+
+/// The names of the hypotheses and axioms for an attempt.
+fn using(goal: &GoalView<'_>, selection: Selection, labels: &BTreeSet<&str>) -> Vec<String> {
+    let typing = goal.hypotheses.iter().filter(|it| it.is_typing && it.role == Role::Fact);
+    let type_invariants: BTreeSet<&str> = typing.map(|it| definition(it.name)).collect();
+    let is_selected = |hypothesis: &&HypothesisView<'_>| {
+        let (name, is_primed) = hypothesis.name.strip_suffix('\'').map_or((hypothesis.name, false), |name| (name, true));
+        let is_cited = labels.iter().any(|label| label.ends_with('\'') == is_primed && cites(label.trim_end_matches('\''), name));
+        // The kernel's own hypotheses have no label.
+        let is_unlabeled = name.starts_with('(') || name == "hypothesis" || name == "model values";
+        let is_recursion = hypothesis.symbols.contains(&format!("recursive {name}"));
+        match hypothesis.role {
+            Role::Premise | Role::Axiom => false,
+            _ if is_cited || selection == Selection::All => true,
+            Role::Fact if selection == Selection::Typed && type_invariants.contains(definition(name)) => true,
+            Role::Fact | Role::Constant | Role::Lemma if !is_primed && selection == Selection::Before => true,
+            Role::Fact | Role::Constant => {
+                !is_primed && (hypothesis.is_typing || is_unlabeled || is_recursion || name == goal.path[2] || goal.path[0] == "state" && name.starts_with("premise"))
+            }
+            Role::Lemma | Role::ConditionalLemma => is_recursion,
+        }
+    };
+    let selected: Vec<&HypothesisView<'_>> = goal.hypotheses.iter().filter(is_selected).collect();
+    let premises = goal.hypotheses.iter().filter(|it| it.role == Role::Premise);
+    let symbols: BTreeSet<&String> = selected.iter().copied().chain(premises).flat_map(|it| it.symbols.iter()).chain(goal.symbols.iter()).collect();
+    let mentions = |name: &str| symbols.iter().any(|symbol| *symbol == name);
+    let is_relevant = |axiom: &&HypothesisView<'_>| match axiom.name {
+        "axiom Greatest" | "axiom Least" => false,
+        _ => axiom.symbols.iter().any(|symbol| mentions(symbol)),
+    };
+    let axioms = goal.hypotheses.iter().filter(|it| it.role == Role::Axiom).filter(is_relevant);
+    let names: BTreeSet<&str> = selected.into_iter().chain(axioms).map(|it| it.name).collect();
+    names.into_iter().map(str::to_owned).collect()
+}
+
+/// The lemmas and axioms to add one at a time if the goal or its hypotheses use `CHOOSE`; otherwise only `None`.
+fn choice_lemmas(goal: &GoalView<'_>, using: &[String]) -> Vec<Option<String>> {
+    let is_used = |it: &HypothesisView<'_>| it.role == Role::Premise || using.iter().any(|name| name == it.name);
+    let choosing = || goal.hypotheses.iter().filter(|it| it.symbols.contains("Choose"));
+    if !goal.symbols.contains("Choose") && !choosing().any(is_used) {
+        return vec![None];
+    }
+    let lemmas = choosing().filter(|it| matches!(it.role, Role::Constant | Role::Lemma) && !is_used(it));
+    let mut names: Vec<&str> = lemmas.map(|it| it.name).collect();
+    names.dedup();
+    names.truncate(MAX_CHOICE_LEMMAS);
+    names.into_iter().chain(["axiom Greatest", "axiom Least"]).map(|name| Some(name.to_owned())).collect()
+}
+
+/// Whether the prover's label names this hypothesis, a part of it, or a conjunction that includes it.
+fn cites(label: &str, name: &str) -> bool {
+    let mut prefixes = name.match_indices('.').map(|(at, _)| &name[..at]);
+    has_component(label, name) || prefixes.any(|prefix| label == prefix || label.ends_with(&format!(".{prefix}")))
+}
+
+/// Whether a dotted path contains the components of `part` in a row.
+fn has_component(path: &str, part: &str) -> bool {
+    format!(".{path}.").contains(&format!(".{part}."))
+}
+
+/// Whether the prover's and the kernel's name for a branch are about the same action.
+fn are_related(prover: &str, kernel: &str) -> bool {
+    let last_name = |name: &'_ str| name.split('.').rfind(|it| it.parse::<u32>().is_err() && !matches!(*it, "then" | "else")).map(str::to_owned);
+    last_name(prover).is_some_and(|name| has_component(kernel, &name)) || last_name(kernel).is_some_and(|name| has_component(prover, &name))
+}
+
+// DEV
+fn dev(name: &str) -> Vec<(Selection, Tactic, u32, u32)> {
+    if std::env::var("ONLY").is_ok_and(|it| !it.split(' ').any(|it| name.contains(it))) { return vec![]; }
+    let Ok(t) = std::env::var("ATT") else { return ATTEMPTS.to_vec() };
+    t.split(' ').map(|a| { let p: Vec<&str> = a.split(',').collect();
+      (match p[0] {"C"=>Selection::Core,"T"=>Selection::Typed,"N"=>Selection::Near,"B"=>Selection::Before,_=>Selection::All},
+       match p[1] {"P"=>Tactic::Plain,"I"=>Tactic::Integers,"G"=>Tactic::Guards,"U"=>Tactic::Unfolded,"E"=>Tactic::Extensional,"M"=>Tactic::Models,_=>Tactic::Pairs}, p[2].parse().unwrap(), p[3].parse().unwrap()) }).collect()
+}

@@ -1,0 +1,242 @@
+//! Extracts from a run how the prover proved each theorem: the method, inferred invariants, unsat cores and witnesses.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use anyhow::Result;
+use engine::attempt::{Finding, Solving};
+use engine::driver::{self, Proof, Run, Until};
+use engine::load::Loaded;
+use engine::resources::StageTimes;
+use engine::select::Selection;
+use engine::verdict::{Standing, TheoremVerdict};
+use kernel::certificate::Witness;
+use lang::sort::Sort;
+use lang::source::Span;
+use lang::typed::{self, AssumedAbout, Expr, ExprKind, LocalId};
+use vcgen::decompose::Decomposition;
+use vcgen::obligation::{ObligationIdx, ObligationKind, Source, TheoremPlan};
+
+use crate::type_invariants::type_invariants;
+
+/// How the theorems of one module were proved.
+#[derive(Clone, Debug, Default, serde::Serialize, serde::Deserialize)]
+pub struct Outline {
+    pub(crate) module: String,
+    pub(crate) assumptions: Vec<String>,
+    pub(crate) type_invariants: Vec<String>,
+    /// Each recursive definition, with candidate measures.
+    pub(crate) recursions: Vec<(String, Vec<String>)>,
+    /// The proved theorems, in order.
+    pub(crate) theorems: Vec<TheoremOutline>,
+    /// The obligations for the assumptions of instances, which belong to no theorem.
+    pub(crate) instance_cores: Vec<Core>,
+}
+
+/// How one theorem was proved.
+#[derive(Clone, Debug, Default, serde::Serialize, serde::Deserialize)]
+pub(crate) struct TheoremOutline {
+    pub(crate) name: String,
+    /// The name of the prover's method.
+    pub(crate) method: String,
+    pub(crate) is_temporal: bool,
+    /// Whether the proof uses a theorem of an instance.
+    pub(crate) uses_instance: bool,
+    /// Groups of invariants that the prover inferred before it.
+    pub(crate) inferred: Vec<Vec<String>>,
+    /// Candidate measures for an induction.
+    pub(crate) measures: Vec<String>,
+    pub(crate) cores: Vec<Core>,
+    /// For each branch of a refinement, the abstract action that it takes.
+    pub(crate) witnesses: Vec<(String, Witness)>,
+}
+
+/// The hypotheses that the proof of one obligation used.
+#[derive(Clone, Debug, Default, serde::Serialize, serde::Deserialize)]
+pub(crate) struct Core {
+    pub(crate) id: String,
+    /// The branch of the action; empty if the obligation is about one state.
+    pub(crate) branch: String,
+    pub(crate) labels: BTreeSet<String>,
+}
+
+/// The outlines of a run's module and, before it, of the modules whose theorems it uses. Those are proved again.
+pub fn outlines(run: &Run, solving: &Solving<'_>) -> Result<Vec<Outline>> {
+    let mut all = Vec::new();
+    collect(run, solving, &mut all)?;
+    Ok(all)
+}
+
+fn collect(run: &Run, solving: &Solving<'_>, all: &mut Vec<Outline>) -> Result<()> {
+    let front = &run.front;
+    let mut own = Outline { module: front.ast.name.text.clone(), ..Outline::default() };
+    if let (Some(proof), Some(decomposition)) = (&run.proof, &front.decomposition) {
+        for module in front.library.iter().filter(|it| proof.others.contains_key(&it.name.text)) {
+            if all.iter().all(|known| known.module != module.name.text) {
+                let loaded = Loaded::of_parsed(front.sources.clone(), module.clone(), front.library.clone(), None);
+                let other = driver::front(&front.file, loaded, StageTimes::default(), Until::Obligations);
+                let quiet = Solving { search: None, dump_smt: None, ..*solving };
+                collect(&driver::prove(other, &Selection::default(), &quiet)?, solving, all)?;
+            }
+        }
+        own = Reader { proof, decomposition, module: &decomposition.program.module }.outline(own);
+    }
+    all.push(own);
+    Ok(())
+}
+
+struct Reader<'a> {
+    proof: &'a Proof,
+    decomposition: &'a Decomposition,
+    module: &'a typed::Module,
+}
+
+impl Reader<'_> {
+    fn outline(&self, empty: Outline) -> Outline {
+        let tree = &self.decomposition.tree;
+        let theorems = tree.theorems.iter().zip(&self.proof.verdicts.theorems);
+        let proved = theorems.filter(|(_, verdict)| matches!(verdict.standing, Standing::Proved | Standing::Vacuous));
+        let assumed = self.module.assumed_sorts.iter().filter(|it| it.about != AssumedAbout::Variable && !it.theorems.is_empty());
+        let recursive = self.module.operators.iter().filter(|operator| operator.recursive);
+        let measures = |operator: &typed::Operator| {
+            let argument = if let ExprKind::Function(binder, _) = &operator.body.kind { Some(binder.local) } else { None };
+            self.measures(&operator.params.iter().copied().chain(argument).collect::<Vec<_>>())
+        };
+        let of_instances = tree.obligations.iter_enumerated().filter(|(_, it)| it.id.contains(".assumptions."));
+        Outline {
+            assumptions: assumed.map(|it| it.statement.clone()).collect(),
+            type_invariants: type_invariants(self.module),
+            recursions: recursive.map(|operator| (operator.name.clone(), measures(operator))).collect(),
+            theorems: proved.map(|(plan, verdict)| self.theorem(plan, verdict)).collect(),
+            instance_cores: of_instances.map(|(idx, _)| self.core(idx)).collect(),
+            ..empty
+        }
+    }
+
+    fn theorem(&self, plan: &TheoremPlan, verdict: &TheoremVerdict) -> TheoremOutline {
+        let tree = &self.decomposition.tree;
+        let statement = &self.module.facts[plan.fact].statement;
+        let alternative = verdict.alternative.and_then(|position| plan.alternatives.get(position));
+        let parts = alternative.iter().flat_map(|it| &it.parts).zip(verdict.ways.iter().copied().chain(std::iter::repeat(0)));
+        let inferred = tree.found.iter().filter(|found| found.about.0 == plan.fact && self.proof.attempts.contains_key(&found.whole));
+        let attempts = verdict.needed.iter().filter_map(|idx| Some((*idx, self.proof.attempts.get(idx)?.clone())));
+        TheoremOutline {
+            name: plan.name.clone(),
+            method: alternative.map(|it| it.name.clone()).unwrap_or_default(),
+            is_temporal: self.is_temporal(statement),
+            uses_instance: !engine::elsewhere::used(self.decomposition, &attempts.collect()).is_empty(),
+            inferred: inferred.map(|found| found.texts.clone()).collect(),
+            measures: self.measures(&leading_variables(statement)),
+            cores: verdict.needed.iter().map(|idx| self.core(*idx)).collect(),
+            witnesses: parts.filter_map(|(part, way)| Some((part.branch.clone(), self.witness(&part.ways.get(way)?.name)?))).collect(),
+        }
+    }
+
+    /// The core of an obligation, with the cores of the continuity lemmas in it.
+    fn core(&self, idx: ObligationIdx) -> Core {
+        let obligations = &self.decomposition.tree.obligations;
+        let (mut labels, mut seen, mut pending) = (BTreeSet::new(), BTreeSet::new(), vec![idx]);
+        while let Some(next) = pending.pop() {
+            let Some(Finding::Proved { core, .. }) = self.proof.attempts.get(&next).map(|it| &it.finding) else { continue };
+            labels.extend(core.iter().cloned());
+            let used = obligations[next].hypotheses.iter().filter(|it| core.contains(&it.label));
+            let premises = used.clone().filter(|it| it.label.starts_with("premise"));
+            labels.extend(premises.filter_map(|premise| self.conjunct_at(premise.formula.span)));
+            for source in used.flat_map(|it| &it.sources) {
+                if let Source::Obligation(used) = source
+                    && matches!(obligations[*used].kind, ObligationKind::Continuity { .. })
+                    && seen.insert(*used)
+                {
+                    pending.push(*used);
+                }
+            }
+        }
+        let branch = match &obligations[idx].kind {
+            ObligationKind::Consecution { branch } | ObligationKind::Simulation { branch } | ObligationKind::Continuity { branch, .. } => branch.clone(),
+            ObligationKind::Initiation | ObligationKind::Implication | ObligationKind::Induction | ObligationKind::Termination { .. } | ObligationKind::Vacuity => String::new(),
+        };
+        Core { id: obligations[idx].id.clone(), branch, labels }
+    }
+
+    /// The kernel's name for the conjunct of a parameterless definition that contains this location.
+    fn conjunct_at(&self, span: Span) -> Option<String> {
+        let contains = |expr: &Expr| expr.span.file == span.file && expr.span.start <= span.start && span.end <= expr.span.end;
+        let operator = self.module.operators.iter().find(|it| it.params.is_empty() && contains(&it.body))?;
+        let items = if let ExprKind::And(items) = &operator.body.kind { &items[..] } else { &[] };
+        Some(items.iter().position(contains).map_or(operator.name.clone(), |at| format!("{}.{}", operator.name, at + 1)))
+    }
+
+    /// The size of each variable that has one, as a formula of a certificate.
+    fn measures(&self, variables: &[LocalId]) -> Vec<String> {
+        let measure = |local: &LocalId| {
+            let typed::Symbol { name, sort, .. } = &self.module.locals[*local];
+            let size = match sort {
+                Sort::Int => format!("{name}_"),
+                Sort::Set(_) => format!("IF IsFiniteSet({name}_) THEN Cardinality({name}_) ELSE {{}}"),
+                Sort::Function(..) => format!("Len({name}_)"),
+                Sort::Bool | Sort::Str | Sort::Uninterpreted(_) | Sort::Tuple(_) | Sort::Record(_) => return None,
+            };
+            Some(format!("LAMBDA {name}_ : {size}"))
+        };
+        variables.iter().filter_map(measure).collect()
+    }
+
+    /// Reads the prover's `Action(x = e, ...)`. Each value becomes a function of the bound variables that it mentions.
+    fn witness(&self, way: &str) -> Option<Witness> {
+        let (action, arguments) = way.strip_suffix(')').and_then(|it| it.split_once('(')).unwrap_or((way, ""));
+        let module = self.module;
+        let is_declared = |name: &str| {
+            module.constants.iter().chain(module.variables.iter()).any(|symbol| symbol.name == name)
+                || module.operators.iter().any(|operator| operator.name == name)
+        };
+        let is_bound = |name: &&str| !is_declared(name) && module.locals.iter().any(|local| local.name == *name);
+        let lambda = |value: &str| {
+            let words = value.split(|c: char| !c.is_alphanumeric() && !"_.".contains(c));
+            let bound: BTreeSet<&str> = words.filter_map(|word| word.split('.').next()).filter(is_bound).collect();
+            if bound.is_empty() { value.to_owned() } else { format!("LAMBDA {} : {value}", Vec::from_iter(bound).join(", ")) }
+        };
+        let values = equations(arguments).into_iter().map(|(name, value)| (name, lambda(&value))).collect();
+        (action != "any").then(|| Witness { action: action.to_owned(), values })
+    }
+
+    fn is_temporal(&self, expr: &Expr) -> bool {
+        let (mut pending, mut seen) = (vec![expr.clone()], BTreeSet::new());
+        while let Some(expr) = pending.pop() {
+            if matches!(expr.kind, ExprKind::Always(_)) {
+                return true;
+            }
+            if let ExprKind::Apply(operator, ..) = &expr.kind
+                && seen.insert(*operator)
+            {
+                pending.push(self.module.operators[*operator].body.clone());
+            }
+            expr.for_each_child(&mut |child| pending.push(child.clone()));
+        }
+        false
+    }
+}
+
+/// The variables that a formula binds before its conclusion.
+fn leading_variables(formula: &Expr) -> Vec<LocalId> {
+    if let ExprKind::Quantifier(typed::Quantifier::Forall, binders, body) = &formula.kind {
+        binders.iter().map(|binder| binder.local).chain(leading_variables(body)).collect()
+    } else if let ExprKind::Implies(_, conclusion) = &formula.kind {
+        leading_variables(conclusion)
+    } else {
+        Vec::new()
+    }
+}
+
+/// Splits `x = e, y = f` at the commas outside brackets.
+fn equations(arguments: &str) -> BTreeMap<String, String> {
+    let mut depth = 0_i32;
+    let arguments = arguments.replace("<<", "\u{27e8}").replace(">>", "\u{27e9}");
+    let is_separator = |c: char| {
+        depth += i32::from("([{\u{27e8}".contains(c)) - i32::from(")]}\u{27e9}".contains(c));
+        c == ',' && depth == 0
+    };
+    arguments
+        .split(is_separator)
+        .filter_map(|argument| argument.split_once(" = "))
+        .map(|(name, value)| (name.trim().to_owned(), value.replace('\u{27e8}', "<<").replace('\u{27e9}', ">>")))
+        .collect()
+}

@@ -1,0 +1,171 @@
+//! Searches for steps that the kernel accepts, following the prover's outline, and records them as a certificate.
+
+use std::collections::BTreeSet;
+
+use kernel::certificate::{Certificate, FORMAT, ModuleProof, Rule, Step};
+use kernel::check::{Checker, Kernel, LoadError, Report};
+use kernel::{Solver, Source};
+
+use crate::advisor::Portfolio;
+use crate::outline::{Outline, TheoremOutline};
+
+/// Finds a certificate for the module of the last outline, and returns it with the kernel's report on it.
+pub fn search(source: &Source, outlines: &[Outline], solver: &dyn Solver) -> Result<(Certificate, Report), LoadError> {
+    // The prover prints formulas with names that may be out of scope. Those formulas are dropped.
+    let mut rejected: BTreeSet<String> = BTreeSet::new();
+    loop {
+        match search_without(source, outlines, solver, &rejected) {
+            Err(error) if error.formulas.iter().any(|formula| !rejected.contains(formula)) => rejected.extend(error.formulas),
+            result => return result,
+        }
+    }
+}
+
+fn search_without(
+    source: &Source,
+    outlines: &[Outline],
+    solver: &dyn Solver,
+    rejected: &BTreeSet<String>,
+) -> Result<(Certificate, Report), LoadError> {
+    let usable = |formulas: &[String]| formulas.iter().filter(|it| !rejected.contains(*it)).cloned().collect::<Vec<_>>();
+    let assumptions = outlines.iter().map(|outline| (outline.module.clone(), usable(&outline.assumptions)));
+    let mut kernel = Kernel::new(source, assumptions.collect(), solver);
+    for outline in outlines {
+        kernel.module(&outline.module, &usable(&formulas(outline)), &mut |_| {})?;
+    }
+    let (mut modules, mut report) = (Vec::new(), Report::default());
+    for outline in outlines {
+        let mut steps = Vec::new();
+        report = kernel.module(&outline.module, &usable(&formulas(outline)), &mut |checker| {
+            let mut search = Search { checker, outline, rejected, steps: Vec::new(), done: BTreeSet::new() };
+            search.module();
+            steps = search.steps;
+        })?;
+        modules.push(ModuleProof { module: outline.module.clone(), assumptions: usable(&outline.assumptions), steps });
+    }
+    Ok((Certificate { paxprove_certificate: FORMAT, modules }, report))
+}
+
+/// All formulas that a step for this module may mention.
+fn formulas(outline: &Outline) -> Vec<String> {
+    let mut all: BTreeSet<&String> = outline.type_invariants.iter().collect();
+    all.extend(outline.recursions.iter().flat_map(|(_, measures)| measures));
+    for theorem in &outline.theorems {
+        all.extend(theorem.inferred.iter().flatten().chain(&theorem.measures));
+        all.extend(theorem.witnesses.iter().flat_map(|(_, witness)| witness.values.values()));
+    }
+    all.into_iter().cloned().collect()
+}
+
+struct Search<'a, 'k> {
+    checker: &'a mut Checker<'k>,
+    outline: &'a Outline,
+    rejected: &'a BTreeSet<String>,
+    steps: Vec<Step>,
+    /// The theorems and assumptions of instances that are confirmed.
+    done: BTreeSet<String>,
+}
+
+/// The conjuncts whose goals stayed open in a step that failed.
+type Open = BTreeSet<String>;
+
+impl Search<'_, '_> {
+    fn module(&mut self) {
+        let outline = self.outline;
+        let brief = Portfolio { cores: &[], witnesses: &[], is_brief: true };
+        for (name, measures) in &outline.recursions {
+            let _ = measures.iter().any(|measure| self.step(name, Rule::Recursion, std::slice::from_ref(measure), brief).is_ok());
+        }
+        for theorem in &outline.theorems {
+            if theorem.uses_instance {
+                self.instances();
+            }
+            let portfolio = Portfolio { cores: &theorem.cores, witnesses: &theorem.witnesses, is_brief: false };
+            if theorem.is_temporal {
+                self.temporal(theorem, portfolio);
+            } else {
+                self.lemma(theorem, portfolio);
+            }
+        }
+    }
+
+    /// Confirms the assumptions of instances, and then imports their theorems.
+    fn instances(&mut self) {
+        let mut inherited = self.checker.inherited();
+        inherited.sort_by_key(|(_, is_theorem)| *is_theorem);
+        let portfolio = Portfolio { cores: &self.outline.instance_cores, witnesses: &[], is_brief: false };
+        for (name, is_theorem) in inherited {
+            let rule = if is_theorem { Rule::Instantiation } else { Rule::Deduction };
+            if !self.done.contains(&name) && self.step(&name, rule, &[], portfolio).is_ok() {
+                self.done.insert(name);
+            }
+        }
+    }
+
+    fn lemma(&mut self, theorem: &TheoremOutline, portfolio: Portfolio<'_>) {
+        let name = &theorem.name;
+        let mut measures = theorem.measures.iter().filter(|_| theorem.method.contains("induction"));
+        let brief = Portfolio { is_brief: theorem.method.contains("induction"), ..portfolio };
+        if self.step(name, Rule::Deduction, &[], brief).is_ok()
+            || measures.any(|measure| self.step(name, Rule::WellFounded, std::slice::from_ref(measure), portfolio).is_ok())
+        {
+            return;
+        }
+        let types = self.usable(&self.outline.type_invariants);
+        if !types.is_empty() && std::env::var("NOTYPES").is_err() { // DEV
+            let _ = self.step(name, Rule::Deduction, &types, portfolio);
+        }
+    }
+
+    fn temporal(&mut self, theorem: &TheoremOutline, portfolio: Portfolio<'_>) {
+        let name = &theorem.name;
+        for group in &theorem.inferred {
+            self.houdini(name, Rule::AuxiliaryInduction, self.usable(group), portfolio);
+        }
+        let rule = if matches!(theorem.method.as_str(), "implied" | "composed") { Rule::Deduction } else { Rule::Induction };
+        if self.step(name, rule, &[], portfolio).is_ok() {
+            return;
+        }
+        if std::env::var("NOTYPES").is_ok() { return; } // DEV
+        // The prover's sorts may hold the missing facts. They may be inductive only together with the theorem.
+        let is_known = |formula: &String| self.steps.iter().any(|step| step.rule != Rule::Deduction && step.formulas.contains(formula));
+        let mut types = self.usable(&self.outline.type_invariants);
+        types.retain(|formula| !is_known(formula));
+        if rule == Rule::Induction && !types.is_empty() {
+            self.houdini(name, rule, types, portfolio);
+        } else if self.houdini(name, Rule::AuxiliaryInduction, types, portfolio) {
+            let _ = self.step(name, rule, &[], portfolio);
+        }
+    }
+
+    /// Applies a rule with as many of the candidate invariants as it can prove. Returns whether it succeeded.
+    fn houdini(&mut self, name: &str, rule: Rule, mut candidates: Vec<String>, portfolio: Portfolio<'_>) -> bool {
+        while !candidates.is_empty() {
+            let Err(open) = self.step(name, rule, &candidates, portfolio) else { return true };
+            let n_before = candidates.len();
+            candidates.retain(|candidate| !open.contains(&format!("({candidate})")));
+            if n_before - candidates.len() < open.len().max(1) {
+                break;
+            }
+        }
+        false
+    }
+
+    fn usable(&self, formulas: &[String]) -> Vec<String> {
+        formulas.iter().filter(|it| !self.rejected.contains(*it)).cloned().collect()
+    }
+
+    /// Applies a rule, and records the step if the kernel accepts it.
+    fn step(&mut self, subject: &str, rule: Rule, formulas: &[String], portfolio: Portfolio<'_>) -> Result<(), Open> {
+        let step = Step { subject: subject.to_owned(), rule, formulas: formulas.to_vec(), hints: [].into() };
+        let start = std::time::Instant::now();
+        let result = self.checker.step(&step, &portfolio);
+        eprintln!("DEV {} {subject} {rule:?} {} {:.1?} {:?}", self.outline.module, formulas.len(), start.elapsed(), result.as_ref().map(|it| (it.n_goals, it.hints.len(), it.open.iter().map(|p| p.join(".").chars().take(70).collect::<String>()).collect::<Vec<_>>())));
+        let discharged = result.map_err(|_| Open::new())?;
+        if !discharged.open.is_empty() {
+            return Err(discharged.open.into_iter().map(|[_, _, conjunct]| conjunct).collect());
+        }
+        self.steps.push(Step { hints: discharged.hints, ..step });
+        Ok(())
+    }
+}

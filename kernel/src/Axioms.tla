@@ -1,0 +1,75 @@
+------------------------------- MODULE Axioms -------------------------------
+(* The kernel's axioms for finite sets, sequences and integers.            *)
+(* Each `fact` holds for all values of the parameters. The terms after     *)
+(* `on` are its trigger, where `S \subseteq S` matches any set.            *)
+EXTENDS Integers, Sequences, FiniteSets
+
+EmptySize == [on |-> <<>>, fact |-> IsFiniteSet({}) /\ Cardinality({}) = 0]
+
+Size(S) ==
+  [on |-> <<Cardinality(S)>>,
+   fact |-> IsFiniteSet(S) => Cardinality(S) \in Nat /\ (Cardinality(S) = 0 <=> S = {})]
+
+SingletonSize(x) == [on |-> <<{x}>>, fact |-> IsFiniteSet({x}) /\ Cardinality({x}) = 1]
+
+AtMostOne(S) ==
+  [on |-> <<Cardinality(S)>>,
+   fact |-> (IsFiniteSet(S) /\ Cardinality(S) =< 1) <=> \A x, y \in S : x = y]
+
+UnionFinite(S, T) ==
+  [on |-> <<IsFiniteSet(S \cup T)>>, fact |-> IsFiniteSet(S \cup T) <=> IsFiniteSet(S) /\ IsFiniteSet(T)]
+
+UnionSize(S, T) ==
+  [on |-> <<Cardinality(S \cup T)>>,
+   fact |-> IsFiniteSet(S) /\ IsFiniteSet(T) =>
+              /\ IsFiniteSet(S \cap T)
+              /\ Cardinality(S \cup T) + Cardinality(S \cap T) = Cardinality(S) + Cardinality(T)]
+
+DifferenceSize(S, T) ==
+  [on |-> <<Cardinality(S \ T)>>,
+   fact |-> IsFiniteSet(S) =>
+              /\ IsFiniteSet(S \ T) /\ IsFiniteSet(S \cap T)
+              /\ Cardinality(S \ T) + Cardinality(S \cap T) = Cardinality(S)]
+
+SubsetFinite(S, T) ==
+  [on |-> <<IsFiniteSet(S), IsFiniteSet(T)>>, fact |-> IsFiniteSet(T) /\ S \subseteq T => IsFiniteSet(S)]
+
+SubsetSize(S, T) ==
+  [on |-> <<Cardinality(S), Cardinality(T)>>,
+   fact |-> IsFiniteSet(T) /\ S \subseteq T =>
+              /\ Cardinality(S) =< Cardinality(T)
+              /\ Cardinality(S) = Cardinality(T) => T \subseteq S]
+
+Pigeonhole(S, T, W) ==
+  [on |-> <<Cardinality(S), Cardinality(T), Cardinality(W)>>,
+   fact |-> /\ IsFiniteSet(W) /\ Cardinality(S) + Cardinality(T) > Cardinality(W)
+            /\ S \subseteq W /\ T \subseteq W
+            => \E x \in S : x \in T]
+
+RangeSize(a, b) ==
+  [on |-> <<IsFiniteSet(a..b)>>,
+   fact |-> a \in Int /\ b \in Int => IsFiniteSet(a..b) /\ Cardinality(a..b) = IF a =< b THEN b - a + 1 ELSE 0]
+
+PowersetFinite(S) == [on |-> <<IsFiniteSet(SUBSET S)>>, fact |-> IsFiniteSet(SUBSET S) <=> IsFiniteSet(S)]
+
+Length(s, n) == [on |-> <<Len(s), 1..n>>, fact |-> n \in Int /\ DOMAIN s = 1..n => Len(s) = IF n > 0 THEN n ELSE 0]
+
+ExceptLength(s, i, v) == [on |-> <<[s EXCEPT ![i] = v], Len(s)>>, fact |-> Len([s EXCEPT ![i] = v]) = Len(s)]
+
+Greatest(S) ==
+  [on |-> <<S \subseteq S>>,
+   fact |-> /\ S # {} /\ S \subseteq Int
+            /\ IsFiniteSet(S) \/ \E n \in Int : \A x \in S : x =< n
+            => \E m \in S : \A x \in S : x =< m]
+
+Least(S) ==
+  [on |-> <<S \subseteq S>>,
+   fact |-> /\ S # {} /\ S \subseteq Int
+            /\ IsFiniteSet(S) \/ S \subseteq Nat \/ \E n \in Int : \A x \in S : n =< x
+            => \E m \in S : \A x \in S : m =< x]
+
+Power(a, n) ==
+  [on |-> <<a ^ n>>,
+   fact |-> a \in Nat /\ a > 0 /\ n \in Nat =>
+              a ^ n \in Nat /\ a ^ n > 0 /\ a ^ n = IF n = 0 THEN 1 ELSE a * a ^ (n - 1)]
+=============================================================================

@@ -1,0 +1,140 @@
+//! The certificate: an untrusted plan of a proof. Formulas in it are TLA+ text, in the scope of their module.
+//!
+//! A formula that starts with `LAMBDA x, y :` may mention the bound variables `x` and `y` of the goal. A trailing
+//! underscore in such a name is ignored, so that it need not clash with a definition.
+
+use std::collections::BTreeMap;
+
+use serde::{Deserialize, Serialize};
+
+/// The version of the format.
+pub const FORMAT: u32 = 1;
+
+/// The proofs of a module and of the modules whose theorems it instantiates.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Certificate {
+    /// Always [`FORMAT`].
+    pub paxprove_certificate: u32,
+    /// Each module comes after the modules that it instantiates; the main module is last.
+    pub modules: Vec<ModuleProof>,
+}
+
+/// The proof of one module.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct ModuleProof {
+    /// The module's name.
+    pub module: String,
+    /// Assumptions about constants that the prover added. The kernel reports them.
+    #[serde(default)]
+    pub assumptions: Vec<String>,
+    /// Each step may use the results of the steps before it.
+    pub steps: Vec<Step>,
+}
+
+/// One application of a rule.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Step {
+    /// The name of a theorem, of an instance's theorem or assumption (`V!Safety`), or of a recursive definition.
+    pub subject: String,
+    /// The rule.
+    pub rule: Rule,
+    /// The rule's formulas.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub formulas: Vec<String>,
+    /// For each goal that needs the solver, how to query it.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub hints: BTreeMap<String, Attempt>,
+}
+
+/// The kernel's rules.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Rule {
+    /// The theorem follows from earlier results. The formulas are type premises of a lemma about states.
+    Deduction,
+    /// Induction over behaviors. The formulas are further conjuncts of the inductive invariant.
+    Induction,
+    /// The formulas are an inductive invariant of the theorem's specification. The theorem stays open.
+    AuxiliaryInduction,
+    /// The formulas are invariants of the theorem's specification that follow from earlier results.
+    AuxiliaryDeduction,
+    /// Induction on a natural number. The formula is this measure, a function of the theorem's bound variables.
+    WellFounded,
+    /// The recursive definition terminates. The formula is a measure, a function of its parameters.
+    Recursion,
+    /// The theorem is confirmed in the instantiated module, whose assumptions are confirmed here.
+    Instantiation,
+}
+
+/// How to query the solver for one goal.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct Attempt {
+    /// The hypotheses and axioms to assert, beside the goal's own premises.
+    pub using: Vec<String>,
+    /// For a step of a refinement: the abstract action that it takes.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub witness: Option<Witness>,
+    /// Whether quantified predicates are unfolded rather than opaque.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub unfold: bool,
+    /// Which terms trigger the instantiation of quantifiers.
+    pub triggers: Triggers,
+    /// Whether the solver also instantiates quantifiers from models.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub mbqi: bool,
+    /// Where extensionality is instantiated.
+    pub extensionality: Extensionality,
+    /// The cost up to which the solver instantiates quantifiers eagerly.
+    pub depth: u32,
+    /// The budget in resource units.
+    pub rlimit: u32,
+}
+
+/// An action of the abstract specification, with values for some of its existentially bound variables.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Witness {
+    /// The action's name.
+    pub action: String,
+    /// A formula for each variable.
+    pub values: BTreeMap<String, String>,
+}
+
+/// Which terms trigger the instantiation of a quantifier. Each level includes those before it.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Triggers {
+    /// The most selective terms of its body.
+    #[default]
+    Selective,
+    /// Any integer, for a quantifier over one integer.
+    Integers,
+    /// Any members of its bounds.
+    Bounds,
+}
+
+/// Where extensionality is instantiated. Each level includes those before it.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Extensionality {
+    /// For equations in the goal, and those with a constructed set or function.
+    #[default]
+    Goal,
+    /// For all equations.
+    Equations,
+    /// For all pairs of sets.
+    Pairs,
+}
+
+impl ModuleProof {
+    /// All formulas that the steps mention.
+    pub fn formulas(&self) -> Vec<String> {
+        let witnesses = self.steps.iter().flat_map(|step| step.hints.values()).flat_map(|it| &it.witness);
+        let own = self.steps.iter().flat_map(|step| &step.formulas);
+        own.chain(witnesses.flat_map(|witness| witness.values.values())).cloned().collect()
+    }
+}

@@ -1,0 +1,385 @@
+//! Checks the steps of a certificate in order.
+//!
+//! A statement becomes known only if the user's module assumes it, or all goals of a step for it are confirmed.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use lang::ids::Id;
+use lang::resolved::{self, DefId, Expr, Module, Proof};
+use lang::source::Span;
+use lang::typed::FactKind;
+
+use crate::binding::name_of;
+use crate::certificate::{Attempt, Certificate, FORMAT, Rule, Step};
+pub use crate::discharge::Discharged;
+use crate::discharge::{Advisor, Discharger, GoalView, Solver};
+use crate::load::{self, Loaded, Source};
+use crate::logic::{and, as_formula, as_value, equal, forall, member, not, truth};
+use crate::rules::{self, Goal, Hypothesis, Part, Role, Statement, conjuncts};
+use crate::term::{Level, Op, SetOp, Symbol, Term};
+use crate::translate::Translator;
+
+/// The stack for the recursion over terms; only the part that is touched takes memory.
+const STACK_BYTES: usize = 512 << 20;
+
+/// The kernel's result for a module.
+#[derive(Clone, Debug, Default)]
+pub struct Report {
+    /// Each theorem of the module's own text that is not `OMITTED`, in order.
+    pub theorems: Vec<TheoremResult>,
+    /// The certificate's assumptions about constants, and the names of the theorems that are `OMITTED`.
+    pub assumptions: Vec<String>,
+    /// The number of goals that were confirmed.
+    pub n_goals: usize,
+}
+
+/// The kernel's result for a theorem.
+#[derive(Clone, Debug)]
+pub struct TheoremResult {
+    /// Its name.
+    pub name: String,
+    /// The type premises under which it is confirmed, or the reason why it is not.
+    pub outcome: Result<Vec<String>, String>,
+}
+
+/// Why a certificate cannot be checked against a module.
+#[derive(Clone, Debug)]
+pub struct LoadError {
+    /// The first problem.
+    pub message: String,
+    /// The certificate's formulas that have errors.
+    pub formulas: Vec<String>,
+}
+
+impl LoadError {
+    pub(crate) fn new(message: String) -> Self {
+        Self { message, formulas: Vec::new() }
+    }
+}
+
+/// Checks a certificate without search: one query for each goal that has a hint.
+pub fn check(source: &Source, certificate: &Certificate, solver: &dyn Solver) -> Result<Report, LoadError> {
+    if certificate.paxprove_certificate != FORMAT {
+        return Err(LoadError::new(format!("format {} is unknown", certificate.paxprove_certificate)));
+    }
+    let name = &source.root.name.text;
+    if certificate.modules.last().is_none_or(|proof| proof.module != *name) {
+        return Err(LoadError::new(format!("it is not about the module `{name}`")));
+    }
+    let assumptions = certificate.modules.iter().map(|it| (it.module.clone(), it.assumptions.clone())).collect();
+    let (mut kernel, mut report) = (Kernel::new(source, assumptions, solver), Report::default());
+    for proof in &certificate.modules {
+        report = kernel.module(&proof.module, &proof.formulas(), &mut |checker| {
+            for step in &proof.steps {
+                // The report has the reason for each theorem that stays open.
+                let _ = checker.step(step, &step.hints);
+            }
+        })?;
+    }
+    Ok(report)
+}
+
+/// Checks modules one after the other, and keeps their results for the modules that instantiate them.
+pub struct Kernel<'a> {
+    source: &'a Source,
+    assumptions: BTreeMap<String, Vec<String>>,
+    solver: &'a dyn Solver,
+    checked: BTreeMap<String, Exports>,
+}
+
+/// The theorems that are confirmed in a module, and the facts that it assumes, by their locations.
+struct Exports {
+    theorems: BTreeSet<Span>,
+    assumptions: BTreeSet<Span>,
+    has_variables: bool,
+}
+
+impl<'a> Kernel<'a> {
+    /// `assumptions` holds the assumptions to add to each module, by its name.
+    pub fn new(source: &'a Source, assumptions: BTreeMap<String, Vec<String>>, solver: &'a dyn Solver) -> Self {
+        Self { source, assumptions, solver, checked: BTreeMap::new() }
+    }
+
+    /// Loads a module with the `formulas` that steps may mention, and lets `prove` apply steps to it.
+    pub fn module(
+        &mut self,
+        name: &str,
+        formulas: &[String],
+        prove: &mut (dyn FnMut(&mut Checker<'_>) + Send),
+    ) -> Result<Report, LoadError> {
+        let loaded = load::load(self.source, name, &self.assumptions, formulas)?;
+        // Terms live as long as the thread that built them.
+        let run = || {
+            let mut checker = Checker::new(&loaded, &self.checked, self.solver)?;
+            prove(&mut checker);
+            Ok(checker.finish())
+        };
+        let (report, exports) = std::thread::scope(|scope| {
+            let thread = std::thread::Builder::new().stack_size(STACK_BYTES).spawn_scoped(scope, run);
+            let thread = thread.map_err(|error| LoadError::new(format!("cannot start a thread: {error}")))?;
+            thread.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic))
+        })?;
+        self.checked.insert(name.to_owned(), exports);
+        Ok(report)
+    }
+}
+
+/// Applies steps to one module.
+pub struct Checker<'a> {
+    loaded: &'a Loaded,
+    checked: &'a BTreeMap<String, Exports>,
+    translator: Translator<'a>,
+    discharger: Discharger<'a>,
+    /// Statements that are valid under the module's assumptions.
+    known: Vec<Statement>,
+    outcomes: BTreeMap<Subject, Result<Vec<String>, String>>,
+    n_goals: usize,
+}
+
+/// A position in [`Module::facts`] or [`Module::inherited`].
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Subject {
+    Fact(usize),
+    Inherited(usize),
+}
+
+impl<'a> Checker<'a> {
+    fn new(loaded: &'a Loaded, checked: &'a BTreeMap<String, Exports>, solver: &'a dyn Solver) -> Result<Self, LoadError> {
+        let module = &loaded.module;
+        let (mut translator, mut known) = (Translator::new(module), Vec::new());
+        for fact in module.facts.iter().filter(|fact| is_assumed(fact)) {
+            let added = loaded.assumptions.get(&fact.span.file);
+            if let Some(text) = added.filter(|_| fact.statement.level > resolved::Level::Constant) {
+                let message = format!("the assumption `{text}` is not about constants");
+                return Err(LoadError { message, formulas: vec![text.clone()] });
+            }
+            // An assumption that cannot be translated exactly is left out, which can only lose proofs.
+            let statement = translator.closed(&fact.statement).and_then(|it| Statement::new(&fact.name, &it));
+            known.extend(statement.ok().filter(|it| !it.is_strengthened));
+        }
+        known.extend(Statement::new("model values", &model_values(module)));
+        let discharger = Discharger::new(solver, axioms());
+        let mut checker = Self { loaded, checked, translator, discharger, known, outcomes: BTreeMap::new(), n_goals: 0 };
+        if !loaded.assumptions.is_empty() && checker.is_contradictory(Vec::new()) {
+            return Err(LoadError::new("the certificate's assumptions contradict the module".to_owned()));
+        }
+        Ok(checker)
+    }
+
+    /// Applies a step. It has succeeded if no goal of the result is open.
+    pub fn step(&mut self, step: &Step, advisor: &dyn Advisor) -> Result<Discharged, String> {
+        let subject = self.subject(&step.subject).filter(|_| step.rule != Rule::Recursion);
+        let result = self.reduce(step, subject).map(|(goals, statement)| {
+            let Self { loaded, translator, discharger, .. } = self;
+            let discharged = discharger.discharge(&goals, advisor, &mut |text, scope| {
+                formula(loaded, translator, text, scope).map(as_value)
+            });
+            if discharged.open.is_empty() {
+                self.known.push(statement);
+                self.n_goals += discharged.n_goals;
+            }
+            discharged
+        });
+        let is_auxiliary = matches!(step.rule, Rule::AuxiliaryInduction | Rule::AuxiliaryDeduction);
+        if let Some(subject) = subject.filter(|it| !is_auxiliary && !self.is_confirmed(*it)) {
+            let outcome = result.clone().and_then(|discharged| match &discharged.open[..] {
+                [] => Ok(if step.rule == Rule::Deduction { step.formulas.clone() } else { Vec::new() }),
+                [first, rest @ ..] => {
+                    let name = first.iter().filter(|it| !it.is_empty()).cloned().collect::<Vec<_>>().join(".");
+                    Err(format!("no proof of `{name}`{}", if rest.is_empty() { String::new() } else { format!(" and {} more", rest.len()) }))
+                }
+            });
+            self.outcomes.insert(subject, outcome);
+        }
+        result
+    }
+
+    /// The goals of a step, and the statement that is valid if they are.
+    fn reduce(&mut self, step: &Step, subject: Option<Subject>) -> Result<(Vec<Goal>, Statement), String> {
+        let (loaded, name) = (self.loaded, step.subject.as_str());
+        let first = step.formulas.first().map_or("", String::as_str);
+        if step.rule == Rule::Recursion {
+            return self.recursion(name, first);
+        }
+        let subject = subject.ok_or_else(|| format!("there is no theorem `{name}`"))?;
+        let theorem = self.translator.closed(self.expr(subject))?;
+        let mut statement = Statement::new(name, &theorem)?;
+        let goals = match (step.rule, statement.is_temporal) {
+            (Rule::Instantiation, _) => self.check_instance(subject, &theorem).map(|()| Vec::new())?,
+            (Rule::WellFounded, _) => {
+                let measure = &mut |scope: &[Term]| formula(loaded, &mut self.translator, first, scope);
+                rules::deduction(&rules::well_founded(name, &theorem, measure)?, &self.known)
+            }
+            (Rule::Deduction, false) => {
+                let types = self.state_predicates(&step.formulas, false)?;
+                if !types.is_empty() && self.is_contradictory(types.clone()) {
+                    return Err("the type premises contradict each other".to_owned());
+                }
+                statement.premises.extend(types);
+                rules::deduction(&statement, &self.known)
+            }
+            (Rule::Deduction, true) if step.formulas.is_empty() => rules::temporal(&statement, &self.known, false),
+            (Rule::Induction, true) => {
+                statement.conclusions.splice(..0, self.state_predicates(&step.formulas, true)?);
+                rules::temporal(&statement, &self.known, true)
+            }
+            (Rule::AuxiliaryInduction | Rule::AuxiliaryDeduction, true) => {
+                statement.conclusions = self.state_predicates(&step.formulas, true)?;
+                rules::temporal(&statement, &self.known, step.rule == Rule::AuxiliaryInduction)
+            }
+            _ => return Err("the certificate's rule does not apply to it".to_owned()),
+        };
+        Ok((goals, statement))
+    }
+
+    fn recursion(&mut self, name: &str, measure: &str) -> Result<(Vec<Goal>, Statement), String> {
+        let Loaded { module, sources, .. } = self.loaded;
+        let is_meant = |id: &DefId| module.defs[*id].recursive && module.defs[*id].name == name;
+        let id = module.defs.ids().find(is_meant).ok_or_else(|| format!("`{name}` is not recursive"))?;
+        let span = module.defs[id].span;
+        let after_name = sources.files[span.file].text.get(span.end as usize..).unwrap_or_default();
+        let params = self.translator.parameters(id);
+        let (call, body) = (self.translator.call(id, params.clone())?, as_value(self.translator.body(id, &params)?));
+        let measure = &mut |scope: &[Term]| formula(self.loaded, &mut self.translator, measure, scope);
+        let [termination, equation] = rules::recursion(&call, &params, &body, after_name.trim_start().starts_with('['), measure)?;
+        Ok((rules::deduction(&termination, &self.known), equation))
+    }
+
+    /// A theorem that is valid in its module stays valid under substitution, if the module's assumptions do.
+    fn check_instance(&self, subject: Subject, theorem: &Term) -> Result<(), String> {
+        let Subject::Inherited(position) = subject else { return Err("it is no theorem of an instance".to_owned()) };
+        let all = &self.loaded.module.inherited;
+        let own = &all[position];
+        let exports = self.checked.get(&own.module).filter(|exports| exports.theorems.contains(&own.span));
+        let exports = exports.ok_or_else(|| format!("`{}` is not confirmed in `{}`", own.fact, own.module))?;
+        // A module without variables may be instantiated with variables, which priming and `[]` would then affect.
+        if self.loaded.has_overrides || (!exports.has_variables && theorem.level > Level::State) {
+            return Err("the substitution does not preserve the theorem".to_owned());
+        }
+        for span in &exports.assumptions {
+            let mut copies = (0..all.len()).filter(|at| all[*at].prefix == own.prefix && all[*at].span == *span).peekable();
+            if copies.peek().is_none() || !copies.all(|at| self.is_confirmed(Subject::Inherited(at))) {
+                return Err(format!("an assumption of `{}` is not confirmed for the instance", own.module));
+            }
+        }
+        Ok(())
+    }
+
+    /// The names of the theorems and assumptions of instances, each with whether it is a theorem.
+    pub fn inherited(&self) -> Vec<(String, bool)> {
+        let all = self.loaded.module.inherited.iter();
+        all.map(|it| (format!("{}{}", it.prefix, it.fact), it.kind == FactKind::Theorem)).collect()
+    }
+
+    fn subject(&self, name: &str) -> Option<Subject> {
+        let own = self.loaded.module.facts.iter().position(|fact| fact.name == name).map(Subject::Fact);
+        own.or_else(|| self.inherited().iter().position(|(known, _)| known == name).map(Subject::Inherited))
+    }
+
+    fn expr(&self, subject: Subject) -> &'a Expr {
+        let module = &self.loaded.module;
+        match subject {
+            Subject::Fact(position) => &module.facts[position].statement,
+            Subject::Inherited(position) => &module.defs[module.inherited[position].def].body,
+        }
+    }
+
+    /// Whether it is confirmed as it stands, without type premises.
+    fn is_confirmed(&self, subject: Subject) -> bool {
+        matches!(self.outcomes.get(&subject), Some(Ok(premises)) if premises.is_empty())
+    }
+
+    /// Each formula as conjuncts, which are named by its text.
+    fn state_predicates(&mut self, texts: &[String], is_always: bool) -> Result<Vec<Part>, String> {
+        let mut parts = Vec::new();
+        for text in texts {
+            let predicate = as_formula(formula(self.loaded, &mut self.translator, text, &[])?);
+            if predicate.level > Level::State {
+                return Err(format!("`{text}` is not a state predicate"));
+            }
+            let named = |part| Part { name: format!("({text})"), is_always, ..part };
+            parts.extend(conjuncts("", &predicate)?.into_iter().map(named));
+        }
+        Ok(parts)
+    }
+
+    /// Whether a brief query derives `FALSE` from the premises and the facts about constants.
+    fn is_contradictory(&mut self, premises: Vec<Part>) -> bool {
+        struct Everything;
+        impl Advisor for Everything {
+            fn attempts(&self, goal: &GoalView<'_>) -> Vec<Attempt> {
+                let using = goal.hypotheses.iter().filter(|it| it.role != Role::Axiom).map(|it| it.name.to_owned());
+                vec![Attempt { using: using.collect(), depth: 10, rlimit: 100_000, ..Attempt::default() }]
+            }
+        }
+        let conclusions = vec![Part { name: String::new(), is_always: false, formula: truth(false) }];
+        let goals = rules::deduction(&Statement { premises, conclusions, ..Statement::default() }, &self.known);
+        self.discharger.discharge(&goals, &Everything, &mut |_, _| Err(String::new())).open.is_empty()
+    }
+
+    fn finish(self) -> (Report, Exports) {
+        let facts = &self.loaded.module.facts;
+        let (assumed, claimed): (Vec<_>, Vec<_>) = facts.iter().enumerate().partition(|(_, fact)| is_assumed(fact));
+        let claimed = claimed.into_iter().filter(|(_, fact)| fact.root);
+        let result = |(position, fact): (usize, &resolved::Fact)| {
+            let outcome = self.outcomes.get(&Subject::Fact(position)).cloned();
+            let outcome = outcome.unwrap_or_else(|| Err("the certificate has no proof of it".to_owned()));
+            TheoremResult { name: fact.name.clone(), outcome }
+        };
+        let added = assumed.iter().filter_map(|(_, fact)| match self.loaded.assumptions.get(&fact.span.file) {
+            Some(text) => Some(format!("ASSUME {text}")),
+            None => (fact.kind == FactKind::Theorem).then(|| format!("{} (OMITTED)", fact.name)),
+        });
+        let report = Report { theorems: claimed.clone().map(result).collect(), assumptions: added.collect(), n_goals: self.n_goals };
+        let exports = Exports {
+            theorems: claimed.filter(|(at, _)| self.is_confirmed(Subject::Fact(*at))).map(|(_, fact)| fact.span).collect(),
+            assumptions: assumed.iter().map(|(_, fact)| fact.span).collect(),
+            has_variables: !self.loaded.module.variables.is_empty(),
+        };
+        (report, exports)
+    }
+}
+
+fn is_assumed(fact: &resolved::Fact) -> bool {
+    fact.kind != FactKind::Theorem || matches!(fact.proof, Proof::Omitted(_))
+}
+
+/// Translates a formula of the certificate. Each of its parameters is the last constant of that name in `scope`.
+fn formula(loaded: &Loaded, translator: &mut Translator<'_>, text: &str, scope: &[Term]) -> Result<Term, String> {
+    let id = *loaded.formulas.get(text).ok_or_else(|| format!("the formula `{text}` is not loaded"))?;
+    let argument = |param: &Term| {
+        let name = name_of(param).trim_end_matches('_');
+        let found = scope.iter().rfind(|known| name_of(known).trim_end_matches('_') == name);
+        found.cloned().ok_or_else(|| format!("`{name}` is not a bound variable here"))
+    };
+    let args = translator.parameters(id).iter().map(argument).collect::<Result<Vec<_>, _>>()?;
+    translator.body(id, &args)
+}
+
+/// The meaning of a configuration's model values: they are distinct, and are no Booleans, numbers or strings.
+fn model_values(module: &Module) -> Term {
+    let constant = |id: &_| Term::leaf(Op::Symbol(Symbol::Constant(Id::index(*id)), module.constants[*id].name.text.as_str().into()));
+    let mut others: Vec<Term> = [true, false].map(Op::Bool).map(Term::leaf).into();
+    let mut facts = Vec::new();
+    for value in module.model_values.iter().map(constant) {
+        facts.extend([SetOp::Int, SetOp::Strings].map(|set| not(&member(&value, &Term::leaf(Op::Set(set))))));
+        facts.extend(others.iter().map(|other| not(&equal(&value, other))));
+        others.push(value);
+    }
+    and(facts)
+}
+
+/// The definitions of [`crate::AXIOMS`], each for all values of its parameters.
+fn axioms() -> Vec<Hypothesis> {
+    let module = load::axioms();
+    let mut translator = Translator::new(&module);
+    let axiom = |id: DefId| {
+        let params = translator.parameters(id);
+        let record = translator.body(id, &params).ok().filter(|it| matches!(it.op, Op::Record(_)))?;
+        let triggers = record.args[1].args.iter().map(|it| if it.op == Op::If { &it.args[0] } else { it });
+        let parts = [as_formula(record.args[0].clone())].into_iter().chain(triggers.cloned());
+        let formula = forall(&params, Term::new(Op::Trigger, parts.collect()));
+        Some(Hypothesis { name: format!("axiom {}", module.defs[id].name), role: Role::Axiom, formula })
+    };
+    module.defs.ids().filter_map(axiom).collect()
+}

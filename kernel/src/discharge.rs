@@ -1,0 +1,205 @@
+//! Discharges goals. A goal is confirmed only if it is one of its hypotheses, or the solver answers unsat for it.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::rc::Rc;
+
+use indexmap::IndexMap;
+use lang::typed::Time;
+
+use crate::Result;
+use crate::certificate::Attempt;
+use crate::rules::{Goal, Hypothesis, Role, with_witness};
+use crate::smt::{Encoder, script};
+use crate::term::{Op, SetOp, Symbol, Term};
+
+/// The most queries that are in memory at once.
+const BATCH: usize = 256;
+
+/// A script of SMT-LIB declarations and assertions, with the solver's settings.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Query {
+    /// The script, without `check-sat`.
+    pub script: String,
+    /// The budget in resource units.
+    pub rlimit: u32,
+    /// See [`Attempt::mbqi`].
+    pub mbqi: bool,
+    /// See [`Attempt::depth`].
+    pub depth: u32,
+}
+
+/// An SMT solver. It is trusted.
+pub trait Solver: Sync {
+    /// For each query, whether its assertions are unsatisfiable.
+    fn are_unsat(&self, queries: &[Query]) -> Vec<bool>;
+}
+
+/// Proposes how to query the solver. It is not trusted.
+pub trait Advisor {
+    /// The attempts for a goal, in order.
+    fn attempts(&self, goal: &GoalView<'_>) -> Vec<Attempt>;
+}
+
+/// The hints of a certificate give one attempt for each goal.
+impl Advisor for BTreeMap<String, Attempt> {
+    fn attempts(&self, goal: &GoalView<'_>) -> Vec<Attempt> {
+        self.get(goal.name).cloned().into_iter().collect()
+    }
+}
+
+/// A goal as an [`Advisor`] sees it.
+#[derive(Debug)]
+pub struct GoalView<'a> {
+    /// Its name, which is unique in its step.
+    pub name: &'a str,
+    /// `init`, `step` or `state`; the branch; the conjunct.
+    pub path: &'a [String; 3],
+    /// Whether it is of the form `[A]_v`, so that a witness applies.
+    pub is_step: bool,
+    /// The variables, constants and notable operators that it mentions.
+    pub symbols: Rc<BTreeSet<String>>,
+    /// The hypotheses to choose from.
+    pub hypotheses: Vec<HypothesisView<'a>>,
+}
+
+/// A hypothesis as an [`Advisor`] sees it.
+#[derive(Debug)]
+pub struct HypothesisView<'a> {
+    /// Its name. The conjuncts of a lemma share one.
+    pub name: &'a str,
+    /// Where it comes from.
+    pub role: Role,
+    /// Whether it only states that something is a member or subset of a set.
+    pub is_typing: bool,
+    /// See [`GoalView::symbols`].
+    pub symbols: Rc<BTreeSet<String>>,
+}
+
+/// The result for the goals of one step.
+#[derive(Clone, Debug, Default)]
+pub struct Discharged {
+    /// The number of goals.
+    pub n_goals: usize,
+    /// The attempt that succeeded for each goal that needed the solver.
+    pub hints: BTreeMap<String, Attempt>,
+    /// The paths of the goals that are not confirmed.
+    pub open: Vec<[String; 3]>,
+}
+
+/// Encodes goals and queries the solver.
+pub(crate) struct Discharger<'a> {
+    solver: &'a dyn Solver,
+    axioms: Vec<Hypothesis>,
+    /// One encoder that keeps predicates folded, and one that unfolds them.
+    encoders: [Encoder; 2],
+    symbols: IndexMap<Term, Rc<BTreeSet<String>>>,
+}
+
+impl<'a> Discharger<'a> {
+    pub(crate) fn new(solver: &'a dyn Solver, axioms: Vec<Hypothesis>) -> Self {
+        Self { solver, axioms, encoders: [false, true].map(Encoder::new), symbols: IndexMap::new() }
+    }
+
+    /// Tries the advisor's attempts for each goal, in rounds. `formula` translates the text of a witness.
+    pub(crate) fn discharge(
+        &mut self,
+        goals: &[Goal],
+        advisor: &dyn Advisor,
+        formula: &mut dyn FnMut(&str, &[Term]) -> Result<Term>,
+    ) -> Discharged {
+        let mut result = Discharged { n_goals: goals.len(), ..Discharged::default() };
+        let (mut pending, mut names) = (Vec::new(), BTreeSet::new());
+        for goal in goals {
+            let mut name = goal.path.iter().filter(|it| !it.is_empty()).cloned().collect::<Vec<_>>().join(".");
+            while !names.insert(name.clone()) {
+                name.push('+');
+            }
+            if !self.is_hypothesis(goal) {
+                let attempts = self.advise(advisor, &name, goal);
+                pending.push((name, goal, attempts.into_iter()));
+            }
+        }
+        while !pending.is_empty() {
+            let (mut tried, mut queries) = (Vec::new(), Vec::new());
+            for (name, goal, mut attempts) in pending.drain(..pending.len().min(BATCH)) {
+                match attempts.find_map(|attempt| Some((self.query(goal, &attempt, formula).ok()?, attempt))) {
+                    Some((query, attempt)) => {
+                        queries.push(query);
+                        tried.push((name, goal, attempts, attempt));
+                    }
+                    None => result.open.push(goal.path.clone()),
+                }
+            }
+            let answers = self.solver.are_unsat(&queries);
+            for (position, (name, goal, attempts, attempt)) in tried.into_iter().enumerate() {
+                if answers.get(position) == Some(&true) {
+                    result.hints.insert(name, attempt);
+                } else {
+                    pending.push((name, goal, attempts));
+                }
+            }
+        }
+        result
+    }
+
+    /// Whether the goal, or its encoding, is true or is that of a hypothesis.
+    fn is_hypothesis(&mut self, goal: &Goal) -> bool {
+        if goal.hypotheses.iter().any(|it| it.formula == goal.formula) {
+            return true;
+        }
+        let encoder = &mut self.encoders[0];
+        let Ok(encoded) = encoder.encode(&goal.formula, false) else { return false };
+        let mut same_name = goal.hypotheses.iter().filter(|it| it.name == goal.path[2]);
+        encoded.formula.operands("and").is_empty()
+            || same_name.any(|it| encoder.encode(&it.formula, false).is_ok_and(|it| it.formula == encoded.formula))
+    }
+
+    fn query(
+        &mut self,
+        goal: &Goal,
+        attempt: &Attempt,
+        formula: &mut dyn FnMut(&str, &[Term]) -> Result<Term>,
+    ) -> Result<Query> {
+        let is_used = |it: &&Hypothesis| it.role == Role::Premise || attempt.using.contains(&it.name);
+        let hypotheses: Vec<&Term> = goal.hypotheses.iter().chain(&self.axioms).filter(is_used).map(|it| &it.formula).collect();
+        let claim = match &attempt.witness {
+            Some(witness) => with_witness(goal, witness, formula)?,
+            None => goal.formula.clone(),
+        };
+        let script = script(&mut self.encoders[usize::from(attempt.unfold)], &hypotheses, &claim, attempt)?;
+        let script = format!("; {}\n{script}", goal.path.join(".")); // DEV
+        Ok(Query { script, rlimit: attempt.rlimit, mbqi: attempt.mbqi, depth: attempt.depth })
+    }
+
+    fn advise(&mut self, advisor: &dyn Advisor, name: &str, goal: &Goal) -> Vec<Attempt> {
+        let mut symbols = |formula: &Term| {
+            let names = || Rc::new(formula.subterms().iter().filter_map(symbol_name).collect());
+            Rc::clone(self.symbols.entry(formula.clone()).or_insert_with(names))
+        };
+        let hypotheses = goal.hypotheses.iter().chain(&self.axioms).map(|Hypothesis { name, role, formula }| {
+            HypothesisView { name, role: *role, is_typing: is_typing(formula), symbols: symbols(formula) }
+        });
+        let hypotheses = hypotheses.collect();
+        advisor.attempts(&GoalView { name, path: &goal.path, is_step: goal.claim.is_some(), symbols: symbols(&goal.formula), hypotheses })
+    }
+}
+
+fn symbol_name(term: &Term) -> Option<String> {
+    Some(match &term.op {
+        Op::Variable(id, time) => format!("variable {id}{}", if *time == Time::Next { "'" } else { "" }),
+        Op::Symbol(Symbol::Constant(_), name) => format!("constant {name}"),
+        Op::Symbol(Symbol::Recursive(_), name) => format!("recursive {name}"),
+        Op::Cardinality | Op::IsFinite | Op::Choose | Op::Len => format!("{:?}", term.op),
+        Op::Set(SetOp::Sequences) => "Len".to_owned(),
+        Op::Arithmetic("^") => "^".to_owned(),
+        _ => return None,
+    })
+}
+
+fn is_typing(formula: &Term) -> bool {
+    match &formula.op {
+        Op::In | Op::Subset | Op::IsFinite => true,
+        Op::Forall => is_typing(&formula.args[1].args[0]),
+        _ => false,
+    }
+}

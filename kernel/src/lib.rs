@@ -1,0 +1,32 @@
+//! `kernel`: confirms proofs independently of the prover, in TLA+ without sorts.
+//!
+//! ```text
+//! source + certificate ─load→ resolved module ─translate→ terms ─rules→ goals ─smt→ queries ─solver→ unsat
+//! ```
+//!
+//! Theorems and specifications come from the user's source. The [`certificate`] only proposes: each formula in it is
+//! proved or reported as an assumption, and each hint only selects among sound rules. The encoding has one sort, and a
+//! partial operation is uninterpreted outside its domain, so a missing rule gives "not confirmed", never a wrong proof.
+#![warn(clippy::disallowed_methods)]
+#![allow(clippy::wildcard_enum_match_arm, reason = "a term that no rule names stays uninterpreted")]
+
+mod binding;
+pub mod certificate;
+pub mod check;
+mod discharge;
+mod load;
+mod logic;
+mod rules;
+mod smt;
+mod term;
+mod translate;
+
+pub use discharge::{Advisor, GoalView, HypothesisView, Query, Solver};
+pub use load::Source;
+pub use rules::Role;
+
+/// The axioms for finite sets, sequences and integers, as a TLA+ module.
+pub const AXIOMS: &str = include_str!("Axioms.tla");
+
+/// The result of a step that may fail, with the reason for the user.
+type Result<T> = std::result::Result<T, String>;

@@ -1,0 +1,169 @@
+//! Term constructors, with the few simplifications that need no fresh variable.
+//!
+//! Formulas and values are kept apart, under the liberal interpretation of Boolean operators (Lamport, Specifying
+//! Systems, 16.1.3): a value `v` used as a formula means `v = TRUE`.
+
+use std::mem::discriminant;
+
+use crate::binding::{bind, is_false_of};
+use crate::term::{Op, SetOp, Term};
+
+/// A term equal to `op(args)` in TLA+.
+pub(crate) fn make(op: Op, mut args: Vec<Term>) -> Term {
+    let simplified = match &op {
+        Op::And | Op::Or => {
+            let (neutral, absorbing) = (truth(op == Op::And), truth(op == Op::Or));
+            args.retain(|arg| *arg != neutral);
+            if args.contains(&absorbing) { Some(absorbing) } else { (args.len() == 1).then(|| args[0].clone()) }
+        }
+        Op::Not if args[0].op == Op::Not => Some(args[0].args[0].clone()),
+        Op::Not => constant(&args[0]).map(|value| truth(!value)),
+        Op::Label(_) => constant(&args[0]).map(truth),
+        Op::Equal => simplify_equation(&args[0], &args[1]),
+        Op::In if args[1].op == Op::Anything => Some(truth(true)),
+        Op::If => constant(&args[0]).map(|value| args[if value { 1 } else { 2 }].clone()),
+        Op::Apply => match &args[0].op {
+            Op::Record(keys) => keys.iter().position(|key| *key == args[1]).map(|at| args[0].args[at].clone()),
+            _ => None,
+        },
+        Op::Domain => match &args[0].op {
+            Op::Function => Some(args[0].args[0].clone()),
+            Op::Except => Some(domain(&args[0].args[0])),
+            _ => None,
+        },
+        Op::IsFunction => matches!(args[0].op, Op::Function | Op::Except | Op::Record(_)).then(|| truth(true)),
+        // `{x \in S \cup {e} : P(x)}` does not depend on `e` if `P(e)` is false.
+        Op::Set(SetOp::Filter) if args[0].op == Op::Set(SetOp::Union) => {
+            let (old, new) = (&args[0].args[0], &args[0].args[1]);
+            let is_excluded = new.op == Op::Set(SetOp::Singleton) && is_false_of(&args[1], &new.args[0]);
+            is_excluded.then(|| binary(op.clone(), old, &args[1]))
+        }
+        _ => None,
+    };
+    simplified.unwrap_or_else(|| Term::new(op, args))
+}
+
+/// Literals of one kind are distinct. TLA+ does not say whether literals of different kinds are.
+fn simplify_equation(left: &Term, right: &Term) -> Option<Term> {
+    let is_conditional_literal = |term: &Term| term.op == Op::If && term.args[1..].iter().all(Term::is_literal);
+    if left == right {
+        Some(truth(true))
+    } else if left.is_literal() && discriminant(&left.op) == discriminant(&right.op) {
+        Some(truth(false))
+    } else if matches!(left.op, Op::Record(_)) && left.op == right.op {
+        Some(and(left.args.iter().zip(&right.args).map(|(a, b)| equal(a, b))))
+    } else if is_conditional_literal(left) {
+        Some(cases(&left.args[0], equal(&left.args[1], right), equal(&left.args[2], right)))
+    } else {
+        is_conditional_literal(right).then(|| equal(right, left))
+    }
+}
+
+/// The truth value of the formulas `TRUE` and `FALSE`.
+fn constant(formula: &Term) -> Option<bool> {
+    (matches!(formula.op, Op::And | Op::Or) && formula.args.is_empty()).then(|| formula.op == Op::And)
+}
+
+/// The formula `TRUE` or `FALSE`.
+pub(crate) fn truth(value: bool) -> Term {
+    Term::leaf(if value { Op::And } else { Op::Or })
+}
+
+pub(crate) fn as_formula(term: Term) -> Term {
+    match term.op {
+        _ if term.is_formula() => term,
+        Op::If => cases(&term.args[0], as_formula(term.args[1].clone()), as_formula(term.args[2].clone())),
+        _ => equal(&term, &Term::leaf(Op::Bool(true))),
+    }
+}
+
+pub(crate) fn as_value(term: Term) -> Term {
+    let [yes, no] = [true, false].map(|value| Term::leaf(Op::Bool(value)));
+    if term.is_formula() { make(Op::If, vec![term, yes, no]) } else { term }
+}
+
+pub(crate) fn and(items: impl IntoIterator<Item = Term>) -> Term {
+    make(Op::And, items.into_iter().collect())
+}
+
+pub(crate) fn or(items: impl IntoIterator<Item = Term>) -> Term {
+    make(Op::Or, items.into_iter().collect())
+}
+
+pub(crate) fn not(formula: &Term) -> Term {
+    unary(Op::Not, formula)
+}
+
+pub(crate) fn implies(premise: &Term, conclusion: Term) -> Term {
+    or([not(premise), conclusion])
+}
+
+pub(crate) fn iff(left: &Term, right: &Term) -> Term {
+    and([implies(left, right.clone()), implies(right, left.clone())])
+}
+
+/// `IF condition THEN yes ELSE no`, for formulas.
+pub(crate) fn cases(condition: &Term, yes: Term, no: Term) -> Term {
+    or([and([condition.clone(), yes]), and([not(condition), no])])
+}
+
+pub(crate) fn unary(op: Op, operand: &Term) -> Term {
+    make(op, vec![operand.clone()])
+}
+
+pub(crate) fn binary(op: Op, left: &Term, right: &Term) -> Term {
+    make(op, vec![left.clone(), right.clone()])
+}
+
+pub(crate) fn equal(left: &Term, right: &Term) -> Term {
+    binary(Op::Equal, left, right)
+}
+
+pub(crate) fn member(element: &Term, set: &Term) -> Term {
+    binary(Op::In, element, set)
+}
+
+pub(crate) fn apply(function: &Term, argument: &Term) -> Term {
+    binary(Op::Apply, function, argument)
+}
+
+pub(crate) fn domain(function: &Term) -> Term {
+    unary(Op::Domain, function)
+}
+
+pub(crate) fn int(value: i128) -> Term {
+    Term::leaf(Op::Int(value))
+}
+
+pub(crate) fn is_natural(value: &Term) -> Term {
+    member(value, &Term::leaf(Op::Set(SetOp::Nat)))
+}
+
+/// `{a, b, ...}`
+pub(crate) fn enumeration(items: &[Term]) -> Term {
+    match items {
+        [] => Term::leaf(Op::Set(SetOp::Empty)),
+        [item] => unary(Op::Set(SetOp::Singleton), item),
+        _ => {
+            let (left, right) = items.split_at(items.len() / 2);
+            binary(Op::Set(SetOp::Union), &enumeration(left), &enumeration(right))
+        }
+    }
+}
+
+/// A construct that binds one variable over a domain, with the body that `body` builds for it.
+pub(crate) fn binder(op: Op, domain: &Term, body: impl FnOnce(&Term) -> Term) -> Term {
+    let variable = Term::fresh("x");
+    binary(op, domain, &bind(&variable, &body(&variable)))
+}
+
+/// `\A variables : body`, where the variables are constants in `body`.
+pub(crate) fn forall(variables: &[Term], body: Term) -> Term {
+    let anything = Term::leaf(Op::Anything);
+    variables.iter().rev().fold(body, |body, variable| binary(Op::Forall, &anything, &bind(variable, &body)))
+}
+
+/// The formula, with a trigger for the quantifier around it.
+pub(crate) fn triggered(trigger: &Term, formula: Term) -> Term {
+    Term::new(Op::Trigger, vec![formula, trigger.clone()])
+}

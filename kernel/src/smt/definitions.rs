@@ -1,0 +1,193 @@
+//! The meaning of the constructors of TLA+: each rule here is the definition of one operator.
+
+use std::rc::Rc;
+
+use crate::binding::{name_of, open};
+use crate::logic::{
+    and, apply, binary, binder, cases, domain, enumeration, equal, forall, implies, int, is_natural,
+    make, member, not, or, triggered, truth, unary,
+};
+use crate::term::{Op, SetOp, Symbol, Term};
+
+/// The longest literal range that a quantifier enumerates.
+const MAX_ENUMERATED: i128 = 8;
+
+/// A formula equivalent to `x \in set`, if the set is constructed. `is_positive` selects the form that suits a
+/// hypothesis or a goal. The encoder handles `Nat`, `Int` and `STRING`.
+pub(super) fn membership(x: &Term, set: &Term, is_positive: bool) -> Option<Term> {
+    let args = &set.args;
+    let kind = match &set.op {
+        Op::If => return Some(cases(&args[0], member(x, &args[1]), member(x, &args[2]))),
+        Op::Set(kind) => kind,
+        _ => return None,
+    };
+    let is_function = |from: &Term, to: &Term| {
+        let values = binder(Op::Forall, from, |y| member(&apply(x, y), to));
+        and([unary(Op::IsFunction, x), equal(&domain(x), from), values])
+    };
+    Some(match kind {
+        SetOp::Nat | SetOp::Int | SetOp::Strings => return None,
+        SetOp::Empty => truth(false),
+        SetOp::Singleton => equal(x, &args[0]),
+        SetOp::Union => or([member(x, &args[0]), member(x, &args[1])]),
+        SetOp::Intersection => and([member(x, &args[0]), member(x, &args[1])]),
+        SetOp::Difference => and([member(x, &args[0]), not(&member(x, &args[1]))]),
+        SetOp::Filter => and([member(x, &args[0]), open(&args[1], x)]),
+        SetOp::Image => binder(Op::Exists, &args[0], |y| equal(x, &open(&args[1], y))),
+        SetOp::BigUnion => binder(Op::Exists, &args[0], |part| member(x, part)),
+        SetOp::Powerset => binary(Op::Subset, x, &args[0]),
+        SetOp::Range => {
+            let bounds = [binary(Op::LessEqual, &args[0], x), binary(Op::LessEqual, x, &args[1])];
+            and([member(x, &Term::leaf(Op::Set(SetOp::Int))), and(bounds)])
+        }
+        SetOp::Functions => is_function(&args[0], &args[1]),
+        SetOp::Sequences => {
+            let length = unary(Op::Len, x);
+            and([is_natural(&length), is_function(&one_to(&length), &args[0])])
+        }
+        SetOp::Records(keys) => {
+            let fields = and(keys.iter().zip(args).map(|(key, set)| member(&apply(x, key), set)));
+            let has_keys = match &x.op {
+                Op::Record(own) if own == keys => truth(true),
+                Op::Record(own) if own.iter().chain(keys.iter()).all(|it| matches!(it.op, Op::Str(_))) => truth(false),
+                _ if is_positive => equal(x, &make(Op::Record(keys.clone()), keys.iter().map(|it| apply(x, it)).collect())),
+                _ => and([unary(Op::IsFunction, x), equal(&domain(x), &key_set(keys))]),
+            };
+            and([has_keys, fields])
+        }
+    })
+}
+
+/// A formula equivalent to `\A x \in set : body(x)` with quantifiers over the operands of the set.
+pub(crate) fn instances(set: &Term, body: &dyn Fn(&Term) -> Term) -> Option<Term> {
+    let args = &set.args;
+    let over = |set: &Term| binder(Op::Forall, set, body);
+    let filtered = |test: &dyn Fn(&Term) -> Term| binder(Op::Forall, &args[0], |x| implies(&test(x), body(x)));
+    Some(match &set.op {
+        Op::If => and([implies(&args[0], over(&args[1])), or([args[0].clone(), over(&args[2])])]),
+        Op::Set(SetOp::Empty) => truth(true),
+        Op::Set(SetOp::Singleton) => body(&args[0]),
+        Op::Set(SetOp::Union) => and([over(&args[0]), over(&args[1])]),
+        Op::Set(SetOp::Intersection) => filtered(&|x| member(x, &args[1])),
+        Op::Set(SetOp::Difference) => filtered(&|x| not(&member(x, &args[1]))),
+        Op::Set(SetOp::Filter) => filtered(&|x| open(&args[1], x)),
+        Op::Set(SetOp::Image) => binder(Op::Forall, &args[0], |x| body(&open(&args[1], x))),
+        Op::Set(SetOp::BigUnion) => binder(Op::Forall, &args[0], over),
+        Op::Set(SetOp::Range) => match (&args[0].op, &args[1].op) {
+            (Op::Int(low), Op::Int(high)) if high.saturating_sub(*low) < MAX_ENUMERATED => {
+                and((*low..=*high).map(|value| body(&int(value))))
+            }
+            _ => return None,
+        },
+        _ => return None,
+    })
+}
+
+/// The axiom for a value or predicate that the encoding names by a symbol: its definition, for all values of the
+/// quantified variables in it.
+pub(super) fn axiom(term: &Term) -> Term {
+    let named = &Term::new(Op::Opaque, vec![term.clone()]);
+    let args = &term.args;
+    let anything = &Term::leaf(Op::Anything);
+    let is_function = |over: &Term| and([unary(Op::IsFunction, named), equal(&domain(named), over)]);
+    let definition = match &term.op {
+        Op::Call(_) => return predicate_axiom(term),
+        Op::Set(_) => {
+            let direction = |from: &Term, to: &Term| {
+                binder(Op::Forall, anything, |x| triggered(&member(x, named), implies(&member(x, from), member(x, to))))
+            };
+            // The last two conjuncts follow from the others, and produce terms for other triggers.
+            let elements = instances(term, &|x| member(x, named)).filter(|_| !is_power(term));
+            and([direction(named, term), direction(term, named), and(elements), binary(Op::Subset, named, named)])
+        }
+        Op::If => cases(&args[0], equal(named, &args[1]), equal(named, &args[2])),
+        Op::Choose => {
+            let is_chosen = and([member(named, &args[0]), open(&args[1], named)]);
+            if is_outside_a_set(term) { is_chosen } else { implies(&make(Op::Exists, args.clone()), is_chosen) }
+        }
+        Op::Function => {
+            let value = |x: &Term| {
+                let result = apply(named, x);
+                triggered(&result, implies(&member(x, &args[0]), equal(&result, &open(&args[1], x))))
+            };
+            let length = match &args[0].args[..] {
+                [low, high] if args[0].op == Op::Set(SetOp::Range) && *low == int(1) => {
+                    implies(&is_natural(high), equal(&unary(Op::Len, named), high))
+                }
+                _ => truth(true),
+            };
+            and([is_function(&args[0]), binder(Op::Forall, anything, value), length])
+        }
+        Op::Record(keys) => {
+            let fields = and(keys.iter().zip(args).map(|(key, value)| equal(&apply(named, key), value)));
+            let length = tuple_length(keys).map(|length| equal(&unary(Op::Len, named), &length));
+            and([is_function(&key_set(keys)), fields, and(length)])
+        }
+        // The encoder turns `term` into SMT arithmetic inside a comparison, and leaves `named` a symbol.
+        Op::Arithmetic(name) if *name != "^" => {
+            let is_integer = |x: &Term| member(x, &Term::leaf(Op::Set(SetOp::Int)));
+            let divisor = (name.len() > 1).then(|| binary(Op::Less, &int(0), &args[1]));
+            let value = [is_integer(named), binary(Op::LessEqual, named, term), binary(Op::LessEqual, term, named)];
+            implies(&and(args.iter().map(is_integer).chain(divisor)), and(value))
+        }
+        _ => truth(true),
+    };
+    close(term, triggered(named, definition))
+}
+
+/// `\A variables : formula`, for the variables of SMT quantifiers that occur in `term`.
+fn close(term: &Term, formula: Term) -> Term {
+    let variables = term.subterms().into_iter().filter(|it| matches!(it.op, Op::Symbol(Symbol::Level(_), _)));
+    forall(&variables.collect::<Vec<_>>(), formula)
+}
+
+/// The definition of a folded predicate, which is given without arguments.
+fn predicate_axiom(predicate: &Term) -> Term {
+    let (params, body) = open_all(&predicate.args[0], |binder, _| Term::fresh(name_of(binder)));
+    let call = Term::new(predicate.op.clone(), [&predicate.args[..], &params].concat());
+    let directions = [implies(&call, body.clone()), implies(&body, call.clone())];
+    let definition = and(directions.map(|direction| forall(&params, triggered(&call, direction))));
+    // Where equations in the body fix parameters, a second copy of one direction derives calls from the body.
+    let fixes = |term: &Term| term.op == Op::Equal && term.args.iter().any(|side| params.contains(side));
+    let is_derived = body.op == Op::Exists && body.subterms().iter().any(fixes);
+    and([definition].into_iter().chain(is_derived.then(|| forall(&params, implies(&body, call)))))
+}
+
+/// Opens the binders of a predicate with the values that `value` gives for each binder and its position.
+pub(super) fn open_all(predicate: &Term, value: impl Fn(&Term, usize) -> Term) -> (Vec<Term>, Term) {
+    let (mut values, mut body) = (Vec::new(), predicate.clone());
+    while matches!(body.op, Op::Bind(_)) {
+        values.push(value(&body, values.len()));
+        body = open(&body, &values[values.len() - 1]);
+    }
+    (values, body)
+}
+
+/// Whether the term is `CHOOSE x : x \notin S`. No set contains every value, so this always has a witness.
+fn is_outside_a_set(choice: &Term) -> bool {
+    let body = &choice.args[1].args[0];
+    choice.args[0].op == Op::Anything
+        && body.op == Op::Not
+        && matches!(&body.args[0].args[..], [x, set] if body.args[0].op == Op::In && x.op == Op::Bound(0) && set.n_loose == 0)
+}
+
+/// Whether the set's elements are drawn from all subsets, functions or numbers, which no trigger should enumerate.
+fn is_power(set: &Term) -> bool {
+    match &set.op {
+        Op::Set(SetOp::Filter | SetOp::Image | SetOp::Difference | SetOp::Intersection) => is_power(&set.args[0]),
+        op => matches!(op, Op::Set(SetOp::Powerset | SetOp::Functions | SetOp::Sequences | SetOp::Nat | SetOp::Int)),
+    }
+}
+
+/// The length of a tuple with these keys; `None` for the field names of a record.
+fn tuple_length(keys: &Rc<[Term]>) -> Option<Term> {
+    keys.last().map_or(Some(int(0)), |last| matches!(last.op, Op::Int(_)).then(|| last.clone()))
+}
+
+fn key_set(keys: &Rc<[Term]>) -> Term {
+    tuple_length(keys).map_or_else(|| enumeration(keys), |length| one_to(&length))
+}
+
+fn one_to(length: &Term) -> Term {
+    binary(Op::Set(SetOp::Range), &int(1), length)
+}

@@ -1,0 +1,199 @@
+//! Prints a query as SMT-LIB text: the prelude, the axioms of the symbols in use, the hypotheses and the negated goal.
+//!
+//! Symbols are numbered in order of appearance, so no text of the user reaches the solver, and a query does not depend on
+//! what was encoded before it.
+
+use std::collections::BTreeSet;
+use std::fmt::Write as _;
+
+use indexmap::IndexSet;
+
+use super::encode::Encoder;
+use super::tree::{Smt, TRIGGER};
+use super::triggers::{is_covered, matches_own_witness, select};
+use crate::Result;
+use crate::certificate::{Attempt, Extensionality, Triggers};
+use crate::term::{Op, Term};
+
+const PRELUDE: &str = include_str!("prelude.smt2");
+/// The instantiation cost of a quantifier whose instances introduce a witness; that of others is 1.
+const WITNESS_WEIGHT: u32 = 3;
+/// The cost of a quantifier in the goal or an axiom whose witnesses match its own trigger. In a hypothesis, a guard
+/// usually ends such a chain.
+const LOOP_WEIGHT: u32 = 12;
+/// The limit on the axioms of one query.
+const MAX_AXIOMS: usize = 20_000;
+
+/// The query that is unsatisfiable only if the hypotheses imply the goal.
+pub(crate) fn script(encoder: &mut Encoder, hypotheses: &[&Term], goal: &Term, attempt: &Attempt) -> Result<String> {
+    let mut formulas = vec![encoder.encode(goal, true)?];
+    // A hypothesis that cannot be encoded is left out, which can only lose proofs.
+    formulas.extend(hypotheses.iter().filter_map(|hypothesis| encoder.encode(hypothesis, false).ok()));
+    let stated: IndexSet<Smt> = formulas[1..].iter().map(|it| it.formula.clone()).collect();
+    let (mut axioms, mut next) = (IndexSet::new(), 0);
+    while let Some(formula) = formulas.get(next).cloned().filter(|_| next < MAX_AXIOMS) {
+        for named in &formula.named {
+            let axiom = encoder.axiom(named);
+            if axioms.insert(axiom.clone()) {
+                formulas.extend(encoder.encode(&axiom, false).ok());
+            }
+        }
+        next += 1;
+    }
+    let mut printer = Printer { text: String::new(), symbols: IndexSet::new(), triggers: attempt.triggers, is_hypothesis: false };
+    for formula in formulas.iter().rev().map(|it| &it.formula).collect::<IndexSet<_>>() {
+        printer.is_hypothesis = stated.contains(formula);
+        printer.text += "(assert ";
+        printer.print(formula);
+        printer.text += ")\n";
+    }
+    Ok([PRELUDE, extensionality(attempt.extensionality), &declarations(&printer.symbols), &printer.text].concat())
+}
+
+/// Defines `unequal` as inequality, with more or fewer instances of extensionality.
+fn extensionality(level: Extensionality) -> &'static str {
+    match level {
+        Extensionality::Goal => "(define-fun unequal ((a U) (b U)) Bool (not (= a b)))\n",
+        Extensionality::Equations => "(define-fun unequal ((a U) (b U)) Bool (differ a b))\n",
+        Extensionality::Pairs => {
+            "(define-fun unequal ((a U) (b U)) Bool (differ a b))
+(assert (forall ((a U) (b U)) (! (or (= a b) (apart a b)) :pattern ((isset a) (isset b)) :weight 3)))\n"
+        }
+    }
+}
+
+/// Declares the symbols, and states the values of literals.
+fn declarations(symbols: &IndexSet<(Term, usize)>) -> String {
+    let mut text = String::new();
+    for (id, (symbol, arity)) in symbols.iter().enumerate() {
+        let sort = if symbol.is_formula() { "Bool" } else { "U" };
+        let _ = writeln!(text, "(declare-fun s{id} ({}) {sort})", vec!["U"; *arity].join(" "));
+        let _ = match symbol.op {
+            Op::Int(value) => writeln!(text, "(assert (and (isint s{id}) (= (toint s{id}) {})))", number(value)),
+            Op::Str(_) => writeln!(text, "(assert (and (isstr s{id}) (= (strid s{id}) {id})))"),
+            _ => Ok(()),
+        };
+        // Versions of one predicate, such as before and after a step, each make the others visible to triggers.
+        let versions = symbols.iter().take(id).enumerate().filter(|(_, (it, n))| it.op == symbol.op && n == arity);
+        for (other, _) in versions.filter(|_| matches!(symbol.op, Op::Call(_))) {
+            let variables: Vec<u32> = (0..).take(*arity).collect();
+            let args = variables.iter().fold(String::new(), |args, x| format!("{args} x{x}"));
+            let (first, second) = (format!("(s{id}{args})"), format!("(s{other}{args})"));
+            let _ = writeln!(
+                text,
+                "(assert (forall ({}) (! (and (touch {first}) (touch {second})) :pattern ({first}) :pattern ({second}))))",
+                binders(&variables)
+            );
+        }
+    }
+    text
+}
+
+struct Printer {
+    text: String,
+    /// The uninterpreted symbols so far, with their arities.
+    symbols: IndexSet<(Term, usize)>,
+    triggers: Triggers,
+    is_hypothesis: bool,
+}
+
+impl Printer {
+    fn print(&mut self, smt: &Smt) {
+        match smt {
+            Smt::Var(x) => self.application(&format!("x{x}"), &[]),
+            Smt::Number(value) => self.application(&number(*value), &[]),
+            Smt::Builtin("and", args) if args.is_empty() => self.text += "true",
+            Smt::Builtin("or", args) if args.is_empty() => self.text += "false",
+            Smt::Builtin(TRIGGER, args) => self.print(&args[0]),
+            Smt::Builtin(name, args) => self.application(name, args),
+            Smt::Symbol(symbol, args) => {
+                let id = self.symbols.insert_full((symbol.clone(), args.len())).0;
+                self.application(&format!("s{id}"), args);
+            }
+            Smt::Exists(variables, body) => {
+                self.application(&format!("exists ({})", binders(variables)), std::slice::from_ref(body));
+            }
+            Smt::Forall(variables, body) => self.forall(variables, body),
+        }
+    }
+
+    fn application(&mut self, head: &str, args: &[Smt]) {
+        if args.is_empty() {
+            return self.text.push_str(head);
+        }
+        let _ = write!(self.text, "({head}");
+        for arg in args {
+            self.text.push(' ');
+            self.print(arg);
+        }
+        self.text.push(')');
+    }
+
+    fn forall(&mut self, variables: &[u32], body: &Smt) {
+        let triggers = if let Smt::Builtin(TRIGGER, parts) = body {
+            vec![parts[1..].iter().collect()]
+        } else {
+            // An inner quantifier joins this one if that eliminates a variable, or provides the only good trigger.
+            let wider = Smt::prenex(variables, body);
+            let simpler = Smt::one_point(variables, variables, body)
+                .or_else(|| wider.as_ref().and_then(|(all, body)| Smt::one_point(all, variables, body)))
+                .or_else(|| wider.filter(|(all, wider)| !is_covered(variables, body) && is_covered(all, wider)));
+            if let Some((variables, body)) = simpler {
+                return self.print(&Smt::quantified(Smt::Forall, &variables, body));
+            }
+            select(variables, body, self.triggers)
+        };
+        let loops = !self.is_hypothesis && has_witness(body) && triggers.iter().flatten().any(|it| matches_own_witness(variables, it, body));
+        let weight = if loops { LOOP_WEIGHT } else if has_witness(body) { WITNESS_WEIGHT } else { 1 };
+        // The solver ignores the terms under a quantifier, even those that do not depend on its variables.
+        let mut independent = IndexSet::new();
+        collect_independent(body, &variables.iter().copied().collect(), &mut independent);
+        self.text += "(and";
+        for term in independent {
+            self.application("seen", std::slice::from_ref(term));
+        }
+        let _ = write!(self.text, "(forall ({}) (! ", binders(variables));
+        self.print(body);
+        for trigger in triggers {
+            self.text += " :pattern (";
+            for term in trigger {
+                self.print(term);
+            }
+            self.text.push(')');
+        }
+        let _ = write!(self.text, " :weight {weight})))");
+    }
+}
+
+/// Collects the largest compound values in a formula that mention none of the `bound` variables.
+fn collect_independent<'a>(smt: &'a Smt, bound: &BTreeSet<u32>, found: &mut IndexSet<&'a Smt>) {
+    let is_compound_value = match smt {
+        Smt::Forall(inner, body) | Smt::Exists(inner, body) => {
+            return collect_independent(body, &bound.iter().chain(inner).copied().collect(), found);
+        }
+        Smt::Builtin(name, _) => matches!(*name, "app" | "dom" | "except"),
+        Smt::Symbol(symbol, args) => !symbol.is_formula() && !args.is_empty(),
+        Smt::Var(_) | Smt::Number(_) => false,
+    };
+    if is_compound_value && smt.free_variables().is_disjoint(bound) {
+        found.insert(smt);
+    } else {
+        smt.children().iter().for_each(|child| collect_independent(child, bound, found));
+    }
+}
+
+fn has_witness(formula: &Smt) -> bool {
+    match formula {
+        Smt::Exists(..) => true,
+        Smt::Forall(..) => false,
+        _ => formula.children().iter().any(has_witness),
+    }
+}
+
+fn binders(variables: &[u32]) -> String {
+    variables.iter().fold(String::new(), |text, x| format!("{text}(x{x} U)"))
+}
+
+fn number(value: i128) -> String {
+    if value < 0 { format!("(- {})", value.unsigned_abs()) } else { value.to_string() }
+}

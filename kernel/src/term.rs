@@ -1,0 +1,249 @@
+//! Terms: TLA+ expressions with definitions unfolded and primes on variables only.
+//!
+//! Terms are hash-consed, so `==` is syntactic identity. They are locally nameless: a bound variable is a de Bruijn index
+//! under [`Op::Bind`], and every term that a rule handles is closed, so substitution cannot capture.
+
+use std::cell::{Cell, RefCell};
+use std::hash::{Hash, Hasher};
+use std::ops::Deref;
+use std::rc::Rc;
+
+use indexmap::IndexSet;
+use lang::typed::Time;
+
+/// The operator at the root of a term. The comments give the operands.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub(crate) enum Op {
+    // Formulas.
+    And,
+    Or,
+    Not,
+    /// `domain, Bind(formula)`
+    Forall,
+    /// `domain, Bind(formula)`
+    Exists,
+    Equal,
+    In,
+    Subset,
+    Less,
+    LessEqual,
+    IsFinite,
+    /// The value equals `[x \in DOMAIN f |-> f[x]]`.
+    IsFunction,
+    /// `Bind(... formula), arguments`: the formula with the arguments substituted. The number groups the calls of one
+    /// definition.
+    Call(usize),
+    /// `formula`: means the formula. The name is that of its definition.
+    Label(Rc<str>),
+    /// `formula, terms`: means the formula. The terms are a trigger for the quantifier around it.
+    Trigger,
+    /// `[]formula`
+    Always,
+    /// A fairness or liveness formula, of which nothing is known. Its operand is a fresh constant.
+    Liveness,
+
+    // Values.
+    Bool(bool),
+    Int(i128),
+    Str(Rc<str>),
+    Variable(usize, Time),
+    /// A constant, an operator that is declared or recursive, or a fresh name; the operands are its arguments.
+    Symbol(Symbol, Rc<str>),
+    /// `formula, value, value`
+    If,
+    /// `domain, Bind(formula)`
+    Choose,
+    /// `domain, Bind(value)`
+    Function,
+    /// A record or tuple: one value for each of these literal keys, which are sorted and distinct.
+    Record(Rc<[Term]>),
+    Apply,
+    Domain,
+    /// `function, argument, value`
+    Except,
+    Len,
+    Cardinality,
+    /// An arithmetic operator, by its name in SMT-LIB.
+    Arithmetic(&'static str),
+    Set(SetOp),
+    /// `value`: means the value, and hides its structure from simplification.
+    Opaque,
+
+    // Binders.
+    /// Binds one variable in its operand. The name is only for hints.
+    Bind(Rc<str>),
+    Bound(u32),
+    /// The domain of an unbounded quantifier or `CHOOSE`. It is not a value.
+    Anything,
+}
+
+/// The set constructors.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub(crate) enum SetOp {
+    Empty,
+    Singleton,
+    Union,
+    Intersection,
+    Difference,
+    /// `domain, Bind(formula)`
+    Filter,
+    /// `domain, Bind(value)`
+    Image,
+    BigUnion,
+    Powerset,
+    Nat,
+    Int,
+    Strings,
+    Range,
+    Functions,
+    Sequences,
+    /// A set of records or a product: one set for each key.
+    Records(Rc<[Term]>),
+}
+
+/// The identity of a symbol.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub(crate) enum Symbol {
+    Constant(usize),
+    Recursive(usize),
+    Fresh(u64),
+    /// The variable of the SMT quantifier at this nesting depth.
+    Level(u32),
+}
+
+/// A hash-consed term.
+#[derive(Clone, Debug)]
+pub(crate) struct Term(Rc<Node>);
+
+/// The contents of a [`Term`].
+#[derive(Debug)]
+pub(crate) struct Node {
+    pub(crate) op: Op,
+    pub(crate) args: Vec<Term>,
+    /// How many binders around the term it refers to; 0 if it is closed.
+    pub(crate) n_loose: u32,
+    pub(crate) level: Level,
+}
+
+/// The level of a term, as in TLA+.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Level {
+    Constant,
+    State,
+    Action,
+    Temporal,
+}
+
+/// A term compared by its root and the identity of its operands.
+struct Interned(Term);
+
+thread_local! {
+    static TERMS: RefCell<IndexSet<Interned>> = RefCell::default();
+    static N_FRESH: Cell<u64> = const { Cell::new(0) };
+}
+
+impl Term {
+    /// The term with exactly this root; [`crate::logic::make`] also simplifies.
+    pub(crate) fn new(op: Op, args: Vec<Self>) -> Self {
+        let n_loose = args.iter().map(|arg| arg.n_loose).max().unwrap_or(0);
+        let n_loose = match op {
+            Op::Bound(index) => index + 1,
+            Op::Bind(_) => n_loose.saturating_sub(1),
+            _ => n_loose,
+        };
+        let level = match op {
+            Op::Variable(_, Time::Now) => Level::State,
+            Op::Variable(_, Time::Next) => Level::Action,
+            Op::Always | Op::Liveness => Level::Temporal,
+            _ => args.iter().map(|arg| arg.level).max().unwrap_or(Level::Constant),
+        };
+        let term = Interned(Self(Rc::new(Node { op, args, n_loose, level })));
+        TERMS.with_borrow_mut(|terms| {
+            let index = terms.insert_full(term).0;
+            terms[index].0.clone()
+        })
+    }
+
+    pub(crate) fn leaf(op: Op) -> Self {
+        Self::new(op, Vec::new())
+    }
+
+    /// A constant that occurs in no other term.
+    pub(crate) fn fresh(name: &str) -> Self {
+        N_FRESH.set(N_FRESH.get() + 1);
+        Self::leaf(Op::Symbol(Symbol::Fresh(N_FRESH.get()), name.into()))
+    }
+
+    /// The number of distinct terms that this thread has built.
+    pub(crate) fn count() -> usize {
+        TERMS.with_borrow(IndexSet::len)
+    }
+
+    pub(crate) fn is_formula(&self) -> bool {
+        use Op::{
+            Always, And, Call, Equal, Exists, Forall, In, IsFinite, IsFunction, Label, Less, LessEqual,
+            Liveness, Not, Or, Subset, Trigger,
+        };
+        matches!(self.op, And | Or | Not | Forall | Exists | Call(_) | Label(_) | Trigger | Always | Liveness)
+            || matches!(self.op, Equal | In | Subset | Less | LessEqual | IsFinite | IsFunction)
+    }
+
+    pub(crate) fn is_value(&self) -> bool {
+        !self.is_formula() && !matches!(self.op, Op::Bind(_) | Op::Anything)
+    }
+
+    pub(crate) fn is_literal(&self) -> bool {
+        matches!(self.op, Op::Bool(_) | Op::Int(_) | Op::Str(_))
+    }
+
+    /// The term without the labels around it.
+    pub(crate) fn unlabeled(&self) -> &Self {
+        if matches!(self.op, Op::Label(_)) { self.args[0].unlabeled() } else { self }
+    }
+
+    /// All distinct subterms, this one first, in an order that depends on the term alone.
+    pub(crate) fn subterms(&self) -> IndexSet<Self> {
+        let mut found = IndexSet::from([self.clone()]);
+        let mut next = 0;
+        while let Some(term) = found.get_index(next).cloned() {
+            found.extend(term.args.iter().cloned());
+            next += 1;
+        }
+        found
+    }
+}
+
+impl Deref for Term {
+    type Target = Node;
+    fn deref(&self) -> &Node {
+        &self.0
+    }
+}
+
+impl PartialEq for Term {
+    fn eq(&self, other: &Self) -> bool {
+        Rc::ptr_eq(&self.0, &other.0)
+    }
+}
+
+impl Eq for Term {}
+
+impl Hash for Term {
+    fn hash<H: Hasher>(&self, state: &mut H) {
+        Rc::as_ptr(&self.0).hash(state);
+    }
+}
+
+impl PartialEq for Interned {
+    fn eq(&self, other: &Self) -> bool {
+        self.0.op == other.0.op && self.0.args == other.0.args
+    }
+}
+
+impl Eq for Interned {}
+
+impl Hash for Interned {
+    fn hash<H: Hasher>(&self, state: &mut H) {
+        (&self.0.op, &self.0.args).hash(state);
+    }
+}
