@@ -17,6 +17,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use crate::ids::{IdVec, define_id};
+use crate::resolved::DefId;
 use crate::sort::{RecordId, Sort, SortTable};
 use crate::source::Span;
 use crate::steps::Steps;
@@ -136,6 +137,9 @@ pub struct Symbol {
 pub struct Operator {
     /// Its name as written; that of a `LET` definition follows its owner's: `Max.B`.
     pub name: String,
+    /// The definition that it instantiates at some sorts; none for a generated operator. Only this identifies a
+    /// definition: the copies of a higher-order operator for different arguments share their name and span.
+    pub definition: Option<DefId>,
     /// Its parameters.
     pub params: Vec<LocalId>,
     /// Its body.

@@ -529,6 +529,7 @@ impl Program {
         let args: Vec<Expr> = free.iter().map(|id| self.named(*id)).collect();
         let lifted = Operator {
             name: format!("{}.{count}", owner.name),
+            definition: None,
             body: expr::substitute(self, body, &map),
             params,
             recursive: false,

@@ -230,7 +230,8 @@ impl<'a> Emit<'a> {
             body = self.body(&definition.body, id);
         }
         let (name, recursive, span) = (definition.name.clone(), definition.recursive, definition.span);
-        let operator = self.operators.push(typed::Operator { name, params, body, recursive, span });
+        let operator = typed::Operator { name, definition: Some(def), params, body, recursive, span };
+        let operator = self.operators.push(operator);
         self.by_sorts.insert((def, key), operator);
         self.done.insert(id, operator);
         operator

@@ -88,6 +88,7 @@ pub fn leaves(module: &Module, name: &str, formula: &Expr, into: &mut Vec<Leaf>)
 fn primed(module: &mut Module, formula: &Expr) -> Expr {
     let id: OperatorId = module.operators.push(Operator {
         name: "Goal".to_owned(),
+        definition: None,
         params: Vec::new(),
         body: formula.clone(),
         recursive: false,

@@ -161,9 +161,9 @@ impl<'p> Generic<'p> {
             // What it says of the sort inside would be about the old one.
             return (!self.is_reached(&own.body, &mut BTreeSet::new())).then_some(operator);
         }
-        let is_it =
-            |other: &Operator| other.name == own.name && other.span == own.span && sorts(other) == wanted;
-        operators.ids().find(|id| is_it(&operators[*id]))
+        let definition = own.definition?;
+        let is_instance = |other: &Operator| other.definition == Some(definition) && sorts(other) == wanted;
+        operators.ids().find(|id| is_instance(&operators[*id]))
     }
 }
 
