@@ -108,7 +108,11 @@ impl<'a> Emit<'a> {
     }
 
     fn unused_name(&self, name: &str) -> String {
-        let taken = |name: &str| self.sorts.uninterpreted.iter().any(|(taken, _)| taken == name);
+        // Lowering and the solver identify sorts by name, and these names are built in.
+        let taken = |name: &str| {
+            ["Bool", "Int", "Real", "String"].contains(&name)
+                || self.sorts.uninterpreted.iter().any(|(taken, _)| taken == name)
+        };
         let candidates = std::iter::once(name.to_owned()).chain((2..).map(|n| format!("{name}.{n}")));
         candidates.into_iter().find(|candidate| !taken(candidate)).unwrap_or_default()
     }

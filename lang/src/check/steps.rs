@@ -11,15 +11,14 @@ use super::infer::{Infer, InstanceId};
 use super::unify::{Node, SortVar};
 use super::{close, define_all, reach};
 use crate::resolved::{Expr, Level};
-use crate::source::Span;
 use crate::steps::{Step, Steps};
 
-/// The walks over the formulas of steps that have sorts, by the places of the steps and of their formulas.
-pub(super) type Walks = BTreeMap<(Span, Span), InstanceId>;
+/// The sort inference walks over the formulas of the steps that have sorts, by [`place`].
+pub(super) type Walks = BTreeMap<usize, InstanceId>;
 
-/// Where the walk over the formula of a step is found.
-pub(super) fn place(step: &Step<Expr>) -> (Span, Span) {
-    (step.span, step.formula.span)
+/// The identity of a step's formula: the address of its node. Generated steps may share a span.
+pub(super) fn place(step: &Step<Expr>) -> usize {
+    std::ptr::from_ref(&*step.formula).addr()
 }
 
 /// Infers the sorts of the steps of these proofs, once all else is settled.

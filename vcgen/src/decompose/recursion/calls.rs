@@ -7,7 +7,10 @@
 use lang::source::Span;
 use lang::typed::{Binder, Expr, ExprKind, LocalId, OperatorId, Quantifier};
 
+use crate::alpha::alike;
 use crate::expr;
+use crate::program::Program;
+use crate::rewrite::rewrite_closed;
 
 /// One recursive call.
 #[derive(Clone, Debug)]
@@ -47,9 +50,13 @@ impl Call {
     }
 }
 
-/// The calls in a body that is rewritten, and those that rewriting has dropped: `F(n) - F(n)` is 0 only if `F(n)` has a
-/// value.
+/// The calls in a rewritten body, followed by the written calls that rewriting may have dropped: `F(n) - F(n)` is 0 only
+/// if `F(n)` is defined.
+///
+/// Calls are compared by arguments and path, not by span: rewriting copies a call when it expands a quantifier or applies a
+/// function constructor, and may drop only some of the copies.
 pub(super) fn with_dropped(
+    program: &Program,
     body: &Expr,
     written: &Expr,
     operator: OperatorId,
@@ -57,8 +64,19 @@ pub(super) fn with_dropped(
 ) -> Option<Vec<Call>> {
     let kept = calls(body, operator, function)?;
     let mut dropped = calls(written, operator, function).unwrap_or_default();
-    dropped.retain(|own| kept.iter().all(|other| other.span != own.span));
+    dropped.retain(|call| !kept.iter().any(|other| other.span == call.span && is_same_call(program, other, call)));
     Some([kept, dropped].concat())
+}
+
+/// Whether two calls of one operator reach the same arguments, as far as rewriting shows.
+fn is_same_call(program: &Program, one: &Call, other: &Call) -> bool {
+    let fresh = |arg: &Expr| program.named(program.fresh("argument", arg.sort.clone(), arg.span));
+    let values: Vec<Expr> = one.args.iter().map(fresh).collect();
+    let avoids_values = |call: &Call| {
+        let equations = values.iter().zip(&call.args).map(|(value, arg)| expr::equal(value, arg));
+        rewrite_closed(program, &call.around(expr::not(&expr::and(equations, call.span))))
+    };
+    alike(&avoids_values(one), &avoids_values(other))
 }
 
 /// The calls of an operator in its body. For a function, given by its operator's own parameters, `None` if
