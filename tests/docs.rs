@@ -10,6 +10,7 @@ const WITHOUT_EXAMPLE: &[&str] = &[
     "false-assumption",
     "file-encoding",
     "file-too-large",
+    "implicit-assumption",
     "invalid-configuration",
     "liveness-unchecked",
     "model-family",

@@ -187,6 +187,9 @@ pub struct Solving {
     /// Seconds to search for a counterexample to each claim that is not proved; 0 for no search
     #[arg(long, value_name = "S", default_value_t = 10)]
     pub search: u32,
+    /// Add no implicit assumption; report the ASSUME that a theorem needs instead
+    #[arg(long)]
+    pub strict: bool,
     /// Write each condition into this folder, as SMT-LIB 2, with the hypotheses of its last stage
     #[arg(long, value_name = "DIR", hide_short_help = true)]
     pub dump_smt: Option<PathBuf>,
@@ -203,8 +206,8 @@ impl Input {
 impl Solving {
     /// How to solve.
     pub fn options(&self) -> Options {
-        let Self { only: _, jobs, rlimit, timeout, memory, seed, search, dump_smt } = self.clone();
-        Options { jobs, rlimit, timeout, memory, seed, search, dump_smt }
+        let Self { only: _, jobs, rlimit, timeout, memory, seed, search, strict, dump_smt } = self.clone();
+        Options { jobs, rlimit, timeout, memory, seed, search, dump_smt, is_strict: strict }
     }
 }
 

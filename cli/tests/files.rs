@@ -111,7 +111,7 @@ fn what_a_configuration_says_of_constants_is_assumed() {
     };
     let (code, text) = configured("Nil = Nil Server = {s1, s2} N = 3", "Free");
     assert_eq!(code, 0, "{text}");
-    assert!(text.contains("`Free` rests on `ASSUME Nil \\notin Server`"), "{text}");
+    assert!(text.contains("added `ASSUME Nil \\notin Server` for `Free`"), "{text}");
     assert!(!text.contains("ASSUME N \\in"), "{text}");
     assert_eq!(configured("Nil = s1 Server = {s1, s2} N = 3", "Free").0, 1);
     // No domain depends on `N`, so it may keep its value.
@@ -121,7 +121,7 @@ fn what_a_configuration_says_of_constants_is_assumed() {
     std::fs::write(&file, claimed).unwrap();
     let (code, text) = configured("Nil = Nil Server = {s1, s2} N = 3", "Free");
     assert_eq!(code, 0, "{text}");
-    assert!(text.contains("`Own`, `Free` rest on `ASSUME Nil \\notin Server`"), "{text}");
+    assert!(text.contains("added `ASSUME Nil \\notin Server` for `Own`, `Free`"), "{text}");
     std::fs::remove_file(folder.join("Lock.cfg")).unwrap();
     assert_eq!(run(&[file.to_str().unwrap()]).0, 1);
 }

@@ -109,6 +109,8 @@ pub struct Solving<'a> {
     pub strengthens: bool,
     /// Whether the few conditions that a theorem lacks are tried in other ways.
     pub persists: bool,
+    /// Whether no implicit assumption is added.
+    pub is_strict: bool,
     /// Where conditions are written, if anywhere.
     pub dump_smt: Option<&'a Path>,
     /// Answers that were kept, if they are to be used or kept.
@@ -132,6 +134,7 @@ impl<'a> Solving<'a> {
             search: None,
             strengthens: true,
             persists: true,
+            is_strict: false,
             dump_smt: None,
             cache: None,
             failures: None,

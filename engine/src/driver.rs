@@ -3,12 +3,12 @@
 //! Invariant: nothing is decomposed that has an error, and nothing is judged that was not decomposed.
 
 mod choice;
+mod implicit;
 mod narrow;
 mod persist;
 mod reached;
 mod steps;
 mod strengthen;
-mod unsaid;
 mod withdraw;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -26,6 +26,7 @@ use vcgen::decompose::{self, Decomposition, Extras, Guidance};
 use vcgen::graph;
 use vcgen::obligation::ObligationIdx;
 
+use crate::assumptions::{self as implicit_assumptions, Withheld};
 use crate::attempt::{Attempt, Finding, Solving, Withdrawn, attempt};
 use crate::cache::Cache;
 use crate::cache::failures::Failures;
@@ -33,9 +34,9 @@ use crate::cache::memo::{Identity, Memo};
 use crate::configuration;
 use crate::elsewhere::{self, Others};
 use crate::event::{Event, Phase};
-use crate::evidence::Evidence;
 use crate::evidence::cross::disagreements;
 use crate::evidence::seek::{Seeking, seek};
+use crate::evidence::{Evidence, Found};
 use crate::exit::ExitStatus;
 use crate::load::{self, Loaded};
 use crate::model::assumptions::{self, Strength};
@@ -49,11 +50,11 @@ use crate::select::Selection;
 use crate::vacuity::contradiction::{self, Contradiction};
 use crate::verdict::{self, Choice, Standing, Verdicts};
 use choice::{best_choice, first_choice, next_choice};
+use implicit::{prove_strictly, retry_with_assumptions};
 use narrow::narrow_family;
 use persist::{GLANCE, LONG, SHALLOW, Way, persist};
 use steps::{follow_steps, spare};
 use strengthen::strengthen;
-use unsaid::{assume_unsaid, tell_assumed};
 use withdraw::{untried_ends, used_untried, withdraw_failed};
 
 /// A module up to its obligations, as far as it went without errors.
@@ -114,6 +115,8 @@ pub struct Proof {
     pub withdrawn: Withdrawn,
     /// What came of the modules whose theorems are used.
     pub others: Others,
+    /// The implicit assumptions that theorems need and that were not added.
+    pub withheld: Vec<Withheld>,
     /// What came of rechecking decomposition, if that was asked for.
     pub recheck: Option<Rechecked>,
 }
@@ -286,6 +289,16 @@ struct Settled {
 /// Proves what is selected of a module, after a brief check of its configured model. An error means that a verification
 /// condition could not be written to a file.
 pub fn prove(front: Front, selection: &Selection, solving: &Solving<'_>) -> Result<Run> {
+    if solving.is_strict {
+        return prove_strictly(front, selection, solving);
+    }
+    let mut run = check_and_prove(front, selection, solving)?;
+    implicit_assumptions::withhold_conflicting(&mut run);
+    Ok(run)
+}
+
+/// [`prove`], accepting every implicit assumption that is not false of the configured model.
+fn check_and_prove(front: Front, selection: &Selection, solving: &Solving<'_>) -> Result<Run> {
     let mut run = check_model(front, solving);
     let Some(mut outcome) = run.model.take() else { return prove_theorems(run.front, selection, solving) };
     // A selection asks about particular obligations, whatever the model does.
@@ -354,7 +367,7 @@ fn prove_theorems(mut front: Front, selection: &Selection, solving: &Solving<'_>
         cache.keep_memo(memo);
     }
     let best = follow_steps(&mut front, selection, solving, (decomposition, settled), &mut times)?;
-    let (decomposition, settled) = assume_unsaid(&mut front, selection, solving, best, &mut times)?;
+    let (decomposition, settled) = retry_with_assumptions(&mut front, selection, solving, best, &mut times)?;
     // A search for counterexamples to what is true takes ten times as long as this.
     let ways: &[Way] = if solving.search.is_some() { &[GLANCE] } else { &[] };
     let (decomposition, settled) =
@@ -419,7 +432,16 @@ fn sought(
         (solving.tell)(Event::Phase(Phase::Search));
     }
     let seeking = Seeking { time, n_workers: solving.n_workers, stop: solving.stop.flag() };
-    timed(&mut times.search, || seek(typed, decomposition, verdicts, seeking))
+    let mut evidence = timed(&mut times.search, || seek(typed, decomposition, verdicts, seeking));
+    // The counterexample may violate a conjunct that was left out, and then says nothing about the theorem.
+    if !typed.left_out.is_empty() {
+        for search in evidence.values_mut() {
+            if let Found::Refuted(refutation) = &mut search.found {
+                refutation.is_of_theorem = false;
+            }
+        }
+    }
+    evidence
 }
 
 /// Tries obligations until nothing is left to try: of each theorem its alternatives, one after the other, and what
@@ -489,13 +511,22 @@ fn judged(
         verdicts.internal.extend(disagreements(&decomposition, &verdicts, &evidence));
     }
     (solving.tell)(Event::Phase(Phase::Judge));
-    tell_assumed(&mut decomposition, &verdicts);
+    implicit_assumptions::keep_used(&mut decomposition, &verdicts, &front.sources);
     verdicts.internal.extend(without_plan(&decomposition));
     verdicts.internal.extend(solving.cache.map(Cache::take_disagreements).unwrap_or_default());
     let elsewhere =
         others.iter().flat_map(|(module, other)| other.internal.iter().map(move |it| (module, it)));
     verdicts.internal.extend(elsewhere.map(|(module, problem)| format!("in `{module}`: {problem}")));
-    let proof = Proof { attempts, verdicts, evidence, contradictions, withdrawn, others, recheck: None };
+    let proof = Proof {
+        attempts,
+        verdicts,
+        evidence,
+        contradictions,
+        withdrawn,
+        others,
+        withheld: Vec::new(),
+        recheck: None,
+    };
     front.decomposition = Some(decomposition);
     Run { front, proof: Some(proof), model: None }
 }
@@ -506,7 +537,8 @@ fn without_meaning(
     typed: &typed::Module,
     refused: &[Refused],
 ) -> Vec<Diagnostic> {
-    let is_refused = |position: usize| refused.iter().any(|refused| refused.fact == position);
+    let is_refused =
+        |position: usize| refused.iter().any(|refused| refused.fact == position && !refused.is_partial);
     let roots = resolved.facts.iter().enumerate();
     let roots = roots.filter(|(position, fact)| fact.root && !is_refused(*position)).map(|(_, fact)| fact);
     if roots.clone().count() == typed.facts.iter().filter(|fact| fact.root).count() {

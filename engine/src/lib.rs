@@ -5,6 +5,7 @@
 //!      ─lower→ verification condition ─discharge→ outcome ─judge→ verdict
 //! ```
 
+pub mod assumptions;
 pub mod attempt;
 pub mod cache;
 pub mod configuration;

@@ -39,11 +39,22 @@ pub struct Options {
     pub search: u32,
     /// Where conditions are written, if anywhere.
     pub dump_smt: Option<PathBuf>,
+    /// Whether no implicit assumption is added: a theorem that needs one is not proved.
+    pub is_strict: bool,
 }
 
 impl Default for Options {
     fn default() -> Self {
-        Self { jobs: None, rlimit: None, timeout: 60, memory: 2048, seed: 0, search: 10, dump_smt: None }
+        Self {
+            jobs: None,
+            rlimit: None,
+            timeout: 60,
+            memory: 2048,
+            seed: 0,
+            search: 10,
+            dump_smt: None,
+            is_strict: false,
+        }
     }
 }
 

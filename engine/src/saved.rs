@@ -61,12 +61,15 @@ pub struct Asked {
     pub seed: u32,
     /// `--search`.
     pub search: u32,
+    /// `--strict`.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub strict: bool,
 }
 
 impl Asked {
     /// What these runs were asked.
     pub fn new(runs: &[Run], wanted: &Wanted, options: &Options) -> Self {
-        let Options { jobs: _, rlimit, timeout, memory, seed, search, dump_smt: _ } = options;
+        let Options { jobs: _, rlimit, timeout, memory, seed, search, dump_smt: _, is_strict } = options;
         let file = |run: &Run| (run.front.file.clone(), texts(&run.front.sources));
         // The modules of one file follow one another; the main one stands for all.
         let mut files: Vec<_> = runs.iter().map(file).collect();
@@ -84,6 +87,7 @@ impl Asked {
             memory: *memory,
             seed: *seed,
             search: *search,
+            strict: *is_strict,
         }
     }
 
@@ -98,6 +102,7 @@ impl Asked {
             seed: self.seed,
             search: self.search,
             dump_smt: None,
+            is_strict: self.strict,
         };
         let Self { include, only, invariants, config, .. } = self.clone();
         (Wanted { files, include, only, invariants, config }, options)
@@ -206,6 +211,7 @@ fn difference(one: &Asked, other: &Asked) -> Option<&'static str> {
         ("`--only`", one.only != other.only),
         ("`--rlimit`", one.rlimit != other.rlimit),
         ("`--seed`", one.seed != other.seed),
+        ("`--strict`", one.strict != other.strict),
     ];
     differ.into_iter().find(|(_, differs)| *differs).map(|(what, _)| what)
 }
@@ -230,6 +236,7 @@ mod tests {
             memory: 0,
             seed,
             search: 10,
+            strict: false,
         };
         let key = Key::of(&Vc::default(), 0);
         let answers = answers.into_iter().map(|answer| Entry::made(key, answer)).collect();
@@ -256,6 +263,9 @@ mod tests {
             problem(vec![one.clone(), run("2/2", 1, Vec::new())]),
             "`1/2` and `2/2` differ in `--seed`"
         );
+        let mut strict = two.clone();
+        strict.1.asked.strict = true;
+        assert_eq!(problem(vec![one.clone(), strict]), "`1/2` and `2/2` differ in `--strict`");
         let mut other = two;
         other.1.asked.files[0].1 = "4".to_owned();
         assert_eq!(problem(vec![one, other]), "`1/2` and `2/2` differ in the texts of their files");

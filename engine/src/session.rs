@@ -71,6 +71,7 @@ impl Session {
             strengthens: true,
             // Who says what may be spent gets just that.
             persists: self.options.rlimit.is_none(),
+            is_strict: self.options.is_strict,
             dump_smt: self.options.dump_smt.as_deref(),
             cache: self.answers.as_ref(),
             failures: None,

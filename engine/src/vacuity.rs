@@ -1,4 +1,4 @@
-//! Premises that nothing satisfies, which make a proof hollow: looked for in every run.
+//! Vacuity checks, which every run makes: unsatisfiable premises prove anything.
 
 pub mod contradiction;
 pub mod instance;

@@ -4,6 +4,7 @@
 //! sorts where that is possible, and left out where it is not.
 
 mod apart;
+mod conjuncts;
 mod emit;
 mod endless;
 mod errors;

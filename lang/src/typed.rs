@@ -12,6 +12,7 @@ mod apart;
 mod summary;
 mod walk;
 
+use std::collections::BTreeSet;
 use std::ops::Deref;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -61,39 +62,53 @@ pub struct Module {
     pub facts: Vec<Fact>,
     /// Assumptions and theorems of instantiated modules, as formulas.
     pub inherited: Vec<Inherited>,
-    /// What is assumed of constants and variables because of their use alone.
+    /// The implicit assumptions.
     pub assumed_sorts: Vec<AssumedSort>,
+    /// The conjuncts of the module's assumptions that are missing from [`Module::facts`].
+    pub left_out: Vec<LeftOut>,
     /// Whether a configuration fixes or restricts constants, so that an action that is never enabled is no mistake.
     pub may_disable_actions: bool,
 }
 
-/// That a constant lies in its sort, which no assumption of the module says; or that a variable does, in the states
-/// that a lemma speaks of.
+/// An implicit assumption about a constant, or a type premise about a variable in the states that a lemma mentions.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct AssumedSort {
     /// The constant or variable, or the definition that is a choice.
     pub name: String,
-    /// What is assumed of it.
+    /// The kind of assumption.
     pub about: AssumedAbout,
     /// The assumption as the user would write it: `N \in Int`.
     pub statement: String,
-    /// The theorems that need it, as positions in [`Module::facts`].
+    /// The facts that depend on it, as positions in [`Module::facts`]. After a proof, these are theorems only.
     pub theorems: Vec<usize>,
 }
 
-/// What may be assumed because of use alone.
+/// The kinds of implicit assumption.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum AssumedAbout {
-    /// In which set a constant lies.
+    /// A constant belongs to its inferred sort.
     Constant,
-    /// In which set a variable lies.
+    /// A variable belongs to its inferred sort.
     Variable,
-    /// That a set is finite: its elements are counted.
+    /// A constant set whose members are counted is finite.
     Size,
-    /// What the value says of it that a configuration gives it.
+    /// A relation that is true of the model of the TLC configuration.
     Value,
-    /// That what is chosen beside some sets is of the kind of their members.
+    /// `CHOOSE v : v \notin S` belongs to the sort of the members of `S`.
     Choice,
+}
+
+/// A conjunct of an assumption that proofs cannot use: it has no sorts, or contains an unsupported construct.
+#[derive(Clone, Debug)]
+pub struct LeftOut {
+    /// The name of the assumption.
+    pub fact: String,
+    /// The constants that the conjunct mentions, through definitions.
+    pub constants: BTreeSet<ConstantId>,
+    /// Whether it is `c # d` or `c \notin D` for constants and literals, which is compatible with any sorts and sizes.
+    pub is_disequality: bool,
+    /// The conjunct.
+    pub span: Span,
 }
 
 /// An assumption or a theorem of an instantiated module, without parameters: a formula about the substituted

@@ -3,6 +3,7 @@
 use std::fmt::Write as _;
 use std::sync::Arc;
 
+use engine::assumptions::Withheld;
 use engine::driver::needed;
 use engine::driver::{Proof, Run};
 use engine::evidence::{Found, Search};
@@ -16,6 +17,7 @@ use studies::vacuity::contradictions;
 use vcgen::decompose::Decomposition;
 use vcgen::obligation::{Claim, Obligation, ObligationIdx, ObligationKind, TheoremPlan};
 
+use super::assumptions::{added_notes, withheld_error};
 use super::counterexample::{Told, tell};
 use super::states::shared;
 use super::{Request, fact_of};
@@ -80,7 +82,8 @@ impl Finding {
 /// All that is wrong with a run: its own diagnostics, then what came of its proofs.
 pub fn all(run: &Run, request: &Request) -> Vec<Finding> {
     let family = super::model::family_note(run);
-    let own = run.front.diagnostics.iter().chain(&family);
+    let added = added_notes(run);
+    let own = run.front.diagnostics.iter().chain(&family).chain(&added);
     let own = own.map(|diagnostic| Finding::of(&diagnostic.message, None, diagnostic.clone()));
     own.chain(details(run, request).into_iter().map(|finding| finding.whole(request))).collect()
 }
@@ -158,6 +161,13 @@ fn of_proof(run: &Run, request: &Request) -> Vec<Finding> {
                 if finding.told.is_some() {
                     shown.extend(claim);
                 }
+                let left_out = run.front.typed.as_ref().and_then(|typed| typed.left_out.first());
+                finding.after.extend(left_out.filter(|_| finding.told.is_some()).map(|it| {
+                    format!(
+                        "this does not refute the theorem: it may violate a part of `{}` that is left out",
+                        it.fact
+                    )
+                }));
                 let instance = states(verdict).map(|states| &states.instance);
                 finding.after.extend(
                     run.front
@@ -171,7 +181,15 @@ fn of_proof(run: &Run, request: &Request) -> Vec<Finding> {
         finding.after.extend(proof.evidence.get(obligation_idx).and_then(sought));
         findings.push(finding);
     }
+    let withheld: Vec<String> = proof.withheld.iter().map(Withheld::name).collect();
+    for (name, assumption) in withheld.iter().zip(&proof.withheld) {
+        findings.push(Finding::of(name, None, withheld_error(run, assumption)));
+    }
     for (plan, verdict) in decomposition.tree.theorems.iter().zip(&proof.verdicts.theorems) {
+        if matches!(&verdict.standing, Standing::Blocked { on } if !on.is_empty() && on.iter().all(|it| withheld.contains(it)))
+        {
+            continue;
+        }
         let Some(found) = of_theorem(plan, &verdict.standing) else { continue };
         let mut finding = Finding::of(&plan.name, None, found);
         if matches!(verdict.standing, Standing::Blocked { .. }) {

@@ -87,8 +87,9 @@ fn listed_plain(items: &[String]) -> String {
     }
 }
 
-/// What a proof rests on that the module does not say.
+/// Writes the implicit assumptions and the other notes of a proof.
 fn notes(out: &mut String, run: &Run) {
+    crate::text::list_added(out, run);
     for note in run.front.decomposition.iter().flat_map(|it| &it.tree.notes) {
         let _ = writeln!(out, "note: {note}");
     }

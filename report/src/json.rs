@@ -15,8 +15,8 @@ use lang::source::SourceMap;
 use schemars::JsonSchema;
 use serde::Serialize;
 
+use super::assumptions::AssumedSort;
 use super::findings::{findings, severity_word};
-use super::sorts::AssumedSort;
 use super::{Request, status_of_all, words};
 
 mod collect;
@@ -128,6 +128,10 @@ pub struct ModuleRest<'a> {
     /// What is assumed of constants and variables because of their use alone.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     assumed_sorts: Vec<AssumedSort<'a>>,
+    /// The assumptions that theorems need and that were not added: under `--strict`, or as they may contradict the module.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[schemars(default)]
+    missing_assumptions: Vec<AssumedSort<'a>>,
     /// Modules whose theorems are used, each proved by a run of its own.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     others: Vec<Other<'a>>,

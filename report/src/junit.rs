@@ -6,6 +6,7 @@
 use std::time::Duration;
 
 use anyhow::{Context, Result};
+use engine::assumptions::added;
 use engine::driver::needed;
 use engine::driver::{Proof, Run};
 use engine::exit::ExitStatus;
@@ -41,6 +42,9 @@ fn suite(run: &Run, request: &Request) -> TestSuite {
         suite.add_property(("configuration", outcome.configuration.as_str()));
         suite.add_property(("model", outcome.check.summary().as_str()));
         suite.add_property(("family", outcome.family_text().as_str()));
+    }
+    for assumption in added(run) {
+        suite.add_property(("added-assumption", format!("ASSUME {}", assumption.statement).as_str()));
     }
     let findings = findings::all(run, request);
     if let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) {

@@ -1,5 +1,6 @@
 //! From runs to what is shown. Each form has a file of its own; what they share is here and in [`findings`].
 
+pub mod assumptions;
 pub mod baseline;
 pub mod counterexample;
 pub mod digest;
@@ -22,7 +23,6 @@ pub mod picture;
 pub mod place;
 pub mod sarif;
 pub mod short;
-pub mod sorts;
 pub mod states;
 pub mod text;
 pub mod totals;
@@ -73,7 +73,8 @@ impl Request {
             quoted(&file.display().to_string()),
             quoted(&glob_of(obligation))
         );
-        let Options { jobs: _, rlimit, timeout, memory, seed, search, dump_smt: _ } = &self.options;
+        let Options { jobs: _, rlimit, timeout, memory, seed, search, dump_smt: _, is_strict } =
+            &self.options;
         for folder in &self.include {
             let _ = write!(command, " -I {}", quoted(&folder.display().to_string()));
         }
@@ -85,6 +86,9 @@ impl Request {
         }
         if let Some(rlimit) = rlimit {
             let _ = write!(command, " --rlimit {rlimit}");
+        }
+        if *is_strict {
+            command.push_str(" --strict");
         }
         let usual = Options::default();
         for (option, value, usual) in [

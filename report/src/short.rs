@@ -7,6 +7,7 @@ use engine::driver::exit;
 use lang::diag::Diagnostic;
 use lang::source::SourceMap;
 
+use super::assumptions::added_notes;
 use super::findings::{findings, remarks, severity_word};
 use super::{Request, text};
 
@@ -14,7 +15,8 @@ use super::{Request, text};
 pub fn render(runs: &[Run], request: &Request) -> String {
     let mut out = String::new();
     for run in runs {
-        for diagnostic in run.front.diagnostics.iter().chain(&findings(run, request)) {
+        for diagnostic in run.front.diagnostics.iter().chain(&added_notes(run)).chain(&findings(run, request))
+        {
             let _ = writeln!(out, "{}", line(&run.front.sources, diagnostic));
         }
         let file = run.front.file.display();

@@ -26,6 +26,7 @@ use vcgen::decompose::Decomposition;
 use vcgen::obligation::{Means, ObligationIdx, ObligationKind, TheoremPlan};
 use vcgen::print;
 
+use super::assumptions::{added_notes, added_suffix};
 use super::digest::{Digest, digest};
 use super::findings::remarks;
 use super::json::standing_word;
@@ -84,6 +85,9 @@ pub fn render(run: &Run, request: &Request, style: Style) -> String {
     if let Some(rechecked) = run.proof.as_ref().and_then(|proof| proof.recheck.as_ref()) {
         recheck(&mut out, rechecked, style);
     }
+    if style.detail == 0 {
+        list_added(&mut out, run);
+    }
     for remark in run.proof.iter().flat_map(remarks) {
         let _ = writeln!(out, "{remark}");
     }
@@ -91,8 +95,21 @@ pub fn render(run: &Run, request: &Request, style: Style) -> String {
     out
 }
 
-/// The last line: what became of the whole, in one sentence.
+/// Writes a line for each assumption that was added.
+pub(crate) fn list_added(out: &mut String, run: &Run) {
+    for note in added_notes(run) {
+        let _ = writeln!(out, "note: {}", note.message);
+    }
+}
+
+/// The last line: the overall result in one sentence, which says if assumptions were added.
 pub fn conclusion(run: &Run, status: ExitStatus) -> String {
+    // The description of a proved family lists its assumptions.
+    let is_listed = run.model.is_some() && status == ExitStatus::Proved;
+    bare_conclusion(run, status) + &if is_listed { String::new() } else { added_suffix(run) }
+}
+
+fn bare_conclusion(run: &Run, status: ExitStatus) -> String {
     let of_proof = proof_conclusion(run, status);
     let Some(outcome) = &run.model else { return of_proof };
     let summary = outcome.check.summary();
@@ -320,9 +337,8 @@ fn totals(out: &mut String, run: &Run, proof: &Proof, decomposition: &Decomposit
         let _ = writeln!(out, "{heading:9}{id} [{}, {}]", units(attempt.rlimit), seconds(attempt.time));
     }
     let facts = &decomposition.program.module.facts;
-    // Most assumptions that were read off a model are not used; notes list the others.
-    let is_implicit =
-        |fact: &&lang::typed::Fact| run.model.is_some() && !fact.root && fact.name.contains(' ');
+    // Implicit assumptions are named by their statements; notes list those that are used.
+    let is_implicit = |fact: &&lang::typed::Fact| !fact.root && fact.name.contains([' ', '(']);
     let assumed: Vec<String> = facts
         .iter()
         .filter(|fact| !is_implicit(fact))
@@ -347,6 +363,7 @@ fn totals(out: &mut String, run: &Run, proof: &Proof, decomposition: &Decomposit
         let needed = counted(other.n_obligations, "obligation");
         let _ = writeln!(out, "from {module}: {} [{needed}, {}]", listed(&names), units(other.rlimit));
     }
+    list_added(out, run);
     for note in &tree.notes {
         let _ = writeln!(out, "note: {note}");
     }

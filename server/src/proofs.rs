@@ -18,6 +18,7 @@ use engine::stop::{Reason, Stop};
 use engine::verdict::Standing;
 use engine::words::counted;
 use gen_lsp_types::Diagnostic;
+use report::assumptions::{added_notes, added_suffix};
 use report::{Request, findings};
 
 use crate::documents::Documents;
@@ -148,7 +149,7 @@ impl Work {
         // Counterexamples in full, since nobody can ask an editor for more.
         let whole = Request { is_whole: true, ..Request::default() };
         let found = findings::details(&run, &Request::default()).into_iter();
-        let found = own.chain(found.map(|finding| finding.whole(&whole).diagnostic));
+        let found = own.chain(added_notes(&run)).chain(found.map(|finding| finding.whole(&whole).diagnostic));
         Ok(Proved {
             diagnostics: found.map(|found| diagnostic(sources, &self.documents, root, &found)).collect(),
             marks: marks::marks(&run),
@@ -165,5 +166,5 @@ fn conclusion(run: &Run) -> String {
     if run.model.is_some() {
         return report::text::conclusion(run, engine::driver::exit(run));
     }
-    format!("{n_proved} of {} proved", counted(n_all, "theorem"))
+    format!("{n_proved} of {} proved{}", counted(n_all, "theorem"), added_suffix(run))
 }

@@ -11,6 +11,7 @@ mod counted;
 mod each_value;
 mod errors;
 mod facts;
+mod finiteness;
 mod found;
 mod goal;
 mod implication;
@@ -29,7 +30,6 @@ mod step;
 mod steps;
 mod transition;
 mod unfolding;
-mod unsaid;
 mod vacuity;
 mod values;
 
@@ -50,6 +50,7 @@ pub(crate) use claim::{Claim, Simulated, claim, is_temporal};
 pub use facts::FOUND;
 use facts::Library;
 pub(crate) use facts::definition_label;
+pub use finiteness::with_finiteness;
 pub use found::{About, Candidate, Candidates, worth_a_search};
 use goal::leaves;
 pub use inheritance::with_images;
@@ -60,9 +61,8 @@ pub(crate) use recursion::summands::{Adds, Sum, adds_after};
 pub(crate) use specification::Specification;
 pub use steps::{BY_STEPS, may_follow_steps};
 pub(crate) use unfolding::unfolding;
-pub use unsaid::with_unsaid;
 pub use vacuity::as_written;
-pub use values::{assumed_by_use, assumed_of_constants};
+pub use values::assumed_by_use;
 
 /// What decomposition hands on.
 #[derive(Debug)]

@@ -92,6 +92,7 @@ fn options(args: &Mutate) -> Options {
         seed: args.seed,
         search: args.search,
         dump_smt: None,
+        is_strict: false,
     }
 }
 

@@ -7,8 +7,8 @@ use anyhow::Result;
 use lang::typed::{AssumedAbout, Module};
 use vcgen::decompose::Guidance;
 
+use super::implicit::has_open_theorem;
 use super::strengthen::{Outcome, again, strengthen};
-use super::unsaid::has_open_theorem;
 use super::{Before, Front, n_proved, settle};
 use crate::attempt::Solving;
 use crate::model::assumptions::{Strength, assume, without};
@@ -29,7 +29,7 @@ pub(super) fn narrow_family(
     times: &mut StageTimes,
 ) -> Result<Outcome> {
     let (Some(model), Some(base)) = (front.model.clone(), front.typed.clone()) else { return Ok(best) };
-    if !solving.strengthens || selection.is_of_shards() {
+    if !solving.strengthens || solving.is_strict || selection.is_of_shards() {
         return Ok(best);
     }
     let mut prover = Prover { front, selection, solving, times };

@@ -58,7 +58,7 @@ pub(super) fn follow_steps(
     }
     let were_spared = open.iter().any(|plan| is_spared(&before.0, plan));
     let theorems: BTreeSet<String> = open.into_iter().map(|plan| plan.name.clone()).collect();
-    let with_steps = timed(&mut times.check, || with_steps(front, theorems.clone()));
+    let with_steps = timed(&mut times.check, || with_steps(front, theorems.clone(), solving.is_strict));
     let Some(typed) = with_steps.or_else(|| front.typed.clone()) else { return Ok(before) };
     let Some(mut decomposition) = again(&typed, front.extras, &Guidance::default(), solving, times) else {
         return Ok(before);
@@ -116,7 +116,7 @@ fn open<'o>((decomposition, settled): &'o Outcome, run: (&Selection, &Solving<'_
 }
 
 /// The module with the steps of the proofs of these theorems, if it has the same facts then.
-fn with_steps(front: &Front, theorems: BTreeSet<String>) -> Option<Module> {
+fn with_steps(front: &Front, theorems: BTreeSet<String>, is_strict: bool) -> Option<Module> {
     let options =
         Options { followed: theorems, bindings: model::bindings(front.model.as_ref()), ..Options::default() };
     let resolved = resolve_with(&front.ast, &front.library, Lost::default(), &options);
@@ -125,7 +125,7 @@ fn with_steps(front: &Front, theorems: BTreeSet<String>) -> Option<Module> {
         return None;
     }
     let mut typed = checked.value;
-    if let Some(model) = &front.model {
+    if let (Some(model), false) = (&front.model, is_strict) {
         assumptions::assume(&mut typed, model, model.strength);
     }
     let places = |module: &Module| module.facts.iter().map(|fact| fact.span).collect::<Vec<Span>>();

@@ -188,11 +188,8 @@ impl ModelOutcome {
         let proved =
             verdicts.filter(|(_, verdict)| matches!(verdict.standing, Standing::Proved | Standing::Partial));
         let proved: BTreeSet<usize> = proved.map(|(plan, _)| plan.fact).collect();
-        let (needless, listed): (Vec<_>, Vec<_>) = module
-            .assumed_sorts
-            .iter()
-            .cloned()
-            .partition(|it| is_needless(module, it) || rejected.contains(it));
+        let mut listed = module.assumed_sorts.clone();
+        listed.retain(|it| !is_needless(module, it) && !rejected.contains(it));
         let used = listed.iter().filter(|it| {
             it.about != AssumedAbout::Variable && it.theorems.iter().any(|idx| proved.contains(idx))
         });
@@ -200,9 +197,6 @@ impl ModelOutcome {
         let needed = used.iter().filter(|it| !used.iter().any(|other| implies(other, it)));
         self.assumptions = needed.map(|it| it.statement.clone()).collect();
         self.generalized.retain(|name| !used.iter().any(|it| it.name == *name && fixes_value(it)));
-        let is_stale =
-            |note: &String| needless.iter().any(|it| note.contains(&format!("`ASSUME {}`", it.statement)));
-        decomposition.tree.notes.retain(|note| !is_stale(note));
         decomposition.program.module.assumed_sorts = listed;
     }
 

@@ -3,16 +3,20 @@
 //! Soundness: what is named suffices, since the solver said unsat for just that; that it is no smaller set is
 //! only as good as the solver's patience.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
+use lang::sort::Sort;
 use lang::source::Span;
-use lang::typed::{FactKind, Module};
+use lang::typed::{ConstantId, Expr, ExprKind, FactKind, Module, Symbol};
 use vcgen::decompose::{Decomposition, as_written};
+use vcgen::expr::{equal, not};
 use vcgen::obligation::{Hypothesis, Means, Obligation, ObligationIdx, Source, VacuityCheck, VacuitySubject};
+use vcgen::rewrite::rewrite_closed;
 
 use super::conjunct_name;
 use super::instance::{self, Shown};
-use super::solve::{Sufficient, parts, shrink};
+use super::solve::{Sufficient, holds, parts, shrink};
+use crate::assumptions::consistency::{assumed_conjuncts, constants_of, has_finite_instance, reaches};
 use crate::attempt::{Attempt, Finding, Solving};
 
 /// Premises that contradict each other.
@@ -24,6 +28,8 @@ pub struct Contradiction {
     pub is_minimal: bool,
     /// A case that shows it.
     pub instance: Option<Shown>,
+    /// The constant set whose emptiness satisfies the premises, if they contradict only its being nonempty.
+    pub emptied_set: Option<String>,
 }
 
 /// A premise.
@@ -58,7 +64,9 @@ pub fn explain(
     let mut explained = BTreeMap::new();
     for check in &decomposition.tree.vacuity {
         let Some(attempt) = attempts.get_mut(&check.obligation) else { continue };
-        if let Some(contradiction) = by_evaluation(decomposition, typed, check, attempt) {
+        let found = by_evaluation(decomposition, typed, check, attempt)
+            .or_else(|| by_emptiness(decomposition, typed, check, attempt, solving));
+        if let Some(contradiction) = found {
             explained.insert(check.obligation, contradiction);
             continue;
         }
@@ -101,7 +109,74 @@ fn by_evaluation(
     attempt.finding = Finding::Proved { means: Means::Rewriting, core: vec![hypothesis.label.clone()] };
     let name = Some(typed.facts[fact_idx].name.clone());
     let part = Part { role: Role::Fact, name, span: hypothesis.formula.span };
-    Some(Contradiction { parts: vec![part], is_minimal: true, instance: Some(shown) })
+    Some(Contradiction { parts: vec![part], is_minimal: true, instance: Some(shown), emptied_set: None })
+}
+
+/// Quantified assumptions that hold only if a constant set is empty. Such an axiom is almost always a mistake, and makes
+/// theorems as vacuous as a contradiction does. A set that unquantified assumptions make empty is empty on purpose.
+fn by_emptiness(
+    decomposition: &Decomposition,
+    typed: &Module,
+    check: &VacuityCheck,
+    attempt: &mut Attempt,
+    solving: &Solving<'_>,
+) -> Option<Contradiction> {
+    let is_open = matches!(attempt.finding, Finding::Unknown(_) | Finding::PossibleCounterexample { .. });
+    if check.subject != VacuitySubject::Assumptions || !is_open || solving.stop.is_set() {
+        return None;
+    }
+    let has_binder =
+        |module: &Module, formula: &Expr| reaches(module, formula, &mut |node| !node.binders().is_empty());
+    let conjuncts = assumed_conjuncts(typed);
+    let mut sets: BTreeSet<ConstantId> = conjuncts.iter().flat_map(|it| constants_of(typed, it)).collect();
+    let program = &decomposition.program;
+    let obligation = &decomposition.tree.obligations[check.obligation];
+    // A constant operator has the sort of its results.
+    let is_mentioned = |id: ConstantId| {
+        let mut is_set = |node: &Expr| matches!(node.kind, ExprKind::Constant(other) if other == id);
+        conjuncts.iter().any(|conjunct| reaches(typed, conjunct, &mut is_set))
+    };
+    sets.retain(|id| matches!(typed.constants[*id].sort, Sort::Set(_)) && is_mentioned(*id));
+    if sets.is_empty()
+        || !conjuncts.iter().any(|conjunct| has_binder(typed, conjunct))
+        || has_finite_instance(typed, &conjuncts, &sets, 1)
+    {
+        return None;
+    }
+    let nonempty = |id: &ConstantId| {
+        let Symbol { name, sort, span } = &typed.constants[*id];
+        let [set, empty] = [ExprKind::Constant(*id), ExprKind::SetEnum(Vec::new())]
+            .map(|kind| Expr::new(kind, sort.clone(), *span));
+        Hypothesis::near(format!("nonempty:{name}"), rewrite_closed(program, &not(&equal(&set, &empty))))
+    };
+    let contradict = |hypotheses: &[Hypothesis], more: Vec<Hypothesis>| {
+        let hypotheses = [hypotheses, &more].concat();
+        holds(program, &Obligation { hypotheses, ..obligation.clone() }, solving)
+    };
+    if !contradict(&obligation.hypotheses, sets.iter().map(nonempty).collect()) {
+        return None;
+    }
+    let unquantified: Vec<Hypothesis> = assumed_conjuncts(&program.module)
+        .iter()
+        .filter(|conjunct| !has_binder(&program.module, conjunct))
+        .enumerate()
+        .map(|(position, conjunct)| {
+            Hypothesis::near(format!("plain.{position}"), rewrite_closed(program, conjunct))
+        })
+        .collect();
+    let (id, (mut contradiction, mut labels)) = sets.iter().find_map(|id| {
+        if contradict(&unquantified, vec![nonempty(id)]) {
+            return None;
+        }
+        let units = units(obligation, check, |_| true, &[nonempty(id)]);
+        Some((id, smallest(decomposition, obligation, check, &units, solving)?))
+    })?;
+    let label = nonempty(id).label;
+    labels.retain(|other| *other != label);
+    contradiction.parts.retain(|part| part.role == Role::Fact);
+    contradiction.emptied_set = Some(typed.constants[*id].name.clone());
+    attempt.finding = Finding::Proved { means: Means::Z3, core: labels };
+    Some(contradiction)
 }
 
 /// The explanation of a contradiction, and the labels of its obligation's hypotheses that suffice for it, if
@@ -132,7 +207,7 @@ fn one(
     // The solver found it once, and not in the same premises taken apart: what it named then is true as well.
     let in_core = obligation.hypotheses.iter().filter(|hypothesis| core.contains(&hypothesis.label));
     let parts = in_core.filter_map(|hypothesis| part(decomposition, check, &hypothesis.label, hypothesis));
-    (Contradiction { parts: parts.collect(), is_minimal: false, instance: None }, None)
+    (Contradiction { parts: parts.collect(), is_minimal: false, instance: None, emptied_set: None }, None)
 }
 
 /// A hypothesis that may be left out or not, with the label of the one that it is a part of.
@@ -194,7 +269,7 @@ fn smallest(
             labels.push(unit.whole.clone());
         }
     }
-    Some((Contradiction { parts, is_minimal, instance: None }, labels))
+    Some((Contradiction { parts, is_minimal, instance: None, emptied_set: None }, labels))
 }
 
 /// What a hypothesis is to the user; definitions are nothing that could be wrong.

@@ -1,16 +1,18 @@
-//! `check_apart`: a fact that has no sorts, or that needs what has no meaning, is refused alone.
+//! `check_apart`: isolates the facts that have no sorts or contain an unsupported construct.
 //!
-//! Facts are proved one by one, from definitions and from other facts. Without one of them less is known, and sorts
-//! are as general or more; so what is proved of the others holds, and an assumption may be left out.
+//! Such a theorem is refused, and such a conjunct of an assumption is left out. Sound for proofs: without it less is
+//! known, and sorts are at least as general. Not so for counterexamples, which may violate the missing conjunct; so
+//! [`typed::Module::left_out`] records each one.
 
+use std::borrow::Cow;
 use std::collections::BTreeSet;
 
-use super::{check_sorts, functions, truths};
+use super::{check_sorts, conjuncts, functions, needs, truths};
 use crate::diag::{Checked, Code, Diagnostic, Severity};
 use crate::ids::Id;
-use crate::resolved::{ExprKind, Fact, Module, Proof};
+use crate::resolved::{Expr, ExprKind, Fact, Module, Proof};
 use crate::source::Span;
-use crate::typed::{self, FactKind};
+use crate::typed::{self, FactKind, LeftOut};
 
 /// A module with sorts, but for the facts that are refused.
 #[derive(Clone, Debug)]
@@ -21,11 +23,13 @@ pub struct Apart {
     pub refused: Vec<Refused>,
 }
 
-/// A fact that is left out.
+/// A fact that is left out, in whole or in part.
 #[derive(Clone, Debug)]
 pub struct Refused {
     /// Its position in [`Module::facts`].
     pub fact: usize,
+    /// Whether it is an assumption of which some conjuncts are kept.
+    pub is_partial: bool,
     /// Why: errors for a theorem; for an assumption, which could only help, warnings.
     pub diagnostics: Vec<Diagnostic>,
 }
@@ -59,12 +63,12 @@ fn mismatches(apart: &Apart) -> Vec<Span> {
 }
 
 fn with_truths_as_needed(module: &Module) -> Apart {
-    let mut plain = without_what_is_refused(module);
+    let mut plain = check_usable_facts(module);
     let mistaken = truths::mistaken(module, &plain.checked.value);
     if mistaken.is_empty() && mismatches(&plain).is_empty() {
         return plain;
     }
-    let beside = truths::as_elements(module).map(|module| without_what_is_refused(&module));
+    let beside = truths::as_elements(module).map(|module| check_usable_facts(&module));
     if let Some(beside) = beside.filter(|beside| beside.is_better(&plain, mistaken.len())) {
         return beside;
     }
@@ -79,7 +83,50 @@ fn with_truths_as_needed(module: &Module) -> Apart {
     plain
 }
 
-fn without_what_is_refused(module: &Module) -> Apart {
+/// Checks a module without its refused theorems and without the unusable conjuncts of its assumptions.
+fn check_usable_facts(module: &Module) -> Apart {
+    let mut module = Cow::Borrowed(module);
+    let (mut refused, mut left_out) = (Vec::new(), Vec::new());
+    trim_extended_assumptions(&mut module, &mut refused, &mut left_out);
+    let mut apart = isolate_errors(&module);
+    apart.refused.append(&mut refused);
+    apart.checked.value.left_out.append(&mut left_out);
+    apart
+}
+
+/// Drops the unsupported conjuncts from the assumptions of extended modules, which [`check_sorts`] would drop whole.
+fn trim_extended_assumptions(
+    module: &mut Cow<'_, Module>,
+    refused: &mut Vec<Refused>,
+    left_out: &mut Vec<LeftOut>,
+) {
+    for position in 0..module.facts.len() {
+        let fact = &module.facts[position];
+        if fact.root || fact.kind == FactKind::Theorem {
+            continue;
+        }
+        let (mut supported, mut diagnostics) = (Vec::new(), Vec::new());
+        for conjunct in conjuncts::split(module, &fact.statement) {
+            match needs::unsupported_conjunct(module, fact, &conjunct) {
+                Some(warning) => {
+                    left_out.push(conjuncts::left_out(module, fact, &conjunct));
+                    diagnostics.push(Diagnostic {
+                        message: format!("a conjunct of {}", warning.message),
+                        ..warning
+                    });
+                }
+                None => supported.push(conjunct),
+            }
+        }
+        if !supported.is_empty() && !diagnostics.is_empty() {
+            let statement = conjuncts::join(&fact.statement, &supported);
+            module.to_mut().facts[position].statement = statement;
+            refused.push(Refused { fact: position, is_partial: true, diagnostics });
+        }
+    }
+}
+
+fn isolate_errors(module: &Module) -> Apart {
     let whole = check_sorts(module);
     if !whole.has_errors() {
         return Apart { checked: whole, refused: Vec::new() };
@@ -112,7 +159,47 @@ fn without_what_is_refused(module: &Module) -> Apart {
         return Apart { checked: whole, refused: Vec::new() };
     }
     refused.sort_by_key(|refused| refused.fact);
-    Apart { checked: check_sorts(&only(module, &kept)), refused }
+    let mut trimmed = module.clone();
+    let mut left_out = Vec::new();
+    for assumption in refused.iter_mut().filter(|refused| !is_theorem(&refused.fact)) {
+        let dropped = keep_conjuncts(&mut trimmed, &mut kept, assumption);
+        let fact = &module.facts[assumption.fact];
+        left_out.extend(dropped.iter().map(|conjunct| conjuncts::left_out(module, fact, conjunct)));
+    }
+    let mut checked = check_sorts(&only(&trimmed, &kept));
+    checked.value.left_out = left_out;
+    Apart { checked, refused }
+}
+
+/// Keeps, in order, each conjunct of a refused assumption that has sorts beside the kept facts. Returns the others.
+fn keep_conjuncts(module: &mut Module, kept: &mut BTreeSet<usize>, refused: &mut Refused) -> Vec<Expr> {
+    let whole = module.facts[refused.fact].statement.clone();
+    let parts = conjuncts::split(module, &whole);
+    if parts.len() == 1 {
+        return parts;
+    }
+    let candidates: BTreeSet<usize> = kept.iter().copied().chain([refused.fact]).collect();
+    let (mut usable, mut dropped, mut warnings) = (Vec::new(), Vec::new(), Vec::new());
+    for part in parts {
+        usable.push(part);
+        module.facts[refused.fact].statement = conjuncts::join(&whole, &usable);
+        let checked = check_sorts(&only(module, &candidates));
+        if checked.has_errors() {
+            dropped.extend(usable.pop());
+            warnings.extend(refuse(module, refused.fact, checked.diagnostics).diagnostics);
+        }
+    }
+    if !usable.is_empty() {
+        module.facts[refused.fact].statement = conjuncts::join(&whole, &usable);
+        *kept = candidates;
+        let reword = |warning: Diagnostic| Diagnostic {
+            message: format!("a conjunct of {}", warning.message),
+            ..warning
+        };
+        refused.diagnostics = warnings.into_iter().map(reword).collect();
+        refused.is_partial = true;
+    }
+    dropped
 }
 
 /// Adds the facts of a group that have sorts beside those that are kept; the others are refused.
@@ -146,7 +233,7 @@ fn refuse(module: &Module, position: usize, diagnostics: Vec<Diagnostic>) -> Ref
             Diagnostic { message, ..error }.warning().help(help)
         }
     });
-    Refused { fact: position, diagnostics: told.collect() }
+    Refused { fact: position, is_partial: false, diagnostics: told.collect() }
 }
 
 fn places(diagnostics: &[Diagnostic]) -> Vec<Span> {

@@ -513,6 +513,7 @@ impl<'a> Emit<'a> {
             facts,
             inherited: Vec::new(),
             assumed_sorts: Vec::new(),
+            left_out: Vec::new(),
             may_disable_actions: false,
         };
         for (name, sort, span) in constants {

@@ -50,6 +50,11 @@ pub(super) fn needs(module: &Module) -> Needs {
     needs
 }
 
+/// The warning for a conjunct of `fact` that contains an unsupported construct, if it does.
+pub(super) fn unsupported_conjunct(module: &Module, fact: &Fact, conjunct: &Expr) -> Option<Diagnostic> {
+    search(module, conjunct).constructs.first().map(|(why, at, _)| left_out(fact, why, *at))
+}
+
 /// The positions of facts that a fact's proof names.
 fn cited(fact: &Fact) -> Vec<usize> {
     match &fact.proof {

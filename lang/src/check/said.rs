@@ -6,6 +6,8 @@
 //! with numbers in it that does no harm: a theorem that says nothing of numbers holds of them if it holds of all
 //! elements. A sort of a few values, such as that of truth values, is another matter.
 
+mod indirect;
+
 use std::collections::BTreeSet;
 
 use indexmap::IndexSet;
@@ -35,14 +37,14 @@ fn placed(infer: &Infer<'_>) -> Symbols {
     let mut placed = Symbols::default();
     for (id, constant) in module.constants.iter_enumerated() {
         let (args, result) = &infer.constants[id.index()];
-        let is_said = statement_of(&infer.store, &constant.name.text, args.len(), *result).is_some();
+        let is_said = statement_of(infer, &constant.name.text, args.len(), *result).is_some();
         // Of records of several kinds there is no sentence to assume, and yet something to know.
         if !is_said && !has_records(&infer.store, *result) {
             placed.constants.insert(id);
         }
     }
     for (id, variable) in module.variables.iter_enumerated() {
-        if statement(&infer.store, &variable.text, infer.variables[id.index()], 0).is_none() {
+        if statement(infer, &variable.text, infer.variables[id.index()], 0).is_none() {
             placed.variables.insert(id);
         }
     }
@@ -377,10 +379,10 @@ pub(super) fn assumed(infer: &Infer<'_>, kept: &[usize]) -> (Vec<AssumedSort>, V
         let Symbols { constants: spoken, variables, .. } = Symbols::of(module, [&fact.statement]);
         let says = |infer: &Infer<'_>, id: ConstantId| {
             let (args, result) = &infer.constants[id.index()];
-            statement_of(&infer.store, &module.constants[id].name.text, args.len(), *result)
+            statement_of(infer, &module.constants[id].name.text, args.len(), *result)
         };
         let says_of_state = |infer: &Infer<'_>, id: VariableId| {
-            statement(&infer.store, &module.variables[id].text, infer.variables[id.index()], 0)
+            statement(infer, &module.variables[id].text, infer.variables[id.index()], 0)
         };
         let mut known = placed.clone();
         place_by_premises(module, &fact.statement, &mut known);
@@ -439,6 +441,7 @@ pub(super) fn assumed(infer: &Infer<'_>, kept: &[usize]) -> (Vec<AssumedSort>, V
             }
         }
     }
+    indirect::add_sort_assumptions(infer, kept, &placed, &mut found);
     (found, errors)
 }
 
@@ -468,28 +471,32 @@ pub(super) fn open_records(infer: &Infer<'_>) -> BTreeSet<ClassId> {
 }
 
 /// What a constant's sort says of it; nothing if any value of TLA+ would do.
-fn statement_of(store: &Store, name: &str, n_args: usize, result: SortVar) -> Option<String> {
+fn statement_of(infer: &Infer<'_>, name: &str, n_args: usize, result: SortVar) -> Option<String> {
     if n_args == 0 {
-        return statement(store, name, result, 0);
+        return statement(infer, name, result, 0);
     }
-    let args: Vec<String> = (1..=n_args).map(|position| format!("x{position}")).collect();
+    let args: Vec<String> =
+        (1..=n_args).map(|position| bound_name(infer.module, &format!("x{position}"))).collect();
     let args = args.join(", ");
-    let said = statement(store, &format!("{name}({args})"), result, 0)?;
+    let said = statement(infer, &format!("{name}({args})"), result, 0)?;
     Some(format!("\\A {args} : {said}"))
 }
 
-fn statement(store: &Store, value: &str, sort: SortVar, depth: usize) -> Option<String> {
+fn statement(infer: &Infer<'_>, value: &str, sort: SortVar, depth: usize) -> Option<String> {
+    let store = &infer.store;
     if depth >= MAX_DEPTH {
         return None;
     }
-    let inner = |value: &str, sort: SortVar| statement(store, value, sort, depth + 1);
+    let inner = |value: &str, sort: SortVar| statement(infer, value, sort, depth + 1);
     let joined = |parts: Vec<String>| (!parts.is_empty()).then(|| parts.join(" /\\ "));
     if let Node::Set(element) = store.node(sort) {
         if let Some(set) = all_of(store, *element, depth) {
             return Some(format!("{value} \\subseteq {set}"));
         }
-        let name = ["x", "y", "z", "u", "v", "w"][depth];
-        return inner(name, *element).map(|said| format!("\\A {name} \\in {value} : {said}"));
+        let name = bound_name(infer.module, ["x", "y", "z", "u", "v", "w"][depth]);
+        let quantified = format!("\\A {name} \\in {value} : {}", inner(&name, *element)?);
+        // As a conjunct, the quantifier must not extend over the conjuncts after it.
+        return Some(if depth == 0 { quantified } else { format!("({quantified})") });
     }
     if let Some(set) = all_of(store, sort, depth) {
         return Some(format!("{value} \\in {set}"));
@@ -499,7 +506,10 @@ fn statement(store: &Store, value: &str, sort: SortVar, depth: usize) -> Option<
             let domain = format!("DOMAIN {value}");
             let values = match all_of(store, *to, depth) {
                 Some(set) => format!("{value} \\in [{domain} -> {set}]"),
-                None => format!("{value} = [i \\in {domain} |-> {value}[i]]"),
+                None => {
+                    let index = bound_name(infer.module, "i");
+                    format!("{value} = [{index} \\in {domain} |-> {value}[{index}]]")
+                }
             };
             let arguments = all_of(store, *from, depth).map(|set| format!("{domain} \\subseteq {set}"));
             joined(std::iter::once(values).chain(arguments).collect())
@@ -532,6 +542,21 @@ fn statement(store: &Store, value: &str, sort: SortVar, depth: usize) -> Option<
         | Node::Str
         | Node::Set(_) => None,
     }
+}
+
+/// `wanted`, extended until the module does not declare it: TLA+ forbids shadowing.
+fn bound_name(module: &Module, wanted: &str) -> String {
+    let is_declared = |name: &str| {
+        module.constants.iter().any(|constant| constant.name.text == name)
+            || module.variables.iter().any(|variable| variable.text == name)
+            || module.defs.iter().any(|def| def.name.split('!').next() == Some(name))
+            || module.facts.iter().any(|fact| fact.name == name)
+    };
+    let mut name = wanted.to_owned();
+    while is_declared(&name) {
+        name.push('_');
+    }
+    name
 }
 
 /// The set of everything of a sort, if it can be written.

@@ -18,8 +18,8 @@ use super::{
     Counterexample, Module, ModuleHead, ModuleRest, Obligation, Other, Reach, Recheck, Rechecked, Simulates,
     Theorem, Vacuity, Wall, message, millis, standing_word,
 };
+use crate::assumptions::{assumed_sorts, withheld_assumptions};
 use crate::findings::{counterexample, remarks};
-use crate::sorts::assumed_sorts;
 use crate::text::simulated;
 use crate::{Request, status, verdict_words};
 
@@ -50,6 +50,7 @@ pub(super) fn module<'a>(run: &'a Run, found: &'a [Diagnostic], request: &Reques
         rest: ModuleRest {
             model: run.model.as_ref().map(Into::into),
             assumed_sorts: assumed_sorts(run),
+            missing_assumptions: withheld_assumptions(run),
             others: proof.map_or_else(Vec::new, others),
             recheck: proof.and_then(|proof| rechecked(run, proof.recheck.as_ref()?)),
             wall_ms: wall(&run.front.times),

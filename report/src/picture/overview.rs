@@ -19,8 +19,8 @@ use vcgen::obligation::{ObligationIdx, TheoremPlan};
 use super::mark::{Mark, marks};
 use super::texts::{declaration, lines_under};
 use super::tree::{Standings, mood};
+use crate::assumptions::on_page;
 use crate::json::{millis, standing_word};
-use crate::sorts::on_page;
 use crate::text::{branch, simulated};
 
 /// How many obligations are listed as the costliest.

@@ -123,10 +123,11 @@ pub fn stories(run: &Run, request: &Request) -> Vec<Story> {
         counterexample: None,
     }));
     let notes = run.front.decomposition.iter().flat_map(|decomposition| &decomposition.tree.notes);
-    stories.extend(notes.map(|note| Story {
+    let added = crate::assumptions::added_notes(run).into_iter().map(|note| note.message);
+    stories.extend(added.chain(notes.cloned()).map(|note| Story {
         severity: "note",
         code: None,
-        message: note.clone(),
+        message: note,
         obligation: None,
         places: Vec::new(),
         notes: Vec::new(),

@@ -51,9 +51,14 @@ fn explained(check: &VacuityCheck, contradiction: &Contradiction) -> Diagnostic 
     let names = names(&contradiction.parts);
     let are_involved = |role: Role| contradiction.parts.iter().any(|part| part.role == role);
     let (code, message, help) = match &check.subject {
-        VacuitySubject::Assumptions => {
-            (Code("contradiction"), contradictory(&names), "weaken or repair one of them".to_owned())
-        }
+        VacuitySubject::Assumptions => match &contradiction.emptied_set {
+            Some(set) => (
+                Code("contradiction"),
+                format!("{} can hold only if `{set}` is empty", listed(&names)),
+                format!("repair the assumption, or write `ASSUME {set} = {{}}` if that is intended"),
+            ),
+            None => (Code("contradiction"), contradictory(&names), "weaken or repair one of them".to_owned()),
+        },
         _ if !are_involved(Role::Condition) && !names.is_empty() => {
             let message = format!("no state satisfies the invariant: {}", contradictory(&names));
             (Code("contradiction"), message, "weaken or repair one of them".to_owned())
@@ -88,7 +93,10 @@ fn explained(check: &VacuityCheck, contradiction: &Contradiction) -> Diagnostic 
     if !contradiction.is_minimal {
         finding = finding.note("fewer of these may do: there was no time to try");
     }
-    if check.subject == VacuitySubject::Assumptions {
+    if contradiction.emptied_set.is_some() {
+        finding =
+            finding.note("a proof would cover only that case, so no theorem of the module counts as proved");
+    } else if check.subject == VacuitySubject::Assumptions {
         finding = finding.note("anything follows from these, so no theorem of the module counts as proved");
     }
     finding.help(case_help(contradiction).unwrap_or(help))

@@ -35,7 +35,9 @@ impl Choices {
             && self.seen.insert(*operator)
         {
             let definition = &module.operators[*operator];
-            self.read(module, definition.params.is_empty().then_some(&definition.name), &definition.body);
+            // The name of a `LET` definition is not visible where the assumption would be written.
+            let is_visible = definition.params.is_empty() && !definition.name.contains('.');
+            self.read(module, is_visible.then_some(&definition.name), &definition.body);
         }
         expr.for_each_child(&mut |child| self.read(module, None, child));
     }
@@ -49,7 +51,7 @@ pub(super) fn assume_alike(program: &Program, module: &mut Module) -> bool {
         let mut choices = Choices::default();
         choices.read(module, None, &fact.statement);
         for (name, choice) in choices.found {
-            let name = name.unwrap_or_else(|| print::formula(program, &choice));
+            let name = name.unwrap_or_else(|| format!("({})", print::formula(program, &choice)));
             let Some(statement) = said(module, &name, &choice.sort, &mut Vec::new()) else { continue };
             match found.iter_mut().find(|own| own.statement == statement) {
                 Some(own) if own.theorems.last() == Some(&index) => {}
@@ -151,7 +153,7 @@ fn said(module: &Module, value: &str, sort: &Sort, outer: &mut Vec<RecordId>) ->
         Sort::Set(element) => of_all(&bound, value, said(module, &bound, element, outer)?),
         Sort::Function(from, to) => {
             let domain = format!("DOMAIN {value}");
-            let whole = format!("{value} = [i \\in {domain} |-> {value}[i]]");
+            let whole = format!("{value} = [{bound} \\in {domain} |-> {value}[{bound}]]");
             let argument = of_all(&bound, &domain, said(module, &bound, from, outer)?);
             let result = of_all(&bound, &domain, said(module, &format!("{value}[{bound}]"), to, outer)?);
             joined(vec![whole, argument, result])

@@ -1,8 +1,8 @@
-//! Sets whose elements are counted, and of which a module does not say whether they are finite.
+//! Selects the constant sets that [`super::finiteness`] may assume to be finite.
 //!
-//! `Cardinality(Q) * 2 > Cardinality(Server)` says nothing of a set without end. So constant sets are meant to be finite if a
-//! theorem about states counts members of their sort, or sums over them, and if an assumption says how many members they
-//! have; but none of which the module says itself whether it is finite. What is made of that stands in `unsaid`.
+//! `Cardinality(Q) * 2 > Cardinality(Server)` says nothing about an infinite set. A constant set is selected if a theorem
+//! about states counts or sums over members of its sort, or an assumption mentions its cardinality, unless the module itself
+//! states or claims whether it is finite.
 
 use std::collections::BTreeSet;
 

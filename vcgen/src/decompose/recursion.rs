@@ -184,7 +184,8 @@ fn take_apart(
     let params = program.module.operators[operator].params.clone();
     let (written, body) = (&program.module.operators[operator].body, program.rewritten_body(operator));
     if let ExprKind::Function(Binder { local, domain: Some(domain) }, inner) = &body.kind
-        && let Some(calls) = with_dropped(program, inner, &value_at(program, written, *local), operator, Some(&params))
+        && let Some(calls) =
+            with_dropped(program, inner, &value_at(program, written, *local), operator, Some(&params))
         && !expr::any(domain, &mut |node| matches!(node.kind, ExprKind::Apply(own, _, _) if own == operator))
     {
         return Ok(Definition {

@@ -64,7 +64,9 @@ pub(super) fn with_dropped(
 ) -> Option<Vec<Call>> {
     let kept = calls(body, operator, function)?;
     let mut dropped = calls(written, operator, function).unwrap_or_default();
-    dropped.retain(|call| !kept.iter().any(|other| other.span == call.span && is_same_call(program, other, call)));
+    dropped.retain(|call| {
+        !kept.iter().any(|other| other.span == call.span && is_same_call(program, other, call))
+    });
     Some([kept, dropped].concat())
 }
 

@@ -1,12 +1,9 @@
-//! What a module means by its constants and does not say: that a set whose members are counted is finite.
+//! The implicit assumption that a constant set whose members are counted is finite.
 //!
-//! Who writes for a model checker never says it. Where something is not proved without, it is assumed, and reports list
-//! that like any assumption that the module does not make.
+//! Specifications written for a model checker rarely state it, so it is added when a proof fails without it.
 //!
-//! Sound: these are assumptions like the others, which theorems rest on by name, and which the search for contradictions
-//! looks at. They contradict nothing that the module says, since it says of none of these sets whether it is finite.
-//! That `Nil` is no `Value` is assumed only where a configuration says so: elsewhere, where it is one, a claim is false of
-//! behaviours that a reader can follow.
+//! Sound: it becomes a fact like any other assumption, so each theorem that depends on it is reported with it. The engine
+//! accepts such a proof only if the assumption is consistent with the module.
 
 use lang::steps::Steps;
 use lang::typed::{AssumedAbout, AssumedSort, Expr, ExprKind, Fact, FactKind, Module, Proof};
@@ -14,17 +11,17 @@ use lang::typed::{AssumedAbout, AssumedSort, Expr, ExprKind, Fact, FactKind, Mod
 use super::counted::counted;
 use crate::expr;
 
-/// The module with these assumptions, after all else that it states. Nothing if there are none.
-pub fn with_unsaid(module: &Module) -> Option<Module> {
+/// The module with finiteness assumptions appended to its facts; `None` if there are none.
+pub fn with_finiteness(module: &Module) -> Option<Module> {
     let sets = counted(module);
     if sets.is_empty() {
         return None;
     }
     let mut module = module.clone();
-    // Which of them rest on it is known once they are proved.
-    let is_own =
+    // The theorems that depend on it are known only after the proof.
+    let root_theorem =
         |(index, fact): (usize, &Fact)| (fact.kind == FactKind::Theorem && fact.root).then_some(index);
-    let theorems: Vec<usize> = module.facts.iter().enumerate().filter_map(is_own).collect();
+    let theorems: Vec<usize> = module.facts.iter().enumerate().filter_map(root_theorem).collect();
     for id in sets {
         let constant = module.constants[id].clone();
         let statement = format!("IsFiniteSet({})", constant.name);
@@ -35,7 +32,6 @@ pub fn with_unsaid(module: &Module) -> Option<Module> {
             statement: expr::formula(ExprKind::IsFinite(set), constant.span),
             proof: Proof::None,
             steps: Steps::default(),
-            // Nobody wrote it.
             root: false,
             span: constant.span,
         });

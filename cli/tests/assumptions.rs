@@ -1,0 +1,296 @@
+//! Implicit assumptions: consistency with the module, `--strict`, pasting, and each output format. Also the conjuncts of
+//! assumptions that are left out, and axioms that make a set empty.
+
+use std::path::{Path, PathBuf};
+
+#[path = "support/program.rs"]
+mod program;
+
+use program::{folder, run};
+
+/// Writes a module; `body` begins with the names of the modules that it extends.
+fn write_module(folder: &Path, name: &str, body: &str) -> PathBuf {
+    let file = folder.join(name).with_extension("tla");
+    std::fs::write(&file, format!("---- MODULE {name} ----\nEXTENDS {body}\n====\n")).unwrap();
+    file
+}
+
+fn prove(folder: &Path, body: &str, options: &[&str]) -> (i32, String) {
+    let file = write_module(folder, "Example", body);
+    run(&[&[file.to_str().unwrap()], options].concat())
+}
+
+#[track_caller]
+fn expect(folder: &Path, body: &str, options: &[&str], code: i32, excerpt: &str) {
+    let (found, text) = prove(folder, body, options);
+    assert!(
+        found == code && text.contains(excerpt),
+        "expected {code} and `{excerpt}` of\n{body}\n{found}: {text}"
+    );
+}
+
+const NO_SEARCH: &[&str] = &["--search", "0"];
+const STRICT: &[&str] = &["--search", "0", "--strict"];
+
+/// A theorem that needs `IsFiniteSet(Name)`.
+fn counting(assumption: &str) -> String {
+    format!(
+        r"Integers, FiniteSets, Sequences
+CONSTANT Name, Other, f
+{assumption}
+VARIABLE free
+Spec == free = Name /\ [][\E n \in free : free' = free \ {{n}}]_free
+THEOREM Counted == Spec => [](IsFiniteSet(free) /\ Cardinality(free) >= 0)"
+    )
+}
+
+/// A theorem that needs `None \in Int`.
+fn choosing(assumption: &str) -> String {
+    format!(
+        r"Integers
+CONSTANT Value, Other
+None == CHOOSE v : v \notin Value
+{assumption}
+VARIABLE x
+Spec == x = None /\ [][x' \in Value]_x
+THEOREM Number == Spec => [](x + 0 = x)"
+    )
+}
+
+#[test]
+fn finiteness_is_not_assumed_of_a_set_that_may_have_to_be_infinite() {
+    let folder = folder("finiteness");
+    for assumption in [
+        r"ASSUME Name = STRING",
+        r"ASSUME STRING \subseteq Name",
+        r"ASSUME Other = STRING /\ Other \subseteq Name",
+        r#"ASSUME Name \cup {"a"} = STRING"#,
+        r"ASSUME Name \in {STRING}",
+        r"ASSUME ~IsFiniteSet(Other) /\ Other \subseteq Name",
+        r"ASSUME Nat \subseteq Name /\ Cardinality(Name) >= 0",
+        r"ASSUME Name = Seq({1}) /\ Cardinality(Name) >= 0",
+        "ASSUME f \\in [Nat -> Name]\nASSUME \\A i, j \\in Nat : f[i] = f[j] => i = j",
+        // This one has no sorts, and is left out.
+        r"ASSUME Name = STRING \cup {1}",
+    ] {
+        let (code, text) = prove(&folder, &counting(assumption), NO_SEARCH);
+        assert!(code == 3 && !text.contains("note: added `ASSUME IsFiniteSet(Name)"), "{assumption}\n{text}");
+    }
+    expect(&folder, &counting("ASSUME Name = STRING"), NO_SEARCH, 3, "may contradict the module");
+    let premise = counting("").replace("Spec == ", r"Spec == Name = STRING /\ ");
+    assert_ne!(prove(&folder, &premise, NO_SEARCH).0, 0);
+    for assumption in [
+        "",
+        r"ASSUME Name \subseteq STRING",
+        r"ASSUME f \in [Name -> Nat] /\ Cardinality(Name) > 100",
+        "ASSUME Other \\subseteq SUBSET Name\nASSUME \\A a, b \\in Other : a \\cap b # {}",
+    ] {
+        expect(
+            &folder,
+            &counting(assumption),
+            NO_SEARCH,
+            0,
+            "added `ASSUME IsFiniteSet(Name)` for `Counted`",
+        );
+    }
+}
+
+#[test]
+fn a_choice_is_not_assumed_to_be_a_number_if_none_may_be_left() {
+    let folder = folder("choice");
+    for assumption in [
+        r"ASSUME Value = Int",
+        r"ASSUME Other = Int /\ Other \subseteq Value /\ Value \subseteq Int",
+        r"ASSUME Value \subseteq Int /\ \A n \in Nat : n \in Value /\ -n \in Value",
+    ] {
+        expect(&folder, &choosing(assumption), NO_SEARCH, 3, r"`ASSUME None \in Int`, which may contradict");
+    }
+    for assumption in [r"ASSUME Value = Nat", r"ASSUME Value \subseteq Int /\ \A v \in Value : v > 0"] {
+        expect(&folder, &choosing(assumption), NO_SEARCH, 0, r"added `ASSUME None \in Int`");
+    }
+}
+
+#[test]
+fn a_sort_is_not_assumed_against_an_assumption() {
+    let folder = folder("sort");
+    let module =
+        |assumption: &str| format!("Integers\nCONSTANT N, M\nASSUME {assumption}\nTHEOREM T == N + 0 = N");
+    expect(&folder, &module(r"N \notin Int \cup STRING"), NO_SEARCH, 3, "may contradict the module");
+    expect(&folder, &module(r"M \notin Int \cup STRING"), NO_SEARCH, 0, r"added `ASSUME N \in Int`");
+    expect(&folder, &module(r"N \notin Int"), NO_SEARCH, 7, r"added `ASSUME N \in Int`");
+}
+
+#[test]
+fn sorts_that_assumptions_and_extended_modules_need_are_listed() {
+    let folder = folder("indirect");
+    let module = "Integers\nCONSTANT N, P\nASSUME P \\in Nat\nASSUME N \\in Int => P = 1\n\
+                  THEOREM Uses == P = 1\nTHEOREM Free == 1 = 1";
+    expect(&folder, module, NO_SEARCH, 0, "added `ASSUME N \\in Int` for `Uses`\n");
+    expect(&folder, module, STRICT, 3, "1 of 2 theorems proved");
+    write_module(&folder, "Base", "Integers\nCONSTANT N\nTHEOREM Inner == N + 0 = N");
+    expect(&folder, "Base\nTHEOREM 1 = 1", NO_SEARCH, 0, r"added `ASSUME N \in Int` for `Inner`");
+}
+
+/// Expects that a module is proved only with assumptions, and strictly once those that `--strict` shows are pasted.
+#[track_caller]
+fn expect_pasting_works(folder: &Path, body: &str) {
+    let json = |options: &[&str]| {
+        let (code, text) = prove(folder, body, &[options, &["--format", "json"]].concat());
+        (code, serde_json::from_str::<serde_json::Value>(&text).unwrap()["modules"][0].clone())
+    };
+    let ((lenient_code, lenient), (strict_code, strict)) = (json(NO_SEARCH), json(STRICT));
+    assert_eq!((lenient_code, strict_code), (0, 3), "{body}");
+    assert_eq!(strict["assumed_sorts"], serde_json::json!([]), "{body}");
+    assert_eq!(strict["missing_assumptions"], lenient["assumed_sorts"], "{body}");
+    let missing = strict["missing_assumptions"].as_array().unwrap().iter();
+    let lines: Vec<String> =
+        missing.map(|it| format!("ASSUME {}", it["statement"].as_str().unwrap())).collect();
+    let pasted = body.replacen("\nVARIABLE", &format!("\n{}\nVARIABLE", lines.join("\n")), 1);
+    for options in [STRICT, NO_SEARCH] {
+        let (code, text) = prove(folder, &pasted, options);
+        assert!(code == 0 && !text.contains("added") && !text.contains("warning"), "{pasted}\n{text}");
+    }
+}
+
+#[test]
+fn pasted_assumptions_make_a_strict_proof() {
+    let folder = folder("paste");
+    for theorem in [
+        r"c + 0 = c",
+        r"c \/ ~c",
+        r"\A e \in c : e + 0 = e",
+        r"\A k \in DOMAIN c : c[k] + 0 = c[k]",
+        r"\A k \in DOMAIN c : k + 0 = k /\ c[k] = c[k]",
+        r"c.a + 0 = c.a",
+        r"\A e \in c : e.a + 0 = e.a",
+        r"(\A e \in c.s : e.a + 0 = e.a) /\ c.t + 0 = c.t",
+        r#"\A a \in Int : c = <<a, "b">> => a + 0 = a"#,
+        r"\A a \in Int : c = <<a, F>> => a + 0 = a",
+        r"G(1) + 0 = G(1)",
+    ] {
+        // The usual names of bound variables are taken.
+        let declarations = "Integers\nCONSTANT c, F, G(_), x, y, i, x1\nVARIABLE v";
+        expect_pasting_works(&folder, &format!("{declarations}\nTHEOREM T == {theorem}"));
+    }
+    expect_pasting_works(&folder, &counting(""));
+    expect_pasting_works(&folder, &choosing(r"ASSUME Value \subseteq Nat"));
+    let records = choosing("")
+        .replace("Value, Other", "Other\nValue == [a : Nat]")
+        .replace("x + 0 = x", "x = None \\/ x.a >= 0");
+    expect_pasting_works(&folder, &records);
+    let naturals = "Naturals\nCONSTANT N\nTHEOREM N + 0 = N";
+    expect(&folder, naturals, STRICT, 3, r"needs `ASSUME N \in Int` (with `EXTENDS Integers`)");
+}
+
+#[test]
+fn strict_takes_nothing_from_a_configuration() {
+    let folder = folder("configured");
+    let config = "SPECIFICATION Spec\nINVARIANT Free\nCONSTANTS Nil = Nil Server = {s1, s2}\n";
+    std::fs::write(folder.join("Example.cfg"), config).unwrap();
+    let module = r"Naturals
+CONSTANTS Nil, Server
+VARIABLE owner
+Spec == owner = Nil /\ [][\E s \in Server : owner' = IF owner = Nil THEN s ELSE Nil]_owner
+Free == owner \in Server => owner # Nil";
+    expect_pasting_works(&folder, module);
+    // A cached proof with the assumption is not taken for one without, nor the reverse.
+    let cache = folder.join("cache");
+    let cached = ["--cache", "rw", "--cache-dir", cache.to_str().unwrap()];
+    for _ in 0..2 {
+        expect(&folder, module, &cached, 0, r"added `ASSUME Nil \notin Server`");
+        expect(
+            &folder,
+            module,
+            &[&cached[..], &["--strict"]].concat(),
+            3,
+            r"needs `ASSUME Nil \notin Server`",
+        );
+    }
+}
+
+#[test]
+fn strict_blocks_only_dependent_theorems_and_is_saved() {
+    let folder = folder("saved");
+    let module = "Integers\nCONSTANT N, P, F(_)\nASSUME A == P \\in Nat\nASSUME B == \\A n \\in Int : F(n) \\in Nat\n\
+                  LEMMA Needs == N + 0 = N\nLEMMA Free == P >= 0";
+    let saved = folder.join("run");
+    let saved = saved.to_str().unwrap();
+    expect(&folder, module, &["--strict", "--save", saved], 3, "Free: proved");
+    let (code, text) = run(&["merge", saved]);
+    assert!(code == 3 && text.contains(r"`Needs` needs `ASSUME N \in Int`"), "{text}");
+    expect(&folder, module, &["--strict", "--only", "Free"], 0, "PARTIAL");
+}
+
+#[test]
+fn every_format_shows_added_assumptions() {
+    let folder = folder("formats");
+    let module = "Integers\nCONSTANT Count\nTHEOREM T == Count + 0 = Count";
+    let stated = module.replace("THEOREM", "ASSUME Count \\in Nat\nTHEOREM");
+    let shows = |body: &str, options: &[&str]| {
+        let (code, text) = prove(&folder, body, options);
+        assert_eq!(code, 0, "{text}");
+        text.replace(r"\\", r"\").contains(r"Count \in Int")
+    };
+    for format in ["human", "short", "json", "jsonl", "github", "github-summary", "sarif", "junit"] {
+        assert!(shows(module, &["--format", format]), "{format}");
+        assert!(!shows(&stated, &["--format", format]), "{format}");
+    }
+    let quiet = "note: added `ASSUME Count \\in Int` for `T`\nPROVED: 1 theorem; 1 assumption added\n";
+    assert_eq!(prove(&folder, module, &["-q"]), (0, quiet.to_owned()));
+    assert_eq!(prove(&folder, &stated, &["-q"]), (0, "PROVED: 1 theorem\n".to_owned()));
+    let (file, page) = (write_module(&folder, "Example", module), folder.join("page.html"));
+    assert_eq!(run(&["report", file.to_str().unwrap(), "-o", page.to_str().unwrap()]).0, 0);
+    let page = std::fs::read_to_string(page).unwrap();
+    assert!(page.contains("1 assumption added") && page.contains(r"ASSUME Count \in Int"));
+}
+
+#[test]
+fn only_the_unusable_conjuncts_of_an_assumption_are_left_out() {
+    let folder = folder("conjuncts");
+    let theorem = |bound: u32| format!("VARIABLE x\nTHEOREM x = N /\\ [][x' = x + 1]_x => [](x > {bound})");
+    for assumption in [
+        r#"ASSUME N \in Nat /\ N > 1 /\ {N, "none"} # {}"#,
+        "Given == {N, \"none\"} # {} /\\ N > 1\nASSUME N \\in Nat /\\ Given",
+        r#"ASSUME N \in Nat /\ \A k \in 0..1 : N # k /\ {k, "none"} # {}"#,
+        r"ASSUME N \in Nat /\ N > 1 /\ 1.5 # 2.5",
+    ] {
+        write_module(&folder, "Base", &format!("Integers\nCONSTANT N\n{assumption}"));
+        for head in [format!("Integers\nCONSTANT N\n{assumption}"), "Base".to_owned()] {
+            expect(&folder, &format!("{head}\n{}", theorem(1)), &[], 0, "a conjunct of");
+            expect(&folder, &format!("{head}\n{}", theorem(2)), &[], 3, "does not refute the theorem");
+        }
+    }
+    // The theorem is true, but only by the conjunct that is left out.
+    let needed = "Integers\nCONSTANT N\nASSUME N \\in Nat\nASSUME N > 1 \\/ {N, \"none\"} = {}";
+    expect(&folder, &format!("{needed}\n{}", theorem(1)), &[], 3, "is left out");
+    expect(&folder, &format!("Integers\nCONSTANT N\nASSUME N \\in Nat\n{}", theorem(1)), &[], 1, "REFUTED");
+}
+
+#[test]
+fn an_axiom_that_makes_a_set_empty_is_vacuous() {
+    let folder = folder("empty");
+    let module = |axiom: &str| {
+        format!(
+            r"Integers, FiniteSets
+CONSTANT Item, Other
+Offer == [price : Nat, item : Item]
+Best(S) == {{o \in S : \A p \in S : p.item = o.item => p.price <= o.price}}
+AXIOM Given == {axiom}
+THEOREM Item \subseteq Item \cup Other"
+        )
+    };
+    for axiom in [
+        r"\A S \in SUBSET Offer : \A o \in S : \E b \in Best(S) : b.item = o.item",
+        r"\A i \in Item : \E n \in Nat : \A m \in Nat : m <= n",
+        r"Other \subseteq Item /\ \A a, b \in Item : a # b",
+    ] {
+        expect(&folder, &module(axiom), NO_SEARCH, 7, "`Given` can hold only if `Item` is empty");
+    }
+    for axiom in [
+        r"\A S \in SUBSET Offer : IsFiniteSet(S) => \A o \in S : \E b \in Best(S) : b.item = o.item",
+        r"Item = {} /\ \A a, b \in Item : a # b",
+        r"\A a \in Item, b \in Other : FALSE",
+    ] {
+        expect(&folder, &module(axiom), NO_SEARCH, 0, "PROVED");
+    }
+}

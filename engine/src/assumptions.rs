@@ -1,0 +1,195 @@
+//! Decides which implicit assumptions the verdicts of a run depend on, and withholds those that may not be added.
+//!
+//! Invariant: after a proof, `assumed_sorts` of the decomposed module lists every implicit assumption that a proved theorem
+//! depends on, directly or through the listed theorems. None of them may conflict with the module, and a strict run has none.
+
+pub(crate) mod consistency;
+
+use std::collections::BTreeSet;
+
+use lang::source::{SourceMap, Span};
+use lang::typed::{AssumedAbout, AssumedSort, FactKind, Module};
+use vcgen::decompose::Decomposition;
+use vcgen::expr::conjuncts;
+
+use crate::driver::Run;
+use crate::verdict::{Standing, Verdicts};
+
+/// An implicit assumption that some theorems need, and that was not added.
+#[derive(Clone, Debug)]
+pub struct Withheld {
+    /// The assumption, with the theorems that need it.
+    pub assumption: AssumedSort,
+    /// The formula of the module that it may contradict; `None` if it is withheld because the run is strict.
+    pub conflict: Option<Span>,
+}
+
+impl Withheld {
+    /// Its name among the causes of a [`Standing::Blocked`].
+    pub fn name(&self) -> String {
+        format!("ASSUME {}", self.assumption.statement)
+    }
+}
+
+/// The implicit assumptions about constants that a run has added.
+pub fn added(run: &Run) -> impl Iterator<Item = &AssumedSort> {
+    let decomposition = run.front.decomposition.as_ref().filter(|_| run.proof.is_some());
+    let all = decomposition.into_iter().flat_map(|it| &it.program.module.assumed_sorts);
+    all.filter(|it| it.about != AssumedAbout::Variable)
+}
+
+/// Records which theorems depend on each implicit assumption. Drops the assumptions that none depends on, and those that
+/// the module states word for word.
+pub(crate) fn keep_used(decomposition: &mut Decomposition, verdicts: &Verdicts, sources: &SourceMap) {
+    let module = &decomposition.program.module;
+    let stated = stated_texts(module, sources);
+    let mut assumed = module.assumed_sorts.clone();
+    for assumption in assumed.iter_mut().filter(|it| it.about != AssumedAbout::Variable) {
+        assumption.theorems = if stated.contains(&without_spaces(&assumption.statement)) {
+            Vec::new()
+        } else {
+            dependents(decomposition, verdicts, assumption).into_iter().collect()
+        };
+    }
+    assumed.retain(|it| !it.theorems.is_empty());
+    decomposition.program.module.assumed_sorts = assumed;
+}
+
+/// The theorems that depend on an implicit assumption.
+fn dependents(
+    decomposition: &Decomposition,
+    verdicts: &Verdicts,
+    assumption: &AssumedSort,
+) -> BTreeSet<usize> {
+    let facts = &decomposition.program.module.facts;
+    // Sort assumptions are part of the meaning of the facts that they list; the others are facts themselves.
+    let (mut theorems, mut names) = (BTreeSet::new(), BTreeSet::new());
+    match assumption.about {
+        AssumedAbout::Size | AssumedAbout::Value => names.extend([assumption.statement.as_str()]),
+        AssumedAbout::Constant | AssumedAbout::Choice | AssumedAbout::Variable => {
+            for fact_idx in &assumption.theorems {
+                match facts[*fact_idx].kind {
+                    FactKind::Theorem => theorems.extend([*fact_idx]),
+                    FactKind::Assumption | FactKind::Axiom => names.extend([facts[*fact_idx].name.as_str()]),
+                }
+            }
+        }
+    }
+    loop {
+        let n_names = names.len();
+        for (plan, verdict) in decomposition.tree.theorems.iter().zip(&verdicts.theorems) {
+            let counts = is_proved(&verdict.standing) || verdict.standing == Standing::Vacuous;
+            if counts && verdict.uses.iter().any(|used| names.contains(used.as_str())) {
+                theorems.insert(plan.fact);
+                names.insert(&plan.name);
+            }
+        }
+        if names.len() == n_names {
+            return theorems;
+        }
+    }
+}
+
+fn is_proved(standing: &Standing) -> bool {
+    matches!(standing, Standing::Proved | Standing::Partial)
+}
+
+/// The source texts of the root module's assumptions and of their conjuncts, without white space.
+///
+/// Sort inference recognizes only some forms as type assumptions. This covers the other forms that the report prints.
+fn stated_texts(module: &Module, sources: &SourceMap) -> BTreeSet<String> {
+    let mut texts = BTreeSet::new();
+    for fact in module.facts.iter().filter(|fact| fact.root && fact.kind != FactKind::Theorem) {
+        let whole = fact.statement.span;
+        let parts = conjuncts(&fact.statement).into_iter().map(|conjunct| conjunct.span);
+        let written = parts
+            .filter(|part| part.file == whole.file && whole.start <= part.start && part.end <= whole.end);
+        // A partly kept assumption may have the span of a conjunct below a quantifier, which is not stated as such.
+        if module.left_out.iter().all(|left_out| left_out.fact != fact.name) {
+            texts.extend(written.chain([whole]).map(|span| without_spaces(sources.text(span))));
+        }
+    }
+    texts
+}
+
+fn without_spaces(text: &str) -> String {
+    text.split_whitespace().collect()
+}
+
+/// Withholds the added assumptions that may contradict the module.
+pub(crate) fn withhold_conflicting(run: &mut Run) {
+    // A configured model that passed its check satisfies the module's assumptions and the added ones.
+    if run.model.as_ref().is_some_and(|outcome| outcome.check.has_passed()) {
+        return;
+    }
+    let Some(typed) = &run.front.typed else { return };
+    let conflicting = added(run).filter_map(|assumption| {
+        let conflict = consistency::find_conflict(typed, assumption)?;
+        Some(Withheld { assumption: assumption.clone(), conflict: Some(conflict) })
+    });
+    let conflicting = conflicting.collect();
+    withhold(run, conflicting);
+}
+
+/// Withholds all added assumptions.
+pub(crate) fn withhold_all(run: &mut Run) {
+    withhold_conflicting(run);
+    let all = added(run).map(|it| Withheld { assumption: it.clone(), conflict: None }).collect();
+    withhold(run, all);
+}
+
+/// Takes assumptions off the list, and blocks the proved theorems that depend on them, directly or through other theorems.
+fn withhold(run: &mut Run, withheld: Vec<Withheld>) {
+    let (Some(decomposition), Some(proof)) = (&mut run.front.decomposition, &mut run.proof) else { return };
+    let mut blocked: BTreeSet<&String> = BTreeSet::new();
+    loop {
+        let n_blocked = blocked.len();
+        for (plan, verdict) in decomposition.tree.theorems.iter().zip(&mut proof.verdicts.theorems) {
+            let direct = withheld.iter().filter(|it| it.assumption.theorems.contains(&plan.fact));
+            let indirect = verdict.uses.iter().filter(|used| blocked.contains(used)).cloned();
+            let on: Vec<String> = direct.map(Withheld::name).chain(indirect).collect();
+            if !on.is_empty() && blocked.insert(&plan.name) && is_proved(&verdict.standing) {
+                verdict.standing = Standing::Blocked { on };
+            }
+        }
+        if blocked.len() == n_blocked {
+            break;
+        }
+    }
+    let is_selected = |fact_idx: &usize| {
+        let mut theorems = decomposition.tree.theorems.iter().zip(&proof.verdicts.theorems);
+        theorems.any(|(plan, verdict)| plan.fact == *fact_idx && verdict.standing != Standing::NotSelected)
+    };
+    for mut entry in withheld {
+        decomposition.program.module.assumed_sorts.retain(|it| *it != entry.assumption);
+        if let Some(outcome) = &mut run.model {
+            outcome.assumptions.retain(|statement| *statement != entry.assumption.statement);
+        }
+        entry.assumption.theorems.retain(is_selected);
+        if !entry.assumption.theorems.is_empty() {
+            proof.withheld.push(entry);
+        }
+    }
+}
+
+/// Records in a strict run the assumptions with which the `lenient` run of the same module proves more theorems.
+pub(crate) fn suggest(strict: &mut Run, lenient: &Run) {
+    let (before, after) = (proved_facts(strict), proved_facts(lenient));
+    let Some(proof) = &mut strict.proof else { return };
+    for assumption in added(lenient) {
+        let mut assumption = assumption.clone();
+        assumption.theorems.retain(|fact_idx| after.contains(fact_idx) && !before.contains(fact_idx));
+        let is_new = proof.withheld.iter().all(|known| known.assumption.statement != assumption.statement);
+        if is_new && !assumption.theorems.is_empty() {
+            proof.withheld.push(Withheld { assumption, conflict: None });
+        }
+    }
+}
+
+fn proved_facts(run: &Run) -> BTreeSet<usize> {
+    let (Some(decomposition), Some(proof)) = (&run.front.decomposition, &run.proof) else {
+        return BTreeSet::new();
+    };
+    let theorems = decomposition.tree.theorems.iter().zip(&proof.verdicts.theorems);
+    theorems.filter(|(_, verdict)| is_proved(&verdict.standing)).map(|(plan, _)| plan.fact).collect()
+}

@@ -1,0 +1,244 @@
+//! Checks that an implicit assumption does not contradict the module.
+//!
+//! The solver cannot be relied on to find such a contradiction, so the burden of proof is reversed. That a set is finite, or
+//! leaves a number or string free, is accepted if no connected formula has a form that can force a set to be large, or if
+//! the evaluator finds a finite instance of all connected formulas. Formulas are connected if they share a constant.
+
+#![allow(clippy::wildcard_enum_match_arm, reason = "few forms bear on the size of a set")]
+
+use std::cell::Cell;
+use std::collections::BTreeSet;
+
+use eval::instance::{Constant, Sizes, instances_until};
+use eval::value::Value;
+use lang::sort::Sort;
+use lang::source::Span;
+use lang::steps::Steps;
+use lang::typed::{
+    AssumedAbout, AssumedSort, BuiltinSet, ConstantId, Expr, ExprKind, Fact, FactKind, Module, OperatorId,
+    Proof, is_about_states,
+};
+use vcgen::expr;
+
+/// The largest size of the instances that are tried.
+const MAX_SIZE: u32 = 5;
+/// How many enumeration steps each size gets. Steps are counted, not timed, so that verdicts do not depend on the machine.
+const MAX_STEPS: u32 = 5_000;
+
+/// A formula of the module that `assumption` may contradict.
+pub(super) fn find_conflict(module: &Module, assumption: &AssumedSort) -> Option<Span> {
+    // Names need not be unique; taking every match only widens the check.
+    let named = module.constants.iter_enumerated().filter(|(_, constant)| constant.name == assumption.name);
+    let subjects: BTreeSet<ConstantId> = match assumption.about {
+        // The evaluator has checked these on the configured model, or they are premises of a lemma.
+        AssumedAbout::Value | AssumedAbout::Variable => return None,
+        AssumedAbout::Constant => return left_out_mentioning(module, &named.map(|(id, _)| id).collect()),
+        AssumedAbout::Size => named.map(|(id, _)| id).collect(),
+        AssumedAbout::Choice => {
+            let definitions = module.operators.iter().filter(|operator| operator.name == assumption.name);
+            let mut formulas: Vec<&Expr> = definitions.map(|operator| &operator.body).collect();
+            if formulas.is_empty() {
+                formulas.extend(assumption.theorems.iter().map(|idx| &module.facts[*idx].statement));
+            }
+            formulas.into_iter().flat_map(|formula| constants_of(module, formula)).collect()
+        }
+    };
+    let mut formulas = assumed_conjuncts(module);
+    for fact_idx in &assumption.theorems {
+        collect_premises(module, &module.facts[*fact_idx].statement, &mut formulas);
+    }
+    let (constants, connected) = connected_to(module, subjects, formulas);
+    if let Some(span) = left_out_mentioning(module, &constants) {
+        return Some(span);
+    }
+    // `Nat` is infinite, but leaves the negative numbers free.
+    let mut scan =
+        Scan { module, is_nat_large: assumption.about == AssumedAbout::Size, seen: BTreeSet::new() };
+    let suspect = connected.iter().find(|formula| scan.may_force_large_set(formula))?;
+    (!has_finite_instance(module, &connected, &constants, 0)).then_some(suspect.span)
+}
+
+/// A conjunct that was left out and may constrain one of these constants.
+fn left_out_mentioning(module: &Module, constants: &BTreeSet<ConstantId>) -> Option<Span> {
+    let mut left_out = module.left_out.iter();
+    left_out.find(|it| !it.is_disequality && !it.constants.is_disjoint(constants)).map(|it| it.span)
+}
+
+/// The conjuncts of the assumptions and axioms that the user wrote.
+pub(crate) fn assumed_conjuncts(module: &Module) -> Vec<Expr> {
+    let is_written = |fact: &&Fact| module.assumed_sorts.iter().all(|it| it.statement != fact.name);
+    let mut conjuncts = Vec::new();
+    for fact in module.facts.iter().filter(|fact| fact.kind != FactKind::Theorem).filter(is_written) {
+        collect_conjuncts(module, &fact.statement, &mut BTreeSet::new(), &mut conjuncts);
+    }
+    conjuncts
+}
+
+fn collect_conjuncts(module: &Module, formula: &Expr, seen: &mut BTreeSet<OperatorId>, into: &mut Vec<Expr>) {
+    match &formula.kind {
+        ExprKind::And(items) => items.iter().for_each(|item| collect_conjuncts(module, item, seen, into)),
+        ExprKind::Apply(operator, args, _) if args.is_empty() && !module.operators[*operator].recursive => {
+            if seen.insert(*operator) {
+                collect_conjuncts(module, &module.operators[*operator].body, seen, into);
+            }
+        }
+        _ => into.push(formula.clone()),
+    }
+}
+
+/// The constant-level conjuncts of a theorem's premises, which constrain constants as assumptions do.
+fn collect_premises(module: &Module, theorem: &Expr, into: &mut Vec<Expr>) {
+    match &theorem.kind {
+        ExprKind::Implies(premise, conclusion) => {
+            let mut conjuncts = Vec::new();
+            collect_conjuncts(module, premise, &mut BTreeSet::new(), &mut conjuncts);
+            into.extend(conjuncts.into_iter().filter(|conjunct| !is_about_states(module, conjunct)));
+            collect_premises(module, conclusion, into);
+        }
+        ExprKind::Apply(operator, args, _) if args.is_empty() && !module.operators[*operator].recursive => {
+            collect_premises(module, &module.operators[*operator].body, into);
+        }
+        _ => {}
+    }
+}
+
+/// Whether a formula, or a definition that it uses, has a subexpression that satisfies `predicate`.
+pub(crate) fn reaches(module: &Module, formula: &Expr, predicate: &mut dyn FnMut(&Expr) -> bool) -> bool {
+    let (mut pending, mut seen) = (vec![formula], BTreeSet::new());
+    while let Some(body) = pending.pop() {
+        let is_found = expr::any(body, &mut |node| {
+            if let ExprKind::Apply(operator, ..) = node.kind
+                && seen.insert(operator)
+            {
+                pending.push(&module.operators[operator].body);
+            }
+            predicate(node)
+        });
+        if is_found {
+            return true;
+        }
+    }
+    false
+}
+
+/// The constants that a formula mentions, through definitions.
+pub(crate) fn constants_of(module: &Module, formula: &Expr) -> BTreeSet<ConstantId> {
+    let mut constants = BTreeSet::new();
+    reaches(module, formula, &mut |node| {
+        if let ExprKind::Constant(id) | ExprKind::ConstantApply(id, _) = node.kind {
+            constants.insert(id);
+        }
+        false
+    });
+    constants
+}
+
+/// The constants and the formulas that are connected to some constants.
+fn connected_to(
+    module: &Module,
+    mut constants: BTreeSet<ConstantId>,
+    formulas: Vec<Expr>,
+) -> (BTreeSet<ConstantId>, Vec<Expr>) {
+    let mut rest: Vec<_> =
+        formulas.into_iter().map(|formula| (constants_of(module, &formula), formula)).collect();
+    let mut connected = Vec::new();
+    while let Some(position) = rest.iter().position(|(mentioned, _)| !mentioned.is_disjoint(&constants)) {
+        let (mentioned, formula) = rest.remove(position);
+        constants.extend(mentioned);
+        connected.push(formula);
+    }
+    (constants, connected)
+}
+
+/// The syntactic test for formulas that may hold only if some set is infinite.
+struct Scan<'m> {
+    module: &'m Module,
+    is_nat_large: bool,
+    /// The definitions that were already scanned as upper bounds.
+    seen: BTreeSet<OperatorId>,
+}
+
+impl Scan<'_> {
+    fn may_force_large_set(&mut self, conjunct: &Expr) -> bool {
+        match &conjunct.kind {
+            ExprKind::In(left, bound) | ExprKind::SubsetEq(left, bound) => {
+                self.has_large_part(left) || self.has_large_part_in_bound(bound)
+            }
+            ExprKind::IsFinite(set) => self.has_large_part(set),
+            _ => self.has_large_part(conjunct),
+        }
+    }
+
+    /// Whether an expression mentions an infinite set, binds a variable, recurses, or tests finiteness. Sets of records
+    /// count too, since they may be recursive: `[next : S] \subseteq S`.
+    fn has_large_part(&self, expr: &Expr) -> bool {
+        reaches(self.module, expr, &mut |node| match &node.kind {
+            ExprKind::Builtin(BuiltinSet::Nat) => self.is_nat_large,
+            ExprKind::Builtin(BuiltinSet::Int | BuiltinSet::String)
+            | ExprKind::SequenceSet(_)
+            | ExprKind::RecordSet(..)
+            | ExprKind::IsFinite(_) => true,
+            ExprKind::Apply(operator, ..) => self.module.operators[*operator].recursive,
+            _ => !node.binders().is_empty(),
+        })
+    }
+
+    /// The same for the right side of `\in` or `\subseteq`, where an infinite set only allows more values.
+    fn has_large_part_in_bound(&mut self, set: &Expr) -> bool {
+        match &set.kind {
+            ExprKind::Builtin(_) => false,
+            ExprKind::Powerset(inner) | ExprKind::SequenceSet(inner) => self.has_large_part_in_bound(inner),
+            ExprKind::Union(left, right) | ExprKind::Intersect(left, right) => {
+                self.has_large_part_in_bound(left) || self.has_large_part_in_bound(right)
+            }
+            ExprKind::Minus(bound, exact) | ExprKind::FunctionSet(exact, bound) => {
+                self.has_large_part_in_bound(bound) || self.has_large_part(exact)
+            }
+            ExprKind::Product(parts) | ExprKind::RecordSet(_, _, parts) => {
+                parts.iter().any(|part| self.has_large_part_in_bound(part))
+            }
+            ExprKind::Apply(operator, args, _)
+                if args.is_empty() && !self.module.operators[*operator].recursive =>
+            {
+                self.seen.insert(*operator)
+                    && self.has_large_part_in_bound(&self.module.operators[*operator].body)
+            }
+            _ => self.has_large_part(set),
+        }
+    }
+}
+
+/// Whether the evaluator confirms `formulas` in a small instance in which each set among `constants` is finite and has at
+/// least `min_size` members.
+pub(crate) fn has_finite_instance(
+    module: &Module,
+    formulas: &[Expr],
+    constants: &BTreeSet<ConstantId>,
+    min_size: usize,
+) -> bool {
+    let as_assumption = |formula: &Expr| Fact {
+        name: String::new(),
+        kind: FactKind::Assumption,
+        statement: formula.clone(),
+        proof: Proof::None,
+        steps: Steps::default(),
+        root: true,
+        span: formula.span,
+    };
+    let module = Module { facts: formulas.iter().map(as_assumption).collect(), ..module.clone() };
+    let sets: Vec<ConstantId> =
+        constants.iter().copied().filter(|id| matches!(module.constants[*id].sort, Sort::Set(_))).collect();
+    let fits = |constant: &Constant| match constant {
+        Constant::Value(value) => matches!(value, Value::Set(members) if members.len() >= min_size),
+        Constant::Operator { .. } => true,
+    };
+    (1..=MAX_SIZE).any(|size| {
+        let n_steps = Cell::new(0);
+        let is_over = || n_steps.replace(n_steps.get() + 1) >= MAX_STEPS;
+        let sizes = Sizes::all(&module, size, 0..=i64::from(size));
+        let mut instances = instances_until(&module, &sizes, &is_over).take_while(|_| !is_over());
+        instances.any(|found| {
+            found.unsettled.is_empty() && sets.iter().all(|id| fits(&found.instance.constants[*id]))
+        })
+    })
+}

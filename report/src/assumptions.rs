@@ -1,0 +1,145 @@
+//! Implicit assumptions, added or withheld, in the forms that the output formats share.
+
+use engine::assumptions::{Withheld, added};
+use engine::driver::{Front, Run};
+use engine::words::{counted, listed};
+use lang::diag::{Code, Diagnostic, Severity};
+use lang::source::Span;
+use lang::typed;
+use schemars::JsonSchema;
+use serde::Serialize;
+
+use super::picture::overview::Assumed;
+
+/// An implicit assumption: one that paxprove adds, and the module does not state.
+#[derive(Serialize, JsonSchema)]
+pub struct AssumedSort<'a> {
+    /// The constant, or the variable in the states that a lemma mentions.
+    name: &'a str,
+    /// As it would be written in TLA+: `N \in Int`.
+    statement: &'a str,
+    /// The theorems that need it.
+    theorems: Vec<&'a str>,
+}
+
+/// The implicit assumptions of a run, with the type premises of its lemmas.
+pub fn assumed_sorts(run: &Run) -> Vec<AssumedSort<'_>> {
+    let all = run.front.decomposition.iter().flat_map(|it| &it.program.module.assumed_sorts);
+    all.map(|assumption| describe(run, assumption)).filter(|it| !it.theorems.is_empty()).collect()
+}
+
+/// The assumptions that theorems need and that were not added.
+pub fn withheld_assumptions(run: &Run) -> Vec<AssumedSort<'_>> {
+    run.proof.iter().flat_map(|proof| &proof.withheld).map(|it| describe(run, &it.assumption)).collect()
+}
+
+fn describe<'a>(run: &'a Run, assumption: &'a typed::AssumedSort) -> AssumedSort<'a> {
+    let theorems = theorems(run, assumption).map(|fact| fact.name.as_str()).collect();
+    AssumedSort { name: &assumption.name, statement: &assumption.statement, theorems }
+}
+
+fn theorems<'a>(run: &'a Run, assumption: &'a typed::AssumedSort) -> impl Iterator<Item = &'a typed::Fact> {
+    let facts = run.front.decomposition.as_ref().map_or(&[][..], |it| &it.program.module.facts);
+    let listed = assumption.theorems.iter().filter_map(|idx| facts.get(*idx));
+    listed.filter(|fact| fact.kind == typed::FactKind::Theorem)
+}
+
+/// The same for the HTML page.
+pub fn on_page(run: &Run) -> impl Iterator<Item = Assumed> + '_ {
+    assumed_sorts(run).into_iter().map(|assumption| Assumed {
+        kind: "implicit assumption".to_owned(),
+        name: assumption.name.to_owned(),
+        text: assumption.statement.to_owned(),
+        place: format!("needed by {}", assumption.theorems.join(", ")),
+        remark: Some("write it as an ASSUME, if it is meant".to_owned()),
+    })
+}
+
+/// A note for each assumption that was added. Its message holds the `ASSUME`, so that one line is enough.
+pub fn added_notes(run: &Run) -> Vec<Diagnostic> {
+    let note = |assumption: &typed::AssumedSort| {
+        let message =
+            format!("added {} for {}", as_assume(&run.front, assumption), theorem_names(run, assumption));
+        let note = Diagnostic::error(Code("implicit-assumption"), message, span(run, assumption), "")
+            .help("write the assumption in the module if it is intended; `--strict` adds none");
+        Diagnostic { severity: Severity::Note, ..note }
+    };
+    added(run).map(note).collect()
+}
+
+/// The end of a conclusion, if assumptions were added: `; 2 assumptions added`.
+pub fn added_suffix(run: &Run) -> String {
+    match added(run).count() {
+        0 => String::new(),
+        n_added => format!("; {} added", counted(n_added, "assumption")),
+    }
+}
+
+/// The error for an assumption that was not added.
+pub fn withheld_error(run: &Run, Withheld { assumption, conflict }: &Withheld) -> Diagnostic {
+    let needs =
+        format!("a proof of {} needs {}", theorem_names(run, assumption), as_assume(&run.front, assumption));
+    let error = |message: String| {
+        Diagnostic::error(
+            Code("missing-assumption"),
+            message,
+            span(run, assumption),
+            "the assumption is not stated",
+        )
+    };
+    match conflict {
+        Some(conflict) => error(format!("{needs}, which may contradict the module"))
+            .because(*conflict, "cannot show that it is consistent with this")
+            .help("write the assumption in the module if both are intended"),
+        None => error(needs).help("write the assumption in the module: `--strict` adds none"),
+    }
+}
+
+fn theorem_names(run: &Run, assumption: &typed::AssumedSort) -> String {
+    listed(&theorems(run, assumption).map(|fact| fact.name.clone()).collect::<Vec<_>>())
+}
+
+/// The declaration of the constant or definition that an assumption is about, or else the name of the module.
+fn span(run: &Run, assumption: &typed::AssumedSort) -> Span {
+    let declared = run.front.typed.iter().flat_map(|module| {
+        let constants = module.constants.iter().map(|it| (&it.name, it.span));
+        constants.chain(module.operators.iter().map(|it| (&it.name, it.span)))
+    });
+    let mut named = declared.filter(|(name, _)| **name == assumption.name);
+    named.next().map_or(run.front.ast.name.span, |(_, span)| span)
+}
+
+/// The assumption as text to paste, with the standard modules that must be extended first.
+fn as_assume(front: &Front, assumption: &typed::AssumedSort) -> String {
+    let words: Vec<&str> = assumption.statement.split(|c: char| !c.is_alphanumeric() && c != '_').collect();
+    let needed = [
+        ("Int", &["Integers"][..]),
+        ("Nat", &["Naturals", "Integers"]),
+        ("IsFiniteSet", &["FiniteSets"]),
+        ("Cardinality", &["FiniteSets"]),
+    ];
+    let extended = extended_modules(front);
+    let is_missing = |(word, modules): &&(&str, &[&str])| {
+        words.contains(word) && !modules.iter().any(|module| extended.contains(module))
+    };
+    let mut missing: Vec<&str> = needed.iter().filter(is_missing).map(|(_, modules)| modules[0]).collect();
+    missing.dedup();
+    let extends =
+        if missing.is_empty() { String::new() } else { format!(" (with `EXTENDS {}`)", missing.join(", ")) };
+    format!("`ASSUME {}`{extends}", assumption.statement)
+}
+
+/// The names of the modules that the root module extends, directly or not.
+fn extended_modules(front: &Front) -> Vec<&str> {
+    let mut names: Vec<&str> = Vec::new();
+    let mut pending = vec![&front.ast];
+    while let Some(module) = pending.pop() {
+        for name in &module.extends {
+            if !names.contains(&name.text.as_str()) {
+                names.push(&name.text);
+                pending.extend(front.library.iter().find(|known| known.name.text == name.text));
+            }
+        }
+    }
+    names
+}
