@@ -140,7 +140,7 @@ fn expect_pasting_works(folder: &Path, body: &str) {
     };
     let ((lenient_code, lenient), (strict_code, strict)) = (json(NO_SEARCH), json(STRICT));
     assert_eq!((lenient_code, strict_code), (0, 3), "{body}");
-    assert_eq!(strict["assumed_sorts"], serde_json::json!([]), "{body}");
+    assert!(strict["assumed_sorts"].is_null(), "{body}");
     assert_eq!(strict["missing_assumptions"], lenient["assumed_sorts"], "{body}");
     let missing = strict["missing_assumptions"].as_array().unwrap().iter();
     let lines: Vec<String> =
@@ -164,8 +164,8 @@ fn pasted_assumptions_make_a_strict_proof() {
         r"c.a + 0 = c.a",
         r"\A e \in c : e.a + 0 = e.a",
         r"(\A e \in c.s : e.a + 0 = e.a) /\ c.t + 0 = c.t",
-        r#"\A a \in Int : c = <<a, "b">> => a + 0 = a"#,
-        r"\A a \in Int : c = <<a, F>> => a + 0 = a",
+        r#"<<1, "b">> = c \/ 1 = 1"#,
+        r"<<1, F>> = c \/ 1 = 1",
         r"G(1) + 0 = G(1)",
     ] {
         // The usual names of bound variables are taken.
@@ -239,7 +239,7 @@ fn every_format_shows_added_assumptions() {
     assert_eq!(prove(&folder, module, &["-q"]), (0, quiet.to_owned()));
     assert_eq!(prove(&folder, &stated, &["-q"]), (0, "PROVED: 1 theorem\n".to_owned()));
     let (file, page) = (write_module(&folder, "Example", module), folder.join("page.html"));
-    assert_eq!(run(&["report", file.to_str().unwrap(), "-o", page.to_str().unwrap()]).0, 0);
+    assert_eq!(run(&["report", file.to_str().unwrap(), "--html", page.to_str().unwrap()]).0, 0);
     let page = std::fs::read_to_string(page).unwrap();
     assert!(page.contains("1 assumption added") && page.contains(r"ASSUME Count \in Int"));
 }

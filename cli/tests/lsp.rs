@@ -197,6 +197,16 @@ fn a_saved_text_is_proved_at_its_places() {
 }
 
 #[test]
+fn an_added_assumption_is_shown() {
+    let mut editor =
+        Editor::open("---- MODULE Example ----\nEXTENDS Integers\nCONSTANT N\nTHEOREM N + 0 = N\n====\n");
+    let published = editor.wait_for(PUBLISH, |found| codes(found).contains(&"implicit-assumption"));
+    let message = published["diagnostics"][0]["message"].as_str().unwrap();
+    assert!(message.contains("`ASSUME N \\in Int`"), "{message}");
+    editor.end();
+}
+
+#[test]
 fn names_are_found_renamed_and_told_of() {
     let mut editor = Editor::open(COUNTER);
     let declared = editor.at("textDocument/definition", (5, 9));

@@ -7,12 +7,13 @@ pub(crate) mod consistency;
 
 use std::collections::BTreeSet;
 
-use lang::source::{SourceMap, Span};
-use lang::typed::{AssumedAbout, AssumedSort, FactKind, Module};
+use lang::ast::UnitKind;
+use lang::source::Span;
+use lang::typed::{AssumedAbout, AssumedSort, Fact, FactKind, Module};
 use vcgen::decompose::Decomposition;
 use vcgen::expr::conjuncts;
 
-use crate::driver::Run;
+use crate::driver::{Front, Run};
 use crate::verdict::{Standing, Verdicts};
 
 /// An implicit assumption that some theorems need, and that was not added.
@@ -40,9 +41,9 @@ pub fn added(run: &Run) -> impl Iterator<Item = &AssumedSort> {
 
 /// Records which theorems depend on each implicit assumption. Drops the assumptions that none depends on, and those that
 /// the module states word for word.
-pub(crate) fn keep_used(decomposition: &mut Decomposition, verdicts: &Verdicts, sources: &SourceMap) {
+pub(crate) fn keep_used(decomposition: &mut Decomposition, verdicts: &Verdicts, front: &Front) {
     let module = &decomposition.program.module;
-    let stated = stated_texts(module, sources);
+    let stated = stated_texts(module, front);
     let mut assumed = module.assumed_sorts.clone();
     for assumption in assumed.iter_mut().filter(|it| it.about != AssumedAbout::Variable) {
         assumption.theorems = if stated.contains(&without_spaces(&assumption.statement)) {
@@ -97,19 +98,26 @@ fn is_proved(standing: &Standing) -> bool {
 /// The source texts of the root module's assumptions and of their conjuncts, without white space.
 ///
 /// Sort inference recognizes only some forms as type assumptions. This covers the other forms that the report prints.
-fn stated_texts(module: &Module, sources: &SourceMap) -> BTreeSet<String> {
-    let mut texts = BTreeSet::new();
-    for fact in module.facts.iter().filter(|fact| fact.root && fact.kind != FactKind::Theorem) {
+fn stated_texts(module: &Module, front: &Front) -> BTreeSet<String> {
+    let units = front.ast.units.iter();
+    let mut spans: Vec<Span> = units
+        .filter_map(
+            |unit| if let UnitKind::Assume(assume) = &unit.kind { Some(assume.body.span) } else { None },
+        )
+        .collect();
+    // A conjunct of a partly kept assumption may have the span of a formula below a quantifier or a premise.
+    let is_whole = |fact: &&Fact| module.left_out.iter().all(|left_out| left_out.fact != fact.name);
+    for fact in
+        module.facts.iter().filter(|fact| fact.root && fact.kind != FactKind::Theorem).filter(is_whole)
+    {
         let whole = fact.statement.span;
         let parts = conjuncts(&fact.statement).into_iter().map(|conjunct| conjunct.span);
-        let written = parts
-            .filter(|part| part.file == whole.file && whole.start <= part.start && part.end <= whole.end);
-        // A partly kept assumption may have the span of a conjunct below a quantifier, which is not stated as such.
-        if module.left_out.iter().all(|left_out| left_out.fact != fact.name) {
-            texts.extend(written.chain([whole]).map(|span| without_spaces(sources.text(span))));
-        }
+        spans
+            .extend(parts.filter(|part| {
+                part.file == whole.file && whole.start <= part.start && part.end <= whole.end
+            }));
     }
-    texts
+    spans.into_iter().map(|span| without_spaces(front.sources.text(span))).collect()
 }
 
 fn without_spaces(text: &str) -> String {

@@ -511,7 +511,7 @@ fn judged(
         verdicts.internal.extend(disagreements(&decomposition, &verdicts, &evidence));
     }
     (solving.tell)(Event::Phase(Phase::Judge));
-    implicit_assumptions::keep_used(&mut decomposition, &verdicts, &front.sources);
+    implicit_assumptions::keep_used(&mut decomposition, &verdicts, &front);
     verdicts.internal.extend(without_plan(&decomposition));
     verdicts.internal.extend(solving.cache.map(Cache::take_disagreements).unwrap_or_default());
     let elsewhere =

@@ -15,7 +15,7 @@ use vcgen::rewrite::rewrite_closed;
 
 use super::conjunct_name;
 use super::instance::{self, Shown};
-use super::solve::{Sufficient, holds, parts, shrink};
+use super::solve::{Sufficient, holds_cached, parts, shrink};
 use crate::assumptions::consistency::{assumed_conjuncts, constants_of, has_finite_instance, reaches};
 use crate::attempt::{Attempt, Finding, Solving};
 
@@ -151,7 +151,11 @@ fn by_emptiness(
     };
     let contradict = |hypotheses: &[Hypothesis], more: Vec<Hypothesis>| {
         let hypotheses = [hypotheses, &more].concat();
-        holds(program, &Obligation { hypotheses, ..obligation.clone() }, solving)
+        holds_cached(
+            program,
+            &Obligation { id: format!("{}.nonempty", obligation.id), hypotheses, ..obligation.clone() },
+            solving,
+        )
     };
     if !contradict(&obligation.hypotheses, sets.iter().map(nonempty).collect()) {
         return None;
@@ -164,13 +168,18 @@ fn by_emptiness(
             Hypothesis::near(format!("plain.{position}"), rewrite_closed(program, conjunct))
         })
         .collect();
-    let (id, (mut contradiction, mut labels)) = sets.iter().find_map(|id| {
-        if contradict(&unquantified, vec![nonempty(id)]) {
-            return None;
-        }
-        let units = units(obligation, check, |_| true, &[nonempty(id)]);
-        Some((id, smallest(decomposition, obligation, check, &units, solving)?))
+    let id = sets.iter().find(|id| {
+        contradict(&obligation.hypotheses, vec![nonempty(id)])
+            && !contradict(&unquantified, vec![nonempty(id)])
     })?;
+    let units = units(obligation, check, |_| true, &[nonempty(id)]);
+    let (mut contradiction, mut labels) = smallest(decomposition, obligation, check, &units, solving)
+        .unwrap_or_else(|| {
+            let all = obligation.hypotheses.iter();
+            let parts = all.clone().filter_map(|it| part(decomposition, check, &it.label, it)).collect();
+            let contradiction = Contradiction { parts, is_minimal: false, instance: None, emptied_set: None };
+            (contradiction, all.map(|it| it.label.clone()).collect())
+        });
     let label = nonempty(id).label;
     labels.retain(|other| *other != label);
     contradiction.parts.retain(|part| part.role == Role::Fact);

@@ -7,6 +7,7 @@ use vcgen::obligation::{Hypothesis, Obligation};
 use vcgen::program::Program;
 
 use crate::attempt::{Solving, condition};
+use crate::cache::asking::answers;
 use crate::event::unwatched;
 
 /// How many times a set of hypotheses is tried again with one less.
@@ -76,6 +77,14 @@ fn suffices(
 /// Whether the solver proves the obligation.
 pub fn holds(program: &Program, obligation: &Obligation, solving: &Solving<'_>) -> bool {
     proved(program, obligation, solving).is_some()
+}
+
+/// [`holds`] through the cache, which also keeps a failure. Verdicts may depend on this one: saved runs record it.
+pub(super) fn holds_cached(program: &Program, obligation: &Obligation, solving: &Solving<'_>) -> bool {
+    let mut jobs = [Job::new(&obligation.id, condition(program, obligation, solving.rlimit))];
+    let solving = Solving { n_workers: 1, tell: &unwatched, ..*solving };
+    let results = answers(&program.module.name, &mut jobs, &|_| true, &solving).into_iter();
+    results.filter_map(|it| it.discharged).any(|it| matches!(it.outcome, Outcome::Proved { .. }))
 }
 
 /// The labels of a core, if the solver proves the obligation.

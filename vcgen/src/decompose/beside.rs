@@ -145,6 +145,9 @@ fn said(module: &Module, value: &str, sort: &Sort, outer: &mut Vec<RecordId>) ->
     if is_plain(sort) {
         return Some(String::new());
     }
+    if let (Sort::Record(_), Some(set)) = (sort, whole_set(module, sort, outer)) {
+        return Some(format!("{value} \\in {set}"));
+    }
     Some(match sort {
         Sort::Uninterpreted(_) => String::new(),
         Sort::Bool => format!("{value} \\in BOOLEAN"),
@@ -191,4 +194,28 @@ fn said(module: &Module, value: &str, sort: &Sort, outer: &mut Vec<RecordId>) ->
             }
         }
     })
+}
+
+/// The set of all values of a sort, if TLA+ has a name for it. `outer` are the record sorts that are being described.
+fn whole_set(module: &Module, sort: &Sort, outer: &[RecordId]) -> Option<String> {
+    match sort {
+        Sort::Bool => Some("BOOLEAN".to_owned()),
+        Sort::Int => Some("Int".to_owned()),
+        Sort::Str => Some("STRING".to_owned()),
+        Sort::Set(element) => whole_set(module, element, outer).map(|set| format!("SUBSET ({set})")),
+        Sort::Record(id) if !outer.contains(id) => {
+            let (record, outer) = (&module.sorts.records[*id], [outer, &[*id]].concat());
+            let of_shape = |shape: &Vec<usize>| {
+                let fields = shape.iter().map(|field| &record.fields[*field]);
+                let fields: Option<Vec<String>> = fields
+                    .map(|field| {
+                        Some(format!("{} : {}", field.name, whole_set(module, &field.sort, &outer)?))
+                    })
+                    .collect();
+                Some(format!("[{}]", fields?.join(", ")))
+            };
+            Some(record.shapes.iter().map(of_shape).collect::<Option<Vec<String>>>()?.join(" \\cup "))
+        }
+        Sort::Record(_) | Sort::Uninterpreted(_) | Sort::Function(..) | Sort::Tuple(_) => None,
+    }
 }

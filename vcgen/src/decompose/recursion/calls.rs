@@ -62,8 +62,8 @@ pub(super) fn with_dropped(
     operator: OperatorId,
     function: Option<&[LocalId]>,
 ) -> Option<Vec<Call>> {
-    let kept = calls(body, operator, function)?;
-    let mut dropped = calls(written, operator, function).unwrap_or_default();
+    let kept = calls(body, operator, function, false)?;
+    let mut dropped = calls(written, operator, function, true).unwrap_or_default();
     dropped.retain(|call| {
         !kept.iter().any(|other| other.span == call.span && is_same_call(program, other, call))
     });
@@ -83,8 +83,14 @@ fn is_same_call(program: &Program, one: &Call, other: &Call) -> bool {
 
 /// The calls of an operator in its body. For a function, given by its operator's own parameters, `None` if
 /// it is mentioned otherwise than applied to an argument.
-pub(super) fn calls(body: &Expr, operator: OperatorId, function: Option<&[LocalId]>) -> Option<Vec<Call>> {
-    let mut walk = Walk { operator, function, path: Vec::new(), found: Vec::new(), as_a_whole: false };
+fn calls(
+    body: &Expr,
+    operator: OperatorId,
+    function: Option<&[LocalId]>,
+    is_written: bool,
+) -> Option<Vec<Call>> {
+    let mut walk =
+        Walk { operator, function, is_written, path: Vec::new(), found: Vec::new(), as_a_whole: false };
     walk.visit(body);
     (!walk.as_a_whole).then_some(walk.found)
 }
@@ -92,6 +98,8 @@ pub(super) fn calls(body: &Expr, operator: OperatorId, function: Option<&[LocalI
 struct Walk<'a> {
     operator: OperatorId,
     function: Option<&'a [LocalId]>,
+    /// Whether the body is not rewritten, so that it still applies function constructors and tests membership in filters.
+    is_written: bool,
     path: Vec<Turn>,
     found: Vec<Call>,
     as_a_whole: bool,
@@ -136,6 +144,16 @@ impl Walk<'_> {
             K::Index(function, argument) if self.is_itself(function) => {
                 self.visit(argument);
                 self.call(vec![argument.clone()], expr.span);
+            }
+            K::Index(outer, value) | K::In(value, outer) if self.is_written => {
+                self.visit(value);
+                // Only the body at that value matters.
+                let (K::Function(binder, body) | K::SetFilter(binder, body)) = &outer.kind else {
+                    return self.visit(outer);
+                };
+                binder.domain.iter().for_each(|domain| self.visit(domain));
+                let bound = expr::local(binder.local, value.sort.clone(), value.span);
+                self.under(vec![Turn::Bound(binder.clone()), Turn::Holds(expr::equal(&bound, value))], body);
             }
             K::If(condition, then, otherwise) => {
                 self.visit(condition);
