@@ -8,7 +8,7 @@ use std::process::{Command, Output, Stdio};
 pub(crate) const SOUND: &str = "---- MODULE Example ----
 EXTENDS Integers
 CONSTANT N
-ASSUME Large == N > 10
+ASSUME Large == N > 10 /\\ N \\in Int
 LEMMA Positive == N > 0
 LEMMA Apart == N + 1 > 5
 ====

@@ -24,8 +24,6 @@ use vcgen::expr;
 const MAX_SIZE: u32 = 5;
 /// How many enumeration steps each size gets. Steps are counted, not timed, so that verdicts do not depend on the machine.
 const MAX_STEPS: u32 = 5_000;
-/// After this many instances in which a formula cannot be evaluated, the search gives up: the cause is the formula.
-const MAX_UNSETTLED: u32 = 3;
 
 /// A formula of the module that `assumption` may contradict.
 pub(super) fn find_conflict(module: &Module, assumption: &AssumedSort) -> Option<Span> {
@@ -234,18 +232,16 @@ pub(crate) fn has_finite_instance(
         Constant::Value(value) => matches!(value, Value::Set(members) if members.len() >= min_size),
         Constant::Operator { .. } => true,
     };
-    let mut n_unsettled = 0;
     for size in 1..=MAX_SIZE {
         let n_steps = Cell::new(0);
         let is_over = || n_steps.replace(n_steps.get() + 1) >= MAX_STEPS;
         let sizes = Sizes::all(&module, size, 0..=i64::from(size));
         for found in instances_until(&module, &sizes, &is_over).take_while(|_| !is_over()) {
+            // A formula that cannot be evaluated here cannot be in larger instances either, and costs more there.
             if !found.unsettled.is_empty() {
-                n_unsettled += 1;
-                if n_unsettled == MAX_UNSETTLED {
-                    return false;
-                }
-            } else if sets.iter().all(|id| fits(&found.instance.constants[*id])) {
+                return false;
+            }
+            if sets.iter().all(|id| fits(&found.instance.constants[*id])) {
                 return true;
             }
         }

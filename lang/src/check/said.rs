@@ -487,14 +487,14 @@ fn statement(infer: &Infer<'_>, value: &str, sort: SortVar, depth: usize) -> Opt
     if depth >= MAX_DEPTH {
         return None;
     }
-    let inner = |value: &str, sort: SortVar| statement(infer, value, sort, depth + 1);
+    let of_part = |value: &str, sort: SortVar| statement(infer, value, sort, depth + 1);
     let joined = |parts: Vec<String>| (!parts.is_empty()).then(|| parts.join(" /\\ "));
     if let Node::Set(element) = store.node(sort) {
         if let Some(set) = all_of(store, *element, depth) {
             return Some(format!("{value} \\subseteq {set}"));
         }
         let name = bound_name(infer.module, ["x", "y", "z", "u", "v", "w"][depth]);
-        let quantified = format!("\\A {name} \\in {value} : {}", inner(&name, *element)?);
+        let quantified = format!("\\A {name} \\in {value} : {}", of_part(&name, *element)?);
         // As a conjunct, the quantifier must not extend over the conjuncts after it.
         return Some(if depth == 0 { quantified } else { format!("({quantified})") });
     }
@@ -504,12 +504,10 @@ fn statement(infer: &Infer<'_>, value: &str, sort: SortVar, depth: usize) -> Opt
     match store.node(sort) {
         Node::Function(from, to) => {
             let domain = format!("DOMAIN {value}");
+            let index = bound_name(infer.module, "i");
             let values = match all_of(store, *to, depth) {
                 Some(set) => format!("{value} \\in [{domain} -> {set}]"),
-                None => {
-                    let index = bound_name(infer.module, "i");
-                    format!("{value} = [{index} \\in {domain} |-> {value}[{index}]]")
-                }
+                None => format!("{value} = [{index} \\in {domain} |-> {value}[{index}]]"),
             };
             let arguments = all_of(store, *from, depth).map(|set| format!("{domain} \\subseteq {set}"));
             joined(std::iter::once(values).chain(arguments).collect())
@@ -517,7 +515,7 @@ fn statement(infer: &Infer<'_>, value: &str, sort: SortVar, depth: usize) -> Opt
         Node::Tuple(parts) | Node::Literal(parts) => {
             let names: Vec<String> =
                 (1..=parts.len()).map(|position| format!("{value}[{position}]")).collect();
-            let said = names.iter().zip(parts).filter_map(|(name, part)| inner(name, *part));
+            let said = names.iter().zip(parts).filter_map(|(name, part)| of_part(name, *part));
             let whole = format!("{value} = <<{}>>", names.join(", "));
             joined(std::iter::once(whole).chain(said).collect())
         }
@@ -530,7 +528,7 @@ fn statement(infer: &Infer<'_>, value: &str, sort: SortVar, depth: usize) -> Opt
             let said = shape
                 .fields
                 .iter()
-                .filter_map(|(name, field)| inner(&format!("{value}.{}", name.text), *field));
+                .filter_map(|(name, field)| of_part(&format!("{value}.{}", name.text), *field));
             joined(std::iter::once(whole).chain(said).collect())
         }
         Node::Link(_)
