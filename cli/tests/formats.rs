@@ -23,7 +23,7 @@ const FORMS: [&str; 5] = ["json", "jsonl", "sarif", "junit", "github"];
 const VACUOUS: &str = "---- MODULE Example ----
 EXTENDS Integers
 CONSTANT N
-ASSUME Large == N > 10
+ASSUME Large == N > 10 /\\ N \\in Int
 ASSUME Small == N < 5
 LEMMA Odd == N = 7
 ====
