@@ -88,7 +88,7 @@ pub(super) fn prove_strictly(mut front: Front, selection: &Selection, solving: &
         let lenient = Solving { is_strict: false, search: None, dump_smt: None, ..*solving };
         let front = with_module(&run.front, typed, &lenient);
         let second = prove(front, selection, &lenient)?;
-        run.front.times = second.front.times.clone();
+        run.front.times = second.front.times;
         assumptions::suggest(&mut run, &second);
     }
     Ok(run)
@@ -96,7 +96,7 @@ pub(super) fn prove_strictly(mut front: Front, selection: &Selection, solving: &
 
 /// A copy of `front` with another typed module and its obligations; it has none if the run was stopped.
 fn with_module(front: &Front, typed: Module, solving: &Solving<'_>) -> Front {
-    let mut times = front.times.clone();
+    let mut times = front.times;
     let mut decomposition = again(&typed, front.extras, &Guidance::default(), solving, &mut times);
     if let Some(decomposition) = &mut decomposition {
         decomposition.tree.notes.extend(origin_note(&front.ast, &front.sources));
