@@ -108,7 +108,11 @@ impl<'a> Emit<'a> {
     }
 
     fn unused_name(&self, name: &str) -> String {
-        let taken = |name: &str| self.sorts.uninterpreted.iter().any(|(taken, _)| taken == name);
+        // Lowering and the solver identify sorts by name, and these names are built in.
+        let taken = |name: &str| {
+            ["Bool", "Int", "Real", "String"].contains(&name)
+                || self.sorts.uninterpreted.iter().any(|(taken, _)| taken == name)
+        };
         let candidates = std::iter::once(name.to_owned()).chain((2..).map(|n| format!("{name}.{n}")));
         candidates.into_iter().find(|candidate| !taken(candidate)).unwrap_or_default()
     }
@@ -230,7 +234,8 @@ impl<'a> Emit<'a> {
             body = self.body(&definition.body, id);
         }
         let (name, recursive, span) = (definition.name.clone(), definition.recursive, definition.span);
-        let operator = self.operators.push(typed::Operator { name, params, body, recursive, span });
+        let operator = typed::Operator { name, definition: Some(def), params, body, recursive, span };
+        let operator = self.operators.push(operator);
         self.by_sorts.insert((def, key), operator);
         self.done.insert(id, operator);
         operator
@@ -508,6 +513,7 @@ impl<'a> Emit<'a> {
             facts,
             inherited: Vec::new(),
             assumed_sorts: Vec::new(),
+            left_out: Vec::new(),
             may_disable_actions: false,
         };
         for (name, sort, span) in constants {

@@ -35,7 +35,9 @@ impl Choices {
             && self.seen.insert(*operator)
         {
             let definition = &module.operators[*operator];
-            self.read(module, definition.params.is_empty().then_some(&definition.name), &definition.body);
+            // The name of a `LET` definition is not visible where the assumption would be written.
+            let is_visible = definition.params.is_empty() && !definition.name.contains('.');
+            self.read(module, is_visible.then_some(&definition.name), &definition.body);
         }
         expr.for_each_child(&mut |child| self.read(module, None, child));
     }
@@ -49,7 +51,7 @@ pub(super) fn assume_alike(program: &Program, module: &mut Module) -> bool {
         let mut choices = Choices::default();
         choices.read(module, None, &fact.statement);
         for (name, choice) in choices.found {
-            let name = name.unwrap_or_else(|| print::formula(program, &choice));
+            let name = name.unwrap_or_else(|| format!("({})", print::formula(program, &choice)));
             let Some(statement) = said(module, &name, &choice.sort, &mut Vec::new()) else { continue };
             match found.iter_mut().find(|own| own.statement == statement) {
                 Some(own) if own.theorems.last() == Some(&index) => {}
@@ -143,6 +145,9 @@ fn said(module: &Module, value: &str, sort: &Sort, outer: &mut Vec<RecordId>) ->
     if is_plain(sort) {
         return Some(String::new());
     }
+    if let (Sort::Record(_), Some(set)) = (sort, whole_set(module, sort, outer)) {
+        return Some(format!("{value} \\in {set}"));
+    }
     Some(match sort {
         Sort::Uninterpreted(_) => String::new(),
         Sort::Bool => format!("{value} \\in BOOLEAN"),
@@ -151,7 +156,7 @@ fn said(module: &Module, value: &str, sort: &Sort, outer: &mut Vec<RecordId>) ->
         Sort::Set(element) => of_all(&bound, value, said(module, &bound, element, outer)?),
         Sort::Function(from, to) => {
             let domain = format!("DOMAIN {value}");
-            let whole = format!("{value} = [i \\in {domain} |-> {value}[i]]");
+            let whole = format!("{value} = [{bound} \\in {domain} |-> {value}[{bound}]]");
             let argument = of_all(&bound, &domain, said(module, &bound, from, outer)?);
             let result = of_all(&bound, &domain, said(module, &format!("{value}[{bound}]"), to, outer)?);
             joined(vec![whole, argument, result])
@@ -189,4 +194,28 @@ fn said(module: &Module, value: &str, sort: &Sort, outer: &mut Vec<RecordId>) ->
             }
         }
     })
+}
+
+/// The set of all values of a sort, if TLA+ has a name for it. `outer` are the record sorts that are being described.
+fn whole_set(module: &Module, sort: &Sort, outer: &[RecordId]) -> Option<String> {
+    match sort {
+        Sort::Bool => Some("BOOLEAN".to_owned()),
+        Sort::Int => Some("Int".to_owned()),
+        Sort::Str => Some("STRING".to_owned()),
+        Sort::Set(element) => whole_set(module, element, outer).map(|set| format!("SUBSET ({set})")),
+        Sort::Record(id) if !outer.contains(id) => {
+            let (record, outer) = (&module.sorts.records[*id], [outer, &[*id]].concat());
+            let of_shape = |shape: &Vec<usize>| {
+                let fields = shape.iter().map(|field| &record.fields[*field]);
+                let fields: Option<Vec<String>> = fields
+                    .map(|field| {
+                        Some(format!("{} : {}", field.name, whole_set(module, &field.sort, &outer)?))
+                    })
+                    .collect();
+                Some(format!("[{}]", fields?.join(", ")))
+            };
+            Some(record.shapes.iter().map(of_shape).collect::<Option<Vec<String>>>()?.join(" \\cup "))
+        }
+        Sort::Record(_) | Sort::Uninterpreted(_) | Sort::Function(..) | Sort::Tuple(_) => None,
+    }
 }

@@ -7,7 +7,10 @@
 use lang::source::Span;
 use lang::typed::{Binder, Expr, ExprKind, LocalId, OperatorId, Quantifier};
 
+use crate::alpha::alike;
 use crate::expr;
+use crate::program::Program;
+use crate::rewrite::rewrite_closed;
 
 /// One recursive call.
 #[derive(Clone, Debug)]
@@ -47,24 +50,47 @@ impl Call {
     }
 }
 
-/// The calls in a body that is rewritten, and those that rewriting has dropped: `F(n) - F(n)` is 0 only if `F(n)` has a
-/// value.
+/// The calls in a rewritten body, followed by the written calls that rewriting may have dropped: `F(n) - F(n)` is 0 only
+/// if `F(n)` is defined.
+///
+/// Calls are compared by arguments and path, not by span: rewriting copies a call when it expands a quantifier or applies a
+/// function constructor, and may drop only some of the copies.
 pub(super) fn with_dropped(
+    program: &Program,
     body: &Expr,
     written: &Expr,
     operator: OperatorId,
     function: Option<&[LocalId]>,
 ) -> Option<Vec<Call>> {
-    let kept = calls(body, operator, function)?;
-    let mut dropped = calls(written, operator, function).unwrap_or_default();
-    dropped.retain(|own| kept.iter().all(|other| other.span != own.span));
+    let kept = calls(body, operator, function, false)?;
+    let mut dropped = calls(written, operator, function, true).unwrap_or_default();
+    dropped.retain(|call| {
+        !kept.iter().any(|other| other.span == call.span && is_same_call(program, other, call))
+    });
     Some([kept, dropped].concat())
+}
+
+/// Whether two calls of one operator reach the same arguments, as far as rewriting shows.
+fn is_same_call(program: &Program, one: &Call, other: &Call) -> bool {
+    let fresh = |arg: &Expr| program.named(program.fresh("argument", arg.sort.clone(), arg.span));
+    let values: Vec<Expr> = one.args.iter().map(fresh).collect();
+    let avoids_values = |call: &Call| {
+        let equations = values.iter().zip(&call.args).map(|(value, arg)| expr::equal(value, arg));
+        rewrite_closed(program, &call.around(expr::not(&expr::and(equations, call.span))))
+    };
+    alike(&avoids_values(one), &avoids_values(other))
 }
 
 /// The calls of an operator in its body. For a function, given by its operator's own parameters, `None` if
 /// it is mentioned otherwise than applied to an argument.
-pub(super) fn calls(body: &Expr, operator: OperatorId, function: Option<&[LocalId]>) -> Option<Vec<Call>> {
-    let mut walk = Walk { operator, function, path: Vec::new(), found: Vec::new(), as_a_whole: false };
+fn calls(
+    body: &Expr,
+    operator: OperatorId,
+    function: Option<&[LocalId]>,
+    is_written: bool,
+) -> Option<Vec<Call>> {
+    let mut walk =
+        Walk { operator, function, is_written, path: Vec::new(), found: Vec::new(), as_a_whole: false };
     walk.visit(body);
     (!walk.as_a_whole).then_some(walk.found)
 }
@@ -72,6 +98,8 @@ pub(super) fn calls(body: &Expr, operator: OperatorId, function: Option<&[LocalI
 struct Walk<'a> {
     operator: OperatorId,
     function: Option<&'a [LocalId]>,
+    /// Whether the body is not rewritten, so that it still applies function constructors and tests membership in filters.
+    is_written: bool,
     path: Vec<Turn>,
     found: Vec<Call>,
     as_a_whole: bool,
@@ -116,6 +144,16 @@ impl Walk<'_> {
             K::Index(function, argument) if self.is_itself(function) => {
                 self.visit(argument);
                 self.call(vec![argument.clone()], expr.span);
+            }
+            K::Index(outer, value) | K::In(value, outer) if self.is_written => {
+                self.visit(value);
+                // Only the body at that value matters.
+                let (K::Function(binder, body) | K::SetFilter(binder, body)) = &outer.kind else {
+                    return self.visit(outer);
+                };
+                binder.domain.iter().for_each(|domain| self.visit(domain));
+                let bound = expr::local(binder.local, value.sort.clone(), value.span);
+                self.under(vec![Turn::Bound(binder.clone()), Turn::Holds(expr::equal(&bound, value))], body);
             }
             K::If(condition, then, otherwise) => {
                 self.visit(condition);
