@@ -17,6 +17,7 @@ const WITHOUT_EXAMPLE: &[&str] = &[
     "module-name",
     "no-proof-rule",
     "not-assigned",
+    "not-confirmed",
     "not-evaluated",
     "not-honored",
     "other-configurations",

@@ -3,6 +3,7 @@
 pub mod baseline;
 mod caching;
 mod help;
+mod kernel;
 
 use std::ops::RangeInclusive;
 use std::path::PathBuf;
@@ -18,6 +19,7 @@ pub use reporting::{Emit, ReportFormat, Reporting, Schema, SchemaOf};
 mod model_check;
 mod reporting;
 
+pub use kernel::{Confirm, KernelOptions};
 pub use model_check::ModelCheck;
 
 /// Proves invariants of protocols written in TLA+, without proof text.
@@ -79,6 +81,8 @@ pub enum Command {
     Stability(Stability),
     /// Put the whole proof to a second solver, cvc5
     Certify(Certify),
+    /// Check a saved certificate with the kernel, without search
+    Confirm(Confirm),
     /// Look after the answers that are kept between runs
     Cache(Cache),
     /// Print the JSON schema of a report
@@ -247,6 +251,9 @@ pub struct Prove {
     /// Put to the solver, unrewritten, what decomposition closed by itself
     #[arg(long, help_heading = None::<&str>, hide_short_help = true)]
     pub recheck: bool,
+    /// Whether the kernel confirms the proof.
+    #[command(flatten)]
+    pub kernel: KernelOptions,
 }
 
 /// The form of a result.

@@ -5,6 +5,7 @@ pub mod baseline;
 pub mod cache;
 pub mod certify;
 pub mod check;
+pub mod confirm;
 pub mod doctor;
 pub mod explain;
 pub mod graph;
@@ -84,6 +85,7 @@ fn answer(cli: &Cli, user: &User) -> ExitStatus {
         Some(Command::Mutate(args)) => mutate::run(args, style, user),
         Some(Command::Stability(args)) => stability::run(args, style, user),
         Some(Command::Certify(args)) => certify::run(args, style, user),
+        Some(Command::Confirm(args)) => confirm::run(args, user),
         Some(Command::Cache(args)) => cache::run(args),
         Some(Command::Schema(args)) => schema::run(args),
         Some(Command::Baseline(args)) => baseline::run(args, style, user),

@@ -34,6 +34,7 @@ enum Selection {
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Tactic {
     Plain,
+    Members,
     Integers,
     Guards,
     Unfolded,
@@ -44,28 +45,33 @@ enum Tactic {
 
 /// The attempts: hypotheses, tactic, instantiation depth, and budget in thousands of resource units.
 const ATTEMPTS: [(Selection, Tactic, u32, u32); 14] = [
-    (Selection::Core, Tactic::Plain, 24, 200),
-    (Selection::Core, Tactic::Guards, 14, 200),
+    (Selection::Core, Tactic::Plain, 24, 150),
+    (Selection::Core, Tactic::Members, 40, 200),
+    (Selection::Core, Tactic::Guards, 12, 200),
+    (Selection::Before, Tactic::Plain, 40, 300),
     (Selection::Core, Tactic::Integers, 22, 300),
-    (Selection::Before, Tactic::Plain, 14, 400),
-    (Selection::Typed, Tactic::Plain, 24, 400),
+    (Selection::Core, Tactic::Members, 12, 400),
     (Selection::Core, Tactic::Unfolded, 18, 300),
     (Selection::Core, Tactic::Extensional, 26, 300),
-    (Selection::Core, Tactic::Models, 16, 200),
+    (Selection::Typed, Tactic::Plain, 40, 700),
     (Selection::Core, Tactic::Integers, 35, 1_000),
-    (Selection::Near, Tactic::Plain, 12, 1_000),
+    (Selection::Near, Tactic::Members, 9, 1_000),
     (Selection::Core, Tactic::Pairs, 18, 500),
-    (Selection::Core, Tactic::Guards, 9, 1_000),
-    (Selection::All, Tactic::Plain, 10, 1_000),
-    (Selection::Core, Tactic::Guards, 22, 2_000),
+    (Selection::Core, Tactic::Models, 16, 300),
+    (Selection::Core, Tactic::Guards, 40, 1_500),
 ];
 const MAX_CHOICE_LEMMAS: usize = 4;
+/// Beyond this depth the solver instantiates in layers, of which the first reaches [`EAGER_DEPTH`].
+const BREADTH_FIRST: u32 = 36;
+const EAGER_DEPTH: u32 = 8;
 const N_BRIEF: usize = 4;
 
 impl Advisor for Portfolio<'_> {
     fn attempts(&self, goal: &GoalView<'_>) -> Vec<Attempt> {
         let mut witnesses: Vec<Option<Witness>> = Vec::new();
-        for (_, witness) in self.witnesses.iter().filter(|(branch, _)| goal.is_step && are_related(branch, &goal.path[1])) {
+        for (_, witness) in
+            self.witnesses.iter().filter(|(branch, _)| goal.is_step && are_related(branch, &goal.path[1]))
+        {
             if !witnesses.contains(&Some(witness.clone())) {
                 witnesses.push(Some(witness.clone()));
             }
@@ -77,23 +83,31 @@ impl Advisor for Portfolio<'_> {
         for (selection, tactic, depth, budget) in dev(goal.name).into_iter().take(n_attempts) {
             let using = using(goal, selection, if selection <= Selection::Typed { &core } else { &near });
             let extras = if selection == Selection::Typed { choice_lemmas(goal, &using) } else { vec![None] };
-            for (extra, witness) in extras.iter().flat_map(|extra| witnesses.iter().map(move |witness| (extra, witness))) {
+            for (extra, witness) in
+                extras.iter().flat_map(|extra| witnesses.iter().map(move |witness| (extra, witness)))
+            {
                 attempts.push(Attempt {
                     using: using.iter().chain(extra).cloned().collect(),
                     witness: witness.clone(),
                     unfold: tactic == Tactic::Unfolded,
                     triggers: match tactic {
- Tactic::Guards | Tactic::Unfolded => Triggers::Bounds,
- Tactic::Integers | Tactic::Pairs | Tactic::Extensional => Triggers::Integers,
- Tactic::Plain | Tactic::Models => Triggers::Selective,
-},
+                        Tactic::Guards | Tactic::Unfolded => Triggers::Bounds,
+                        Tactic::Integers => Triggers::Integers,
+                        Tactic::Members | Tactic::Pairs | Tactic::Extensional => Triggers::Members,
+                        Tactic::Plain | Tactic::Models => Triggers::Selective,
+                    },
                     mbqi: tactic == Tactic::Models,
                     extensionality: match tactic {
                         Tactic::Extensional => Extensionality::Equations,
                         Tactic::Pairs => Extensionality::Pairs,
-                        Tactic::Plain | Tactic::Integers | Tactic::Guards | Tactic::Unfolded | Tactic::Models => Extensionality::Goal,
+                        Tactic::Plain
+                        | Tactic::Members
+                        | Tactic::Integers
+                        | Tactic::Guards
+                        | Tactic::Unfolded
+                        | Tactic::Models => Extensionality::Goal,
                     },
-                    depth,
+                    depth: if depth > BREADTH_FIRST { [EAGER_DEPTH, depth] } else { [depth; 2] },
                     rlimit: budget * 1_000,
                 });
             }
@@ -107,18 +121,23 @@ impl Portfolio<'_> {
     fn labels(&self, goal: &GoalView<'_>) -> (BTreeSet<&str>, BTreeSet<&str>) {
         let [kind, branch, conjunct] = goal.path;
         let is_init = |core: &Core| core.id.contains(".init.");
-        let of_kind: Vec<&Core> = self.cores.iter().filter(|core| is_init(core) == (kind == "init")).collect();
+        let of_kind: Vec<&Core> =
+            self.cores.iter().filter(|core| is_init(core) == (kind == "init")).collect();
         let of_branch = narrowed(&of_kind, |core| are_related(&core.branch, branch));
         let definition = definition(conjunct);
-        let of_conjunct: Vec<&Core> = of_kind.iter().copied().filter(|core| has_component(&core.id, definition)).collect();
+        let of_conjunct: Vec<&Core> =
+            of_kind.iter().copied().filter(|core| has_component(&core.id, definition)).collect();
         let exact = if of_conjunct.is_empty() {
             of_branch.clone()
         } else {
-            let own: Vec<&Core> = of_branch.iter().copied().filter(|core| has_component(&core.id, definition)).collect();
+            let own: Vec<&Core> =
+                of_branch.iter().copied().filter(|core| has_component(&core.id, definition)).collect();
             narrowed(&own, |core| has_component(&core.id, conjunct))
         };
         let near = [of_branch, of_conjunct].concat();
-        [exact, near].map(|cores| cores.into_iter().flat_map(|core| &core.labels).map(String::as_str).collect()).into()
+        [exact, near]
+            .map(|cores| cores.into_iter().flat_map(|core| &core.labels).map(String::as_str).collect())
+            .into()
     }
 }
 
@@ -137,9 +156,14 @@ fn narrowed<'a>(cores: &[&'a Core], test: impl Fn(&Core) -> bool) -> Vec<&'a Cor
 fn using(goal: &GoalView<'_>, selection: Selection, labels: &BTreeSet<&str>) -> Vec<String> {
     let typing = goal.hypotheses.iter().filter(|it| it.is_typing && it.role == Role::Fact);
     let type_invariants: BTreeSet<&str> = typing.map(|it| definition(it.name)).collect();
+    // The prover marks further versions of a hypothesis with a suffix in parentheses.
+    let labels: Vec<&str> = labels.iter().filter_map(|label| label.split(['(', '#']).next()).collect();
     let is_selected = |hypothesis: &&HypothesisView<'_>| {
-        let (name, is_primed) = hypothesis.name.strip_suffix('\'').map_or((hypothesis.name, false), |name| (name, true));
-        let is_cited = labels.iter().any(|label| label.ends_with('\'') == is_primed && cites(label.trim_end_matches('\''), name));
+        let (name, is_primed) =
+            hypothesis.name.strip_suffix('\'').map_or((hypothesis.name, false), |name| (name, true));
+        let is_cited = labels
+            .iter()
+            .any(|label| label.ends_with('\'') == is_primed && cites(label.trim_end_matches('\''), name));
         // The kernel's own hypotheses have no label.
         let is_unlabeled = name.starts_with('(') || name == "hypothesis" || name == "model values";
         let is_recursion = hypothesis.symbols.contains(&format!("recursive {name}"));
@@ -149,18 +173,37 @@ fn using(goal: &GoalView<'_>, selection: Selection, labels: &BTreeSet<&str>) -> 
             Role::Fact if selection == Selection::Typed && type_invariants.contains(definition(name)) => true,
             Role::Fact | Role::Constant | Role::Lemma if !is_primed && selection == Selection::Before => true,
             Role::Fact | Role::Constant => {
-                !is_primed && (hypothesis.is_typing || is_unlabeled || is_recursion || name == goal.path[2] || goal.path[0] == "state" && name.starts_with("premise"))
+                !is_primed
+                    && (hypothesis.is_typing
+                        || is_unlabeled
+                        || is_recursion
+                        || name == goal.path[2]
+                        || goal.path[0] == "state" && name.starts_with("premise"))
             }
             Role::Lemma | Role::ConditionalLemma => is_recursion,
         }
     };
     let selected: Vec<&HypothesisView<'_>> = goal.hypotheses.iter().filter(is_selected).collect();
     let premises = goal.hypotheses.iter().filter(|it| it.role == Role::Premise);
-    let symbols: BTreeSet<&String> = selected.iter().copied().chain(premises).flat_map(|it| it.symbols.iter()).chain(goal.symbols.iter()).collect();
+    let symbols: BTreeSet<&String> = selected
+        .iter()
+        .copied()
+        .chain(premises)
+        .flat_map(|it| it.symbols.iter())
+        .chain(goal.symbols.iter())
+        .collect();
     let mentions = |name: &str| symbols.iter().any(|symbol| *symbol == name);
+    // Counting is costly. It waits for a wider selection unless the prover's core counts.
+    let is_counting = selection > Selection::Core
+        || labels.is_empty()
+        || labels.iter().any(|label| label.starts_with("background:cardinality"));
     let is_relevant = |axiom: &&HypothesisView<'_>| match axiom.name {
         "axiom Greatest" | "axiom Least" => false,
-        _ => axiom.symbols.iter().any(|symbol| mentions(symbol)),
+        "axiom PigeonholeOutside" if selection != Selection::Typed => false,
+        _ => axiom
+            .symbols
+            .iter()
+            .any(|symbol| mentions(symbol) && (is_counting || symbol == "Len" || symbol == "^")),
     };
     let axioms = goal.hypotheses.iter().filter(|it| it.role == Role::Axiom).filter(is_relevant);
     let names: BTreeSet<&str> = selected.into_iter().chain(axioms).map(|it| it.name).collect();
@@ -169,7 +212,8 @@ fn using(goal: &GoalView<'_>, selection: Selection, labels: &BTreeSet<&str>) -> 
 
 /// The lemmas and axioms to add one at a time if the goal or its hypotheses use `CHOOSE`; otherwise only `None`.
 fn choice_lemmas(goal: &GoalView<'_>, using: &[String]) -> Vec<Option<String>> {
-    let is_used = |it: &HypothesisView<'_>| it.role == Role::Premise || using.iter().any(|name| name == it.name);
+    let is_used =
+        |it: &HypothesisView<'_>| it.role == Role::Premise || using.iter().any(|name| name == it.name);
     let choosing = || goal.hypotheses.iter().filter(|it| it.symbols.contains("Choose"));
     if !goal.symbols.contains("Choose") && !choosing().any(is_used) {
         return vec![None];
@@ -184,7 +228,8 @@ fn choice_lemmas(goal: &GoalView<'_>, using: &[String]) -> Vec<Option<String>> {
 /// Whether the prover's label names this hypothesis, a part of it, or a conjunction that includes it.
 fn cites(label: &str, name: &str) -> bool {
     let mut prefixes = name.match_indices('.').map(|(at, _)| &name[..at]);
-    has_component(label, name) || prefixes.any(|prefix| label == prefix || label.ends_with(&format!(".{prefix}")))
+    has_component(label, name)
+        || prefixes.any(|prefix| label == prefix || label.ends_with(&format!(".{prefix}")))
 }
 
 /// Whether a dotted path contains the components of `part` in a row.
@@ -194,15 +239,45 @@ fn has_component(path: &str, part: &str) -> bool {
 
 /// Whether the prover's and the kernel's name for a branch are about the same action.
 fn are_related(prover: &str, kernel: &str) -> bool {
-    let last_name = |name: &'_ str| name.split('.').rfind(|it| it.parse::<u32>().is_err() && !matches!(*it, "then" | "else")).map(str::to_owned);
-    last_name(prover).is_some_and(|name| has_component(kernel, &name)) || last_name(kernel).is_some_and(|name| has_component(prover, &name))
+    let last_name = |name: &'_ str| {
+        name.split('.')
+            .rfind(|it| it.parse::<u32>().is_err() && !matches!(*it, "then" | "else"))
+            .map(str::to_owned)
+    };
+    last_name(prover).is_some_and(|name| has_component(kernel, &name))
+        || last_name(kernel).is_some_and(|name| has_component(prover, &name))
 }
 
 // DEV
 fn dev(name: &str) -> Vec<(Selection, Tactic, u32, u32)> {
-    if std::env::var("ONLY").is_ok_and(|it| !it.split(' ').any(|it| name.contains(it))) { return vec![]; }
+    if std::env::var("ONLY").is_ok_and(|it| !it.split(' ').any(|it| name.contains(it))) {
+        return vec![];
+    }
     let Ok(t) = std::env::var("ATT") else { return ATTEMPTS.to_vec() };
-    t.split(' ').map(|a| { let p: Vec<&str> = a.split(',').collect();
-      (match p[0] {"C"=>Selection::Core,"T"=>Selection::Typed,"N"=>Selection::Near,"B"=>Selection::Before,_=>Selection::All},
-       match p[1] {"P"=>Tactic::Plain,"I"=>Tactic::Integers,"G"=>Tactic::Guards,"U"=>Tactic::Unfolded,"E"=>Tactic::Extensional,"M"=>Tactic::Models,_=>Tactic::Pairs}, p[2].parse().unwrap(), p[3].parse().unwrap()) }).collect()
+    t.split(' ')
+        .map(|a| {
+            let p: Vec<&str> = a.split(',').collect();
+            (
+                match p[0] {
+                    "C" => Selection::Core,
+                    "T" => Selection::Typed,
+                    "N" => Selection::Near,
+                    "B" => Selection::Before,
+                    _ => Selection::All,
+                },
+                match p[1] {
+                    "P" => Tactic::Plain,
+                    "S" => Tactic::Members,
+                    "I" => Tactic::Integers,
+                    "G" => Tactic::Guards,
+                    "U" => Tactic::Unfolded,
+                    "E" => Tactic::Extensional,
+                    "M" => Tactic::Models,
+                    _ => Tactic::Pairs,
+                },
+                p[2].parse().unwrap(),
+                p[3].parse().unwrap(),
+            )
+        })
+        .collect()
 }

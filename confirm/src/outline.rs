@@ -63,6 +63,10 @@ pub(crate) struct Core {
 pub fn outlines(run: &Run, solving: &Solving<'_>) -> Result<Vec<Outline>> {
     let mut all = Vec::new();
     collect(run, solving, &mut all)?;
+    // An assumption about sorts is rarely needed without sorts, and in an instance it would be an obligation.
+    for instantiated in all.iter_mut().rev().skip(1) {
+        instantiated.assumptions.retain(|assumption| assumption.starts_with("IsFiniteSet"));
+    }
     Ok(all)
 }
 
@@ -72,7 +76,8 @@ fn collect(run: &Run, solving: &Solving<'_>, all: &mut Vec<Outline>) -> Result<(
     if let (Some(proof), Some(decomposition)) = (&run.proof, &front.decomposition) {
         for module in front.library.iter().filter(|it| proof.others.contains_key(&it.name.text)) {
             if all.iter().all(|known| known.module != module.name.text) {
-                let loaded = Loaded::of_parsed(front.sources.clone(), module.clone(), front.library.clone(), None);
+                let loaded =
+                    Loaded::of_parsed(front.sources.clone(), module.clone(), front.library.clone(), None);
                 let other = driver::front(&front.file, loaded, StageTimes::default(), Until::Obligations);
                 let quiet = Solving { search: None, dump_smt: None, ..*solving };
                 collect(&driver::prove(other, &Selection::default(), &quiet)?, solving, all)?;
@@ -94,14 +99,24 @@ impl Reader<'_> {
     fn outline(&self, empty: Outline) -> Outline {
         let tree = &self.decomposition.tree;
         let theorems = tree.theorems.iter().zip(&self.proof.verdicts.theorems);
-        let proved = theorems.filter(|(_, verdict)| matches!(verdict.standing, Standing::Proved | Standing::Vacuous));
-        let assumed = self.module.assumed_sorts.iter().filter(|it| it.about != AssumedAbout::Variable && !it.theorems.is_empty());
+        let proved =
+            theorems.filter(|(_, verdict)| matches!(verdict.standing, Standing::Proved | Standing::Vacuous));
+        let assumed = self
+            .module
+            .assumed_sorts
+            .iter()
+            .filter(|it| it.about != AssumedAbout::Variable && !it.theorems.is_empty());
         let recursive = self.module.operators.iter().filter(|operator| operator.recursive);
         let measures = |operator: &typed::Operator| {
-            let argument = if let ExprKind::Function(binder, _) = &operator.body.kind { Some(binder.local) } else { None };
+            let argument = if let ExprKind::Function(binder, _) = &operator.body.kind {
+                Some(binder.local)
+            } else {
+                None
+            };
             self.measures(&operator.params.iter().copied().chain(argument).collect::<Vec<_>>())
         };
-        let of_instances = tree.obligations.iter_enumerated().filter(|(_, it)| it.id.contains(".assumptions."));
+        let of_instances =
+            tree.obligations.iter_enumerated().filter(|(_, it)| it.id.contains(".assumptions."));
         Outline {
             assumptions: assumed.map(|it| it.statement.clone()).collect(),
             type_invariants: type_invariants(self.module),
@@ -116,9 +131,16 @@ impl Reader<'_> {
         let tree = &self.decomposition.tree;
         let statement = &self.module.facts[plan.fact].statement;
         let alternative = verdict.alternative.and_then(|position| plan.alternatives.get(position));
-        let parts = alternative.iter().flat_map(|it| &it.parts).zip(verdict.ways.iter().copied().chain(std::iter::repeat(0)));
-        let inferred = tree.found.iter().filter(|found| found.about.0 == plan.fact && self.proof.attempts.contains_key(&found.whole));
-        let attempts = verdict.needed.iter().filter_map(|idx| Some((*idx, self.proof.attempts.get(idx)?.clone())));
+        let parts = alternative
+            .iter()
+            .flat_map(|it| &it.parts)
+            .zip(verdict.ways.iter().copied().chain(std::iter::repeat(0)));
+        let inferred = tree
+            .found
+            .iter()
+            .filter(|found| found.about.0 == plan.fact && self.proof.attempts.contains_key(&found.whole));
+        let attempts =
+            verdict.needed.iter().filter_map(|idx| Some((*idx, self.proof.attempts.get(idx)?.clone())));
         TheoremOutline {
             name: plan.name.clone(),
             method: alternative.map(|it| it.name.clone()).unwrap_or_default(),
@@ -127,7 +149,11 @@ impl Reader<'_> {
             inferred: inferred.map(|found| found.texts.clone()).collect(),
             measures: self.measures(&leading_variables(statement)),
             cores: verdict.needed.iter().map(|idx| self.core(*idx)).collect(),
-            witnesses: parts.filter_map(|(part, way)| Some((part.branch.clone(), self.witness(&part.ways.get(way)?.name)?))).collect(),
+            witnesses: parts
+                .filter_map(|(part, way)| {
+                    Some((part.branch.clone(), self.witness(&part.ways.get(way)?.name)?))
+                })
+                .collect(),
         }
     }
 
@@ -136,11 +162,14 @@ impl Reader<'_> {
         let obligations = &self.decomposition.tree.obligations;
         let (mut labels, mut seen, mut pending) = (BTreeSet::new(), BTreeSet::new(), vec![idx]);
         while let Some(next) = pending.pop() {
-            let Some(Finding::Proved { core, .. }) = self.proof.attempts.get(&next).map(|it| &it.finding) else { continue };
+            let Some(Finding::Proved { core, .. }) = self.proof.attempts.get(&next).map(|it| &it.finding)
+            else {
+                continue;
+            };
             labels.extend(core.iter().cloned());
             let used = obligations[next].hypotheses.iter().filter(|it| core.contains(&it.label));
             let premises = used.clone().filter(|it| it.label.starts_with("premise"));
-            labels.extend(premises.filter_map(|premise| self.conjunct_at(premise.formula.span)));
+            premises.for_each(|premise| self.add_conjuncts(&premise.formula, &mut labels));
             for source in used.flat_map(|it| &it.sources) {
                 if let Source::Obligation(used) = source
                     && matches!(obligations[*used].kind, ObligationKind::Continuity { .. })
@@ -151,18 +180,43 @@ impl Reader<'_> {
             }
         }
         let branch = match &obligations[idx].kind {
-            ObligationKind::Consecution { branch } | ObligationKind::Simulation { branch } | ObligationKind::Continuity { branch, .. } => branch.clone(),
-            ObligationKind::Initiation | ObligationKind::Implication | ObligationKind::Induction | ObligationKind::Termination { .. } | ObligationKind::Vacuity => String::new(),
+            ObligationKind::Consecution { branch }
+            | ObligationKind::Simulation { branch }
+            | ObligationKind::Continuity { branch, .. } => branch.clone(),
+            ObligationKind::Initiation
+            | ObligationKind::Implication
+            | ObligationKind::Induction
+            | ObligationKind::Termination { .. }
+            | ObligationKind::Vacuity => String::new(),
         };
         Core { id: obligations[idx].id.clone(), branch, labels }
     }
 
+    /// Adds the names of the conjuncts that a rewritten formula comes from. Unfolding moves the locations of some parts.
+    fn add_conjuncts(&self, formula: &Expr, names: &mut BTreeSet<String>) {
+        match self.conjunct_at(formula.span) {
+            Some(name) => names.extend([name]),
+            None => formula.for_each_child(&mut |child| self.add_conjuncts(child, names)),
+        }
+    }
+
     /// The kernel's name for the conjunct of a parameterless definition that contains this location.
     fn conjunct_at(&self, span: Span) -> Option<String> {
-        let contains = |expr: &Expr| expr.span.file == span.file && expr.span.start <= span.start && span.end <= expr.span.end;
-        let operator = self.module.operators.iter().find(|it| it.params.is_empty() && contains(&it.body))?;
+        let contains = |expr: &Expr| {
+            expr.span.file == span.file && expr.span.start <= span.start && span.end <= expr.span.end
+        };
+        let operator = self
+            .module
+            .operators
+            .iter()
+            .find(|it| it.params.is_empty() && it.body.sort == Sort::Bool && contains(&it.body))?;
         let items = if let ExprKind::And(items) = &operator.body.kind { &items[..] } else { &[] };
-        Some(items.iter().position(contains).map_or(operator.name.clone(), |at| format!("{}.{}", operator.name, at + 1)))
+        Some(
+            items
+                .iter()
+                .position(contains)
+                .map_or(operator.name.clone(), |at| format!("{}.{}", operator.name, at + 1)),
+        )
     }
 
     /// The size of each variable that has one, as a formula of a certificate.
@@ -173,7 +227,9 @@ impl Reader<'_> {
                 Sort::Int => format!("{name}_"),
                 Sort::Set(_) => format!("IF IsFiniteSet({name}_) THEN Cardinality({name}_) ELSE {{}}"),
                 Sort::Function(..) => format!("Len({name}_)"),
-                Sort::Bool | Sort::Str | Sort::Uninterpreted(_) | Sort::Tuple(_) | Sort::Record(_) => return None,
+                Sort::Bool | Sort::Str | Sort::Uninterpreted(_) | Sort::Tuple(_) | Sort::Record(_) => {
+                    return None;
+                }
             };
             Some(format!("LAMBDA {name}_ : {size}"))
         };
@@ -182,17 +238,24 @@ impl Reader<'_> {
 
     /// Reads the prover's `Action(x = e, ...)`. Each value becomes a function of the bound variables that it mentions.
     fn witness(&self, way: &str) -> Option<Witness> {
-        let (action, arguments) = way.strip_suffix(')').and_then(|it| it.split_once('(')).unwrap_or((way, ""));
+        let (action, arguments) =
+            way.strip_suffix(')').and_then(|it| it.split_once('(')).unwrap_or((way, ""));
         let module = self.module;
         let is_declared = |name: &str| {
             module.constants.iter().chain(module.variables.iter()).any(|symbol| symbol.name == name)
                 || module.operators.iter().any(|operator| operator.name == name)
         };
-        let is_bound = |name: &&str| !is_declared(name) && module.locals.iter().any(|local| local.name == *name);
+        let is_bound =
+            |name: &&str| !is_declared(name) && module.locals.iter().any(|local| local.name == *name);
         let lambda = |value: &str| {
             let words = value.split(|c: char| !c.is_alphanumeric() && !"_.".contains(c));
-            let bound: BTreeSet<&str> = words.filter_map(|word| word.split('.').next()).filter(is_bound).collect();
-            if bound.is_empty() { value.to_owned() } else { format!("LAMBDA {} : {value}", Vec::from_iter(bound).join(", ")) }
+            let bound: BTreeSet<&str> =
+                words.filter_map(|word| word.split('.').next()).filter(is_bound).collect();
+            if bound.is_empty() {
+                value.to_owned()
+            } else {
+                format!("LAMBDA {} : {value}", Vec::from_iter(bound).join(", "))
+            }
         };
         let values = equations(arguments).into_iter().map(|(name, value)| (name, lambda(&value))).collect();
         (action != "any").then(|| Witness { action: action.to_owned(), values })
@@ -237,6 +300,8 @@ fn equations(arguments: &str) -> BTreeMap<String, String> {
     arguments
         .split(is_separator)
         .filter_map(|argument| argument.split_once(" = "))
-        .map(|(name, value)| (name.trim().to_owned(), value.replace('\u{27e8}', "<<").replace('\u{27e9}', ">>")))
+        .map(|(name, value)| {
+            (name.trim().to_owned(), value.replace('\u{27e8}', "<<").replace('\u{27e9}', ">>"))
+        })
         .collect()
 }

@@ -35,7 +35,7 @@ impl Pool {
 
     fn is_unsat(&self, worker: &mut Subprocess, query: &Query) -> bool {
         let Query { script, rlimit, mbqi, depth } = query;
-        let key = *blake3::hash(format!("{rlimit} {mbqi} {depth} {script}").as_bytes()).as_bytes();
+        let key = *blake3::hash(format!("{rlimit} {mbqi} {depth:?} {script}").as_bytes()).as_bytes();
         if let Some(known) = lock(&self.results).get(&key) {
             return *known;
         }

@@ -10,12 +10,18 @@ use crate::advisor::Portfolio;
 use crate::outline::{Outline, TheoremOutline};
 
 /// Finds a certificate for the module of the last outline, and returns it with the kernel's report on it.
-pub fn search(source: &Source, outlines: &[Outline], solver: &dyn Solver) -> Result<(Certificate, Report), LoadError> {
+pub fn search(
+    source: &Source,
+    outlines: &[Outline],
+    solver: &dyn Solver,
+) -> Result<(Certificate, Report), LoadError> {
     // The prover prints formulas with names that may be out of scope. Those formulas are dropped.
     let mut rejected: BTreeSet<String> = BTreeSet::new();
     loop {
         match search_without(source, outlines, solver, &rejected) {
-            Err(error) if error.formulas.iter().any(|formula| !rejected.contains(formula)) => rejected.extend(error.formulas),
+            Err(error) if error.formulas.iter().any(|formula| !rejected.contains(formula)) => {
+                rejected.extend(error.formulas)
+            }
             result => return result,
         }
     }
@@ -27,7 +33,9 @@ fn search_without(
     solver: &dyn Solver,
     rejected: &BTreeSet<String>,
 ) -> Result<(Certificate, Report), LoadError> {
-    let usable = |formulas: &[String]| formulas.iter().filter(|it| !rejected.contains(*it)).cloned().collect::<Vec<_>>();
+    let usable = |formulas: &[String]| {
+        formulas.iter().filter(|it| !rejected.contains(*it)).cloned().collect::<Vec<_>>()
+    };
     let assumptions = outlines.iter().map(|outline| (outline.module.clone(), usable(&outline.assumptions)));
     let mut kernel = Kernel::new(source, assumptions.collect(), solver);
     for outline in outlines {
@@ -41,7 +49,11 @@ fn search_without(
             search.module();
             steps = search.steps;
         })?;
-        modules.push(ModuleProof { module: outline.module.clone(), assumptions: usable(&outline.assumptions), steps });
+        modules.push(ModuleProof {
+            module: outline.module.clone(),
+            assumptions: usable(&outline.assumptions),
+            steps,
+        });
     }
     Ok((Certificate { paxprove_certificate: FORMAT, modules }, report))
 }
@@ -74,13 +86,16 @@ impl Search<'_, '_> {
         let outline = self.outline;
         let brief = Portfolio { cores: &[], witnesses: &[], is_brief: true };
         for (name, measures) in &outline.recursions {
-            let _ = measures.iter().any(|measure| self.step(name, Rule::Recursion, std::slice::from_ref(measure), brief).is_ok());
+            let _ = measures.iter().any(|measure| {
+                self.step(name, Rule::Recursion, std::slice::from_ref(measure), brief).is_ok()
+            });
         }
         for theorem in &outline.theorems {
             if theorem.uses_instance {
                 self.instances();
             }
-            let portfolio = Portfolio { cores: &theorem.cores, witnesses: &theorem.witnesses, is_brief: false };
+            let portfolio =
+                Portfolio { cores: &theorem.cores, witnesses: &theorem.witnesses, is_brief: false };
             if theorem.is_temporal {
                 self.temporal(theorem, portfolio);
             } else {
@@ -107,12 +122,15 @@ impl Search<'_, '_> {
         let mut measures = theorem.measures.iter().filter(|_| theorem.method.contains("induction"));
         let brief = Portfolio { is_brief: theorem.method.contains("induction"), ..portfolio };
         if self.step(name, Rule::Deduction, &[], brief).is_ok()
-            || measures.any(|measure| self.step(name, Rule::WellFounded, std::slice::from_ref(measure), portfolio).is_ok())
+            || measures.any(|measure| {
+                self.step(name, Rule::WellFounded, std::slice::from_ref(measure), portfolio).is_ok()
+            })
         {
             return;
         }
         let types = self.usable(&self.outline.type_invariants);
-        if !types.is_empty() && std::env::var("NOTYPES").is_err() { // DEV
+        if !types.is_empty() && std::env::var("NOTYPES").is_err() {
+            // DEV
             let _ = self.step(name, Rule::Deduction, &types, portfolio);
         }
     }
@@ -122,13 +140,21 @@ impl Search<'_, '_> {
         for group in &theorem.inferred {
             self.houdini(name, Rule::AuxiliaryInduction, self.usable(group), portfolio);
         }
-        let rule = if matches!(theorem.method.as_str(), "implied" | "composed") { Rule::Deduction } else { Rule::Induction };
+        let rule = if matches!(theorem.method.as_str(), "implied" | "composed") {
+            Rule::Deduction
+        } else {
+            Rule::Induction
+        };
         if self.step(name, rule, &[], portfolio).is_ok() {
             return;
         }
-        if std::env::var("NOTYPES").is_ok() { return; } // DEV
+        if std::env::var("NOTYPES").is_ok() {
+            return;
+        } // DEV
         // The prover's sorts may hold the missing facts. They may be inductive only together with the theorem.
-        let is_known = |formula: &String| self.steps.iter().any(|step| step.rule != Rule::Deduction && step.formulas.contains(formula));
+        let is_known = |formula: &String| {
+            self.steps.iter().any(|step| step.rule != Rule::Deduction && step.formulas.contains(formula))
+        };
         let mut types = self.usable(&self.outline.type_invariants);
         types.retain(|formula| !is_known(formula));
         if rule == Rule::Induction && !types.is_empty() {
@@ -139,7 +165,13 @@ impl Search<'_, '_> {
     }
 
     /// Applies a rule with as many of the candidate invariants as it can prove. Returns whether it succeeded.
-    fn houdini(&mut self, name: &str, rule: Rule, mut candidates: Vec<String>, portfolio: Portfolio<'_>) -> bool {
+    fn houdini(
+        &mut self,
+        name: &str,
+        rule: Rule,
+        mut candidates: Vec<String>,
+        portfolio: Portfolio<'_>,
+    ) -> bool {
         while !candidates.is_empty() {
             let Err(open) = self.step(name, rule, &candidates, portfolio) else { return true };
             let n_before = candidates.len();
@@ -156,11 +188,27 @@ impl Search<'_, '_> {
     }
 
     /// Applies a rule, and records the step if the kernel accepts it.
-    fn step(&mut self, subject: &str, rule: Rule, formulas: &[String], portfolio: Portfolio<'_>) -> Result<(), Open> {
+    fn step(
+        &mut self,
+        subject: &str,
+        rule: Rule,
+        formulas: &[String],
+        portfolio: Portfolio<'_>,
+    ) -> Result<(), Open> {
         let step = Step { subject: subject.to_owned(), rule, formulas: formulas.to_vec(), hints: [].into() };
         let start = std::time::Instant::now();
         let result = self.checker.step(&step, &portfolio);
-        eprintln!("DEV {} {subject} {rule:?} {} {:.1?} {:?}", self.outline.module, formulas.len(), start.elapsed(), result.as_ref().map(|it| (it.n_goals, it.hints.len(), it.open.iter().map(|p| p.join(".").chars().take(70).collect::<String>()).collect::<Vec<_>>())));
+        eprintln!(
+            "DEV {} {subject} {rule:?} {} {:.1?} {:?}",
+            self.outline.module,
+            formulas.len(),
+            start.elapsed(),
+            result.as_ref().map(|it| (
+                it.n_goals,
+                it.hints.len(),
+                it.open.iter().map(|p| p.join(".").chars().take(70).collect::<String>()).collect::<Vec<_>>()
+            ))
+        );
         let discharged = result.map_err(|_| Open::new())?;
         if !discharged.open.is_empty() {
             return Err(discharged.open.into_iter().map(|[_, _, conjunct]| conjunct).collect());

@@ -8,7 +8,11 @@ const MAX_DEPTH: usize = 5;
 
 /// One formula for each variable whose sort says anything about its values.
 pub(crate) fn type_invariants(module: &Module) -> Vec<String> {
-    module.variables.iter().filter_map(|variable| has_sort(module, &variable.name, &variable.sort, 0)).collect()
+    module
+        .variables
+        .iter()
+        .filter_map(|variable| has_sort(module, &variable.name, &variable.sort, 0))
+        .collect()
 }
 
 fn has_sort(module: &Module, value: &str, sort: &Sort, depth: usize) -> Option<String> {
@@ -32,13 +36,17 @@ fn has_sort(module: &Module, value: &str, sort: &Sort, depth: usize) -> Option<S
         Sort::Tuple(parts) => {
             let names: Vec<String> = (1..=parts.len()).map(|at| format!("{value}[{at}]")).collect();
             let whole = Some(format!("{value} = <<{}>>", names.join(", ")));
-            all([whole].into_iter().chain(names.iter().zip(parts.iter()).map(|(name, part)| inner(name, part))).collect())
+            all([whole]
+                .into_iter()
+                .chain(names.iter().zip(parts.iter()).map(|(name, part)| inner(name, part)))
+                .collect())
         }
         Sort::Record(id) => {
             let record = &module.sorts.records[*id];
             let shape = |shape: &Vec<usize>| {
                 let fields = || shape.iter().filter_map(|field| record.fields.get(*field));
-                let literal: Vec<String> = fields().map(|it| format!("{0} |-> {value}.{0}", it.name)).collect();
+                let literal: Vec<String> =
+                    fields().map(|it| format!("{0} |-> {value}.{0}", it.name)).collect();
                 let whole = Some(format!("{value} = [{}]", literal.join(", ")));
                 let sorts = fields().map(|it| inner(&format!("{value}.{}", it.name), &it.sort));
                 format!("({})", all([whole].into_iter().chain(sorts).collect()))

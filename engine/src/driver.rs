@@ -32,6 +32,7 @@ use crate::cache::Cache;
 use crate::cache::failures::Failures;
 use crate::cache::memo::{Identity, Memo};
 use crate::configuration;
+use crate::confirmation::Confirmation;
 use crate::elsewhere::{self, Others};
 use crate::event::{Event, Phase};
 use crate::evidence::cross::disagreements;
@@ -119,6 +120,8 @@ pub struct Proof {
     pub withheld: Vec<Withheld>,
     /// What came of rechecking decomposition, if that was asked for.
     pub recheck: Option<Rechecked>,
+    /// The kernel's result, if it was asked for.
+    pub kernel: Option<Confirmation>,
 }
 
 /// How a run of one module ends. Refused theorems are errors of usage, unless the module's model could be checked: then
@@ -131,6 +134,8 @@ pub fn exit(run: &Run) -> ExitStatus {
         (true, false) => ExitStatus::Usage,
     };
     let of_proof = run.proof.as_ref().map_or(ExitStatus::Undecided, |proof| proof.verdicts.exit());
+    let kernel = run.proof.as_ref().and_then(|proof| proof.kernel.as_ref());
+    let of_proof = of_proof.and(kernel.map_or(ExitStatus::Proved, Confirmation::status));
     of_proof.and(of_errors).and(run.model.as_ref().map_or(ExitStatus::Proved, |it| it.status))
 }
 
@@ -526,6 +531,7 @@ fn judged(
         others,
         withheld: Vec::new(),
         recheck: None,
+        kernel: None,
     };
     front.decomposition = Some(decomposition);
     Run { front, proof: Some(proof), model: None }

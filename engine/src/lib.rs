@@ -9,6 +9,7 @@ pub mod assumptions;
 pub mod attempt;
 pub mod cache;
 pub mod configuration;
+pub mod confirmation;
 pub mod driver;
 pub mod elsewhere;
 pub mod event;

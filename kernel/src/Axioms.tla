@@ -4,6 +4,9 @@
 (* `on` are its trigger, where `S \subseteq S` matches any set.            *)
 EXTENDS Integers, Sequences, FiniteSets
 
+\* S \subseteq T as a predicate, so that all axioms share one witness against it.
+LOCAL Part(S, T) == \A x \in S : x \in T
+
 EmptySize == [on |-> <<>>, fact |-> IsFiniteSet({}) /\ Cardinality({}) = 0]
 
 Size(S) ==
@@ -32,19 +35,25 @@ DifferenceSize(S, T) ==
               /\ Cardinality(S \ T) + Cardinality(S \cap T) = Cardinality(S)]
 
 SubsetFinite(S, T) ==
-  [on |-> <<IsFiniteSet(S), IsFiniteSet(T)>>, fact |-> IsFiniteSet(T) /\ S \subseteq T => IsFiniteSet(S)]
+  [on |-> <<IsFiniteSet(S), IsFiniteSet(T)>>, fact |-> IsFiniteSet(T) /\ Part(S, T) => IsFiniteSet(S)]
 
 SubsetSize(S, T) ==
   [on |-> <<Cardinality(S), Cardinality(T)>>,
-   fact |-> IsFiniteSet(T) /\ S \subseteq T =>
+   fact |-> IsFiniteSet(T) /\ Part(S, T) =>
               /\ Cardinality(S) =< Cardinality(T)
-              /\ Cardinality(S) = Cardinality(T) => T \subseteq S]
+              /\ Cardinality(S) = Cardinality(T) => Part(T, S)]
 
 Pigeonhole(S, T, W) ==
   [on |-> <<Cardinality(S), Cardinality(T), Cardinality(W)>>,
    fact |-> /\ IsFiniteSet(W) /\ Cardinality(S) + Cardinality(T) > Cardinality(W)
-            /\ S \subseteq W /\ T \subseteq W
+            /\ Part(S, W) /\ Part(T, W)
             => \E x \in S : x \in T]
+
+PigeonholeOutside(S, T, W, X) ==
+  [on |-> <<Cardinality(S), Cardinality(T), Cardinality(W), Cardinality(X)>>,
+   fact |-> /\ IsFiniteSet(W) /\ Cardinality(S) + Cardinality(T) > Cardinality(W) + Cardinality(X)
+            /\ Part(S, W) /\ Part(T, W) /\ IsFiniteSet(X)
+            => \E x \in S : x \in T /\ x \notin X]
 
 RangeSize(a, b) ==
   [on |-> <<IsFiniteSet(a..b)>>,
@@ -53,6 +62,8 @@ RangeSize(a, b) ==
 PowersetFinite(S) == [on |-> <<IsFiniteSet(SUBSET S)>>, fact |-> IsFiniteSet(SUBSET S) <=> IsFiniteSet(S)]
 
 Length(s, n) == [on |-> <<Len(s), 1..n>>, fact |-> n \in Int /\ DOMAIN s = 1..n => Len(s) = IF n > 0 THEN n ELSE 0]
+
+EmptySequence(s) == [on |-> <<Len(s)>>, fact |-> s \in [1..0 -> {}] => s = <<>>]
 
 ExceptLength(s, i, v) == [on |-> <<[s EXCEPT ![i] = v], Len(s)>>, fact |-> Len([s EXCEPT ![i] = v]) = Len(s)]
 

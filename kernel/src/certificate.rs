@@ -88,8 +88,8 @@ pub struct Attempt {
     pub mbqi: bool,
     /// Where extensionality is instantiated.
     pub extensionality: Extensionality,
-    /// The cost up to which the solver instantiates quantifiers eagerly.
-    pub depth: u32,
+    /// The costs up to which the solver instantiates quantifiers at once, and at all.
+    pub depth: [u32; 2],
     /// The budget in resource units.
     pub rlimit: u32,
 }
@@ -105,12 +105,14 @@ pub struct Witness {
 }
 
 /// Which terms trigger the instantiation of a quantifier. Each level includes those before it.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Triggers {
     /// The most selective terms of its body.
     #[default]
     Selective,
+    /// Members of its bounds, if these are not declared constants.
+    Members,
     /// Any integer, for a quantifier over one integer.
     Integers,
     /// Any members of its bounds.

@@ -66,7 +66,8 @@ pub fn check(source: &Source, certificate: &Certificate, solver: &dyn Solver) ->
     if certificate.modules.last().is_none_or(|proof| proof.module != *name) {
         return Err(LoadError::new(format!("it is not about the module `{name}`")));
     }
-    let assumptions = certificate.modules.iter().map(|it| (it.module.clone(), it.assumptions.clone())).collect();
+    let assumptions =
+        certificate.modules.iter().map(|it| (it.module.clone(), it.assumptions.clone())).collect();
     let (mut kernel, mut report) = (Kernel::new(source, assumptions, solver), Report::default());
     for proof in &certificate.modules {
         report = kernel.module(&proof.module, &proof.formulas(), &mut |checker| {
@@ -96,7 +97,11 @@ struct Exports {
 
 impl<'a> Kernel<'a> {
     /// `assumptions` holds the assumptions to add to each module, by its name.
-    pub fn new(source: &'a Source, assumptions: BTreeMap<String, Vec<String>>, solver: &'a dyn Solver) -> Self {
+    pub fn new(
+        source: &'a Source,
+        assumptions: BTreeMap<String, Vec<String>>,
+        solver: &'a dyn Solver,
+    ) -> Self {
         Self { source, assumptions, solver, checked: BTreeMap::new() }
     }
 
@@ -144,7 +149,11 @@ enum Subject {
 }
 
 impl<'a> Checker<'a> {
-    fn new(loaded: &'a Loaded, checked: &'a BTreeMap<String, Exports>, solver: &'a dyn Solver) -> Result<Self, LoadError> {
+    fn new(
+        loaded: &'a Loaded,
+        checked: &'a BTreeMap<String, Exports>,
+        solver: &'a dyn Solver,
+    ) -> Result<Self, LoadError> {
         let module = &loaded.module;
         let (mut translator, mut known) = (Translator::new(module), Vec::new());
         for fact in module.facts.iter().filter(|fact| is_assumed(fact)) {
@@ -159,7 +168,8 @@ impl<'a> Checker<'a> {
         }
         known.extend(Statement::new("model values", &model_values(module)));
         let discharger = Discharger::new(solver, axioms());
-        let mut checker = Self { loaded, checked, translator, discharger, known, outcomes: BTreeMap::new(), n_goals: 0 };
+        let mut checker =
+            Self { loaded, checked, translator, discharger, known, outcomes: BTreeMap::new(), n_goals: 0 };
         if !loaded.assumptions.is_empty() && checker.is_contradictory(Vec::new()) {
             return Err(LoadError::new("the certificate's assumptions contradict the module".to_owned()));
         }
@@ -185,8 +195,12 @@ impl<'a> Checker<'a> {
             let outcome = result.clone().and_then(|discharged| match &discharged.open[..] {
                 [] => Ok(if step.rule == Rule::Deduction { step.formulas.clone() } else { Vec::new() }),
                 [first, rest @ ..] => {
-                    let name = first.iter().filter(|it| !it.is_empty()).cloned().collect::<Vec<_>>().join(".");
-                    Err(format!("no proof of `{name}`{}", if rest.is_empty() { String::new() } else { format!(" and {} more", rest.len()) }))
+                    let name =
+                        first.iter().filter(|it| !it.is_empty()).cloned().collect::<Vec<_>>().join(".");
+                    Err(format!(
+                        "no proof of `{name}`{}",
+                        if rest.is_empty() { String::new() } else { format!(" and {} more", rest.len()) }
+                    ))
                 }
             });
             self.outcomes.insert(subject, outcome);
@@ -218,7 +232,9 @@ impl<'a> Checker<'a> {
                 statement.premises.extend(types);
                 rules::deduction(&statement, &self.known)
             }
-            (Rule::Deduction, true) if step.formulas.is_empty() => rules::temporal(&statement, &self.known, false),
+            (Rule::Deduction, true) if step.formulas.is_empty() => {
+                rules::temporal(&statement, &self.known, false)
+            }
             (Rule::Induction, true) => {
                 statement.conclusions.splice(..0, self.state_predicates(&step.formulas, true)?);
                 rules::temporal(&statement, &self.known, true)
@@ -239,25 +255,32 @@ impl<'a> Checker<'a> {
         let span = module.defs[id].span;
         let after_name = sources.files[span.file].text.get(span.end as usize..).unwrap_or_default();
         let params = self.translator.parameters(id);
-        let (call, body) = (self.translator.call(id, params.clone())?, as_value(self.translator.body(id, &params)?));
+        let (call, body) =
+            (self.translator.call(id, params.clone())?, as_value(self.translator.body(id, &params)?));
         let measure = &mut |scope: &[Term]| formula(self.loaded, &mut self.translator, measure, scope);
-        let [termination, equation] = rules::recursion(&call, &params, &body, after_name.trim_start().starts_with('['), measure)?;
+        let [termination, equation] =
+            rules::recursion(&call, &params, &body, after_name.trim_start().starts_with('['), measure)?;
         Ok((rules::deduction(&termination, &self.known), equation))
     }
 
     /// A theorem that is valid in its module stays valid under substitution, if the module's assumptions do.
     fn check_instance(&self, subject: Subject, theorem: &Term) -> Result<(), String> {
-        let Subject::Inherited(position) = subject else { return Err("it is no theorem of an instance".to_owned()) };
+        let Subject::Inherited(position) = subject else {
+            return Err("it is no theorem of an instance".to_owned());
+        };
         let all = &self.loaded.module.inherited;
         let own = &all[position];
         let exports = self.checked.get(&own.module).filter(|exports| exports.theorems.contains(&own.span));
-        let exports = exports.ok_or_else(|| format!("`{}` is not confirmed in `{}`", own.fact, own.module))?;
+        let exports =
+            exports.ok_or_else(|| format!("`{}` is not confirmed in `{}`", own.fact, own.module))?;
         // A module without variables may be instantiated with variables, which priming and `[]` would then affect.
         if self.loaded.has_overrides || (!exports.has_variables && theorem.level > Level::State) {
             return Err("the substitution does not preserve the theorem".to_owned());
         }
         for span in &exports.assumptions {
-            let mut copies = (0..all.len()).filter(|at| all[*at].prefix == own.prefix && all[*at].span == *span).peekable();
+            let mut copies = (0..all.len())
+                .filter(|at| all[*at].prefix == own.prefix && all[*at].span == *span)
+                .peekable();
             if copies.peek().is_none() || !copies.all(|at| self.is_confirmed(Subject::Inherited(at))) {
                 return Err(format!("an assumption of `{}` is not confirmed for the instance", own.module));
             }
@@ -308,31 +331,47 @@ impl<'a> Checker<'a> {
         struct Everything;
         impl Advisor for Everything {
             fn attempts(&self, goal: &GoalView<'_>) -> Vec<Attempt> {
-                let using = goal.hypotheses.iter().filter(|it| it.role != Role::Axiom).map(|it| it.name.to_owned());
-                vec![Attempt { using: using.collect(), depth: 10, rlimit: 100_000, ..Attempt::default() }]
+                let using =
+                    goal.hypotheses.iter().filter(|it| it.role != Role::Axiom).map(|it| it.name.to_owned());
+                vec![Attempt {
+                    using: using.collect(),
+                    depth: [10, 10],
+                    rlimit: 100_000,
+                    ..Attempt::default()
+                }]
             }
         }
         let conclusions = vec![Part { name: String::new(), is_always: false, formula: truth(false) }];
-        let goals = rules::deduction(&Statement { premises, conclusions, ..Statement::default() }, &self.known);
+        let goals =
+            rules::deduction(&Statement { premises, conclusions, ..Statement::default() }, &self.known);
         self.discharger.discharge(&goals, &Everything, &mut |_, _| Err(String::new())).open.is_empty()
     }
 
     fn finish(self) -> (Report, Exports) {
         let facts = &self.loaded.module.facts;
-        let (assumed, claimed): (Vec<_>, Vec<_>) = facts.iter().enumerate().partition(|(_, fact)| is_assumed(fact));
+        let (assumed, claimed): (Vec<_>, Vec<_>) =
+            facts.iter().enumerate().partition(|(_, fact)| is_assumed(fact));
         let claimed = claimed.into_iter().filter(|(_, fact)| fact.root);
         let result = |(position, fact): (usize, &resolved::Fact)| {
             let outcome = self.outcomes.get(&Subject::Fact(position)).cloned();
             let outcome = outcome.unwrap_or_else(|| Err("the certificate has no proof of it".to_owned()));
             TheoremResult { name: fact.name.clone(), outcome }
         };
-        let added = assumed.iter().filter_map(|(_, fact)| match self.loaded.assumptions.get(&fact.span.file) {
-            Some(text) => Some(format!("ASSUME {text}")),
-            None => (fact.kind == FactKind::Theorem).then(|| format!("{} (OMITTED)", fact.name)),
-        });
-        let report = Report { theorems: claimed.clone().map(result).collect(), assumptions: added.collect(), n_goals: self.n_goals };
+        let added =
+            assumed.iter().filter_map(|(_, fact)| match self.loaded.assumptions.get(&fact.span.file) {
+                Some(text) => Some(format!("ASSUME {text}")),
+                None => (fact.kind == FactKind::Theorem).then(|| format!("{} (OMITTED)", fact.name)),
+            });
+        let report = Report {
+            theorems: claimed.clone().map(result).collect(),
+            assumptions: added.collect(),
+            n_goals: self.n_goals,
+        };
         let exports = Exports {
-            theorems: claimed.filter(|(at, _)| self.is_confirmed(Subject::Fact(*at))).map(|(_, fact)| fact.span).collect(),
+            theorems: claimed
+                .filter(|(at, _)| self.is_confirmed(Subject::Fact(*at)))
+                .map(|(_, fact)| fact.span)
+                .collect(),
             assumptions: assumed.iter().map(|(_, fact)| fact.span).collect(),
             has_variables: !self.loaded.module.variables.is_empty(),
         };
@@ -345,7 +384,12 @@ fn is_assumed(fact: &resolved::Fact) -> bool {
 }
 
 /// Translates a formula of the certificate. Each of its parameters is the last constant of that name in `scope`.
-fn formula(loaded: &Loaded, translator: &mut Translator<'_>, text: &str, scope: &[Term]) -> Result<Term, String> {
+fn formula(
+    loaded: &Loaded,
+    translator: &mut Translator<'_>,
+    text: &str,
+    scope: &[Term],
+) -> Result<Term, String> {
     let id = *loaded.formulas.get(text).ok_or_else(|| format!("the formula `{text}` is not loaded"))?;
     let argument = |param: &Term| {
         let name = name_of(param).trim_end_matches('_');
@@ -358,7 +402,12 @@ fn formula(loaded: &Loaded, translator: &mut Translator<'_>, text: &str, scope: 
 
 /// The meaning of a configuration's model values: they are distinct, and are no Booleans, numbers or strings.
 fn model_values(module: &Module) -> Term {
-    let constant = |id: &_| Term::leaf(Op::Symbol(Symbol::Constant(Id::index(*id)), module.constants[*id].name.text.as_str().into()));
+    let constant = |id: &_| {
+        Term::leaf(Op::Symbol(
+            Symbol::Constant(Id::index(*id)),
+            module.constants[*id].name.text.as_str().into(),
+        ))
+    };
     let mut others: Vec<Term> = [true, false].map(Op::Bool).map(Term::leaf).into();
     let mut facts = Vec::new();
     for value in module.model_values.iter().map(constant) {

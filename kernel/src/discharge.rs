@@ -25,7 +25,7 @@ pub struct Query {
     /// See [`Attempt::mbqi`].
     pub mbqi: bool,
     /// See [`Attempt::depth`].
-    pub depth: u32,
+    pub depth: [u32; 2],
 }
 
 /// An SMT solver. It is trusted.
@@ -110,7 +110,8 @@ impl<'a> Discharger<'a> {
         let mut result = Discharged { n_goals: goals.len(), ..Discharged::default() };
         let (mut pending, mut names) = (Vec::new(), BTreeSet::new());
         for goal in goals {
-            let mut name = goal.path.iter().filter(|it| !it.is_empty()).cloned().collect::<Vec<_>>().join(".");
+            let mut name =
+                goal.path.iter().filter(|it| !it.is_empty()).cloned().collect::<Vec<_>>().join(".");
             while !names.insert(name.clone()) {
                 name.push('+');
             }
@@ -122,7 +123,8 @@ impl<'a> Discharger<'a> {
         while !pending.is_empty() {
             let (mut tried, mut queries) = (Vec::new(), Vec::new());
             for (name, goal, mut attempts) in pending.drain(..pending.len().min(BATCH)) {
-                match attempts.find_map(|attempt| Some((self.query(goal, &attempt, formula).ok()?, attempt))) {
+                match attempts.find_map(|attempt| Some((self.query(goal, &attempt, formula).ok()?, attempt)))
+                {
                     Some((query, attempt)) => {
                         queries.push(query);
                         tried.push((name, goal, attempts, attempt));
@@ -151,7 +153,8 @@ impl<'a> Discharger<'a> {
         let Ok(encoded) = encoder.encode(&goal.formula, false) else { return false };
         let mut same_name = goal.hypotheses.iter().filter(|it| it.name == goal.path[2]);
         encoded.formula.operands("and").is_empty()
-            || same_name.any(|it| encoder.encode(&it.formula, false).is_ok_and(|it| it.formula == encoded.formula))
+            || same_name
+                .any(|it| encoder.encode(&it.formula, false).is_ok_and(|it| it.formula == encoded.formula))
     }
 
     fn query(
@@ -161,7 +164,8 @@ impl<'a> Discharger<'a> {
         formula: &mut dyn FnMut(&str, &[Term]) -> Result<Term>,
     ) -> Result<Query> {
         let is_used = |it: &&Hypothesis| it.role == Role::Premise || attempt.using.contains(&it.name);
-        let hypotheses: Vec<&Term> = goal.hypotheses.iter().chain(&self.axioms).filter(is_used).map(|it| &it.formula).collect();
+        let hypotheses: Vec<&Term> =
+            goal.hypotheses.iter().chain(&self.axioms).filter(is_used).map(|it| &it.formula).collect();
         let claim = match &attempt.witness {
             Some(witness) => with_witness(goal, witness, formula)?,
             None => goal.formula.clone(),
@@ -176,11 +180,18 @@ impl<'a> Discharger<'a> {
             let names = || Rc::new(formula.subterms().iter().filter_map(symbol_name).collect());
             Rc::clone(self.symbols.entry(formula.clone()).or_insert_with(names))
         };
-        let hypotheses = goal.hypotheses.iter().chain(&self.axioms).map(|Hypothesis { name, role, formula }| {
-            HypothesisView { name, role: *role, is_typing: is_typing(formula), symbols: symbols(formula) }
-        });
+        let hypotheses =
+            goal.hypotheses.iter().chain(&self.axioms).map(|Hypothesis { name, role, formula }| {
+                HypothesisView { name, role: *role, is_typing: is_typing(formula), symbols: symbols(formula) }
+            });
         let hypotheses = hypotheses.collect();
-        advisor.attempts(&GoalView { name, path: &goal.path, is_step: goal.claim.is_some(), symbols: symbols(&goal.formula), hypotheses })
+        advisor.attempts(&GoalView {
+            name,
+            path: &goal.path,
+            is_step: goal.claim.is_some(),
+            symbols: symbols(&goal.formula),
+            hypotheses,
+        })
     }
 }
 

@@ -53,7 +53,9 @@ pub(crate) fn load(
     }
     library.insert(0, root);
     let position = |name: &str| library.iter().position(|module| module.name.text == name);
-    let missing = |name: &str| LoadError::new(format!("the certificate is about a module `{name}`, which is not used here"));
+    let missing = |name: &str| {
+        LoadError::new(format!("the certificate is about a module `{name}`, which is not used here"))
+    };
     let main = position(name).ok_or_else(|| missing(name))?;
     let mut additions = Vec::new();
     for (module, texts) in assumptions {
@@ -63,7 +65,8 @@ pub(crate) fn load(
     let n_assumptions = additions.len();
     for (number, text) in formulas.iter().enumerate() {
         let lambda = text.strip_prefix("LAMBDA ").and_then(|rest| rest.split_once(':'));
-        let (params, body) = lambda.map_or((String::new(), text.as_str()), |(names, body)| (format!("({names})"), body));
+        let (params, body) =
+            lambda.map_or((String::new(), text.as_str()), |(names, body)| (format!("({names})"), body));
         additions.push((main, text, format!("CertificateFormula{number}{params} ==\n{body}")));
     }
     let (mut files, mut diagnostics) = (Vec::new(), Vec::new());
@@ -77,17 +80,30 @@ pub(crate) fn load(
         let units = if text.contains(['\n', '\r']) { &[] } else { &parsed.value.units[..] };
         match (units, index < n_assumptions) {
             ([unit @ ast::Unit { kind: UnitKind::Assume(ast::Assume { name: None, .. }), .. }], true)
-            | ([unit @ ast::Unit { kind: UnitKind::Operator(_), .. }], false) => library[position].units.push(unit.clone()),
-            _ => return Err(LoadError { formulas: vec![text.clone()], ..LoadError::new(format!("`{text}` is not one formula")) }),
+            | ([unit @ ast::Unit { kind: UnitKind::Operator(_), .. }], false) => {
+                library[position].units.push(unit.clone())
+            }
+            _ => {
+                return Err(LoadError {
+                    formulas: vec![text.clone()],
+                    ..LoadError::new(format!("`{text}` is not one formula"))
+                });
+            }
         }
     }
     let root = library.remove(main);
-    let resolved = resolve_with(&root, &library, Lost::default(), &Options { bindings: &bindings, ..Options::default() });
+    let resolved = resolve_with(
+        &root,
+        &library,
+        Lost::default(),
+        &Options { bindings: &bindings, ..Options::default() },
+    );
     diagnostics.extend(resolved.diagnostics);
     diagnostics.retain(|it| it.severity == Severity::Error);
     if let Some(first) = diagnostics.first() {
         let is_wrong = |file: FileId| diagnostics.iter().any(|it: &Diagnostic| it.primary.span.file == file);
-        let formulas: Vec<String> = files.into_iter().filter(|(file, _)| is_wrong(*file)).map(|(_, text)| text).collect();
+        let formulas: Vec<String> =
+            files.into_iter().filter(|(file, _)| is_wrong(*file)).map(|(_, text)| text).collect();
         let place = formulas.first().map_or(String::new(), |text| format!(" in `{text}`"));
         return Err(LoadError { message: format!("{}{place}", first.message), formulas });
     }
@@ -96,8 +112,18 @@ pub(crate) fn load(
         let is_own = |id: &DefId| module.defs[*id].span.file == file && module.defs[*id].owner.is_none();
         module.defs.ids().filter(is_own).last()
     };
-    let formulas = files.split_off(n_assumptions).into_iter().filter_map(|(file, text)| Some((text, definition(file)?))).collect();
-    Ok(Loaded { module, sources, formulas, assumptions: files.into_iter().collect(), has_overrides: !bindings.is_empty() })
+    let formulas = files
+        .split_off(n_assumptions)
+        .into_iter()
+        .filter_map(|(file, text)| Some((text, definition(file)?)))
+        .collect();
+    Ok(Loaded {
+        module,
+        sources,
+        formulas,
+        assumptions: files.into_iter().collect(),
+        has_overrides: !bindings.is_empty(),
+    })
 }
 
 /// Resolves [`crate::AXIOMS`].

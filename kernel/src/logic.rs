@@ -14,7 +14,11 @@ pub(crate) fn make(op: Op, mut args: Vec<Term>) -> Term {
         Op::And | Op::Or => {
             let (neutral, absorbing) = (truth(op == Op::And), truth(op == Op::Or));
             args.retain(|arg| *arg != neutral);
-            if args.contains(&absorbing) { Some(absorbing) } else { (args.len() == 1).then(|| args[0].clone()) }
+            if args.contains(&absorbing) {
+                Some(absorbing)
+            } else {
+                (args.len() == 1).then(|| args[0].clone())
+            }
         }
         Op::Not if args[0].op == Op::Not => Some(args[0].args[0].clone()),
         Op::Not => constant(&args[0]).map(|value| truth(!value)),
@@ -23,7 +27,9 @@ pub(crate) fn make(op: Op, mut args: Vec<Term>) -> Term {
         Op::In if args[1].op == Op::Anything => Some(truth(true)),
         Op::If => constant(&args[0]).map(|value| args[if value { 1 } else { 2 }].clone()),
         Op::Apply => match &args[0].op {
-            Op::Record(keys) => keys.iter().position(|key| *key == args[1]).map(|at| args[0].args[at].clone()),
+            Op::Record(keys) => {
+                keys.iter().position(|key| *key == args[1]).map(|at| args[0].args[at].clone())
+            }
             _ => None,
         },
         Op::Domain => match &args[0].op {
@@ -31,7 +37,9 @@ pub(crate) fn make(op: Op, mut args: Vec<Term>) -> Term {
             Op::Except => Some(domain(&args[0].args[0])),
             _ => None,
         },
-        Op::IsFunction => matches!(args[0].op, Op::Function | Op::Except | Op::Record(_)).then(|| truth(true)),
+        Op::IsFunction => {
+            matches!(args[0].op, Op::Function | Op::Except | Op::Record(_)).then(|| truth(true))
+        }
         // `{x \in S \cup {e} : P(x)}` does not depend on `e` if `P(e)` is false.
         Op::Set(SetOp::Filter) if args[0].op == Op::Set(SetOp::Union) => {
             let (old, new) = (&args[0].args[0], &args[0].args[1]);
@@ -45,7 +53,8 @@ pub(crate) fn make(op: Op, mut args: Vec<Term>) -> Term {
 
 /// Literals of one kind are distinct. TLA+ does not say whether literals of different kinds are.
 fn simplify_equation(left: &Term, right: &Term) -> Option<Term> {
-    let is_conditional_literal = |term: &Term| term.op == Op::If && term.args[1..].iter().all(Term::is_literal);
+    let is_conditional_literal =
+        |term: &Term| term.op == Op::If && term.args[1..].iter().all(Term::is_literal);
     if left == right {
         Some(truth(true))
     } else if left.is_literal() && discriminant(&left.op) == discriminant(&right.op) {

@@ -72,9 +72,13 @@ pub(crate) fn deduction(statement: &Statement, known: &[Statement]) -> Vec<Goal>
 /// and may be assumed before the next step. Without `is_inductive`, invariants must follow from known ones.
 pub(crate) fn temporal(statement: &Statement, known: &[Statement], is_inductive: bool) -> Vec<Goal> {
     let behavior = consequences(statement.premises.clone(), known);
-    let holds = |part: &&Part| behavior.iter().any(|it| it.formula == part.formula && (it.is_always || !part.is_always));
+    let holds = |part: &&Part| {
+        behavior.iter().any(|it| it.formula == part.formula && (it.is_always || !part.is_always))
+    };
     let open: Vec<Part> = statement.conclusions.iter().filter(|part| !holds(part)).cloned().collect();
-    let only = |parts: &[Part], test: &dyn Fn(&Part) -> bool| parts.iter().filter(|it| test(it)).cloned().collect::<Vec<_>>();
+    let only = |parts: &[Part], test: &dyn Fn(&Part) -> bool| {
+        parts.iter().filter(|it| test(it)).cloned().collect::<Vec<_>>()
+    };
     let invariants = only(&behavior, &Part::is_invariant);
     // A constant formula that holds initially holds always.
     let always = only(&behavior, &|it| it.is_invariant() || it.formula.level == Level::Constant);
@@ -89,7 +93,8 @@ pub(crate) fn temporal(statement: &Statement, known: &[Statement], is_inductive:
         conclusions: only(&open, &|it| !it.is_always || is_inducted(it)),
     };
     let conclusions = only(&open, &|it| it.is_invariant() && !is_inductive);
-    let state = Sequent { name: "state", facts: always.clone(), action: truth(true), time: Time::Now, conclusions };
+    let state =
+        Sequent { name: "state", facts: always.clone(), action: truth(true), time: Time::Now, conclusions };
 
     let mut facts = always;
     if is_inductive {
@@ -100,7 +105,8 @@ pub(crate) fn temporal(statement: &Statement, known: &[Statement], is_inductive:
     let mut steps = only(&behavior, &Part::is_step);
     let action = if steps.is_empty() { truth(true) } else { steps.remove(0).formula };
     facts.extend(steps);
-    let conclusions = only(&open, &is_inducted).iter().map(Part::primed).chain(only(&open, &Part::is_step)).collect();
+    let conclusions =
+        only(&open, &is_inducted).iter().map(Part::primed).chain(only(&open, &Part::is_step)).collect();
     let step = Sequent { name: "step", facts, action, time: Time::Next, conclusions };
 
     [init, state, step].into_iter().flat_map(|sequent| sequent.goals(known)).collect()

@@ -55,7 +55,11 @@ impl<'a> Translator<'a> {
 
     /// A fresh constant for each parameter of a definition.
     pub(crate) fn parameters(&self, id: DefId) -> Vec<Term> {
-        self.module.defs[id].params.iter().map(|param| Term::fresh(&self.module.locals[*param].text)).collect()
+        self.module.defs[id]
+            .params
+            .iter()
+            .map(|param| Term::fresh(&self.module.locals[*param].text))
+            .collect()
     }
 
     /// An application of a definition in the current state.
@@ -68,7 +72,9 @@ impl<'a> Translator<'a> {
             }
             // The operator is uninterpreted. The variables are further arguments, so that priming reaches them.
             if def.body.level == resolved::Level::State {
-                args.extend((0..self.module.variables.len()).map(|id| Term::leaf(Op::Variable(id, Time::Now))));
+                args.extend(
+                    (0..self.module.variables.len()).map(|id| Term::leaf(Op::Variable(id, Time::Now))),
+                );
             }
             return Ok(Term::new(Op::Symbol(Symbol::Recursive(id.index()), def.name.as_str().into()), args));
         }
@@ -127,7 +133,9 @@ impl<'a> Translator<'a> {
             ExprKind::Builtin(BuiltinSet::Nat) => Term::leaf(set(SetOp::Nat)),
             ExprKind::Builtin(BuiltinSet::Int) => Term::leaf(set(SetOp::Int)),
             ExprKind::Builtin(BuiltinSet::String) => Term::leaf(set(SetOp::Strings)),
-            ExprKind::Builtin(BuiltinSet::Boolean) => enumeration(&[true, false].map(Op::Bool).map(Term::leaf)),
+            ExprKind::Builtin(BuiltinSet::Boolean) => {
+                enumeration(&[true, false].map(Op::Bool).map(Term::leaf))
+            }
             ExprKind::Local(id, time) => at(time, env.get(id).ok_or("a variable is not bound")?.clone()),
             ExprKind::Variable(id, time) => Term::leaf(Op::Variable(id.index(), *time)),
             ExprKind::Constant(id, args) => {
@@ -146,15 +154,20 @@ impl<'a> Translator<'a> {
             ExprKind::Implies(a, b) => implies(&self.formula(a, env)?, self.formula(b, env)?),
             ExprKind::Iff(a, b) => iff(&self.formula(a, env)?, &self.formula(b, env)?),
             ExprKind::If(condition, a, b) => {
-                let (condition, a, b) = (self.formula(condition, env)?, self.term(a, env)?, self.term(b, env)?);
+                let (condition, a, b) =
+                    (self.formula(condition, env)?, self.term(a, env)?, self.term(b, env)?);
                 if a.is_formula() && b.is_formula() {
                     cases(&condition, a, b)
                 } else {
                     make(Op::If, vec![condition, as_value(a), as_value(b)])
                 }
             }
-            ExprKind::Quantifier(Quantifier::Forall, binders, body) => self.bind(&Op::Forall, binders, body, env)?,
-            ExprKind::Quantifier(Quantifier::Exists, binders, body) => self.bind(&Op::Exists, binders, body, env)?,
+            ExprKind::Quantifier(Quantifier::Forall, binders, body) => {
+                self.bind(&Op::Forall, binders, body, env)?
+            }
+            ExprKind::Quantifier(Quantifier::Exists, binders, body) => {
+                self.bind(&Op::Exists, binders, body, env)?
+            }
             ExprKind::Choose(_, body) => self.bind(&Op::Choose, expr.kind.binders(), body, env)?,
             ExprKind::Function(_, body) => self.bind(&Op::Function, expr.kind.binders(), body, env)?,
             ExprKind::SetFilter(_, body) => self.bind(&set(SetOp::Filter), expr.kind.binders(), body, env)?,
@@ -171,12 +184,16 @@ impl<'a> Translator<'a> {
             ExprKind::Range(a, b) => self.operator(set(SetOp::Range), &[a, b], env)?,
             ExprKind::FunctionSet(a, b) => self.operator(set(SetOp::Functions), &[a, b], env)?,
             ExprKind::SequenceSet(a) => self.operator(set(SetOp::Sequences), &[a], env)?,
-            ExprKind::Product(items) => make(set(SetOp::Records(indices(items.len()))), self.values(items, env)?),
+            ExprKind::Product(items) => {
+                make(set(SetOp::Records(indices(items.len()))), self.values(items, env)?)
+            }
             ExprKind::Tuple(items) => make(Op::Record(indices(items.len())), self.values(items, env)?),
             ExprKind::RecordSet(fields) => self.fields(|keys| Op::Set(SetOp::Records(keys)), fields, env)?,
             ExprKind::Record(fields) => self.fields(Op::Record, fields, env)?,
             ExprKind::Field(record, name) => apply(&self.value(record, env)?, &string(&name.text)),
-            ExprKind::Component(tuple, index, arity) => apply(&self.value(tuple, env)?, &indices(*arity)[*index]),
+            ExprKind::Component(tuple, index, arity) => {
+                apply(&self.value(tuple, env)?, &indices(*arity)[*index])
+            }
             ExprKind::FieldUpdate(record, name, value) => {
                 make(Op::Except, vec![self.value(record, env)?, string(&name.text), self.value(value, env)?])
             }

@@ -138,6 +138,9 @@ pub struct ModuleRest<'a> {
     /// What came of `--recheck`.
     #[serde(skip_serializing_if = "Option::is_none")]
     recheck: Option<Recheck<'a>>,
+    /// The result of `--kernel`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    kernel: Option<crate::kernel::Kernel<'a>>,
     wall_ms: Wall,
 }
 

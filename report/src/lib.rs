@@ -15,6 +15,7 @@ pub mod itf;
 pub mod json;
 pub mod jsonl;
 pub mod junit;
+pub mod kernel;
 pub mod model;
 pub mod mutate;
 pub mod origins;

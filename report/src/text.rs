@@ -88,6 +88,9 @@ pub fn render(run: &Run, request: &Request, style: Style) -> String {
     if style.detail == 0 {
         list_added(&mut out, run);
     }
+    if let Some(confirmation) = run.proof.as_ref().and_then(|proof| proof.kernel.as_ref()) {
+        out.push_str(&crate::kernel::text(confirmation));
+    }
     for remark in run.proof.iter().flat_map(remarks) {
         let _ = writeln!(out, "{remark}");
     }
@@ -159,6 +162,7 @@ fn proof_conclusion(run: &Run, status: ExitStatus) -> String {
     let n_proved = count(|standing| matches!(standing, Standing::Proved));
     let n_all = counted(theorems.len(), "theorem");
     let proved = format!("{n_proved} of {n_all} proved");
+    let unconfirmed = proof.kernel.as_ref().map(|kernel| kernel.unconfirmed()).unwrap_or_default();
     match status {
         ExitStatus::Proved if proof.verdicts.is_partial => {
             let n_partial = count(|standing| matches!(standing, Standing::Partial));
@@ -167,7 +171,13 @@ fn proof_conclusion(run: &Run, status: ExitStatus) -> String {
                 "PARTIAL: all that was selected is proved; {proved}, {n_partial} in part, {n_left_out} left out"
             )
         }
+        ExitStatus::Proved if proof.kernel.is_some() => format!("PROVED: {n_all}, confirmed by the kernel"),
         ExitStatus::Proved => format!("PROVED: {n_all}"),
+        ExitStatus::Undecided
+            if n_errors == 0 && proof.verdicts.exit() == ExitStatus::Proved && !unconfirmed.is_empty() =>
+        {
+            format!("NOT CONFIRMED: {proved}, but the kernel does not confirm {}", unconfirmed.join(", "))
+        }
         ExitStatus::NothingSelected => "NOTHING CHECKED".to_owned(),
         ExitStatus::Regressed => format!("REGRESSED: {proved}"),
         ExitStatus::Vacuous => format!("VACUOUS: premises contradict each other; {proved}"),

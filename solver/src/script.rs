@@ -20,8 +20,8 @@ pub struct Script {
     pub rlimit: u32,
     /// Whether model-based quantifier instantiation is on.
     pub mbqi: bool,
-    /// The cost up to which quantifiers are instantiated.
-    pub depth: u32,
+    /// The costs up to which quantifiers are instantiated at once, and at all.
+    pub depth: [u32; 2],
 }
 
 impl Script {
@@ -31,8 +31,12 @@ impl Script {
         Z3::new()?;
         set_global_param("memory_max_size", &limits.memory_mb.to_string());
         let run = || catch_unwind(|| self.solve(limits)).map_err(|payload| panic_text(&*payload));
-        let result = with_thresholds(Some([self.depth; 2]), || with_z3_config(&Config::new(), run));
-        Ok(Check { answer: result.and_then(|answer| answer).map_err(SolverError::Internal)?, rlimit: 0, time: start.elapsed() })
+        let result = with_thresholds(Some(self.depth), || with_z3_config(&Config::new(), run));
+        Ok(Check {
+            answer: result.and_then(|answer| answer).map_err(SolverError::Internal)?,
+            rlimit: 0,
+            time: start.elapsed(),
+        })
     }
 
     fn solve(&self, limits: Limits) -> Result<Answer, String> {

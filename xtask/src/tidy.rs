@@ -9,8 +9,9 @@ use std::path::{Path, PathBuf};
 use crate::Problem;
 
 /// Crates that know nothing of protocols; names of a particular spec have no place in their code.
-const GENERAL: [&str; 11] = [
-    "lang", "checker", "vcgen", "solver", "eval", "refute", "engine", "studies", "infer", "report", "server",
+const GENERAL: [&str; 13] = [
+    "lang", "kernel", "confirm", "checker", "vcgen", "solver", "eval", "refute", "engine", "studies",
+    "infer", "report", "server",
 ];
 /// Names of particular specs.
 const SPEC_NAMES: [&str; 10] = [
@@ -21,10 +22,12 @@ const SPEC_NAMES: [&str; 10] = [
 const WITH_CODES: [&str; 7] =
     ["lang/src/", "checker/src/", "vcgen/src/", "engine/src/", "studies/src/", "report/src/", "cli/src/"];
 /// What each crate may depend on within the workspace.
-const MAY_USE: [(&str, &[&str]); 14] = [
+const MAY_USE: [(&str, &[&str]); 16] = [
     ("lang", &[]),
     ("vcgen", &["lang"]),
     ("solver", &["lang", "vcgen"]),
+    ("kernel", &["lang"]),
+    ("confirm", &["lang", "kernel", "vcgen", "solver", "engine"]),
     ("checker", &["lang"]),
     ("eval", &["lang", "checker"]),
     ("refute", &["lang", "eval"]),
@@ -37,25 +40,47 @@ const MAY_USE: [(&str, &[&str]); 14] = [
         "cli",
         &[
             "lang", "checker", "vcgen", "solver", "eval", "refute", "engine", "studies", "infer", "report",
-            "server",
+            "server", "kernel", "confirm",
         ],
     ),
     (
         "tests",
         &[
             "lang", "checker", "vcgen", "solver", "eval", "refute", "engine", "studies", "infer", "report",
-            "cli",
+            "cli", "kernel", "confirm",
         ],
     ),
     ("xtask", &[]),
 ];
 
+/// The most lines that the kernel may have, with its comments and axioms.
+const MAX_KERNEL_LINES: usize = 4_000;
+/// The parts of `lang` that the kernel may use: the parser, the resolver, and enums that the resolved tree shares with the
+/// typed one.
+const KERNEL_MAY_USE: [&str; 14] = [
+    "ast",
+    "config",
+    "diag",
+    "ids",
+    "parse",
+    "resolve",
+    "resolved",
+    "source",
+    "typed::Arithmetic",
+    "typed::BuiltinSet",
+    "typed::Comparison",
+    "typed::FactKind",
+    "typed::Quantifier",
+    "typed::Time",
+];
+
 /// Looks at all rules.
 pub(crate) fn tidy(root: &Path) -> Result<(), Problem> {
-    let rules: [fn(&Path) -> Vec<Problem>; 9] = [
+    let rules: [fn(&Path) -> Vec<Problem>; 10] = [
         headers,
         error_pages,
         dependencies,
+        small_kernel,
         spec_names,
         forbidden,
         markdown,
@@ -75,6 +100,40 @@ fn headers(root: &Path) -> Vec<Problem> {
         .filter(|(_, text)| !text.starts_with("//!"))
         .map(|(path, _)| format!("{path}: begins without `//!`"))
         .collect()
+}
+
+/// The kernel stays small enough to audit, and uses nothing of sort inference.
+fn small_kernel(root: &Path) -> Vec<Problem> {
+    let sources: Vec<PathBuf> =
+        ["rs", "smt2", "tla"].iter().flat_map(|kind| files(&root.join("kernel/src"), kind)).collect();
+    let mut problems = Vec::new();
+    for path in &sources {
+        let forbidden = foreign_paths(&read(path)).into_iter();
+        problems.extend(
+            forbidden.map(|used| format!("{}: the kernel must not use `lang::{used}`", shown(root, path))),
+        );
+    }
+    let n_lines: usize = sources.iter().map(|path| read(path).lines().count()).sum();
+    if n_lines >= MAX_KERNEL_LINES {
+        problems.push(format!("kernel/src: {n_lines} lines, and the limit is {MAX_KERNEL_LINES}"));
+    }
+    problems
+}
+
+/// The paths into `lang` in a source file that [`KERNEL_MAY_USE`] does not allow.
+fn foreign_paths(text: &str) -> Vec<String> {
+    let mut paths = Vec::new();
+    for rest in text.split("lang::").skip(1) {
+        let path = rest.split(';').next().unwrap_or_default();
+        match path.strip_prefix("typed::") {
+            Some(names) => paths.extend(
+                names.trim_matches(['{', '}']).split(',').map(|name| format!("typed::{}", name.trim())),
+            ),
+            None => paths.push(path.split("::").next().unwrap_or_default().to_owned()),
+        }
+    }
+    paths.retain(|path| !KERNEL_MAY_USE.contains(&path.as_str()));
+    paths
 }
 
 /// Each code of a diagnostic has a page, and each page a code.
@@ -258,6 +317,12 @@ mod tests {
         if let Err(problems) = tidy(&crate::root()) {
             panic!("{problems}");
         }
+    }
+
+    #[test]
+    fn sort_inference_is_found_in_the_kernel() {
+        let text = "use lang::parse::parse;\nuse lang::typed::{Expr, Time};\nlang::check::check(module);";
+        assert_eq!(foreign_paths(text), ["typed::Expr", "check"]);
     }
 
     #[test]

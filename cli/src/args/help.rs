@@ -13,7 +13,7 @@ use super::Cli;
 const GROUPS: [(&str, &[&str]); 6] = [
     ("Commands to begin with", &["prove", "explain", "model-check", "infer"]),
     ("Read a proof", &["check", "list", "show", "report", "graph", "table"]),
-    ("Doubt a proof", &["vacuity", "mutate", "stability", "certify"]),
+    ("Doubt a proof", &["vacuity", "mutate", "stability", "certify", "confirm"]),
     ("Keep a proof", &["baseline", "merge", "cache", "schema"]),
     ("Edit", &["lsp", "completions"]),
     ("The program itself", &["doctor", "man", "help"]),

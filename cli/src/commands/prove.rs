@@ -21,7 +21,7 @@ use report::findings::counterexample;
 use report::text::Style;
 use report::{Request, json};
 
-use super::{Output, infer};
+use super::{Output, confirm, infer};
 use crate::args::{Caching, Prove, Telling};
 use crate::bundle;
 use crate::emit;
@@ -47,14 +47,23 @@ pub fn run(args: &Prove, style: Style, user: &User) -> Result<Output> {
         is_rechecked: args.recheck,
         offers: if is_whole { args.solving.search.min(OFFER_SECONDS) } else { 0 },
     };
-    let runs = prove_so(&session, &wanted, &how, user)?;
+    let mut runs = prove_so(&session, &wanted, &how, user)?;
     let mut status = ExitStatus::Proved;
+    if args.kernel.kernel || args.kernel.certificate.is_some() {
+        let mut certificates = Vec::new();
+        for run in &mut runs {
+            certificates.extend(confirm::confirm_run(run, &session, &args.solving.options(), user)?);
+        }
+        if let Some(path) = &args.kernel.certificate {
+            status = emit::told(confirm::write_certificate(path, &certificates));
+        }
+    }
     let honest = session.answers().filter(|cache| !cache.is_deceived());
     if let (Some(path), Some(cache)) = (&args.save, honest) {
         let asked = Asked::new(&runs, &wanted, &args.solving.options());
         let answers = cache.take_record().into_values().collect();
         let saved = Saved { asked, shard: args.shard.unwrap_or(Shard::WHOLE), answers };
-        status = emit::told(saved.write(path));
+        status = status.and(emit::told(saved.write(path)));
     }
     if let Some(cache) = session.answers() {
         io::stderr().write_all(cache.told(style.detail > 1).as_bytes())?;

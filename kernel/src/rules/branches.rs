@@ -32,7 +32,9 @@ pub(crate) fn branches(action: &Term, opened: Level) -> Vec<Branch> {
             for (position, item) in items.iter().enumerate() {
                 let mut own = branches(item, opened);
                 let number = format!(".{}", position + 1);
-                own.iter_mut().filter(|it| is_unnamed(it)).for_each(|branch| branch.name.insert_str(0, &number));
+                own.iter_mut()
+                    .filter(|it| is_unnamed(it))
+                    .for_each(|branch| branch.name.insert_str(0, &number));
                 all.extend(own);
             }
         }
@@ -53,7 +55,10 @@ pub(crate) fn branches(action: &Term, opened: Level) -> Vec<Branch> {
                     own = whole(item);
                 }
                 let keeps_name = own.len() > 1 || (is_only_action && item.level == Level::Action);
-                all = all.iter().flat_map(|left| own.iter().map(|right| conjoin(left, right, keeps_name))).collect();
+                all = all
+                    .iter()
+                    .flat_map(|left| own.iter().map(|right| conjoin(left, right, keeps_name)))
+                    .collect();
             }
         }
         _ => all = whole(action),
@@ -76,7 +81,9 @@ impl Branch {
     pub(crate) fn assignments(&self, time: Time) -> IndexMap<Term, Term> {
         let mut values: IndexMap<Term, Term> = IndexMap::new();
         for equation in self.conjuncts.iter().filter(|conjunct| conjunct.op == Op::Equal) {
-            let is_open = |side: &Term| matches!(side.op, Op::Variable(_, at) if at == time) && !values.contains_key(side);
+            let is_open = |side: &Term| {
+                matches!(side.op, Op::Variable(_, at) if at == time) && !values.contains_key(side)
+            };
             let Some(side) = equation.args.iter().position(is_open) else { continue };
             let (variable, value) = (&equation.args[side], substitute(&equation.args[1 - side], &values));
             if !value.subterms().contains(variable) {

@@ -62,15 +62,23 @@ pub(crate) fn recursion(
         equal(&first, &second)
     };
     let (termination, guard) = if is_function {
-        let (Op::Function, [set, value]) = (&body.op, &body.args[..]) else { return Err("not a function".to_owned()) };
+        let (Op::Function, [set, value]) = (&body.op, &body.args[..]) else {
+            return Err("not a function".to_owned());
+        };
         if set.subterms().iter().any(|it| it.op == call.op) {
             return Err("the domain of a recursive function mentions the function".to_owned());
         }
         let x = Term::fresh(name_of(value));
         let measure = as_value(measure(&[params, std::slice::from_ref(&x)].concat())?);
-        let smaller = for_smaller(std::slice::from_ref(&x), &measure, &implies(&member(&x, set), agrees(&apply(call, &x))));
+        let smaller = for_smaller(
+            std::slice::from_ref(&x),
+            &measure,
+            &implies(&member(&x, set), agrees(&apply(call, &x))),
+        );
         let are_functions = versions(&and([unary(Op::IsFunction, call), equal(&domain(call), set)]));
-        let guard = binder(Op::Forall, set, |y| substitute(&is_natural(&measure), &IndexMap::from([(x.clone(), y.clone())])));
+        let guard = binder(Op::Forall, set, |y| {
+            substitute(&is_natural(&measure), &IndexMap::from([(x.clone(), y.clone())]))
+        });
         let premises = and([guard.clone(), and(are_functions), member(&x, set), smaller]);
         (implies(&premises, agrees(&open(value, &x))), guard)
     } else {

@@ -2,8 +2,8 @@
 
 use crate::Result;
 use crate::binding::{bind, open, open_fresh, prime};
-use crate::smt::instances;
 use crate::logic::{binary, member, or};
+use crate::smt::instances;
 use crate::term::{Level, Op, Term};
 
 /// A goal with more cases stays whole.
@@ -61,12 +61,23 @@ impl Statement {
             return Err("an action is not under `[]`".to_owned());
         }
         let (name, is_strengthened) = (name.to_owned(), premises.has_liveness);
-        Ok(Self { name, is_temporal, premises: premises.parts, conclusions: conclusions.parts, is_strengthened })
+        Ok(Self {
+            name,
+            is_temporal,
+            premises: premises.parts,
+            conclusions: conclusions.parts,
+            is_strengthened,
+        })
     }
 
     /// The highest level of its parts.
     pub(crate) fn level(&self) -> Level {
-        self.premises.iter().chain(&self.conclusions).map(|part| part.formula.level).max().unwrap_or(Level::Constant)
+        self.premises
+            .iter()
+            .chain(&self.conclusions)
+            .map(|part| part.formula.level)
+            .max()
+            .unwrap_or(Level::Constant)
     }
 
     /// A statement about one state, for the next state.
@@ -102,7 +113,8 @@ pub(crate) fn conjuncts(name: &str, formula: &Term) -> Result<Vec<Part>> {
 /// quantifies over.
 pub(crate) fn cases(goal: &Term) -> Vec<Term> {
     let mut splitter = Splitter { splits_bounds: true, ..Splitter::default() };
-    let is_split = splitter.split("", goal).is_ok() && !splitter.has_liveness && splitter.parts.len() <= MAX_CASES;
+    let is_split =
+        splitter.split("", goal).is_ok() && !splitter.has_liveness && splitter.parts.len() <= MAX_CASES;
     if is_split { splitter.parts.into_iter().map(|part| part.formula).collect() } else { vec![goal.clone()] }
 }
 
@@ -143,7 +155,9 @@ impl Splitter {
                 self.split(name, inner)?;
                 self.wrap(first, unless, |part| or([unless.clone(), part.clone()]))?;
             }
-            _ if formula.level == Level::Temporal => return Err("this temporal formula has no rule".to_owned()),
+            _ if formula.level == Level::Temporal => {
+                return Err("this temporal formula has no rule".to_owned());
+            }
             _ => self.parts.push(Part { name: name.to_owned(), is_always: false, formula: formula.clone() }),
         }
         Ok(())

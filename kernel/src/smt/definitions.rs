@@ -4,8 +4,8 @@ use std::rc::Rc;
 
 use crate::binding::{name_of, open};
 use crate::logic::{
-    and, apply, binary, binder, cases, domain, enumeration, equal, forall, implies, int, is_natural,
-    make, member, not, or, triggered, truth, unary,
+    and, apply, binary, binder, cases, domain, enumeration, equal, forall, implies, int, is_natural, make,
+    member, not, or, triggered, truth, unary,
 };
 use crate::term::{Op, SetOp, Symbol, Term};
 
@@ -49,8 +49,12 @@ pub(super) fn membership(x: &Term, set: &Term, is_positive: bool) -> Option<Term
             let fields = and(keys.iter().zip(args).map(|(key, set)| member(&apply(x, key), set)));
             let has_keys = match &x.op {
                 Op::Record(own) if own == keys => truth(true),
-                Op::Record(own) if own.iter().chain(keys.iter()).all(|it| matches!(it.op, Op::Str(_))) => truth(false),
-                _ if is_positive => equal(x, &make(Op::Record(keys.clone()), keys.iter().map(|it| apply(x, it)).collect())),
+                Op::Record(own) if own.iter().chain(keys.iter()).all(|it| matches!(it.op, Op::Str(_))) => {
+                    truth(false)
+                }
+                _ if is_positive => {
+                    equal(x, &make(Op::Record(keys.clone()), keys.iter().map(|it| apply(x, it)).collect()))
+                }
                 _ => and([unary(Op::IsFunction, x), equal(&domain(x), &key_set(keys))]),
             };
             and([has_keys, fields])
@@ -62,7 +66,8 @@ pub(super) fn membership(x: &Term, set: &Term, is_positive: bool) -> Option<Term
 pub(crate) fn instances(set: &Term, body: &dyn Fn(&Term) -> Term) -> Option<Term> {
     let args = &set.args;
     let over = |set: &Term| binder(Op::Forall, set, body);
-    let filtered = |test: &dyn Fn(&Term) -> Term| binder(Op::Forall, &args[0], |x| implies(&test(x), body(x)));
+    let filtered =
+        |test: &dyn Fn(&Term) -> Term| binder(Op::Forall, &args[0], |x| implies(&test(x), body(x)));
     Some(match &set.op {
         Op::If => and([implies(&args[0], over(&args[1])), or([args[0].clone(), over(&args[2])])]),
         Op::Set(SetOp::Empty) => truth(true),
@@ -94,16 +99,27 @@ pub(super) fn axiom(term: &Term) -> Term {
         Op::Call(_) => return predicate_axiom(term),
         Op::Set(_) => {
             let direction = |from: &Term, to: &Term| {
-                binder(Op::Forall, anything, |x| triggered(&member(x, named), implies(&member(x, from), member(x, to))))
+                binder(Op::Forall, anything, |x| {
+                    triggered(&member(x, named), implies(&member(x, from), member(x, to)))
+                })
             };
             // The last two conjuncts follow from the others, and produce terms for other triggers.
             let elements = instances(term, &|x| member(x, named)).filter(|_| !is_power(term));
-            and([direction(named, term), direction(term, named), and(elements), binary(Op::Subset, named, named)])
+            and([
+                direction(named, term),
+                direction(term, named),
+                and(elements),
+                binary(Op::Subset, named, named),
+            ])
         }
         Op::If => cases(&args[0], equal(named, &args[1]), equal(named, &args[2])),
         Op::Choose => {
             let is_chosen = and([member(named, &args[0]), open(&args[1], named)]);
-            if is_outside_a_set(term) { is_chosen } else { implies(&make(Op::Exists, args.clone()), is_chosen) }
+            if is_outside_a_set(term) {
+                is_chosen
+            } else {
+                implies(&make(Op::Exists, args.clone()), is_chosen)
+            }
         }
         Op::Function => {
             let value = |x: &Term| {
@@ -127,7 +143,8 @@ pub(super) fn axiom(term: &Term) -> Term {
         Op::Arithmetic(name) if *name != "^" => {
             let is_integer = |x: &Term| member(x, &Term::leaf(Op::Set(SetOp::Int)));
             let divisor = (name.len() > 1).then(|| binary(Op::Less, &int(0), &args[1]));
-            let value = [is_integer(named), binary(Op::LessEqual, named, term), binary(Op::LessEqual, term, named)];
+            let value =
+                [is_integer(named), binary(Op::LessEqual, named, term), binary(Op::LessEqual, term, named)];
             implies(&and(args.iter().map(is_integer).chain(divisor)), and(value))
         }
         _ => truth(true),
@@ -174,8 +191,13 @@ fn is_outside_a_set(choice: &Term) -> bool {
 /// Whether the set's elements are drawn from all subsets, functions or numbers, which no trigger should enumerate.
 fn is_power(set: &Term) -> bool {
     match &set.op {
-        Op::Set(SetOp::Filter | SetOp::Image | SetOp::Difference | SetOp::Intersection) => is_power(&set.args[0]),
-        op => matches!(op, Op::Set(SetOp::Powerset | SetOp::Functions | SetOp::Sequences | SetOp::Nat | SetOp::Int)),
+        Op::Set(SetOp::Filter | SetOp::Image | SetOp::Difference | SetOp::Intersection) => {
+            is_power(&set.args[0])
+        }
+        op => matches!(
+            op,
+            Op::Set(SetOp::Powerset | SetOp::Functions | SetOp::Sequences | SetOp::Nat | SetOp::Int)
+        ),
     }
 }
 

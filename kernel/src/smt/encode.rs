@@ -58,7 +58,8 @@ impl Encoder {
             return known.clone();
         }
         let mut walk = Walk { encoder: self, depth: 0, is_goal, named: IndexSet::new(), n_nodes: 0 };
-        let encoded = walk.formula(term, !is_goal).map(|formula| Rc::new(Encoded { formula, named: walk.named }));
+        let encoded =
+            walk.formula(term, !is_goal).map(|formula| Rc::new(Encoded { formula, named: walk.named }));
         self.formulas.insert((term.clone(), is_goal), encoded.clone());
         encoded
     }
@@ -92,7 +93,8 @@ impl Walk<'_> {
         let args = &term.args;
         let atom = match &term.op {
             Op::And | Op::Or => {
-                let items = args.iter().map(|arg| self.formula(arg, is_positive)).collect::<Result<Vec<_>>>()?;
+                let items =
+                    args.iter().map(|arg| self.formula(arg, is_positive)).collect::<Result<Vec<_>>>()?;
                 return Ok(Smt::junction((term.op == Op::And) == is_positive, items));
             }
             Op::Not => return self.formula(&args[0], !is_positive),
@@ -154,7 +156,8 @@ impl Walk<'_> {
         }
         let (level, x) = (self.depth, variable(self.depth));
         self.depth += 1;
-        let (guard, body) = (self.formula(&member(&x, set), !is_positive)?, self.formula(&body(&x), is_positive)?);
+        let (guard, body) =
+            (self.formula(&member(&x, set), !is_positive)?, self.formula(&body(&x), is_positive)?);
         self.depth -= 1;
         Ok(if is_positive {
             Smt::forall(level, &guard, &body)
@@ -183,7 +186,8 @@ impl Walk<'_> {
         let mut conjuncts = Vec::new();
         if n_sets < 2 {
             let sides = [self.value(left)?, self.value(right)?];
-            let is_scalar = count(|op| matches!(op, Op::Bool(_) | Op::Int(_) | Op::Str(_) | Op::Arithmetic(_))) > 0;
+            let is_scalar =
+                count(|op| matches!(op, Op::Bool(_) | Op::Int(_) | Op::Str(_) | Op::Arithmetic(_))) > 0;
             conjuncts.push(if is_scalar || n_sets > 0 {
                 Smt::builtin("=", sides).signed(false)
             } else if self.is_goal || count(|op| matches!(op, Op::Function | Op::Except)) > 0 {
@@ -194,7 +198,8 @@ impl Walk<'_> {
         }
         if n_sets > 0 {
             let includes = |a: &Term, b: &Term| binder(Op::Forall, a, |x| member(x, b));
-            let excess = [self.formula(&includes(left, right), false)?, self.formula(&includes(right, left), false)?];
+            let excess =
+                [self.formula(&includes(left, right), false)?, self.formula(&includes(right, left), false)?];
             conjuncts.push(Smt::junction(false, excess));
         }
         Ok(Smt::junction(true, conjuncts))
@@ -248,7 +253,11 @@ impl Walk<'_> {
             Op::Record(_) | Op::Arithmetic(_) | Op::Set(SetOp::Range) => {
                 // One axiom serves all operands. Literal factors and divisors stay, to keep arithmetic linear.
                 let stays = |arg: &Term| matches!((&term.op, &arg.op), (Op::Arithmetic(_), Op::Int(_)));
-                let general = term.args.iter().enumerate().map(|(at, arg)| if stays(arg) { arg.clone() } else { variable(at) });
+                let general = term
+                    .args
+                    .iter()
+                    .enumerate()
+                    .map(|(at, arg)| if stays(arg) { arg.clone() } else { variable(at) });
                 self.named.insert(Term::new(term.op.clone(), general.collect()));
                 return self.symbol(term);
             }
@@ -278,7 +287,10 @@ impl Walk<'_> {
                 self.shape(arg, parts)?
             });
         }
-        Ok(Term::new(if matches!(term.op, Op::Bind(_)) { Op::Bind("".into()) } else { term.op.clone() }, args))
+        Ok(Term::new(
+            if matches!(term.op, Op::Bind(_)) { Op::Bind("".into()) } else { term.op.clone() },
+            args,
+        ))
     }
 
     fn count(&mut self) -> Result<()> {

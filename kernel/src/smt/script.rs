@@ -25,7 +25,12 @@ const LOOP_WEIGHT: u32 = 12;
 const MAX_AXIOMS: usize = 20_000;
 
 /// The query that is unsatisfiable only if the hypotheses imply the goal.
-pub(crate) fn script(encoder: &mut Encoder, hypotheses: &[&Term], goal: &Term, attempt: &Attempt) -> Result<String> {
+pub(crate) fn script(
+    encoder: &mut Encoder,
+    hypotheses: &[&Term],
+    goal: &Term,
+    attempt: &Attempt,
+) -> Result<String> {
     let mut formulas = vec![encoder.encode(goal, true)?];
     // A hypothesis that cannot be encoded is left out, which can only lose proofs.
     formulas.extend(hypotheses.iter().filter_map(|hypothesis| encoder.encode(hypothesis, false).ok()));
@@ -40,14 +45,20 @@ pub(crate) fn script(encoder: &mut Encoder, hypotheses: &[&Term], goal: &Term, a
         }
         next += 1;
     }
-    let mut printer = Printer { text: String::new(), symbols: IndexSet::new(), triggers: attempt.triggers, is_hypothesis: false };
+    let mut printer = Printer {
+        text: String::new(),
+        symbols: IndexSet::new(),
+        triggers: attempt.triggers,
+        is_hypothesis: false,
+    };
     for formula in formulas.iter().rev().map(|it| &it.formula).collect::<IndexSet<_>>() {
         printer.is_hypothesis = stated.contains(formula);
         printer.text += "(assert ";
         printer.print(formula);
         printer.text += ")\n";
     }
-    Ok([PRELUDE, extensionality(attempt.extensionality), &declarations(&printer.symbols), &printer.text].concat())
+    Ok([PRELUDE, extensionality(attempt.extensionality), &declarations(&printer.symbols), &printer.text]
+        .concat())
 }
 
 /// Defines `unequal` as inequality, with more or fewer instances of extensionality.
@@ -69,12 +80,15 @@ fn declarations(symbols: &IndexSet<(Term, usize)>) -> String {
         let sort = if symbol.is_formula() { "Bool" } else { "U" };
         let _ = writeln!(text, "(declare-fun s{id} ({}) {sort})", vec!["U"; *arity].join(" "));
         let _ = match symbol.op {
-            Op::Int(value) => writeln!(text, "(assert (and (isint s{id}) (= (toint s{id}) {})))", number(value)),
+            Op::Int(value) => {
+                writeln!(text, "(assert (and (isint s{id}) (= (toint s{id}) {})))", number(value))
+            }
             Op::Str(_) => writeln!(text, "(assert (and (isstr s{id}) (= (strid s{id}) {id})))"),
             _ => Ok(()),
         };
         // Versions of one predicate, such as before and after a step, each make the others visible to triggers.
-        let versions = symbols.iter().take(id).enumerate().filter(|(_, (it, n))| it.op == symbol.op && n == arity);
+        let versions =
+            symbols.iter().take(id).enumerate().filter(|(_, (it, n))| it.op == symbol.op && n == arity);
         for (other, _) in versions.filter(|_| matches!(symbol.op, Op::Call(_))) {
             let variables: Vec<u32> = (0..).take(*arity).collect();
             let args = variables.iter().fold(String::new(), |args, x| format!("{args} x{x}"));
@@ -137,14 +151,24 @@ impl Printer {
             let wider = Smt::prenex(variables, body);
             let simpler = Smt::one_point(variables, variables, body)
                 .or_else(|| wider.as_ref().and_then(|(all, body)| Smt::one_point(all, variables, body)))
-                .or_else(|| wider.filter(|(all, wider)| !is_covered(variables, body) && is_covered(all, wider)));
+                .or_else(|| {
+                    wider.filter(|(all, wider)| !is_covered(variables, body) && is_covered(all, wider))
+                });
             if let Some((variables, body)) = simpler {
                 return self.print(&Smt::quantified(Smt::Forall, &variables, body));
             }
             select(variables, body, self.triggers)
         };
-        let loops = !self.is_hypothesis && has_witness(body) && triggers.iter().flatten().any(|it| matches_own_witness(variables, it, body));
-        let weight = if loops { LOOP_WEIGHT } else if has_witness(body) { WITNESS_WEIGHT } else { 1 };
+        let loops = !self.is_hypothesis
+            && has_witness(body)
+            && triggers.iter().flatten().any(|it| matches_own_witness(variables, it, body));
+        let weight = if loops {
+            LOOP_WEIGHT
+        } else if has_witness(body) {
+            WITNESS_WEIGHT
+        } else {
+            1
+        };
         // The solver ignores the terms under a quantifier, even those that do not depend on its variables.
         let mut independent = IndexSet::new();
         collect_independent(body, &variables.iter().copied().collect(), &mut independent);

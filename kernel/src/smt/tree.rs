@@ -56,12 +56,14 @@ impl Smt {
     /// `\A x : unless \/ body`. Directly nested quantifiers are merged, so that one trigger can cover them.
     pub(crate) fn forall(x: u32, unless: &Self, body: &Self) -> Self {
         let conjuncts = body.operands("and");
-        let splits = unless.operands("or").is_empty() || conjuncts.iter().any(|it| matches!(it, Self::Forall(..)));
+        let splits =
+            unless.operands("or").is_empty() || conjuncts.iter().any(|it| matches!(it, Self::Forall(..)));
         if conjuncts.len() > 1 && splits {
             return Self::junction(true, conjuncts.iter().map(|conjunct| Self::forall(x, unless, conjunct)));
         }
         // `unless` is outside the inner quantifier, so it does not mention the inner variables.
-        let (inner, body) = if let Self::Forall(inner, body) = body { (&inner[..], &**body) } else { (&[][..], body) };
+        let (inner, body) =
+            if let Self::Forall(inner, body) = body { (&inner[..], &**body) } else { (&[][..], body) };
         let body = Self::junction(false, [unless.clone(), body.clone()]);
         Self::quantified(Self::Forall, &[&[x], inner].concat(), body)
     }
@@ -93,7 +95,8 @@ impl Smt {
 
     /// Replaces the variable `x` by `value`, or fails if a quantifier would capture a variable of `value`.
     fn substitute(&self, x: u32, value: &Self) -> Option<Self> {
-        let all = |args: &[Self]| args.iter().map(|arg| arg.substitute(x, value)).collect::<Option<Rc<[Self]>>>();
+        let all =
+            |args: &[Self]| args.iter().map(|arg| arg.substitute(x, value)).collect::<Option<Rc<[Self]>>>();
         Some(match self {
             Self::Var(y) if *y == x => value.clone(),
             Self::Var(_) | Self::Number(_) => self.clone(),

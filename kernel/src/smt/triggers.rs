@@ -39,7 +39,8 @@ pub(super) fn select<'a>(variables: &[u32], body: &'a Smt, level: Triggers) -> V
         selective().filter(|it| it.variables.len() == variables.len()).map(|it| vec![it.term]).collect();
     let complete = |mut chosen: Vec<usize>| {
         loop {
-            let covered: BTreeSet<u32> = chosen.iter().flat_map(|at| &candidates[*at].variables).copied().collect();
+            let covered: BTreeSet<u32> =
+                chosen.iter().flat_map(|at| &candidates[*at].variables).copied().collect();
             if covered.len() == variables.len() {
                 chosen.sort_unstable();
                 return Some(chosen.iter().map(|at| candidates[*at].term).collect::<Vec<_>>());
@@ -51,15 +52,31 @@ pub(super) fn select<'a>(variables: &[u32], body: &'a Smt, level: Triggers) -> V
     };
     let mut starts: Vec<Vec<usize>> = Vec::new();
     if triggers.is_empty() {
-        let mut seeds: Vec<usize> = (0..candidates.len()).filter(|at| candidates[*at].rank == Rank::Selective).collect();
+        let mut seeds: Vec<usize> =
+            (0..candidates.len()).filter(|at| candidates[*at].rank == Rank::Selective).collect();
         seeds.sort_by_key(|at| usize::MAX - candidates[*at].variables.len());
         starts.extend(seeds.iter().take(MAX_MULTIPATTERNS).map(|at| vec![*at]).chain([Vec::new()]));
     }
     let is_premise = |atom: &Smt| body.operands("or").contains(&atom.clone().signed(false));
-    let is_integer = |x: u32| is_premise(&Smt::builtin("isint", [Smt::Var(x)])) && !selective().any(|it| is_premise(it.term));
-    if level == Triggers::Bounds || (level == Triggers::Integers && matches!(variables, [x] if is_integer(*x))) {
+    let is_integer = |x: u32| {
+        is_premise(&Smt::builtin("isint", [Smt::Var(x)])) && !selective().any(|it| is_premise(it.term))
+    };
+    if level >= Triggers::Members {
+        let is_bound = |it: &Candidate<'_>| {
+            let is_member = matches!(it.term, Smt::Builtin("mem", args) if matches!(args[0], Smt::Var(_)));
+            is_member && matches!(it.rank, Rank::Selective | Rank::Looping) && is_premise(it.term)
+        };
+        let bounds: Vec<usize> = (0..candidates.len()).filter(|at| is_bound(&candidates[*at])).collect();
+        // With one variable, a looping bound would instantiate the quantifier for each term that it produces.
+        starts.extend((bounds.len() > 1 || (bounds.len() == 1 && variables.len() > 1)).then_some(bounds));
+    }
+    if level == Triggers::Bounds
+        || (level == Triggers::Integers && matches!(variables, [x] if is_integer(*x)))
+    {
         let is_guard = |term: &Smt, x: u32| matches!(term, Smt::Builtin("mem" | "isint" | "isset", args) if args[0] == Smt::Var(x));
-        starts.push(variables.iter().filter_map(|x| candidates.iter().position(|it| is_guard(it.term, *x))).collect());
+        starts.push(
+            variables.iter().filter_map(|x| candidates.iter().position(|it| is_guard(it.term, *x))).collect(),
+        );
     }
     for trigger in starts.into_iter().filter_map(complete) {
         if !triggers.contains(&trigger) {
@@ -80,7 +97,8 @@ pub(super) fn matches_own_witness(variables: &[u32], trigger: &Smt, body: &Smt) 
     let mut values = BTreeMap::new();
     let is_other = |value: &&Smt| matches!(value, Smt::Var(y) if variables.iter().all(|x| x < y));
     (matches(trigger, body, variables, &mut values) && values.values().any(is_other))
-        || (!matches!(body, Smt::Forall(..)) && body.children().iter().any(|it| matches_own_witness(variables, trigger, it)))
+        || (!matches!(body, Smt::Forall(..))
+            && body.children().iter().any(|it| matches_own_witness(variables, trigger, it)))
 }
 
 fn candidates<'a>(variables: &[u32], body: &'a Smt) -> Vec<Candidate<'a>> {
@@ -103,8 +121,11 @@ fn candidates<'a>(variables: &[u32], body: &'a Smt) -> Vec<Candidate<'a>> {
         }
     }
     // A smaller term with the same variables matches more often, so it is the better trigger.
-    let minimal: Vec<(&Smt, BTreeSet<u32>)> =
-        found.iter().filter(|it| it.rank == Rank::Selective).map(|it| (it.term, it.variables.clone())).collect();
+    let minimal: Vec<(&Smt, BTreeSet<u32>)> = found
+        .iter()
+        .filter(|it| it.rank == Rank::Selective)
+        .map(|it| (it.term, it.variables.clone()))
+        .collect();
     found.retain(|it| !minimal.iter().any(|(term, own)| *own == it.variables && is_inside(term, it.term)));
     found
 }
@@ -133,8 +154,13 @@ fn rank(variables: &[u32], term: &Smt) -> Option<Rank> {
     let is_variable = |term: &Smt| matches!(term, Smt::Var(x) if variables.contains(x));
     Some(match term {
         Smt::Builtin("mem" | "app", args) if args.iter().all(is_variable) => Rank::Projection,
+        Smt::Builtin("mem", args) if matches!(&args[0], Smt::Symbol(it, _) if matches!(it.op, Op::Record(_))) => {
+            Rank::Selective
+        }
         Smt::Builtin("mem", args) => match &args[1] {
-            Smt::Symbol(set, args) if args.is_empty() && matches!(set.op, Op::Symbol(Symbol::Constant(_), _)) => {
+            Smt::Symbol(set, args)
+                if args.is_empty() && matches!(set.op, Op::Symbol(Symbol::Constant(_), _)) =>
+            {
                 Rank::Typing
             }
             _ => Rank::Selective,
@@ -170,5 +196,6 @@ fn matches<'a>(pattern: &Smt, term: &'a Smt, variables: &[u32], values: &mut BTr
         (Smt::Symbol(a, _), Smt::Symbol(b, _)) => a == b,
         _ => return pattern == term,
     };
-    has_same_head && pattern.children().iter().zip(term.children()).all(|(a, b)| matches(a, b, variables, values))
+    has_same_head
+        && pattern.children().iter().zip(term.children()).all(|(a, b)| matches(a, b, variables, values))
 }

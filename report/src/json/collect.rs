@@ -33,7 +33,8 @@ pub(super) fn module<'a>(run: &'a Run, found: &'a [Diagnostic], request: &Reques
             name: &run.front.ast.name.text,
             complete: proof.is_some_and(|proof| proof.verdicts.is_complete()),
             verified: proof.is_some_and(|proof| proof.verdicts.is_verified())
-                && (run.model.is_none() || engine::driver::exit(run) == engine::exit::ExitStatus::Proved),
+                && ((run.model.is_none() && proof.is_some_and(|proof| proof.kernel.is_none()))
+                    || engine::driver::exit(run) == engine::exit::ExitStatus::Proved),
             exit_code: status(run, request).code(),
             remarks: proof.map(remarks).unwrap_or_default(),
         },
@@ -53,6 +54,7 @@ pub(super) fn module<'a>(run: &'a Run, found: &'a [Diagnostic], request: &Reques
             missing_assumptions: withheld_assumptions(run),
             others: proof.map_or_else(Vec::new, others),
             recheck: proof.and_then(|proof| rechecked(run, proof.recheck.as_ref()?)),
+            kernel: proof.and_then(|proof| proof.kernel.as_ref()).map(Into::into),
             wall_ms: wall(&run.front.times),
         },
     }

@@ -1,0 +1,38 @@
+//! The arguments for the kernel: those of `prove`, and those of `confirm`.
+
+use std::path::PathBuf;
+
+use clap::Args;
+
+use super::{Input, TableFormat};
+
+/// Whether the kernel confirms a proof.
+#[derive(Clone, Debug, Args)]
+pub struct KernelOptions {
+    /// Confirm the proof with the kernel; exit 0 only if every theorem is confirmed
+    #[arg(long, conflicts_with_all = ["only", "shard"], help_heading = None::<&str>, hide_short_help = true)]
+    pub kernel: bool,
+    /// Write a certificate for `paxprove confirm` to this file; implies --kernel
+    #[arg(long, value_name = "FILE", conflicts_with_all = ["only", "shard"], help_heading = None::<&str>, hide_short_help = true)]
+    pub certificate: Option<PathBuf>,
+}
+
+/// Arguments of `confirm`.
+#[derive(Clone, Debug, Args)]
+pub struct Confirm {
+    /// The module.
+    #[command(flatten)]
+    pub input: Input,
+    /// The certificate that `paxprove FILE --certificate` wrote
+    #[arg(long, value_name = "FILE")]
+    pub certificate: PathBuf,
+    /// Reject a certificate that adds assumptions or type premises
+    #[arg(long)]
+    pub strict: bool,
+    /// The number of solver processes; default: one for each core
+    #[arg(short, long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..))]
+    pub jobs: Option<u16>,
+    /// The output format
+    #[arg(long, value_enum, default_value_t = TableFormat::Text)]
+    pub format: TableFormat,
+}

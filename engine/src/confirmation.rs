@@ -1,0 +1,52 @@
+//! The kernel's result for a module, as reports show it.
+
+use crate::exit::ExitStatus;
+use crate::words::counted;
+
+/// Which theorems of a module the kernel confirmed.
+#[derive(Clone, Debug, Default)]
+pub struct Confirmation {
+    /// Each theorem of the module's own text that is not `OMITTED`, in order.
+    pub theorems: Vec<TheoremConfirmation>,
+    /// The assumptions beyond the module's own under which they are confirmed.
+    pub assumptions: Vec<String>,
+    /// The number of goals that the kernel confirmed.
+    pub n_goals: usize,
+}
+
+/// The kernel's result for one theorem.
+#[derive(Clone, Debug)]
+pub struct TheoremConfirmation {
+    /// The theorem's name.
+    pub name: String,
+    /// The type premises under which it is confirmed, or the reason why it is not.
+    pub outcome: Result<Vec<String>, String>,
+}
+
+impl Confirmation {
+    /// The names of the theorems that are not confirmed.
+    pub fn unconfirmed(&self) -> Vec<&str> {
+        self.theorems.iter().filter(|it| it.outcome.is_err()).map(|it| it.name.as_str()).collect()
+    }
+
+    /// Success only if there are theorems and all are confirmed.
+    pub fn status(&self) -> ExitStatus {
+        match (self.theorems.is_empty(), self.unconfirmed().is_empty()) {
+            (true, _) => ExitStatus::NothingSelected,
+            (false, true) => ExitStatus::Proved,
+            (false, false) => ExitStatus::Undecided,
+        }
+    }
+
+    /// `confirmed 3 of 4 theorems; not confirmed: A`
+    pub fn summary(&self) -> String {
+        let unconfirmed = self.unconfirmed();
+        let n_confirmed = self.theorems.len() - unconfirmed.len();
+        let rest = if unconfirmed.is_empty() {
+            String::new()
+        } else {
+            format!("; not confirmed: {}", unconfirmed.join(", "))
+        };
+        format!("confirmed {n_confirmed} of {}{rest}", counted(self.theorems.len(), "theorem"))
+    }
+}

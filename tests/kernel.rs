@@ -1,0 +1,172 @@
+//! The kernel: its rules with their false twins, its axioms, and certificates of real proofs, intact and tampered with.
+//!
+//! `PAXPROVE_KERNEL=N` tries N random modules and every example of `tests/soundness`, in place of a sample.
+
+#[path = "kernel/axioms.rs"]
+mod axioms;
+#[path = "kernel/certificates.rs"]
+mod certificates;
+
+use std::collections::BTreeSet;
+
+use engine::driver::Front;
+use kernel::certificate::{Attempt, Rule, Step, Triggers};
+use kernel::check::Kernel;
+use kernel::{Advisor, GoalView, Query, Role, Solver};
+use lang::ast::UnitKind;
+use solver::backend::{Answer, Limits};
+use solver::script::Script;
+use tests::untyped::{Untyped, claims as random};
+use tests::{claims, examples, files, read, root, text};
+
+/// Z3 in this process.
+struct InProcess;
+
+impl Solver for InProcess {
+    fn are_unsat(&self, queries: &[Query]) -> Vec<bool> {
+        let is_unsat = |Query { script, rlimit, mbqi, depth }: &Query| {
+            let check = Script { text: script.clone(), rlimit: *rlimit, mbqi: *mbqi, depth: *depth }
+                .check(Limits::default());
+            matches!(
+                check.unwrap_or_else(|error| panic!("{error} in\n{script}")).answer,
+                Answer::Unsat { .. }
+            )
+        };
+        queries.iter().map(is_unsat).collect()
+    }
+}
+
+/// Offers every hypothesis, first without and then with the axioms.
+struct Everything;
+
+impl Advisor for Everything {
+    fn attempts(&self, goal: &GoalView<'_>) -> Vec<Attempt> {
+        let attempt = |(has_axioms, triggers)| {
+            let offered = goal.hypotheses.iter().filter(|it| has_axioms || it.role != Role::Axiom);
+            let using = offered.map(|it| it.name.to_owned()).collect();
+            Attempt { using, triggers, depth: [8, 30], rlimit: 60_000, ..Attempt::default() }
+        };
+        [(false, Triggers::Bounds), (true, Triggers::Selective)].map(attempt).into()
+    }
+}
+
+/// The theorems of an example that the kernel confirms when a prover claims all of them, by every rule.
+///
+/// A comment `\* step: NAME RULE FORMULA` adds a step before these.
+fn confirmed(front: &Front, block: &str) -> BTreeSet<String> {
+    let step = |subject: &str, rule, formulas| Step {
+        subject: subject.to_owned(),
+        rule,
+        formulas,
+        hints: [].into(),
+    };
+    let written = block.lines().filter_map(|line| line.strip_prefix("\\* step: ")).map(|line| {
+        let words: Vec<&str> = line.splitn(3, ' ').collect();
+        let rule = serde_json::from_value(words[1].into()).expect("the name of a rule");
+        step(words[0], rule, words[2..].iter().map(|it| (*it).to_owned()).collect())
+    });
+    let written: Vec<Step> = written.collect();
+    let formulas: Vec<String> = written.iter().flat_map(|step| step.formulas.clone()).collect();
+    let source = confirm::source(front);
+    let mut kernel = Kernel::new(&source, [].into(), &InProcess);
+    let mut last = None;
+    for module in front.library.iter().rev().filter(|it| !it.standard).chain([&front.ast]) {
+        let is_root = std::ptr::eq(module, &raw const front.ast);
+        let theorems = module.units.iter().filter_map(|unit| match &unit.kind {
+            UnitKind::Theorem(theorem) => theorem.name.as_ref().map(|name| name.text.clone()),
+            _ => None,
+        });
+        let theorems: Vec<String> = theorems.collect();
+        last = kernel
+            .module(&module.name.text, if is_root { &formulas } else { &[] }, &mut |checker| {
+                let mut inherited = checker.inherited();
+                inherited.sort_by_key(|(_, is_theorem)| *is_theorem);
+                let mut succeeds =
+                    |step: &Step| checker.step(step, &Everything).is_ok_and(|it| it.open.is_empty());
+                for (name, is_theorem) in inherited {
+                    succeeds(&step(
+                        &name,
+                        if is_theorem { Rule::Instantiation } else { Rule::Deduction },
+                        Vec::new(),
+                    ));
+                }
+                for step in written.iter().filter(|_| is_root) {
+                    succeeds(step);
+                }
+                for name in &theorems {
+                    let _ = [Rule::Induction, Rule::Deduction]
+                        .iter()
+                        .any(|rule| succeeds(&step(name, *rule, Vec::new())));
+                }
+            })
+            .ok();
+    }
+    let results = last.into_iter().flat_map(|report| report.theorems);
+    results.filter(|it| it.outcome == Ok(Vec::new())).map(|it| it.name).collect()
+}
+
+fn example(block: &str) -> Front {
+    let folders = ["stdlib", "tests/soundness/modules", "tests/kernel"].map(|folder| root().join(folder));
+    read("Example.pax", &claims::module(block), &folders)
+}
+
+/// The number of random modules, if the long run is wanted.
+fn long_run() -> Option<u64> {
+    std::env::var("PAXPROVE_KERNEL").ok().map(|n| n.parse().expect("a number"))
+}
+
+#[test]
+fn each_rule_confirms_a_true_theorem_and_not_its_false_twin() {
+    let mut problems = Vec::new();
+    for block in examples(&text(&root().join("tests/kernel/rules.md"))) {
+        let (found, expected) = (confirmed(&example(&block), &block), claims::claims(&block));
+        let unlisted = expected.not_proved.iter().filter(|name| !block.contains(&format!(" {name} ==")));
+        assert_eq!(unlisted.count(), 0, "a twin is missing in\n{block}");
+        if found != expected.proved.iter().cloned().collect() {
+            problems.push(format!("confirmed {found:?} in\n{block}"));
+        }
+    }
+    assert!(problems.is_empty(), "{}", problems.join("\n"));
+}
+
+#[test]
+fn false_theorems_of_the_soundness_suite_are_not_confirmed() {
+    let blocks =
+        files(&root().join("tests/soundness"), "md").into_iter().flat_map(|(_, path)| examples(&text(&path)));
+    let (mut n_true, mut n_confirmed, mut problems) = (0, 0, Vec::new());
+    // An omitted theorem may be false, and vacuous theorems are true.
+    let is_usable = |block: &String| !block.contains("OMITTED") && !block.contains("\\* vacuous");
+    for block in blocks.filter(is_usable).step_by(if long_run().is_some() { 1 } else { 16 }) {
+        let found = confirmed(&example(&block), &block);
+        let proved = claims::claims(&block).proved;
+        n_true += proved.len();
+        n_confirmed += proved.iter().filter(|name| found.contains(*name)).count();
+        let false_ones = block
+            .lines()
+            .filter_map(|line| line.strip_prefix("\\* not proved: "))
+            .flat_map(|names| names.split(", "));
+        problems.extend(
+            false_ones.filter(|name| found.contains(*name)).map(|name| format!("{name} in\n{block}")),
+        );
+    }
+    println!("confirmed {n_confirmed} of {n_true} true theorems without hints");
+    assert!(problems.is_empty(), "{}", problems.join("\n"));
+    assert!(3 * n_confirmed > n_true, "only {n_confirmed} of {n_true} true theorems are confirmed");
+}
+
+#[test]
+fn random_theorems_that_are_confirmed_have_no_counterexample() {
+    let n_modules = long_run().unwrap_or(60);
+    let mut n_confirmed = 0;
+    for seed in 0..n_modules {
+        let claim = if seed % 3 == 0 { random::system(seed) } else { random::claim(seed) };
+        let front = example(&claim.text);
+        if confirmed(&front, "").contains("Goal") {
+            n_confirmed += 1;
+            let look = Untyped::new(&front.ast, &front.library).look("Goal", 200, 4, seed);
+            assert_eq!(look.refutation, None, "{}", claim.text);
+        }
+    }
+    println!("confirmed {n_confirmed} of {n_modules}");
+    assert!(n_confirmed > n_modules / 12, "only {n_confirmed} of {n_modules} are confirmed");
+}
