@@ -6,6 +6,7 @@ mod actions;
 mod binders;
 mod operand;
 mod primitives;
+mod sampling;
 mod tlc;
 
 use std::sync::Arc;
@@ -226,6 +227,7 @@ impl<'a> Compiler<'a> {
                 })
             }
             Op::Enabled => self.enabled(node.args[0]),
+            Op::Compose => self.composition_test(node),
         }
     }
 

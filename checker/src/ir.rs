@@ -137,6 +137,8 @@ pub(crate) enum Op {
     /// The operand, evaluated in the next state.
     Primed,
     Enabled,
+    /// `A \cdot B`.
+    Compose,
     /// A named action: its body, then its arguments.
     Action(u32),
 }
@@ -231,7 +233,7 @@ impl Graph {
             }
             Op::Bind(Binder::Let, _) => 1,
             Op::Bind(..) => 8 + 3 * self.nodes[args[1]].cost,
-            Op::Enabled | Op::Primed => 20,
+            Op::Enabled | Op::Primed | Op::Compose => 20,
             Op::Except => 6,
             Op::Primitive(primitive) => {
                 is_volatile |= primitive.is_volatile();

@@ -27,6 +27,7 @@ mod reference;
 mod report;
 mod search;
 mod stack;
+mod stepper;
 mod trace;
 mod value;
 
@@ -38,5 +39,6 @@ pub use report::{
     Confirmation, Coverage, ErrorKind, EvaluationError, Outcome, Report, Violation, ViolationKind,
 };
 pub use search::check;
+pub use stepper::{Handle, Order, Stepper, Successor};
 pub use trace::{Label, Step, Trace};
 pub use value::Value;

@@ -247,6 +247,7 @@ impl<'m> Lowering<'m> {
                 return self.add(Op::And, [args[0], changes], span);
             }
             K::Temporal("ENABLED", _) => Op::Enabled,
+            K::Temporal("\\cdot", _) => Op::Compose,
             _ => {
                 return self.fail(
                     ErrorKind::Unsupported,

@@ -94,6 +94,15 @@ pub(crate) struct Witness {
     pub(crate) action: Option<u32>,
 }
 
+/// A request for a few successors in a random order.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Sampling {
+    /// The state of the random number generator.
+    pub(crate) random: u64,
+    /// How many more successors are wanted.
+    pub(crate) n_wanted: usize,
+}
+
 /// Steps between two checks of the budget.
 const TICK: u32 = 4096;
 
@@ -109,6 +118,7 @@ pub(crate) struct Machine<'a> {
     pub(crate) action: u32,
     /// While a trace is rebuilt: the witnesses in scope, and those of each produced state.
     pub(crate) witnesses: Option<(Vec<Witness>, Vec<Vec<Witness>>)>,
+    pub(crate) sampling: Option<Sampling>,
     pub(crate) effects: Effects,
     /// The depth of recursive calls.
     pub(crate) depth: usize,
@@ -131,6 +141,7 @@ impl<'a> Machine<'a> {
             produced: Vec::new(),
             action: 0,
             witnesses: None,
+            sampling: None,
             effects: Effects::default(),
             depth: 0,
             deferred: None,

@@ -10,14 +10,17 @@ use lang::resolved::{Expr, ExprKind, Module};
 use lang::source::Span;
 
 use crate::compile::{Compiler, Operand, Target};
-use crate::heap::{Heap, Id, Symbols};
+use crate::heap::{Class, Heap, Id, Symbols, Symmetry};
 use crate::ir::NodeId;
 use crate::lower::{ActionTable, Lowering};
-use crate::machine::{Budget, Code, Machine, Routine};
+use crate::machine::{Budget, Code, Eval, Machine, Routine};
 use crate::memo::Memo;
 use crate::options::Settings;
 use crate::report::{ErrorKind, EvaluationError};
 use crate::value::Value;
+
+/// Larger groups cost more for each state than they can save.
+const MAX_PERMUTATIONS: usize = 1_000_000;
 
 /// A formula with the name under which it is reported.
 #[derive(Clone, Debug)]
@@ -131,7 +134,7 @@ pub struct Model {
     pub(crate) is_sequential: bool,
     /// The heap with the constants that the code mentions.
     pub(crate) heap: Heap,
-    routines: Vec<Routine>,
+    pub(crate) routines: Vec<Routine>,
     n_registers: usize,
     n_memos: usize,
 }
@@ -214,6 +217,34 @@ impl Model {
         values
             .filter_map(|(named, code)| Some((named.name.as_str(), self.heap.export(code.constant()?))))
             .collect()
+    }
+
+    /// The group that the `SYMMETRY` generates, unless it is trivial.
+    pub(crate) fn symmetry(&self, m: &mut Machine<'_>) -> Eval<Option<Symmetry>> {
+        let Some(code) = &self.code.symmetry else { return Ok(None) };
+        let set = code.value(m)?;
+        let (arena, n_model_values) = (&m.heap.arena, m.heap.symbols.model_values.len());
+        let permutation = |function: &Id| {
+            let mut images: Vec<Id> = (0..n_model_values).map(Id::model_value).collect();
+            for (from, to) in arena.pairs(*function) {
+                images[from.as_model_value()?] = to;
+            }
+            let mut sorted = images.clone();
+            sorted.sort_unstable();
+            let is_function = arena.class(*function) == Class::Function;
+            (is_function && sorted.into_iter().eq((0..n_model_values).map(Id::model_value))).then_some(images)
+        };
+        let generators: Option<Vec<Vec<Id>>> =
+            arena.set(set).and_then(|set| set.iter().map(permutation).collect());
+        let Some(generators) = generators else {
+            let found = m.show(set);
+            return Err(m.fail(format!(
+                "a symmetry must be a set of permutations of model values, but this is {found}"
+            )));
+        };
+        let group = Symmetry::generate(n_model_values, &generators, MAX_PERMUTATIONS)
+            .ok_or_else(|| m.fail(format!("the symmetry has more than {MAX_PERMUTATIONS} permutations")))?;
+        Ok(Some(group).filter(|group| group.order() > 1))
     }
 
     pub(crate) fn machine<'a>(&'a self, budget: Budget<'a>) -> Machine<'a> {

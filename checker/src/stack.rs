@@ -5,3 +5,8 @@
 pub(crate) fn deeper<T>(work: impl FnOnce() -> T) -> T {
     stacker::maybe_grow(128 << 10, 4 << 20, work)
 }
+
+/// Runs compiled code, whose closures nest as deeply as the expressions do, on a thread whose stack may be small.
+pub(crate) fn with_room<T>(work: impl FnOnce() -> T) -> T {
+    stacker::maybe_grow(1 << 20, 32 << 20, work)
+}

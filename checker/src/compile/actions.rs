@@ -9,10 +9,12 @@ use std::sync::Arc;
 use lang::source::Span;
 
 use super::binders::Domain;
+use super::sampling::any_shuffled;
 use super::{Compiler, Form, Operand};
 use crate::heap::Id;
 use crate::ir::{Binder, Infinite, Node, NodeId, Op};
-use crate::machine::{Code, Eval, Machine, Reg, Witness};
+use crate::machine::{Abort, Code, Eval, Failure, Machine, Reg, Witness};
+use crate::report::ErrorKind;
 use crate::stack::deeper;
 
 /// The variables that a formula assigns.
@@ -36,7 +38,7 @@ enum Simple {
 impl Compiler<'_> {
     /// Code that appends each state that the formula allows to [`Machine::produced`].
     pub(crate) fn generator(&mut self, id: NodeId, target: Target) -> Code<bool> {
-        let produce = self.produce(target);
+        let (registers, n) = (self.registers(target), self.graph.n_variables);
         self.step(
             id,
             target,
@@ -44,7 +46,17 @@ impl Compiler<'_> {
                 if let Some((in_scope, of_states)) = &mut m.witnesses {
                     of_states.push(in_scope.clone());
                 }
-                produce(m)
+                let mut is_enough = false;
+                if let Some(sampling) = &mut m.sampling {
+                    if target == Target::Next && m.registers[..n] == m.registers[n..2 * n] {
+                        return Ok(false);
+                    }
+                    sampling.n_wanted -= 1;
+                    is_enough = sampling.n_wanted == 0;
+                }
+                m.produced.extend_from_slice(&m.registers[registers.clone()]);
+                m.produced.push(Id(m.action));
+                Ok(is_enough)
             }),
         )
     }
@@ -132,6 +144,7 @@ impl Compiler<'_> {
                 false
             }
             Op::AssignFrom => self.assignee(node.args[1], target).is_some(),
+            Op::Compose => target == Target::Next,
             Op::Or | Op::If | Op::Action(_) | Op::Call(_) => true,
             Op::Bind(binder, _) => matches!(binder, Binder::Exists | Binder::Forall | Binder::Let),
             _ => false,
@@ -152,7 +165,7 @@ impl Compiler<'_> {
                 let register = self.assignee(node.args[1], target).expect("`simple` takes the others");
                 let (test, domain) = (self.root(node.args[0]), self.step_domain(node.args[2]));
                 Arc::new(move |m| match m.registers[register] {
-                    Id::UNSET => domain.any(m, register, |m, _| rest(m)),
+                    Id::UNSET => domain.choose(m, register, |m, _| rest(m)),
                     _ => Ok(test.test(m)? && rest(m)?),
                 })
             }
@@ -161,7 +174,7 @@ impl Compiler<'_> {
                 let name = self.graph.register_names[register].clone();
                 Arc::new(move |m| {
                     if m.witnesses.is_none() {
-                        return domain.any(m, register, |m, _| body(m));
+                        return domain.choose(m, register, |m, _| body(m));
                     }
                     domain.any(m, register, |m, value| {
                         with_witnesses(m, [Witness { name: name.clone(), value, action: None }], &body)
@@ -181,6 +194,7 @@ impl Compiler<'_> {
                 })
             }
             Op::Bind(Binder::Forall, register) => self.for_all(node, register, target, rest),
+            Op::Compose => self.composition(node, rest),
             Op::Action(action) => self.named(node, action, target, rest),
             Op::Call(routine) => {
                 let slot = target as usize;
@@ -226,7 +240,7 @@ impl Compiler<'_> {
     /// A disjunction. Where disjuncts begin with `e = constant` for the same `e`, as those of PlusCal do, `e` is
     /// evaluated once and selects among them.
     fn disjunction(&mut self, node: &Node, target: Target, rest: &Rest) -> Rest {
-        let mut branches: Vec<Rest> = Vec::new();
+        let (mut branches, mut disjuncts): (Vec<Rest>, Vec<Rest>) = Default::default();
         let is_same_test = |a: &NodeId, b: &NodeId| {
             self.leading_test(*a)
                 .zip(self.leading_test(*b))
@@ -235,6 +249,7 @@ impl Compiler<'_> {
         let runs: Vec<&[NodeId]> = node.args.chunk_by(is_same_test).collect();
         for run in runs {
             let codes: Vec<Rest> = run.iter().map(|arg| self.step(*arg, target, Arc::clone(rest))).collect();
+            disjuncts.extend_from_slice(&codes);
             let tests: Vec<(NodeId, Id)> = run.iter().filter_map(|arg| self.leading_test(*arg)).collect();
             if tests.len() < 2 || self.mentions(tests[0].0, target) {
                 branches.extend(codes);
@@ -254,10 +269,10 @@ impl Compiler<'_> {
                 Ok(false)
             }));
         }
-        if let [only] = &branches[..] {
-            return Arc::clone(only);
-        }
         Arc::new(move |m| {
+            if m.sampling.is_some() {
+                return any_shuffled(m, disjuncts.len(), &mut |m, position| disjuncts[position](m));
+            }
             for branch in &branches {
                 if branch(m)? {
                     return Ok(true);
@@ -294,6 +309,54 @@ impl Compiler<'_> {
             start(m)?;
             let result = domain.any(m, register, |m, _| instance.resume(m, mark, Ok(false)));
             states.resume(m, mark, result)
+        })
+    }
+
+    /// `A \cdot B`: `B` runs from each state that `A` leads to.
+    fn composition(&mut self, node: &Node, rest: Rest) -> Rest {
+        let [first, second] =
+            [0, 1].map(|side| self.step(node.args[side], Target::Next, self.produce(Target::Next)));
+        let (n, span) = (self.graph.n_variables, node.span);
+        let states = Staged { registers: self.registers(Target::Next), rest };
+        Arc::new(move |m| {
+            let (mark, outer) = (m.produced.len(), m.registers[..2 * n].to_vec());
+            m.registers[n..2 * n].fill(Id::UNSET);
+            let first_result = first(m);
+            m.registers[n..2 * n].copy_from_slice(&outer[n..]);
+            let intermediate = m.produced.split_off(mark);
+            let result = first_result.and_then(|_| {
+                intermediate.chunks_exact(n + 1).try_fold(false, |_, state| {
+                    if state[..n].contains(&Id::UNSET) {
+                        return Err(unassigned(
+                            m,
+                            "the first action of `\\cdot` must assign all variables",
+                            span,
+                        ));
+                    }
+                    m.registers[..n].copy_from_slice(&state[..n]);
+                    m.tick().and_then(|()| second(m))
+                })
+            });
+            m.registers[..n].copy_from_slice(&outer[..n]);
+            states.resume(m, mark, result)
+        })
+    }
+
+    /// `A \cdot B` as a predicate of a step.
+    pub(super) fn composition_test(&mut self, node: &Node) -> Form {
+        let (next, span) = (self.registers(Target::Next), node.span);
+        let inputs = self.graph[node.args[1]].inputs.iter().copied();
+        let read: Vec<Reg> = inputs.filter(|input| next.contains(input)).collect();
+        let code = self.composition(node, Arc::new(|_| Ok(true)));
+        Form::test(move |m| {
+            if read.iter().any(|register| m.registers[*register] == Id::UNSET) {
+                return Err(unassigned(
+                    m,
+                    "this reads a primed variable before it is assigned a value",
+                    span,
+                ));
+            }
+            code(m)
         })
     }
 
@@ -379,6 +442,11 @@ fn run(m: &mut Machine<'_>, conjuncts: &[Simple], assigned: &mut u64) -> Eval<bo
         }
     }
     Ok(true)
+}
+
+#[cold]
+fn unassigned(m: &mut Machine<'_>, message: &str, span: Span) -> Abort {
+    m.abort(Failure::Error { kind: ErrorKind::Unassigned, message: message.to_owned(), span: Some(span) })
 }
 
 #[cold]

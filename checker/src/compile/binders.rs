@@ -2,6 +2,7 @@
 
 use std::ops::Range;
 
+use super::sampling::any_shuffled;
 use super::{Compiler, Form, Operand};
 use crate::heap::{Class, Id, Kind};
 use crate::ir::{Binder, Node, NodeId, Op, Primitive};
@@ -27,17 +28,7 @@ impl Domain {
         register: Reg,
         mut visit: impl FnMut(&mut Machine<'_>, Id) -> Eval<bool>,
     ) -> Eval<bool> {
-        let (mut next, last) = match self {
-            Self::Interval(ends) => (ends[0].int(m)?, ends[1].int(m)?),
-            Self::Set(set) => {
-                let id = set.value(m)?;
-                bounds(m.elements(id).map_err(|_| m.locate(set.span))?)
-            }
-            Self::Values(function) => {
-                let id = function.value(m)?;
-                bounds(m.heap.arena.item_positions(id))
-            }
-        };
+        let (mut next, last) = self.bounds(m)?;
         let is_interval = matches!(self, Self::Interval(_));
         let saved = m.registers[register];
         let mut result = Ok(false);
@@ -50,6 +41,49 @@ impl Domain {
         }
         m.registers[register] = saved;
         result
+    }
+
+    /// The same for a choice of an action, whose order is random under [`Machine::sampling`].
+    #[inline]
+    pub(super) fn choose(
+        &self,
+        m: &mut Machine<'_>,
+        register: Reg,
+        mut visit: impl FnMut(&mut Machine<'_>, Id) -> Eval<bool>,
+    ) -> Eval<bool> {
+        if m.sampling.is_none() {
+            return self.any(m, register, visit);
+        }
+        let ((first, last), saved) = (self.bounds(m)?, m.registers[register]);
+        let n = usize::try_from(last.saturating_sub(first).saturating_add(1)).unwrap_or(0);
+        let result = any_shuffled(m, n, &mut |m, position| {
+            let at = first + position as i64;
+            let item = if matches!(self, Self::Interval(_)) {
+                m.heap.int(at)
+            } else {
+                m.heap.arena.word(at as usize)
+            };
+            m.registers[register] = item;
+            visit(m, item)
+        });
+        m.registers[register] = saved;
+        result
+    }
+
+    /// The first and the last number of an interval, or position in the arena.
+    #[inline]
+    fn bounds(&self, m: &mut Machine<'_>) -> Eval<(i64, i64)> {
+        Ok(match self {
+            Self::Interval(ends) => (ends[0].int(m)?, ends[1].int(m)?),
+            Self::Set(set) => {
+                let id = set.value(m)?;
+                bounds(m.elements(id).map_err(|_| m.locate(set.span))?)
+            }
+            Self::Values(function) => {
+                let id = function.value(m)?;
+                bounds(m.heap.arena.item_positions(id))
+            }
+        })
     }
 }
 

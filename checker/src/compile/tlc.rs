@@ -74,6 +74,8 @@ pub(super) fn get(m: &mut Machine<'_>, key: Id, default: Option<Id>, is_simulati
             let mode = Value::Str(if is_simulation { "simulate" } else { "bfs" }.to_owned());
             Some(Value::record([("mode", mode), ("worker", Value::Int(1))]))
         }
+        // TLC needs this Java property for `\cdot`, so modules that use the operator assume it.
+        Some("-Dtlc2.tool.impl.Tool.cdot") => Some(Value::Str("true".to_owned())),
         name => {
             let statistic = statistics.into_iter().find(|(known, _)| Some(*known) == name);
             statistic.map(|found| found.1).or_else(|| m.effects.registers.get(&m.heap.export(key)).cloned())

@@ -16,9 +16,6 @@ use crate::report::{ErrorKind, EvaluationError, ViolationKind};
 use crate::trace::Label;
 use crate::value::Value;
 
-/// Larger groups cost more for each state than they can save.
-const MAX_PERMUTATIONS: usize = 1_000_000;
-
 /// A reason to end the search.
 #[derive(Clone, Debug)]
 pub(super) enum Finding {
@@ -160,35 +157,9 @@ impl<'a> Worker<'a> {
         self.require(&self.model.code.assumptions, ViolationKind::Assumption)
     }
 
-    /// The group that the model's `SYMMETRY` generates.
     pub(super) fn symmetry(&mut self) -> Result<Option<Symmetry>, Finding> {
         let Some(code) = &self.model.code.symmetry else { return Ok(None) };
-        let set = code.value(&mut self.m).map_err(|_| self.failure(code.span))?;
-        let error = |message| {
-            Finding::Error(EvaluationError { kind: ErrorKind::Undefined, message, span: code.span })
-        };
-        let (arena, n_model_values) = (&self.m.heap.arena, self.m.heap.symbols.model_values.len());
-        let permutation = |function: &Id| {
-            let mut images: Vec<Id> = (0..n_model_values).map(Id::model_value).collect();
-            for (from, to) in arena.pairs(*function) {
-                images[from.as_model_value()?] = to;
-            }
-            let mut sorted = images.clone();
-            sorted.sort_unstable();
-            let is_function = arena.class(*function) == crate::heap::Class::Function;
-            (is_function && sorted.into_iter().eq((0..n_model_values).map(Id::model_value))).then_some(images)
-        };
-        let generators: Vec<Vec<Id>> =
-            arena.set(set).and_then(|set| set.iter().map(permutation).collect()).ok_or_else(|| {
-                error(format!(
-                    "a symmetry must be a set of permutations of model values, but this is {}",
-                    self.m.show(set)
-                ))
-            })?;
-        let group = Symmetry::generate(n_model_values, &generators, MAX_PERMUTATIONS);
-        let group = group
-            .ok_or_else(|| error(format!("the symmetry has more than {MAX_PERMUTATIONS} permutations")))?;
-        Ok(Some(group).filter(|group| group.order() > 1))
+        self.model.symmetry(&mut self.m).map_err(|_| self.failure(code.span))
     }
 
     pub(super) fn export(&self, state: &[Id]) -> Vec<Value> {

@@ -213,6 +213,28 @@ fn enabled() {
 }
 
 #[test]
+fn action_composition() {
+    assert_rows(
+        "Init == x = 0\nUp == x < 6 /\\ x' = x + 1\nDouble == x' = 2 * x\n",
+        &[
+            (r"Next == Up \cdot Up", "", "4 states"),
+            // 0, 2, 6; the other order gives 0, 1, 3.
+            ("Next == Up \\cdot Double\nP == x \\in {0, 2, 6}", "INVARIANT P", "3 states"),
+            ("Next == Double \\cdot Up\nP == x \\in {0, 2, 6}", "INVARIANT P", "Invariant at 2"),
+            // Conjuncts around it read the states before and after both actions.
+            (r"Next == (Up \cdot Up) /\ x < 2 /\ x' = x + 2", "", "2 states"),
+            (r"Next == x' \in 0..3 /\ (Up \cdot Up \cdot Up)", "", "2 states"),
+            (r"Next == (x' \in {1, 2}) \cdot (x' \in {x, 10 * x})", "", "5 states"),
+            ("Next == Up \\cdot Up\nP == [][Up \\cdot Up]_x", "PROPERTY P", "4 states"),
+            ("Next == Up\nP == [][Up \\cdot Up]_x", "PROPERTY P", "ActionProperty at 2"),
+            ("Next == Up\nP == ENABLED (Up \\cdot Up)", "INVARIANT P", "Invariant at 6"),
+            (r"Next == TRUE \cdot Up", "", "Unassigned at 1"),
+            (r"Next == ~(Up \cdot Up) /\ x' = 1", "", "Unassigned at 1"),
+        ],
+    );
+}
+
+#[test]
 fn random_choices() {
     assert_rows(
         "Next == UNCHANGED x\n",

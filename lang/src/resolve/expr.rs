@@ -283,6 +283,10 @@ impl<'a> Ctx<'a> {
             "\\X" => ExprKind::Product(vec![a, b]),
             "~>" => ExprKind::Temporal("~>", vec![a, b]),
             "-+->" if self.is_model_checking() => ExprKind::Temporal("-+->", vec![a, b]),
+            // It quantifies over an intermediate state, which a substitution for variables would change.
+            "\\cdot" if self.is_model_checking() && self.scope.plain => {
+                ExprKind::Temporal("\\cdot", vec![a, b])
+            }
             symbol => return unsupported(format!("the operator `{symbol}`"), operator.span, ""),
         };
         self.make(kind, span)

@@ -38,9 +38,9 @@ impl Ctx<'_> {
                 let primed = *time == Time::Next && body == Level::State;
                 level.max(if primed { Level::Action } else { body })
             }
-            ExprKind::Unchanged(_) | ExprKind::ActionBox(..) | ExprKind::Temporal("<<A>>_v", _) => {
-                level.max(Level::Action)
-            }
+            ExprKind::Unchanged(_)
+            | ExprKind::ActionBox(..)
+            | ExprKind::Temporal("<<A>>_v" | "\\cdot", _) => level.max(Level::Action),
             ExprKind::Always(_) | ExprKind::Temporal(..) => Level::Temporal,
             _ => level,
         }
@@ -61,7 +61,7 @@ impl Ctx<'_> {
                     self.at_most(inner, Level::State, "the formula after `[]`, unless it is `[A]_v`,");
                 }
             }
-            ExprKind::Temporal("ENABLED" | "<<A>>_v", operands) => {
+            ExprKind::Temporal("ENABLED" | "<<A>>_v" | "\\cdot", operands) => {
                 for operand in operands {
                     self.at_most(operand, Level::Action, "an action");
                 }

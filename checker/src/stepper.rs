@@ -1,0 +1,153 @@
+//! Single steps of a model, for callers that run a search of their own.
+
+use std::sync::Arc;
+
+use lang::source::Span;
+
+use crate::heap::{Heap, Id, Symmetry};
+use crate::machine::{Budget, Eval, Machine, Sampling};
+use crate::memo::Memo;
+use crate::model::Model;
+use crate::stack::with_room;
+use crate::value::Value;
+
+/// The budget of one call. It is short, because a call cannot be interrupted.
+const STEPS: u64 = 2_000_000;
+const BYTES: usize = 64 << 20;
+
+/// Computes successors, invariants and fingerprints of states. Each method returns `None` if an expression has no finite
+/// value, or is too costly. Constraints and views do not apply.
+pub struct Stepper {
+    model: Arc<Model>,
+    symmetry: Option<Symmetry>,
+    /// The parts of the machine that last from call to call; absent during one.
+    parked: Option<(Heap, Vec<Memo>, Vec<Id>)>,
+}
+
+/// A value in a [`Stepper`]. Equal values have equal handles.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub struct Handle(Id);
+
+/// A state that an action has produced.
+#[derive(Clone, Debug)]
+pub struct Successor {
+    /// The values of the variables.
+    pub state: Vec<Handle>,
+    /// The position of the action in [`Stepper::actions`].
+    pub action: usize,
+}
+
+/// Which successors are wanted.
+#[derive(Clone, Copy, Debug)]
+pub enum Order {
+    /// All, in TLC's order.
+    All,
+    /// The first few in a random order of the disjuncts and of the values of bound variables, without stuttering steps.
+    Random {
+        /// Determines the order.
+        seed: u64,
+        /// The number of successors; at least 1.
+        limit: usize,
+    },
+}
+
+impl Stepper {
+    /// A stepper for a model. If its symmetry cannot be evaluated, none is used.
+    pub fn new(model: Arc<Model>) -> Self {
+        let Machine { heap, memos, registers, .. } = model.machine(budget(0));
+        let mut stepper = Self { model, symmetry: None, parked: Some((heap, memos, registers)) };
+        stepper.symmetry = stepper.run(&[], |m, model| model.symmetry(m)).flatten();
+        stepper
+    }
+
+    /// The model.
+    pub fn model(&self) -> &Arc<Model> {
+        &self.model
+    }
+
+    /// The names and locations of the actions.
+    pub fn actions(&self) -> impl Iterator<Item = &(String, Span)> {
+        self.model.actions.keys()
+    }
+
+    /// The memory of its values. There is no garbage collection: the caller replaces a stepper that is too large.
+    pub fn n_bytes(&self) -> usize {
+        self.heap().n_bytes()
+    }
+
+    /// Interns a value.
+    pub fn import(&mut self, value: &Value) -> Handle {
+        Handle(self.parked.as_mut().expect("no call is under way").0.import(value))
+    }
+
+    /// The value of a handle.
+    pub fn export(&self, handle: Handle) -> Value {
+        self.heap().export(handle.0)
+    }
+
+    /// The successors of a state, or the initial states. A state may occur several times.
+    pub fn successors(&mut self, from: Option<&[Handle]>, order: Order) -> Option<Vec<Successor>> {
+        let n = self.model.module.variables.len();
+        let produced = self.run(from.unwrap_or_default(), |m, model| {
+            if let Order::Random { seed, limit } = order {
+                m.sampling = Some(Sampling { random: seed, n_wanted: limit });
+            }
+            if let Some(generators) = &model.generators {
+                generators[usize::from(from.is_some())](m)?;
+            }
+            Ok(std::mem::take(&mut m.produced))
+        })?;
+        let successor = |row: &[Id]| {
+            let state = row[..n].iter().copied().map(Handle).collect();
+            (!row[..n].contains(&Id::UNSET)).then_some(Successor { state, action: row[n].0 as usize })
+        };
+        produced.chunks_exact(n + 1).map(successor).collect()
+    }
+
+    /// The truth value of the invariant at this position of the task.
+    pub fn holds(&mut self, invariant: usize, state: &[Handle]) -> Option<bool> {
+        self.run(state, |m, model| model.code.invariants[invariant].test(m))
+    }
+
+    /// A 64-bit hash of a state. With `is_orbit`, the states that the model's symmetry identifies have the same.
+    pub fn fingerprint(&mut self, state: &[Handle], is_orbit: bool) -> u64 {
+        let state: Vec<Id> = state.iter().map(|handle| handle.0).collect();
+        let heap = &mut self.parked.as_mut().expect("no call is under way").0;
+        match self.symmetry.as_ref().filter(|_| is_orbit) {
+            Some(symmetry) => heap.orbit_fingerprint(&state, symmetry, &mut Vec::new()),
+            None => heap.state_fingerprint(&state),
+        }
+    }
+
+    fn heap(&self) -> &Heap {
+        &self.parked.as_ref().expect("no call is under way").0
+    }
+
+    /// Runs compiled code in a state.
+    fn run<T>(
+        &mut self,
+        state: &[Handle],
+        code: impl FnOnce(&mut Machine<'_>, &Model) -> Eval<T>,
+    ) -> Option<T> {
+        let (heap, memos, registers) = self.parked.take().expect("no call is under way");
+        let (n, budget) = (self.model.module.variables.len(), budget(heap.n_bytes()));
+        let mut m = Machine::new(heap, n, &self.model.routines, budget);
+        (m.memos, m.registers) = (memos, registers);
+        m.registers[..2 * n].fill(Id::UNSET);
+        m.registers.iter_mut().zip(state).for_each(|(register, handle)| *register = handle.0);
+        let result = with_room(|| code(&mut m, &self.model)).map_err(|_| m.recover()).ok();
+        self.parked = Some((m.heap, m.memos, m.registers));
+        result
+    }
+}
+
+impl std::fmt::Debug for Stepper {
+    fn fmt(&self, out: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        write!(out, "Stepper({:?})", self.model)
+    }
+}
+
+/// The budget of a call on a heap of this size. [`Machine::reserve`] counts each byte twice.
+fn budget(n_bytes: usize) -> Budget<'static> {
+    Budget { steps: STEPS, bytes: 2 * n_bytes + BYTES, stop: &|| None }
+}
