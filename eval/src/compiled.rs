@@ -6,6 +6,7 @@
 
 mod convert;
 mod erase;
+mod generator;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Mutex, MutexGuard, PoisonError};
@@ -14,6 +15,7 @@ use checker::{Choice, ErrorKind, EvaluationError, Fallback, Limit, Model, Option
 use lang::source::Span;
 
 pub use self::convert::{Converter, configured_instance};
+pub use self::generator::Generator;
 use crate::evaluate::{Bounds, Evaluator, Moment, Stuck};
 use crate::search::Task;
 use crate::search::symmetry::Symmetry;

@@ -11,7 +11,6 @@
 
 mod breadth;
 mod confirm;
-mod fingerprint;
 mod novelty;
 mod predicates;
 mod reach;
@@ -24,13 +23,12 @@ pub mod worlds;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lang::ids::IdVec;
 use lang::source::Span;
 use lang::typed::Expr;
 
 use crate::evaluate::Stuck;
 use crate::instance::Instance;
-use crate::successors::{ActionId, Label, Stepper, Steps, Trouble};
+use crate::successors::{Label, Stepper, Steps, Trouble};
 use crate::value::State;
 
 pub use breadth::search;
@@ -41,6 +39,7 @@ pub use reach::{Reach, is_reachable};
 pub use refines::{violating_step, violating_walk};
 pub use sample::{Sample, sample};
 pub use swarm::Swarm;
+pub use visited::Visited;
 
 /// What is expected to hold in every state.
 #[derive(Clone, Debug)]
@@ -107,6 +106,13 @@ pub struct Trace {
     pub labels: Vec<Label>,
 }
 
+impl<'a> Task<'a> {
+    /// A task without predicates.
+    pub fn unchecked(steps: &'a Steps<'a>, instance: &'a Instance) -> Self {
+        Self { steps, instance, predicates: &[] }
+    }
+}
+
 impl Trace {
     /// These states with the steps between them; nothing if there is no step from one to the next.
     pub fn through(stepper: &Stepper<'_>, states: Vec<State>) -> Option<Self> {
@@ -127,8 +133,6 @@ pub struct Found {
     pub transitions: u64,
     /// How many steps from an initial state the farthest state is.
     pub depth: usize,
-    /// How often each action was a step.
-    pub fired: IdVec<ActionId, u64>,
     /// A state without steps, if one was met.
     pub deadlock: Option<Trace>,
     /// Predicates that could not be evaluated in some state, with the reason.
@@ -137,31 +141,4 @@ pub struct Found {
     pub bounded: BTreeSet<Span>,
     /// How many permutations were used.
     pub permutations: usize,
-}
-
-impl Found {
-    /// What is found before the first state is looked at.
-    pub fn before(steps: &Steps<'_>, permutations: usize) -> Self {
-        let mut fired = IdVec::new();
-        for _ in &steps.actions {
-            fired.push(0);
-        }
-        Self {
-            end: End::Exhausted,
-            states: 0,
-            transitions: 0,
-            depth: 0,
-            fired,
-            deadlock: None,
-            unsettled: BTreeMap::new(),
-            bounded: BTreeSet::new(),
-            permutations,
-        }
-    }
-
-    /// The actions that were never a step.
-    pub fn never_fired(&self, steps: &Steps<'_>) -> Vec<ActionId> {
-        let is_silent = |id: &ActionId| self.fired[*id] == 0 && !steps.actions[*id].is_group;
-        steps.actions.ids().filter(is_silent).collect()
-    }
 }

@@ -69,6 +69,18 @@ impl Infinite {
 pub type State = Arc<IdVec<VariableId, Value>>;
 
 impl Value {
+    /// Whether it contains no infinite set and no function on one.
+    pub(crate) fn is_finite(&self) -> bool {
+        match self {
+            Self::Bool(_) | Self::Int(_) | Self::Str(_) | Self::Element(..) => true,
+            Self::Set(items) | Self::Tuple(items) | Self::Record(_, _, items) => {
+                items.iter().all(Self::is_finite)
+            }
+            Self::Function(pairs) => pairs.iter().all(|(key, value)| key.is_finite() && value.is_finite()),
+            Self::Whole(_) | Self::Families(_) | Self::Sparse(_) => false,
+        }
+    }
+
     /// The set of these values.
     pub fn set(items: impl IntoIterator<Item = Value>) -> Self {
         let mut items: Vec<Value> = items.into_iter().collect();

@@ -5,16 +5,17 @@ use std::fmt::Write as _;
 use std::sync::Arc;
 
 use eval::behaviour::{self, Behaviour};
+use eval::compiled::Generator;
 use eval::evaluate::Why;
 use eval::instance::{Instance, Sizes, instances};
 use eval::replay::{Counterexample, Part, Replay, Subject, earlier_invariants, replay};
 use eval::search::symmetry::Symmetry;
 use eval::search::{
-    Confirmation, End, Found, Limit, Limits, Predicate, Reach, Swarm, Task, Trace, confirm,
+    Confirmation, End, Found, Limit, Limits, Predicate, Reach, Swarm, Task, Trace, Visited, confirm,
     default_predicates, is_reachable, search,
 };
 use eval::show::Names;
-use eval::successors::{Label, Stepper, Steps, Trouble};
+use eval::successors::{Label, Stepper, Steps, Transition, Trouble};
 use eval::value::Value;
 use lang::ast;
 use lang::check::check_sorts;
@@ -102,7 +103,16 @@ impl World {
         let initial = stepper.initial()?;
         assert_eq!(initial.len(), 1, "{initial:?}");
         let names = Names::new(&self.module, &self.instance);
-        let found = stepper.successors(&initial[0])?;
+        let mut found: Vec<Transition> = Vec::new();
+        stepper.transitions(&initial[0], &mut |step| {
+            if found.iter().all(|known| known.state != step.state) {
+                found.push(step);
+            }
+        })?;
+        // Compiled code has the same successors, or leaves the state to the interpreter.
+        let mut generator = Generator::new(Task::unchecked(&steps, &self.instance), &Symmetry::none());
+        let compiled = generator.successors(Some(&initial[0]), &|| false)?;
+        assert_eq!(BTreeSet::from_iter(&compiled), found.iter().map(|step| &step.state).collect());
         Ok(found
             .iter()
             .map(|transition| {
@@ -350,8 +360,6 @@ fn die_hard_has_sixteen_states_and_a_shortest_solution_of_six_steps() {
         let found = world.search(&Symmetry::none(), n_threads);
         assert!(matches!(found.end, End::Exhausted), "{:?}", found.end);
         assert_eq!((found.states, found.transitions, found.deadlock.is_none()), (16, 96, true));
-        let steps = Steps::new(&world.module, &world.behaviour);
-        assert_eq!(found.never_fired(&steps), []);
     }
     let world = World::small(&format!("{DIE_HARD}\nTHEOREM Init /\\ [][Next]_vars => [](big # 4)"));
     let found = world.search(&Symmetry::none(), 2);
@@ -534,10 +542,10 @@ fn what_is_false_only_because_numbers_end_is_no_violation() {
 fn reachable_states_are_found_within_their_distance() {
     let world = World::new(small(TWO_PHASE), |_| 2, 0..=2);
     let steps = Steps::new(&world.module, &world.behaviour);
-    let stepper = Stepper::new(&steps, &world.instance);
-    let mut state = stepper.initial().unwrap().remove(0);
+    let mut generator = Generator::new(Task::unchecked(&steps, &world.instance), &Symmetry::none());
+    let mut state = generator.successors(None, &|| false).unwrap().remove(0);
     for _ in 0..3 {
-        state = stepper.successors(&state).unwrap().remove(0).state;
+        state = generator.successors(Some(&state), &|| false).unwrap().remove(0);
     }
     let reach =
         |depth| is_reachable(&world.module, &world.behaviour, &world.instance, &state, depth, &|_| false);
@@ -624,10 +632,78 @@ fn a_swarm_gets_past_an_action_that_undoes_all() {
         "VARIABLE x\nInit == x = 0\nUp == x < 20 /\\ x' = x + 1\nReset == x' = 0\nNext == Up \\/ Reset",
     );
     let steps = Steps::new(&world.module, &world.behaviour);
-    let stepper = Stepper::new(&steps, &world.instance);
-    let mut swarm = Swarm::new(Vec::new(), 0);
-    swarm.grow(&stepper, 1_000, &|| false);
+    let mut swarm = Swarm::new(Task::unchecked(&steps, &world.instance), 0);
+    swarm.grow(1_000, &|| false);
     assert!(swarm.is_spent());
     assert_eq!(swarm.states().len(), 21);
-    assert_eq!(swarm.trace(&stepper, 20).expect("a behaviour").labels.len(), 20);
+    assert_eq!(swarm.trace(20).expect("a behaviour").labels.len(), 20);
+}
+
+/// A module whose `x` starts at 0.
+fn counter(definitions: &str) -> World {
+    World::small(&format!("VARIABLE x\nInit == x = 0\n{definitions}"))
+}
+
+#[test]
+fn only_infinite_values_and_late_assignments_need_the_interpreter() {
+    for (definitions, is_compiled) in [
+        (r"Next == \E n \in Nat : x' = x + n", true),
+        ("CONSTANT F(_)\nASSUME F(0) = 1 /\\ F(1) = 2\nNext == x' = F(x) + F(1)", true),
+        (r"Next == x' = IF \A n \in Nat : n >= x THEN 1 ELSE 2", false),
+        (r"Next == x' > x /\ x' \in 0..2", false),
+    ] {
+        let world = counter(definitions);
+        let steps = Steps::new(&world.module, &world.behaviour);
+        let mut generator = Generator::new(Task::unchecked(&steps, &world.instance), &Symmetry::none());
+        let initial = generator.successors(None, &|| false).unwrap();
+        assert!(!generator.successors(initial.first(), &|| false).unwrap().is_empty(), "{definitions}");
+        assert_eq!(generator.n_interpreted() == 0, is_compiled, "{definitions}");
+        world.steps().unwrap();
+    }
+}
+
+#[test]
+fn a_swarm_needs_only_some_successors_and_draws_from_infinite_sets() {
+    for next in [r"\E a, b, c, d \in 1..1000 : x' = a + b + c + d", r"\E s \in Seq(Nat) : x' = x + Len(s)"] {
+        let world = counter(&format!("Next == {next}"));
+        let steps = Steps::new(&world.module, &world.behaviour);
+        let mut swarm = Swarm::new(Task::unchecked(&steps, &world.instance), 0);
+        swarm.grow(50, &|| false);
+        assert!(swarm.states().len() >= 50 && swarm.trouble.is_none(), "{next}");
+    }
+}
+
+#[test]
+fn a_swarm_finds_the_first_false_predicate() {
+    // The second needs the interpreter.
+    let world = counter(
+        "Next == x < 5 /\\ x' = x + 1\nTHEOREM Init /\\ [][Next]_x => [](x < 4 /\\ \\A n \\in Nat : n + 2 # x)",
+    );
+    let steps = Steps::new(&world.module, &world.behaviour);
+    let predicates = default_predicates(&world.module, &world.behaviour);
+    let mut swarm = Swarm::new(Task { steps: &steps, instance: &world.instance, predicates: &predicates }, 0);
+    swarm.grow(6, &|| false);
+    assert_eq!(
+        [1, 2, 4].map(|position| swarm.false_predicate(position, &|| false)),
+        [None, Some(1), Some(0)]
+    );
+}
+
+#[test]
+fn visited_states_are_those_of_the_breadth_first_search() {
+    let world = World::new(small(TWO_PHASE), |_| 4, 0..=2);
+    let steps = Steps::new(&world.module, &world.behaviour);
+    let count = |symmetry: Symmetry| {
+        let mut visited = Visited::new(Generator::new(Task::unchecked(&steps, &world.instance), &symmetry));
+        visited.add_initial(usize::MAX, &|| false).unwrap();
+        let mut position = 0;
+        while position < visited.len() {
+            visited.expand(position, &|| false).unwrap();
+            position += 1;
+        }
+        let found = world.search(&symmetry, 1);
+        assert_eq!((visited.len(), symmetry.permutations().len()), (found.states, found.permutations));
+        visited.len()
+    };
+    assert!(count(world.symmetry()) * 5 < count(Symmetry::none()));
 }

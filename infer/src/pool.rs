@@ -34,7 +34,7 @@ pub(crate) struct Pool<'a> {
     explorer: Explorer<'a>,
     worlds: &'a Worlds,
     /// The walks of each instance.
-    swarms: Vec<Swarm>,
+    swarms: Vec<Swarm<'a>>,
     n_states: usize,
     separator: Separator<'a>,
     made: IndexMap<Clause, (Candidate, Expr)>,
@@ -46,7 +46,11 @@ pub(crate) struct Pool<'a> {
 impl<'a> Pool<'a> {
     /// No candidates, and the first states.
     pub(crate) fn new(explorer: Explorer<'a>, worlds: &'a Worlds, separator: Separator<'a>) -> Self {
-        let swarms = worlds.instances.iter().map(|_| Swarm::new(Vec::new(), explorer.options.seed)).collect();
+        let swarms = worlds
+            .instances
+            .iter()
+            .map(|instance| Swarm::new(explorer.task(instance), explorer.options.seed))
+            .collect();
         let (made, alive, violation) = Default::default();
         let mut pool = Self { explorer, worlds, swarms, n_states: 0, separator, made, alive, violation };
         pool.grow_to(FIRST_STATES);
@@ -131,9 +135,8 @@ impl<'a> Pool<'a> {
     /// Takes note of a state that no invariant in this language excludes; then none excludes what follows it either.
     /// Gives a claim that is false in one of these, if there is one: this language does not prove it.
     pub(crate) fn presume(&mut self, world: WorldId, state: State) -> Option<usize> {
-        let instance = &self.worlds.instances[world];
-        let mut swarm = Swarm::new(vec![state], self.explorer.options.seed);
-        let broken = self.explorer.walk(instance, &mut swarm, FOLLOWING);
+        let mut swarm = self.swarms[world.index()].restarted(state, self.explorer.options.seed);
+        let broken = self.explorer.walk(&mut swarm, FOLLOWING);
         let n_good = self.separator.n_good();
         swarm.states().for_each(|state| self.separator.allow(world, state, false));
         if broken.is_none() {
@@ -159,7 +162,7 @@ impl<'a> Pool<'a> {
             let threads = worlds.instances.ids().zip(self.swarms.iter_mut()).map(|(world, swarm)| {
                 let n_known = swarm.states().len();
                 thread::Builder::new().stack_size(STACK_BYTES).spawn_scoped(scope, move || {
-                    (n_known, explorer.walk(&worlds.instances[world], swarm, n_states / worlds.fewer[world]))
+                    (n_known, explorer.walk(swarm, n_states / worlds.fewer[world]))
                 })
             });
             let threads: Vec<_> = threads.collect();
@@ -168,10 +171,10 @@ impl<'a> Pool<'a> {
                 .map(|own| own.expect("a thread starts").join().unwrap_or_else(|panic| resume_unwind(panic)))
                 .collect()
         });
-        for ((world, instance), (n_known, broken)) in worlds.instances.iter_enumerated().zip(walked) {
+        for (world, (n_known, broken)) in worlds.instances.ids().zip(walked) {
             let swarm = &self.swarms[world.index()];
             if let (Some((state, claim)), None) = (broken, &self.violation) {
-                self.violation = self.explorer.walked_into(instance, swarm, state, claim);
+                self.violation = self.explorer.walked_into(swarm, state, claim);
             }
             swarm.states().skip(n_known).for_each(|state| self.separator.allow(world, state, true));
         }

@@ -5,11 +5,10 @@ use std::time::Instant;
 
 use anyhow::{Result, bail};
 use engine::stop::Stop;
-use eval::evaluate::Moment;
 use eval::instance::{Constant, Instance, Sizes, instances_until};
-use eval::search::Swarm;
 use eval::search::worlds::speaks_of_integers;
-use eval::successors::{Stepper, Steps, Trouble};
+use eval::search::{Swarm, Task};
+use eval::successors::{Steps, Trouble};
 use eval::value::Value;
 use lang::ids::{IdVec, define_id};
 use lang::sort::Sort;
@@ -57,7 +56,15 @@ pub(crate) struct Explorer<'a> {
     pub(crate) n_workers: usize,
 }
 
-impl Explorer<'_> {
+impl<'a> Explorer<'a> {
+    /// The protocol with its claims, on an instance.
+    pub(crate) fn task<'i>(&self, instance: &'i Instance) -> Task<'i>
+    where
+        'a: 'i,
+    {
+        Task { steps: self.steps, instance, predicates: &self.protocol.claims }
+    }
+
     /// Instances of several sizes: what is true of one size alone is no invariant.
     pub(crate) fn worlds(&self, sources: &SourceMap) -> Result<Worlds> {
         let (module, size) = (self.module, self.options.size);
@@ -120,8 +127,8 @@ impl Explorer<'_> {
         let is_enough = || n_tries.replace(n_tries.get() + 1) > MAX_TRIES || self.is_past(half_way);
         let instances = instances_until(self.module, sizes, &is_enough).map(|found| found.instance);
         let mut probe = |instance: Instance| {
-            let mut swarm = Swarm::new(Vec::new(), self.options.seed);
-            swarm.grow(&Stepper::new(self.steps, &instance).until(&is_over), PROBE, &is_over);
+            let mut swarm = Swarm::new(Task::unchecked(self.steps, &instance), self.options.seed);
+            swarm.grow(PROBE, &is_over);
             let is_stuck = swarm.trouble.is_some() && swarm.n_actions() == 0;
             *trouble = trouble.take().or(swarm.trouble.take());
             let score = swarm.states().len().min(PROBE) * (swarm.n_actions() + 4);
@@ -149,36 +156,28 @@ impl Explorer<'_> {
     }
 
     /// Walks on until about `n` states are known. Gives a new one in which a claim is false, and that claim.
-    pub(crate) fn walk(&self, instance: &Instance, swarm: &mut Swarm, n: usize) -> Option<(usize, usize)> {
-        self.walk_until(instance, swarm, n, Instant::now() + self.options.time / SHARE)
+    pub(crate) fn walk(&self, swarm: &mut Swarm<'_>, n: usize) -> Option<(usize, usize)> {
+        self.walk_until(swarm, n, Instant::now() + self.options.time / SHARE)
     }
 
     /// The same, for no longer than this.
     pub(crate) fn walk_until(
         &self,
-        instance: &Instance,
-        swarm: &mut Swarm,
+        swarm: &mut Swarm<'_>,
         n: usize,
         until: Instant,
     ) -> Option<(usize, usize)> {
         let is_over = || self.is_past(until);
-        let stepper = Stepper::new(self.steps, instance).until(&is_over);
         let n_known = swarm.states().len();
-        swarm.grow(&stepper, n, &is_over);
-        let broken = |(position, state)| {
-            let moment = Moment { now: Some(state), next: None };
-            let mut claims = self.protocol.claims.iter();
-            Some((
-                position,
-                claims.position(|claim| stepper.evaluator().formula(&claim.formula, moment) == Ok(false))?,
-            ))
-        };
-        // A claim costs more than a step, and what is broken mostly stays so for some steps.
+        swarm.grow(n, &is_over);
+        let new = n_known..swarm.states().len();
+        let mut broken = |position| Some((position, swarm.false_predicate(position, &is_over)?));
+        // A claim costs more than a step, and a false one mostly stays false for some steps.
         let stride = if n_known == 0 { 1 } else { 4 };
-        let new = || swarm.states().enumerate().skip(n_known);
-        let to_last = new().len().saturating_sub(1) % stride;
-        let some = new().skip(to_last).step_by(stride).take_while(|_| !is_over()).find_map(broken)?;
-        new().find_map(broken).or(Some(some))
+        let to_last = new.len().saturating_sub(1) % stride;
+        let some =
+            new.clone().skip(to_last).step_by(stride).take_while(|_| !is_over()).find_map(&mut broken)?;
+        new.into_iter().find_map(broken).or(Some(some))
     }
 
     /// Whether a time has come, or the search is to end.

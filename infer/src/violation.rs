@@ -11,8 +11,7 @@ use eval::behaviour::Refinement;
 use eval::instance::Instance;
 use eval::search::symmetry::Symmetry;
 use eval::search::{
-    Confirmation, End, Limit, Limits, Swarm, Task, Trace, confirm_until, search, violating_step,
-    violating_walk,
+    Confirmation, End, Limit, Limits, Swarm, Trace, confirm_until, search, violating_step, violating_walk,
 };
 use eval::successors::Stepper;
 use lang::print_typed::expr as print;
@@ -52,23 +51,16 @@ impl Explorer<'_> {
     }
 
     /// A violation that walks to so many states meet in this time.
-    fn on_walks(
-        &self,
-        instance: &Instance,
-        swarm: &mut Swarm,
-        n_states: usize,
-        time: Duration,
-    ) -> Option<Box<Violation>> {
+    fn on_walks(&self, swarm: &mut Swarm<'_>, n_states: usize, time: Duration) -> Option<Box<Violation>> {
         let until = Instant::now() + time;
         while swarm.states().len() < n_states && !swarm.is_spent() && !self.is_past(until) {
             let n_known = swarm.states().len();
-            if let Some((state, claim)) = self.walk_until(instance, swarm, n_known + 1, until) {
-                return self.walked_into(instance, swarm, state, claim);
+            if let Some((state, claim)) = self.walk_until(swarm, n_known + 1, until) {
+                return self.walked_into(swarm, state, claim);
             }
             for refinement in &self.protocol.refinements {
-                let walks = (instance, &*swarm, n_known);
-                if let Some(trace) = violating_walk(self.steps, refinement, walks, &|| self.is_past(until)) {
-                    return Some(self.not_refining(refinement, instance, trace));
+                if let Some(trace) = violating_walk(refinement, swarm, n_known, &|| self.is_past(until)) {
+                    return Some(self.not_refining(refinement, swarm.task().instance, trace));
                 }
             }
         }
@@ -116,13 +108,12 @@ impl Explorer<'_> {
     /// The behaviour by which walks came to a state in which a claim is false, or a shorter one.
     pub(crate) fn walked_into(
         &self,
-        instance: &Instance,
-        swarm: &Swarm,
+        swarm: &Swarm<'_>,
         state: usize,
         claim: usize,
     ) -> Option<Box<Violation>> {
-        let walked =
-            self.confirmed(instance, swarm.trace(&Stepper::new(self.steps, instance), state)?, claim)?;
+        let instance = swarm.task().instance;
+        let walked = self.confirmed(instance, swarm.trace(state)?, claim)?;
         match self.false_claim(instance, usize::MAX, Instant::now() + SHORTENING) {
             Searched::Violated(shortest) => Some(shortest),
             Searched::All | Searched::Some => Some(walked),
@@ -150,7 +141,7 @@ impl Explorer<'_> {
                 return Searched::Violated(self.not_refining(refinement, instance, trace));
             }
         }
-        self.on_walks(instance, &mut Swarm::new(Vec::new(), self.options.seed), FEW_STATES, time)
+        self.on_walks(&mut Swarm::new(self.task(instance), self.options.seed), FEW_STATES, time)
             .map_or(Searched::Some, Searched::Violated)
     }
 
@@ -159,7 +150,7 @@ impl Explorer<'_> {
         if claims.is_empty() {
             return Searched::Some;
         }
-        let task = Task { steps: self.steps, instance, predicates: claims };
+        let task = self.task(instance);
         let stop = || {
             let is_late = (Instant::now() >= until).then_some(Limit::Time);
             is_late.or(self.stop.is_set().then_some(Limit::Interrupted))
@@ -178,7 +169,7 @@ impl Explorer<'_> {
     /// A violation, if the strict evaluator agrees with each step of it.
     fn confirmed(&self, instance: &Instance, trace: Trace, claim: usize) -> Option<Box<Violation>> {
         let Protocol { claims, behaviour, .. } = self.protocol;
-        let task = Task { steps: self.steps, instance, predicates: claims };
+        let task = self.task(instance);
         let until = Instant::now() + CONFIRMING;
         let is_confirmed = confirm_until(task, behaviour, &trace, &claims[claim], &|| self.is_past(until))
             == Confirmation::Confirmed;

@@ -10,9 +10,12 @@ use std::sync::Arc;
 use engine::driver::Run;
 use engine::verdict::{ObligationVerdict, Standing};
 use eval::behaviour;
+use eval::compiled::Generator;
 use eval::evaluate::{Bounds, Evaluator, Moment};
 use eval::instance::{Instance, Sizes, instances};
 use eval::replay::earlier_invariants;
+use eval::search::Task;
+use eval::search::symmetry::Symmetry;
 use eval::show::Names;
 use eval::successors::{Stepper, Steps};
 use eval::value::{State, Value};
@@ -142,7 +145,7 @@ pub fn confront(run: &Run, seed: u64, effort: Effort) -> Tally {
         let stepper = Stepper::new(&steps, &instance);
         let evaluator = Evaluator::new(&module, &instance, Bounds::Strict);
         let plain = Evaluator::new(typed, &instance, Bounds::Strict);
-        let reached = reached(&stepper, effort.reached, &mut random);
+        let reached = reached(Task::unchecked(&steps, &instance), effort.reached, &mut random);
         for state in &reached {
             let moment = Moment { now: Some(state), next: None };
             for (fact, invariants, _) in &claimed {
@@ -202,9 +205,8 @@ pub fn never_false(module: &Module, operators: &[String], seed: u64, effort: Eff
     let mut left: Vec<(&str, &Expr)> =
         defined.map(|definition| (definition.name.as_str(), &definition.body)).collect();
     for instance in sampled(module, &mut random, effort.instances) {
-        let stepper = Stepper::new(&steps, &instance);
         let evaluator = Evaluator::new(module, &instance, Bounds::Strict);
-        for state in &reached(&stepper, effort.reached, &mut random) {
+        for state in &reached(Task::unchecked(&steps, &instance), effort.reached, &mut random) {
             let now = Moment { now: Some(state), next: None };
             left.retain(|(_, body)| evaluator.formula(body, now) != Ok(false));
         }
@@ -365,19 +367,20 @@ fn sampled(module: &Module, random: &mut Random, n: usize) -> Vec<Instance> {
 }
 
 /// States that are reached from initial ones.
-fn reached(stepper: &Stepper<'_>, max: usize, random: &mut Random) -> IndexSet<State> {
+fn reached(task: Task<'_>, max: usize, random: &mut Random) -> IndexSet<State> {
     let mut found: IndexSet<State> = IndexSet::new();
-    let Ok(initial) = stepper.initial() else { return found };
+    let mut generator = Generator::new(task, &Symmetry::none());
+    let Ok(initial) = generator.successors(None, &|| false) else { return found };
     found.extend(initial.into_iter().take(max.div_ceil(4).max(1)));
     let mut next = 0;
     while found.len() < max
         && let Some(state) = found.get_index(next).cloned()
     {
         next += 1;
-        let Ok(transitions) = stepper.successors(&state) else { continue };
+        let Ok(successors) = generator.successors(Some(&state), &|| false) else { continue };
         // A few of them, so that some lie far from the beginning.
         for _ in 0..3 {
-            found.extend(random.pick(&transitions).map(|transition| transition.state.clone()));
+            found.extend(random.pick(&successors).cloned());
         }
     }
     found

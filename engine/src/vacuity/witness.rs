@@ -8,10 +8,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
 use eval::behaviour;
+use eval::compiled::Generator;
 use eval::evaluate::{Bounds, Evaluator, Moment};
 use eval::instance::{Sizes, instances_until};
-use eval::successors::{Stepper, Steps};
-use eval::value::State;
+use eval::search::symmetry::Symmetry;
+use eval::search::{Task, Visited};
+use eval::successors::Steps;
 use lang::typed::{Expr, Module};
 use vcgen::decompose::Decomposition;
 use vcgen::obligation::{Hypothesis, ObligationIdx, Source, VacuityCheck, VacuitySubject};
@@ -68,19 +70,22 @@ fn of_theorem(
         let found = instances_until(module, &sizes, &is_over).find(|found| found.unsettled.is_empty());
         let Some(found) = found else { continue };
         let evaluator = Evaluator::new(module, &found.instance, Bounds::Strict);
-        let stepper = Stepper::new(&steps, &found.instance).until(&is_over);
-        let Ok(mut states) = stepper.initial() else { continue };
-        let mut known: BTreeSet<State> = states.iter().cloned().collect();
+        let mut visited =
+            Visited::new(Generator::new(Task::unchecked(&steps, &found.instance), &Symmetry::none()));
+        if visited.add_initial(usize::MAX, &is_over).is_err() {
+            continue;
+        }
         let mut position = 0;
-        while position < states.len().min(STATES_PER_CHECK * checks.len()) && !open.is_empty() && !is_over() {
-            let at = Moment { now: Some(&states[position]), next: None };
+        while position < visited.len().min(STATES_PER_CHECK * checks.len()) && !open.is_empty() && !is_over()
+        {
+            let at = Moment { now: Some(visited.state(position)), next: None };
             let (own, left) =
                 open.into_iter().partition(|(_, formula)| evaluator.formula(formula, at) == Ok(true));
             open = left;
             met.extend(Vec::into_iter(own).map(|(obligation, _)| obligation));
-            let Ok(steps) = stepper.successors(&states[position]) else { break };
-            states
-                .extend(steps.into_iter().map(|step| step.state).filter(|state| known.insert(state.clone())));
+            if visited.expand(position, &is_over).is_err() {
+                break;
+            }
             position += 1;
         }
     }

@@ -96,6 +96,13 @@ impl<'m> Converter<'m> {
 
     /// The state with the sorts of the variables, if it has them.
     pub fn typed_state(&self, state: &[Plain]) -> Option<State> {
+        let variables = self.names.module().variables.iter();
+        let values = variables.zip(state).map(|(variable, value)| self.typed(value, &variable.sort));
+        values.collect::<Option<IdVec<_, _>>>().map(Arc::new)
+    }
+
+    /// The value at a sort, if it has that sort.
+    pub(super) fn typed(&self, value: &Plain, sort: &Sort) -> Option<Value> {
         let mut atom = |value: &Plain, sort: &Sort| match (value, sort) {
             (Plain::Model(name), Sort::Uninterpreted(id)) => {
                 let element = self.names.elements()[*id].iter().position(|known| known == name)?;
@@ -106,13 +113,7 @@ impl<'m> Converter<'m> {
             }
             _ => None,
         };
-        let module = self.names.module();
-        let values = module
-            .variables
-            .iter()
-            .zip(state)
-            .map(|(variable, value)| typed(module, value, &variable.sort, &mut atom));
-        values.collect::<Option<IdVec<_, _>>>().map(Arc::new)
+        typed(self.names.module(), value, sort, &mut atom)
     }
 
     /// The states of a trace with their sorts.

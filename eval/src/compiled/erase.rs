@@ -68,7 +68,13 @@ pub(super) fn erase(
         .iter_enumerated()
         .flat_map(|(sort, size)| (0..*size).map(move |at| Value::Element(sort, at)))
         .collect();
-    let permutations = symmetry.permutations().iter().map(|permutation| {
+    // One permutation for each first moved element and its image: transversals of a stabilizer chain generate the group.
+    let mut first_moves = BTreeSet::new();
+    let generators = symmetry.permutations().iter().filter(|permutation| {
+        let mut moves = elements.iter().map(|element| (element, permutation.of(element)));
+        first_moves.insert(moves.find(|(element, image)| *element != image))
+    });
+    let permutations = generators.map(|permutation| {
         Value::function(elements.iter().map(|element| (element.clone(), permutation.of(element))))
     });
     let constant = |(symbol, value): (&typed::Symbol, &Constant)| match value {
@@ -200,7 +206,23 @@ impl Eraser<'_> {
                 Constant::Value(value) => return self.value(value, expr.span),
                 Constant::Operator { .. } => R::Error,
             },
-            T::ConstantApply(..) | T::IsSequence(_) => R::Error,
+            T::ConstantApply(id, args) => match &self.evaluator.instance().constants[*id] {
+                Constant::Operator { entries, otherwise } => {
+                    let value = |value: &Value| self.value(value, expr.span);
+                    let arguments = self.node(R::Tuple(all(args)), expr.span);
+                    return entries.iter().fold(value(otherwise), |otherwise, (key, result)| {
+                        let key = self.node(R::Tuple(key.iter().map(value).collect()), expr.span);
+                        let test = self.node(R::Equal(arguments.clone(), key), expr.span);
+                        self.node(R::If(test, value(result), otherwise), expr.span)
+                    });
+                }
+                Constant::Value(_) => R::Error,
+            },
+            T::IsSequence(function) => {
+                let node = |kind| self.node(kind, expr.span);
+                let domain = node(R::Domain(e(function)));
+                R::Equal(domain.clone(), node(R::Range(node(R::Int(1)), node(R::Cardinality(domain)))))
+            }
             T::Variable(id, time) => R::Variable(*id, *time),
             T::Apply(id, args, time) => R::Apply(DefId::from_index(id.index()), all(args), *time),
             T::Not(a) => R::Not(e(a)),
@@ -255,8 +277,12 @@ impl Eraser<'_> {
             T::Always(a) => R::Always(e(a)),
             T::Temporal(name, items) => R::Temporal(name, all(items)),
         };
+        self.node(kind, expr.span)
+    }
+
+    fn node(&self, kind: R, span: Span) -> Expr {
         let level = self.level(&kind);
-        Expr::new(kind, level, expr.span)
+        Expr::new(kind, level, span)
     }
 
     #[expect(clippy::wildcard_enum_match_arm, reason = "most forms have the level of their operands")]

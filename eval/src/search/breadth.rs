@@ -36,14 +36,6 @@ pub fn search(task: Task<'_>, symmetry: &Symmetry, limits: Limits<'_>, n_threads
             None => failed(violation.span, Trace::default()),
         },
     };
-    let mut found = Found::before(task.steps, report.n_permutations);
-    for (id, action) in task.steps.actions.iter_enumerated() {
-        let own = report
-            .coverage
-            .iter()
-            .filter(|it| it.action == action.name && (it.span == action.span || it.action == "Next"));
-        found.fired[id] = own.map(|coverage| coverage.n_transitions).sum();
-    }
     Found {
         end,
         states: report.n_states,
@@ -52,6 +44,6 @@ pub fn search(task: Task<'_>, symmetry: &Symmetry, limits: Limits<'_>, n_threads
         deadlock: report.deadlock.as_ref().and_then(typed),
         unsettled,
         bounded: report.bounded.iter().copied().collect(),
-        ..found
+        permutations: report.n_permutations,
     }
 }

@@ -9,7 +9,6 @@ use lang::typed::{Expr, ExprKind, FactKind};
 use super::{Predicate, Task, Trace};
 use crate::behaviour::Behaviour;
 use crate::evaluate::{Bounds, Evaluator, Moment, Stuck};
-use crate::successors::{Stepper, Transition};
 use crate::value::State;
 
 /// What the strict evaluator says of a trace.
@@ -83,20 +82,4 @@ pub(super) fn ask(
 
 fn at(state: &State) -> Moment<'_> {
     Moment { now: Some(state), next: None }
-}
-
-/// The first step from a state whose next state is as wanted.
-pub(super) fn stepping(
-    stepper: &Stepper<'_>,
-    state: &State,
-    is_wanted: impl Fn(&State) -> bool,
-) -> Option<Transition> {
-    let mut first = None;
-    // Trouble after the wanted step does not matter; before it, the step was not found in the first place.
-    let _ = stepper.transitions(state, &mut |transition| {
-        if first.is_none() && is_wanted(&transition.state) {
-            first = Some(transition);
-        }
-    });
-    first
 }

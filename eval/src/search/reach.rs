@@ -2,16 +2,15 @@
 
 use lang::typed::{Expr, Module};
 
-use super::Confirmation;
 use super::confirm::ask;
-use super::fingerprint::fingerprint;
 use super::symmetry::Symmetry;
-use super::visited::{Seen, insert, trace};
+use super::{Confirmation, Task, Trace, Visited};
 use crate::behaviour::Behaviour;
+use crate::compiled::Generator;
 use crate::evaluate::{Bounds, Evaluator, Stuck, Why};
 use crate::instance::Instance;
-use crate::successors::{Stepper, Steps, Trouble};
-use crate::value::State;
+use crate::successors::{Steps, Trouble};
+use crate::value::{State, Value};
 
 /// Whether a state is reached.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -55,55 +54,45 @@ pub fn is_reachable(
     stop: &dyn Fn(usize) -> bool,
 ) -> Reach {
     let steps = Steps::new(module, behaviour);
-    let stepper = Stepper::new(&steps, instance);
     let actions = behaviour.next.iter().map(|(action, _)| action);
     let formulas: Vec<&Expr> = behaviour.init.iter().chain(actions).collect();
-    let symmetry = Symmetry::of(module, instance, &formulas);
-    let wanted = fingerprint(state, &symmetry);
-    let mut seen = Seen::default();
-    let mut frontier = Vec::new();
-    let initial = match stepper.initial() {
-        Ok(initial) => initial,
-        Err(trouble) => return Reach::GaveUp { steps: 0, states: 0, trouble: Some(trouble) },
+    // Infinite values are not permuted, so with symmetry the search might meet only a permuted copy of such a state.
+    let is_finite = state.iter().all(Value::is_finite);
+    let symmetry = if is_finite { Symmetry::of(module, instance, &formulas) } else { Symmetry::none() };
+    let mut visited = Visited::new(Generator::new(Task::unchecked(&steps, instance), &symmetry));
+    if let Err(trouble) = visited.add_initial(usize::MAX, &|| false) {
+        return Reach::GaveUp { steps: 0, states: 0, trouble: Some(trouble) };
+    }
+    let (mut level, mut n_steps) = (0..visited.len(), 0);
+    let position = 'search: loop {
+        if let Some(position) = visited.position(state) {
+            break position;
+        }
+        if n_steps == depth {
+            return Reach::NotWithin { steps: depth, states: visited.len(), is_all: false };
+        }
+        for position in level.clone() {
+            let trouble = visited.expand(position, &|| false).err();
+            if let Some(position) = visited.position(state) {
+                n_steps += 1;
+                break 'search position;
+            }
+            if trouble.is_some() || stop(visited.len()) {
+                return Reach::GaveUp { steps: n_steps, states: visited.len(), trouble };
+            }
+        }
+        level = level.end..visited.len();
+        if level.is_empty() {
+            return Reach::NotWithin { steps: n_steps, states: visited.len(), is_all: true };
+        }
+        n_steps += 1;
     };
-    for state in initial {
-        insert(&mut seen, fingerprint(&state, &symmetry), None, state, &mut frontier);
-    }
-    for steps in 0..=depth {
-        if let Some(idx) = seen.get_index_of(&wanted).and_then(|idx| u32::try_from(idx).ok()) {
-            let found = trace(&stepper, &seen, &symmetry, idx);
-            let trouble =
-                match ask(&Evaluator::new(module, instance, Bounds::Strict), behaviour, &found, None) {
-                    Confirmation::Confirmed => return Reach::Reached { steps },
-                    Confirmation::Open(stuck) => stuck,
-                    // The step is one only if infinite sets end.
-                    Confirmation::Denied(span) => Stuck { why: Why::Infinite, span },
-                };
-            return Reach::GaveUp { steps, states: seen.len(), trouble: Some(trouble.into()) };
-        }
-        if steps == depth {
-            break;
-        }
-        let mut next = Vec::new();
-        for (idx, state) in std::mem::take(&mut frontier) {
-            let result = stepper.transitions(&state, &mut |transition| {
-                let fingerprint = fingerprint(&transition.state, &symmetry);
-                insert(&mut seen, fingerprint, Some(idx), transition.state, &mut next);
-            });
-            if let Err(trouble) = result {
-                return Reach::GaveUp { steps, states: seen.len(), trouble: Some(trouble) };
-            }
-            if !seen.contains_key(&wanted) && stop(seen.len()) {
-                return Reach::GaveUp { steps, states: seen.len(), trouble: None };
-            }
-            if seen.contains_key(&wanted) {
-                break;
-            }
-        }
-        if next.is_empty() {
-            return Reach::NotWithin { steps, states: seen.len(), is_all: true };
-        }
-        frontier = next;
-    }
-    Reach::NotWithin { steps: depth, states: seen.len(), is_all: false }
+    let trace = Trace { states: visited.path(position), labels: Vec::new() };
+    let stuck = match ask(&Evaluator::new(module, instance, Bounds::Strict), behaviour, &trace, None) {
+        Confirmation::Confirmed => return Reach::Reached { steps: n_steps },
+        Confirmation::Open(stuck) => stuck,
+        // The step is one only if infinite sets end.
+        Confirmation::Denied(span) => Stuck { why: Why::Infinite, span },
+    };
+    Reach::GaveUp { steps: n_steps, states: visited.len(), trouble: Some(stuck.into()) }
 }

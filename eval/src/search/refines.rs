@@ -2,12 +2,11 @@
 
 use lang::typed::{Expr, Module};
 
-use super::confirm::{ask, stepping};
-use super::fingerprint::fingerprint;
+use super::confirm::ask;
 use super::symmetry::Symmetry;
-use super::visited::{Seen, insert, trace};
-use super::{Confirmation, Swarm, Trace};
+use super::{Confirmation, Swarm, Task, Trace, Visited};
 use crate::behaviour::Refinement;
+use crate::compiled::Generator;
 use crate::evaluate::behaviours::View;
 use crate::evaluate::{Bounds, Evaluator, Moment};
 use crate::instance::Instance;
@@ -25,7 +24,6 @@ pub fn violating_step(
     let behaviour = &refinement.behaviour;
     let steps = Steps::new(module, behaviour);
     let is_over = || stop(0);
-    let stepper = Stepper::new(&steps, instance).until(&is_over);
     let evaluator = Evaluator::new(module, instance, Bounds::Strict).until(&is_over);
     let actions = behaviour.next.iter().map(|(action, _)| action);
     let formulas: Vec<&Expr> =
@@ -35,34 +33,17 @@ pub fn violating_step(
         let moment = Moment { now: Some(before), next: Some(after) };
         evaluator.seen(&refinement.conclusion, View::Step, moment) == Ok(false)
     };
-    let mut seen = Seen::default();
-    let mut frontier = Vec::new();
-    for state in stepper.initial().ok()? {
-        insert(&mut seen, fingerprint(&state, &symmetry), None, state, &mut frontier);
-    }
-    while !frontier.is_empty() {
-        let mut next = Vec::new();
-        for (idx, state) in std::mem::take(&mut frontier) {
-            if stop(seen.len()) {
-                return None;
-            }
-            let mut is_violated = false;
-            let mut visit = |after: State| {
-                is_violated |= violates(&state, &after);
-                insert(&mut seen, fingerprint(&after, &symmetry), Some(idx), after, &mut next);
-            };
-            stepper.transitions(&state, &mut |transition| visit(transition.state)).ok()?;
-            if is_violated {
-                let mut found = trace(&stepper, &seen, &symmetry, idx);
-                let last = found.states.last()?.clone();
-                let transition = stepping(&stepper, &last, |after| violates(&last, after))?;
-                found.labels.push(steps.label(&transition));
-                found.states.push(transition.state);
-                let confirmed = ask(&evaluator, behaviour, &found, None) == Confirmation::Confirmed;
-                return confirmed.then_some(found);
-            }
+    let mut visited = Visited::new(Generator::new(Task::unchecked(&steps, instance), &symmetry));
+    visited.add_initial(usize::MAX, &is_over).ok()?;
+    let mut position = 0;
+    while position < visited.len() && !stop(visited.len()) {
+        let successors = visited.expand(position, &is_over).ok()?;
+        if let Some(after) = successors.into_iter().find(|after| violates(visited.state(position), after)) {
+            let states = visited.path(position).into_iter().chain([after]).collect();
+            let found = Trace::through(&Stepper::new(&steps, instance), states)?;
+            return (ask(&evaluator, behaviour, &found, None) == Confirmation::Confirmed).then_some(found);
         }
-        frontier = next;
+        position += 1;
     }
     None
 }
@@ -70,13 +51,13 @@ pub fn violating_step(
 /// A walk whose first state or last step is none that the conclusion of a refinement allows, confirmed in the same way.
 /// The first `n_known` states were looked at before.
 pub fn violating_walk(
-    steps: &Steps<'_>,
     refinement: &Refinement,
-    (instance, swarm, n_known): (&Instance, &Swarm, usize),
+    swarm: &Swarm<'_>,
+    n_known: usize,
     is_over: &dyn Fn() -> bool,
 ) -> Option<Trace> {
-    let module = steps.module();
-    let evaluator = Evaluator::new(module, instance, Bounds::Strict).until(is_over);
+    let Task { steps, instance, .. } = swarm.task();
+    let evaluator = Evaluator::new(steps.module(), instance, Bounds::Strict).until(is_over);
     let mut new = swarm.states().enumerate().skip(n_known).take_while(|_| !is_over());
     let (position, _) = new.find(|&(position, state)| {
         let (view, moment) = match swarm.before(position) {
@@ -85,6 +66,6 @@ pub fn violating_walk(
         };
         evaluator.seen(&refinement.conclusion, view, moment) == Ok(false)
     })?;
-    let found = swarm.trace(&Stepper::new(steps, instance), position)?;
+    let found = swarm.trace(position)?;
     (ask(&evaluator, &refinement.behaviour, &found, None) == Confirmation::Confirmed).then_some(found)
 }

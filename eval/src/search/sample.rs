@@ -1,12 +1,10 @@
 //! A few states out of all that a behaviour reaches: near ones, then some that random walks come to.
 
-use std::collections::BTreeSet;
-
-use super::Task;
-use super::fingerprint::{Fingerprint, fingerprint};
 use super::symmetry::Symmetry;
+use super::{Task, Visited};
+use crate::compiled::Generator;
 use crate::dice::Dice;
-use crate::successors::{Stepper, Trouble};
+use crate::successors::Trouble;
 use crate::value::State;
 
 /// How many steps a walk takes.
@@ -28,40 +26,24 @@ pub fn sample(
     (n, seed): (usize, u64),
     is_over: &dyn Fn() -> bool,
 ) -> Result<Sample, Trouble> {
-    let stepper = Stepper::new(task.steps, task.instance).until(is_over);
-    let mut known: BTreeSet<Fingerprint> = BTreeSet::new();
-    let mut states: Vec<State> = Vec::new();
-    let mut note = |state: &State, states: &mut Vec<State>| {
-        if known.insert(fingerprint(state, symmetry)) {
-            states.push(state.clone());
-        }
-    };
-    for state in stepper.initial()?.into_iter().take(n) {
-        note(&state, &mut states);
-    }
-    let n_initial = states.len();
+    let mut visited = Visited::new(Generator::new(task, symmetry));
+    visited.add_initial(n, is_over)?;
+    let n_initial = visited.len();
     let mut position = 0;
-    while position < states.len() && states.len() < n_initial + n / 2 && !is_over() {
-        for step in stepper.successors(&states[position])? {
-            note(&step.state, &mut states);
-        }
+    while position < visited.len() && visited.len() < n_initial + n / 2 && !is_over() {
+        visited.expand(position, is_over)?;
         position += 1;
     }
-    if position == states.len() {
-        return Ok(Sample { states });
-    }
-    let dice = Dice::new(seed);
-    let mut n_in_vain = 0;
-    while states.len() < n_initial + n && n_in_vain < WALKS_IN_VAIN && !is_over() {
-        let n_before = states.len();
-        let Some(mut state) = dice.pick(&states[..n_initial]).cloned() else { break };
+    let (dice, mut n_in_vain) = (Dice::new(seed), 0);
+    let is_complete = position == visited.len();
+    while !is_complete && visited.len() < n_initial + n && n_in_vain < WALKS_IN_VAIN && !is_over() {
+        let n_before = visited.len();
+        let mut position = dice.below(n_initial);
         for _ in 0..WALK {
-            let steps = stepper.successors(&state)?;
-            let Some(step) = dice.pick(&steps) else { break };
-            state = step.state.clone();
-            note(&state, &mut states);
+            let Some(next) = visited.step_at_random(position, &dice, is_over)? else { break };
+            position = next;
         }
-        n_in_vain = if states.len() == n_before { n_in_vain + 1 } else { 0 };
+        n_in_vain = if visited.len() == n_before { n_in_vain + 1 } else { 0 };
     }
-    Ok(Sample { states })
+    Ok(Sample { states: (0..visited.len()).map(|position| visited.state(position).clone()).collect() })
 }

@@ -8,11 +8,13 @@
 use indexmap::IndexMap;
 use lang::ids::Id;
 
-use super::Trace;
 use super::novelty::Novelty;
+use super::symmetry::Symmetry;
+use super::{Task, Trace};
+use crate::compiled::Generator;
 use crate::dice::Dice;
 use crate::hash::FastHash;
-use crate::successors::{Stepper, Transition, Trouble};
+use crate::successors::{ActionId, Stepper, Trouble};
 use crate::value::State;
 
 /// How many steps a walk takes at most, and how far it may get from a first state.
@@ -36,12 +38,13 @@ struct Origin {
 
 /// The states that walks have met so far.
 #[derive(Debug)]
-pub struct Swarm {
+pub struct Swarm<'m> {
+    generator: Generator<'m>,
     states: IndexMap<State, Origin, FastHash>,
     /// For each action that was taken, the states that it led to.
     after: IndexMap<usize, Vec<usize>>,
-    /// Where walks begin, if not in initial states.
-    starts: Vec<State>,
+    /// The state in which walks begin, if not in initial states.
+    start: Option<State>,
     /// What is rare, if walks are to look for that.
     novelty: Option<Novelty>,
     dice: Dice,
@@ -50,16 +53,45 @@ pub struct Swarm {
     pub trouble: Option<Trouble>,
 }
 
-impl Swarm {
-    /// Walks from these states; without any, from initial states.
-    pub fn new(starts: Vec<State>, seed: u64) -> Self {
-        let (states, after) = Default::default();
-        Self { states, after, starts, novelty: None, dice: Dice::new(seed), n_in_vain: 0, trouble: None }
+impl<'m> Swarm<'m> {
+    /// Walks from the initial states.
+    pub fn new(task: Task<'m>, seed: u64) -> Self {
+        Self::with(Generator::new(task, &Symmetry::none()), None, seed)
     }
 
-    /// Short walks that go on from states in which something rare has happened: for those who look for a mistake.
-    pub fn curious(seed: u64) -> Self {
-        Self { novelty: Some(Novelty::default()), ..Self::new(Vec::new(), seed) }
+    /// Short walks that go on from states with rare features, to look for a violation.
+    pub fn curious(task: Task<'m>, seed: u64) -> Self {
+        Self { novelty: Some(Novelty::default()), ..Self::new(task, seed) }
+    }
+
+    /// New walks of the same task, from this state.
+    #[must_use]
+    pub fn restarted(&self, start: State, seed: u64) -> Self {
+        Self::with(self.generator.fork(), Some(start), seed)
+    }
+
+    fn with(generator: Generator<'m>, start: Option<State>, seed: u64) -> Self {
+        let (states, after) = Default::default();
+        Self {
+            generator,
+            states,
+            after,
+            start,
+            novelty: None,
+            dice: Dice::new(seed),
+            n_in_vain: 0,
+            trouble: None,
+        }
+    }
+
+    /// The task.
+    pub fn task(&self) -> Task<'m> {
+        self.generator.task()
+    }
+
+    /// The first predicate of the task that is false in the state at this position.
+    pub fn false_predicate(&mut self, position: usize, is_over: &dyn Fn() -> bool) -> Option<usize> {
+        self.generator.false_predicate(&self.states.keys()[position], is_over)
     }
 
     /// The states, in the order in which they were met.
@@ -78,10 +110,10 @@ impl Swarm {
     }
 
     /// Walks until about `n` states are known, or nothing new is met, or `is_over`.
-    pub fn grow(&mut self, stepper: &Stepper<'_>, n: usize, is_over: &dyn Fn() -> bool) {
+    pub fn grow(&mut self, n: usize, is_over: &dyn Fn() -> bool) {
         while self.states.len() < n && !self.is_spent() && !is_over() {
             let n_before = self.states.len();
-            if let Err(trouble) = self.walk(stepper, is_over) {
+            if let Err(trouble) = self.walk(is_over) {
                 self.trouble = Some(trouble);
             }
             self.n_in_vain = match self.states.len() {
@@ -93,11 +125,11 @@ impl Swarm {
     }
 
     /// The behaviour by which the state at this position was first met.
-    pub fn trace(&self, stepper: &Stepper<'_>, position: usize) -> Option<Trace> {
+    pub fn trace(&self, position: usize) -> Option<Trace> {
         let positions = std::iter::successors(Some(position), |at| self.states[*at].parent);
         let mut states: Vec<State> = positions.map(|at| self.states.keys()[at].clone()).collect();
         states.reverse();
-        Trace::through(stepper, states)
+        Trace::through(&Stepper::new(self.task().steps, self.task().instance), states)
     }
 
     /// The state from which the one at this position was first met; nothing for a first state.
@@ -105,20 +137,20 @@ impl Swarm {
         Some(self.states.get_index(self.states[position].parent?)?.0)
     }
 
-    fn walk(&mut self, stepper: &Stepper<'_>, is_over: &dyn Fn() -> bool) -> Result<(), Trouble> {
-        let Some(mut at) = self.start(stepper)? else { return Ok(()) };
-        let actions = stepper.steps().actions.iter();
+    fn walk(&mut self, is_over: &dyn Fn() -> bool) -> Result<(), Trouble> {
+        let Some(mut at) = self.start(is_over)? else { return Ok(()) };
+        let actions = self.task().steps.actions.iter();
         let reluctance: Vec<usize> = actions.map(|_| RELUCTANCE[self.dice.below(RELUCTANCE.len())]).collect();
         for _ in 0..if self.novelty.is_some() { SHORT_WALK } else { WALK } {
             let depth = self.states[at].depth + 1;
             if depth > MAX_DEPTH || is_over() {
                 break;
             }
-            let Some(step) = self.step(stepper, &self.states.keys()[at], &reluctance)? else { break };
+            let Some((action, state)) = self.step(at, &reluctance, is_over)? else { break };
             let (n_before, from) = (self.states.len(), at);
-            at = self.note(step.state, Origin { parent: Some(at), depth });
+            at = self.note(state, Origin { parent: Some(at), depth });
             if at == n_before {
-                self.after.entry(step.action.index()).or_default().push(at);
+                self.after.entry(action.index()).or_default().push(at);
                 if let Some(novelty) = &mut self.novelty {
                     novelty.note((&self.states.keys()[from], &self.states.keys()[at]), at, depth);
                 }
@@ -128,7 +160,7 @@ impl Swarm {
     }
 
     /// Every other walk goes on from a state after some action, a rare one as often as any.
-    fn start(&mut self, stepper: &Stepper<'_>) -> Result<Option<usize>, Trouble> {
+    fn start(&mut self, is_over: &dyn Fn() -> bool) -> Result<Option<usize>, Trouble> {
         if let Some(novelty) = &mut self.novelty
             && self.dice.below(4) != 0
             && let Some(rare) = novelty.rare(&self.dice)
@@ -142,34 +174,22 @@ impl Swarm {
             let some = (0..3).filter_map(|_| self.dice.pick(states).copied());
             return Ok(some.min_by_key(|at| self.states[*at].depth));
         }
-        let mut first = self.dice.pick(&self.starts).cloned();
-        if first.is_none() {
-            stepper.at_random(None, &self.dice, &mut |step| first.replace(step.state).is_none())?;
-        }
+        let first = match &self.start {
+            Some(state) => Some(state.clone()),
+            None => self.generator.pick(None, (&self.dice, 1), &|_| 0, is_over)?.map(|(_, state)| state),
+        };
         Ok(first.map(|state| self.note(state, Origin::default())))
     }
 
-    /// A step that changes something.
+    /// A step that changes something, from the state at this position.
     fn step(
-        &self,
-        stepper: &Stepper<'_>,
-        from: &State,
+        &mut self,
+        from: usize,
         reluctance: &[usize],
-    ) -> Result<Option<Transition>, Trouble> {
-        let mut best: Option<(usize, Transition)> = None;
-        let mut n_offers = 0;
-        let ended = stepper.at_random(Some(from), &self.dice, &mut |step| {
-            if step.state == *from {
-                return false;
-            }
-            n_offers += 1;
-            let dislike = self.dice.below(reluctance[step.action.index()]);
-            if best.as_ref().is_none_or(|(least, _)| dislike < *least) {
-                best = Some((dislike, step));
-            }
-            dislike == 0 || n_offers == MAX_OFFERS
-        });
-        best.map_or(ended.map(|()| None), |(_, step)| Ok(Some(step)))
+        is_over: &dyn Fn() -> bool,
+    ) -> Result<Option<(ActionId, State)>, Trouble> {
+        let penalty = |action: ActionId| self.dice.below(reluctance[action.index()]);
+        self.generator.pick(Some(&self.states.keys()[from]), (&self.dice, MAX_OFFERS), &penalty, is_over)
     }
 
     fn note(&mut self, state: State, origin: Origin) -> usize {

@@ -1,57 +1,83 @@
-//! The visited set of the searches that step through the evaluator: fingerprints with parents, from which a trace is rebuilt.
+//! The states that a search has visited, one for each orbit, numbered in the order of their discovery.
 
 use indexmap::IndexMap;
-use indexmap::map::Entry;
 
-use super::Trace;
-use super::confirm::stepping;
-use super::fingerprint::{ByFingerprint, Fingerprint, fingerprint};
-use super::symmetry::Symmetry;
-use crate::successors::Stepper;
+use crate::compiled::Generator;
+use crate::dice::Dice;
+use crate::hash::FastHash;
+use crate::successors::Trouble;
 use crate::value::State;
 
-/// The visited states, each with the position of its parent.
-pub(super) type Seen = IndexMap<Fingerprint, Option<u32>, ByFingerprint>;
-
-/// Adds a state if it is new.
-pub(super) fn insert(
-    seen: &mut Seen,
-    fingerprint: Fingerprint,
-    from: Option<u32>,
-    state: State,
-    frontier: &mut Vec<(u32, State)>,
-) {
-    // 2^32 states would not fit into memory; the limit on states is far below.
-    let Ok(idx) = u32::try_from(seen.len()) else { return };
-    if let Entry::Vacant(entry) = seen.entry(fingerprint) {
-        entry.insert(from);
-        frontier.push((idx, state));
-    }
+/// The visited states of a search that evaluates typed formulas on them. Expanding them by position is breadth-first.
+#[derive(Debug)]
+pub struct Visited<'m> {
+    generator: Generator<'m>,
+    /// By fingerprint: the state, and the position of its parent. See NOTE(real-states).
+    states: IndexMap<u64, (State, Option<usize>), FastHash>,
 }
 
-/// The way to a state, found again from the initial states. See NOTE(real-states).
-pub(super) fn trace(stepper: &Stepper<'_>, seen: &Seen, symmetry: &Symmetry, idx: u32) -> Trace {
-    let mut path = Vec::new();
-    let mut at = Some(idx);
-    while let Some((fingerprint, from)) = at.and_then(|idx| seen.get_index(idx as usize)) {
-        path.push(*fingerprint);
-        at = *from;
+impl<'m> Visited<'m> {
+    /// No states yet.
+    pub fn new(generator: Generator<'m>) -> Self {
+        Self { generator, states: IndexMap::default() }
     }
-    path.reverse();
-    let mut trace = Trace::default();
-    for wanted in path {
-        if let Some(state) = trace.states.last() {
-            let is_wanted = |next: &State| fingerprint(next, symmetry) == wanted;
-            let Some(transition) = stepping(stepper, state, is_wanted) else { break };
-            trace.labels.push(stepper.steps().label(&transition));
-            trace.states.push(transition.state);
-        } else {
-            let initial = stepper.initial().unwrap_or_default();
-            let Some(state) = initial.into_iter().find(|state| fingerprint(state, symmetry) == wanted) else {
-                break;
-            };
-            trace.states.push(state);
+
+    /// The number of states.
+    #[expect(clippy::len_without_is_empty, reason = "callers compare it with positions")]
+    pub fn len(&self) -> usize {
+        self.states.len()
+    }
+
+    /// The state at a position.
+    pub fn state(&self, position: usize) -> &State {
+        &self.states[position].0
+    }
+
+    /// Adds at most `limit` initial states.
+    pub fn add_initial(&mut self, limit: usize, is_over: &dyn Fn() -> bool) -> Result<(), Trouble> {
+        for state in self.generator.successors(None, is_over)?.into_iter().take(limit) {
+            self.insert(state, None);
         }
+        Ok(())
     }
-    trace
+
+    /// Adds the successors of the state at a position. Returns them all, whether new or not.
+    pub fn expand(&mut self, position: usize, is_over: &dyn Fn() -> bool) -> Result<Vec<State>, Trouble> {
+        let successors = self.generator.successors(Some(&self.states[position].0), is_over)?;
+        for state in &successors {
+            self.insert(state.clone(), Some(position));
+        }
+        Ok(successors)
+    }
+
+    /// Adds a random successor of the state at a position, and returns the position of its orbit.
+    pub(super) fn step_at_random(
+        &mut self,
+        position: usize,
+        dice: &Dice,
+        is_over: &dyn Fn() -> bool,
+    ) -> Result<Option<usize>, Trouble> {
+        let successors = self.generator.successors(Some(&self.states[position].0), is_over)?;
+        Ok(dice.pick(&successors).map(|state| self.insert(state.clone(), Some(position))))
+    }
+
+    /// The position of a state's orbit, if it was visited.
+    pub(super) fn position(&mut self, state: &State) -> Option<usize> {
+        self.states.get_index_of(&self.generator.fingerprint(state))
+    }
+
+    /// The states from an initial one to the one at a position.
+    pub(super) fn path(&self, position: usize) -> Vec<State> {
+        let positions = std::iter::successors(Some(position), |at| self.states[*at].1);
+        let mut states: Vec<State> = positions.map(|at| self.state(at).clone()).collect();
+        states.reverse();
+        states
+    }
+
+    fn insert(&mut self, state: State, parent: Option<usize>) -> usize {
+        let entry = self.states.entry(self.generator.fingerprint(&state));
+        let position = entry.index();
+        entry.or_insert((state, parent));
+        position
+    }
 }

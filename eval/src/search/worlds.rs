@@ -89,7 +89,7 @@ impl Look<'_> {
         let instance = Instance { integers: MORE_INTEGERS, ..instance.clone() };
         let until = Instant::now() + self.time;
         let is_over = || (self.is_over)() || Instant::now() >= until;
-        let task = Task { steps: self.steps, instance: &instance, predicates: &[] };
+        let task = Task::unchecked(self.steps, &instance);
         let sample = sample(task, &self.symmetry(&instance), (N_STATES, self.seed), &is_over).ok()?;
         (!sample.states.is_empty()).then_some(World { instance, sample })
     }
@@ -101,7 +101,7 @@ impl Look<'_> {
         let is_over = || (self.is_over)() || Instant::now() >= until.get();
         for found in instances_until(self.steps.module(), sizes, &is_over).take(N_INSTANCES) {
             let symmetry = self.symmetry(&found.instance);
-            let task = Task { steps: self.steps, instance: &found.instance, predicates: &[] };
+            let task = Task::unchecked(self.steps, &found.instance);
             match sample(task, &symmetry, (n_states, self.seed), &is_over) {
                 Ok(sample) if !sample.states.is_empty() => {
                     if sample.states.len() >= FEW_STATES && n_states == N_STATES {

@@ -40,7 +40,8 @@ const DRAWS: usize = 12;
 /// How deep the parts of a value lie that is drawn for its sort alone.
 const MAX_NESTING: usize = 4;
 
-/// Steps through a behaviour on an instance.
+/// Interprets the actions of a behavior on an instance. It labels steps, and computes the successors that compiled code
+/// cannot; searches use [`crate::compiled::Generator`].
 pub struct Stepper<'m> {
     steps: &'m Steps<'m>,
     evaluator: Evaluator<'m>,
@@ -129,11 +130,6 @@ impl<'m> Stepper<'m> {
         self.steps
     }
 
-    /// What evaluates guards and values.
-    pub fn evaluator(&self) -> &Evaluator<'m> {
-        &self.evaluator
-    }
-
     /// The places where an infinite set was read as the instance's integers, in order.
     pub fn bounded_at(&self) -> BTreeSet<Span> {
         self.evaluator.bounded_at().into_iter().collect()
@@ -152,18 +148,6 @@ impl<'m> Stepper<'m> {
     /// The steps from a state, in the order in which they are found; one state may be reached in several ways.
     pub fn transitions(&self, state: &State, found: &mut dyn FnMut(Transition)) -> Result<(), Trouble> {
         self.all(Some(state), found)
-    }
-
-    /// The steps from a state, one for each next state.
-    pub fn successors(&self, state: &State) -> Result<Vec<Transition>, Trouble> {
-        let mut states: indexmap::IndexSet<State> = indexmap::IndexSet::new();
-        let mut all = Vec::new();
-        self.transitions(state, &mut |transition| {
-            if states.insert(transition.state.clone()) {
-                all.push(transition);
-            }
-        })?;
-        Ok(all)
     }
 
     /// A step from one state to another, if there is one: what a variable becomes is known before the walk.

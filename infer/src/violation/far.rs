@@ -33,7 +33,7 @@ const MAX_DEPTH: usize = 30;
 
 /// Searches that go on from turn to turn.
 struct Turns<'i> {
-    swarms: Vec<(&'i Instance, Swarm)>,
+    swarms: Vec<Swarm<'i>>,
     asked: Vec<(On<'i>, RangeInclusive<usize>)>,
 }
 
@@ -47,7 +47,11 @@ impl Explorer<'_> {
         let walked = [self.roomy(1), natural.cloned(), natural.map(one_more)];
         let asked = SIZES.iter().map(On::Size).chain(natural.map(On::Instance));
         let mut turns = Turns {
-            swarms: walked.iter().flatten().map(|own| (own, Swarm::curious(self.options.seed))).collect(),
+            swarms: walked
+                .iter()
+                .flatten()
+                .map(|own| Swarm::curious(self.task(own), self.options.seed))
+                .collect(),
             asked: asked.map(|on| (on, 0..=MAX_DEPTH)).collect(),
         };
         if let Some(found) = self.turn(1, &mut turns) {
@@ -78,14 +82,12 @@ impl Explorer<'_> {
             let (seed, until) = (self.options.seed.wrapping_add(number.into()), Instant::now() + short);
             let instance = drawn(self.module, seed, &|| self.is_past(until))
                 .filter(|own| own.keeps_apart(self.module))?;
-            self.on_walks(&instance, &mut Swarm::new(Vec::new(), seed), MANY_STATES, short)
+            self.on_walks(&mut Swarm::new(self.task(&instance), seed), MANY_STATES, short)
         };
         ((turn - 1) * N_DRAWN + 1..=turn * N_DRAWN)
             .find_map(on_drawn)
             .or_else(|| asked.iter_mut().find_map(|(on, depths)| self.unrolled(*on, depths, long / 4)))
-            .or_else(|| {
-                swarms.iter_mut().find_map(|(own, swarm)| self.on_walks(own, swarm, MANY_STATES, long))
-            })
+            .or_else(|| swarms.iter_mut().find_map(|swarm| self.on_walks(swarm, MANY_STATES, long)))
     }
 
     /// Where each step takes a fresh name, small instances have short behaviours only. A long one is a single hard question,

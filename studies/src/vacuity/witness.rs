@@ -12,9 +12,12 @@ use std::sync::atomic::AtomicBool;
 use std::time::Duration;
 
 use eval::behaviour;
+use eval::compiled::Generator;
 use eval::evaluate::{Bounds, Evaluator, Moment};
 use eval::instance::{Instance, Sizes, instances};
-use eval::successors::{Stepper, Steps};
+use eval::search::Task;
+use eval::search::symmetry::Symmetry;
+use eval::successors::Steps;
 use eval::value::State;
 use lang::typed::{Expr, Fact, FactKind, Module};
 use vcgen::decompose::probes;
@@ -83,21 +86,21 @@ fn walk(
     met: &mut [bool],
     is_stopped: &dyn Fn() -> bool,
 ) {
-    let stepper = Stepper::new(steps, instance);
+    let mut generator = Generator::new(Task::unchecked(steps, instance), &Symmetry::none());
     let evaluator = Evaluator::new(steps.module(), instance, Bounds::Strict);
-    let Ok(initial) = stepper.initial() else { return };
+    let Ok(initial) = generator.successors(None, is_stopped) else { return };
     let mut dice = Dice(1);
     for _ in 0..N_WALKS {
         let Some(start) = dice.pick(&initial) else { return };
         let mut state: State = start.clone();
         for _ in 0..MAX_STEPS {
-            let Ok(transitions) = stepper.successors(&state) else { return };
-            let Some(step) = dice.pick(&transitions) else { break };
-            let moment = Moment { now: Some(&state), next: Some(&step.state) };
+            let Ok(successors) = generator.successors(Some(&state), is_stopped) else { return };
+            let Some(next) = dice.pick(&successors) else { break };
+            let moment = Moment { now: Some(&state), next: Some(next) };
             for (formula, met) in formulas.iter().zip(&mut *met) {
                 *met = *met || evaluator.formula(formula, moment) == Ok(true);
             }
-            state = step.state.clone();
+            state = next.clone();
         }
         if met.iter().all(|met| *met) || is_stopped() {
             return;

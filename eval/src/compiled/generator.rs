@@ -1,0 +1,195 @@
+//! Successors of typed states, computed by compiled code. The interpreter takes over where that fails.
+
+use std::sync::Arc;
+
+use checker::{Handle, Model, Order};
+use indexmap::{IndexMap, IndexSet};
+use lang::ids::{Id, IdVec};
+use lang::typed::VariableId;
+
+use super::{Converter, compile};
+use crate::dice::Dice;
+use crate::evaluate::{Bounds, Evaluator, Moment};
+use crate::hash::FastHash;
+use crate::search::Task;
+use crate::search::symmetry::Symmetry;
+use crate::show::Names;
+use crate::successors::{ActionId, Stepper, Trouble};
+use crate::value::{State, Value};
+
+/// The values of compiled code are discarded when they take this much memory.
+const MAX_BYTES: usize = 32 << 20;
+
+/// Generates the states of a task. Bound variables that range over `Nat` or `Int` take the instance's integers.
+pub struct Generator<'m> {
+    task: Task<'m>,
+    converter: Converter<'m>,
+    compiled: checker::Stepper,
+    /// The action for each of the compiled model's.
+    actions: Vec<ActionId>,
+    /// The conversions so far, in both directions. States therefore share the values that they have in common.
+    handles: IndexMap<Value, Handle, FastHash>,
+    values: IndexMap<(VariableId, Handle), Value, FastHash>,
+    /// Whether compiled code has failed in a random step. Later ones are interpreted, since trying compiled code first
+    /// would favor the actions on which it succeeds.
+    is_interpreting: bool,
+    n_interpreted: usize,
+}
+
+impl<'m> Generator<'m> {
+    /// Compiles a task. The symmetry affects fingerprints only.
+    pub fn new(task: Task<'m>, symmetry: &Symmetry) -> Self {
+        let converter = Converter::new(Names::new(task.steps.module(), task.instance));
+        let model = Arc::new(compile(task, symmetry, &converter));
+        Self::with(task, converter, model)
+    }
+
+    /// Another generator with the same compiled code.
+    pub(crate) fn fork(&self) -> Self {
+        Self::with(
+            self.task,
+            Converter::new(self.converter.names().clone()),
+            Arc::clone(self.compiled.model()),
+        )
+    }
+
+    fn with(task: Task<'m>, converter: Converter<'m>, model: Arc<Model>) -> Self {
+        let compiled = checker::Stepper::new(model);
+        let known = &task.steps.actions;
+        let actions = compiled.actions().map(|(name, span)| {
+            let same = known.ids().find(|id| known[*id].name == *name && known[*id].span == *span);
+            same.unwrap_or(ActionId::from_index(0))
+        });
+        let (actions, (handles, values)) = (actions.collect(), Default::default());
+        Self { task, converter, compiled, actions, handles, values, is_interpreting: false, n_interpreted: 0 }
+    }
+
+    /// The task.
+    pub fn task(&self) -> Task<'m> {
+        self.task
+    }
+
+    /// How many calls needed the interpreter for successors.
+    pub fn n_interpreted(&self) -> usize {
+        self.n_interpreted
+    }
+
+    /// The distinct successors of a state, or the initial states.
+    pub fn successors(
+        &mut self,
+        from: Option<&State>,
+        is_over: &dyn Fn() -> bool,
+    ) -> Result<Vec<State>, Trouble> {
+        if let Some(states) = self.compiled_successors(from) {
+            return Ok(states);
+        }
+        self.n_interpreted += 1;
+        let stepper = Stepper::new(self.task.steps, self.task.instance).until(is_over);
+        let Some(from) = from else { return stepper.initial() };
+        let mut states: IndexSet<State, FastHash> = IndexSet::default();
+        stepper.transitions(from, &mut |step| drop(states.insert(step.state)))?;
+        Ok(states.into_iter().collect())
+    }
+
+    fn compiled_successors(&mut self, from: Option<&State>) -> Option<Vec<State>> {
+        let from = from.map(|state| self.import(state));
+        let successors = self.compiled.successors(from.as_deref(), Order::All)?;
+        let distinct: IndexSet<Vec<Handle>, FastHash> = successors.into_iter().map(|it| it.state).collect();
+        distinct.iter().map(|state| self.export(state)).collect()
+    }
+
+    /// A step that changes the state, or an initial state: of the first `limit` in a random order, the first with the
+    /// least penalty.
+    pub(crate) fn pick(
+        &mut self,
+        from: Option<&State>,
+        (dice, limit): (&Dice, usize),
+        penalty: &dyn Fn(ActionId) -> usize,
+        is_over: &dyn Fn() -> bool,
+    ) -> Result<Option<(ActionId, State)>, Trouble> {
+        if !self.is_interpreting {
+            let handles = from.map(|state| self.import(state));
+            let order = Order::Random { seed: dice.roll(), limit };
+            if let Some(offers) = self.compiled.successors(handles.as_deref(), order) {
+                let Some(best) = offers.iter().min_by_key(|offer| penalty(self.actions[offer.action])) else {
+                    return Ok(None);
+                };
+                if let Some(state) = self.export(&best.state) {
+                    return Ok(Some((self.actions[best.action], state)));
+                }
+            }
+            // The interpreter draws from infinite sets. An initial predicate that needs this says nothing about the steps.
+            self.is_interpreting = from.is_some();
+        }
+        self.n_interpreted += 1;
+        let (mut best, mut n_offers) = (None::<(usize, ActionId, State)>, 0);
+        let stepper = Stepper::new(self.task.steps, self.task.instance).until(is_over);
+        let ended = stepper.at_random(from, dice, &mut |step| {
+            if from == Some(&step.state) {
+                return false;
+            }
+            n_offers += 1;
+            let penalty = penalty(step.action);
+            if best.as_ref().is_none_or(|(least, ..)| penalty < *least) {
+                best = Some((penalty, step.action, step.state));
+            }
+            penalty == 0 || n_offers == limit
+        });
+        best.map_or(ended.map(|()| None), |(_, action, state)| Ok(Some((action, state))))
+    }
+
+    /// The position of the first predicate that is false in a state, with infinite sets read as the instance's integers.
+    pub(crate) fn false_predicate(&mut self, state: &State, is_over: &dyn Fn() -> bool) -> Option<usize> {
+        let (Task { steps, instance, predicates }, handles) = (self.task, self.import(state));
+        let evaluator = Evaluator::new(steps.module(), instance, Bounds::Bounded).until(is_over);
+        (0..predicates.len()).find(|position| {
+            let moment = Moment { now: Some(state), next: None };
+            let interpreted = || evaluator.formula(&predicates[*position].formula, moment).ok();
+            self.compiled.holds(*position, &handles).or_else(interpreted) == Some(false)
+        })
+    }
+
+    /// A hash of a state's orbit. Compiled code cannot permute infinite values, so a state with one is its own orbit.
+    pub(crate) fn fingerprint(&mut self, state: &State) -> u64 {
+        let handles = self.import(state);
+        let is_finite = !self.converter.has_infinite_values() || state.iter().all(Value::is_finite);
+        self.compiled.fingerprint(&handles, is_finite)
+    }
+
+    /// Interns a state. Earlier handles may become invalid.
+    fn import(&mut self, state: &State) -> Vec<Handle> {
+        if self.compiled.n_bytes() > MAX_BYTES {
+            self.compiled = checker::Stepper::new(Arc::clone(self.compiled.model()));
+            (self.handles, self.values) = Default::default();
+        }
+        let import = |value: &Value| {
+            self.handles.get(value).copied().unwrap_or_else(|| {
+                let handle = self.compiled.import(&self.converter.plain(value));
+                self.handles.insert(value.clone(), handle);
+                handle
+            })
+        };
+        state.iter().map(import).collect()
+    }
+
+    /// The typed state; `None` if a value is not of its variable's sort.
+    fn export(&mut self, state: &[Handle]) -> Option<State> {
+        let variables = self.task.steps.module().variables.iter_enumerated();
+        let values = variables.zip(state).map(|((variable, symbol), handle)| {
+            if let Some(value) = self.values.get(&(variable, *handle)) {
+                return Some(value.clone());
+            }
+            let value = self.converter.typed(&self.compiled.export(*handle), &symbol.sort)?;
+            self.values.insert((variable, *handle), value.clone());
+            self.handles.insert(value.clone(), *handle);
+            Some(value)
+        });
+        values.collect::<Option<IdVec<_, _>>>().map(Arc::new)
+    }
+}
+
+impl std::fmt::Debug for Generator<'_> {
+    fn fmt(&self, out: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        write!(out, "Generator({:?})", self.compiled)
+    }
+}
