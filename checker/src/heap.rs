@@ -340,6 +340,35 @@ impl Heap {
         4 * self.n_words() + 8 * (self.table.len() + self.permuted.len())
     }
 
+    /// The memory that its entries account for. Unlike [`Self::n_bytes`], it shrinks when the heap is reset.
+    pub(crate) fn n_used_bytes(&self) -> usize {
+        4 * self.n_words() + 16 * self.n_entries + 8 * self.permuted.len()
+    }
+
+    /// Goes back to the heap of which this is a clone, and returns the old entries. The buffers are kept: growing new
+    /// ones after each garbage collection leaves the allocator with several times their size.
+    pub(crate) fn reset(&mut self, initial: &Self) -> Arena {
+        let old = self.arena.clone();
+        self.arena.words.clone_from(&initial.arena.words);
+        self.permuted.clone_from(&initial.permuted);
+        self.n_entries = initial.n_entries;
+        self.table.fill(0);
+        self.rehash(&initial.table);
+        old
+    }
+
+    /// Adds the entries of another interning table.
+    fn rehash(&mut self, entries: &[u64]) {
+        let last_slot = self.table.len() - 1;
+        for entry in entries.iter().filter(|entry| **entry != 0) {
+            let mut slot = (entry >> 32) as usize & last_slot;
+            while self.table[slot] != 0 {
+                slot = (slot + 1) & last_slot;
+            }
+            self.table[slot] = *entry;
+        }
+    }
+
     /// Interns the words that were pushed since `mark`, and pops them.
     #[inline]
     pub(crate) fn finish(&mut self, kind: Kind, mark: usize) -> Id {
@@ -378,17 +407,9 @@ impl Heap {
         self.table[slot] = hash << 32 | u64::from(id.0);
         self.n_entries += 1;
         if self.n_entries * 3 > self.table.len() * 2 {
-            let last_slot = self.table.len() * 2 - 1;
-            for entry in std::mem::replace(&mut self.table, vec![0; last_slot + 1])
-                .into_iter()
-                .filter(|entry| *entry != 0)
-            {
-                let mut slot = (entry >> 32) as usize & last_slot;
-                while self.table[slot] != 0 {
-                    slot = (slot + 1) & last_slot;
-                }
-                self.table[slot] = entry;
-            }
+            let doubled = vec![0; self.table.len() * 2];
+            let old = std::mem::replace(&mut self.table, doubled);
+            self.rehash(&old);
         }
         id
     }

@@ -15,8 +15,8 @@ mod worker;
 
 use std::time::Instant;
 
-use self::fingerprints::FingerprintSet;
-use self::worker::{Event, Finding, Worker};
+use self::fingerprints::Seen;
+use self::worker::{Discovery, Event, Finding, Worker};
 use crate::heap::{Id, Symmetry};
 use crate::machine::Counters;
 use crate::model::Model;
@@ -27,6 +27,8 @@ use crate::report::Report;
 const BATCH: usize = 4096;
 /// A smaller batch is not worth starting threads for.
 const MIN_PARALLEL_BATCH: usize = 64;
+/// The same for inserting fingerprints.
+const MIN_PARALLEL_MERGE: usize = 2048;
 /// The stack of a search thread, for deeply nested expressions.
 const STACK_BYTES: usize = 32 << 20;
 /// The parent of an initial state.
@@ -47,7 +49,7 @@ struct Search<'a> {
     options: &'a Options<'a>,
     symmetry: Option<Symmetry>,
     workers: Vec<Worker<'a>>,
-    seen: FingerprintSet,
+    seen: Seen,
     origins: Vec<Origin>,
     /// The first state without successors.
     deadlock: Option<u32>,
@@ -67,7 +69,7 @@ pub fn check(model: &Model, options: &Options<'_>) -> Report {
             options,
             symmetry: None,
             workers: (0..n_threads).map(|_| Worker::new(model, options, started)).collect(),
-            seen: FingerprintSet::default(),
+            seen: Seen::default(),
             origins: Vec::new(),
             deadlock: None,
             depth: 0,
@@ -135,16 +137,7 @@ impl Search<'_> {
             return self.workers.iter_mut().for_each(|worker| worker.expand_batch(symmetry, seen));
         }
         queue::balance(&mut self.workers);
-        let (first, others) = self.workers.split_at_mut(1);
-        std::thread::scope(|scope| {
-            for worker in others {
-                let thread = std::thread::Builder::new().stack_size(STACK_BYTES);
-                thread
-                    .spawn_scoped(scope, || worker.expand_batch(symmetry, seen))
-                    .expect("a thread can be started");
-            }
-            first[0].expand_batch(symmetry, seen);
-        });
+        in_parallel(&mut self.workers, |worker| worker.expand_batch(symmetry, seen));
     }
 
     fn counters(&self) -> Counters {
@@ -160,7 +153,32 @@ impl Search<'_> {
         let deadlocks = self.workers.iter_mut().filter_map(|worker| worker.deadlock.take());
         self.deadlock = deadlocks.chain(self.deadlock).min().filter(|state| *state <= last_parent);
         let max_states = self.options.limits.states.min(MAX_STATES);
-        self.seen.reserve(self.workers.iter().map(|worker| worker.discovered.len()).sum());
+        let order = self.discovery_order(last_parent);
+        let fingerprints: Vec<u64> =
+            order.iter().map(|(worker, at)| self.workers[*worker].discovered[*at].fingerprint).collect();
+        let n_threads = if order.len() < MIN_PARALLEL_MERGE { 1 } else { self.workers.len() };
+        for ((worker, position), is_new) in
+            order.into_iter().zip(self.seen.insert_all(&fingerprints, n_threads))
+        {
+            if !is_new {
+                continue;
+            }
+            if self.origins.len() >= max_states {
+                event = event.or(Some(Event::stateless(Finding::Limit(Limit::States))));
+                break;
+            }
+            let worker = &mut self.workers[worker];
+            let Discovery { fingerprint, parent, action } = worker.discovered[position];
+            worker.enqueue(position, Id(self.origins.len() as u32));
+            self.origins.push(Origin { parent, check: fingerprint as u32 });
+            self.discoveries[action as usize] += u64::from(parent != NO_PARENT);
+        }
+        event.map_or(Ok(()), Err)
+    }
+
+    /// The worker and the position of each discovery, in the order of the parents, up to `last_parent`.
+    fn discovery_order(&self, last_parent: u32) -> Vec<(usize, usize)> {
+        let mut order = Vec::with_capacity(self.workers.iter().map(|worker| worker.discovered.len()).sum());
         let mut cursors = vec![0; self.workers.len()];
         loop {
             let heads = self.workers.iter().zip(&cursors).enumerate();
@@ -168,22 +186,23 @@ impl Search<'_> {
                 Some((worker.discovered.get(*cursor)?.parent, index))
             });
             let Some((parent, index)) = heads.min().filter(|(parent, _)| *parent <= last_parent) else {
-                break;
+                return order;
             };
-            let (worker, position) = (&mut self.workers[index], cursors[index]);
-            cursors[index] += 1;
-            let found = worker.discovered[position];
-            if !self.seen.insert(found.fingerprint) {
-                continue;
-            }
-            if self.origins.len() >= max_states {
-                event = event.or(Some(Event::stateless(Finding::Limit(Limit::States))));
-                break;
-            }
-            worker.enqueue(position, Id(self.origins.len() as u32));
-            self.origins.push(Origin { parent, check: found.fingerprint as u32 });
-            self.discoveries[found.action as usize] += u64::from(parent != NO_PARENT);
+            let (start, discovered) = (cursors[index], &self.workers[index].discovered);
+            cursors[index] += discovered[start..].iter().take_while(|found| found.parent == parent).count();
+            order.extend((start..cursors[index]).map(|position| (index, position)));
         }
-        event.map_or(Ok(()), Err)
     }
+}
+
+/// Works on each item in a thread of its own; the first is done by the caller's.
+fn in_parallel<T: Send>(items: &mut [T], work: impl Fn(&mut T) + Sync) {
+    let Some((first, others)) = items.split_first_mut() else { return };
+    std::thread::scope(|scope| {
+        for item in others {
+            let thread = std::thread::Builder::new().stack_size(STACK_BYTES);
+            thread.spawn_scoped(scope, || work(item)).expect("a thread can be started");
+        }
+        work(first);
+    });
 }

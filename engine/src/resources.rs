@@ -82,3 +82,11 @@ fn max_rss_kb(who: UsageWho) -> Option<u64> {
     let max_rss = u64::try_from(getrusage(who).ok()?.max_rss()).ok()?;
     Some(if cfg!(target_os = "macos") { max_rss / 1024 } else { max_rss })
 }
+
+/// Allows or forbids transparent huge pages in this process, where the system has them. It affects speed and memory only.
+pub fn allow_huge_pages(is_allowed: bool) {
+    #[cfg(target_os = "linux")]
+    nix::sys::prctl::set_thp_disable(!is_allowed).ok();
+    #[cfg(not(target_os = "linux"))]
+    let _ = is_allowed;
+}

@@ -14,8 +14,8 @@ use crate::{Problem, release, say};
 
 const MODELS: &str = "checker/benches/models";
 const HEADER: &str = "\
-| model | distinct states | TLC, CPU s | paxprove, CPU s | CPU time ratio | bytes per state | speed-up on 2 threads |
-| --- | ---: | ---: | ---: | ---: | ---: | ---: |";
+| model | distinct states | TLC, CPU s | paxprove, CPU s | CPU time ratio | bytes per state | without start-up | speed-up on 2 threads |
+| --- | ---: | ---: | ---: | ---: | ---: | ---: | ---: |";
 
 /// A finished process.
 struct Run {
@@ -31,7 +31,8 @@ struct Row {
     n_states: u64,
     tlc_seconds: f64,
     paxprove_seconds: f64,
-    bytes_per_state: Option<f64>,
+    /// Peak resident memory: all of it, and the part above that of a run that stops at the first state.
+    bytes_per_state: [Option<f64>; 2],
     speed_up: f64,
 }
 
@@ -65,11 +66,15 @@ pub(crate) fn compare(root: &Path, class_path: &str, further: &[&str]) -> Result
 #[expect(clippy::cast_precision_loss, reason = "state counts are far below 2^52")]
 fn measure(program: &Path, class_path: &str, config: &Path) -> Result<Row, Problem> {
     let (n_states, tlc) = run_tlc(class_path, config)?;
-    let run_paxprove = |threads: &str| {
+    let model_check = |options: &[&str]| {
         let mut command = Command::new(program);
         command.arg("model-check").arg(config.with_extension("tla")).arg("--config").arg(config);
-        let run = time(command.args(["--format", "json", "-j", threads]))?;
+        let run = time(command.args(["--format", "json"]).args(options))?;
         let report: serde_json::Value = serde_json::from_str(&run.stdout).unwrap_or_default();
+        Ok::<_, Problem>((run, report))
+    };
+    let run_paxprove = |threads: &str| {
+        let (run, report) = model_check(&["-j", threads])?;
         if report["exit_code"] != 0 {
             return Err(format!("paxprove -j {threads} did not succeed:\n{}{}", run.stdout, run.stderr));
         }
@@ -79,12 +84,14 @@ fn measure(program: &Path, class_path: &str, config: &Path) -> Result<Row, Probl
         Ok((run, report["peak_memory_kb"].as_f64()))
     };
     let ((single, peak_kb), (double, _)) = (run_paxprove("1")?, run_paxprove("2")?);
+    let start_kb = model_check(&["-j", "1", "--max-states", "1"])?.1["peak_memory_kb"].as_f64();
+    let growth_kb = peak_kb.zip(start_kb).map(|(peak, start)| peak - start);
     Ok(Row {
         name: config.file_stem().unwrap_or_default().to_string_lossy().into_owned(),
         n_states,
         tlc_seconds: tlc.cpu_seconds,
         paxprove_seconds: single.cpu_seconds,
-        bytes_per_state: peak_kb.map(|kb| kb * 1024.0 / n_states as f64),
+        bytes_per_state: [peak_kb, growth_kb].map(|kb| Some(kb? * 1024.0 / n_states as f64)),
         speed_up: single.wall_seconds / double.wall_seconds,
     })
 }
@@ -137,7 +144,7 @@ fn render_table(rows: &[Row]) -> String {
     let mut lines = vec![HEADER.to_owned()];
     lines.extend(rows.iter().map(|row| {
         let Row { name, n_states, tlc_seconds, paxprove_seconds, bytes_per_state, speed_up } = row;
-        let (ratio, bytes) = (ratio(row), bytes(*bytes_per_state));
+        let (ratio, bytes) = (ratio(row), bytes_per_state.map(bytes).join(" | "));
         format!(
             "| {name} | {n_states} | {tlc_seconds:.1} | {paxprove_seconds:.2} | {ratio:.1} | {bytes} | {speed_up:.2} |"
         )
@@ -145,7 +152,9 @@ fn render_table(rows: &[Row]) -> String {
     lines.push(format!(
         "| geometric mean | | | | {:.1} | {} | {:.2} |",
         geometric_mean(rows.iter().map(ratio)).unwrap_or_default(),
-        bytes(geometric_mean(rows.iter().filter_map(|row| row.bytes_per_state))),
+        [0, 1]
+            .map(|column| bytes(geometric_mean(rows.iter().filter_map(|row| row.bytes_per_state[column]))))
+            .join(" | "),
         geometric_mean(rows.iter().map(|row| row.speed_up)).unwrap_or_default(),
     ));
     lines.join("\n")
@@ -177,10 +186,10 @@ mod tests {
             n_states: 1,
             tlc_seconds,
             paxprove_seconds: 0.5,
-            bytes_per_state: None,
+            bytes_per_state: [Some(90.0), None],
             speed_up,
         };
         let table = render_table(&[row(1.0, 1.0), row(4.0, 2.25)]);
-        assert!(table.ends_with("| geometric mean | | | | 4.0 |  | 1.50 |"), "{table}");
+        assert!(table.ends_with("| geometric mean | | | | 4.0 | 90 |  | 1.50 |"), "{table}");
     }
 }

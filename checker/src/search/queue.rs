@@ -1,14 +1,14 @@
 //! The queues of the workers: batches, load balancing, and garbage collection of their heaps.
 
-use super::fingerprints::FingerprintSet;
+use super::fingerprints::Seen;
 use super::worker::{Event, Worker};
 use crate::heap::{Id, Symmetry};
 use crate::machine::Counters;
 use crate::memo::Memo;
 
 /// A heap may collect this much garbage, or this much for each state of the search if that is more.
-const MIN_GARBAGE_BYTES: usize = 4 << 20;
-const GARBAGE_BYTES_PER_STATE: usize = 40;
+const MIN_GARBAGE_BYTES: usize = 2 << 20;
+const GARBAGE_BYTES_PER_STATE: usize = 16;
 
 impl Worker<'_> {
     fn row_width(&self) -> usize {
@@ -51,7 +51,7 @@ impl Worker<'_> {
         self.n_garbage_bytes = wanted.min(room / 2).max(self.n_live_bytes / 8);
     }
 
-    pub(super) fn expand_batch(&mut self, symmetry: Option<&Symmetry>, seen: &FingerprintSet) {
+    pub(super) fn expand_batch(&mut self, symmetry: Option<&Symmetry>, seen: &Seen) {
         let width = self.row_width();
         self.receive();
         self.recent.clear();
@@ -83,10 +83,10 @@ impl Worker<'_> {
         self.batch = rows.concat();
     }
 
-    /// Copies the live values into a fresh heap, if there is enough garbage. Memo tables are emptied.
+    /// Drops all values but the live ones, if there is enough garbage. Memo tables are emptied.
     #[inline]
     pub(super) fn collect_garbage(&mut self) {
-        if self.m.heap.n_bytes() > self.n_live_bytes + self.n_garbage_bytes {
+        if self.m.heap.n_used_bytes() > self.n_live_bytes + self.n_garbage_bytes {
             self.copy_live_values();
         }
     }
@@ -107,16 +107,16 @@ impl Worker<'_> {
             .chain(&mut self.batch)
             .chain(&mut self.discovered_values)
             .chain(&mut self.current);
-        let old = std::mem::replace(&mut self.m.heap, self.model.heap.clone());
-        self.m.heap.adopt(&old.arena, states.chain(constants));
-        self.n_live_bytes = self.m.heap.n_bytes();
+        let old = self.m.heap.reset(&self.model.heap);
+        self.m.heap.adopt(&old, states.chain(constants));
+        self.n_live_bytes = self.m.heap.n_used_bytes();
         let room = (self.m.budget.bytes / 2).saturating_sub(self.n_live_bytes);
         self.n_garbage_bytes = self.n_garbage_bytes.max(self.n_live_bytes.min(room / 2));
     }
 }
 
-/// Moves states from the workers with the largest batches to those with the smallest. The moved states are spread
-/// evenly over the batch, so their descendants keep later batches balanced.
+/// Moves states from the workers with the largest batches to those with the smallest. The moved states are consecutive:
+/// neighbors in the queue share successors, which both workers would otherwise discover and check.
 pub(super) fn balance(workers: &mut [Worker<'_>]) {
     let width = workers[0].row_width();
     let mut sizes: Vec<usize> = workers.iter().map(|worker| worker.batch.len() / width).collect();
@@ -127,13 +127,8 @@ pub(super) fn balance(workers: &mut [Worker<'_>]) {
             if n_moved <= fair / 32 {
                 continue;
             }
-            let (n_rows, worker) = (sizes[giver], &mut workers[giver]);
-            let (mut kept, mut moved) = (Vec::new(), Vec::new());
-            for (row, values) in worker.batch.chunks_exact(width).enumerate() {
-                let is_moved = (row + 1) * n_moved / n_rows > row * n_moved / n_rows;
-                if is_moved { &mut moved } else { &mut kept }.extend_from_slice(values);
-            }
-            worker.batch = kept;
+            let worker = &mut workers[giver];
+            let moved = worker.batch.split_off((sizes[giver] - n_moved) * width);
             let parcel = worker.m.heap.pack(moved);
             workers[taker].inbox.push(parcel);
             sizes[giver] -= n_moved;

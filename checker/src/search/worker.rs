@@ -6,7 +6,7 @@ use std::time::Instant;
 use lang::source::Span;
 
 use super::NO_PARENT;
-use super::fingerprints::FingerprintSet;
+use super::fingerprints::{FingerprintSet, Seen};
 use crate::compile::Operand;
 use crate::heap::{Id, Parcel, Symmetry};
 use crate::machine::{Budget, Failure, Machine};
@@ -94,7 +94,7 @@ impl<'a> Worker<'a> {
         });
         m.effects.started = Some(started);
         Self {
-            n_live_bytes: m.heap.n_bytes(),
+            n_live_bytes: m.heap.n_used_bytes(),
             n_garbage_bytes: 0,
             m,
             model,
@@ -303,7 +303,7 @@ impl<'a> Worker<'a> {
         Ok(())
     }
 
-    pub(super) fn discover_initial(&mut self, symmetry: Option<&Symmetry>, seen: &FingerprintSet) {
+    pub(super) fn discover_initial(&mut self, symmetry: Option<&Symmetry>, seen: &Seen) {
         self.m.effects.counters.level = 1;
         self.event = self.expand(NO_PARENT, symmetry, seen).err();
     }
@@ -313,7 +313,7 @@ impl<'a> Worker<'a> {
         &mut self,
         parent: u32,
         symmetry: Option<&Symmetry>,
-        seen: &FingerprintSet,
+        seen: &Seen,
     ) -> Result<(), Event> {
         let (n, is_initial) = (self.m.n_variables, parent == NO_PARENT);
         let generated = self.generate(is_initial);

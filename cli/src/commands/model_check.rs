@@ -14,7 +14,7 @@ mod unrolled;
 
 use std::collections::BTreeMap;
 use std::fs;
-use std::sync::Mutex;
+use std::sync::{Mutex, Once};
 use std::thread;
 use std::time::{Duration, Instant};
 
@@ -23,6 +23,7 @@ use checker::{Confirmation, ErrorKind, Limit, Limits, Model, Outcome, Progress, 
 use engine::configuration::module_path;
 use engine::exit::ExitStatus;
 use engine::load::load_configured;
+use engine::resources::allow_huge_pages;
 use lang::diag::{Diagnostic, Severity};
 use lang::source::SourceMap;
 use refute::Unrolled;
@@ -37,6 +38,8 @@ use crate::user::User;
 const WALK_DEPTH: usize = 100;
 /// The time between two updates of the progress line.
 const PROGRESS_INTERVAL: Duration = Duration::from_secs(1);
+/// Huge pages make a large search faster, and cost about 25 MB. They are used from this many states on.
+const HUGE_PAGE_STATES: usize = 1_000_000;
 
 /// A finished search, with everything that is reported about it.
 struct Checked {
@@ -83,6 +86,7 @@ struct Request<'a> {
 /// Searches, and reports.
 pub fn run(args: &ModelCheck, style: Style, user: &User) -> Result<Output> {
     let started = Instant::now();
+    allow_huge_pages(false);
     let loaded = load_configured(&args.file, &args.include, args.config.as_deref())?;
     super::tell_of_others(&args.file, &loaded.sources, &loaded.root)?;
     user.may_interrupt()?;
@@ -94,8 +98,11 @@ pub fn run(args: &ModelCheck, style: Style, user: &User) -> Result<Output> {
             .or((Instant::now() > deadline).then_some(Limit::Time))
     };
     let mut watcher = Watcher::new(user);
-    let last_update = Mutex::new(started);
+    let (last_update, is_large) = (Mutex::new(started), Once::new());
     let progress = |Progress { n_states, n_queued, depth }| {
+        if n_states >= HUGE_PAGE_STATES {
+            is_large.call_once(|| allow_huge_pages(true));
+        }
         if let Some(mut last) = last_update.lock().ok().filter(|last| last.elapsed() > PROGRESS_INTERVAL) {
             *last = Instant::now();
             watcher.turn_to(&format!("{n_states} states, {n_queued} in the queue, depth {depth}"));
