@@ -6,7 +6,7 @@
 //! ```text
 //! module + Instance ─Evaluator→ values, truth            (evaluate)
 //! theorem ─read→ Behaviour                               (behaviour)
-//! Behaviour + State ─successors→ steps ─search→ traces   (search)
+//! Behaviour + State ─compiled→ steps ─search→ traces     (search)
 //! theorem + Counterexample ─replay→ confirmed or not    (replay)
 //! step that refines nothing ─image→ what it looks like  (image)
 //! ```

@@ -1,4 +1,4 @@
-//! The states that a behaviour may begin in, and those that may follow a state.
+//! An interpreter of actions: labels for steps, and the successors that [`crate::compiled`] code cannot compute.
 //!
 //! An action is read as a way to find next states: `x' = e` and `x' \in S` give variables their values,
 //! disjunctions and `\E` are choices, and whatever else there is must hold. The order of conjuncts does not

@@ -1,5 +1,6 @@
 //! Successors of typed states, computed by compiled code. The interpreter takes over where that fails.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use checker::{Handle, Model, Order};
@@ -30,10 +31,17 @@ pub struct Generator<'m> {
     /// The conversions so far, in both directions. States therefore share the values that they have in common.
     handles: IndexMap<Value, Handle, FastHash>,
     values: IndexMap<(VariableId, Handle), Value, FastHash>,
-    /// Whether compiled code has failed in a random step. Later ones are interpreted, since trying compiled code first
-    /// would favor the actions on which it succeeds.
-    is_interpreting: bool,
+    /// The formulas on which compiled code has failed. They are interpreted from then on: a failure may be costly, and
+    /// trying compiled code first would favor the random steps on which it succeeds.
+    failed: BTreeSet<Formula>,
     n_interpreted: usize,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Formula {
+    RandomInit,
+    RandomNext,
+    Predicate(usize),
 }
 
 impl<'m> Generator<'m> {
@@ -61,7 +69,16 @@ impl<'m> Generator<'m> {
             same.unwrap_or(ActionId::from_index(0))
         });
         let (actions, (handles, values)) = (actions.collect(), Default::default());
-        Self { task, converter, compiled, actions, handles, values, is_interpreting: false, n_interpreted: 0 }
+        Self {
+            task,
+            converter,
+            compiled,
+            actions,
+            handles,
+            values,
+            failed: BTreeSet::new(),
+            n_interpreted: 0,
+        }
     }
 
     /// The task.
@@ -87,7 +104,7 @@ impl<'m> Generator<'m> {
         let stepper = Stepper::new(self.task.steps, self.task.instance).until(is_over);
         let Some(from) = from else { return stepper.initial() };
         let mut states: IndexSet<State, FastHash> = IndexSet::default();
-        stepper.transitions(from, &mut |step| drop(states.insert(step.state)))?;
+        stepper.transitions(from, &mut |step| states.extend([step.state]))?;
         Ok(states.into_iter().collect())
     }
 
@@ -107,7 +124,8 @@ impl<'m> Generator<'m> {
         penalty: &dyn Fn(ActionId) -> usize,
         is_over: &dyn Fn() -> bool,
     ) -> Result<Option<(ActionId, State)>, Trouble> {
-        if !self.is_interpreting {
+        let formula = if from.is_some() { Formula::RandomNext } else { Formula::RandomInit };
+        if !self.failed.contains(&formula) {
             let handles = from.map(|state| self.import(state));
             let order = Order::Random { seed: dice.roll(), limit };
             if let Some(offers) = self.compiled.successors(handles.as_deref(), order) {
@@ -118,8 +136,7 @@ impl<'m> Generator<'m> {
                     return Ok(Some((self.actions[best.action], state)));
                 }
             }
-            // The interpreter draws from infinite sets. An initial predicate that needs this says nothing about the steps.
-            self.is_interpreting = from.is_some();
+            self.failed.insert(formula);
         }
         self.n_interpreted += 1;
         let (mut best, mut n_offers) = (None::<(usize, ActionId, State)>, 0);
@@ -143,9 +160,15 @@ impl<'m> Generator<'m> {
         let (Task { steps, instance, predicates }, handles) = (self.task, self.import(state));
         let evaluator = Evaluator::new(steps.module(), instance, Bounds::Bounded).until(is_over);
         (0..predicates.len()).find(|position| {
-            let moment = Moment { now: Some(state), next: None };
-            let interpreted = || evaluator.formula(&predicates[*position].formula, moment).ok();
-            self.compiled.holds(*position, &handles).or_else(interpreted) == Some(false)
+            let formula = Formula::Predicate(*position);
+            if !self.failed.contains(&formula) {
+                if let Some(holds) = self.compiled.holds(*position, &handles) {
+                    return !holds;
+                }
+                self.failed.insert(formula);
+            }
+            evaluator.formula(&predicates[*position].formula, Moment { now: Some(state), next: None })
+                == Ok(false)
         })
     }
 
