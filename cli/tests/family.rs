@@ -174,3 +174,56 @@ fn each_row_of_the_outcome_table() {
         assert!(actual == code && text.contains(says), "{config}: {text}");
     }
 }
+
+#[test]
+fn without_a_model_check_other_constants_refute_nothing() {
+    let body = "CONSTANT N\nVARIABLES x, y\nInit == x = 0 /\\ y = 0\nNext == x' \\in 0..N /\\ y' \\in Nat\nInv == x < 3";
+    let (code, text) = run(&[&write("unchecked", body, "CONSTANT N = 2")]);
+    assert!(
+        code == 3 && text.contains("with some values of the constants") && !text.contains("REFUTED"),
+        "{text}"
+    );
+    let (code, text) = run(&["infer", &write("unchecked", body, "CONSTANT N = 2")]);
+    assert!(matches!(code, 0 | 3) && !text.contains("VIOLATED"), "{text}");
+    // A configuration without a value for `N` excludes none.
+    assert_eq!(run(&[&write("unchecked", body, "")]).0, 1);
+    // One without a specification still gives the theorems of the module a model.
+    let stated = "CONSTANT N\nVARIABLE x\nSpec == x = 0 /\\ [][x' \\in 0..N]_x\nTHEOREM Spec => [](x < 3)";
+    let stem = write("unspecified", stated, "");
+    for (value, expected) in [(2, 3), (3, 1)] {
+        fs::write(format!("{stem}.cfg"), format!("CONSTANT N = {value}")).expect("a configuration");
+        let (code, text) = run(&[&stem]);
+        assert_eq!(code, expected, "{text}");
+    }
+}
+
+#[test]
+fn an_assertion_needs_a_complete_model_check() {
+    for (definitions, expected) in [
+        ("Next == Assert(x < 300000, \"large\") /\\ x' = x + 1", 3),
+        ("Next == x' \\in Nat /\\ Assert(x < 3, \"large\")", 3),
+        ("Next == Assert(x < 300000, \"large\") /\\ x < 5 /\\ x' = x + 1", 0),
+        ("ASSUME Assert(1 < 2, \"odd\")\nNext == x' = x + 1", 0),
+    ] {
+        let body = format!("VARIABLE x\nInit == x = 0\n{definitions}\nInv == x \\in Nat");
+        let (code, text) = run(&[&write("assertion", &body, "")]);
+        let is_reported = text.contains("`Assert` was not checked in all states");
+        assert_eq!((code, is_reported), (expected, expected == 3), "{definitions}: {text}");
+    }
+}
+
+#[test]
+fn a_model_that_only_the_checker_accepts_gets_the_last_row() {
+    let inner = "---- MODULE Inner ----\nCONSTANT Put(_)\nVARIABLE x\nNext == x = 0 /\\ Put(1)\n====";
+    let replaced = format!(
+        "{inner}\nCONSTANT Put(_)\nVARIABLE x\nI == INSTANCE Inner\nSet(n) == x' = n\nInit == x = 0\nNext == I!Next"
+    );
+    let composed = "VARIABLE x\nInit == x = 0\nNext == (x' = 2) \\cdot (x' = x - 1)";
+    for (body, config) in [(replaced.as_str(), "CONSTANT Put <- Set"), (composed, "")] {
+        let prove =
+            |invariant| run(&[&write("checker-only", &format!("{body}\nInv == {invariant}"), config)]);
+        let (code, text) = prove("x < 2");
+        assert!(code == 3 && text.contains("holds in all 2 states of the model"), "{text}");
+        assert_eq!(prove("x < 1").0, 1);
+    }
+}

@@ -98,6 +98,11 @@ impl ModelCheck {
         matches!(self.end, CheckEnd::Complete | CheckEnd::Stopped)
     }
 
+    /// Whether there was no finite model to check.
+    fn is_unchecked(&self) -> bool {
+        matches!(self.end, CheckEnd::NotChecked(_))
+    }
+
     /// The result as a clause.
     pub fn summary(&self) -> String {
         let states = if self.n_states == 1 {

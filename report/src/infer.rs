@@ -49,9 +49,9 @@ fn configured_run(answer: &Answer) -> Option<&Run> {
     run.model.as_ref().map(|_| run)
 }
 
-/// The result of the model check, if it passed. A violation that inference finds is then one of another model.
+/// The result of the model check, if a violation that inference finds may be one of another model.
 fn passed_check(answer: &Answer) -> Option<String> {
-    answer.model.as_ref().filter(|it| it.check.has_passed()).map(|it| it.check.summary())
+    answer.model.as_ref().filter(|it| it.may_exclude_counterexample()).map(|it| it.check.summary())
 }
 
 /// The report for people.

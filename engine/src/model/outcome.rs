@@ -1,7 +1,7 @@
 //! Combines the model check with the proof: the outcome table of `docs/proving-models.md`.
 //!
 //! Invariants: a theorem stays proved only if every implicit assumption that it depends on is true of the configured model;
-//! it stays refuted only if the configured model violates it, or there is no such model; and the status is not success
+//! it stays refuted only if the configured model violates it, or the family has no other member; and the status is not success
 //! while a line of the configuration was not honored.
 
 use std::collections::BTreeSet;
@@ -40,6 +40,8 @@ pub struct ModelOutcome {
     pub assumptions: Vec<String>,
     /// What only the model check covers: `CHECK_DEADLOCK`, `POSTCONDITION`, `_POSSIBLE`, `Assert`.
     pub model_only: Vec<String>,
+    /// Whether the proof is about more than the configured model: other constants, or states beyond a constraint.
+    is_wider: bool,
     /// Violations, lines that were not honored, and assumptions that are false of the model.
     pub diagnostics: Vec<Diagnostic>,
     /// What all this contributes to the exit code.
@@ -49,7 +51,7 @@ pub struct ModelOutcome {
 impl ModelOutcome {
     /// The outcome of the model check alone.
     pub fn of_check(front: &Front, model: &ConfiguredModel, check: ModelCheck) -> Self {
-        let family = model.family();
+        let (family, config) = (model.family(), &model.configuration().config);
         let mut outcome = Self {
             configuration: model.configuration().name.clone(),
             values: family
@@ -62,6 +64,9 @@ impl ModelOutcome {
             kept: family.kept.clone(),
             assumptions: Vec::new(),
             model_only: Vec::new(),
+            is_wider: family.has_values()
+                || !config.constraints.is_empty()
+                || !config.action_constraints.is_empty(),
             diagnostics: check.diagnostics.clone(),
             status: match check.end {
                 CheckEnd::Violated(_) => ExitStatus::Refuted,
@@ -80,6 +85,11 @@ impl ModelOutcome {
     /// Whether the configured model violates something.
     pub fn is_violated(&self) -> bool {
         self.status == ExitStatus::Refuted
+    }
+
+    /// Whether a counterexample for some member of the family may say nothing about the configured model.
+    pub fn may_exclude_counterexample(&self) -> bool {
+        self.check.has_passed() || (self.check.is_unchecked() && self.is_wider)
     }
 
     /// The family that is proved, as the end of a sentence: ``for any `Node`, with `Room = 2` ``.
@@ -126,7 +136,16 @@ impl ModelOutcome {
             }
             self.model_only.push(line);
         }
-        if front.typed.as_ref().is_some_and(has_assertion) {
+        if let Some(span) = front.typed.as_ref().and_then(find_assertion) {
+            // Only a configuration with a specification asks for a search.
+            let has_specification = config.specification.is_some() || config.next.is_some();
+            if self.check.end != CheckEnd::Complete && has_specification {
+                let message = format!("`Assert` was not checked in all states: {}", self.check.summary());
+                let error = Diagnostic::error(Code("not-honored"), message, span, "no proof covers this");
+                self.fail(
+                    error.help("check it with `paxprove model-check`, or state it as an invariant instead"),
+                );
+            }
             self.model_only.push("Assert".to_owned());
         }
     }
@@ -157,7 +176,7 @@ impl ModelOutcome {
     /// The implicit assumptions that are false of the model, or have no value there.
     fn rejected_assumptions(&self, module: &Module, model: &ConfiguredModel) -> Vec<AssumedSort> {
         // An assumption about a variable is a premise of its lemma. Without a model, only constants with values count.
-        let has_model = !matches!(self.check.end, CheckEnd::NotChecked(_));
+        let has_model = !self.check.is_unchecked();
         let is_due = |it: &&AssumedSort| {
             it.about != AssumedAbout::Variable
                 && (has_model || model.family().values.contains_key(&it.name))
@@ -180,7 +199,7 @@ impl ModelOutcome {
         if !rejected.is_empty() || (self.check.has_passed() && self.check.n_states > 0) {
             discard_contradiction(decomposition, proof);
         }
-        if !matches!(self.check.end, CheckEnd::NotChecked(_)) || !rejected.is_empty() {
+        if model.is_original || !rejected.is_empty() {
             self.classify_failures(model, decomposition, proof, solving);
         }
         let module = &decomposition.program.module;
@@ -217,20 +236,19 @@ impl ModelOutcome {
         let config = &model.configuration().config;
         let constraints: Vec<String> =
             config.constraints.iter().chain(&config.action_constraints).map(|it| it.text.clone()).collect();
-        let is_only_member = model.family().values.is_empty() && constraints.is_empty();
         let mut n_checks = 0;
         for (plan, verdict) in decomposition.tree.theorems.iter().zip(&mut proof.verdicts.theorems) {
             let is_configured =
                 config.invariants.iter().chain(&config.properties).any(|name| name.text == plan.name);
             let is_refuted = matches!(verdict.standing, Standing::Refuted(_));
             let is_checked = is_configured && self.check.end == CheckEnd::Complete;
-            if is_refuted && is_only_member && !is_checked {
+            if is_refuted && !self.is_wider && !is_checked {
                 continue;
             }
             let has_failed = is_refuted || matches!(verdict.standing, Standing::Failed(_));
             if has_failed
                 && !is_configured
-                && self.check.has_passed()
+                && (self.check.has_passed() || (self.check.is_unchecked() && model.is_original))
                 && solving.search.is_some()
                 && n_checks < MAX_THEOREM_CHECKS
             {
@@ -260,8 +278,13 @@ impl ModelOutcome {
 
     /// The warning that a theorem is false of another member of the family.
     fn outside_model(&self, plan: &TheoremPlan, is_configured: bool, constraints: &[String]) -> Diagnostic {
-        let constants =
-            (!self.values.is_empty() || constraints.is_empty()).then(|| "with other constants".to_owned());
+        // Without a model check, the counterexample may also have the configured values.
+        let which = if self.check.is_unchecked() {
+            "with some values of the constants"
+        } else {
+            "with other constants"
+        };
+        let constants = (!self.values.is_empty() || constraints.is_empty()).then(|| which.to_owned());
         let beyond =
             (!constraints.is_empty()).then(|| format!("beyond the constraint {}", listed(constraints)));
         let place = constants.into_iter().chain(beyond).collect::<Vec<_>>().join(" or ");
@@ -321,14 +344,18 @@ fn is_needless(module: &Module, assumed: &AssumedSort) -> bool {
     assumed.about == AssumedAbout::Constant && !has_all_strings
 }
 
-fn has_assertion(module: &Module) -> bool {
-    let mut found = false;
-    visit_reachable(module, statements(module), |expr| {
-        if let ExprKind::Apply(operator, ..) = &expr.kind {
-            found |= module.operators[*operator].name.rsplit('!').next() == Some("Assert");
+/// The first `Assert` that a theorem depends on. Those of the assumptions are evaluated before any state.
+fn find_assertion(module: &Module) -> Option<Span> {
+    let theorems = module.facts.iter().filter(|fact| fact.root && fact.kind == FactKind::Theorem);
+    let mut spans = Vec::new();
+    visit_reachable(module, theorems.map(|fact| &fact.statement), |expr| {
+        if let ExprKind::Apply(operator, ..) = &expr.kind
+            && module.operators[*operator].name.rsplit('!').next() == Some("Assert")
+        {
+            spans.push(expr.span);
         }
     });
-    found
+    spans.into_iter().min()
 }
 
 fn false_assumption(module: &Module, model: &ConfiguredModel, assumed: &AssumedSort) -> Diagnostic {
