@@ -6,7 +6,7 @@ use std::time::Instant;
 use lang::source::Span;
 
 use super::NO_PARENT;
-use super::fingerprints::FingerprintSet;
+use super::fingerprints::{FingerprintSet, Seen};
 use crate::compile::Operand;
 use crate::heap::{Id, Parcel, Symmetry};
 use crate::machine::{Budget, Failure, Machine};
@@ -15,9 +15,6 @@ use crate::options::{Limit, Options};
 use crate::report::{ErrorKind, EvaluationError, ViolationKind};
 use crate::trace::Label;
 use crate::value::Value;
-
-/// Larger groups cost more for each state than they can save.
-const MAX_PERMUTATIONS: usize = 1_000_000;
 
 /// A reason to end the search.
 #[derive(Clone, Debug)]
@@ -97,7 +94,7 @@ impl<'a> Worker<'a> {
         });
         m.effects.started = Some(started);
         Self {
-            n_live_bytes: m.heap.n_bytes(),
+            n_live_bytes: m.heap.n_used_bytes(),
             n_garbage_bytes: 0,
             m,
             model,
@@ -160,35 +157,9 @@ impl<'a> Worker<'a> {
         self.require(&self.model.code.assumptions, ViolationKind::Assumption)
     }
 
-    /// The group that the model's `SYMMETRY` generates.
     pub(super) fn symmetry(&mut self) -> Result<Option<Symmetry>, Finding> {
         let Some(code) = &self.model.code.symmetry else { return Ok(None) };
-        let set = code.value(&mut self.m).map_err(|_| self.failure(code.span))?;
-        let error = |message| {
-            Finding::Error(EvaluationError { kind: ErrorKind::Undefined, message, span: code.span })
-        };
-        let (arena, n_model_values) = (&self.m.heap.arena, self.m.heap.symbols.model_values.len());
-        let permutation = |function: &Id| {
-            let mut images: Vec<Id> = (0..n_model_values).map(Id::model_value).collect();
-            for (from, to) in arena.pairs(*function) {
-                images[from.as_model_value()?] = to;
-            }
-            let mut sorted = images.clone();
-            sorted.sort_unstable();
-            let is_function = arena.class(*function) == crate::heap::Class::Function;
-            (is_function && sorted.into_iter().eq((0..n_model_values).map(Id::model_value))).then_some(images)
-        };
-        let generators: Vec<Vec<Id>> =
-            arena.set(set).and_then(|set| set.iter().map(permutation).collect()).ok_or_else(|| {
-                error(format!(
-                    "a symmetry must be a set of permutations of model values, but this is {}",
-                    self.m.show(set)
-                ))
-            })?;
-        let group = Symmetry::generate(n_model_values, &generators, MAX_PERMUTATIONS);
-        let group = group
-            .ok_or_else(|| error(format!("the symmetry has more than {MAX_PERMUTATIONS} permutations")))?;
-        Ok(Some(group).filter(|group| group.order() > 1))
+        self.model.symmetry(&mut self.m).map_err(|_| self.failure(code.span))
     }
 
     pub(super) fn export(&self, state: &[Id]) -> Vec<Value> {
@@ -332,7 +303,7 @@ impl<'a> Worker<'a> {
         Ok(())
     }
 
-    pub(super) fn discover_initial(&mut self, symmetry: Option<&Symmetry>, seen: &FingerprintSet) {
+    pub(super) fn discover_initial(&mut self, symmetry: Option<&Symmetry>, seen: &Seen) {
         self.m.effects.counters.level = 1;
         self.event = self.expand(NO_PARENT, symmetry, seen).err();
     }
@@ -342,7 +313,7 @@ impl<'a> Worker<'a> {
         &mut self,
         parent: u32,
         symmetry: Option<&Symmetry>,
-        seen: &FingerprintSet,
+        seen: &Seen,
     ) -> Result<(), Event> {
         let (n, is_initial) = (self.m.n_variables, parent == NO_PARENT);
         let generated = self.generate(is_initial);
