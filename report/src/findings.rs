@@ -14,7 +14,7 @@ use lang::source::Span;
 use solver::backend::UnknownReason;
 use studies::vacuity::contradictions;
 use vcgen::decompose::Decomposition;
-use vcgen::obligation::{Claim, Obligation, ObligationIdx, ObligationKind, TheoremPlan};
+use vcgen::obligation::{Remedy, UndefinedTerm, Claim, Obligation, ObligationIdx, ObligationKind, TheoremPlan};
 
 use super::counterexample::{Told, tell};
 use super::states::shared;
@@ -122,8 +122,8 @@ fn of_proof(run: &Run, request: &Request) -> Vec<Finding> {
     let needed = needed(proof);
     // A claim that was split has one counterexample.
     let mut shown: Vec<&Arc<Claim>> = Vec::new();
-    // That something has a value may be asked in several parts, and for several theorems.
-    let mut without_value: Vec<(Span, Option<Span>)> = Vec::new();
+    // One term may have several well-definedness obligations, in several theorems.
+    let mut undefined_places: Vec<(Span, Option<Span>)> = Vec::new();
     for (obligation_idx, verdict) in &proof.verdicts.obligations {
         if !needed.contains(obligation_idx) {
             continue;
@@ -131,12 +131,12 @@ fn of_proof(run: &Run, request: &Request) -> Vec<Finding> {
         let obligation = &decomposition.tree.obligations[*obligation_idx];
         let reproduce = request.reproduce(&run.front.file, &obligation.id);
         let Some(diagnostic) = of_obligation(obligation, verdict, request.is_whole) else { continue };
-        if obligation.is_of_value {
+        if obligation.undefined.is_some() {
             let place = (obligation.span, obligation.action);
-            if without_value.contains(&place) {
+            if undefined_places.contains(&place) {
                 continue;
             }
-            without_value.push(place);
+            undefined_places.push(place);
         }
         let diagnostic = diagnostic.help(format!("to try it again: {reproduce}"));
         let mut finding = Finding::of(&obligation.id, Some(*obligation_idx), diagnostic);
@@ -220,8 +220,8 @@ fn of_obligation(obligation: &Obligation, verdict: &ObligationVerdict, is_whole:
         ObligationVerdict::Undecided(reason) => Some(format!("undecided: {}", reason_text(reason))),
         ObligationVerdict::Failed(error) => Some(format!("failed: {error}")),
     };
-    if obligation.is_of_value {
-        return Some(without_value(obligation, reason));
+    if let Some(undefined) = &obligation.undefined {
+        return Some(undefined_term(obligation, undefined, reason));
     }
     let [title, _, failure, refutation] = obligation.kind.descriptions();
     let message = match verdict {
@@ -256,25 +256,26 @@ fn of_obligation(obligation: &Obligation, verdict: &ObligationVerdict, is_whole:
     Some(finding)
 }
 
-/// Something has to have a value, and nobody knows whether it does.
-fn without_value(obligation: &Obligation, reason: Option<String>) -> Diagnostic {
-    let message = format!("`{}` is not proved: something may have no value", obligation.id);
-    let mut finding = Diagnostic::error(
-        Code("no-value"),
-        message,
-        obligation.span,
-        "nothing shows that there is a value for this",
-    );
+/// The finding for a well-definedness obligation that is not proved.
+fn undefined_term(obligation: &Obligation, undefined: &UndefinedTerm, reason: Option<String>) -> Diagnostic {
+    let id = &obligation.id;
+    let (message, label) = match &undefined.term {
+        Some(term) => (format!("`{id}` is not proved: cannot show that `{term}` is defined"), "may be undefined"),
+        None => (format!("`{id}` is not proved: it may fail for values of another type"), "not shown for all values"),
+    };
+    let mut finding = Diagnostic::error(Code("no-value"), message, obligation.span, label);
     if let Some(action) = obligation.action {
         finding = finding.because(action, "in this action");
     }
     if let Some(reason) = reason {
         finding = finding.note(reason);
     }
-    finding.help(
-        "say in an invariant, or in a condition before it, that the argument is in the domain, that the record has \
-         the field, or that there is something to choose",
-    )
+    finding.help(match &undefined.remedy {
+        Some(Remedy::Assumption(formula)) => format!("it would follow from `ASSUME {formula}`"),
+        Some(Remedy::Invariant(formula)) => format!("it would follow from the invariant or premise `{formula}`"),
+        Some(Remedy::Guard(formula)) => format!("it would follow from the guard `{formula}`"),
+        None => "it may be any value, of any type: give it a set to lie in".to_owned(),
+    })
 }
 
 /// Where a counterexample was sought in vain.

@@ -278,7 +278,7 @@ fn finish(program: &Program, mut partial: Partial) -> Branch {
 }
 
 /// Replaces `x'` by its value, unfolding primed operators that read it.
-fn put_next(program: &Program, expr: &Expr, next: &BTreeMap<VariableId, Expr>) -> Expr {
+pub(crate) fn put_next(program: &Program, expr: &Expr, next: &BTreeMap<VariableId, Expr>) -> Expr {
     if !expr.has(Form::State) {
         return expr.clone();
     }

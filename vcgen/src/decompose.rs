@@ -14,6 +14,7 @@ mod facts;
 mod found;
 mod goal;
 mod implication;
+mod implicit_notes;
 mod inheritance;
 mod initial;
 mod lemma;
@@ -31,7 +32,7 @@ mod transition;
 mod unfolding;
 mod unsaid;
 mod vacuity;
-mod values;
+mod well_definedness;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -52,6 +53,7 @@ use facts::Library;
 pub(crate) use facts::definition_label;
 pub use found::{About, Candidate, Candidates, worth_a_search};
 use goal::leaves;
+pub use implicit_notes::{assumed_by_use, assumed_of_constants};
 pub use inheritance::with_images;
 use output::Output;
 pub use recheck::{ACROSS, equation};
@@ -62,7 +64,6 @@ pub use steps::{BY_STEPS, may_follow_steps};
 pub(crate) use unfolding::unfolding;
 pub use unsaid::with_unsaid;
 pub use vacuity::as_written;
-pub use values::{assumed_by_use, assumed_of_constants};
 
 /// What decomposition hands on.
 #[derive(Debug)]
@@ -146,8 +147,8 @@ fn decompose_all(
     }
     let mut library = Library::default();
     let mut diagnostics: Vec<Diagnostic> = Vec::new();
-    let mut specifications = values::Specifications::default();
     recursion::terminations(&mut program, &mut out, &mut diagnostics);
+    let assumption_conditions = well_definedness::AssumptionConditions::add(&program, &mut out);
     for index in n_written..program.module.facts.len() {
         library.add_formula(&program, index);
     }
@@ -159,19 +160,20 @@ fn decompose_all(
         match fact.kind {
             FactKind::Assumption | FactKind::Axiom => library.add_formula(&program, index),
             FactKind::Theorem => {
-                let plan = theorem(&program, &mut out, &mut library, &mut specifications, index, guidance);
+                let plan = theorem(&program, &mut out, &mut library, index, guidance);
                 out.tree.theorems.push(plan);
             }
         }
     }
-    if specifications.wants_kinds && !module.assumed_sorts.iter().any(|own| own.about == AssumedAbout::Choice)
+    if out.specifications.wants_kinds && !module.assumed_sorts.iter().any(|own| own.about == AssumedAbout::Choice)
     {
         let mut alike = module.clone();
         if beside::assume_alike(&program, &mut alike) {
             return decompose_all(&alike, program.budget().renewed(), extras, guidance);
         }
     }
-    diagnostics.append(&mut specifications.warnings);
+    diagnostics.append(&mut out.specifications.warnings);
+    assumption_conditions.attach(&mut out.tree);
     for plan in &mut out.tree.theorems {
         for alternative in &mut plan.alternatives {
             for (conjunct, supports) in alternative.conjuncts.iter_mut().zip(library.supports(plan.fact)) {
@@ -191,7 +193,6 @@ fn theorem(
     program: &Program,
     out: &mut Output,
     library: &mut Library,
-    specifications: &mut values::Specifications,
     index: usize,
     guidance: &Guidance,
 ) -> TheoremPlan {
@@ -246,7 +247,7 @@ fn theorem(
         Claim::Several(claims) => claims,
         one @ (Claim::Invariant { .. } | Claim::Refinement { .. } | Claim::Formula(_)) => vec![one],
     };
-    plan.refused = claims.iter().find_map(|claim| specifications.refusal(program, index, claim));
+    plan.refused = claims.iter().find_map(|claim| out.specifications.refusal(program, index, claim));
     if plan.refused.is_some() {
         return plan;
     }
@@ -261,7 +262,7 @@ fn theorem(
     for (position, specification) in found::specifications(&claims).into_iter().enumerate() {
         found::add(program, out, library, ((index, position), node), specification, guidance);
     }
-    let n_secured = out.secured.len();
+    let n_defined_guards = out.defined_guards.len();
     let mut alternatives: Vec<Alternative> = Vec::new();
     match claims.as_slice() {
         _ if omitted => {}
@@ -291,19 +292,26 @@ fn theorem(
             *worth = (*worth).min(Worth::Tentative);
         }
     }
+    if let ([claim @ Claim::Invariant { .. }], [implied, induction]) = (claims.as_slice(), alternatives.as_mut_slice()) {
+        well_definedness::add_to_implied(program, out, claim, implied, induction);
+    }
     // Steps are read where the other ways have failed.
     if let ([claim], Some(usual)) = (claims.as_slice(), alternatives.last()) {
         let by_steps = steps::by_steps(program, out, library, (index, node), claim, usual);
         alternatives.splice(0..0, by_steps);
     }
     for claim in &claims {
-        values::secure(program, out, library, index, node, claim, &mut alternatives);
+        well_definedness::add_to_claim(program, out, library, index, node, claim, &mut alternatives);
     }
     let is_known = !guidance.unproved.contains(&index);
     if !is_known {
-        out.secured.truncate(n_secured);
+        out.defined_guards.truncate(n_defined_guards);
     }
+    let is_composed = alternatives.iter().any(|it| it.name.contains(inheritance::COMPOSED));
     for claim in claims.iter().filter(|_| is_known) {
+        if !omitted && !is_composed {
+            well_definedness::record_cone(program, out, index, claim);
+        }
         // What is taken for granted may rest on all that the theorem says of behaviours.
         let of = |specification: &Specification| {
             if omitted { specification.whole.clone() } else { specification.key.clone() }

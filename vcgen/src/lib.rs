@@ -22,5 +22,5 @@ pub mod rewrite;
 pub mod spelling;
 mod stack;
 pub mod trail;
-mod values;
 pub mod vc;
+mod well_definedness;

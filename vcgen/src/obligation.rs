@@ -262,8 +262,28 @@ pub struct Obligation {
     pub action: Option<Span>,
     /// What it is a part of, in the module's own words; none for conditions that serve others.
     pub claim: Option<Arc<Claim>>,
-    /// Whether it says that something has a value, of which others speak.
-    pub is_of_value: bool,
+    /// The term that must be defined, if it is a well-definedness obligation.
+    pub undefined: Option<UndefinedTerm>,
+}
+
+/// What to report if a well-definedness obligation is not proved.
+#[derive(Clone, Debug)]
+pub struct UndefinedTerm {
+    /// The term, as TLA+; none for the case in which an unbounded variable lies outside its sort.
+    pub term: Option<String>,
+    /// A formula that would establish the condition; none if the term may lie outside its sort wherever it occurs.
+    pub remedy: Option<Remedy>,
+}
+
+/// A formula, as TLA+, by the place where it belongs.
+#[derive(Clone, Debug)]
+pub enum Remedy {
+    /// It is about constants.
+    Assumption(String),
+    /// It is about one state.
+    Invariant(String),
+    /// It is about the next state.
+    Guard(String),
 }
 
 /// What may be spent on an obligation.

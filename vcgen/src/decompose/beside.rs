@@ -16,7 +16,7 @@ use lang::typed::{AssumedAbout, AssumedSort, BuiltinSet, Expr, ExprKind, FactKin
 
 use crate::print;
 use crate::program::Program;
-use crate::values::{is_plain, sets_beside};
+use crate::well_definedness::{is_plain, sets_beside};
 
 /// The choices among all values there are that a theorem may come to.
 #[derive(Default)]

@@ -46,6 +46,25 @@ impl Claim {
             Self::Formula(_) | Self::Several(_) => None,
         }
     }
+
+    /// The variables that a claim about one specification reads.
+    pub(crate) fn variables(&self, program: &Program) -> BTreeSet<VariableId> {
+        match self {
+            Self::Invariant { invariant, .. } => variables_of(program, invariant, &[]),
+            Self::Refinement { init, simulated, .. } => variables_of(program, init, simulated),
+            Self::Formula(_) | Self::Several(_) => BTreeSet::new(),
+        }
+    }
+}
+
+/// The variables that a state predicate and some abstract actions read, in either state.
+pub(super) fn variables_of(program: &Program, state: &Expr, simulated: &[Simulated]) -> BTreeSet<VariableId> {
+    let mut read = BTreeSet::new();
+    for part in simulated.iter().flat_map(|it| [&it.action, &it.subscript]).chain([state]) {
+        expr::reads(program, part, Time::Now, &mut read);
+        expr::reads(program, part, Time::Next, &mut read);
+    }
+    read
 }
 
 /// `\A x \in S : [][A]_v`, where `S` is a constant.

@@ -14,7 +14,7 @@ use super::facts::{Library, at_hand};
 use super::goal::{Leaf, conjunct_keys};
 use super::output::Output;
 use super::step::{Ground, StepContext, prepare, tier};
-use super::values::NextValues;
+use super::well_definedness::StepConditions;
 use crate::action::{Branch, Step, branches};
 use crate::expr;
 use crate::obligation::{
@@ -65,15 +65,15 @@ pub(crate) fn induction(
     for leaf in leaves {
         expr::reads(program, &leaf.raw, Time::Now, &mut read);
     }
-    let values = NextValues::new(program, (index, specification), read, &next.iter().flatten());
-    let mut of_values = Vec::new();
+    let conditions = StepConditions::new(program, out, index, specification, &read);
+    let mut of_conditions = Vec::new();
 
     let constants = library.constant_facts(program, |_| tier::FACTS);
     initial(program, out, library, index, node, specification, &mut |out, context, node| {
         for (leaf, conjunct) in leaves.iter().zip(&mut conjuncts) {
             conjunct.obligations.extend(context.leaf(out, node, leaf, &ObligationKind::Initiation));
         }
-        of_values.extend(values.secure(out, node, context, None));
+        of_conditions.extend(conditions.initial(out, node, context));
     });
 
     let step_node = out.child(node, "step", "consecution", fact.span);
@@ -90,7 +90,7 @@ pub(crate) fn induction(
     for branches in &next {
         for branch in branches {
             let branch_node = out.child(step_node, &branch.name, "action", branch.span);
-            out.ground = values.known_of(out, branch);
+            out.ground = conditions.earlier_proof(out, branch);
             let (known, guards, typing) = prepare(program, branch, &ground.own);
             let step = Step::new(program, branch, &known);
             let facts = library.state_facts(program, Some(&step), &own_at_hand, |_| tier::FACTS);
@@ -109,7 +109,7 @@ pub(crate) fn induction(
                 context.add_next(&leaf.name, &leaf.formula, &sources, tier::ALL);
                 conjunct.obligations.extend(these);
             }
-            of_values.extend(values.secure(out, branch_node, &context, Some(branch)));
+            of_conditions.extend(conditions.step(out, branch_node, &context));
             out.ground.clear();
             if branch.name != STUTTER {
                 super::vacuity::action(program, out, &fact.name, branch, context.all_hypotheses(), node);
@@ -117,7 +117,7 @@ pub(crate) fn induction(
         }
     }
     let mut obligations: Vec<ObligationIdx> =
-        conjuncts.iter().flat_map(|conjunct| conjunct.obligations.iter().copied()).chain(of_values).collect();
+        conjuncts.iter().flat_map(|conjunct| conjunct.obligations.iter().copied()).chain(of_conditions).collect();
     obligations.sort_unstable();
     Alternative { conjuncts, ..Alternative::of("induction", node, obligations) }
 }

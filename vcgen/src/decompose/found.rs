@@ -24,7 +24,7 @@ use super::output::{Draft, Output};
 use super::places::places;
 use super::specification::Specification;
 use super::step::tier;
-use super::values::secure;
+use super::well_definedness::add_to_claim;
 use super::{Decomposition, Guidance};
 use crate::action::branches;
 use crate::alpha::{Key, key};
@@ -173,9 +173,9 @@ fn add_inductive(
     );
     let texts = kept.iter().map(|leaf| print::formula(program, &leaf.raw)).collect();
     // What follows from guesses does so here only, and whether they hold is found out before all else is tried.
-    let secured = std::mem::take(&mut out.secured);
+    let defined_guards = std::mem::take(&mut out.defined_guards);
     let proof = induction(program, out, library, index, own, specification, &kept);
-    out.secured = secured;
+    out.defined_guards = defined_guards;
     for obligation in &proof.obligations {
         out.tree.obligations[*obligation].worth = if is_patient { Worth::Likely } else { Worth::Guess };
     }
@@ -205,7 +205,7 @@ fn add_images(
         let implied = by_leaves(program, out, library, about.0, own, &leaf.raw, &known, &kind, &before);
         let claimed = Claim::Invariant { specification: specification.clone(), invariant: leaf.raw.clone() };
         let mut way = [Alternative::of(IMAGE, own, implied)];
-        secure(program, out, library, about.0, own, &claimed, &mut way);
+        add_to_claim(program, out, library, about.0, own, &claimed, &mut way);
         let [Alternative { obligations, .. }] = way;
         for obligation in &obligations {
             out.tree.obligations[*obligation].worth = Worth::Likely;

@@ -27,7 +27,10 @@ use crate::alpha::Key;
 use crate::expr;
 use crate::obligation::{Alternative, Closed, Hypothesis, Means, NodeId, ObligationKind, Source};
 use crate::program::Program;
-use crate::values::{Values, is_impossible};
+use crate::well_definedness::{Analysis, Condition, Demand};
+
+/// The name of the alternative that [`composed`] returns.
+pub(super) const COMPOSED: &str = "composed";
 
 /// The alternative that a refinement follows from others that are known.
 pub(crate) fn composed(out: &mut Output, node: NodeId, span: Span, known: &[Source]) -> Alternative {
@@ -42,7 +45,7 @@ pub(crate) fn composed(out: &mut Output, node: NodeId, span: Span, known: &[Sour
         claim: None,
     };
     let obligation = out.obligation(node, "composed", "follows from other refinements", draft);
-    Alternative::of("composed", node, vec![obligation])
+    Alternative::of(COMPOSED, node, vec![obligation])
 }
 
 /// Adds what follows from the refinement that is the `index`-th fact: invariants and refinements that are theorems
@@ -141,7 +144,7 @@ fn inherit_by(
     let mut seen: Vec<Key> = Vec::new();
     let mut assumptions: BTreeMap<String, Vec<Source>> = BTreeMap::new();
     let mut pending = vec![(to.clone(), by)];
-    let values = Values::new(program, BTreeSet::new());
+    let analysis = Analysis::new(program, BTreeSet::new(), &[]);
     while let Some((to, sources)) = pending.pop() {
         if library.refinement(from, &to).is_some() || seen.contains(&to) {
             continue;
@@ -169,8 +172,9 @@ fn inherit_by(
                 sources.iter().chain(&own).chain(&assumed).cloned().collect::<Vec<Source>>()
             };
             match &claimed {
-                // What has no value of its sort here was another thing there.
-                Claim::Invariant { invariant, .. } if is_impossible(&values.of(invariant).0) => {}
+                // A term that cannot lie in its sort here had another sort in its own module.
+                Claim::Invariant { invariant, .. }
+                    if analysis.conditions(invariant, Demand::Defined).iter().any(Condition::is_impossible) => {}
                 Claim::Invariant { invariant, .. } => {
                     library.inherit_invariant(program, &inherited.name(), rests_on(), from, invariant);
                 }

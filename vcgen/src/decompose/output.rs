@@ -7,7 +7,7 @@ use lang::source::Span;
 use lang::typed::Expr;
 
 use super::recheck::Whole;
-use crate::alpha::Key;
+use super::well_definedness::{DefinedCone, DefinedGuards, Specifications};
 use crate::budget::{Budget, MAX_PARTS, TooLarge};
 use crate::obligation::{
     Claim, Closed, Hypothesis, Node, NodeId, Obligation, ObligationIdx, ObligationKind, ProofTree, Source,
@@ -24,19 +24,15 @@ pub(crate) struct Output {
     pub(crate) wholes: Option<Vec<Whole>>,
     /// What is left of the work that the next obligation may be.
     pub(crate) budget: Arc<Budget>,
-    /// What is known of the guards of branches.
-    pub(crate) secured: Vec<Secured>,
+    /// The variable types of each specification.
+    pub(super) specifications: Specifications,
+    /// The branches whose guards are proved to be defined.
+    pub(super) defined_guards: Vec<DefinedGuards>,
+    /// The cones within which all steps are proved to be defined.
+    pub(super) defined_cones: Vec<DefinedCone>,
     /// What all obligations rest on that are added now.
     pub(crate) ground: Vec<Source>,
     paths: BTreeMap<String, usize>,
-}
-
-/// That the guards of a branch have values, which need not be shown for each theorem again.
-pub(crate) struct Secured {
-    pub(crate) specification: Key,
-    pub(crate) branch: String,
-    /// The theorem whose invariant it follows from, and the obligations that it does.
-    pub(crate) sources: Vec<Source>,
 }
 
 /// An obligation that has not got its place yet.
@@ -160,7 +156,7 @@ impl Output {
             rests_on,
             closed,
             worth: Worth::Decisive,
-            is_of_value: false,
+            undefined: None,
             span,
             action,
             claim,

@@ -192,7 +192,7 @@ fn obligation(
         span,
         action,
         claim,
-        is_of_value: false,
+        undefined: None,
     }
 }
 

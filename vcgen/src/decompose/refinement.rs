@@ -22,12 +22,13 @@ use std::sync::Arc;
 use lang::sort::Sort;
 use lang::typed::{Binder, Expr, ExprKind, LocalId, Proof, Quantifier, Time};
 
+use super::claim::variables_of;
 use super::consecution::{STUTTER, initial, steps};
 use super::facts::{Library, at_hand};
 use super::goal::{leaves, opened};
 use super::output::Output;
 use super::step::{Ground, Stated, StepContext, prepare, tier};
-use super::values::NextValues;
+use super::well_definedness::StepConditions;
 use super::{Simulated, Specification};
 use crate::action::{Branch, Step, branches};
 use crate::expr;
@@ -36,6 +37,7 @@ use crate::obligation::{
 };
 use crate::program::Program;
 use crate::rewrite::{Known, rewrite};
+use crate::well_definedness::{Condition, terminations};
 use witness::Choice;
 
 /// How many choices of an alternative of the abstract action and of its parameters become ways.
@@ -57,18 +59,13 @@ pub(crate) fn simulation(
     let mut obligations = Vec::new();
     let next: Vec<Branch> =
         specification.next.iter().flat_map(|(action, subscript)| steps(program, action, subscript)).collect();
-    let mut seen = BTreeSet::new();
-    for part in simulated.iter().flat_map(|own| [&own.action, &own.subscript]).chain([init]) {
-        expr::reads(program, part, Time::Now, &mut seen);
-        expr::reads(program, part, Time::Next, &mut seen);
-    }
-    let values = NextValues::new(program, (index, specification), seen, &next.iter());
+    let conditions = StepConditions::new(program, out, index, specification, &variables_of(program, init, simulated));
     initial(program, out, library, index, node, specification, &mut |out, context, node| {
         for leaf in &leaves {
             obligations.extend(context.leaf(out, node, leaf, &ObligationKind::Initiation));
         }
-        obligations.extend(values.secure(out, node, context, None));
-        obligations.extend(values.secure_first(out, node, context, init));
+        obligations.extend(conditions.initial(out, node, context));
+        obligations.extend(conditions.initial_goal(out, node, context, init));
     });
     let step_node = out.child(node, "step", "simulation", fact.span);
     let written = if out.wholes.is_some() {
@@ -86,21 +83,16 @@ pub(crate) fn simulation(
         constants: library.constant_facts(program, |_| tier::FACTS),
     };
     let is_typed = library.has_invariants_of(specification);
-    let mut is_taken = false;
     let mut parts = Vec::new();
     for branch in &next {
         let branch_node = out.child(step_node, &branch.name, "action", branch.span);
         let (known, guards, typing) = prepare(program, branch, &ground.own);
         let step = Step::new(program, branch, &known);
         let context = StepContext::across(&ground, &step, (guards, typing), Vec::new(), branch_node);
-        if is_typed {
-            out.ground = values.known_of(out, branch);
-            obligations.extend(values.secure(out, branch_node, &context, Some(branch)));
-        } else {
-            is_taken |= !values.is_plain(&context);
-        }
+        out.ground = conditions.earlier_proof(out, branch);
+        obligations.extend(conditions.step(out, branch_node, &context));
         for (position, simulated) in simulated.iter().enumerate() {
-            let simulation = Simulation { program, library, index, ground: &ground, branch, simulated };
+            let simulation = Simulation { program, library, index, ground: &ground, branch, simulated, conditions: &conditions };
             let number = (position + 1).to_string();
             let node = match position {
                 0 => branch_node,
@@ -114,16 +106,13 @@ pub(crate) fn simulation(
             super::vacuity::action(program, out, &fact.name, branch, guards, node);
         }
     }
-    if is_taken {
-        out.tree.notes.push(format!(
-            "`{}` takes it that all that the actions read has a value: no typing invariant is proved before it",
-            fact.name
-        ));
-    }
     for part in &parts {
         let Some((_, before)) = part.ways.split_last() else { continue };
         for obligation in before.iter().flat_map(|way| &way.obligations) {
-            out.tree.obligations[*obligation].worth = Worth::Guess;
+            let obligation = &mut out.tree.obligations[*obligation];
+            if !matches!(obligation.kind, ObligationKind::Termination { .. }) {
+                obligation.worth = Worth::Guess;
+            }
         }
     }
     Alternative { parts, ..Alternative::of("simulation", node, obligations) }
@@ -138,6 +127,7 @@ struct Simulation<'a> {
     ground: &'a Ground,
     branch: &'a Branch,
     simulated: &'a Simulated,
+    conditions: &'a StepConditions<'a>,
 }
 
 /// A premise of a simulation, as written.
@@ -182,7 +172,7 @@ impl Simulation<'_> {
         let context = self.context(&changing, node);
         let mut ways: Vec<Way> = Vec::new();
         for choice in &choices {
-            ways.push(self.simulate(out, node, choice, &context));
+            ways.push(self.simulate(out, node, choice, &alternatives, &context));
         }
         if ways.is_empty() {
             ways.push(self.stutter(out, node, &components, &plain));
@@ -321,7 +311,7 @@ impl Simulation<'_> {
     }
 
     /// The way of one choice: its conjuncts one by one.
-    fn simulate(&self, out: &mut Output, node: NodeId, choice: &Choice, context: &StepContext<'_>) -> Way {
+    fn simulate(&self, out: &mut Output, node: NodeId, choice: &Choice, alternatives: &[Branch], context: &StepContext<'_>) -> Way {
         let own = out.fresh_child(node, &choice.alternative, "simulates", choice.span);
         let claim = self.claim();
         let mut obligations = Vec::new();
@@ -329,19 +319,37 @@ impl Simulation<'_> {
             let number = (position + 1).to_string();
             obligations.extend(self.state(out, own, &number, conjunct, &claim, context));
         }
+        let chosen = alternatives.iter().filter(|alternative| alternative.name == choice.alternative);
+        let conditions = chosen.flat_map(|alternative| self.conditions_of(alternative));
+        let conditions = conditions.map(|condition| choice.instantiate(self.program, &condition)).collect();
+        let kind = ObligationKind::Simulation { branch: self.branch.name.clone() };
+        obligations.extend(self.conditions.obligations(out, own, context, "values", conditions, &kind));
         Way { name: choice.display(self.program), obligations }
+    }
+
+    /// The well-definedness conditions of an alternative of the abstract action, in terms of its parameters.
+    fn conditions_of(&self, alternative: &Branch) -> Vec<Condition> {
+        let action = expr::and(witness::conjuncts(self.program, alternative), alternative.span);
+        self.conditions.of_abstract_action(&self.simulated.binders, &alternative.params, &action)
     }
 
     /// The way that leaves all to the solver: one of the alternatives, for some values of its parameters.
     fn any(&self, out: &mut Output, node: NodeId, alternatives: &[Branch], context: &StepContext<'_>) -> Way {
+        let mut ends = BTreeSet::new();
         let exists = |alternative: &Branch| {
             let unbounded = |local: &LocalId| Binder { local: *local, domain: None };
             let binders = alternative.params.iter().map(unbounded).collect();
-            let body = expr::and(witness::conjuncts(self.program, alternative), alternative.span);
+            // Only the alternative that is taken must be defined, and only for the parameters that are chosen.
+            let conditions = self.conditions_of(alternative);
+            ends.extend(terminations(self.program, &conditions));
+            let defined = self.conditions.open(conditions, context.step).formula();
+            let conjuncts = witness::conjuncts(self.program, alternative).into_iter().chain(defined);
+            let body = expr::and(conjuncts, alternative.span);
             expr::quantifier(Quantifier::Exists, binders, body)
         };
         let one = expr::or(alternatives.iter().map(exists), self.simulated.action.span);
-        let obligations = self.state(out, node, "any", &one, &self.claim(), context);
+        let mut obligations = self.state(out, node, "any", &one, &self.claim(), context);
+        obligations.extend(ends);
         Way { name: "any".to_owned(), obligations }
     }
 

@@ -18,6 +18,7 @@ use crate::expr;
 use crate::obligation::Hypothesis;
 use crate::program::Program;
 use crate::rewrite::rewrite;
+use crate::well_definedness::Condition;
 
 /// Candidates for each parameter.
 const MAX_CANDIDATES: usize = 4;
@@ -48,6 +49,13 @@ impl Choice {
     pub(super) fn rank(&self) -> impl Ord + use<> {
         let (n_equations, n_conjuncts) = self.n_open;
         (n_equations, !self.takes_changed, n_conjuncts)
+    }
+
+    /// A condition of the alternative for these arguments, and for all values of the parameters that have none.
+    pub(super) fn instantiate(&self, program: &Program, condition: &Condition) -> Condition {
+        let map = self.arguments.iter().filter_map(|(param, value)| Some((*param, value.clone()?))).collect();
+        let open = self.arguments.iter().filter(|(_, value)| value.is_none()).map(|(param, _)| *param);
+        condition.instantiate(program, &map, Time::Now).for_all(&open.collect::<Vec<_>>())
     }
 
     /// `V!VoteFor(a = a, b = m.bal)`.

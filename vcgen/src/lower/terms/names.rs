@@ -9,7 +9,7 @@ use super::{Lowering, NAME, Polarity, equal, implies};
 use crate::alpha::key_with;
 use crate::expr;
 use crate::rewrite::rewrite_closed;
-use crate::values::{holds_anything, is_beside, is_plain};
+use crate::well_definedness::{holds_anything, is_beside, is_plain};
 use crate::vc::Term;
 
 /// A description with its symbol.

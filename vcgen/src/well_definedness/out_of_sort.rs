@@ -1,7 +1,7 @@
-//! Names without a set to range over: in TLA+ they take all values there are, and not only those of their sort.
+//! The out-of-sort cases of a lemma: in TLA+, an unbounded variable ranges over all values, not only those of its sort.
 //!
-//! `\A x : P(x)` is proved of the values of the sort. Of all others it is another formula: no equation of `x` with a value of
-//! the sort is true, and `x` is in no set of such values. Whatever else is said of `x`, nobody knows what becomes of it.
+//! `\A x : P(x)` is proved for the values of the sort, and separately for all others. Such an `x` equals no defined term
+//! and lies in no defined set. If `P` uses `x` in any other way, the split does not apply.
 
 use std::cell::Cell;
 
@@ -11,34 +11,34 @@ use lang::typed::{Binder, BuiltinSet, Expr, ExprKind, LocalId, Quantifier};
 use crate::expr;
 use crate::program::Program;
 
-/// With more names there would be more cases than anybody wants to look at.
+/// The number of cases is exponential in the number of variables.
 const MAX_NAMES: usize = 3;
 
-/// A claim in two parts: what it says of names that have values of their sorts, and what it says where some of them have
-/// not. Nothing if there is no such name, or if it is used for more than to compare it.
-pub(crate) fn cases(program: &Program, claim: &Expr) -> Option<(Expr, Vec<Expr>)> {
+/// The lemma for values inside the sorts, and its cases for values outside them. Nothing if it has no unbounded variable
+/// of a suitable sort, or uses one in another way than to compare it.
+pub(super) fn cases(program: &Program, claim: &Expr) -> Option<(Expr, Vec<Expr>)> {
     let mut names = Vec::new();
-    let within = placed(program, claim, &mut names);
+    let within = bounded(program, claim, &mut names);
     if names.is_empty() || names.len() > MAX_NAMES {
         return None;
     }
     let subsets = 1..1_usize << names.len();
-    let elsewhere = subsets.map(|subset| {
+    let outside = subsets.map(|subset| {
         let is_chosen = |position: &usize| subset >> position & 1 == 1;
         let gone: Vec<LocalId> = (0..names.len()).filter(is_chosen).map(|position| names[position]).collect();
         let without = Without { program, gone, is_known: Cell::new(true) };
         let formula = without.formula(&within);
         without.is_known.get().then_some(formula)
     });
-    let elsewhere = elsewhere.collect::<Option<Vec<Expr>>>()?;
-    Some((within, elsewhere))
+    let outside = outside.collect::<Option<Vec<Expr>>>()?;
+    Some((within, outside))
 }
 
-/// The claim with sets for the names that have none, as far as there is a set of all values of their sort.
-fn placed(program: &Program, claim: &Expr, names: &mut Vec<LocalId>) -> Expr {
+/// Bounds the unbounded integer and string variables of a lemma by `Int` and `STRING`.
+fn bounded(program: &Program, claim: &Expr, names: &mut Vec<LocalId>) -> Expr {
     match &claim.kind {
-        ExprKind::And(items) => expr::and(items.iter().map(|item| placed(program, item, names)), claim.span),
-        ExprKind::Implies(premise, conclusion) => expr::implies(premise, &placed(program, conclusion, names)),
+        ExprKind::And(items) => expr::and(items.iter().map(|item| bounded(program, item, names)), claim.span),
+        ExprKind::Implies(premise, conclusion) => expr::implies(premise, &bounded(program, conclusion, names)),
         ExprKind::Quantifier(Quantifier::Forall, binders, body) => {
             let binders = binders.iter().map(|binder| {
                 let sort = program.sort_of(binder.local);
@@ -52,20 +52,20 @@ fn placed(program: &Program, claim: &Expr, names: &mut Vec<LocalId>) -> Expr {
                 Binder { domain: Some(all), ..binder.clone() }
             });
             let binders = binders.collect();
-            expr::quantifier(Quantifier::Forall, binders, placed(program, body, names))
+            expr::quantifier(Quantifier::Forall, binders, bounded(program, body, names))
         }
         ExprKind::Apply(operator, args, time) if !program.is_opaque(*operator) => {
-            placed(program, &program.unfold(*operator, args, *time), names)
+            bounded(program, &program.unfold(*operator, args, *time), names)
         }
         _ => claim.clone(),
     }
 }
 
-/// Some names that have no value of their sort.
+/// One case: these variables lie outside their sorts.
 struct Without<'p> {
     program: &'p Program,
     gone: Vec<LocalId>,
-    /// Whether all that is said of them is known to be true or false.
+    /// Whether every atom that mentions them has a known truth value.
     is_known: Cell<bool>,
 }
 
@@ -78,7 +78,7 @@ impl Without<'_> {
         self.gone.iter().any(|name| expr::mentions_free(e, *name))
     }
 
-    /// What a formula, or a term, is then.
+    /// A formula or a term in this case.
     fn formula(&self, e: &Expr) -> Expr {
         if !self.mentions(e) && !matches!(e.kind, ExprKind::Quantifier(..)) {
             return e.clone();
@@ -106,11 +106,12 @@ impl Without<'_> {
         }
     }
 
-    /// What becomes of `e`, that such a name is in a set: it is in none whose members have values of its sort.
+    /// The membership `e` of such a variable in a set.
     fn member(&self, e: &Expr, set: &Expr) -> Expr {
         match &set.kind {
             ExprKind::SetEnum(items) if !self.mentions(set) => expr::or(items.iter().map(never), e.span),
-            ExprKind::Builtin(_) | ExprKind::Variable(..) => expr::bool(false, e.span),
+            ExprKind::Builtin(_) => expr::bool(false, e.span),
+            ExprKind::Variable(..) => never(set),
             ExprKind::Range(..) if !self.mentions(set) => expr::bool(false, e.span),
             ExprKind::Union(left, right) => expr::or([self.member(e, left), self.member(e, right)], e.span),
             ExprKind::Minus(of, _) => self.member(e, of),
@@ -124,10 +125,9 @@ impl Without<'_> {
     }
 }
 
-/// That something with a value of its sort is equal to what has none: it is in no set at all. Said so, its value is asked
-/// for.
+/// `FALSE`, in a form whose well-definedness demands that `value` is defined under either polarity.
 fn never(value: &Expr) -> Expr {
     let set = |kind| Expr::new(kind, Sort::Set(value.sort.clone().into()), value.span);
     let none = set(ExprKind::SetEnum(Vec::new()));
-    expr::is_in(value, &set(ExprKind::Intersect(none.clone(), none)))
+    expr::is_in(value, &set(ExprKind::Intersect(none, set(ExprKind::SetEnum(vec![value.clone()])))))
 }

@@ -1,0 +1,192 @@
+//! Well-definedness obligations: every formula that a proof uses means the same in TLA+ and in the sorted reading.
+//!
+//! | formula | where |
+//! | --- | --- |
+//! | assumptions | `assumptions` |
+//! | initial predicate, actions, conjuncts `[]P` and parameters of a specification | `variables`, `steps` |
+//! | abstract actions and action properties | `steps`, for each way to simulate one |
+//! | invariants, subscripts of abstract actions, lemmas | here, and `type_premises` |
+//!
+//! The conditions of an invariant or a lemma may assume that claim itself, since its sorted reading is proved without
+//! them. For the same reason, a theorem that a later proof uses needs no further conditions.
+
+mod assumptions;
+mod cone;
+mod open;
+mod steps;
+mod type_premises;
+mod variables;
+
+use lang::typed::Expr;
+
+use self::cone::Cone;
+use self::open::OpenConditions;
+use super::claim::Claim;
+use super::facts::Library;
+use super::goal::leaves;
+use super::implication::by_leaves;
+use super::output::Output;
+use super::step::tier;
+use crate::alpha::Key;
+use crate::expr;
+use crate::obligation::{Alternative, Hypothesis, NodeId, ObligationIdx, ObligationKind, Role, Source};
+use crate::program::Program;
+use crate::rewrite::{Known, rewrite_closed, typing};
+use crate::well_definedness::{Analysis, Condition, Demand, Shapes, lemma_conditions, terminations};
+pub(super) use assumptions::AssumptionConditions;
+pub(super) use steps::{DefinedGuards, StepConditions};
+pub(super) use variables::Specifications;
+
+/// A theorem whose proof shows that the steps of a specification are defined within a cone.
+pub(super) struct DefinedCone {
+    specification: Key,
+    cone: Cone,
+    theorem: usize,
+}
+
+/// The conditions that a claim about behaviours puts on every state.
+fn state_conditions(analysis: &Analysis<'_>, claim: &Claim) -> Vec<Condition> {
+    match claim {
+        Claim::Invariant { invariant, .. } => analysis.conditions(invariant, Demand::Goal),
+        // A step that leaves the subscript unchanged in the sorted reading must do so in TLA+.
+        Claim::Refinement { simulated, .. } => {
+            simulated.iter().flat_map(|it| analysis.term_conditions(&it.binders, &it.subscript)).collect()
+        }
+        Claim::Formula(_) | Claim::Several(_) => Vec::new(),
+    }
+}
+
+/// Adds the obligations that a claim is defined to all of its alternatives.
+pub(super) fn add_to_claim(
+    program: &Program,
+    out: &mut Output,
+    library: &Library,
+    index: usize,
+    node: NodeId,
+    claim: &Claim,
+    alternatives: &mut [Alternative],
+) {
+    let specification = claim.specification();
+    let (mut conditions, cases) = match (claim, specification) {
+        (Claim::Formula(lemma), _) => lemma_conditions(program, lemma),
+        (_, Some(specification)) => {
+            let analysis = out.specifications.types_of(program, specification).analysis(program, specification);
+            (state_conditions(&analysis, claim), Vec::new())
+        }
+        (_, None) => (Vec::new(), Vec::new()),
+    };
+    if alternatives.is_empty() {
+        return;
+    }
+    if conditions.is_empty() && cases.is_empty() {
+        out.tree.notes.extend(type_premises::note(program, index, &[]));
+        return;
+    }
+    let mut premises = specification.map_or_else(Vec::new, |it| library.invariants_of(it, tier::FACTS));
+    if let Claim::Formula(claimed) | Claim::Invariant { invariant: claimed, .. } = claim {
+        premises.extend(leaves(program, claimed).into_iter().map(|leaf| premise(leaf.name, leaf.formula)));
+    }
+    let formulas: Vec<Expr> = premises.iter().map(|premise| premise.formula.clone()).collect();
+    let (shapes, known) = (Shapes::of(program), with_typing(Known::default(), &formulas));
+    // Rewriting closes conditions with the domains that earlier invariants state, and no unsat core names those.
+    let typing = premises.iter().zip(typing(&formulas)).filter(|(_, is_typing)| *is_typing);
+    let mut sources: Vec<Source> = typing.flat_map(|(premise, _)| premise.sources.clone()).collect();
+    sources.extend(terminations(program, &conditions).into_iter().map(Source::Obligation));
+    sources.sort();
+    sources.dedup();
+    for idx in alternatives.iter().flat_map(|alternative| &alternative.obligations) {
+        add_sources(out, *idx, &sources);
+    }
+    if specification.is_none() {
+        let assumed = type_premises::extract(program, &shapes, &known, &mut conditions);
+        out.tree.notes.extend(type_premises::note(program, index, &assumed));
+        premises.extend(assumed.iter().zip(1..).map(|(condition, number)| {
+            premise(format!("value.{number}"), rewrite_closed(program, &condition.formula()))
+        }));
+    }
+    let mut open = OpenConditions::new(program, &shapes, &known, conditions);
+    open.extend(&cases);
+    let obligations = prove_open(program, out, library, index, node, &open, &premises);
+    for alternative in alternatives {
+        alternative.obligations.extend(&obligations);
+    }
+}
+
+/// Makes an invariant that follows from earlier ones depend on a proof that the steps are defined within its cone: that
+/// of earlier theorems, or else that of its own `induction`.
+pub(super) fn add_to_implied(
+    program: &Program,
+    out: &mut Output,
+    claim: &Claim,
+    implied: &mut Alternative,
+    induction: &Alternative,
+) {
+    let Some(specification) = claim.specification() else { return };
+    let earlier = |variable| {
+        let covers = |it: &&DefinedCone| it.specification == specification.key && it.cone.0.contains(&variable);
+        out.defined_cones.iter().find(covers).map(|it| Source::Fact(it.theorem))
+    };
+    let earlier: Option<Vec<Source>> = claim.variables(program).into_iter().map(earlier).collect();
+    // Without variables, the claim still depends on the initial predicate, which may be false in the sorted reading only.
+    let sources = earlier.filter(|sources| !sources.is_empty()).unwrap_or_else(|| {
+        let is_of_conjunct = |idx: &ObligationIdx| induction.conjuncts.iter().any(|it| it.obligations.contains(idx));
+        implied.obligations.extend(induction.obligations.iter().filter(|idx| !is_of_conjunct(idx)));
+        let guards = out.defined_guards.iter().filter(|it| it.specification == specification.key);
+        let is_earlier = |it: &&DefinedGuards| {
+            !it.sources.iter().any(|source| matches!(source, Source::Obligation(idx) if induction.obligations.contains(idx)))
+        };
+        guards.filter(is_earlier).flat_map(|it| it.sources.clone()).collect()
+    });
+    for idx in implied.obligations.iter().filter(|idx| !induction.obligations.contains(idx)) {
+        add_sources(out, *idx, &sources);
+    }
+}
+
+/// Records that the proof of a claim shows that the steps are defined within its cone.
+pub(super) fn record_cone(program: &Program, out: &mut Output, theorem: usize, claim: &Claim) {
+    let Some(specification) = claim.specification() else { return };
+    let cone = out.specifications.types_of(program, specification).cone(program, claim);
+    out.defined_cones.push(DefinedCone { specification: specification.key.clone(), cone, theorem });
+}
+
+fn add_sources(out: &mut Output, idx: ObligationIdx, sources: &[Source]) {
+    let rests_on = &mut out.tree.obligations[idx].rests_on;
+    for source in sources {
+        if !rests_on.contains(source) {
+            rests_on.push(source.clone());
+        }
+    }
+}
+
+/// The obligations of open conditions about one state, or about constants.
+fn prove_open(
+    program: &Program,
+    out: &mut Output,
+    library: &Library,
+    index: usize,
+    node: NodeId,
+    open: &OpenConditions,
+    premises: &[Hypothesis],
+) -> Vec<ObligationIdx> {
+    let Some(formula) = open.formula() else { return Vec::new() };
+    let node = out.child(node, "values", "its terms are defined", formula.span);
+    let before = premises.iter().filter(|it| !it.sources.is_empty()).map(|it| it.formula.clone()).collect();
+    let kind = ObligationKind::Implication;
+    let obligations = by_leaves(program, out, library, index, node, &formula, premises, &kind, &before);
+    let path = out.tree.nodes[node].path.clone();
+    open.label(program, out, &path, &obligations, None);
+    obligations
+}
+
+fn premise(label: String, formula: Expr) -> Hypothesis {
+    Hypothesis { role: Role::Known, label, formula, sources: Vec::new(), tier: tier::FACTS }
+}
+
+/// Adds to what rewriting knows the domains that some formulas state.
+fn with_typing(mut known: Known, formulas: &[Expr]) -> Known {
+    let parts: Vec<Expr> = formulas.iter().flat_map(expr::conjuncts).collect();
+    for (part, _) in parts.iter().zip(typing(&parts)).filter(|(_, is_typing)| *is_typing) {
+        known.assume(part);
+    }
+    known
+}

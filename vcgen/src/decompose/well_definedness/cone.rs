@@ -1,0 +1,61 @@
+//! The cone of influence of a claim: the only exemption from well-definedness that concerns whole actions.
+//!
+//! The cone contains the variables of the claim. If a branch may change one of them, the cone also contains the
+//! variables that its guards and that next value read. Only those guards and next values must be defined.
+//!
+//! Sound: given a TLA+ behaviour, let the sorted behaviour take the same branch wherever the cone changes, and stutter
+//! elsewhere. It is a behaviour of the sorted specification, and it agrees with the given one on the cone.
+
+use std::collections::BTreeSet;
+
+use lang::typed::{Expr, Time, VariableId};
+
+use crate::action::Branch;
+use crate::decompose::specification::Specification;
+use crate::expr;
+use crate::program::Program;
+
+/// A set of variables that is closed under influence.
+#[derive(Clone)]
+pub(crate) struct Cone(pub(super) BTreeSet<VariableId>);
+
+impl Cone {
+    pub(super) fn of(program: &Program, variables: &BTreeSet<VariableId>, steps: &[&Branch]) -> Self {
+        let mut cone = Self(variables.clone());
+        loop {
+            let n_before = cone.0.len();
+            for branch in steps {
+                if !cone.is_changed_by(branch) {
+                    continue;
+                }
+                let values = branch.next.iter().filter(|(id, _)| cone.0.contains(id)).map(|(_, value)| value);
+                for part in values.chain(&branch.guards).collect::<Vec<&Expr>>() {
+                    cone.add_reads(program, branch, part);
+                }
+            }
+            if cone.0.len() == n_before {
+                return cone;
+            }
+        }
+    }
+
+    /// Adds the variables that an expression reads, itself or through an assigned next value.
+    fn add_reads(&mut self, program: &Program, branch: &Branch, e: &Expr) {
+        expr::reads(program, e, Time::Now, &mut self.0);
+        let mut next = BTreeSet::new();
+        expr::reads(program, e, Time::Next, &mut next);
+        for value in next.iter().filter_map(|id| branch.next.get(id)) {
+            expr::reads(program, value, Time::Now, &mut self.0);
+        }
+    }
+
+    pub(super) fn is_changed_by(&self, branch: &Branch) -> bool {
+        self.0.iter().any(|id| !branch.keeps(*id))
+    }
+}
+
+/// A branch with a further guard `P'` for each conjunct `[]P` of the specification: proofs assume these, too.
+pub(super) fn with_always(program: &Program, specification: &Specification, branch: &Branch) -> Branch {
+    let always = specification.always.iter().flat_map(|state| expr::conjuncts(&expr::prime(program, state)));
+    Branch { guards: branch.guards.iter().cloned().chain(always).collect(), ..branch.clone() }
+}

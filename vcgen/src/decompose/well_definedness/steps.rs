@@ -1,0 +1,232 @@
+//! The well-definedness obligations of each branch: its guards, its next values, and the abstract step that it
+//! simulates.
+//!
+//! NOTE(guards): where `f[x]` is undefined, a guard `f[x] \notin Int` may be true in TLA+, so that a step is possible
+//! which the sorted reading excludes. The conditions of the guards are proved from the invariants and from the guards
+//! that have no conditions, once for each specification; later theorems depend on that proof ([`DefinedGuards`]).
+
+use std::cell::OnceCell;
+use std::collections::BTreeSet;
+use std::rc::Rc;
+use std::sync::Arc;
+
+use lang::typed::{Binder, Expr, LocalId, Time, VariableId};
+
+use super::cone::{Cone, with_always};
+use super::open::OpenConditions;
+use super::variables::{VariableTypes, is_never};
+use crate::action::{Branch, Step};
+use crate::alpha::Key;
+use crate::decompose::output::Output;
+use crate::decompose::specification::Specification;
+use crate::decompose::step::{Stated, StepContext, prepare};
+use crate::expr;
+use crate::obligation::{self, Goal, Hypothesis, NodeId, ObligationIdx, ObligationKind, Source};
+use crate::program::Program;
+use crate::well_definedness::{Analysis, Condition, Demand, Shapes, terminations};
+
+/// A proof that the guards of a branch are defined, which later theorems need not repeat.
+pub(crate) struct DefinedGuards {
+    pub(super) specification: Key,
+    branch: String,
+    /// The theorem whose invariant it assumes, and its obligations.
+    pub(super) sources: Vec<Source>,
+}
+
+/// The conditions of the steps of one theorem.
+pub(in crate::decompose) struct StepConditions<'p> {
+    program: &'p Program,
+    /// The theorem.
+    index: usize,
+    specification: &'p Specification,
+    types: Rc<VariableTypes>,
+    analysis: Analysis<'p>,
+    shapes: OnceCell<Shapes>,
+    cone: Cone,
+}
+
+impl<'p> StepConditions<'p> {
+    /// For a theorem whose claim reads these variables.
+    pub(in crate::decompose) fn new(
+        program: &'p Program,
+        out: &mut Output,
+        index: usize,
+        specification: &'p Specification,
+        variables: &BTreeSet<VariableId>,
+    ) -> Self {
+        let types = out.specifications.types_of(program, specification);
+        let cone = Cone::of(program, variables, &types.steps().collect::<Vec<_>>());
+        let analysis = types.analysis(program, specification);
+        Self { program, index, specification, types, analysis, shapes: OnceCell::new(), cone }
+    }
+
+    /// What an earlier proof that the guards of a branch are defined depends on; nothing if there is none.
+    pub(in crate::decompose) fn earlier_proof(&self, out: &Output, branch: &Branch) -> Vec<Source> {
+        // Branches of several actions may have the same name.
+        let is_same = |known: &&DefinedGuards| {
+            self.specification.next.len() == 1
+                && known.specification == self.specification.key
+                && known.branch == branch.name
+        };
+        out.defined_guards.iter().find(is_same).map_or_else(Vec::new, |known| known.sources.clone())
+    }
+
+    /// The obligations of a branch of the initial predicate.
+    pub(in crate::decompose) fn initial(
+        &self,
+        out: &mut Output,
+        node: NodeId,
+        context: &StepContext<'_>,
+    ) -> Vec<ObligationIdx> {
+        let (branch, kind) = (context.step.branch, ObligationKind::Initiation);
+        let mut obligations = self.obligations(out, node, context, "values", self.next_values(branch), &kind);
+        obligations.extend(self.guards(out, node, context, branch, &kind));
+        obligations
+    }
+
+    /// The obligations of a formula that is claimed of the initial states.
+    pub(in crate::decompose) fn initial_goal(
+        &self,
+        out: &mut Output,
+        node: NodeId,
+        context: &StepContext<'_>,
+        goal: &Expr,
+    ) -> Vec<ObligationIdx> {
+        let conditions = self.analysis.conditions(&expr::prime(self.program, goal), Demand::Goal);
+        self.obligations(out, node, context, "parts", conditions, &ObligationKind::Initiation)
+    }
+
+    /// The obligations of a branch of the next-state action.
+    pub(in crate::decompose) fn step(
+        &self,
+        out: &mut Output,
+        node: NodeId,
+        context: &StepContext<'_>,
+    ) -> Vec<ObligationIdx> {
+        if !self.cone.is_changed_by(context.step.branch) {
+            return Vec::new();
+        }
+        let branch = with_always(self.program, self.specification, context.step.branch);
+        let kind = ObligationKind::Consecution { branch: branch.name.clone() };
+        let mut obligations = self.obligations(out, node, context, "values", self.next_values(&branch), &kind);
+        if out.ground.is_empty() {
+            let guards = self.guards(out, node, context, &branch, &kind);
+            if !guards.is_empty() {
+                let sources = guards.iter().copied().map(Source::Obligation);
+                out.defined_guards.push(DefinedGuards {
+                    specification: self.specification.key.clone(),
+                    branch: branch.name.clone(),
+                    sources: std::iter::once(Source::Fact(self.index)).chain(sources).collect(),
+                });
+            }
+            obligations.extend(guards);
+        }
+        obligations
+    }
+
+    /// The conditions of an abstract action whose parameters are `witnesses`, for all values of `binders`.
+    pub(in crate::decompose) fn of_abstract_action(
+        &self,
+        binders: &[Binder],
+        witnesses: &[LocalId],
+        action: &Expr,
+    ) -> Vec<Condition> {
+        self.analysis.goal_conditions(binders, witnesses, action)
+    }
+
+    /// The conditions of the next values that a branch gives to the variables of the cone.
+    fn next_values(&self, branch: &Branch) -> Vec<Condition> {
+        let mut walk = self.analysis.branch(branch);
+        let mut conditions = Vec::new();
+        for id in self.cone.0.iter().copied().filter(|id| !branch.keeps(*id)) {
+            let defined = self.types.is_typed(id).then(|| walk.value_conditions(id, Demand::Defined));
+            // `VariableTypes` found that another `[][A]_v` gives the type, or that the branch is never taken.
+            let may_be_untyped = self.specification.next.len() > 1 || branch.guards.iter().any(is_never);
+            let is_untyped = |it: &Condition| it.is_impossible() || it.untyped_variable().is_some();
+            let defined = defined.filter(|defined| !(may_be_untyped && defined.iter().any(is_untyped)));
+            conditions.extend(defined.unwrap_or_else(|| walk.value_conditions(id, Demand::Projected)));
+        }
+        conditions
+    }
+
+    /// The obligations of the guards of a branch, which assume only the guards without conditions.
+    fn guards(
+        &self,
+        out: &mut Output,
+        node: NodeId,
+        context: &StepContext<'_>,
+        branch: &Branch,
+        kind: &ObligationKind,
+    ) -> Vec<ObligationIdx> {
+        let (conditions, is_total) = self.analysis.branch(branch).guard_conditions();
+        if conditions.is_empty() {
+            return Vec::new();
+        }
+        let guards = branch.guards.iter().zip(is_total).filter(|(_, is_total)| *is_total);
+        let branch = Branch { guards: guards.map(|(guard, _)| guard.clone()).collect(), ..branch.clone() };
+        let ground = context.ground;
+        let ends = terminations(self.program, &conditions);
+        let (known, _, _) = prepare(self.program, &branch, &ground.own);
+        let open = self.open(conditions, &Step::new(self.program, &branch, &known));
+        if open.is_empty() {
+            return ends.into_iter().collect();
+        }
+        // Assumptions often give the set that the members of a quorum lie in.
+        let all: Vec<Hypothesis> = ground.own.iter().chain(&ground.constants).cloned().collect();
+        let (known, guards, typing) = prepare(self.program, &branch, &all);
+        let step = Step::new(self.program, &branch, &known);
+        split(out, node, &context.on(&step, (guards, typing)), "guards", &open, kind).into_iter().chain(ends).collect()
+    }
+
+    /// The obligations of conditions that may assume all that is known in a step.
+    pub(in crate::decompose) fn obligations(
+        &self,
+        out: &mut Output,
+        node: NodeId,
+        context: &StepContext<'_>,
+        name: &str,
+        conditions: Vec<Condition>,
+        kind: &ObligationKind,
+    ) -> Vec<ObligationIdx> {
+        let ends = terminations(self.program, &conditions);
+        let open = self.open(conditions, context.step);
+        split(out, node, context, name, &open, kind).into_iter().chain(ends).collect()
+    }
+
+    /// The conditions that rewriting does not close in a step.
+    pub(in crate::decompose) fn open(&self, conditions: Vec<Condition>, step: &Step<'_>) -> OpenConditions {
+        if conditions.is_empty() {
+            return OpenConditions::default();
+        }
+        OpenConditions::in_step(step, self.shapes.get_or_init(|| Shapes::of(self.program)), conditions)
+    }
+}
+
+/// One obligation for each case of each open condition.
+fn split(
+    out: &mut Output,
+    node: NodeId,
+    context: &StepContext<'_>,
+    name: &str,
+    open: &OpenConditions,
+    kind: &ObligationKind,
+) -> Vec<ObligationIdx> {
+    let Some(formula) = open.formula() else { return Vec::new() };
+    let goal = Goal::Step(formula.clone());
+    let claim = obligation::Claim { before: context.ground.before.clone(), branch: None, goal };
+    let stated = Stated {
+        name,
+        raw: &formula,
+        time: Time::Now,
+        forward: context.step.forward(&formula),
+        now: None,
+        kind,
+        claim: Arc::new(claim),
+        span: formula.span,
+        trail: Vec::new(),
+    };
+    let obligations = context.split(out, node, &stated);
+    let path = format!("{}.{name}", out.tree.nodes[node].path);
+    open.label(context.step.program, out, &path, &obligations, Some(context.step.branch));
+    obligations
+}

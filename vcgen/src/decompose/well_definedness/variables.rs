@@ -1,0 +1,247 @@
+//! Which variables of a specification are typed: their values lie in their sorts in every reachable state.
+//!
+//! After `Next == x' = x + 1`, another variable `y` may have any value. The typed variables are the greatest set such
+//! that the initial predicate and every step give each of them a value built from typed variables. That these values
+//! are defined is proved in `steps.rs`. A theorem that depends on the sort of another variable is refused.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::rc::Rc;
+
+use lang::diag::{Code, Diagnostic};
+use lang::source::Span;
+use lang::typed::{Expr, ExprKind, Time, VariableId};
+
+use super::cone::{Cone, with_always};
+use super::state_conditions;
+use crate::action::{Branch, branches};
+use crate::alpha::Key;
+use crate::decompose::claim::Claim;
+use crate::decompose::consecution::{STUTTER, steps};
+use crate::decompose::specification::Specification;
+use crate::expr;
+use crate::program::Program;
+use crate::well_definedness::{Analysis, BranchWalk, Condition, Demand};
+
+/// The variable types of each specification that a theorem is about.
+#[derive(Default)]
+pub(crate) struct Specifications {
+    known: Vec<(Key, Rc<VariableTypes>)>,
+    /// Whether a theorem is refused because a variable holds an unbounded `CHOOSE`.
+    pub(crate) wants_kinds: bool,
+    /// Warnings about actions that leave a variable unspecified.
+    pub(crate) warnings: Vec<Diagnostic>,
+}
+
+impl Specifications {
+    pub(super) fn types_of(&mut self, program: &Program, specification: &Specification) -> Rc<VariableTypes> {
+        if let Some((_, types)) = self.known.iter().find(|(key, _)| *key == specification.key) {
+            return Rc::clone(types);
+        }
+        let types = Rc::new(VariableTypes::of(program, specification));
+        self.warnings.extend(types.warnings(program, specification));
+        self.known.push((specification.key.clone(), Rc::clone(&types)));
+        types
+    }
+
+    /// The error that refuses a theorem, if it or a guard that it depends on needs the sort of an untyped variable.
+    pub(crate) fn refusal(&mut self, program: &Program, index: usize, claim: &Claim) -> Option<Diagnostic> {
+        let specification = claim.specification()?;
+        let types = self.types_of(program, specification);
+        if types.untyped.is_empty() {
+            return None;
+        }
+        let analysis = types.analysis(program, specification);
+        let mut conditions = state_conditions(&analysis, claim);
+        if let Claim::Refinement { init, simulated, .. } = claim {
+            conditions.extend(analysis.conditions(init, Demand::Goal));
+            conditions.extend(simulated.iter().flat_map(|it| analysis.goal_conditions(&it.binders, &[], &it.action)));
+        }
+        let cone = types.cone(program, claim);
+        let relevant = types.steps().filter(|branch| cone.is_changed_by(branch));
+        conditions.extend(relevant.flat_map(|branch| analysis.branch(branch).guard_conditions().0));
+        let mut needed = conditions.iter().filter_map(Condition::untyped_variable);
+        let (variable, _) = needed.find(|(id, _)| types.untyped.contains_key(id))?;
+        self.wants_kinds |= types.untyped.values().any(|cause| cause.is_out_of_sort);
+        let fact = &program.module.facts[index];
+        types.refusal(program, &fact.name, fact.span, variable)
+    }
+}
+
+/// The untyped variables of a specification.
+#[derive(Default)]
+pub(super) struct VariableTypes {
+    untyped: BTreeMap<VariableId, Cause>,
+    initial: Vec<NamedBranch>,
+    /// The branches of each `[][A]_v`.
+    next: Vec<Vec<NamedBranch>>,
+}
+
+/// Why a variable may have any value.
+#[derive(Clone, Debug)]
+struct Cause {
+    /// The action that is responsible, as the subject of a sentence.
+    action: String,
+    span: Span,
+    /// The untyped variable that its value is built from, if any.
+    from: Option<VariableId>,
+    /// Whether it gets a value, but one that need not lie in its sort.
+    is_out_of_sort: bool,
+}
+
+struct NamedBranch {
+    name: String,
+    branch: Branch,
+}
+
+impl VariableTypes {
+    fn of(program: &Program, specification: &Specification) -> Self {
+        let span = specification.init.first().or(specification.next.first().map(|(action, _)| action));
+        let Some(span) = span.map(|part| part.span) else { return Self::default() };
+        let init = expr::prime(program, &expr::and(specification.init.iter().cloned(), span));
+        let initial = branches(program, &init).into_iter();
+        let initial = initial.map(|branch| NamedBranch { name: "the initial predicate".to_owned(), branch });
+        let mut types = Self { initial: initial.collect(), ..Self::default() };
+        for (action, subscript) in &specification.next {
+            let name = |branch: &Branch| match (&action.kind, branch.name.as_str()) {
+                (_, STUTTER) => "a step that changes nothing of the subscript".to_owned(),
+                (ExprKind::Apply(operator, _, _), "next") => {
+                    format!("`{}`", program.module.operators[*operator].name)
+                }
+                (_, "next") => "the next-state action".to_owned(),
+                (_, name) => format!("`{name}`"),
+            };
+            let named = |branch: &Branch| NamedBranch {
+                name: name(branch),
+                branch: with_always(program, specification, branch),
+            };
+            types.next.push(steps(program, action, subscript).iter().map(named).collect());
+        }
+        loop {
+            let found = types.newly_untyped(&types.analysis(program, specification), program);
+            if found.is_empty() {
+                return types;
+            }
+            types.untyped.extend(found);
+        }
+    }
+
+    /// The analysis of formulas about the reachable states.
+    pub(super) fn analysis<'p>(&self, program: &'p Program, specification: &Specification) -> Analysis<'p> {
+        Analysis::new(program, self.untyped.keys().copied().collect(), &specification.always)
+    }
+
+    pub(super) fn is_typed(&self, variable: VariableId) -> bool {
+        !self.untyped.contains_key(&variable)
+    }
+
+    /// The branches of all steps, with the conjuncts `[]P` of the specification as further guards.
+    pub(super) fn steps(&self) -> impl Iterator<Item = &Branch> {
+        self.next.iter().flatten().map(|named| &named.branch)
+    }
+
+    /// The variables on which a claim depends.
+    pub(super) fn cone(&self, program: &Program, claim: &Claim) -> Cone {
+        Cone::of(program, &claim.variables(program), &self.steps().collect::<Vec<_>>())
+    }
+
+    /// The variables that are untyped even if all that are left are typed.
+    fn newly_untyped(&self, analysis: &Analysis<'_>, program: &Program) -> BTreeMap<VariableId, Cause> {
+        let causes = |branches: &Vec<NamedBranch>| {
+            let mut causes = BTreeMap::new();
+            for named in branches.iter().filter(|named| !named.branch.guards.iter().any(is_never)) {
+                let mut walk = analysis.branch(&named.branch);
+                for id in program.module.variables.ids().filter(|id| self.is_typed(*id) && !named.branch.keeps(*id)) {
+                    if let Some(cause) = cause(&mut walk, named, id) {
+                        causes.entry(id).or_insert(cause);
+                    }
+                }
+            }
+            causes
+        };
+        // A step satisfies every `[A]_v`, so a value from one of them suffices.
+        let of_steps = self.next.iter().map(causes).reduce(|mut first, other| {
+            first.retain(|id, _| other.contains_key(id));
+            first
+        });
+        of_steps.unwrap_or_default().into_iter().chain(causes(&self.initial)).collect()
+    }
+
+    /// A warning for each variable that the specification mentions and that an action leaves unspecified.
+    fn warnings(&self, program: &Program, specification: &Specification) -> Vec<Diagnostic> {
+        let mut read = BTreeSet::new();
+        let actions = specification.next.iter().flat_map(|(action, subscript)| [action, subscript]);
+        for part in specification.init.iter().chain(actions) {
+            expr::reads(program, part, Time::Now, &mut read);
+            expr::reads(program, part, Time::Next, &mut read);
+        }
+        let roots = self.untyped.iter().filter(|(variable, cause)| cause.from.is_none() && read.contains(variable));
+        roots.map(|(variable, cause)| cause.diagnostic(program, *variable).warning()).collect()
+    }
+
+    /// The error for a theorem that needs the sort of an untyped variable.
+    fn refusal(&self, program: &Program, theorem: &str, at: Span, needed: VariableId) -> Option<Diagnostic> {
+        let mut variable = needed;
+        let mut cause = self.untyped.get(&needed)?;
+        while let Some(from) = cause.from {
+            (variable, cause) = (from, self.untyped.get(&from)?);
+        }
+        let name = &program.module.variables[needed].name;
+        let because = cause.diagnostic(program, variable);
+        let source = &program.module.variables[variable].name;
+        let message = if variable == needed {
+            format!("`{theorem}` says something of `{name}`, which may have any value")
+        } else {
+            format!(
+                "`{theorem}` says something of `{name}`, which takes over `{source}`, and that may have any value"
+            )
+        };
+        let mut refusal = Diagnostic::error(because.code, message, at, "cannot be known")
+            .because(because.primary.span, because.message);
+        refusal.help = because.help;
+        Some(refusal)
+    }
+}
+
+impl Cause {
+    fn diagnostic(&self, program: &Program, variable: VariableId) -> Diagnostic {
+        let name = &program.module.variables[variable].name;
+        let Self { action, span, from: _, is_out_of_sort } = self;
+        if *is_out_of_sort {
+            let message = format!("{action} gives `{name}` a value that is like none of its others");
+            return Diagnostic::error(Code("no-next-value"), message, *span, "a choice among all values there are")
+                .help("let all values be of one kind: strings, such as \"none\", numbers, such as -1, or elements of a constant set");
+        }
+        let message = format!("{action} gives `{name}` no value");
+        Diagnostic::error(
+            Code("no-next-value"),
+            message,
+            *span,
+            format!("`{name}` may be anything after this"),
+        )
+        .help(format!("write `UNCHANGED {name}`, or what `{name}'` is"))
+    }
+}
+
+/// Why a branch leaves a variable untyped, if it does.
+fn cause(walk: &mut BranchWalk<'_>, named: &NamedBranch, variable: VariableId) -> Option<Cause> {
+    let cause = |from, is_out_of_sort| {
+        Some(Cause { action: named.name.clone(), span: named.branch.span, from, is_out_of_sort })
+    };
+    if !walk.gives_value(variable) {
+        return cause(None, false);
+    }
+    let conditions = walk.value_conditions(variable, Demand::Defined);
+    match conditions.iter().find_map(Condition::untyped_variable) {
+        Some((from, Time::Now)) => cause(Some(from), false),
+        Some((_, Time::Next)) => cause(None, false),
+        None if conditions.iter().any(Condition::is_impossible) => cause(None, true),
+        None => None,
+    }
+}
+
+/// Whether a guard is `FALSE`, or the value of a `CASE` without a true guard. The conditions of the guards show that
+/// the second is never reached.
+pub(super) fn is_never(guard: &Expr) -> bool {
+    expr::is_bool(guard, false)
+        || matches!(&guard.kind, ExprKind::Choose(binder, body) if binder.domain.is_none() && expr::is_bool(body, false))
+}

@@ -1,0 +1,78 @@
+//! The conditions of `CHOOSE`: both readings have the same candidates, and there is one.
+
+use lang::typed::{AssumedAbout, Binder, Expr, ExprKind, LocalId};
+
+use super::{Condition, Demand, Range, Walk, holds_anything, is_plain};
+use crate::decompose::may_be_alike;
+use crate::{expr, extremes};
+
+impl Walk<'_> {
+    /// The conditions under which the predicate of a choice means the same in both readings.
+    pub(super) fn candidates(&mut self, choice: &Expr, binder: &Binder, body: &Expr) -> Vec<Condition> {
+        let has_spare_value =
+            is_plain(&choice.sort) || holds_anything(self.program, &choice.sort) || self.is_assumed_typed(choice);
+        if let Some(sets) = sets_beside(binder, body).filter(|_| has_spare_value) {
+            return sets.iter().flat_map(|set| self.visit(set, Demand::Defined)).collect();
+        }
+        let is_sorted = binder.domain.is_none() && is_confined(binder.local, body);
+        self.bind(std::slice::from_ref(binder), Range { is_sorted, is_single: false }, |walk| {
+            let mut conditions = walk.visit(body, Demand::Defined);
+            // The terms that confine the candidates must be defined for candidates outside the sort, too.
+            for condition in conditions.iter_mut().filter(|_| is_sorted) {
+                if !expr::mentions_free(&condition.term, binder.local) {
+                    condition.drop_premises_about(binder.local);
+                }
+            }
+            conditions
+        })
+    }
+
+    /// That a choice has a witness, and that all witnesses lie in its sort; nothing if that is assumed.
+    pub(super) fn has_witness(&self, choice: &Expr, binder: &Binder, body: &Expr) -> Option<Expr> {
+        if self.is_assumed_typed(choice) {
+            None
+        } else if binder.domain.is_some() || is_confined(binder.local, body) {
+            Some(extremes::exists(self.program, binder, body))
+        } else {
+            Some(expr::bool(false, choice.span))
+        }
+    }
+
+    /// Whether an implicit assumption gives the type of a choice: see `decompose/beside.rs`.
+    fn is_assumed_typed(&self, choice: &Expr) -> bool {
+        let module = &self.program.module;
+        module.assumed_sorts.iter().any(|it| it.about == AssumedAbout::Choice) && may_be_alike(module, choice)
+    }
+}
+
+/// Whether a formula puts a variable into a set or equates it with a term, as the encoding of `CASE` does.
+fn is_confined(name: LocalId, formula: &Expr) -> bool {
+    let is_name = |side: &Expr| matches!(side.kind, ExprKind::Local(id) if id == name);
+    match &formula.kind {
+        ExprKind::And(items) => items.iter().any(|item| is_confined(name, item)),
+        ExprKind::Or(items) => !items.is_empty() && items.iter().all(|item| is_confined(name, item)),
+        ExprKind::In(element, _) | ExprKind::SubsetEq(element, _) => is_name(element),
+        ExprKind::Equal(left, right) => {
+            (is_name(left) && !expr::mentions_free(right, name))
+                || (is_name(right) && !expr::mentions_free(left, name))
+        }
+        _ => false,
+    }
+}
+
+/// Whether a `CHOOSE` asks for a value outside some sets. There is one, since no set contains all values.
+pub(crate) fn is_beside(binder: &Binder, body: &Expr) -> bool {
+    sets_beside(binder, body).is_some()
+}
+
+/// The sets, if a `CHOOSE` asks only for a value outside them.
+pub(crate) fn sets_beside(binder: &Binder, body: &Expr) -> Option<Vec<Expr>> {
+    let beside = |part: &Expr| {
+        let ExprKind::Not(inner) = &part.kind else { return None };
+        let ExprKind::In(element, set) = &inner.kind else { return None };
+        let is_own = matches!(element.kind, ExprKind::Local(id) if id == binder.local)
+            && !expr::mentions_free(set, binder.local);
+        is_own.then(|| set.clone())
+    };
+    if binder.domain.is_some() { None } else { expr::conjuncts(body).iter().map(beside).collect() }
+}
