@@ -43,6 +43,7 @@ chapters!(
     composites,
     continuity,
     equality,
+    exemptions,
     extremes,
     facts,
     functions,
@@ -65,7 +66,7 @@ chapters!(
     sums,
     temporal,
     vacuity,
-    values
+    well_definedness
 );
 
 /// Words of ours, which hypotheses and parts of obligations are called by.

@@ -11,12 +11,15 @@ use engine::verdict::Standing;
 use tests::claims::{claims, module};
 use tests::untyped::Untyped;
 use tests::untyped::claims::{Claim, claim, instance, system};
+use tests::untyped::leaks::leak;
 use tests::{Setup, examples, files, prove, read, rendered, root, text};
 
 /// Claims and systems of a usual run.
 const N_CLAIMS: usize = 50;
 const N_SYSTEMS: usize = 20;
 const N_INSTANCES: usize = 10;
+/// Two for each route.
+const N_LEAKS: usize = 32;
 const RLIMIT: u32 = 30_000;
 /// How many states a behaviour has, after which nothing changes.
 const N_STATES: usize = 4;
@@ -126,11 +129,6 @@ impl Tally {
         for (plan, verdict) in decomposition.tree.theorems.iter().zip(&proof.verdicts.theorems) {
             is_proved = verdict.standing == Standing::Proved;
             let n_worlds = if is_proved { 150 } else { 20 };
-            // The report says of an invariant that its choices are taken to have witnesses.
-            let assumes = format!("`{}` takes it that there is what", plan.name);
-            if is_proved && decomposition.tree.notes.iter().any(|note| note.starts_with(&assumes)) {
-                return "proved if choices have witnesses";
-            }
             let look = untyped.look(&plan.name, n_worlds, N_STATES, seed);
             self.n_told += usize::from(is_proved && look.n_told > 0);
             let Some(world) = look.refutation else { continue };
@@ -188,4 +186,9 @@ fn systems() {
 #[test]
 fn instances() {
     println!("{}", check(instance, N_INSTANCES, 20));
+}
+
+#[test]
+fn undefined_terms() {
+    println!("{}", check(leak, N_LEAKS, 5));
 }

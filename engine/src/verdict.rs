@@ -221,6 +221,10 @@ pub fn is_selected_with_owner(
         return true;
     }
     let owner = tree.theorems.iter().find(|plan| root(tree, plan.node) == root(tree, obligation.node));
+    // The well-definedness of an assumption belongs to every theorem that uses the assumption.
+    if owner.is_none() && obligation.undefined.is_some() {
+        return true;
+    }
     let name = owner.map(|plan| plan.name.as_str());
     let is_helper = || {
         !owner.iter().flat_map(|plan| &plan.alternatives).any(|it| it.all().any(|idx| idx == obligation_idx))

@@ -14,7 +14,9 @@ use lang::source::Span;
 use solver::backend::UnknownReason;
 use studies::vacuity::contradictions;
 use vcgen::decompose::Decomposition;
-use vcgen::obligation::{Remedy, UndefinedTerm, Claim, Obligation, ObligationIdx, ObligationKind, TheoremPlan};
+use vcgen::obligation::{
+    Claim, Obligation, ObligationIdx, ObligationKind, Remedy, TheoremPlan, UndefinedTerm,
+};
 
 use super::counterexample::{Told, tell};
 use super::states::shared;
@@ -260,8 +262,13 @@ fn of_obligation(obligation: &Obligation, verdict: &ObligationVerdict, is_whole:
 fn undefined_term(obligation: &Obligation, undefined: &UndefinedTerm, reason: Option<String>) -> Diagnostic {
     let id = &obligation.id;
     let (message, label) = match &undefined.term {
-        Some(term) => (format!("`{id}` is not proved: cannot show that `{term}` is defined"), "may be undefined"),
-        None => (format!("`{id}` is not proved: it may fail for values of another type"), "not shown for all values"),
+        Some(term) => {
+            (format!("`{id}` is not proved: cannot show that `{term}` is defined"), "may be undefined")
+        }
+        None => (
+            format!("`{id}` is not proved: it may fail for values of another type"),
+            "not shown for all values",
+        ),
     };
     let mut finding = Diagnostic::error(Code("no-value"), message, obligation.span, label);
     if let Some(action) = obligation.action {
@@ -272,7 +279,9 @@ fn undefined_term(obligation: &Obligation, undefined: &UndefinedTerm, reason: Op
     }
     finding.help(match &undefined.remedy {
         Some(Remedy::Assumption(formula)) => format!("it would follow from `ASSUME {formula}`"),
-        Some(Remedy::Invariant(formula)) => format!("it would follow from the invariant or premise `{formula}`"),
+        Some(Remedy::Invariant(formula)) => {
+            format!("it would follow from the invariant or premise `{formula}`")
+        }
         Some(Remedy::Guard(formula)) => format!("it would follow from the guard `{formula}`"),
         None => "it may be any value, of any type: give it a set to lie in".to_owned(),
     })

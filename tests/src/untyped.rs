@@ -5,6 +5,7 @@
 
 pub mod claims;
 pub mod evaluate;
+pub mod leaks;
 mod make;
 pub mod value;
 pub mod world;

@@ -165,7 +165,8 @@ fn decompose_all(
             }
         }
     }
-    if out.specifications.wants_kinds && !module.assumed_sorts.iter().any(|own| own.about == AssumedAbout::Choice)
+    if out.specifications.wants_kinds
+        && !module.assumed_sorts.iter().any(|own| own.about == AssumedAbout::Choice)
     {
         let mut alike = module.clone();
         if beside::assume_alike(&program, &mut alike) {
@@ -292,7 +293,9 @@ fn theorem(
             *worth = (*worth).min(Worth::Tentative);
         }
     }
-    if let ([claim @ Claim::Invariant { .. }], [implied, induction]) = (claims.as_slice(), alternatives.as_mut_slice()) {
+    if let ([claim @ Claim::Invariant { .. }], [implied, induction]) =
+        (claims.as_slice(), alternatives.as_mut_slice())
+    {
         well_definedness::add_to_implied(program, out, claim, implied, induction);
     }
     // Steps are read where the other ways have failed.
@@ -356,8 +359,15 @@ fn decisive(
             if let Some(known) = known {
                 return Some(inheritance::composed(out, node, span, known));
             }
+            // The invariants of the abstract specification may show that the steps are defined.
+            let mut needs_image = || {
+                let variables = claim.variables(program);
+                !library.has_invariants_of(specification)
+                    && well_definedness::StepConditions::new(program, out, index, specification, &variables)
+                        .needs_invariant()
+            };
             let image = match conclusion {
-                Some(to) if guidance.joint.contains(&index) => {
+                Some(to) if guidance.joint.contains(&index) || needs_image() => {
                     inheritance::of_image(program, out, library, index, node, (specification, to))
                 }
                 _ => (Vec::new(), Vec::new()),

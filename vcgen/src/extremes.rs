@@ -3,9 +3,12 @@
 //! `\E m \in S : \A x \in S : e(x) =< e(m)` is true of every finite set that has elements, and with `>=` of every set
 //! that has elements for which `e` is not negative, too. So where such a formula is to be proved, or a `CHOOSE` waits
 //! for it, the one or the other will do: the formula is equivalent to itself or that.
+//!
+//! Likewise, `\E n \in Nat : n \notin S` and `\E n \in Nat : \A x \in S : e(x) < n` are true of every finite set: every
+//! sufficiently large number is a witness.
 
 use lang::sort::Sort;
-use lang::typed::{Binder, Comparison, Expr, ExprKind, Quantifier};
+use lang::typed::{Binder, BuiltinSet, Comparison, Expr, ExprKind, Quantifier};
 
 use crate::alpha::alike;
 use crate::expr;
@@ -21,8 +24,17 @@ struct Extreme {
     is_least: bool,
 }
 
-/// Two formulas that suffice for `\E x \in S : P` if it asks for a greatest or least element.
+/// Two formulas that suffice for `\E x \in S : P` if it asks for a greatest or least element, or for a large number.
 pub(crate) fn suffices(program: &Program, binder: &Binder, body: &Expr) -> Option<[Expr; 2]> {
+    if let Some(sets) = exceeded_sets(program, binder, body) {
+        let is_finite = |set: &Expr| {
+            expr::or(
+                [expr::formula(ExprKind::IsFinite(set.clone()), set.span), has_finite_sources(set)],
+                set.span,
+            )
+        };
+        return Some([expr::bool(true, body.span), expr::and(sets.iter().map(is_finite), body.span)]);
+    }
     let Extreme { set, element, number, is_least } =
         extreme(program, binder, body).or_else(|| rewritten(program, binder, body))?;
     let span = body.span;
@@ -58,6 +70,40 @@ fn is_bounded(program: &Program, binder: &Binder, body: &Expr) -> Option<Expr> {
     let (low, high) = if is_least { (name, number) } else { (number, name) };
     let within = expr::formula(ExprKind::Compare(Comparison::LessEqual, low, high), body.span);
     Some(expr::quantifier(Quantifier::Exists, vec![bound], expr::for_all(&[element], within)))
+}
+
+/// The sets that must be finite, if `\E n \in Nat : P` then holds of every sufficiently large `n`.
+fn exceeded_sets(program: &Program, binder: &Binder, body: &Expr) -> Option<Vec<Expr>> {
+    let is_unbounded = |set: &Expr| matches!(set.kind, ExprKind::Builtin(BuiltinSet::Nat | BuiltinSet::Int));
+    let is_number = |e: &Expr| matches!(e.kind, ExprKind::Local(id) if id == binder.local);
+    let is_fixed = |e: &Expr| !expr::mentions_free(e, binder.local);
+    let holds_if_large = |atom: &Expr| match &atom.kind {
+        ExprKind::Compare(_, low, high) => is_fixed(low) && is_number(high),
+        ExprKind::In(element, set) => is_number(element) && is_unbounded(set),
+        ExprKind::Not(inner) => matches!(&inner.kind, ExprKind::Equal(left, right)
+            if (is_number(left) && is_fixed(right)) || (is_fixed(left) && is_number(right))),
+        _ => false,
+    };
+    let domain = binder.domain.as_ref();
+    if program.sort_of(binder.local) != Sort::Int || !expr::mentions_free(body, binder.local) {
+        return None;
+    }
+    let mut sets = Vec::new();
+    for part in expr::conjuncts(body).iter().filter(|part| !holds_if_large(part)) {
+        sets.push(match (&part.kind, part.binders()) {
+            (ExprKind::Not(inner), _) => match &inner.kind {
+                ExprKind::In(element, set) if is_number(element) && is_fixed(set) => set.clone(),
+                _ => return None,
+            },
+            (ExprKind::Quantifier(Quantifier::Forall, _, atom), [Binder { domain: Some(set), .. }])
+                if is_fixed(set) && holds_if_large(atom) =>
+            {
+                set.clone()
+            }
+            _ => return None,
+        });
+    }
+    (!sets.is_empty() && domain.is_none_or(|set| is_unbounded(&rewrite_closed(program, set)))).then_some(sets)
 }
 
 /// That the sets are finite of which a set is a part, an image or a union.

@@ -16,6 +16,7 @@ mod out_of_sort;
 mod recursion;
 mod shapes;
 mod type_facts;
+mod type_text;
 
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -23,8 +24,8 @@ use std::rc::Rc;
 
 use lang::sort::Sort;
 use lang::typed::{
-    Arithmetic, AssumedAbout, Binder, Comparison, ConstantId, Expr, ExprKind, FactKind, LocalId, OperatorId, Time,
-    VariableId,
+    Arithmetic, AssumedAbout, Binder, Comparison, ConstantId, Expr, ExprKind, FactKind, LocalId, OperatorId,
+    Time, VariableId,
 };
 
 use self::condition::{Scope, distinct, within};
@@ -34,9 +35,10 @@ use crate::program::Program;
 pub(crate) use branches::BranchWalk;
 pub(crate) use choices::{is_beside, sets_beside};
 pub(crate) use condition::Condition;
-pub(crate) use lemmas::lemma_conditions;
+pub(crate) use lemmas::LemmaConditions;
 pub(crate) use recursion::terminations;
 pub(crate) use shapes::Shapes;
+pub(crate) use type_text::type_text;
 
 /// How the two readings of an expression must be related.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -113,7 +115,11 @@ pub(crate) fn is_plain(sort: &Sort) -> bool {
 
 impl<'p> Analysis<'p> {
     /// An analysis of formulas about states in which `always` holds and all other variables are defined.
-    pub(crate) fn new(program: &'p Program, untyped_variables: BTreeSet<VariableId>, always: &[Expr]) -> Self {
+    pub(crate) fn new(
+        program: &'p Program,
+        untyped_variables: BTreeSet<VariableId>,
+        always: &[Expr],
+    ) -> Self {
         let module = &program.module;
         let implicit = module.assumed_sorts.iter().filter(|assumed| assumed.about == AssumedAbout::Constant);
         let implicit: BTreeSet<&str> = implicit.map(|assumed| assumed.name.as_str()).collect();
@@ -124,14 +130,13 @@ impl<'p> Analysis<'p> {
         }
         let mut analysis = Self {
             program,
-            untyped_variables: BTreeSet::new(),
+            untyped_variables,
             untyped_constants: BTreeSet::new(),
             implicit_constants: module.constants.ids().filter(is_implicit).collect(),
             facts: facts.clone(),
             summaries: RefCell::default(),
         };
         analysis.distrust(&facts);
-        analysis.untyped_variables.extend(untyped_variables);
         for formula in always {
             analysis.facts.extend(TypeFact::all_of(program, formula));
             analysis.facts.extend(TypeFact::all_of(program, &expr::prime(program, formula)));
@@ -145,20 +150,27 @@ impl<'p> Analysis<'p> {
     }
 
     /// The conditions of a goal about all values of `binders`, for `witnesses` that are values of their sorts.
-    pub(crate) fn goal_conditions(&self, binders: &[Binder], witnesses: &[LocalId], goal: &Expr) -> Vec<Condition> {
+    pub(crate) fn goal_conditions(
+        &self,
+        binders: &[Binder],
+        witnesses: &[LocalId],
+        goal: &Expr,
+    ) -> Vec<Condition> {
         let mut walk = self.walk();
         let is_bounded = |binder: &&Binder| binder.domain.is_some();
-        for local in binders.iter().filter(is_bounded).map(|binder| binder.local).chain(witnesses.iter().copied()) {
+        for local in
+            binders.iter().filter(is_bounded).map(|binder| binder.local).chain(witnesses.iter().copied())
+        {
             walk.bound.push(Bound { local, is_typed: true, is_fixed: true, is_implicit: false });
         }
         distinct(walk.visit(goal, Demand::Goal))
     }
 
-    /// The conditions of a term and of the domains of `binders`, for all of their values.
-    pub(crate) fn term_conditions(&self, binders: &[Binder], term: &Expr) -> Vec<Condition> {
+    /// The conditions of the subscript of an abstract action and of the domains of `binders`, for all of their values.
+    pub(crate) fn subscript_conditions(&self, binders: &[Binder], term: &Expr) -> Vec<Condition> {
         fn nested(walk: &mut Walk<'_>, binders: &[Binder], term: &Expr) -> Vec<Condition> {
-            let Some((first, rest)) = binders.split_first() else { return walk.visit(term, Demand::Defined) };
-            walk.bind(std::slice::from_ref(first), Range::ALL_VALUES, |walk| nested(walk, rest, term))
+            let Some((first, rest)) = binders.split_first() else { return walk.subscript(term) };
+            walk.bind(std::slice::from_ref(first), Range::ONE_VALUE, |walk| nested(walk, rest, term))
         }
         distinct(nested(&mut self.walk(), binders, term))
     }
@@ -189,6 +201,7 @@ struct Range {
 
 impl Range {
     const ALL_VALUES: Self = Self { is_sorted: false, is_single: false };
+    const ONE_VALUE: Self = Self { is_sorted: false, is_single: true };
 }
 
 impl Walk<'_> {
@@ -331,7 +344,13 @@ impl Walk<'_> {
     }
 
     /// The conditions of an operator that is not recursive: those of its body, with arguments for parameters.
-    fn application(&mut self, operator: OperatorId, args: &[Expr], time: Time, demand: Demand) -> Vec<Condition> {
+    fn application(
+        &mut self,
+        operator: OperatorId,
+        args: &[Expr],
+        time: Time,
+        demand: Demand,
+    ) -> Vec<Condition> {
         let program = self.program;
         if !program.is_opaque(operator) {
             return self.visit(&program.unfold(operator, args, time), demand);
@@ -340,7 +359,8 @@ impl Walk<'_> {
         let mut conditions = self.arguments(operator, args, time);
         let is_state_predicate =
             definition.body.sort == Sort::Bool && !program.support(operator, Time::Now).is_empty();
-        let map: BTreeMap<LocalId, Expr> = definition.params.iter().copied().zip(args.iter().cloned()).collect();
+        let map: BTreeMap<LocalId, Expr> =
+            definition.params.iter().copied().zip(args.iter().cloned()).collect();
         for condition in self.summary(operator, demand).iter() {
             let mut condition = condition.instantiate(program, &map, time);
             condition.is_indirect |= is_state_predicate;
@@ -353,11 +373,13 @@ impl Walk<'_> {
     /// state, the variables that are typed in the current one.
     fn arguments(&mut self, operator: OperatorId, args: &[Expr], time: Time) -> Vec<Condition> {
         let program = self.program;
-        let mut conditions: Vec<Condition> = args.iter().flat_map(|arg| self.visit(arg, Demand::Defined)).collect();
+        let mut conditions: Vec<Condition> =
+            args.iter().flat_map(|arg| self.visit(arg, Demand::Defined)).collect();
         if time == Time::Next {
             let span = program.module.operators[operator].span;
             for id in program.support(operator, Time::Now).difference(&self.analysis.untyped_variables) {
-                let next = self.assigned.get(id).cloned().unwrap_or_else(|| next_variable(program, *id, span));
+                let next =
+                    self.assigned.get(id).cloned().unwrap_or_else(|| next_variable(program, *id, span));
                 conditions.extend(self.visit(&next, Demand::Defined));
             }
         }
@@ -378,7 +400,8 @@ impl Walk<'_> {
 
     /// A traversal of the body of an operator whose parameters are defined.
     fn enter_body(&self, params: &[LocalId]) -> Self {
-        let bound = |local: &LocalId| Bound { local: *local, is_typed: true, is_fixed: false, is_implicit: false };
+        let bound =
+            |local: &LocalId| Bound { local: *local, is_typed: true, is_fixed: false, is_implicit: false };
         let facts_in_use = self.facts_in_use.clone();
         Self { bound: params.iter().map(bound).collect(), facts_in_use, ..self.analysis.walk() }
     }
@@ -406,7 +429,9 @@ impl Walk<'_> {
         match &e.kind {
             ExprKind::Constant(id) => self.analysis.implicit_constants.contains(id),
             ExprKind::Local(id) => self.bound.iter().any(|bound| bound.local == *id && bound.is_implicit),
-            ExprKind::Index(of, _) | ExprKind::Field(of, _) | ExprKind::Component(of, _) => self.is_implicit(of),
+            ExprKind::Index(of, _) | ExprKind::Field(of, _) | ExprKind::Component(of, _) => {
+                self.is_implicit(of)
+            }
             _ => false,
         }
     }

@@ -126,7 +126,14 @@ fn place(module: &Module, formula: &Expr, placed: &mut Symbols) {
         }
         ExprKind::Quantifier(Quantifier::Forall, binders, body) => {
             placed.bind(module, binders);
-            place(module, body, placed);
+            // A formula about all members of a set that may be empty shows nothing about other symbols.
+            if binders.iter().all(|binder| binder.domain.is_none()) {
+                place(module, body, placed);
+            }
+            let domain_span = |binder: &Binder| binder.domain.as_ref().map(|domain| domain.span);
+            if binders.windows(2).any(|pair| domain_span(&pair[0]) != domain_span(&pair[1])) {
+                return;
+            }
             // `\A x \in C : x \in S` is `C \subseteq S`.
             let mut said = Vec::new();
             elements(module, body, placed, &mut said);
@@ -249,8 +256,7 @@ impl Symbols {
 /// The unknown sorts of what theorems speak of: what no theorem needs may not make them sorts of few values.
 pub(super) fn spoken_of(infer: &Infer<'_>, kept: &[usize]) -> Vec<SortVar> {
     let module = infer.module;
-    let theorems =
-        kept.iter().map(|position| &module.facts[*position]).filter(|fact| is_theorem(fact) && fact.root);
+    let theorems = kept.iter().map(|position| &module.facts[*position]).filter(|fact| is_theorem(fact));
     let symbols = Symbols::of(module, theorems.map(|fact| &fact.statement));
     let mut leaves = IndexSet::new();
     for id in &symbols.constants {
@@ -286,15 +292,23 @@ fn is_few(store: &Store, sort: SortVar, depth: usize) -> bool {
 }
 
 /// Whether one sort has few values where the other, of the same thing, is unknown.
-fn is_narrower(few: (&Store, SortVar), own: (&Store, SortVar), depth: usize) -> bool {
+fn is_narrower<'s>(few: (&'s Store, SortVar), own: (&'s Store, SortVar), depth: usize) -> bool {
     let inner = |a: SortVar, b: SortVar| is_narrower((few.0, a), (own.0, b), depth + 1);
     depth < MAX_DEPTH
         && match (few.0.node(few.1), own.0.node(own.1)) {
             (_, Node::Free) => is_of_few(few.0, few.1),
             (Node::Set(a), Node::Set(b)) => inner(*a, *b),
-            (Node::Function(a, b), Node::Function(c, d)) => {
-                // What a function of functions holds is compared by nobody who does not say what it is.
-                inner(*a, *c) || (depth == 0 && inner(*b, *d))
+            (Node::Function(a, b), Node::Function(c, d)) => inner(*a, *c) || inner(*b, *d),
+            (Node::Record(a), Node::Record(b)) => {
+                let fields =
+                    |store: &'s Store, class| store.shapes(class).iter().flat_map(|shape| &shape.fields);
+                fields(few.0, *a).any(|(name, a)| {
+                    fields(own.0, *b).any(|(other, b)| other.text == name.text && inner(*a, *b))
+                })
+            }
+            // A tuple of which the theorem only selects components is a function to it.
+            (Node::Tuple(parts) | Node::Literal(parts), Node::Function(_, range)) => {
+                parts.iter().any(|part| inner(*part, *range))
             }
             (Node::Tuple(a) | Node::Literal(a), Node::Tuple(b) | Node::Literal(b)) => {
                 a.iter().zip(b).any(|(a, b)| inner(*a, *b))
@@ -326,13 +340,12 @@ fn mentions_few(store: &Store, sort: SortVar, depth: usize) -> bool {
             Node::Set(element) => inner(element),
             Node::Function(from, to) => inner(from) || inner(to),
             Node::Tuple(parts) | Node::Literal(parts) => parts.iter().any(inner),
-            Node::Record(_)
-            | Node::Link(_)
-            | Node::Free
-            | Node::Error
-            | Node::Int
-            | Node::Str
-            | Node::Uninterpreted(_) => false,
+            Node::Record(class) => {
+                store.shapes(*class).iter().flat_map(|shape| &shape.fields).any(|(_, field)| inner(field))
+            }
+            Node::Link(_) | Node::Free | Node::Error | Node::Int | Node::Str | Node::Uninterpreted(_) => {
+                false
+            }
         }
 }
 
@@ -371,9 +384,6 @@ pub(super) fn assumed(infer: &Infer<'_>, kept: &[usize]) -> (Vec<AssumedSort>, V
     let n_theorems = kept.iter().filter(|position| is_own(position)).count();
     for (index, theorem) in kept.iter().copied().enumerate().filter(|(_, position)| is_own(position)) {
         let fact = &module.facts[theorem];
-        if !fact.root {
-            continue;
-        }
         let Symbols { constants: spoken, variables, .. } = Symbols::of(module, [&fact.statement]);
         let says = |infer: &Infer<'_>, id: ConstantId| {
             let (args, result) = &infer.constants[id.index()];
@@ -400,18 +410,24 @@ pub(super) fn assumed(infer: &Infer<'_>, kept: &[usize]) -> (Vec<AssumedSort>, V
         }
         let own = if n_theorems > 1 { alone(infer, kept, theorem) } else { None };
         let own = own.as_ref().unwrap_or(infer);
-        for id in few {
-            let (all, alone) = (infer.constants[id.index()].1, own.constants[id.index()].1);
+        let constants = few.iter().map(|id| {
+            let sorts = (infer.constants[id.index()].1, own.constants[id.index()].1);
+            let help = says(infer, *id).map(|said| format!("write `ASSUME {said}`"));
+            (&module.constants[*id].name.text, sorts, help, "an assumption")
+        });
+        let variables = of_state.iter().map(|id| {
+            let sorts = (infer.variables[id.index()], own.variables[id.index()]);
+            let help = says_of_state(infer, *id).map(|said| format!("add the premise `{said}`"));
+            (&module.variables[*id].text, sorts, help, "a premise")
+        });
+        for (name, (all, alone), help, remedy) in constants.chain(variables) {
             if is_narrower((&infer.store, all), (&own.store, alone), 0) {
-                let (name, span) = (&module.constants[id].name.text, fact.span);
                 let message =
                     format!("`{}` does not say that `{name}` has to do with truth values", fact.name);
-                let help = match says(infer, id) {
-                    Some(said) => format!("write `ASSUME {said}`"),
-                    None => format!("write an assumption that says in which set `{name}` is"),
-                };
+                let help =
+                    help.unwrap_or_else(|| format!("write {remedy} that says in which set `{name}` is"));
                 let error =
-                    Diagnostic::error(Code("borrowed-sort"), message, span, "speaks of it all the same");
+                    Diagnostic::error(Code("borrowed-sort"), message, fact.span, "speaks of it all the same");
                 errors.push(error.because(infer.store.why(all), "another theorem says so").help(help));
             }
         }
@@ -499,7 +515,14 @@ fn statement(store: &Store, value: &str, sort: SortVar, depth: usize) -> Option<
             let domain = format!("DOMAIN {value}");
             let values = match all_of(store, *to, depth) {
                 Some(set) => format!("{value} \\in [{domain} -> {set}]"),
-                None => format!("{value} = [i \\in {domain} |-> {value}[i]]"),
+                None => {
+                    let name = ["i", "j", "k", "l", "m", "n"][depth];
+                    let is_function = format!("{value} = [{name} \\in {domain} |-> {value}[{name}]]");
+                    match inner(&format!("{value}[{name}]"), *to) {
+                        Some(said) => format!("{is_function} /\\ (\\A {name} \\in {domain} : {said})"),
+                        None => is_function,
+                    }
+                }
             };
             let arguments = all_of(store, *from, depth).map(|set| format!("{domain} \\subseteq {set}"));
             joined(std::iter::once(values).chain(arguments).collect())

@@ -45,9 +45,15 @@ impl Choices {
 /// are any of which that can be said.
 pub(super) fn assume_alike(program: &Program, module: &mut Module) -> bool {
     let mut found: Vec<AssumedSort> = Vec::new();
+    let mut is_any = false;
     for (index, fact) in module.facts.iter().enumerate().filter(|(_, fact)| fact.kind == FactKind::Theorem) {
         let mut choices = Choices::default();
         choices.read(module, None, &fact.statement);
+        is_any |= !choices.found.is_empty();
+        // The theorem may depend on the type of a choice through an assumption, too.
+        for assumption in module.facts.iter().filter(|fact| fact.kind != FactKind::Theorem) {
+            choices.read(module, None, &assumption.statement);
+        }
         for (name, choice) in choices.found {
             let name = name.unwrap_or_else(|| print::formula(program, &choice));
             let Some(statement) = said(module, &name, &choice.sort, &mut Vec::new()) else { continue };
@@ -65,8 +71,9 @@ pub(super) fn assume_alike(program: &Program, module: &mut Module) -> bool {
             }
         }
     }
-    let is_any = !found.is_empty();
-    module.assumed_sorts.extend(found);
+    if is_any {
+        module.assumed_sorts.extend(found);
+    }
     is_any
 }
 

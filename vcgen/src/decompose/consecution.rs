@@ -116,8 +116,11 @@ pub(crate) fn induction(
             }
         }
     }
-    let mut obligations: Vec<ObligationIdx> =
-        conjuncts.iter().flat_map(|conjunct| conjunct.obligations.iter().copied()).chain(of_conditions).collect();
+    let mut obligations: Vec<ObligationIdx> = conjuncts
+        .iter()
+        .flat_map(|conjunct| conjunct.obligations.iter().copied())
+        .chain(of_conditions)
+        .collect();
     obligations.sort_unstable();
     Alternative { conjuncts, ..Alternative::of("induction", node, obligations) }
 }

@@ -174,7 +174,10 @@ fn inherit_by(
             match &claimed {
                 // A term that cannot lie in its sort here had another sort in its own module.
                 Claim::Invariant { invariant, .. }
-                    if analysis.conditions(invariant, Demand::Defined).iter().any(Condition::is_impossible) => {}
+                    if analysis
+                        .conditions(invariant, Demand::Defined)
+                        .iter()
+                        .any(Condition::is_impossible) => {}
                 Claim::Invariant { invariant, .. } => {
                     library.inherit_invariant(program, &inherited.name(), rests_on(), from, invariant);
                 }

@@ -59,7 +59,8 @@ pub(crate) fn simulation(
     let mut obligations = Vec::new();
     let next: Vec<Branch> =
         specification.next.iter().flat_map(|(action, subscript)| steps(program, action, subscript)).collect();
-    let conditions = StepConditions::new(program, out, index, specification, &variables_of(program, init, simulated));
+    let conditions =
+        StepConditions::new(program, out, index, specification, &variables_of(program, init, simulated));
     initial(program, out, library, index, node, specification, &mut |out, context, node| {
         for leaf in &leaves {
             obligations.extend(context.leaf(out, node, leaf, &ObligationKind::Initiation));
@@ -92,7 +93,15 @@ pub(crate) fn simulation(
         out.ground = conditions.earlier_proof(out, branch);
         obligations.extend(conditions.step(out, branch_node, &context));
         for (position, simulated) in simulated.iter().enumerate() {
-            let simulation = Simulation { program, library, index, ground: &ground, branch, simulated, conditions: &conditions };
+            let simulation = Simulation {
+                program,
+                library,
+                index,
+                ground: &ground,
+                branch,
+                simulated,
+                conditions: &conditions,
+            };
             let number = (position + 1).to_string();
             let node = match position {
                 0 => branch_node,
@@ -311,7 +320,14 @@ impl Simulation<'_> {
     }
 
     /// The way of one choice: its conjuncts one by one.
-    fn simulate(&self, out: &mut Output, node: NodeId, choice: &Choice, alternatives: &[Branch], context: &StepContext<'_>) -> Way {
+    fn simulate(
+        &self,
+        out: &mut Output,
+        node: NodeId,
+        choice: &Choice,
+        alternatives: &[Branch],
+        context: &StepContext<'_>,
+    ) -> Way {
         let own = out.fresh_child(node, &choice.alternative, "simulates", choice.span);
         let claim = self.claim();
         let mut obligations = Vec::new();

@@ -32,7 +32,7 @@ use crate::expr;
 use crate::obligation::{Alternative, Hypothesis, NodeId, ObligationIdx, ObligationKind, Role, Source};
 use crate::program::Program;
 use crate::rewrite::{Known, rewrite_closed, typing};
-use crate::well_definedness::{Analysis, Condition, Demand, Shapes, lemma_conditions, terminations};
+use crate::well_definedness::{Analysis, Condition, Demand, LemmaConditions, Shapes, terminations};
 pub(super) use assumptions::AssumptionConditions;
 pub(super) use steps::{DefinedGuards, StepConditions};
 pub(super) use variables::Specifications;
@@ -49,9 +49,10 @@ fn state_conditions(analysis: &Analysis<'_>, claim: &Claim) -> Vec<Condition> {
     match claim {
         Claim::Invariant { invariant, .. } => analysis.conditions(invariant, Demand::Goal),
         // A step that leaves the subscript unchanged in the sorted reading must do so in TLA+.
-        Claim::Refinement { simulated, .. } => {
-            simulated.iter().flat_map(|it| analysis.term_conditions(&it.binders, &it.subscript)).collect()
-        }
+        Claim::Refinement { simulated, .. } => simulated
+            .iter()
+            .flat_map(|it| analysis.subscript_conditions(&it.binders, &it.subscript))
+            .collect(),
         Claim::Formula(_) | Claim::Several(_) => Vec::new(),
     }
 }
@@ -67,19 +68,20 @@ pub(super) fn add_to_claim(
     alternatives: &mut [Alternative],
 ) {
     let specification = claim.specification();
-    let (mut conditions, cases) = match (claim, specification) {
-        (Claim::Formula(lemma), _) => lemma_conditions(program, lemma),
-        (_, Some(specification)) => {
-            let analysis = out.specifications.types_of(program, specification).analysis(program, specification);
-            (state_conditions(&analysis, claim), Vec::new())
+    let LemmaConditions { mut conditions, cases, assumed_typed } = match (claim, specification) {
+        _ if alternatives.is_empty() => return,
+        (Claim::Formula(lemma), _) => {
+            LemmaConditions::of(program, lemma, |id| type_premises::is_printable(program, id))
         }
-        (_, None) => (Vec::new(), Vec::new()),
+        (_, Some(specification)) => {
+            let analysis =
+                out.specifications.types_of(program, specification).analysis(program, specification);
+            LemmaConditions { conditions: state_conditions(&analysis, claim), ..LemmaConditions::default() }
+        }
+        (_, None) => return,
     };
-    if alternatives.is_empty() {
-        return;
-    }
     if conditions.is_empty() && cases.is_empty() {
-        out.tree.notes.extend(type_premises::note(program, index, &[]));
+        out.tree.notes.extend(type_premises::note(program, index, &assumed_typed, &[]));
         return;
     }
     let mut premises = specification.map_or_else(Vec::new, |it| library.invariants_of(it, tier::FACTS));
@@ -99,7 +101,7 @@ pub(super) fn add_to_claim(
     }
     if specification.is_none() {
         let assumed = type_premises::extract(program, &shapes, &known, &mut conditions);
-        out.tree.notes.extend(type_premises::note(program, index, &assumed));
+        out.tree.notes.extend(type_premises::note(program, index, &assumed_typed, &assumed));
         premises.extend(assumed.iter().zip(1..).map(|(condition, number)| {
             premise(format!("value.{number}"), rewrite_closed(program, &condition.formula()))
         }));
@@ -123,17 +125,21 @@ pub(super) fn add_to_implied(
 ) {
     let Some(specification) = claim.specification() else { return };
     let earlier = |variable| {
-        let covers = |it: &&DefinedCone| it.specification == specification.key && it.cone.0.contains(&variable);
+        let covers =
+            |it: &&DefinedCone| it.specification == specification.key && it.cone.0.contains(&variable);
         out.defined_cones.iter().find(covers).map(|it| Source::Fact(it.theorem))
     };
     let earlier: Option<Vec<Source>> = claim.variables(program).into_iter().map(earlier).collect();
     // Without variables, the claim still depends on the initial predicate, which may be false in the sorted reading only.
     let sources = earlier.filter(|sources| !sources.is_empty()).unwrap_or_else(|| {
-        let is_of_conjunct = |idx: &ObligationIdx| induction.conjuncts.iter().any(|it| it.obligations.contains(idx));
+        let is_of_conjunct =
+            |idx: &ObligationIdx| induction.conjuncts.iter().any(|it| it.obligations.contains(idx));
         implied.obligations.extend(induction.obligations.iter().filter(|idx| !is_of_conjunct(idx)));
         let guards = out.defined_guards.iter().filter(|it| it.specification == specification.key);
         let is_earlier = |it: &&DefinedGuards| {
-            !it.sources.iter().any(|source| matches!(source, Source::Obligation(idx) if induction.obligations.contains(idx)))
+            !it.sources.iter().any(
+                |source| matches!(source, Source::Obligation(idx) if induction.obligations.contains(idx)),
+            )
         };
         guards.filter(is_earlier).flat_map(|it| it.sources.clone()).collect()
     });

@@ -59,7 +59,7 @@ fn seeks_bound(program: &Program, binders: &[Binder], body: &Expr) -> bool {
         && matches!(body.kind, ExprKind::Quantifier(Quantifier::Forall, ..))
 }
 
-/// What premises compare all members of a set with, said of the names in the goal.
+/// Candidate bounds: the terms that premises compare with all members of a set, or with each other.
 fn bounds(program: &Program, premises: &[&Expr], goal: &Expr) -> Vec<Expr> {
     let names = expr::free_locals(goal);
     let like = |own: LocalId| names.iter().find(|name| program.sort_of(**name) == program.sort_of(own));
@@ -71,7 +71,13 @@ fn bounds(program: &Program, premises: &[&Expr], goal: &Expr) -> Vec<Expr> {
             bound.extend(inner.binders().iter().map(|binder| binder.local));
             inner = body;
         }
-        let (ExprKind::Compare(_, low, high), Some(member)) = (&inner.kind, bound.last()) else { continue };
+        let ExprKind::Compare(_, low, high) = &inner.kind else { continue };
+        let Some(member) = bound.last() else {
+            found.extend(
+                [low, high].into_iter().filter(|side| !matches!(side.kind, ExprKind::Int(_))).cloned(),
+            );
+            continue;
+        };
         for side in [low, high].into_iter().filter(|side| !expr::mentions_free(side, *member)) {
             let used = bound.iter().filter(|own| expr::mentions_free(side, **own));
             let map: Option<_> = used.map(|own| Some((*own, program.named(*like(*own)?)))).collect();

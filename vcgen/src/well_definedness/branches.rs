@@ -31,7 +31,8 @@ impl Analysis<'_> {
 impl<'a> BranchWalk<'a> {
     pub(super) fn new(mut walk: Walk<'a>, branch: &Branch) -> Self {
         let program = walk.program;
-        let guards: Vec<Expr> = branch.guards.iter().map(|guard| put_next(program, guard, &branch.next)).collect();
+        let guards: Vec<Expr> =
+            branch.guards.iter().map(|guard| put_next(program, guard, &branch.next)).collect();
         walk.facts.extend(guards.iter().flat_map(|guard| TypeFact::all_of(program, guard)));
         walk.typed_next = BTreeSet::new();
         walk.assigned.clone_from(&branch.next);
@@ -41,7 +42,8 @@ impl<'a> BranchWalk<'a> {
     /// The conditions under which the guards, if true in TLA+, are true in the sorted reading; and for each guard
     /// whether it has none.
     pub(crate) fn guard_conditions(&mut self) -> (Vec<Condition>, Vec<bool>) {
-        let each: Vec<_> = self.guards.iter().map(|guard| self.walk.visit(guard, Demand::Hypothesis)).collect();
+        let each: Vec<_> =
+            self.guards.iter().map(|guard| self.walk.visit(guard, Demand::Hypothesis)).collect();
         let is_total = each.iter().map(Vec::is_empty).collect();
         let rank = |conditions: &[Condition]| usize::from(!conditions.is_empty());
         (distinct(self.walk.in_order(&self.guards, each, rank)), is_total)
@@ -66,7 +68,8 @@ impl<'a> BranchWalk<'a> {
         let total = self.guards.iter().zip(is_total).filter(|(_, is_total)| *is_total);
         let total: Vec<Expr> = total.map(|(guard, _)| guard.clone()).collect();
         let of_guards = of_guards.into_iter().map(|condition| condition.in_branch(&self.params, &total));
-        let of_values = of_values.into_iter().map(|condition| condition.in_branch(&self.params, &self.guards));
+        let of_values =
+            of_values.into_iter().map(|condition| condition.in_branch(&self.params, &self.guards));
         of_guards.chain(of_values).collect()
     }
 }

@@ -9,8 +9,9 @@ use crate::{expr, extremes};
 impl Walk<'_> {
     /// The conditions under which the predicate of a choice means the same in both readings.
     pub(super) fn candidates(&mut self, choice: &Expr, binder: &Binder, body: &Expr) -> Vec<Condition> {
-        let has_spare_value =
-            is_plain(&choice.sort) || holds_anything(self.program, &choice.sort) || self.is_assumed_typed(choice);
+        let has_spare_value = is_plain(&choice.sort)
+            || holds_anything(self.program, &choice.sort)
+            || self.is_assumed_typed(choice);
         if let Some(sets) = sets_beside(binder, body).filter(|_| has_spare_value) {
             return sets.iter().flat_map(|set| self.visit(set, Demand::Defined)).collect();
         }

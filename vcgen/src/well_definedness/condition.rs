@@ -45,14 +45,18 @@ impl Condition {
 
     /// The condition as a formula.
     pub(crate) fn formula(&self) -> Expr {
-        self.close(|premise, inner, is_of_lemma| is_of_lemma || inner.has(Form::Binder) || !premise.has(Form::Binder))
+        self.close(|premise, inner, is_of_lemma| {
+            is_of_lemma || inner.has(Form::Binder) || !premise.has(Form::Binder)
+        })
     }
 
     /// A formula that implies the condition and is short enough to add to an invariant: it keeps only simple premises
     /// about the variables that the requirement mentions.
     pub(crate) fn conjunct(&self, program: &Program) -> Expr {
         let is_complex = |node: &Expr| match &node.kind {
-            ExprKind::Apply(id, args, _) => program.is_opaque(*id) || (args.is_empty() && node.sort == Sort::Bool),
+            ExprKind::Apply(id, args, _) => {
+                program.is_opaque(*id) || (args.is_empty() && node.sort == Sort::Bool)
+            }
             ExprKind::FunctionSet(..) | ExprKind::SequenceSet(_) | ExprKind::RecordSet(..) => true,
             _ => false,
         };
@@ -93,7 +97,11 @@ impl Condition {
                         free.contains(&binder.local)
                             || binder.domain.as_ref().is_some_and(|domain| asks_for_member(&inner, domain))
                     };
-                    expr::quantifier(Quantifier::Forall, binders.iter().filter(is_used).cloned().collect(), inner)
+                    expr::quantifier(
+                        Quantifier::Forall,
+                        binders.iter().filter(is_used).cloned().collect(),
+                        inner,
+                    )
                 }
             }
         })
@@ -148,7 +156,8 @@ impl Condition {
 
     /// The condition for all values of free variables.
     pub(crate) fn for_all(mut self, locals: &[LocalId]) -> Self {
-        self.scopes.push(Scope::Forall(locals.iter().map(|local| Binder { local: *local, domain: None }).collect()));
+        self.scopes
+            .push(Scope::Forall(locals.iter().map(|local| Binder { local: *local, domain: None }).collect()));
         self
     }
 
@@ -176,7 +185,8 @@ impl Condition {
                 _ => None,
             };
             let found = guards.iter().position(|guard| domain_in(guard).is_some());
-            binders.push(Binder { local: *param, domain: found.and_then(|idx| domain_in(&guards.remove(idx))) });
+            binders
+                .push(Binder { local: *param, domain: found.and_then(|idx| domain_in(&guards.remove(idx))) });
         }
         self.scopes.push(Scope::Assume(guards.into()));
         self.scopes.extend(binders.into_iter().rev().map(|binder| Scope::Forall([binder].into())));
@@ -187,7 +197,9 @@ impl Condition {
 /// `S \subseteq T`, for `\A x \in S : x \in T`.
 fn as_inclusion(formula: &Expr) -> Option<Expr> {
     let ExprKind::Quantifier(Quantifier::Forall, binders, body) = &formula.kind else { return None };
-    let ([Binder { local, domain: Some(domain) }], ExprKind::In(element, set)) = (binders.as_slice(), &body.kind) else {
+    let ([Binder { local, domain: Some(domain) }], ExprKind::In(element, set)) =
+        (binders.as_slice(), &body.kind)
+    else {
         return None;
     };
     (matches!(element.kind, ExprKind::Local(id) if id == *local) && !expr::mentions_free(set, *local))

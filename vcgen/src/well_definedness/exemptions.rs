@@ -49,7 +49,9 @@ impl Walk<'_> {
             K::And(items) => self.conjunction(items, demand),
             // EXCLUDED MIDDLE. An equation or a membership is a truth value whatever its operands are.
             K::Or(items) if has_opposites(items) => Vec::new(),
-            K::Or(items) => self.conjunction(&items.iter().map(expr::not).collect::<Vec<_>>(), demand.negated()),
+            K::Or(items) => {
+                self.conjunction(&items.iter().map(expr::not).collect::<Vec<_>>(), demand.negated())
+            }
             K::Implies(premise, conclusion) => {
                 self.conjunction(&[premise.clone(), expr::not(conclusion)], demand.negated())
             }
@@ -57,17 +59,24 @@ impl Walk<'_> {
             K::Quantifier(quantifier, binders, body) => self.quantified(*quantifier, binders, body, demand),
             K::Equal(left, right) => self.equation(left, right, demand),
             // MEMBERSHIP AS A HYPOTHESIS. If `e \in S` then `p(e) \in p(S)`, and likewise for `\subseteq`.
-            K::In(..) | K::SubsetEq(..) if demand == Demand::Hypothesis => self.children(e, Demand::Projected),
+            K::In(..) | K::SubsetEq(..) if demand == Demand::Hypothesis => {
+                self.children(e, Demand::Projected)
+            }
             // `e \in {a, b}` is a disjunction of equations.
             K::In(element, set) => match &set.kind {
-                K::SetEnum(items) => items.iter().flat_map(|item| self.equation(element, item, demand)).collect(),
-                K::Union(left, right) => {
-                    [left, right].into_iter().flat_map(|set| self.visit(&expr::is_in(element, set), demand)).collect()
+                K::SetEnum(items) => {
+                    items.iter().flat_map(|item| self.equation(element, item, demand)).collect()
                 }
+                K::Union(left, right) => [left, right]
+                    .into_iter()
+                    .flat_map(|set| self.visit(&expr::is_in(element, set), demand))
+                    .collect(),
                 _ => return None,
             },
             K::Except(function, argument, value) => self.update(function, argument, value, Demand::Defined),
-            K::Apply(operator, ..) if !self.program.is_recursive(*operator) => self.typed_application(e, demand),
+            K::Apply(operator, ..) if !self.program.is_recursive(*operator) => {
+                self.typed_application(e, demand)
+            }
             K::Unchanged(_) | K::ActionBox(..) => self.operands(e, demand),
             // OPEN RECORDS. Such a sort may be taken to contain a value outside any given set.
             K::Choose(binder, body) if holds_anything(self.program, &e.sort) && is_beside(binder, body) => {
@@ -83,20 +92,22 @@ impl Walk<'_> {
         let program = self.program;
         Some(match &e.kind {
             // `p` commutes with constructors, and with selectors that apply to all values of a sort.
-            K::SetEnum(_) | K::Union(..) | K::Tuple(_) | K::Sequence(_) | K::Component(..) => {
+            K::SetEnum(_) | K::Union(..) | K::Tuple(_) | K::Sequence(_) | K::Component(..) | K::Domain(_) => {
                 self.children(e, Demand::Projected)
             }
-            K::Record(id, shape, _) if !program.same_domain(*id, *shape).1 => self.children(e, Demand::Projected),
-            K::Field(record, field)
-                if matches!(record.sort, Sort::Record(id) if shapes::has_field(program, record, id, *field).is_none()) =>
-            {
+            K::Record(id, shape, _) if !program.same_domain(*id, *shape).1 => {
+                self.children(e, Demand::Projected)
+            }
+            K::Field(record, field) if matches!(record.sort, Sort::Record(id) if shapes::has_field(program, record, id, *field).is_none()) => {
                 self.visit(record, Demand::Projected)
             }
             K::SetMap(body, _) | K::Function(_, body) => {
                 self.bind(e.binders(), Range::ALL_VALUES, |walk| walk.visit(body, Demand::Projected))
             }
             K::Except(function, argument, value) => self.update(function, argument, value, Demand::Projected),
-            K::If(condition, then, otherwise) => self.conditional(condition, [then, otherwise], Demand::Projected),
+            K::If(condition, then, otherwise) => {
+                self.conditional(condition, [then, otherwise], Demand::Projected)
+            }
             // The sorted model interprets these by projection. Their operands must be defined.
             K::Local(_)
             | K::Constant(_)
@@ -140,7 +151,8 @@ impl Walk<'_> {
         for (conditions, position) in conditions.into_iter().zip(&order).filter(|(it, _)| !it.is_empty()) {
             let before = items.iter().zip(&order).filter(|(_, other)| *other < position);
             let before: Rc<[Expr]> = before.map(|(item, _)| item.clone()).collect();
-            let left = self.assuming(&before, |walk| conditions.into_iter().flat_map(|it| walk.discharge(it)).collect());
+            let left = self
+                .assuming(&before, |walk| conditions.into_iter().flat_map(|it| walk.discharge(it)).collect());
             all.extend(within(&Scope::Assume(before), left));
         }
         all
@@ -160,23 +172,30 @@ impl Walk<'_> {
     /// INSTANTIATION. A universal hypothesis holds in particular for the values of a sort, and a sorted witness of an
     /// existential goal is a witness in TLA+. In the two other cases TLA+ supplies one value, which may lie outside the
     /// sort; the sorted reading takes its projection.
-    fn quantified(&mut self, quantifier: Quantifier, binders: &[Binder], body: &Expr, demand: Demand) -> Vec<Condition> {
+    fn quantified(
+        &mut self,
+        quantifier: Quantifier,
+        binders: &[Binder],
+        body: &Expr,
+        demand: Demand,
+    ) -> Vec<Condition> {
         let is_empty = |set: &Expr| matches!(&set.kind, ExprKind::SetEnum(items) if items.is_empty());
         // EMPTY DOMAIN. The body is never evaluated.
         if binders.iter().filter_map(|binder| binder.domain.as_ref()).any(is_empty) {
             return Vec::new();
         }
-        let is_untyped = |binder: &Binder| binder.domain.is_none() && !is_plain(&self.program.sort_of(binder.local));
+        let is_untyped =
+            |binder: &Binder| binder.domain.is_none() && !is_plain(&self.program.sort_of(binder.local));
         let range = match (quantifier, demand) {
             (Quantifier::Forall, Demand::Hypothesis) | (Quantifier::Exists, Demand::Goal) => {
                 Range { is_sorted: true, is_single: false }
             }
-            (Quantifier::Forall, Demand::Goal) | (Quantifier::Exists, Demand::Hypothesis) => {
-                Range { is_sorted: false, is_single: true }
-            }
+            (Quantifier::Forall, Demand::Goal) | (Quantifier::Exists, Demand::Hypothesis) => Range::ONE_VALUE,
             (_, Demand::Defined | Demand::Projected) if binders.iter().any(is_untyped) => {
                 let directions = [Demand::Hypothesis, Demand::Goal].into_iter();
-                return directions.flat_map(|demand| self.quantified(quantifier, binders, body, demand)).collect();
+                return directions
+                    .flat_map(|demand| self.quantified(quantifier, binders, body, demand))
+                    .collect();
             }
             (_, Demand::Defined | Demand::Projected) => Range::ALL_VALUES,
         };
@@ -214,6 +233,20 @@ impl Walk<'_> {
         conditions
     }
 
+    /// FIXED OPERAND, for `v' = v`: the conditions that a subscript `v` puts on each state.
+    pub(super) fn subscript(&mut self, v: &Expr) -> Vec<Condition> {
+        match (&v.kind, &v.sort) {
+            (ExprKind::Tuple(items) | ExprKind::Sequence(items), _) => {
+                items.iter().flat_map(|it| self.subscript(it)).collect()
+            }
+            (ExprKind::Apply(operator, args, time), _) if !self.program.is_opaque(*operator) => {
+                self.subscript(&self.program.unfold(*operator, args, *time))
+            }
+            (_, Sort::Int | Sort::Str) if self.is_fixed(v) => self.visit(v, Demand::Projected),
+            _ => self.visit(v, Demand::Defined),
+        }
+    }
+
     /// Whether a term has one value in a counterexample, for each state.
     fn is_fixed(&self, e: &Expr) -> bool {
         self.bound.iter().all(|bound| bound.is_fixed || !expr::mentions_free(e, bound.local))
@@ -224,7 +257,8 @@ impl Walk<'_> {
         let mut conditions = self.visit(function, Demand::Defined);
         conditions.extend(self.visit(argument, Demand::Defined));
         let is_inside = self.is_in_domain(function, argument);
-        conditions.extend(self.visit(value, demand).into_iter().filter(|it| !alike(&it.requirement, &is_inside)));
+        conditions
+            .extend(self.visit(value, demand).into_iter().filter(|it| !alike(&it.requirement, &is_inside)));
         conditions
     }
 
@@ -243,7 +277,8 @@ impl Walk<'_> {
             return evidence.conditions.into_iter().map(in_place).collect();
         }
         let otherwise = expr::not(&evidence.formula(condition.term.span));
-        if !condition.scopes.iter().any(|scope| matches!(scope, Scope::Premise(it) if alike(it, &otherwise))) {
+        if !condition.scopes.iter().any(|scope| matches!(scope, Scope::Premise(it) if alike(it, &otherwise)))
+        {
             condition.scopes.insert(0, Scope::Premise(otherwise));
         }
         vec![condition]

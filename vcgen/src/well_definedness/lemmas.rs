@@ -1,6 +1,6 @@
 //! The conditions of a lemma: a formula about constants, one state or one step.
 //!
-//! Invariant: the conditions of a premise never assume anything about the conclusion.
+//! Invariant: the conditions of a premise assume that the conclusion is false only if the conclusion has none itself.
 
 use std::collections::BTreeSet;
 use std::rc::Rc;
@@ -17,37 +17,81 @@ use crate::expr;
 use crate::program::Program;
 use crate::rewrite::Known;
 
-/// The conditions under which a lemma is true in TLA+ if it is true in the sorted reading, and further formulas to
-/// prove: the cases in which its unbounded variables lie outside their sorts.
-pub(crate) fn lemma_conditions(program: &Program, lemma: &Expr) -> (Vec<Condition>, Vec<Expr>) {
-    let mut analysis = Analysis::new(program, BTreeSet::new(), &[]);
-    let mut facts = Vec::new();
-    premise_facts(program, lemma, &mut facts);
-    analysis.distrust(&facts);
-    let walk = || Walk { typed_next: BTreeSet::new(), ..analysis.walk() };
-    let conditions = distinct(walk().lemma(lemma));
-    let is_unbounded = |it: &Condition| it.is_untyped() && matches!(it.term.kind, ExprKind::Local(_));
-    let cases = conditions.iter().any(is_unbounded).then(|| out_of_sort::cases(program, lemma)).flatten();
-    let Some((in_sort, out_of_sort)) = cases else { return (conditions, Vec::new()) };
-    let mut conditions = walk().lemma(&in_sort);
-    for case in &out_of_sort {
-        conditions.extend(walk().lemma(case));
-    }
-    (distinct(conditions), out_of_sort)
+/// What makes a lemma true in TLA+ if it is true in the sorted reading.
+#[derive(Default)]
+pub(crate) struct LemmaConditions {
+    pub(crate) conditions: Vec<Condition>,
+    /// Further formulas to prove: the cases in which unbounded variables lie outside their sorts.
+    pub(crate) cases: Vec<Expr>,
+    /// The state variables that must lie in their sorts, and to which no premise gives a type.
+    pub(crate) assumed_typed: BTreeSet<(VariableId, Time)>,
 }
 
-fn premise_facts(program: &Program, lemma: &Expr, facts: &mut Vec<Rc<TypeFact>>) {
-    match &lemma.kind {
-        ExprKind::Implies(premise, conclusion) => {
-            facts.extend(TypeFact::all_of(program, premise));
-            premise_facts(program, conclusion, facts);
+impl LemmaConditions {
+    /// The conditions of a lemma that may assume the types of the variables for which `may_assume` holds.
+    pub(crate) fn of(program: &Program, lemma: &Expr, may_assume: impl Fn(VariableId) -> bool) -> Self {
+        let premises = premises_of(program, lemma);
+        // A variable that an action leaves unspecified is a mistake, not a missing premise.
+        let has_action = premises.iter().any(|premise| action_branches(program, premise).is_some());
+        let facts: Vec<_> = premises.iter().flat_map(|premise| TypeFact::all_of(program, premise)).collect();
+        let mut assumed = BTreeSet::new();
+        loop {
+            let found = Self::given(program, lemma, &facts, &assumed);
+            let needed = found.conditions.iter().filter_map(Condition::untyped_variable);
+            let needed: BTreeSet<_> = needed.filter(|(_, time)| *time == Time::Now || !has_action).collect();
+            let n_assumed = assumed.len();
+            assumed.extend(needed.into_iter().filter(|(id, _)| may_assume(*id)));
+            if assumed.len() == n_assumed {
+                return Self { assumed_typed: assumed, ..found };
+            }
         }
-        ExprKind::Quantifier(Quantifier::Forall, _, body) => premise_facts(program, body, facts),
-        ExprKind::Apply(operator, args, time) if !program.is_opaque(*operator) => {
-            premise_facts(program, &program.unfold(*operator, args, *time), facts);
-        }
-        _ => {}
     }
+
+    fn given(
+        program: &Program,
+        lemma: &Expr,
+        facts: &[Rc<TypeFact>],
+        assumed: &BTreeSet<(VariableId, Time)>,
+    ) -> Self {
+        let variables = || program.module.variables.ids();
+        let mut analysis = Analysis::new(
+            program,
+            variables().filter(|id| !assumed.contains(&(*id, Time::Now))).collect(),
+            &[],
+        );
+        analysis.distrust(facts);
+        let typed_next: BTreeSet<VariableId> =
+            variables().filter(|id| assumed.contains(&(*id, Time::Next))).collect();
+        let walk = || Walk { typed_next: typed_next.clone(), ..analysis.walk() };
+        let conditions = distinct(walk().lemma(lemma));
+        let is_unbounded = |it: &Condition| it.is_untyped() && matches!(it.term.kind, ExprKind::Local(_));
+        let split = conditions.iter().any(is_unbounded).then(|| out_of_sort::cases(program, lemma)).flatten();
+        let Some((in_sort, cases)) = split else { return Self { conditions, ..Self::default() } };
+        let conditions =
+            std::iter::once(&in_sort).chain(&cases).flat_map(|case| walk().lemma(case)).collect();
+        Self { conditions: distinct(conditions), cases, ..Self::default() }
+    }
+}
+
+fn premises_of(program: &Program, lemma: &Expr) -> Vec<Expr> {
+    match &lemma.kind {
+        ExprKind::And(items) => items.iter().flat_map(|item| premises_of(program, item)).collect(),
+        ExprKind::Implies(premise, conclusion) => {
+            [vec![premise.clone()], premises_of(program, conclusion)].concat()
+        }
+        ExprKind::Quantifier(Quantifier::Forall, _, body) => premises_of(program, body),
+        ExprKind::Apply(operator, args, time) if !program.is_opaque(*operator) => {
+            premises_of(program, &program.unfold(*operator, args, *time))
+        }
+        _ => Vec::new(),
+    }
+}
+
+/// The branches of the conjuncts of a premise that mention the next state, if they assign a variable.
+fn action_branches(program: &Program, premise: &Expr) -> Option<Vec<Branch>> {
+    let actions = expr::conjuncts(premise).into_iter().filter(|it| expr::mentions_next(program, it));
+    Some(branches(program, &expr::and(actions, premise.span)))
+        .filter(|all| all.iter().any(|it| !it.next.is_empty()))
 }
 
 impl Walk<'_> {
@@ -56,7 +100,7 @@ impl Walk<'_> {
         match &e.kind {
             ExprKind::And(items) => items.iter().flat_map(|item| self.lemma(item)).collect(),
             ExprKind::Quantifier(Quantifier::Forall, binders, body) => {
-                self.bind(binders, Range { is_sorted: false, is_single: true }, |walk| walk.lemma(body))
+                self.bind(binders, Range::ONE_VALUE, |walk| walk.lemma(body))
             }
             ExprKind::Implies(premise, conclusion) => self.implication(premise, conclusion),
             ExprKind::Apply(operator, args, time) if !program.is_opaque(*operator) => {
@@ -79,17 +123,20 @@ impl Walk<'_> {
     fn implication(&mut self, premise: &Expr, conclusion: &Expr) -> Vec<Condition> {
         let program = self.program;
         let premises = expr::conjuncts(premise);
-        let (actions, states): (Vec<Expr>, Vec<Expr>) =
-            premises.iter().cloned().partition(|it| expr::mentions_next(program, it));
-        let steps = branches(program, &expr::and(actions, premise.span));
         let outer_next = self.typed_next.clone();
         let mut conditions;
-        if steps.iter().all(|branch| branch.next.is_empty()) {
-            conditions = self.premises(&premises);
-        } else {
+        if let Some(steps) = action_branches(program, premise) {
+            let states: Vec<Expr> =
+                premises.iter().filter(|it| !expr::mentions_next(program, it)).cloned().collect();
             conditions = self.premises(&states);
             let of_steps = self.assuming(&states, |walk| walk.steps(&steps, conclusion));
             conditions.extend(within(&Scope::Premise(expr::and(states, premise.span)), indirect(of_steps)));
+        } else {
+            conditions = self.premises(&premises);
+            // The short-circuit exemption.
+            if !conditions.is_empty() && self.visit(conclusion, Demand::Goal).is_empty() {
+                conditions = within(&Scope::Premise(expr::not(conclusion)), conditions);
+            }
         }
         let of_conclusion = self.assuming(&premises, |walk| walk.lemma(conclusion));
         conditions.extend(within(&Scope::Premise(premise.clone()), of_conclusion));
@@ -113,10 +160,13 @@ impl Walk<'_> {
             expr::reads(self.program, conclusion, Time::Now, &mut read);
             expr::reads(self.program, conclusion, Time::Next, &mut read);
         }
-        let mut walks: Vec<BranchWalk<'_>> = steps.iter().map(|branch| BranchWalk::new(self.clone(), branch)).collect();
+        let mut walks: Vec<BranchWalk<'_>> =
+            steps.iter().map(|branch| BranchWalk::new(self.clone(), branch)).collect();
         let mut is_typed = |id: &VariableId| {
             let of_value = |walk: &mut BranchWalk<'_>| walk.value_conditions(*id, Demand::Defined);
-            !walks.iter_mut().flat_map(of_value).any(|condition| condition.is_impossible())
+            // The type of a variable in the current state may become a type premise.
+            let is_of_state = |it: &Condition| matches!(it.untyped_variable(), Some((_, Time::Now)));
+            !walks.iter_mut().flat_map(of_value).any(|it| it.is_impossible() && !is_of_state(&it))
         };
         let typed: BTreeSet<VariableId> = read.iter().copied().filter(|id| is_typed(id)).collect();
         let mut conditions = Vec::new();

@@ -38,7 +38,9 @@ pub(super) fn cases(program: &Program, claim: &Expr) -> Option<(Expr, Vec<Expr>)
 fn bounded(program: &Program, claim: &Expr, names: &mut Vec<LocalId>) -> Expr {
     match &claim.kind {
         ExprKind::And(items) => expr::and(items.iter().map(|item| bounded(program, item, names)), claim.span),
-        ExprKind::Implies(premise, conclusion) => expr::implies(premise, &bounded(program, conclusion, names)),
+        ExprKind::Implies(premise, conclusion) => {
+            expr::implies(premise, &bounded(program, conclusion, names))
+        }
         ExprKind::Quantifier(Quantifier::Forall, binders, body) => {
             let binders = binders.iter().map(|binder| {
                 let sort = program.sort_of(binder.local);

@@ -31,7 +31,8 @@ impl Walk<'_> {
         }
         let Some(recursion) = program.recursion(*operator) else { return Some(expr::bool(false, call.span)) };
         let equation = recursion.equations.first().filter(|_| !recursion.is_function)?;
-        let guard = if *time == Time::Next { expr::prime(program, &equation.guard) } else { equation.guard.clone() };
+        let guard =
+            if *time == Time::Next { expr::prime(program, &equation.guard) } else { equation.guard.clone() };
         let map = equation.binders.iter().map(|binder| binder.local).zip(args.iter().cloned()).collect();
         Some(expr::substitute(program, &guard, &map))
     }
@@ -49,7 +50,12 @@ impl Walk<'_> {
         let body = match (&definition.body.kind, at) {
             (ExprKind::Function(binder, value), Some(at)) if recursion.is_function => {
                 given.insert(descent.arguments[0].0, at.clone());
-                Some(expr::substitute_one(program, value, binder.local, &program.named(descent.arguments[0].0)))
+                Some(expr::substitute_one(
+                    program,
+                    value,
+                    binder.local,
+                    &program.named(descent.arguments[0].0),
+                ))
             }
             _ => (!recursion.is_function).then(|| definition.body.clone()),
         };
@@ -61,7 +67,8 @@ impl Walk<'_> {
                 later.push(Binder { local, domain: None });
             }
         }
-        let of_body = self.recursive_body(*operator, &params, body.as_ref().unwrap_or(&definition.body), &later);
+        let of_body =
+            self.recursive_body(*operator, &params, body.as_ref().unwrap_or(&definition.body), &later);
         for mut condition in of_body {
             condition.scopes.extend(body.is_some().then(|| Scope::Premise(descent.relation.clone())));
             condition.scopes.push(Scope::Forall(later.as_slice().into()));

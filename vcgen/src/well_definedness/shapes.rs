@@ -101,6 +101,16 @@ impl Shapes {
         shapes
     }
 
+    /// The strings that the module writes at a position of a shape; nothing if it may hold any.
+    pub(super) fn tags(
+        &self,
+        id: RecordId,
+        shape: usize,
+        position: usize,
+    ) -> Option<impl Iterator<Item = &str>> {
+        Some(self.texts[id.index()][shape][position].as_ref()?.iter().map(|text| &**text))
+    }
+
     fn read(&mut self, program: &Program, e: &Expr) {
         let module = &program.module;
         match &e.kind {

@@ -116,7 +116,9 @@ impl Collector<'_> {
     fn collect(&mut self, formula: &Expr, is_true: bool) {
         match (&formula.kind, is_true) {
             (K::Not(inner), _) => self.collect(inner, !is_true),
-            (K::And(items), true) | (K::Or(items), false) => items.iter().for_each(|item| self.collect(item, is_true)),
+            (K::And(items), true) | (K::Or(items), false) => {
+                items.iter().for_each(|item| self.collect(item, is_true))
+            }
             (K::Or(items), true) => self.collect_common(items),
             (K::Implies(premise, conclusion), true) => {
                 self.guards.push(premise.clone());
@@ -136,9 +138,15 @@ impl Collector<'_> {
             (K::Apply(operator, args, time), _) if self.is_worth_unfolding(formula) => {
                 self.collect(&self.program.unfold(*operator, args, *time), is_true);
             }
-            (K::In(element, set) | K::SubsetEq(element, set), true) => self.add(element, set, Relation::Inclusion),
+            (K::In(element, set) | K::SubsetEq(element, set), true) => {
+                self.add(element, set, Relation::Inclusion)
+            }
             (K::Equal(left, right) | K::Iff(left, right), true) => {
-                let relation = if matches!(formula.kind, K::Iff(..)) { Relation::Equivalence } else { Relation::Equation };
+                let relation = if matches!(formula.kind, K::Iff(..)) {
+                    Relation::Equivalence
+                } else {
+                    Relation::Equation
+                };
                 self.add(left, right, relation);
                 self.add(right, left, relation);
             }
@@ -146,16 +154,19 @@ impl Collector<'_> {
         }
     }
 
-    /// An opaque predicate may give a type to a variable that is passed to it, as in `\E v : IsValue(v)`.
+    /// An opaque predicate may give a type to a state variable, or to an argument as in `\E v : IsValue(v)`.
     fn is_worth_unfolding(&self, application: &Expr) -> bool {
         let K::Apply(operator, args, _) = &application.kind else { return false };
-        let is_variable = |arg: &Expr| matches!(arg.kind, K::Local(_) | K::Variable(..)) && !is_plain(&arg.sort);
+        let is_variable =
+            |arg: &Expr| matches!(arg.kind, K::Local(_) | K::Variable(..)) && !is_plain(&arg.sort);
         let program = self.program;
+        let is_state_conjunction = matches!(program.module.operators[*operator].body.kind, K::And(_))
+            && !program.support(*operator, Time::Now).is_empty();
         !program.is_opaque(*operator)
             || (self.binders.is_empty()
                 && !program.is_recursive(*operator)
                 && !program.multiplies(*operator)
-                && args.iter().any(is_variable))
+                && (args.iter().any(is_variable) || is_state_conjunction))
     }
 
     /// The terms to which every disjunct gives a type.
@@ -222,14 +233,16 @@ impl Walk<'_> {
             return None;
         }
         let program = self.program;
-        let is_symbol = matches!(term.kind, K::Local(_) | K::Constant(_) | K::ConstantApply(..) | K::Variable(..));
+        let is_symbol =
+            matches!(term.kind, K::Local(_) | K::Constant(_) | K::ConstantApply(..) | K::Variable(..));
         let is_usable = |fact: &&Rc<TypeFact>| {
             // Sort inference adds an implicit assumption about a constant that only `<=>` relates to a truth value.
             (fact.relation != Relation::Equivalence || matches!(term.kind, K::Constant(_)))
                 && !self.facts_in_use.iter().any(|used| Rc::ptr_eq(used, fact))
         };
         let facts = self.facts.iter().chain(&self.analysis.facts).filter(is_usable);
-        let matching: Vec<_> = facts.filter_map(|fact| Some((Rc::clone(fact), fact.matches(program, term)?))).collect();
+        let matching: Vec<_> =
+            facts.filter_map(|fact| Some((Rc::clone(fact), fact.matches(program, term)?))).collect();
         let mut best: Option<Evidence> = None;
         for (fact, map) in matching {
             let evidence = self.evidence_from(&fact, &map);
@@ -237,7 +250,8 @@ impl Walk<'_> {
                 return Some(evidence);
             }
             // An equation between two partial terms only moves the question to the other side.
-            let is_useful = is_symbol || fact.relation == Relation::Inclusion || evidence.conditions.is_empty();
+            let is_useful =
+                is_symbol || fact.relation == Relation::Inclusion || evidence.conditions.is_empty();
             if is_useful && best.as_ref().is_none_or(|best| evidence.cost() < best.cost()) {
                 best = Some(evidence);
             }
@@ -249,15 +263,22 @@ impl Walk<'_> {
         let program = self.program;
         let (n_bound, recursive) = (self.bound.len(), std::mem::take(&mut self.recursive));
         self.facts_in_use.push(Rc::clone(fact));
-        let bound = |binder: &Binder| Bound { local: binder.local, is_typed: true, is_fixed: false, is_implicit: false };
+        let bound = |binder: &Binder| Bound {
+            local: binder.local,
+            is_typed: true,
+            is_fixed: false,
+            is_implicit: false,
+        };
         self.bound.extend(fact.binders.iter().map(bound));
         let domains = fact.binders.iter().filter_map(|binder| binder.domain.as_ref());
         let relied_on = domains.chain(&fact.guards).chain(&fact.sources);
-        let conditions: Vec<Condition> = relied_on.flat_map(|part| self.visit(part, Demand::Defined)).collect();
+        let conditions: Vec<Condition> =
+            relied_on.flat_map(|part| self.visit(part, Demand::Defined)).collect();
         self.bound.truncate(n_bound);
         self.facts_in_use.pop();
         self.recursive = recursive;
-        let in_domain = |binder: &Binder| Some(expr::is_in(&program.named(binder.local), binder.domain.as_ref()?));
+        let in_domain =
+            |binder: &Binder| Some(expr::is_in(&program.named(binder.local), binder.domain.as_ref()?));
         let premises = fact.binders.iter().filter_map(in_domain).chain(fact.guards.iter().cloned());
         Evidence {
             premises: premises.map(|premise| expr::substitute(program, &premise, map)).collect(),
@@ -267,28 +288,26 @@ impl Walk<'_> {
 }
 
 impl Analysis<'_> {
-    /// Sort inference takes a symbol to lie in its sort if an assumption or a premise puts it into a set, without
-    /// asking whether that set is defined. Makes the symbol untyped where that is in doubt, so that each use of it
+    /// Sort inference takes a constant to lie in its sort if an assumption or a premise puts it into a set, without
+    /// asking whether that set is defined. Makes the constant untyped where that is in doubt, so that each use of it
     /// must show the conditions of the set.
     pub(super) fn distrust(&mut self, facts: &[Rc<TypeFact>]) {
-        // Without facts, a doubt cannot be settled by the very symbol that is in doubt.
+        // Without facts, a doubt cannot be settled by the very constant that is in doubt.
         let trusted = std::mem::take(&mut self.facts);
         let mut pending: Vec<&Rc<TypeFact>> = facts.iter().filter(|fact| fact.guards.is_empty()).collect();
-        pending.retain(|fact| {
-            matches!(fact.subject.kind, K::Constant(_) | K::ConstantApply(..) | K::Variable(_, Time::Now))
-        });
+        pending.retain(|fact| matches!(fact.subject.kind, K::Constant(_) | K::ConstantApply(..)));
         loop {
             self.summaries.take();
-            let is_sure = |fact: &&Rc<TypeFact>| self.walk().evidence_from(fact, &BTreeMap::new()).conditions.is_empty();
+            let is_sure = |fact: &&Rc<TypeFact>| {
+                self.walk().evidence_from(fact, &BTreeMap::new()).conditions.is_empty()
+            };
             let (sure, doubtful): (Vec<_>, Vec<_>) = pending.into_iter().partition(is_sure);
             if doubtful.is_empty() {
                 break;
             }
             for fact in doubtful {
-                match fact.subject.kind {
-                    K::Constant(id) | K::ConstantApply(id, _) => _ = self.untyped_constants.insert(id),
-                    K::Variable(id, _) => _ = self.untyped_variables.insert(id),
-                    _ => {}
+                if let K::Constant(id) | K::ConstantApply(id, _) = fact.subject.kind {
+                    self.untyped_constants.insert(id);
                 }
             }
             pending = sure;

@@ -24,7 +24,8 @@ impl AssumptionConditions {
     /// Adds the obligations. They are tried only if a proof uses their assumption.
     pub(crate) fn add(program: &Program, out: &mut Output) -> Self {
         let analysis = Analysis::new(program, BTreeSet::new(), &[]);
-        let assumptions = program.module.facts.iter().enumerate().filter(|(_, fact)| fact.kind != FactKind::Theorem);
+        let assumptions =
+            program.module.facts.iter().enumerate().filter(|(_, fact)| fact.kind != FactKind::Theorem);
         let (total, partial): (Vec<_>, Vec<_>) = assumptions
             .map(|(index, fact)| (index, analysis.conditions(&fact.statement, Demand::Hypothesis)))
             .partition(|(_, conditions)| conditions.is_empty());
@@ -56,7 +57,8 @@ impl AssumptionConditions {
             return;
         }
         let extend = |sources: &mut Vec<Source>| {
-            let of_fact = |source: &Source| if let Source::Fact(index) = source { self.0.get(index) } else { None };
+            let of_fact =
+                |source: &Source| if let Source::Fact(index) = source { self.0.get(index) } else { None };
             let further: Vec<Source> = sources.iter().filter_map(of_fact).flatten().cloned().collect();
             sources.extend(further);
         };

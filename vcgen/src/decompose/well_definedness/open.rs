@@ -31,7 +31,8 @@ impl OpenConditions {
         let program = step.program;
         Self::of(conditions, |formula| {
             let left = shapes.left_of(program, formula, &step.branch.guards);
-            let forward = if expr::mentions_next(program, &left) { step.forward(&left) } else { left.clone() };
+            let forward =
+                if expr::mentions_next(program, &left) { step.forward(&left) } else { left.clone() };
             (!is_closed(program, step.known, &forward)).then_some(left)
         })
     }
@@ -100,7 +101,10 @@ fn describe(program: &Program, condition: &Condition, branch: Option<&Branch>) -
     if condition.is_untyped() {
         return UndefinedTerm { term, remedy: None };
     }
-    let closed = branch.map_or_else(|| condition.clone(), |branch| condition.clone().in_branch(&branch.params, &branch.guards));
+    let closed = branch.map_or_else(
+        || condition.clone(),
+        |branch| condition.clone().in_branch(&branch.params, &branch.guards),
+    );
     let conjunct = closed.conjunct(program);
     let text = print::formula(program, &conjunct);
     let remedy = if expr::mentions_next(program, &conjunct) {

@@ -108,7 +108,8 @@ impl<'p> StepConditions<'p> {
         }
         let branch = with_always(self.program, self.specification, context.step.branch);
         let kind = ObligationKind::Consecution { branch: branch.name.clone() };
-        let mut obligations = self.obligations(out, node, context, "values", self.next_values(&branch), &kind);
+        let mut obligations =
+            self.obligations(out, node, context, "values", self.next_values(&branch), &kind);
         if out.ground.is_empty() {
             let guards = self.guards(out, node, context, &branch, &kind);
             if !guards.is_empty() {
@@ -122,6 +123,16 @@ impl<'p> StepConditions<'p> {
             obligations.extend(guards);
         }
         obligations
+    }
+
+    /// Whether some step has a condition that its guards do not show, so that a type invariant is needed.
+    pub(in crate::decompose) fn needs_invariant(&self) -> bool {
+        self.types.steps().filter(|branch| self.cone.is_changed_by(branch)).any(|branch| {
+            let mut conditions = self.next_values(branch);
+            conditions.extend(self.analysis.branch(branch).guard_conditions().0);
+            let (known, _, _) = prepare(self.program, branch, &[]);
+            !self.open(conditions, &Step::new(self.program, branch, &known)).is_empty()
+        })
     }
 
     /// The conditions of an abstract action whose parameters are `witnesses`, for all values of `binders`.
@@ -175,7 +186,10 @@ impl<'p> StepConditions<'p> {
         let all: Vec<Hypothesis> = ground.own.iter().chain(&ground.constants).cloned().collect();
         let (known, guards, typing) = prepare(self.program, &branch, &all);
         let step = Step::new(self.program, &branch, &known);
-        split(out, node, &context.on(&step, (guards, typing)), "guards", &open, kind).into_iter().chain(ends).collect()
+        split(out, node, &context.on(&step, (guards, typing)), "guards", &open, kind)
+            .into_iter()
+            .chain(ends)
+            .collect()
     }
 
     /// The obligations of conditions that may assume all that is known in a step.

@@ -1,20 +1,24 @@
 //! The type premises of a lemma about states: the conditions on a state that it is reported to assume.
 //!
 //! A lemma such as `Inv => Safe` is meant for states that satisfy a type invariant, and often does not mention it. So
-//! the domain of a function, or the fields of a record, may be assumed where its own premises leave them open. They are
+//! the type of a variable, the domain of a function and the fields of a record may be assumed where its own premises
+//! leave them open. They are
 //! printed as TLA+, and the lemma is proved as `premises => lemma`.
 //!
 //! Sound for the theorems that use the lemma: they use its sorted reading, which is proved without these premises, and
 //! they prove their own conditions.
 
+use std::cell::LazyCell;
+use std::collections::BTreeSet;
+
 use indexmap::IndexSet;
-use lang::typed::{AssumedAbout, Expr, ExprKind, Quantifier};
+use lang::typed::{Expr, ExprKind, Quantifier, Time, VariableId};
 
 use super::with_typing;
 use crate::decompose::facts::is_constant;
 use crate::program::Program;
 use crate::rewrite::{Known, rewrite, rewrite_closed};
-use crate::well_definedness::{Condition, Shapes};
+use crate::well_definedness::{Condition, Shapes, type_text};
 use crate::{expr, print};
 
 /// Moves the type premises out of the conditions of a lemma. `known` is what the lemma itself shows.
@@ -27,11 +31,13 @@ pub(super) fn extract(
     let mut premises = Vec::new();
     conditions.retain(|condition| {
         let formula = condition.formula();
-        if !condition.is_indirect || (is_constant(program, &formula) && is_constant(program, &condition.term)) {
+        if !condition.is_indirect || (is_constant(program, &formula) && is_constant(program, &condition.term))
+        {
             return true;
         }
         let left = given_premises(program, shapes, known, &formula);
-        let is_selection = matches!(condition.term.kind, ExprKind::Index(..) | ExprKind::Field(..) | ExprKind::Len(_));
+        let is_selection =
+            matches!(condition.term.kind, ExprKind::Index(..) | ExprKind::Field(..) | ExprKind::Len(_));
         if is_selection && !condition.is_untyped() && asks_for_type(&left) {
             premises.push(condition.clone());
             return false;
@@ -41,12 +47,28 @@ pub(super) fn extract(
     premises
 }
 
+/// Whether the type of a variable can be written in TLA+.
+pub(super) fn is_printable(program: &Program, variable: VariableId) -> bool {
+    of_variable(program, &Shapes::of(program), variable, Time::Now).is_some()
+}
+
+fn of_variable(program: &Program, shapes: &Shapes, variable: VariableId, time: Time) -> Option<String> {
+    let symbol = &program.module.variables[variable];
+    let prime = if time == Time::Next { "'" } else { "" };
+    type_text(program, shapes, &format!("{}{prime}", symbol.name), &symbol.sort)
+}
+
 /// The note that lists the type premises of a lemma, those about whole variables first.
-pub(super) fn note(program: &Program, index: usize, premises: &[Condition]) -> Option<String> {
-    let of_variables = program.module.assumed_sorts.iter();
-    let of_variables = of_variables.filter(|it| it.about == AssumedAbout::Variable && it.theorems.contains(&index));
+pub(super) fn note(
+    program: &Program,
+    index: usize,
+    variables: &BTreeSet<(VariableId, Time)>,
+    premises: &[Condition],
+) -> Option<String> {
+    let shapes = LazyCell::new(|| Shapes::of(program));
+    let of_variables = variables.iter().filter_map(|(id, time)| of_variable(program, &shapes, *id, *time));
     let of_terms = premises.iter().map(|condition| print::formula(program, &condition.conjunct(program)));
-    let all: IndexSet<String> = of_variables.map(|it| it.statement.clone()).chain(of_terms).collect();
+    let all: IndexSet<String> = of_variables.chain(of_terms).collect();
     let noun = if all.len() == 1 { "premise" } else { "premises" };
     let all: Vec<String> = all.iter().map(|premise| format!("`{premise}`")).collect();
     let name = &program.module.facts[index].name;
@@ -80,7 +102,9 @@ fn without_premises(formula: &Expr, premises: &mut Vec<Expr>) -> Expr {
 /// Whether the conclusion of a formula is about a domain or a record shape that is still unknown.
 fn asks_for_type(formula: &Expr) -> bool {
     match &formula.kind {
-        ExprKind::Quantifier(Quantifier::Forall, _, inner) | ExprKind::Implies(_, inner) => asks_for_type(inner),
+        ExprKind::Quantifier(Quantifier::Forall, _, inner) | ExprKind::Implies(_, inner) => {
+            asks_for_type(inner)
+        }
         _ => expr::any(formula, &mut |part| match &part.kind {
             ExprKind::Domain(_) | ExprKind::IsSequence(_) => true,
             ExprKind::In(_, set) => matches!(set.kind, ExprKind::RecordSet(..)),

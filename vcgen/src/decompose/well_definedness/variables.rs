@@ -54,7 +54,9 @@ impl Specifications {
         let mut conditions = state_conditions(&analysis, claim);
         if let Claim::Refinement { init, simulated, .. } = claim {
             conditions.extend(analysis.conditions(init, Demand::Goal));
-            conditions.extend(simulated.iter().flat_map(|it| analysis.goal_conditions(&it.binders, &[], &it.action)));
+            conditions.extend(
+                simulated.iter().flat_map(|it| analysis.goal_conditions(&it.binders, &[], &it.action)),
+            );
         }
         let cone = types.cone(program, claim);
         let relevant = types.steps().filter(|branch| cone.is_changed_by(branch));
@@ -150,7 +152,9 @@ impl VariableTypes {
             let mut causes = BTreeMap::new();
             for named in branches.iter().filter(|named| !named.branch.guards.iter().any(is_never)) {
                 let mut walk = analysis.branch(&named.branch);
-                for id in program.module.variables.ids().filter(|id| self.is_typed(*id) && !named.branch.keeps(*id)) {
+                for id in
+                    program.module.variables.ids().filter(|id| self.is_typed(*id) && !named.branch.keeps(*id))
+                {
                     if let Some(cause) = cause(&mut walk, named, id) {
                         causes.entry(id).or_insert(cause);
                     }
@@ -174,7 +178,8 @@ impl VariableTypes {
             expr::reads(program, part, Time::Now, &mut read);
             expr::reads(program, part, Time::Next, &mut read);
         }
-        let roots = self.untyped.iter().filter(|(variable, cause)| cause.from.is_none() && read.contains(variable));
+        let roots =
+            self.untyped.iter().filter(|(variable, cause)| cause.from.is_none() && read.contains(variable));
         roots.map(|(variable, cause)| cause.diagnostic(program, *variable).warning()).collect()
     }
 

@@ -9,8 +9,8 @@ use super::{Lowering, NAME, Polarity, equal, implies};
 use crate::alpha::key_with;
 use crate::expr;
 use crate::rewrite::rewrite_closed;
-use crate::well_definedness::{holds_anything, is_beside, is_plain};
 use crate::vc::Term;
+use crate::well_definedness::{holds_anything, is_beside, is_plain};
 
 /// A description with its symbol.
 struct Named {
