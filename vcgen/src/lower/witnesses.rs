@@ -59,29 +59,30 @@ fn seeks_bound(program: &Program, binders: &[Binder], body: &Expr) -> bool {
         && matches!(body.kind, ExprKind::Quantifier(Quantifier::Forall, ..))
 }
 
-/// Candidate bounds: the terms that premises compare with all members of a set, or with each other.
+/// Candidate bounds: the terms that premises compare, with variables of the goal for their bound variables.
 fn bounds(program: &Program, premises: &[&Expr], goal: &Expr) -> Vec<Expr> {
     let names = expr::free_locals(goal);
-    let like = |own: LocalId| names.iter().find(|name| program.sort_of(**name) == program.sort_of(own));
-    let mut found = Vec::new();
-    for premise in premises {
-        let (mut inner, mut bound) = (*premise, Vec::new());
-        while let ExprKind::Quantifier(Quantifier::Forall, _, body) | ExprKind::Implies(_, body) = &inner.kind
-        {
-            bound.extend(inner.binders().iter().map(|binder| binder.local));
-            inner = body;
-        }
-        let ExprKind::Compare(_, low, high) = &inner.kind else { continue };
-        let Some(member) = bound.last() else {
-            found.extend(
-                [low, high].into_iter().filter(|side| !matches!(side.kind, ExprKind::Int(_))).cloned(),
-            );
-            continue;
-        };
-        for side in [low, high].into_iter().filter(|side| !expr::mentions_free(side, *member)) {
-            let used = bound.iter().filter(|own| expr::mentions_free(side, **own));
-            let map: Option<_> = used.map(|own| Some((*own, program.named(*like(*own)?)))).collect();
-            found.extend(map.map(|map| expr::substitute(program, side, &map)));
+    let like = |local: LocalId| names.iter().find(|name| program.sort_of(**name) == program.sort_of(local));
+    let mut found: Vec<Expr> = Vec::new();
+    let mut pending: Vec<(&Expr, Vec<LocalId>)> = premises.iter().rev().map(|it| (*it, Vec::new())).collect();
+    while let Some((formula, mut bound)) = pending.pop() {
+        match &formula.kind {
+            ExprKind::Quantifier(Quantifier::Forall, _, body) | ExprKind::Implies(_, body) => {
+                bound.extend(formula.binders().iter().map(|binder| binder.local));
+                pending.push((body, bound));
+            }
+            ExprKind::And(items) => pending.extend(items.iter().rev().map(|item| (item, bound.clone()))),
+            ExprKind::Compare(_, low, high) => {
+                for side in [low, high] {
+                    let used = bound.iter().filter(|local| expr::mentions_free(side, **local));
+                    let map: Option<_> =
+                        used.map(|local| Some((*local, program.named(*like(*local)?)))).collect();
+                    let candidate = map.map(|map| expr::substitute(program, side, &map));
+                    let candidate = candidate.filter(|it| !found.iter().any(|known| alike(known, it)));
+                    found.extend(candidate);
+                }
+            }
+            _ => {}
         }
     }
     found

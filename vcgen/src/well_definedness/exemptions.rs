@@ -92,8 +92,11 @@ impl Walk<'_> {
         let program = self.program;
         Some(match &e.kind {
             // `p` commutes with constructors, and with selectors that apply to all values of a sort.
-            K::SetEnum(_) | K::Union(..) | K::Tuple(_) | K::Sequence(_) | K::Component(..) | K::Domain(_) => {
+            K::SetEnum(_) | K::Union(..) | K::Tuple(_) | K::Sequence(_) | K::Component(..) => {
                 self.children(e, Demand::Projected)
+            }
+            K::Domain(function) if matches!(function.sort, Sort::Function(..)) => {
+                self.visit(function, Demand::Projected)
             }
             K::Record(id, shape, _) if !program.same_domain(*id, *shape).1 => {
                 self.children(e, Demand::Projected)
@@ -179,9 +182,8 @@ impl Walk<'_> {
         body: &Expr,
         demand: Demand,
     ) -> Vec<Condition> {
-        let is_empty = |set: &Expr| matches!(&set.kind, ExprKind::SetEnum(items) if items.is_empty());
         // EMPTY DOMAIN. The body is never evaluated.
-        if binders.iter().filter_map(|binder| binder.domain.as_ref()).any(is_empty) {
+        if has_empty_domain(binders) {
             return Vec::new();
         }
         let is_untyped =
@@ -318,4 +320,10 @@ fn has_opposites(items: &[Expr]) -> bool {
         }
         _ => false,
     })
+}
+
+/// Whether one of some variables ranges over `{}`.
+pub(super) fn has_empty_domain(binders: &[Binder]) -> bool {
+    let is_empty = |set: &Expr| matches!(&set.kind, ExprKind::SetEnum(items) if items.is_empty());
+    binders.iter().filter_map(|binder| binder.domain.as_ref()).any(is_empty)
 }

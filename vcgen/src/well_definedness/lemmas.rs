@@ -8,6 +8,7 @@ use std::rc::Rc;
 use lang::typed::{Expr, ExprKind, Quantifier, Time, VariableId};
 
 use super::condition::{Scope, distinct, within};
+use super::exemptions::has_empty_domain;
 use super::type_facts::TypeFact;
 use super::{Analysis, BranchWalk, Condition, Demand, Range, Walk, out_of_sort};
 use crate::action::{Branch, branches};
@@ -99,7 +100,7 @@ impl Walk<'_> {
         let program = self.program;
         match &e.kind {
             ExprKind::And(items) => items.iter().flat_map(|item| self.lemma(item)).collect(),
-            ExprKind::Quantifier(Quantifier::Forall, binders, body) => {
+            ExprKind::Quantifier(Quantifier::Forall, binders, body) if !has_empty_domain(binders) => {
                 self.bind(binders, Range::ONE_VALUE, |walk| walk.lemma(body))
             }
             ExprKind::Implies(premise, conclusion) => self.implication(premise, conclusion),

@@ -186,6 +186,10 @@ impl Collector<'_> {
             }
         }
         for (subject, sources) in common.unwrap_or_default() {
+            // A fact about all members of a set says nothing about a value that is one only after projection.
+            if matches!(subject.kind, K::Local(id) if self.binders.iter().any(|binder| binder.local == id)) {
+                continue;
+            }
             let (binders, guards) = (self.binders.clone(), self.guards.clone());
             self.facts.push(TypeFact { binders, guards, subject, sources, relation: Relation::Equation });
         }
@@ -194,6 +198,8 @@ impl Collector<'_> {
     fn add(&mut self, subject: &Expr, source: &Expr, relation: Relation) {
         let (mut binders, guards) = (self.binders.clone(), self.guards.clone());
         let subject = match &subject.kind {
+            // Whether an action gives a variable a value is asked for all sorts.
+            K::Variable(_, Time::Next) => subject.clone(),
             _ if is_plain(&subject.sort) => return,
             // `\A x \in C : x \in S` is `C \subseteq S`.
             K::Local(id) if binders.iter().any(|binder| binder.local == *id) => {

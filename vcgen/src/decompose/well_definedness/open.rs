@@ -2,13 +2,15 @@
 
 use std::collections::BTreeMap;
 
+use lang::ids::Id;
 use lang::sort::Sort;
 use lang::typed::{Binder, Expr, ExprKind, Quantifier};
 
 use crate::action::{Branch, Step};
 use crate::decompose::facts::is_constant;
 use crate::decompose::output::Output;
-use crate::obligation::{ObligationIdx, Remedy, UndefinedTerm};
+use crate::decompose::step::tier;
+use crate::obligation::{Hypothesis, ObligationIdx, Remedy, UndefinedTerm};
 use crate::program::Program;
 use crate::rewrite::{Known, rewrite};
 use crate::well_definedness::{Condition, Shapes};
@@ -88,10 +90,34 @@ impl OpenConditions {
             obligation.undefined = Some(match entry.and_then(|(_, condition)| condition.as_ref()) {
                 Some(condition) => {
                     obligation.span = condition.term.span;
+                    if matches!(condition.term.kind, ExprKind::Choose(..)) {
+                        postpone_choices(program, &mut obligation.hypotheses);
+                    }
                     describe(program, condition, branch)
                 }
                 None => UndefinedTerm { term: None, remedy: None },
             });
+        }
+    }
+}
+
+/// Moves the facts that mention a `CHOOSE` to the last tier. They rarely show that a choice has a witness, and the
+/// definition of a maximum makes the solver produce ever greater members.
+fn postpone_choices(program: &Program, hypotheses: &mut [Hypothesis]) {
+    let mut has_choice: Vec<bool> = Vec::new();
+    let mentions_choice = |e: &Expr, has_choice: &[bool]| {
+        expr::any(e, &mut |node| match &node.kind {
+            ExprKind::Choose(..) => true,
+            ExprKind::Apply(operator, ..) => has_choice.get(operator.index()) == Some(&true),
+            _ => false,
+        })
+    };
+    for operator in &program.module.operators {
+        has_choice.push(mentions_choice(&operator.body, &has_choice));
+    }
+    for hypothesis in hypotheses.iter_mut().filter(|it| it.tier > tier::NEAR) {
+        if mentions_choice(&hypothesis.formula, &has_choice) {
+            hypothesis.tier = tier::REMOTE;
         }
     }
 }
