@@ -14,7 +14,7 @@ use super::facts::{Library, at_hand};
 use super::goal::{Leaf, conjunct_keys};
 use super::output::Output;
 use super::step::{Ground, StepContext, prepare, tier};
-use super::well_definedness::StepConditions;
+use super::well_definedness::{StepConditions, is_tautology};
 use crate::action::{Branch, Step, branches};
 use crate::expr;
 use crate::obligation::{
@@ -66,6 +66,7 @@ pub(crate) fn induction(
         expr::reads(program, &leaf.raw, Time::Now, &mut read);
     }
     let conditions = StepConditions::new(program, out, index, specification, &read);
+    let needs_steps = !is_tautology(program, leaves);
     let mut of_conditions = Vec::new();
 
     let constants = library.constant_facts(program, |_| tier::FACTS);
@@ -73,7 +74,9 @@ pub(crate) fn induction(
         for (leaf, conjunct) in leaves.iter().zip(&mut conjuncts) {
             conjunct.obligations.extend(context.leaf(out, node, leaf, &ObligationKind::Initiation));
         }
-        of_conditions.extend(conditions.initial(out, node, context));
+        if needs_steps {
+            of_conditions.extend(conditions.initial(out, node, context));
+        }
     });
 
     let step_node = out.child(node, "step", "consecution", fact.span);
@@ -109,7 +112,9 @@ pub(crate) fn induction(
                 context.add_next(&leaf.name, &leaf.formula, &sources, tier::ALL);
                 conjunct.obligations.extend(these);
             }
-            of_conditions.extend(conditions.step(out, branch_node, &context));
+            if needs_steps {
+                of_conditions.extend(conditions.step(out, branch_node, &context));
+            }
             out.ground.clear();
             if branch.name != STUTTER {
                 super::vacuity::action(program, out, &fact.name, branch, context.all_hypotheses(), node);

@@ -34,6 +34,7 @@ use crate::program::Program;
 use crate::rewrite::{Known, rewrite_closed, typing};
 use crate::well_definedness::{Analysis, Condition, Demand, LemmaConditions, Shapes, terminations};
 pub(super) use assumptions::AssumptionConditions;
+pub(super) use cone::is_tautology;
 pub(super) use steps::{DefinedGuards, StepConditions};
 pub(super) use variables::Specifications;
 
@@ -151,8 +152,15 @@ pub(super) fn add_to_implied(
 /// Records that the proof of a claim shows that the steps are defined within its cone.
 pub(super) fn record_cone(program: &Program, out: &mut Output, theorem: usize, claim: &Claim) {
     let Some(specification) = claim.specification() else { return };
+    if claims_tautology(program, claim) {
+        return;
+    }
     let cone = out.specifications.types_of(program, specification).cone(program, claim);
     out.defined_cones.push(DefinedCone { specification: specification.key.clone(), cone, theorem });
+}
+
+fn claims_tautology(program: &Program, claim: &Claim) -> bool {
+    matches!(claim, Claim::Invariant { invariant, .. } if is_tautology(program, &leaves(program, invariant)))
 }
 
 fn add_sources(out: &mut Output, idx: ObligationIdx, sources: &[Source]) {

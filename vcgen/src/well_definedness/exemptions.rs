@@ -8,13 +8,13 @@
 //! The sorted model interprets each untyped symbol, and each operation outside its domain, as the projection of its
 //! TLA+ value. It may, since the sorted reading leaves these values arbitrary.
 //!
-//! `tests/soundness/exemptions.md` has a true theorem and a false twin for each exemption. The only exemption that is
-//! not here concerns whole actions: `decompose/well_definedness/cone.rs`.
+//! `tests/soundness/exemptions.md` has a true theorem and a false twin for each exemption. The exemptions that are
+//! not here concern whole actions: `decompose/well_definedness/cone.rs`.
 
 use std::rc::Rc;
 
 use lang::sort::Sort;
-use lang::typed::{Binder, Expr, ExprKind, Quantifier};
+use lang::typed::{Binder, Expr, ExprKind, Quantifier, Time};
 
 use super::condition::{Scope, within};
 use super::type_facts::TypeFact;
@@ -95,7 +95,16 @@ impl Walk<'_> {
             K::SetEnum(_) | K::Union(..) | K::Tuple(_) | K::Sequence(_) | K::Component(..) => {
                 self.children(e, Demand::Projected)
             }
-            K::Domain(function) if matches!(function.sort, Sort::Function(..)) => {
+            // A sort of functions between plain sorts contains all functions. `p` maps any other value `v` to the total
+            // function with the values `v[x]`, so it commutes with application, but not with `DOMAIN`.
+            K::Index(function, _)
+                if has_all_functions(&function.sort) && self.recursive_function(function).is_none() =>
+            {
+                self.children(e, Demand::Projected)
+            }
+            K::Domain(function)
+                if matches!(function.sort, Sort::Function(..)) && !has_all_functions(&function.sort) =>
+            {
                 self.visit(function, Demand::Projected)
             }
             K::Record(id, shape, _) if !program.same_domain(*id, *shape).1 => {
@@ -267,6 +276,10 @@ impl Walk<'_> {
     /// TYPE FACT. A term that a true formula puts into a defined set lies in its sort, so it equals its projection.
     /// Returns what is left of a condition.
     pub(super) fn discharge(&mut self, mut condition: Condition) -> Vec<Condition> {
+        // The body of an opaque operator was visited for the current state, where less may be known.
+        if matches!(condition.untyped_variable(), Some((id, Time::Next)) if self.typed_next.contains(&id)) {
+            return Vec::new();
+        }
         let Some(evidence) = self.evidence(&condition.term) else { return vec![condition] };
         if evidence.is_unconditional() {
             return Vec::new();
@@ -326,4 +339,9 @@ fn has_opposites(items: &[Expr]) -> bool {
 pub(super) fn has_empty_domain(binders: &[Binder]) -> bool {
     let is_empty = |set: &Expr| matches!(&set.kind, ExprKind::SetEnum(items) if items.is_empty());
     binders.iter().filter_map(|binder| binder.domain.as_ref()).any(is_empty)
+}
+
+/// Whether a sort is one of functions between plain sorts.
+fn has_all_functions(sort: &Sort) -> bool {
+    matches!(sort, Sort::Function(from, to) if is_plain(from) && is_plain(to))
 }

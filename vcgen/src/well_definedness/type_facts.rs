@@ -79,6 +79,22 @@ impl TypeFact {
         self.is_unguarded() && alike(&self.subject, term)
     }
 
+    /// Whether the fact is about a constant, or about all results of a constant operator.
+    fn types_constant(&self) -> bool {
+        let is_any = |arg: &Expr| {
+            self.binders
+                .iter()
+                .any(|it| it.domain.is_none() && matches!(arg.kind, K::Local(id) if id == it.local))
+        };
+        match &self.subject.kind {
+            K::Constant(_) => true,
+            K::ConstantApply(_, args) => args
+                .iter()
+                .all(|arg| is_any(arg) || (self.binders.is_empty() && matches!(arg.kind, K::Local(_)))),
+            _ => false,
+        }
+    }
+
     fn is_unguarded(&self) -> bool {
         self.binders.is_empty() && self.guards.is_empty()
     }
@@ -301,7 +317,7 @@ impl Analysis<'_> {
         // Without facts, a doubt cannot be settled by the very constant that is in doubt.
         let trusted = std::mem::take(&mut self.facts);
         let mut pending: Vec<&Rc<TypeFact>> = facts.iter().filter(|fact| fact.guards.is_empty()).collect();
-        pending.retain(|fact| matches!(fact.subject.kind, K::Constant(_) | K::ConstantApply(..)));
+        pending.retain(|fact| fact.types_constant());
         loop {
             self.summaries.take();
             let is_sure = |fact: &&Rc<TypeFact>| {

@@ -1,4 +1,4 @@
-//! The cone of influence of a claim: the only exemption from well-definedness that concerns whole actions.
+//! The cone of influence of a claim: the exemptions from well-definedness that concern whole actions.
 //!
 //! The cone contains the variables of the claim. If a branch may change one of them, the cone also contains the
 //! variables that its guards and that next value read. Only those guards and next values must be defined.
@@ -11,9 +11,11 @@ use std::collections::BTreeSet;
 use lang::typed::{Expr, Time, VariableId};
 
 use crate::action::Branch;
+use crate::decompose::goal::Leaf;
 use crate::decompose::specification::Specification;
 use crate::expr;
 use crate::program::Program;
+use crate::well_definedness::{Analysis, Demand};
 
 /// A set of variables that is closed under influence.
 #[derive(Clone)]
@@ -51,6 +53,15 @@ impl Cone {
 
     pub(super) fn is_changed_by(&self, branch: &Branch) -> bool {
         self.0.iter().any(|id| !branch.keeps(*id))
+    }
+}
+
+/// Whether the conjuncts of an invariant are true in all states, whatever the values of the variables are, so that no step matters.
+pub(in crate::decompose) fn is_tautology(program: &Program, leaves: &[Leaf]) -> bool {
+    let untyped = program.module.variables.ids().collect();
+    leaves.iter().all(|leaf| expr::is_bool(&leaf.formula, true)) && {
+        let analysis = Analysis::new(program, untyped, &[]);
+        leaves.iter().all(|leaf| analysis.conditions(&leaf.raw, Demand::Goal).is_empty())
     }
 }
 

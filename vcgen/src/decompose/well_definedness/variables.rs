@@ -12,7 +12,7 @@ use lang::source::Span;
 use lang::typed::{Expr, ExprKind, Time, VariableId};
 
 use super::cone::{Cone, with_always};
-use super::state_conditions;
+use super::{claims_tautology, state_conditions};
 use crate::action::{Branch, branches};
 use crate::alpha::Key;
 use crate::decompose::claim::Claim;
@@ -47,7 +47,7 @@ impl Specifications {
     pub(crate) fn refusal(&mut self, program: &Program, index: usize, claim: &Claim) -> Option<Diagnostic> {
         let specification = claim.specification()?;
         let types = self.types_of(program, specification);
-        if types.untyped.is_empty() {
+        if types.untyped.is_empty() || claims_tautology(program, claim) {
             return None;
         }
         let analysis = types.analysis(program, specification);
