@@ -293,10 +293,14 @@ fn theorem(
             *worth = (*worth).min(Worth::Tentative);
         }
     }
+    let mut is_restated = false;
     if let ([claim @ Claim::Invariant { .. }], [implied, induction]) =
         (claims.as_slice(), alternatives.as_mut_slice())
     {
-        well_definedness::add_to_implied(program, out, claim, implied, induction);
+        is_restated = well_definedness::add_to_restated(program, out, library, index, claim, implied);
+        if !is_restated {
+            well_definedness::add_to_implied(program, out, claim, implied, induction);
+        }
     }
     // Steps are read where the other ways have failed.
     if let ([claim], Some(usual)) = (claims.as_slice(), alternatives.last()) {
@@ -312,7 +316,7 @@ fn theorem(
     }
     let is_composed = alternatives.iter().any(|it| it.name.contains(inheritance::COMPOSED));
     for claim in claims.iter().filter(|_| is_known) {
-        if !omitted && !is_composed {
+        if !omitted && !is_composed && !is_restated {
             well_definedness::record_cone(program, out, index, claim);
         }
         // What is taken for granted may rest on all that the theorem says of behaviours.

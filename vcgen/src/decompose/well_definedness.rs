@@ -12,6 +12,7 @@
 
 mod assumptions;
 mod cone;
+mod instance;
 mod open;
 mod steps;
 mod type_premises;
@@ -35,6 +36,7 @@ use crate::rewrite::{Known, rewrite_closed, typing};
 use crate::well_definedness::{Analysis, Condition, Demand, LemmaConditions, Shapes, terminations};
 pub(super) use assumptions::AssumptionConditions;
 pub(super) use cone::is_tautology;
+pub(super) use instance::add_to_restated;
 pub(super) use steps::{DefinedGuards, StepConditions};
 pub(super) use variables::Specifications;
 

@@ -9,7 +9,7 @@
 //! TLA+ value. It may, since the sorted reading leaves these values arbitrary.
 //!
 //! `tests/soundness/exemptions.md` has a true theorem and a false twin for each exemption. The exemptions that are
-//! not here concern whole actions: `decompose/well_definedness/cone.rs`.
+//! not here concern whole actions: `decompose/well_definedness/cone.rs` and `instance.rs` beside it.
 
 use std::rc::Rc;
 

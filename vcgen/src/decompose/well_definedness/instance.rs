@@ -1,0 +1,60 @@
+//! An invariant that restates theorems of an instantiated module needs no step to be defined here.
+//!
+//! Sound: those theorems are true in TLA+ for any substitution under which the assumptions of their module are true in
+//! TLA+. The sorted reading of these assumptions is proved where the theorems are inherited, and their conditions here.
+
+use std::collections::BTreeSet;
+
+use lang::typed::{FactKind, Time};
+
+use super::open::OpenConditions;
+use super::{add_sources, prove_open};
+use crate::alpha::alike;
+use crate::decompose::claim::Claim;
+use crate::decompose::facts::Library;
+use crate::decompose::goal::leaves;
+use crate::decompose::output::Output;
+use crate::obligation::{Alternative, Source};
+use crate::program::Program;
+use crate::rewrite::Known;
+use crate::well_definedness::{Analysis, Demand, Shapes, terminations};
+
+/// Completes the alternative `implied` if every conjunct of the invariant is one of an inherited theorem; returns
+/// whether it is.
+pub(in crate::decompose) fn add_to_restated(
+    program: &Program,
+    out: &mut Output,
+    library: &Library,
+    index: usize,
+    claim: &Claim,
+    implied: &mut Alternative,
+) -> bool {
+    let Claim::Invariant { specification, invariant } = claim else { return false };
+    // A theorem that is inherited through a refinement has a proof about the steps already.
+    let is_instance = |sources: &[Source]| {
+        sources.iter().any(|it| matches!(it, Source::Inherited(_)))
+            && !sources.iter().any(|it| matches!(it, Source::Fact(_)))
+    };
+    let inherited = library.claimed_of(specification).filter(|(_, sources)| is_instance(sources));
+    let inherited: Vec<_> = inherited.map(|(claimed, sources)| (leaves(program, claimed), sources)).collect();
+    if inherited.is_empty() {
+        return false;
+    }
+    let mut sources = Vec::new();
+    for leaf in leaves(program, invariant) {
+        let stated = inherited.iter().find(|(known, _)| known.iter().any(|it| alike(&it.raw, &leaf.raw)));
+        let Some((_, of_leaf)) = stated else { return false };
+        sources.extend_from_slice(of_leaf);
+    }
+    let analysis = Analysis::new(program, BTreeSet::new(), &[]);
+    let assumptions = program.module.inherited.iter().filter(|it| it.kind != FactKind::Theorem);
+    let assumptions = assumptions.map(|it| program.unfold(it.operator, &[], Time::Now));
+    let conditions: Vec<_> = assumptions.flat_map(|it| analysis.conditions(&it, Demand::Goal)).collect();
+    sources.extend(terminations(program, &conditions).into_iter().map(Source::Obligation));
+    for idx in &implied.obligations {
+        add_sources(out, *idx, &sources);
+    }
+    let open = OpenConditions::new(program, &Shapes::of(program), &Known::default(), conditions);
+    implied.obligations.extend(prove_open(program, out, library, index, implied.node, &open, &[]));
+    true
+}
