@@ -76,8 +76,9 @@ impl Without<'_> {
         matches!(e.kind, ExprKind::Local(id) if self.gone.contains(&id))
     }
 
+    /// Bound occurrences count, since the quantifier of such a variable may lie below a premise.
     fn mentions(&self, e: &Expr) -> bool {
-        self.gone.iter().any(|name| expr::mentions_free(e, *name))
+        expr::any(e, &mut |node| self.is_gone(node))
     }
 
     /// A formula or a term in this case.
