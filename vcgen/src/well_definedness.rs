@@ -270,7 +270,7 @@ impl Walk<'_> {
                 _ => unless(false),
             },
             K::Len(sequence) => Some(expr::formula(K::IsSequence(sequence.clone()), e.span)),
-            K::Cardinality(set) => Some(expr::formula(K::IsFinite(set.clone()), e.span)),
+            K::Cardinality(set) => Some(is_finite(set, e.span)),
             K::Arithmetic(operation, _, right) => second_operand(*operation, right),
             K::Choose(binder, body) => self.has_witness(e, binder, body),
             K::Apply(operator, ..) if self.program.is_recursive(*operator) => self.terminates(e),
@@ -439,6 +439,16 @@ impl Walk<'_> {
 
 fn next_variable(program: &Program, id: VariableId, span: lang::source::Span) -> Expr {
     Expr::new(ExprKind::Variable(id, Time::Next), program.module.variables[id].sort.clone(), span)
+}
+
+/// That a set is finite. An intersection is finite if an operand is; the solver is told so for a component of a tuple,
+/// which it does not measure unless a formula does.
+fn is_finite(set: &Expr, span: lang::source::Span) -> Expr {
+    let mut sets = vec![set];
+    if let ExprKind::Intersect(left, right) = &set.kind {
+        sets.extend([left, right].into_iter().filter(|it| matches!(it.kind, ExprKind::Component(..))));
+    }
+    expr::or(sets.into_iter().map(|set| expr::formula(ExprKind::IsFinite(set.clone()), span)), span)
 }
 
 /// What an arithmetic operation requires of its second operand.
