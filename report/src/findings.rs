@@ -277,7 +277,7 @@ fn undefined_term(obligation: &Obligation, undefined: &UndefinedTerm, reason: Op
     if let Some(reason) = reason {
         finding = finding.note(reason);
     }
-    finding.help(match &undefined.remedy {
+    finding.note(match &undefined.remedy {
         Some(Remedy::Assumption(formula)) => format!("it would follow from `ASSUME {formula}`"),
         Some(Remedy::Invariant(formula)) => {
             format!("it would follow from the invariant or premise `{formula}`")
