@@ -37,6 +37,10 @@ impl Walk<'_> {
     /// The conditions of an expression to which an exemption applies; nothing if the default does.
     pub(super) fn exempt(&mut self, e: &Expr, demand: Demand) -> Option<Vec<Condition>> {
         use ExprKind as K;
+        // EMPTY DOMAIN. The body is never evaluated; a choice still needs a witness.
+        if has_empty_domain(e.binders()) && !matches!(e.kind, K::Choose(..)) {
+            return Some(Vec::new());
+        }
         // PLAIN SORTS. Every value lies in such a sort, so its projection is the identity.
         if (demand == Demand::Projected || is_plain(&e.sort))
             && let Some(conditions) = self.projected(e)
@@ -191,10 +195,6 @@ impl Walk<'_> {
         body: &Expr,
         demand: Demand,
     ) -> Vec<Condition> {
-        // EMPTY DOMAIN. The body is never evaluated.
-        if has_empty_domain(binders) {
-            return Vec::new();
-        }
         let is_untyped =
             |binder: &Binder| binder.domain.is_none() && !is_plain(&self.program.sort_of(binder.local));
         let range = match (quantifier, demand) {
