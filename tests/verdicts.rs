@@ -254,7 +254,7 @@ fn a_theorem_of_an_extended_module_counts() {
 fn what_needs_a_recursion_that_may_not_end_is_blocked() {
     let ends = "f[n \\in Nat] == IF n = 0 THEN 0 ELSE f[n - 1] + 1\n";
     let does_not_end = "f[n \\in Nat] == IF n = 0 THEN 0 ELSE f[n \\div 1] + 1\n";
-    let lemmas = "ASSUME Natural == N \\in Nat /\\ f[N] > 3\nLEMMA Two == f[2] = 2\nLEMMA Apart == N + 1 > 0";
+    let lemmas = "ASSUME Natural == N \\in Nat\nASSUME Large == f[N] > 3\nLEMMA Two == f[2] = 2\nLEMMA Apart == N + 1 > 0";
     check(&module(&format!("{ends}{lemmas}")), &[], 0, &[Standing::Proved, Standing::Proved]);
     // Its equation contradicts itself, which makes neither the assumptions vacuous nor anything else true.
     let waits = blocked("f.terminates.1.3");
