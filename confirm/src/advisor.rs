@@ -40,11 +40,12 @@ enum Tactic {
     Unfolded,
     Extensional,
     Pairs,
+    Successors,
     Models,
 }
 
 /// The attempts: hypotheses, tactic, instantiation depth, and budget in thousands of resource units.
-const ATTEMPTS: [(Selection, Tactic, u32, u32); 14] = [
+const ATTEMPTS: [(Selection, Tactic, u32, u32); 16] = [
     (Selection::Core, Tactic::Plain, 24, 150),
     (Selection::Core, Tactic::Members, 40, 200),
     (Selection::Core, Tactic::Guards, 12, 200),
@@ -55,10 +56,12 @@ const ATTEMPTS: [(Selection, Tactic, u32, u32); 14] = [
     (Selection::Core, Tactic::Extensional, 26, 300),
     (Selection::Typed, Tactic::Plain, 40, 700),
     (Selection::Core, Tactic::Integers, 35, 1_000),
+    (Selection::Core, Tactic::Successors, 19, 300),
     (Selection::Near, Tactic::Members, 9, 1_000),
     (Selection::Core, Tactic::Pairs, 18, 500),
     (Selection::Core, Tactic::Models, 16, 300),
     (Selection::Core, Tactic::Guards, 40, 1_500),
+    (Selection::Core, Tactic::Guards, 20, 2_000),
 ];
 const MAX_CHOICE_LEMMAS: usize = 4;
 /// Beyond this depth the solver instantiates in layers, of which the first reaches [`EAGER_DEPTH`].
@@ -80,7 +83,7 @@ impl Advisor for Portfolio<'_> {
         let (core, near) = self.labels(goal);
         let mut attempts = Vec::new();
         let n_attempts = if self.is_brief { N_BRIEF } else { ATTEMPTS.len() };
-        for (selection, tactic, depth, budget) in dev(goal.name).into_iter().take(n_attempts) {
+        for (selection, tactic, depth, budget) in ATTEMPTS.into_iter().take(n_attempts) {
             let using = using(goal, selection, if selection <= Selection::Typed { &core } else { &near });
             let extras = if selection == Selection::Typed { choice_lemmas(goal, &using) } else { vec![None] };
             for (extra, witness) in
@@ -94,8 +97,9 @@ impl Advisor for Portfolio<'_> {
                         Tactic::Guards | Tactic::Unfolded => Triggers::Bounds,
                         Tactic::Integers => Triggers::Integers,
                         Tactic::Members | Tactic::Pairs | Tactic::Extensional => Triggers::Members,
-                        Tactic::Plain | Tactic::Models => Triggers::Selective,
+                        Tactic::Plain | Tactic::Models | Tactic::Successors => Triggers::Selective,
                     },
+                    successors: tactic == Tactic::Successors,
                     mbqi: tactic == Tactic::Models,
                     extensionality: match tactic {
                         Tactic::Extensional => Extensionality::Equations,
@@ -105,6 +109,7 @@ impl Advisor for Portfolio<'_> {
                         | Tactic::Integers
                         | Tactic::Guards
                         | Tactic::Unfolded
+                        | Tactic::Successors
                         | Tactic::Models => Extensionality::Goal,
                     },
                     depth: if depth > BREADTH_FIRST { [EAGER_DEPTH, depth] } else { [depth; 2] },
@@ -199,6 +204,7 @@ fn using(goal: &GoalView<'_>, selection: Selection, labels: &BTreeSet<&str>) -> 
         || labels.iter().any(|label| label.starts_with("background:cardinality"));
     let is_relevant = |axiom: &&HypothesisView<'_>| match axiom.name {
         "axiom Greatest" | "axiom Least" => false,
+        "axiom Length" if selection == Selection::Core => false,
         "axiom PigeonholeOutside" if selection != Selection::Typed => false,
         _ => axiom
             .symbols
@@ -246,38 +252,4 @@ fn are_related(prover: &str, kernel: &str) -> bool {
     };
     last_name(prover).is_some_and(|name| has_component(kernel, &name))
         || last_name(kernel).is_some_and(|name| has_component(prover, &name))
-}
-
-// DEV
-fn dev(name: &str) -> Vec<(Selection, Tactic, u32, u32)> {
-    if std::env::var("ONLY").is_ok_and(|it| !it.split(' ').any(|it| name.contains(it))) {
-        return vec![];
-    }
-    let Ok(t) = std::env::var("ATT") else { return ATTEMPTS.to_vec() };
-    t.split(' ')
-        .map(|a| {
-            let p: Vec<&str> = a.split(',').collect();
-            (
-                match p[0] {
-                    "C" => Selection::Core,
-                    "T" => Selection::Typed,
-                    "N" => Selection::Near,
-                    "B" => Selection::Before,
-                    _ => Selection::All,
-                },
-                match p[1] {
-                    "P" => Tactic::Plain,
-                    "S" => Tactic::Members,
-                    "I" => Tactic::Integers,
-                    "G" => Tactic::Guards,
-                    "U" => Tactic::Unfolded,
-                    "E" => Tactic::Extensional,
-                    "M" => Tactic::Models,
-                    _ => Tactic::Pairs,
-                },
-                p[2].parse().unwrap(),
-                p[3].parse().unwrap(),
-            )
-        })
-        .collect()
 }

@@ -19,7 +19,7 @@ use vcgen::obligation::{ObligationIdx, ObligationKind, Source, TheoremPlan};
 use crate::type_invariants::type_invariants;
 
 /// How the theorems of one module were proved.
-#[derive(Clone, Debug, Default, serde::Serialize, serde::Deserialize)]
+#[derive(Clone, Debug, Default)]
 pub struct Outline {
     pub(crate) module: String,
     pub(crate) assumptions: Vec<String>,
@@ -33,7 +33,7 @@ pub struct Outline {
 }
 
 /// How one theorem was proved.
-#[derive(Clone, Debug, Default, serde::Serialize, serde::Deserialize)]
+#[derive(Clone, Debug, Default)]
 pub(crate) struct TheoremOutline {
     pub(crate) name: String,
     /// The name of the prover's method.
@@ -51,7 +51,7 @@ pub(crate) struct TheoremOutline {
 }
 
 /// The hypotheses that the proof of one obligation used.
-#[derive(Clone, Debug, Default, serde::Serialize, serde::Deserialize)]
+#[derive(Clone, Debug, Default)]
 pub(crate) struct Core {
     pub(crate) id: String,
     /// The branch of the action; empty if the obligation is about one state.
@@ -141,11 +141,13 @@ impl Reader<'_> {
             .filter(|found| found.about.0 == plan.fact && self.proof.attempts.contains_key(&found.whole));
         let attempts =
             verdict.needed.iter().filter_map(|idx| Some((*idx, self.proof.attempts.get(idx)?.clone())));
+        let is_inherited = matches!(statement.kind, ExprKind::Apply(id, ..) if self.module.inherited.iter().any(|it| it.operator == id));
         TheoremOutline {
             name: plan.name.clone(),
             method: alternative.map(|it| it.name.clone()).unwrap_or_default(),
             is_temporal: self.is_temporal(statement),
-            uses_instance: !engine::elsewhere::used(self.decomposition, &attempts.collect()).is_empty(),
+            uses_instance: is_inherited
+                || !engine::elsewhere::used(self.decomposition, &attempts.collect()).is_empty(),
             inferred: inferred.map(|found| found.texts.clone()).collect(),
             measures: self.measures(&leading_variables(statement)),
             cores: verdict.needed.iter().map(|idx| self.core(*idx)).collect(),

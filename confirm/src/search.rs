@@ -129,8 +129,7 @@ impl Search<'_, '_> {
             return;
         }
         let types = self.usable(&self.outline.type_invariants);
-        if !types.is_empty() && std::env::var("NOTYPES").is_err() {
-            // DEV
+        if !types.is_empty() {
             let _ = self.step(name, Rule::Deduction, &types, portfolio);
         }
     }
@@ -148,9 +147,6 @@ impl Search<'_, '_> {
         if self.step(name, rule, &[], portfolio).is_ok() {
             return;
         }
-        if std::env::var("NOTYPES").is_ok() {
-            return;
-        } // DEV
         // The prover's sorts may hold the missing facts. They may be inductive only together with the theorem.
         let is_known = |formula: &String| {
             self.steps.iter().any(|step| step.rule != Rule::Deduction && step.formulas.contains(formula))
@@ -196,20 +192,7 @@ impl Search<'_, '_> {
         portfolio: Portfolio<'_>,
     ) -> Result<(), Open> {
         let step = Step { subject: subject.to_owned(), rule, formulas: formulas.to_vec(), hints: [].into() };
-        let start = std::time::Instant::now();
-        let result = self.checker.step(&step, &portfolio);
-        eprintln!(
-            "DEV {} {subject} {rule:?} {} {:.1?} {:?}",
-            self.outline.module,
-            formulas.len(),
-            start.elapsed(),
-            result.as_ref().map(|it| (
-                it.n_goals,
-                it.hints.len(),
-                it.open.iter().map(|p| p.join(".").chars().take(70).collect::<String>()).collect::<Vec<_>>()
-            ))
-        );
-        let discharged = result.map_err(|_| Open::new())?;
+        let discharged = self.checker.step(&step, &portfolio).map_err(|_| Open::new())?;
         if !discharged.open.is_empty() {
             return Err(discharged.open.into_iter().map(|[_, _, conjunct]| conjunct).collect());
         }

@@ -83,6 +83,9 @@ pub struct Attempt {
     pub unfold: bool,
     /// Which terms trigger the instantiation of quantifiers.
     pub triggers: Triggers,
+    /// Whether zero and the successor of each integer in the query serve as instances too.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub successors: bool,
     /// Whether the solver also instantiates quantifiers from models.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub mbqi: bool,

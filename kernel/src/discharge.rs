@@ -171,7 +171,6 @@ impl<'a> Discharger<'a> {
             None => goal.formula.clone(),
         };
         let script = script(&mut self.encoders[usize::from(attempt.unfold)], &hypotheses, &claim, attempt)?;
-        let script = format!("; {}\n{script}", goal.path.join(".")); // DEV
         Ok(Query { script, rlimit: attempt.rlimit, mbqi: attempt.mbqi, depth: attempt.depth })
     }
 

@@ -12,9 +12,7 @@ use lang::source::Span;
 use lang::typed::Module;
 use solver::backend::UnknownReason;
 use vcgen::budget::Budget;
-use vcgen::decompose::{
-    About, Decomposition, Extras, FOUND, Guidance, decompose_within, with_images,
-};
+use vcgen::decompose::{About, Decomposition, Extras, FOUND, Guidance, decompose_within, with_images};
 use vcgen::lower::hypothesis_of;
 use vcgen::obligation::{FoundInvariants, ObligationIdx, ObligationKind, TheoremPlan};
 

@@ -16,6 +16,11 @@ use crate::certificate::{Attempt, Extensionality, Triggers};
 use crate::term::{Op, Term};
 
 const PRELUDE: &str = include_str!("prelude.smt2");
+/// Zero and successors are integers. This produces terms for the triggers of quantifiers over integers.
+const SUCCESSORS: &str =
+    "(define-fun exists_int ((n Int)) Bool (and (isint (ofint n)) (= (toint (ofint n)) n)))
+(assert (exists_int 0))
+(assert (forall ((x U)) (! (exists_int (+ (toint x) 1)) :pattern ((isint x)) :weight 10)))\n";
 /// The instantiation cost of a quantifier whose instances introduce a witness; that of others is 1.
 const WITNESS_WEIGHT: u32 = 3;
 /// The cost of a quantifier in the goal or an axiom whose witnesses match its own trigger. In a hypothesis, a guard
@@ -57,8 +62,15 @@ pub(crate) fn script(
         printer.print(formula);
         printer.text += ")\n";
     }
-    Ok([PRELUDE, extensionality(attempt.extensionality), &declarations(&printer.symbols), &printer.text]
-        .concat())
+    let successors = if attempt.successors { SUCCESSORS } else { "" };
+    Ok([
+        PRELUDE,
+        successors,
+        extensionality(attempt.extensionality),
+        &declarations(&printer.symbols),
+        &printer.text,
+    ]
+    .concat())
 }
 
 /// Defines `unequal` as inequality, with more or fewer instances of extensionality.

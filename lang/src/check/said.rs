@@ -525,7 +525,7 @@ fn statement(infer: &Infer<'_>, value: &str, sort: SortVar, depth: usize) -> Opt
                 None => {
                     let name = bound_name(infer.module, ["i", "j", "k", "l", "m", "n"][depth]);
                     let is_function = format!("{value} = [{name} \\in {domain} |-> {value}[{name}]]");
-                    match inner(&format!("{value}[{name}]"), *to) {
+                    match of_part(&format!("{value}[{name}]"), *to) {
                         Some(said) => format!("{is_function} /\\ (\\A {name} \\in {domain} : {said})"),
                         None => is_function,
                     }
