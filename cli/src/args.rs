@@ -192,7 +192,7 @@ pub struct Solving {
     #[arg(long, value_name = "S", default_value_t = 10)]
     pub search: u32,
     /// Add no implicit assumption; report the ASSUME that a theorem needs instead
-    #[arg(long)]
+    #[arg(long, hide_short_help = true)]
     pub strict: bool,
     /// Write each condition into this folder, as SMT-LIB 2, with the hypotheses of its last stage
     #[arg(long, value_name = "DIR", hide_short_help = true)]
