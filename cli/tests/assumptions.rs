@@ -1,5 +1,6 @@
 //! Implicit assumptions: consistency with the module, `--strict`, pasting, and each output format. Also the conjuncts of
 //! assumptions that are left out, and axioms that make a set empty.
+#![allow(clippy::unwrap_used, reason = "test helpers fail by panicking")]
 
 use std::path::{Path, PathBuf};
 

@@ -20,7 +20,7 @@ pub fn search(
     loop {
         match search_without(source, outlines, solver, &rejected) {
             Err(error) if error.formulas.iter().any(|formula| !rejected.contains(formula)) => {
-                rejected.extend(error.formulas)
+                rejected.extend(error.formulas);
             }
             result => return result,
         }

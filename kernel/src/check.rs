@@ -168,12 +168,12 @@ impl<'a> Checker<'a> {
         }
         known.extend(Statement::new("model values", &model_values(module)));
         let discharger = Discharger::new(solver, axioms());
-        let mut checker =
+        let mut this =
             Self { loaded, checked, translator, discharger, known, outcomes: BTreeMap::new(), n_goals: 0 };
-        if !loaded.assumptions.is_empty() && checker.is_contradictory(Vec::new()) {
+        if !loaded.assumptions.is_empty() && this.is_contradictory(Vec::new()) {
             return Err(LoadError::new("the certificate's assumptions contradict the module".to_owned()));
         }
-        Ok(checker)
+        Ok(this)
     }
 
     /// Applies a step. It has succeeded if no goal of the result is open.

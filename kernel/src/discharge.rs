@@ -150,11 +150,11 @@ impl<'a> Discharger<'a> {
             return true;
         }
         let encoder = &mut self.encoders[0];
-        let Ok(encoded) = encoder.encode(&goal.formula, false) else { return false };
+        let Ok(claim) = encoder.encode(&goal.formula, false) else { return false };
         let mut same_name = goal.hypotheses.iter().filter(|it| it.name == goal.path[2]);
-        encoded.formula.operands("and").is_empty()
+        claim.formula.operands("and").is_empty()
             || same_name
-                .any(|it| encoder.encode(&it.formula, false).is_ok_and(|it| it.formula == encoded.formula))
+                .any(|it| encoder.encode(&it.formula, false).is_ok_and(|it| it.formula == claim.formula))
     }
 
     fn query(

@@ -81,7 +81,7 @@ pub(crate) fn load(
         match (units, index < n_assumptions) {
             ([unit @ ast::Unit { kind: UnitKind::Assume(ast::Assume { name: None, .. }), .. }], true)
             | ([unit @ ast::Unit { kind: UnitKind::Operator(_), .. }], false) => {
-                library[position].units.push(unit.clone())
+                library[position].units.push(unit.clone());
             }
             _ => {
                 return Err(LoadError {
@@ -110,7 +110,7 @@ pub(crate) fn load(
     let module = resolved.value;
     let definition = |file: FileId| {
         let is_own = |id: &DefId| module.defs[*id].span.file == file && module.defs[*id].owner.is_none();
-        module.defs.ids().filter(is_own).last()
+        module.defs.ids().rfind(is_own)
     };
     let formulas = files
         .split_off(n_assumptions)

@@ -90,7 +90,7 @@ fn a_tampered_certificate_is_not_confirmed() {
                 .steps
                 .iter_mut()
                 .filter(|step| !step.formulas.is_empty())
-                .for_each(|step| change(&mut step.formulas))
+                .for_each(|step| change(&mut step.formulas));
         })
     };
     assert_eq!(tampered(&|_| {}), Ok(Vec::new()));

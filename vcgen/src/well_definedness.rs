@@ -65,8 +65,10 @@ pub(crate) struct Analysis<'p> {
     /// What holds in every state.
     facts: Vec<Rc<TypeFact>>,
     /// The conditions of the bodies of opaque operators, in terms of their parameters.
-    summaries: RefCell<BTreeMap<(OperatorId, Demand), Rc<[Condition]>>>,
+    summaries: RefCell<Summaries>,
 }
+
+type Summaries = BTreeMap<(OperatorId, Demand), Rc<[Condition]>>;
 
 /// A bound variable in scope.
 #[derive(Clone, Copy)]

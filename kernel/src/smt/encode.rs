@@ -70,8 +70,8 @@ impl Encoder {
     }
 
     /// The symbol for a call without its arguments.
-    fn predicate(&mut self, call: Term) -> Result<Term> {
-        if !self.predicates.contains_key(&call) {
+    fn predicate(&mut self, call: &Term) -> Result<Term> {
+        if !self.predicates.contains_key(call) {
             if call.subterms().iter().any(|it| matches!(it.op, Op::Symbol(Symbol::Level(_), _))) {
                 return Err("a definition mentions a quantified variable".to_owned());
             }
@@ -82,7 +82,7 @@ impl Encoder {
             let symbol = self.by_body.entry(key).or_insert_with(|| call.clone()).clone();
             self.predicates.insert(call.clone(), symbol);
         }
-        Ok(self.predicates[&call].clone())
+        Ok(self.predicates[call].clone())
     }
 }
 
@@ -140,7 +140,7 @@ impl Walk<'_> {
                 return self.formula(&open_all(&args[0], |_, at| args[at + 1].clone()).1, is_positive);
             }
             Op::Call(_) => {
-                let predicate = self.encoder.predicate(Term::new(term.op.clone(), vec![args[0].clone()]))?;
+                let predicate = self.encoder.predicate(&Term::new(term.op.clone(), vec![args[0].clone()]))?;
                 self.named.insert(predicate.clone());
                 Smt::Symbol(predicate, self.values(&args[1..])?.into())
             }

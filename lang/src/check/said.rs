@@ -520,15 +520,14 @@ fn statement(infer: &Infer<'_>, value: &str, sort: SortVar, depth: usize) -> Opt
     match store.node(sort) {
         Node::Function(from, to) => {
             let domain = format!("DOMAIN {value}");
-            let values = match all_of(store, *to, depth) {
-                Some(set) => format!("{value} \\in [{domain} -> {set}]"),
-                None => {
-                    let name = bound_name(infer.module, ["i", "j", "k", "l", "m", "n"][depth]);
-                    let is_function = format!("{value} = [{name} \\in {domain} |-> {value}[{name}]]");
-                    match of_part(&format!("{value}[{name}]"), *to) {
-                        Some(said) => format!("{is_function} /\\ (\\A {name} \\in {domain} : {said})"),
-                        None => is_function,
-                    }
+            let values = if let Some(set) = all_of(store, *to, depth) {
+                format!("{value} \\in [{domain} -> {set}]")
+            } else {
+                let name = bound_name(infer.module, ["i", "j", "k", "l", "m", "n"][depth]);
+                let is_function = format!("{value} = [{name} \\in {domain} |-> {value}[{name}]]");
+                match of_part(&format!("{value}[{name}]"), *to) {
+                    Some(said) => format!("{is_function} /\\ (\\A {name} \\in {domain} : {said})"),
+                    None => is_function,
                 }
             };
             let arguments = all_of(store, *from, depth).map(|set| format!("{domain} \\subseteq {set}"));

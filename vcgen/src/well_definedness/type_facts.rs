@@ -133,7 +133,9 @@ impl Collector<'_> {
         match (&formula.kind, is_true) {
             (K::Not(inner), _) => self.collect(inner, !is_true),
             (K::And(items), true) | (K::Or(items), false) => {
-                items.iter().for_each(|item| self.collect(item, is_true))
+                for item in items {
+                    self.collect(item, is_true);
+                }
             }
             (K::Or(items), true) => self.collect_common(items),
             (K::Implies(premise, conclusion), true) => {
@@ -155,7 +157,7 @@ impl Collector<'_> {
                 self.collect(&self.program.unfold(*operator, args, *time), is_true);
             }
             (K::In(element, set) | K::SubsetEq(element, set), true) => {
-                self.add(element, set, Relation::Inclusion)
+                self.add(element, set, Relation::Inclusion);
             }
             (K::Equal(left, right) | K::Iff(left, right), true) => {
                 let relation = if matches!(formula.kind, K::Iff(..)) {
