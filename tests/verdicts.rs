@@ -259,9 +259,9 @@ fn what_needs_a_recursion_that_may_not_end_is_blocked() {
     // Its equation contradicts itself, which makes neither the assumptions vacuous nor anything else true.
     let waits = blocked("f.terminates.1.3");
     check(&module(&format!("{does_not_end}{lemmas}")), &[], 3, &[waits, Standing::Proved]);
-    // An operator without a measure has no equation, and what needs none is proved.
+    // An operator without a measure has no equation. `Same` is true without one, but `f[n]` cannot be shown to be defined.
     let any = "f[n \\in Nat] == f[n] + 1\nLEMMA Same == \\A n \\in Nat : n = N => f[n] = f[N]\nLEMMA Absurd == FALSE";
-    check(&module(any), &[], 3, &[Standing::Proved, Standing::Failed(1)]);
+    check(&module(any), &[], 3, &[Standing::Failed(1), Standing::Failed(1)]);
 }
 
 #[test]
