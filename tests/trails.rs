@@ -193,6 +193,9 @@ fn an_equation_that_is_wrong_is_found_out() {
     found.retain(|(_, equation)| matches!(equation.goal.kind, ExprKind::Iff(..)));
     let Said { n_proved, n_undecided: _, wrong } = ask(&told, &found, SMALL);
     // Under hypotheses that contradict each other, a negated equation holds too.
-    assert!(n_proved <= 1, "{n_proved} negated equations are proved");
+    let absurd = |(text, equation): &(String, Obligation)| {
+        (text.clone(), Obligation { goal: expr::bool(false, equation.span), ..equation.clone() })
+    };
+    assert_eq!(n_proved, ask(&told, &found.iter().map(absurd).collect::<Vec<_>>(), SMALL).n_proved);
     assert!(wrong.len() * 3 > found.len(), "{} of {}", wrong.len(), found.len());
 }
