@@ -245,7 +245,7 @@ fn again(name: &str, text: &str, folders: &[PathBuf], time: Duration) -> (&'stat
 
 #[test]
 fn the_book_shows_what_is_written() {
-    let folder = root().join("docs/book/src/inferring");
+    let folder = root().join("docs/tutorial/inferring");
     let before = text(&folder.join("Token.tla"));
     let front = read_main(&folder.join("Token.tla"), &engine::options::Wanted::default(), Until::Typed)
         .expect("a file");

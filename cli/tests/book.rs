@@ -36,47 +36,47 @@ fn examples(chapter: &str) -> Vec<Example> {
 
 #[test]
 fn commands_print_what_the_first_chapter_shows() {
-    runs(include_str!("../../docs/book/src/first.md"));
+    runs(include_str!("../../docs/tutorial/first.md"));
 }
 
 #[test]
 fn commands_print_what_decomposing_shows() {
-    runs(include_str!("../../docs/book/src/decomposing.md"));
+    runs(include_str!("../../docs/tutorial/decomposing.md"));
 }
 
 #[test]
 fn commands_print_what_counterexamples_show() {
-    runs(include_str!("../../docs/book/src/counterexamples.md"));
+    runs(include_str!("../../docs/tutorial/counterexamples.md"));
 }
 
 #[test]
 fn commands_print_what_inferring_shows() {
-    runs(include_str!("../../docs/book/src/inferring.md"));
+    runs(include_str!("../../docs/tutorial/inferring.md"));
 }
 
 #[test]
 fn commands_print_what_refinement_shows() {
-    runs(include_str!("../../docs/book/src/refinement.md"));
+    runs(include_str!("../../docs/tutorial/refinement.md"));
 }
 
 #[test]
 fn commands_print_what_families_show() {
-    runs(include_str!("../../docs/book/src/families.md"));
+    runs(include_str!("../../docs/tutorial/families.md"));
 }
 
 #[test]
 fn commands_print_what_pictures_show() {
-    runs(include_str!("../../docs/book/src/picture.md"));
+    runs(include_str!("../../docs/tutorial/picture.md"));
 }
 
 #[test]
 fn commands_print_what_reconfiguration_shows() {
-    runs(include_str!("../../docs/book/src/reconfiguration.md"));
+    runs(include_str!("../../docs/tutorial/reconfiguration.md"));
 }
 
 #[test]
 fn commands_print_what_byzantine_replicas_show() {
-    runs(include_str!("../../docs/book/src/byzantine.md"));
+    runs(include_str!("../../docs/tutorial/byzantine.md"));
 }
 
 fn runs(chapter: &str) {

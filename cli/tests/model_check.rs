@@ -355,7 +355,7 @@ fn the_book_shows_what_is_drawn() {
     command.args(args.split(' ')).arg("--picture").arg(&picture).current_dir(&root);
     command.env("PAXPROVE_CACHE", "off").output().expect("the program runs");
     let read = |path: &Path| std::fs::read_to_string(path).expect("a picture");
-    assert_eq!(read(&picture), read(&root.join("docs/book/src/byzantine.svg")), "paxprove {args}");
+    assert_eq!(read(&picture), read(&root.join("docs/tutorial/byzantine.svg")), "paxprove {args}");
 }
 
 /// Who gives a model checker clients and servers of their own seldom says that no client is a server.

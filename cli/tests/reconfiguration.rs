@@ -7,7 +7,7 @@ use std::process::Command;
 
 use serde_json::Value;
 
-const CHAPTER: &str = include_str!("../../docs/book/src/reconfiguration.md");
+const CHAPTER: &str = include_str!("../../docs/tutorial/reconfiguration.md");
 
 /// A cache tree, with the ancestors of each cache.
 struct Tree<'a> {
