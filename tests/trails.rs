@@ -12,7 +12,7 @@ use engine::resources::StageTimes;
 use lang::sort::Sort;
 use lang::typed::{Expr, ExprKind};
 use solver::backend::Limits;
-use solver::discharge::{Job, discharge};
+use solver::discharge::{Hooks, Job, discharge};
 use tests::{examples, files, root, text, z3};
 use vcgen::alpha::{Key, key};
 use vcgen::decompose::{Decomposition, equation};
@@ -131,7 +131,7 @@ fn ask(told: &Decomposition, equations: &[(String, Obligation)], rlimit: u32) ->
     };
     let jobs: Vec<Job> = equations.iter().map(job).collect();
     let limits = Limits { timeout: Duration::from_secs(600), ..Limits::default() };
-    let results = discharge(&jobs, 2, limits, &|_| z3(), &AtomicBool::new(false), &|_| {}, &|_, _| {});
+    let results = discharge(&jobs, 2, limits, &|_| z3(), &AtomicBool::new(false), Hooks::NONE);
     let mut said = Said::default();
     for ((job, result), (text, equation)) in jobs.iter().zip(results).zip(equations) {
         match of_result(&job.vc, result).finding {

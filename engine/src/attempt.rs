@@ -1,4 +1,4 @@
-//! Tries obligations: lowers what decomposition left open, hands it to solvers, and keeps what came of it.
+//! Attempts obligations: lowers those that decomposition left open, and discharges them with the solver.
 //!
 //! Invariant: an attempt says "proved" only if decomposition closed the obligation or the solver's
 //! outcome for its condition was a proof.
@@ -12,7 +12,7 @@ use std::time::Duration;
 
 use anyhow::{Context, Result};
 use solver::backend::{Limits, SolverError, UnknownReason};
-use solver::discharge::{CHEAP, Discharged, Job, NotProved, Outcome, discharge};
+use solver::discharge::{CHEAP, Discharged, Hooks, Job, NotProved, Outcome, Round, discharge};
 use vcgen::decompose::Decomposition;
 use vcgen::obligation::{
     Closed, Hypothesis, Means, Obligation, ObligationIdx, ObligationKind, ProofTree, Source, Worth,
@@ -30,10 +30,11 @@ use crate::solvers::Backends;
 use crate::stop::Stop;
 use crate::vacuity::witness;
 
-/// Obligations of so many parts, all together, are lowered at a time: their conditions take some hundred megabytes.
+/// The total size, in expression nodes, of the obligations that are lowered at once. Their verification
+/// conditions take a few hundred megabytes.
 const MAX_PARTS_AT_A_TIME: u64 = 2_000_000;
 
-/// What came of trying an obligation.
+/// The result and cost of attempting an obligation.
 #[derive(Clone, Debug)]
 pub struct Attempt {
     /// Whether it is proved.
@@ -47,82 +48,87 @@ pub struct Attempt {
 }
 
 impl Attempt {
-    /// What decomposition closed by itself.
+    /// The attempt for an obligation that decomposition closed without the solver.
     pub fn closed(closed: &Closed) -> Self {
         let finding = Finding::Proved { means: closed.means, core: closed.used.clone() };
         Self { finding, rlimit: 0, time: Duration::ZERO, n_stages: 0 }
     }
 
-    /// A check for a contradiction that a state of a small instance settled: it satisfies all hypotheses.
+    /// The attempt for a vacuity check whose hypotheses are satisfied by a state of a finite instance.
     fn satisfied() -> Self {
-        let model = "a state of a small instance, from which the action can be taken".to_owned();
+        let model = "a state of a finite instance in which the action is enabled".to_owned();
         let finding = Finding::PossibleCounterexample { model };
         Self { finding, rlimit: 0, time: Duration::ZERO, n_stages: 0 }
     }
 
-    /// What was not tried, for this reason.
+    /// The attempt for an obligation that was skipped for the given reason.
     fn untried(why: String) -> Self {
         let finding = Finding::Unknown(UnknownReason::Incomplete(why));
         Self { finding, rlimit: 0, time: Duration::ZERO, n_stages: 0 }
     }
 }
 
-/// Whether an obligation is proved, taken by itself.
+/// Whether an obligation follows from its hypotheses, whether or not these are proved.
 #[derive(Clone, Debug)]
 pub enum Finding {
-    /// It is, by these means, from the hypotheses with these labels.
+    /// It does.
     Proved {
-        /// What closed it.
+        /// The method that proved it.
         means: Means,
-        /// Labels of hypotheses that suffice.
+        /// The unsat core, as hypothesis labels.
         core: Vec<String>,
     },
-    /// The solver has a model of the hypotheses in which the goal is false; nobody else has looked at it.
+    /// The solver has a model of the hypotheses in which the goal is false; it has not been replayed.
     PossibleCounterexample {
-        /// The model in words.
+        /// The model, as text.
         model: String,
     },
     /// Neither was found.
     Unknown(UnknownReason),
-    /// The question could not be put.
+    /// The query could not be submitted.
     Failed(SolverError),
 }
 
-/// How to solve.
+/// The solver settings and shared resources of one run.
 #[derive(Clone, Copy)]
 pub struct Solving<'a> {
     /// How many solvers run at a time.
     pub n_workers: usize,
-    /// What bounds each check.
+    /// The time and memory limits of each query.
     pub limits: Limits,
-    /// The largest budget of a stage, if not what lowering chose.
+    /// The largest budget of a stage, if it overrides the budgets chosen by lowering.
     pub rlimit: Option<u32>,
-    /// How deep instances of quantifiers may lead, in one stage with all hypotheses; the usual stages, if not given.
+    /// If set, a single stage with all hypotheses and this quantifier instantiation depth replaces the usual stages.
     pub depth: Option<u8>,
-    /// Where backends come from.
+    /// The source of solver backends.
     pub backends: &'a dyn Backends,
-    /// Set when the user wants no more.
+    /// Set when the run is cancelled.
     pub stop: &'a Stop,
-    /// How long a counterexample is sought to each claim that is not proved; none if not at all.
+    /// The time limit of each counterexample search; `None` disables the search.
     pub search: Option<Duration>,
-    /// Whether the module's other predicates are tried as invariants before a theorem is given up.
+    /// Whether the strategies that decompose the module again are enabled, such as Houdini and written proofs.
     pub strengthens: bool,
-    /// Whether the few conditions that a theorem lacks are tried in other ways.
+    /// Whether obligations that hit the resource limit are retried with other solver settings.
     pub persists: bool,
     /// Whether no implicit assumption is added.
     pub is_strict: bool,
-    /// Where conditions are written, if anywhere.
+    /// The folder to which queries are written as SMT-LIB, if any.
     pub dump_smt: Option<&'a Path>,
-    /// Answers that were kept, if they are to be used or kept.
+    /// The cache of solver results, if enabled.
     pub cache: Option<&'a Cache>,
-    /// What stayed undecided in this run, if that is not to be asked again.
+    /// The queries that stayed undecided in this run, which are not repeated.
     pub failures: Option<&'a Failures>,
-    /// Told of each batch of work, and of each condition that begins and that is done.
+    /// Given the ids of the obligations that are open after a solver round, returns the positions of those to drop.
+    pub triage: Option<&'a Triage<'a>>,
+    /// Receives progress events.
     pub tell: Tell<'a>,
 }
 
+/// See [`Solving::triage`].
+pub type Triage<'a> = dyn Fn(Round, &[&str]) -> Vec<usize> + Sync + 'a;
+
 impl<'a> Solving<'a> {
-    /// One solver at a time within the usual limits, no search, nothing kept, and nobody who watches.
+    /// One solver with the default limits, and no counterexample search, cache or progress events.
     pub fn new(backends: &'a dyn Backends, stop: &'a Stop) -> Self {
         Self {
             n_workers: 1,
@@ -138,11 +144,12 @@ impl<'a> Solving<'a> {
             dump_smt: None,
             cache: None,
             failures: None,
+            triage: None,
             tell: &unwatched,
         }
     }
 
-    /// Discharges conditions, watched.
+    /// Discharges verification conditions, and reports progress.
     pub fn discharge<J: Borrow<Job> + Sync>(&self, jobs: &[J]) -> Vec<Option<Discharged>> {
         let names: Vec<&str> = jobs.iter().map(|job| job.borrow().id.as_str()).collect();
         (self.tell)(Event::Expected(&names));
@@ -150,29 +157,35 @@ impl<'a> Solving<'a> {
         let on_done =
             |job_idx: usize, done: &Discharged| (self.tell)(Event::Done(names[job_idx], Done::of(done)));
         let make_backend = |worker_idx: usize| self.backends.backend(worker_idx, self.stop);
-        let stop = self.stop.flag();
-        discharge(jobs, self.n_workers, self.limits, &make_backend, stop, &on_start, &on_done)
+        let triage = |round: Round, open: &[usize]| -> Vec<usize> {
+            let ids: Vec<&str> = open.iter().map(|job_idx| names[*job_idx]).collect();
+            let dropped = self.triage.map(|triage| triage(round, &ids)).unwrap_or_default();
+            dropped.into_iter().map(|position| open[position]).collect()
+        };
+        let triage = self.triage.map(|_| &triage as &solver::discharge::Triage<'_>);
+        let hooks = Hooks { on_start: &on_start, on_done: &on_done, triage };
+        discharge(jobs, self.n_workers, self.limits, &make_backend, self.stop.flag(), hooks)
     }
 
-    /// Tells of an answer that nobody had to solve.
+    /// Reports progress for a result that needed no solver.
     pub fn tell_known(&self, obligation: &str, done: Done<'_>) {
         (self.tell)(Event::Expected(&[obligation]));
         (self.tell)(Event::Done(obligation, done));
     }
 }
 
-/// What is not offered any more.
+/// The helper obligations that may no longer be used as hypotheses.
 #[derive(Clone, Debug, Default)]
 pub struct Withdrawn {
-    /// Obligations that failed, with the hypotheses that rest on them.
+    /// Obligations that are not proved. Hypotheses that depend on them are omitted.
     pub obligations: BTreeSet<ObligationIdx>,
-    /// Obligations whose proof rests on a recursion that was not shown to end, with that proof: they are
-    /// tried without, and if that fails, they wait for it. To all others it is still offered.
+    /// Obligations whose proof depends on a recursion that is not proved to terminate, with that proof. They
+    /// are retried without the recursive definition, and are blocked if that fails. Others may still use it.
     pub waiting: BTreeMap<ObligationIdx, Attempt>,
 }
 
-/// Tries all of `wanted` that has not been tried, without the hypotheses that rest on `withdrawn`
-/// obligations. An error means that a condition could not be written.
+/// Attempts the obligations in `wanted` that have no attempt yet, without the hypotheses that depend on
+/// `withdrawn` obligations. An error means that a query could not be written to a file.
 pub fn attempt(
     decomposition: &Decomposition,
     wanted: &BTreeSet<ObligationIdx>,
@@ -217,23 +230,23 @@ pub fn attempt(
     }
     let with = (solving, memo);
     if n_at_a_time(tree, &open) < open.len() {
-        // What is proved at once is not to wait for what comes before it and may never be.
+        // Easy obligations in later batches should not wait for hard ones in earlier batches.
         open = attempt_in_turn(decomposition, &open, withdrawn, (with, Look::First), attempts, times)?;
     }
     attempt_in_turn(decomposition, &open, withdrawn, (with, Look::Last), attempts, times)?;
     Ok(())
 }
 
-/// How much is spent on obligations that cannot all be lowered at a time.
+/// A pass over obligations that are too large to be lowered at once.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Look {
-    /// A little; what is not proved is open still.
+    /// The cheap stages only; obligations that they do not prove stay open.
     First,
-    /// All that there is.
+    /// All stages.
     Last,
 }
 
-/// Tries obligations, so many at a time as there is room for. Returns what is open still.
+/// Attempts obligations in batches that fit in memory. Returns those that stay open.
 fn attempt_in_turn(
     decomposition: &Decomposition,
     mut open: &[ObligationIdx],
@@ -251,8 +264,7 @@ fn attempt_in_turn(
     Ok(left)
 }
 
-/// How many of these obligations are lowered before any of them is solved: all, if they are not so large that there is no
-/// room for their conditions.
+/// The size of the next batch: as many obligations as fit in memory, and at least one.
 fn n_at_a_time(tree: &ProofTree, open: &[ObligationIdx]) -> usize {
     let mut n_left = MAX_PARTS_AT_A_TIME;
     let fits = |idx: &&ObligationIdx| {
@@ -264,7 +276,7 @@ fn n_at_a_time(tree: &ProofTree, open: &[ObligationIdx]) -> usize {
     open.iter().take_while(fits).count().max(1)
 }
 
-/// Tries obligations that decomposition left open. Returns what is open still.
+/// Lowers and discharges one batch. Returns the obligations that stay open.
 fn attempt_batch(
     decomposition: &Decomposition,
     open: &[ObligationIdx],
@@ -315,7 +327,7 @@ fn attempt_batch(
     Ok(left)
 }
 
-/// Leaves the stages of a condition out that come after the cheap ones; whether there are any.
+/// Removes the stages after the cheap ones. Returns whether there were any.
 fn keep_cheap_stages(vc: &mut Vc) -> bool {
     let n_cheap = vc.stages.iter().take_while(|stage| stage.rlimit <= CHEAP).count();
     let is_shortened = n_cheap < vc.stages.len();
@@ -323,7 +335,7 @@ fn keep_cheap_stages(vc: &mut Vc) -> bool {
     is_shortened
 }
 
-/// What was found of an obligation; or, if that is no proof, the proof of it that waits for others, if there is one.
+/// The new attempt, or, if that is no proof, an earlier proof that is blocked by a termination obligation.
 fn or_waiting(
     tree: &ProofTree,
     obligation_idx: ObligationIdx,
@@ -337,7 +349,7 @@ fn or_waiting(
     waiting.cloned().unwrap_or(found)
 }
 
-/// Whether nobody waits for a proof of the obligation: it is a guess, or must not be provable.
+/// Whether the obligation is allowed to fail: it is a guess, or a vacuity check.
 fn is_failure_final(obligation: &Obligation) -> bool {
     match obligation.worth {
         Worth::Guess | Worth::Tentative | Worth::Likely => true,
@@ -345,8 +357,7 @@ fn is_failure_final(obligation: &Obligation) -> bool {
     }
 }
 
-/// The conditions of obligations, in order, made by as many threads as there are solvers. Nothing if the run was
-/// stopped.
+/// Lowers obligations in parallel, keeping their order. Returns `None` if the run was cancelled.
 pub fn jobs(
     program: &Program,
     obligations: &[Cow<'_, Obligation>],
@@ -378,7 +389,7 @@ pub fn jobs(
     })
 }
 
-/// The obligation without the hypotheses that rest on `withdrawn` obligations.
+/// The obligation without the hypotheses that depend on `withdrawn` obligations.
 pub fn without<'a>(
     tree: &'a ProofTree,
     obligation_idx: ObligationIdx,
@@ -408,7 +419,7 @@ pub fn condition(program: &Program, obligation: &Obligation, rlimit: Option<u32>
     let mut vc = vcgen::lower::lower(program, obligation);
     let largest = vc.stages.iter().map(|stage| stage.rlimit).max().unwrap_or(1).max(1);
     let cap = match (&obligation.kind, rlimit) {
-        // A contradiction that matters is found early, and none is the usual case: these budgets stay small.
+        // Real contradictions are found early, and usually there is none, so these budgets stay small.
         (ObligationKind::Vacuity, Some(rlimit)) => Some(rlimit.min(largest)),
         (_, rlimit) => rlimit,
     };
@@ -431,7 +442,7 @@ fn with_depth(mut vc: Vc, depth: Option<u8>) -> Vc {
     vc
 }
 
-/// What a solver's result means.
+/// Converts a solver result to an attempt.
 pub fn of_result(vc: &Vc, result: Option<Discharged>) -> Attempt {
     let Some(discharged) = result else {
         let finding = Finding::Unknown(UnknownReason::Interrupted);
@@ -453,7 +464,7 @@ pub fn of_result(vc: &Vc, result: Option<Discharged>) -> Attempt {
     }
 }
 
-/// Writes conditions to files with the names of their obligations, after a prefix.
+/// Writes each query to a file that is named by `prefix` and the obligation id.
 pub fn dump(folder: &Path, prefix: &str, jobs: &[Job]) -> Result<()> {
     fs::create_dir_all(folder).with_context(|| format!("cannot create `{}`", folder.display()))?;
     for job in jobs {
@@ -467,7 +478,7 @@ pub fn dump(folder: &Path, prefix: &str, jobs: &[Job]) -> Result<()> {
     Ok(())
 }
 
-/// A file name for an obligation: its id, where that is fit for one.
+/// A file name for an obligation: its id, with unsafe characters replaced.
 pub fn file_name(id: &str) -> PathBuf {
     let fit = |c: char| c.is_alphanumeric() || matches!(c, '.' | '_' | '-' | '@');
     let name: String = id.chars().map(|c| if fit(c) { c } else { '_' }).collect();

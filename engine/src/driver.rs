@@ -1,19 +1,11 @@
-//! The pipeline, read as one page: parse → resolve → check → decompose → lower → discharge → judge.
+//! The pipeline: parse → resolve → check → decompose → lower → discharge → judge.
 //!
-//! Invariant: nothing is decomposed that has an error, and nothing is judged that was not decomposed.
+//! Invariant: a module with an error is not decomposed, and only a decomposed module is judged.
 
-mod choice;
-mod implicit;
-mod narrow;
-mod persist;
-mod reached;
-mod steps;
-mod strengthen;
-mod withdraw;
+mod strict;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
-use std::time::Duration;
 
 use anyhow::Result;
 use lang::ast;
@@ -27,17 +19,14 @@ use vcgen::graph;
 use vcgen::obligation::ObligationIdx;
 
 use crate::assumptions::{self as implicit_assumptions, Withheld};
-use crate::attempt::{Attempt, Finding, Solving, Withdrawn, attempt};
+use crate::attempt::{Attempt, Solving, Withdrawn};
 use crate::cache::Cache;
-use crate::cache::failures::Failures;
-use crate::cache::memo::{Identity, Memo};
 use crate::configuration;
 use crate::confirmation::Confirmation;
-use crate::elsewhere::{self, Others};
+use crate::elsewhere::Others;
 use crate::event::{Event, Phase};
+use crate::evidence::Evidence;
 use crate::evidence::cross::disagreements;
-use crate::evidence::seek::{Seeking, seek};
-use crate::evidence::{Evidence, Found};
 use crate::exit::ExitStatus;
 use crate::load::{self, Loaded};
 use crate::model::assumptions::{self, Strength};
@@ -46,85 +35,79 @@ use crate::model::{self, ConfiguredModel};
 use crate::options::Wanted;
 use crate::recheck::Rechecked;
 use crate::resources::{StageTimes, timed};
-use crate::saved::texts;
+use crate::scheduler::{self, ProofState, Results};
 use crate::select::Selection;
 use crate::vacuity::contradiction::{self, Contradiction};
-use crate::verdict::{self, Choice, Standing, Verdicts};
-use choice::{best_choice, first_choice, next_choice};
-use implicit::{prove_strictly, retry_with_assumptions};
-use narrow::narrow_family;
-use persist::{GLANCE, LONG, SHALLOW, Way, persist};
-use steps::{follow_steps, spare};
-use strengthen::strengthen;
-use withdraw::{untried_ends, used_untried, withdraw_failed};
+use crate::verdict::{self, Verdicts};
+use strict::prove_strictly;
 
-/// A module up to its obligations, as far as it went without errors.
+/// The output of the front end: a module and its obligations, as far as it had no errors.
 #[derive(Debug)]
 pub struct Front {
-    /// Whose file this is, as the user named it.
+    /// The file, as the user named it.
     pub file: PathBuf,
-    /// All texts that were read.
+    /// All sources that were read.
     pub sources: SourceMap,
     /// The module as parsed.
     pub ast: ast::Module,
     /// The modules that it refers to, directly or not.
     pub library: Vec<ast::Module>,
-    /// The module with sorts, if nothing before was wrong.
+    /// The module with sorts, unless an earlier stage found an error.
     pub typed: Option<typed::Module>,
     /// The model of its TLC configuration, if it has one.
     pub model: Option<ConfiguredModel>,
-    /// Its obligations, if nothing at all was wrong.
+    /// Its obligations, unless there is an error.
     pub decomposition: Option<Decomposition>,
-    /// What was wanted beside these.
+    /// The optional outputs of decomposition that were requested.
     pub extras: Extras,
-    /// What was found, in the order in which it is shown.
+    /// The errors and warnings, in display order.
     pub diagnostics: Vec<Diagnostic>,
     /// How long each stage took.
     pub times: StageTimes,
 }
 
 impl Front {
-    /// Whether something was wrong. If that concerns some theorems only, there are obligations of the others.
+    /// Whether there is an error. If it concerns only some theorems, the others still have obligations.
     pub fn has_errors(&self) -> bool {
         has_errors(&self.diagnostics)
     }
 }
 
-/// A module with what came of its obligations.
+/// A module with the results of proving it.
 #[derive(Debug)]
 pub struct Run {
     /// The module.
     pub front: Front,
-    /// What came of it; none if it has errors.
+    /// The results; `None` if the module has errors.
     pub proof: Option<Proof>,
     /// The result for its configured model; none without a configuration, or if that has errors.
     pub model: Option<ModelOutcome>,
 }
 
-/// What came of a module's obligations.
+/// The results for a module's obligations.
 #[derive(Debug)]
 pub struct Proof {
-    /// What was tried, and what came of it.
+    /// The result of each attempted obligation.
     pub attempts: BTreeMap<ObligationIdx, Attempt>,
-    /// What may be said.
+    /// The verdicts on obligations and theorems.
     pub verdicts: Verdicts,
-    /// What was found of obligations that are not proved.
+    /// The results of the counterexample searches.
     pub evidence: Evidence,
-    /// Vacuity checks that found something, explained.
+    /// The contradictions that vacuity checks found.
     pub contradictions: BTreeMap<ObligationIdx, Contradiction>,
-    /// What was not offered to the last attempts.
+    /// The helper obligations that the last attempts could not use.
     pub withdrawn: Withdrawn,
-    /// What came of the modules whose theorems are used.
+    /// The results for the imported modules whose theorems are used.
     pub others: Others,
     /// The implicit assumptions that theorems need and that were not added.
     pub withheld: Vec<Withheld>,
-    /// What came of rechecking decomposition, if that was asked for.
+    /// The result of rechecking decomposition, if requested.
     pub recheck: Option<Rechecked>,
     /// The kernel's result, if it was asked for.
     pub kernel: Option<Confirmation>,
 }
 
-/// How a run of one module ends. Refused theorems are errors of usage, unless the module's model could be checked: then
+/// The exit status for one module. Unsupported theorems are usage errors, unless the module's model could be checked: then
 /// the module is valid TLA+, and they only block the proof.
 pub fn exit(run: &Run) -> ExitStatus {
     let is_model_checked = run.model.as_ref().is_some_and(|it| it.check.has_passed() || it.is_violated());
@@ -144,16 +127,16 @@ pub fn needed(proof: &Proof) -> BTreeSet<ObligationIdx> {
     proof.verdicts.theorems.iter().flat_map(|verdict| verdict.needed.iter().copied()).collect()
 }
 
-/// How far to go.
+/// The last front-end stage to run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Until {
-    /// To sorts.
+    /// Sort inference.
     Typed,
-    /// To obligations.
+    /// Decomposition into obligations.
     Obligations,
-    /// To obligations and what rechecks them.
+    /// Decomposition, with the queries that recheck it.
     Rechecks,
-    /// To that, and how each obligation came about.
+    /// The same, with the derivation of each obligation.
     Trails,
 }
 
@@ -198,8 +181,8 @@ pub fn read_selected(
 ) -> Result<Vec<Front>> {
     let mut fronts = read_all(file, wanted, until)?;
     let is_wanted = |front: &Front| {
-        let Some(own) = &front.decomposition else { return true };
-        own.tree.obligations.ids().any(|idx| verdict::is_selected_with_owner(own, selection, idx))
+        let Some(it) = &front.decomposition else { return true };
+        it.tree.obligations.ids().any(|idx| verdict::is_selected_with_owner(it, selection, idx))
     };
     if fronts.iter().any(is_wanted) {
         fronts.retain(is_wanted);
@@ -220,7 +203,7 @@ pub fn front(file: &Path, loaded: Loaded, mut times: StageTimes, until: Until) -
     let Loaded { sources, root, library, mut diagnostics, lost, configuration: _, mut model } = loaded;
     model.take_if(|_| has_errors(&diagnostics));
     let mut decomposition = None;
-    // Each stage goes on with what is whole, so that one run tells all that is wrong.
+    // Each stage continues with the parts that have no error, so that one run reports all errors.
     let options =
         resolve::Options { bindings: model::bindings(model.as_ref()), ..resolve::Options::default() };
     let resolved = timed(&mut times.resolve, || resolve::resolve_with(&root, &library, lost, &options));
@@ -234,7 +217,7 @@ pub fn front(file: &Path, loaded: Loaded, mut times: StageTimes, until: Until) -
     });
     diagnostics.extend(checked.diagnostics);
     if !has_errors(&diagnostics) {
-        diagnostics.extend(without_meaning(&resolved.value, &checked.value, &refused));
+        diagnostics.extend(lost_facts(&resolved.value, &checked.value, &refused));
         diagnostics.extend(graph::circular_proofs(&checked.value));
     }
     let mut typed = (!has_errors(&diagnostics)).then_some(checked.value);
@@ -269,29 +252,7 @@ pub fn front(file: &Path, loaded: Loaded, mut times: StageTimes, until: Until) -
     }
 }
 
-/// What failed is costly if it took so many resource units.
-const COSTLY: u64 = 4_000_000;
-
-/// What is known before the obligations of a decomposition are tried.
-#[derive(Default)]
-struct Before {
-    attempts: BTreeMap<ObligationIdx, Attempt>,
-    withdrawn: Withdrawn,
-    /// Of other modules the same is proved, however this one is decomposed.
-    others: Others,
-}
-
-/// What came of the obligations of one decomposition.
-struct Settled {
-    attempts: BTreeMap<ObligationIdx, Attempt>,
-    withdrawn: Withdrawn,
-    others: Others,
-    choice: Choice,
-    verdicts: Verdicts,
-    unproved_elsewhere: BTreeSet<usize>,
-}
-
-/// Proves what is selected of a module, after a brief check of its configured model. An error means that a verification
+/// Proves the selected theorems of a module, after a brief check of its configured model. An error means that a verification
 /// condition could not be written to a file.
 pub fn prove(front: Front, selection: &Selection, solving: &Solving<'_>) -> Result<Run> {
     if solving.is_strict {
@@ -341,183 +302,29 @@ fn origin_note(root: &ast::Module, sources: &SourceMap) -> Option<String> {
         .filter(|unit| matches!(unit.kind, ast::UnitKind::Theorem(_)) && unit.span.file != root.span.file);
     let mut names: Vec<String> = added.map(|unit| sources.files[unit.span.file].name.clone()).collect();
     names.dedup();
-    (!names.is_empty()).then(|| format!("what is claimed comes from {}", crate::words::listed(&names)))
+    (!names.is_empty()).then(|| format!("the properties come from {}", crate::words::listed(&names)))
 }
 
+/// Runs the scheduler, explains contradictions, and collects internal errors.
 fn prove_theorems(mut front: Front, selection: &Selection, solving: &Solving<'_>) -> Result<Run> {
-    let Some(mut decomposition) = front.decomposition.take() else {
+    let Some((decomposition, module)) = front.decomposition.take().zip(front.typed.clone()) else {
         return Ok(Run { front, proof: None, model: None });
     };
-    let mut times = std::mem::take(&mut front.times);
-    // What is remembered of a whole module does not say what was spent on it.
-    let spares = spare(&mut decomposition, (selection, solving), &BTreeSet::new());
-    let memo = solving.cache.filter(|_| !spares).and_then(|cache| {
-        // The same texts have other obligations under other assumptions about the model.
-        let assumed = decomposition.program.module.assumed_sorts.iter();
-        let assumed =
-            assumed.filter(|it| it.about == typed::AssumedAbout::Value).map(|it| it.statement.as_str());
-        cache.memo(&Identity {
-            texts: &assumed.fold(texts(&front.sources), |all, statement| all + "\n" + statement),
-            module: &decomposition.program.module.name,
-            rlimit: solving.rlimit,
-            seed: solving.limits.seed,
-            has_hints: cache.has_hints(),
-        })
-    });
-    let failures = Failures::default();
-    let solving = &Solving { failures: Some(&failures), ..*solving };
-    let with = (solving, memo.as_ref());
-    let settled = settle(&front, &decomposition, selection, with, Before::default(), &mut times)?;
-    if let (Some(cache), Some(memo)) = (solving.cache, &memo) {
-        cache.keep_memo(memo);
-    }
-    let best = follow_steps(&mut front, selection, solving, (decomposition, settled), &mut times)?;
-    let (decomposition, settled) = retry_with_assumptions(&mut front, selection, solving, best, &mut times)?;
-    // A search for counterexamples to what is true takes ten times as long as this.
-    let ways: &[Way] = if solving.search.is_some() { &[GLANCE] } else { &[] };
-    let (decomposition, settled) =
-        persist(&front, selection, solving, (decomposition, settled), ways, &mut times)?;
-    let (settled, early) = seek_early(&front, &decomposition, selection, solving, settled, &mut times);
-    let n_before = n_proved(&settled.verdicts);
-    // What only goes too deep is proved in a second, where other invariants are looked for much longer.
-    let best = persist(&front, selection, solving, (decomposition, settled), &[SHALLOW], &mut times)?;
-    let n_shallow = n_proved(&best.1.verdicts);
-    let best = strengthen(&front, selection, solving, best, &mut times)?;
-    let best = narrow_family(&mut front, selection, solving, best, &mut times)?;
-    let ways: &[Way] = if n_proved(&best.1.verdicts) > n_shallow { &[SHALLOW, LONG] } else { &[LONG] };
-    let (decomposition, settled) = persist(&front, selection, solving, best, ways, &mut times)?;
+    let mut times = front.times;
+    let ProofState { module, strength, mut decomposition, mut results } =
+        scheduler::prove(&front, module, decomposition, selection, solving, &mut times)?;
+    let contradictions = contradiction::explain(&decomposition, &module, &mut results.attempts, solving);
+    results.judge(&decomposition, &selection.within(&decomposition.tree));
+    let Results { attempts, withdrawn, others, evidence, mut verdicts, .. } = results;
+    verdicts.internal.extend(disagreements(&decomposition, &verdicts, &evidence));
     front.times = times;
-    // Unless more was proved in another way, the obligations are those that were looked at.
-    let early = early.filter(|_| n_proved(&settled.verdicts) == n_before);
-    let run = judged(front, decomposition, selection, solving, settled, early);
-    Ok(run)
-}
-
-/// How many theorems are proved.
-fn n_proved(verdicts: &Verdicts) -> usize {
-    verdicts.theorems.iter().filter(|verdict| verdict.standing == Standing::Proved).count()
-}
-
-/// Looks for counterexamples before anything else is tried, if what failed was costly: what is false is not to be tried in
-/// other ways, each of which would cost as much.
-fn seek_early(
-    front: &Front,
-    decomposition: &Decomposition,
-    selection: &Selection,
-    solving: &Solving<'_>,
-    settled: Settled,
-    times: &mut StageTimes,
-) -> (Settled, Option<Evidence>) {
-    let failed =
-        settled.attempts.values().filter(|attempt| !matches!(attempt.finding, Finding::Proved { .. }));
-    let spent: u64 = failed.map(|attempt| attempt.rlimit).sum();
-    let (Some(time), Some(typed)) = (solving.search, &front.typed) else { return (settled, None) };
-    if spent < COSTLY || !solving.strengthens || solving.stop.is_set() {
-        return (settled, None);
-    }
-    let selection = &selection.within(&decomposition.tree);
-    let Settled { attempts, choice, verdicts, unproved_elsewhere, .. } = &settled;
-    let choice = best_choice(decomposition, selection, attempts, verdicts, choice.clone());
-    let judging = (&choice, unproved_elsewhere);
-    let verdicts = verdict::judge(decomposition, selection, attempts, &Evidence::new(), judging);
-    let evidence = sought(typed, decomposition, &verdicts, (solving, time), times);
-    let verdicts = verdict::judge(decomposition, selection, attempts, &evidence, judging);
-    (Settled { choice, verdicts, ..settled }, Some(evidence))
-}
-
-/// Looks for counterexamples to what is not proved, and says so if there is any.
-fn sought(
-    typed: &typed::Module,
-    decomposition: &Decomposition,
-    verdicts: &Verdicts,
-    (solving, time): (&Solving<'_>, Duration),
-    times: &mut StageTimes,
-) -> Evidence {
-    if verdicts.exit() != ExitStatus::Proved {
-        (solving.tell)(Event::Phase(Phase::Search));
-    }
-    let seeking = Seeking { time, n_workers: solving.n_workers, stop: solving.stop.flag() };
-    let mut evidence = timed(&mut times.search, || seek(typed, decomposition, verdicts, seeking));
-    // The counterexample may violate a conjunct that was left out, and then says nothing about the theorem.
-    if !typed.left_out.is_empty() {
-        for search in evidence.values_mut() {
-            if let Found::Refuted(refutation) = &mut search.found {
-                refutation.is_of_theorem = false;
-            }
-        }
-    }
-    evidence
-}
-
-/// Tries obligations until nothing is left to try: of each theorem its alternatives, one after the other, and what
-/// proofs use.
-fn settle(
-    front: &Front,
-    decomposition: &Decomposition,
-    selection: &Selection,
-    (solving, memo): (&Solving<'_>, Option<&Memo>),
-    Before { mut attempts, mut withdrawn, mut others }: Before,
-    times: &mut StageTimes,
-) -> Result<Settled> {
-    let selection = &selection.within(&decomposition.tree);
-    let mut choice = first_choice(decomposition, selection);
-    let mut wanted: BTreeSet<ObligationIdx> = verdict::selected_vacuity(decomposition, selection)
-        .into_iter()
-        .map(|check_idx| decomposition.tree.vacuity[check_idx].obligation)
-        .collect();
-    let (mut verdicts, mut unproved_elsewhere);
-    loop {
-        for (theorem_idx, chosen) in choice.iter().enumerate() {
-            wanted.extend(verdict::selected(decomposition, selection, theorem_idx, chosen));
-        }
-        wanted.extend(untried_ends(decomposition, selection, &wanted, &attempts));
-        attempt(decomposition, &wanted, &withdrawn, (solving, memo), &mut attempts, times)?;
-        let mut time = Duration::ZERO;
-        timed(&mut time, || elsewhere::prove(front, decomposition, &attempts, solving, &mut others))?;
-        times.others += time;
-        unproved_elsewhere = elsewhere::unproved(&decomposition.program.module, &others);
-        let judging = (&choice, &unproved_elsewhere);
-        verdicts = verdict::judge(decomposition, selection, &attempts, &Evidence::new(), judging);
-        if solving.stop.is_set() {
-            break;
-        }
-        wanted = used_untried(decomposition, selection, &attempts);
-        wanted.extend(withdraw_failed(decomposition, &mut attempts, &mut withdrawn));
-        if wanted.is_empty() && !next_choice(decomposition, selection, &attempts, &verdicts, &mut choice) {
-            break;
-        }
-    }
-    Ok(Settled { attempts, withdrawn, others, choice, verdicts, unproved_elsewhere })
-}
-
-/// Says what may be said, with counterexamples to what is not proved.
-fn judged(
-    mut front: Front,
-    mut decomposition: Decomposition,
-    selection: &Selection,
-    solving: &Solving<'_>,
-    settled: Settled,
-    early: Option<Evidence>,
-) -> Run {
-    let Settled { mut attempts, withdrawn, others, choice, mut verdicts, unproved_elsewhere: unproved } =
-        settled;
-    let selection = &selection.within(&decomposition.tree);
-    let contradictions = match &front.typed {
-        Some(typed) => contradiction::explain(&decomposition, typed, &mut attempts, solving),
-        None => BTreeMap::new(),
-    };
-    let choice = best_choice(&decomposition, selection, &attempts, &verdicts, choice);
-    let mut evidence = Evidence::new();
-    verdicts = verdict::judge(&decomposition, selection, &attempts, &evidence, (&choice, &unproved));
-    if let (Some(time), Some(typed), false) = (solving.search, &front.typed, solving.stop.is_set()) {
-        evidence = early
-            .unwrap_or_else(|| sought(typed, &decomposition, &verdicts, (solving, time), &mut front.times));
-        verdicts = verdict::judge(&decomposition, selection, &attempts, &evidence, (&choice, &unproved));
-        verdicts.internal.extend(disagreements(&decomposition, &verdicts, &evidence));
+    front.typed = Some(module);
+    if let Some((model, strength)) = front.model.as_mut().zip(strength) {
+        model.strength = strength;
     }
     (solving.tell)(Event::Phase(Phase::Judge));
     implicit_assumptions::keep_used(&mut decomposition, &verdicts, &front);
-    verdicts.internal.extend(without_plan(&decomposition));
+    verdicts.internal.extend(skipped_theorems(&decomposition));
     verdicts.internal.extend(solving.cache.map(Cache::take_disagreements).unwrap_or_default());
     let elsewhere =
         others.iter().flat_map(|(module, other)| other.internal.iter().map(move |it| (module, it)));
@@ -534,11 +341,11 @@ fn judged(
         kernel: None,
     };
     front.decomposition = Some(decomposition);
-    Run { front, proof: Some(proof), model: None }
+    Ok(Run { front, proof: Some(proof), model: None })
 }
 
-/// Facts of the root module that got lost without an error, which none ever should.
-fn without_meaning(
+/// Errors for facts of the root module that sort inference lost without reporting an error, which would be a bug.
+fn lost_facts(
     resolved: &resolved::Module,
     typed: &typed::Module,
     refused: &[Refused],
@@ -551,8 +358,8 @@ fn without_meaning(
         return Vec::new();
     }
     let lost = |fact: &resolved::Fact| {
-        let message = format!("`{}` could not be given a meaning", fact.name);
-        Diagnostic::error(Code("unsupported-construct"), message, fact.span, "not understood")
+        let message = format!("`{}` could not be translated", fact.name);
+        Diagnostic::error(Code("unsupported-construct"), message, fact.span, "not supported")
             .help("split the definitions that it needs into smaller ones")
     };
     roots.map(lost).collect()
@@ -562,8 +369,8 @@ fn has_errors(diagnostics: &[Diagnostic]) -> bool {
     diagnostics.iter().any(|diagnostic| diagnostic.severity == Severity::Error)
 }
 
-/// Theorems that decomposition passed over in silence, which it never should.
-fn without_plan(decomposition: &Decomposition) -> Vec<String> {
+/// Internal errors for theorems that decomposition skipped without a diagnostic.
+fn skipped_theorems(decomposition: &Decomposition) -> Vec<String> {
     let planned: BTreeSet<usize> = decomposition.tree.theorems.iter().map(|plan| plan.fact).collect();
     let facts = decomposition.program.module.facts.iter().enumerate();
     facts
@@ -571,6 +378,6 @@ fn without_plan(decomposition: &Decomposition) -> Vec<String> {
             FactKind::Theorem => !planned.contains(fact_idx),
             FactKind::Assumption | FactKind::Axiom => false,
         })
-        .map(|(_, fact)| format!("`{}` was passed over", fact.name))
+        .map(|(_, fact)| format!("`{}` was not decomposed", fact.name))
         .collect()
 }

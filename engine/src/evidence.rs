@@ -1,7 +1,7 @@
 //! What was found about an obligation that the solver did not prove, by search and replay.
 
-mod behaviours;
 pub mod cross;
+mod reachability;
 pub mod seek;
 
 use std::collections::BTreeMap;

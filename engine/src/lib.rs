@@ -23,6 +23,7 @@ pub mod options;
 pub mod recheck;
 pub mod resources;
 pub mod saved;
+mod scheduler;
 pub mod select;
 pub mod session;
 pub mod shard;

@@ -75,6 +75,7 @@ impl Session {
             dump_smt: self.options.dump_smt.as_deref(),
             cache: self.answers.as_ref(),
             failures: None,
+            triage: None,
             tell,
         }
     }

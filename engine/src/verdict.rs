@@ -28,7 +28,7 @@ use crate::unfinished::Unfinished;
 /// Labels of what lowering adds by itself begin with one of these.
 const OWN_LABELS: [&str; 2] = ["definition:", "background:"];
 /// What may be said of a module.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub struct Verdicts {
     /// Of each obligation that was tried.
     pub obligations: BTreeMap<ObligationIdx, ObligationVerdict>,

@@ -17,7 +17,7 @@ use vcgen::vc::{Stage, Vc};
 
 use crate::backend::{Answer, Backend, Check, Limits, SolverError, UnknownReason};
 use crate::model::Model;
-pub use rounds::{CHEAP, discharge};
+pub use rounds::{CHEAP, Hooks, Round, Triage, discharge};
 
 /// One verification condition to discharge.
 #[derive(Clone, Debug, PartialEq)]
@@ -157,25 +157,35 @@ fn begin(job: &Job, limits: Limits, backend: &mut dyn Backend) -> InProgress {
     InProgress { so_far, next: 0, is_settled }
 }
 
+/// The part of a job that one round runs.
+#[derive(Clone, Copy)]
+struct Slice {
+    /// The largest budget of a stage.
+    largest: u32,
+    /// Whether a stage with a larger budget is tried with `largest`. The solver is deterministic, so a probe
+    /// that ends early has the result and the cost of the whole stage. Any other probe is discarded.
+    is_probing: bool,
+}
+
 impl InProgress {
-    /// Runs the next stages until one gives a final result or has a budget above `largest`.
+    /// Runs the next stages until one gives a final result or does not fit the slice.
     fn advance(
         &mut self,
         vc: &Vc,
-        largest: u32,
+        slice: Slice,
         limits: Limits,
         backend: &mut dyn Backend,
         stop: &AtomicBool,
     ) {
-        while let Some(stage) = vc.stages.get(self.next).filter(|stage| stage.rlimit <= largest) {
+        while let Some(stage) = vc.stages.get(self.next).filter(|it| slice.is_probing || it.rlimit <= slice.largest) {
             if self.is_settled || stop.load(Ordering::Relaxed) {
                 return;
             }
-            self.next += 1;
+            let limited = Stage { rlimit: stage.rlimit.min(slice.largest), ..stage.clone() };
             // Send only the hypotheses that this stage asserts.
             let sees_all = vc.hypotheses.iter().all(|hypothesis| stage.sees(hypothesis));
             let seen = if sees_all { Cow::Borrowed(vc) } else { Cow::Owned(vc.seen_by(stage)) };
-            let Check { answer, rlimit, time } = match backend.check(&seen, stage, limits) {
+            let Check { answer, rlimit, time } = match backend.check(&seen, &limited, limits) {
                 Ok(check) => check,
                 Err(error) => {
                     self.so_far.outcome = Outcome::NotProved(NotProved::Failed(error));
@@ -183,6 +193,12 @@ impl InProgress {
                     return;
                 }
             };
+            let is_exhausted = rlimit >= u64::from(limited.rlimit)
+                || matches!(answer, Answer::Unknown(UnknownReason::ResourceLimit));
+            if limited.rlimit < stage.rlimit && is_exhausted {
+                return;
+            }
+            self.next += 1;
             let said = match &answer {
                 Answer::Unsat { .. } => Said::Unsat,
                 Answer::Sat(_) => Said::Sat,

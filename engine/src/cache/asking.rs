@@ -9,7 +9,7 @@ use std::thread;
 
 use solver::backend::SolverError;
 use solver::canonical::Key;
-use solver::discharge::{Discharged, Job, Outcome};
+use solver::discharge::{Discharged, Job, NotProved, Outcome};
 
 use super::entry::Entry;
 use super::spot::Origin;
@@ -98,7 +98,10 @@ fn note(
         if answered.is_kept || !cache.writes() {
             continue;
         }
-        if let Some(entry) = entry.lasting(is_failure_final(position)) {
+        // A job that was dropped before its last stage has no final result.
+        let is_cut_short = matches!(discharged.outcome, Outcome::NotProved(NotProved::Unknown(_)))
+            && discharged.stages.len() < job.vc.stages.len();
+        if let Some(entry) = entry.lasting(is_failure_final(position) && !is_cut_short) {
             answered.lasting = entry.clone().discharged(&job.vc).ok();
             let name = hint_name(module, &job.id);
             let hint = match &discharged.outcome {

@@ -1,5 +1,6 @@
 //! Schedules the stages of many verification conditions in rounds. The cheap stages of all conditions run
-//! first, so that easy conditions do not wait behind hard or unprovable ones.
+//! first, so that easy conditions do not wait behind hard or unprovable ones. Between rounds the caller may
+//! drop conditions that are not worth a larger budget.
 //!
 //! Invariant: the set of stages that run, and hence the outcomes, do not depend on the number of workers.
 
@@ -10,8 +11,8 @@ use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::thread;
 
-use super::{Discharged, InProgress, Job, Outcome, begin};
-use crate::backend::{Backend, Limits, SolverError};
+use super::{Discharged, InProgress, Job, NotProved, Outcome, Slice, begin};
+use crate::backend::{Backend, Limits, SolverError, UnknownReason};
 use crate::panic_text;
 
 /// The stack size of a worker thread; only the pages that are touched use memory.
@@ -19,12 +20,49 @@ const STACK_BYTES: usize = 256 << 20;
 
 /// The largest budget of a cheap stage. The cheap stages of all conditions run before any other stage.
 pub const CHEAP: u32 = 200_000;
+/// The largest budget of a stage in the second round.
+const MODERATE: u32 = 1_500_000;
 
 /// The number of a theorem's conditions that get their full budget in the first batch. If a whole batch
 /// fails, the theorem fails, and its remaining conditions stay unproved. Otherwise the next batch is
 /// `BATCH_GROWTH` times as large.
 const FIRST_BATCH_SIZE: usize = 12;
 const BATCH_GROWTH: usize = 4;
+
+/// The caller's callbacks, which identify jobs by index.
+///
+/// `on_start` and `on_done` are called from any thread and in any order; a stopped job may start and never
+/// finish. A job that is waiting after its cheap stages does not count as started.
+#[derive(Clone, Copy)]
+pub struct Hooks<'a> {
+    /// Called once when a job starts.
+    pub on_start: &'a (dyn Fn(usize) + Sync),
+    /// Called when a job finishes.
+    pub on_done: &'a (dyn Fn(usize, &Discharged) + Sync),
+    /// Given the jobs that are open after a round, returns those to drop. With it, the cheap round also
+    /// probes the costlier stages with the budget [`CHEAP`], so that only hard jobs stay open.
+    pub triage: Option<&'a Triage<'a>>,
+}
+
+/// See [`Hooks::triage`].
+pub type Triage<'a> = dyn Fn(Round, &[usize]) -> Vec<usize> + Sync + 'a;
+
+impl Hooks<'_> {
+    /// No callbacks.
+    pub const NONE: Hooks<'static> = Hooks { on_start: &|_| {}, on_done: &|_, _| {}, triage: None };
+}
+
+/// A round after which open jobs may be dropped.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Round {
+    /// No stage has had more than [`CHEAP`] resource units.
+    Cheap,
+    /// Only the largest budgets remain.
+    Moderate,
+}
+
+/// The reason that a dropped job reports.
+const DROPPED: &str = "not tried with the full budget, because a counterexample was found";
 
 /// The progress of a job.
 enum State {
@@ -41,38 +79,37 @@ struct Rounds<'a, J> {
     limits: Limits,
     make_backend: &'a (dyn Fn(usize) -> Box<dyn Backend + Send> + Sync),
     stop: &'a AtomicBool,
-    on_start: &'a (dyn Fn(usize) + Sync),
-    on_done: &'a (dyn Fn(usize, &Discharged) + Sync),
+    hooks: Hooks<'a>,
+    has_started: Vec<AtomicBool>,
 }
 
 /// Discharges `jobs` on `n_workers` threads, each with its own backends from `make_backend`.
 ///
-/// `on_start` and `on_done` are called, from any thread and in any order, with the index of each job that
-/// starts or finishes; a stopped job may start and never finish. A job that is waiting after its cheap stages
-/// does not count as started. Once `stop` is set no further stage begins, and an unfinished job has no
-/// result. A backend that panics fails only its current job.
+/// Once `stop` is set no further stage begins, and an unfinished job has no result. A backend that panics
+/// fails only its current job.
 pub fn discharge<J: Borrow<Job> + Sync>(
     jobs: &[J],
     n_workers: usize,
     limits: Limits,
     make_backend: &(dyn Fn(usize) -> Box<dyn Backend + Send> + Sync),
     stop: &AtomicBool,
-    on_start: &(dyn Fn(usize) + Sync),
-    on_done: &(dyn Fn(usize, &Discharged) + Sync),
+    hooks: Hooks<'_>,
 ) -> Vec<Option<Discharged>> {
     let states = jobs.iter().map(|_| Mutex::new(State::Waiting)).collect();
     let backends = (0..n_workers.clamp(1, jobs.len().max(1))).map(|_| Mutex::new(None)).collect();
-    let rounds = Rounds { jobs, states, backends, limits, make_backend, stop, on_start, on_done };
+    let has_started = jobs.iter().map(|_| AtomicBool::new(false)).collect();
+    let rounds = Rounds { jobs, states, backends, limits, make_backend, stop, hooks, has_started };
     let all: Vec<usize> = (0..jobs.len()).collect();
-    let mut open = rounds.run(&all, CHEAP);
+    let mut open = rounds.run_and_triage(&all, Round::Cheap);
     let mut n_at_a_time = FIRST_BATCH_SIZE;
     while !open.is_empty() && !stop.load(Ordering::Relaxed) {
         let (now, later) = rounds.next_batch(&open, n_at_a_time);
-        rounds.run(&now, u32::MAX);
+        let hard = rounds.run_and_triage(&now, Round::Moderate);
+        rounds.run(&hard, Slice { largest: u32::MAX, is_probing: false });
         open = later;
         let hopeless = rounds.hopeless(&now);
         let is_hopeless = |job_idx: usize| rounds.theorem(job_idx).is_some_and(|own| hopeless.contains(own));
-        open.retain(|job_idx| !(is_hopeless(*job_idx) && rounds.abandon(*job_idx)));
+        open.retain(|job_idx| !(is_hopeless(*job_idx) && rounds.abandon(*job_idx, None)));
         n_at_a_time *= BATCH_GROWTH;
     }
     let result = |state: Mutex<State>| match state.into_inner().unwrap_or_else(PoisonError::into_inner) {
@@ -121,29 +158,55 @@ impl<J: Borrow<Job> + Sync> Rounds<'_, J> {
         all.difference(&hopeful).copied().collect()
     }
 
-    /// Finishes a job with the result of its cheap stages. Returns false, and does nothing, if it had none.
-    fn abandon(&self, job_idx: usize) -> bool {
+    /// Runs a round and lets the caller drop jobs. Returns the jobs that are still open.
+    fn run_and_triage(&self, wanted: &[usize], round: Round) -> Vec<usize> {
+        let slice = match round {
+            Round::Cheap => Slice { largest: CHEAP, is_probing: self.hooks.triage.is_some() },
+            Round::Moderate => Slice { largest: MODERATE, is_probing: false },
+        };
+        let mut open = self.run(wanted, slice);
+        if let Some(triage) = self.hooks.triage
+            && !open.is_empty()
+            && !self.stop.load(Ordering::Relaxed)
+        {
+            let dropped = triage(round, &open);
+            open.retain(|job_idx| !(dropped.contains(job_idx) && self.abandon(*job_idx, Some(DROPPED))));
+        }
+        open
+    }
+
+    fn announce_start(&self, job_idx: usize) {
+        if !self.has_started[job_idx].swap(true, Ordering::Relaxed) {
+            (self.hooks.on_start)(job_idx);
+        }
+    }
+
+    /// Finishes a job as undecided, for the given reason or that of its last stage. Returns false, and does
+    /// nothing, if there is neither.
+    fn abandon(&self, job_idx: usize, reason: Option<&str>) -> bool {
         let mut state = self.state(job_idx);
-        let so_far = match &*state {
+        let mut so_far = match &*state {
             // If the budgets are so large that no stage was cheap, the job is not abandoned.
-            State::InProgress(begun) if begun.next > 0 => begun.so_far.clone(),
+            State::InProgress(begun) if begun.next > 0 || reason.is_some() => begun.so_far.clone(),
             State::Waiting | State::InProgress(_) | State::Done(_) => return false,
         };
-        (self.on_start)(job_idx);
-        (self.on_done)(job_idx, &so_far);
+        if let Some(reason) = reason {
+            so_far.outcome = Outcome::NotProved(NotProved::Unknown(UnknownReason::Incomplete(reason.to_owned())));
+        }
+        self.announce_start(job_idx);
+        (self.hooks.on_done)(job_idx, &so_far);
         *state = State::Done(so_far);
         true
     }
 
-    /// Runs the stages of the `wanted` jobs with budgets up to `largest`. Returns the jobs that are still
-    /// open.
-    fn run(&self, wanted: &[usize], largest: u32) -> Vec<usize> {
+    /// Runs a slice of the `wanted` jobs. Returns the jobs that are still open.
+    fn run(&self, wanted: &[usize], slice: Slice) -> Vec<usize> {
         let next = AtomicUsize::new(0);
         let work = |worker_idx: usize| {
             let mut backend = self.backends[worker_idx].lock().unwrap_or_else(PoisonError::into_inner);
             while !self.stop.load(Ordering::Relaxed) {
                 let Some(job_idx) = wanted.get(next.fetch_add(1, Ordering::Relaxed)) else { return };
-                self.advance(*job_idx, largest, worker_idx, &mut backend);
+                self.advance(*job_idx, slice, worker_idx, &mut backend);
             }
         };
         thread::scope(|scope| {
@@ -161,20 +224,19 @@ impl<J: Borrow<Job> + Sync> Rounds<'_, J> {
         wanted.iter().copied().filter(is_open).collect()
     }
 
-    /// Runs a job's next stages with budgets up to `largest`.
+    /// Runs a slice of a job.
     fn advance(
         &self,
         job_idx: usize,
-        largest: u32,
+        slice: Slice,
         worker_idx: usize,
         backend: &mut Option<Box<dyn Backend + Send>>,
     ) {
         let job = self.jobs[job_idx].borrow();
         let mut state = self.state(job_idx);
         let known = std::mem::replace(&mut *state, State::Waiting);
-        let is_first_look = largest < u32::MAX;
-        if !is_first_look {
-            (self.on_start)(job_idx);
+        if slice.largest > CHEAP {
+            self.announce_start(job_idx);
         }
         let attempt = catch_unwind(AssertUnwindSafe(|| {
             let backend = &mut **backend.get_or_insert_with(|| (self.make_backend)(worker_idx));
@@ -183,7 +245,7 @@ impl<J: Borrow<Job> + Sync> Rounds<'_, J> {
                 State::InProgress(begun) => begun,
                 State::Done(_) => return known,
             };
-            begun.advance(&job.vc, largest, self.limits, backend, self.stop);
+            begun.advance(&job.vc, slice, self.limits, backend, self.stop);
             // A job that the user interrupted has no result.
             let is_through = begun.next == job.vc.stages.len() && !self.stop.load(Ordering::Relaxed);
             if begun.is_settled || is_through { State::Done(begun.so_far) } else { State::InProgress(begun) }
@@ -193,10 +255,8 @@ impl<J: Borrow<Job> + Sync> Rounds<'_, J> {
             State::Done(Discharged::failed(SolverError::Internal(panic_text(&*payload))))
         });
         if let State::Done(done) = &*state {
-            if is_first_look {
-                (self.on_start)(job_idx);
-            }
-            (self.on_done)(job_idx, done);
+            self.announce_start(job_idx);
+            (self.hooks.on_done)(job_idx, done);
         }
     }
 }

@@ -5,7 +5,7 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use solver::backend::{Answer, Backend, Check, Limits, SolverError, UnknownReason};
-use solver::discharge::{Discharged, Job, NotProved, Outcome, Said, discharge};
+use solver::discharge::{Hooks, Discharged, Job, NotProved, Outcome, Said, discharge};
 use solver::model::Model;
 use solver::scripted::Scripted;
 use solver::z3::Z3;
@@ -33,7 +33,7 @@ fn unknown(why: &str) -> Answer {
 /// The result of one job with a scripted backend.
 fn scripted(job: Job, answers: &[Result<Answer, SolverError>]) -> Discharged {
     let make = |_| -> Box<dyn Backend + Send> { Box::new(Scripted::in_order(answers.to_vec())) };
-    let mut results = discharge(&[job], 1, limits(), &make, &AtomicBool::new(false), &|_| {}, &|_, _| {});
+    let mut results = discharge(&[job], 1, limits(), &make, &AtomicBool::new(false), Hooks::NONE);
     results.remove(0).expect("nothing stopped the run")
 }
 
@@ -133,7 +133,7 @@ fn the_number_of_workers_changes_nothing() {
     let in_process = |_| -> Box<dyn Backend + Send> { Box::new(Z3::new().unwrap()) };
     let apart = |_| -> Box<dyn Backend + Send> { Box::new(worker()) };
     let run = |n_workers, make: &(dyn Fn(usize) -> Box<dyn Backend + Send> + Sync)| {
-        timeless(discharge(&jobs, n_workers, limits(), make, &AtomicBool::new(false), &|_| {}, &|_, _| {}))
+        timeless(discharge(&jobs, n_workers, limits(), make, &AtomicBool::new(false), Hooks::NONE))
     };
     let first = run(1, &in_process);
     assert!(first.iter().all(Option::is_some));
@@ -155,7 +155,7 @@ fn every_job_is_reported_once_when_it_begins_and_once_when_it_is_done() {
         assert!(begun.lock().unwrap().contains(&index), "what is done has begun");
         seen.lock().unwrap().push(index);
     };
-    discharge(&jobs, 3, limits(), &make, &AtomicBool::new(false), &on_start, &on_done);
+    discharge(&jobs, 3, limits(), &make, &AtomicBool::new(false), Hooks { on_start: &on_start, on_done: &on_done, triage: None });
     for told in [seen, begun] {
         let mut told = told.into_inner().unwrap();
         told.sort_unstable();
@@ -174,7 +174,7 @@ fn after_a_stop_the_rest_has_no_result() {
             stop.store(true, Ordering::Relaxed);
         }
     };
-    let results = discharge(&jobs, 1, limits(), &make, &stop, &|_| {}, &on_done);
+    let results = discharge(&jobs, 1, limits(), &make, &stop, Hooks { on_done: &on_done, ..Hooks::NONE });
     assert_eq!(results.len(), jobs.len());
     assert_eq!(results.iter().flatten().count(), 3);
 }
@@ -196,7 +196,7 @@ fn a_panic_fails_one_job_only() {
     let make = |_| -> Box<dyn Backend + Send> { Box::new(Fragile) };
     for n_workers in [1, 2] {
         let results =
-            discharge(&jobs, n_workers, limits(), &make, &AtomicBool::new(false), &|_| {}, &|_, _| {});
+            discharge(&jobs, n_workers, limits(), &make, &AtomicBool::new(false), Hooks::NONE);
         let outcomes: Vec<_> = results.into_iter().map(|result| result.unwrap().outcome).collect();
         assert!(matches!(outcomes[0], Outcome::Proved { .. }));
         assert!(matches!(&outcomes[1], Outcome::NotProved(NotProved::Failed(SolverError::Internal(_)))));
@@ -245,7 +245,7 @@ fn record_queries(n_jobs: usize, provable: &[usize]) -> (Vec<(usize, u32)>, usiz
     let make = |_| -> Box<dyn Backend + Send> {
         Box::new(RecordingBackend { asked: Arc::clone(&asked), provable: provable.to_vec() })
     };
-    let results = discharge(&jobs, 1, limits(), &make, &AtomicBool::new(false), &|_| {}, &|_, _| {});
+    let results = discharge(&jobs, 1, limits(), &make, &AtomicBool::new(false), Hooks::NONE);
     let is_proved = |done: &&Discharged| matches!(done.outcome, Outcome::Proved { .. });
     assert_eq!(results.iter().flatten().count(), jobs.len(), "each has a result");
     let n_proved = results.iter().flatten().filter(is_proved).count();

@@ -1,4 +1,4 @@
-//! What proofs use: what has not been tried yet is tried, and what failed is withdrawn.
+//! Tracks helper obligations: one is attempted when a proof uses it, and withdrawn if it is not proved.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -9,8 +9,8 @@ use crate::attempt::{Attempt, Finding, Withdrawn};
 use crate::select::Selection;
 use crate::verdict;
 
-/// Obligations that proofs use, that are selected, and that nobody has tried.
-pub(super) fn used_untried(
+/// The selected obligations that proofs use and that have no attempt yet.
+pub(super) fn untried_helpers(
     decomposition: &Decomposition,
     selection: &Selection,
     attempts: &BTreeMap<ObligationIdx, Attempt>,
@@ -30,8 +30,8 @@ pub(super) fn used_untried(
         .collect()
 }
 
-/// That the recursions end on which these obligations rest: a run that is stopped early would prove nothing without.
-pub(super) fn untried_ends(
+/// The termination obligations that `wanted` depends on. They go first, so that a cancelled run proves something.
+pub(super) fn untried_termination(
     decomposition: &Decomposition,
     selection: &Selection,
     wanted: &BTreeSet<ObligationIdx>,
@@ -46,9 +46,9 @@ pub(super) fn untried_ends(
         .collect()
 }
 
-/// Withdraws obligations that failed from those that used them, and returns the users, which may be proved
-/// without them. What decomposition closed has no other way and stays as it is; what needs a recursion that
-/// was not shown to end is tried without once, and else waits for it.
+/// Withdraws unproved obligations from the proofs that used them, and returns these users for another attempt.
+/// An obligation that decomposition closed has no other proof, and is not returned. One that needs a recursion
+/// without a termination proof is retried once without it, and otherwise stays blocked.
 pub(super) fn withdraw_failed(
     decomposition: &Decomposition,
     attempts: &mut BTreeMap<ObligationIdx, Attempt>,
@@ -71,7 +71,7 @@ pub(super) fn withdraw_failed(
         let goes = if others.is_empty() {
             !unended.is_empty() && !withdrawn.waiting.contains_key(user)
         } else {
-            // Helpers go first: with what is left, there may be a proof that waits for nothing else.
+            // Withdraw helper lemmas first: the remaining hypotheses may give a proof that is not blocked.
             withdrawn.waiting.remove(user);
             true
         };
@@ -90,7 +90,7 @@ pub(super) fn withdraw_failed(
     users
 }
 
-/// The obligations that a proof uses directly, and might do without.
+/// The obligations that a proof uses directly, according to its unsat core.
 pub(super) fn used_obligations(
     decomposition: &Decomposition,
     obligation_idx: ObligationIdx,

@@ -1,8 +1,7 @@
-//! What small instances say of candidates for invariants: what is false in a state that is reached is none, and what a step
-//! from states of which all others are true makes false cannot be proved with them. No solver need look at either.
+//! Filters Houdini's candidates on finite instances, before any solver query.
 //!
-//! Invariant: nothing here decides a verdict. What is left out here would have been dropped later, after solvers
-//! had tried; and where instances say nothing, nothing is left out.
+//! A candidate that is false in a reachable state is no invariant. One that a step falsifies from a state that
+//! satisfies all candidates is in no inductive subset. Houdini would drop both anyway, at a higher cost.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
@@ -18,31 +17,32 @@ use vcgen::decompose::{About, Candidate, Candidates, Decomposition, worth_a_sear
 
 use crate::stop::Stop;
 
-/// How many elements constant sets have, and the time for instances of that size.
+/// The size of constant sets, and the time limit for sampling their states.
 const SIZE: u32 = 3;
 const TIME: Duration = Duration::from_millis(300);
-/// The time for all questions about steps, and the conflicts for each.
+/// The time limit of all SAT queries about steps, and the conflict budget of each.
 const TIME_FOR_STEPS: Duration = Duration::from_secs(2);
 const CONFLICTS: u64 = 100_000;
 
-/// Where invariants of open theorems' specifications may be found, with the names of candidates that are none. Theorems
-/// whose own claim is false in some state, or broken by some step, are left out, and so are those of a specification of which
-/// another claim is `refuted`: that is to be mended first. What is `proved` is known before a step.
-pub(super) fn worthy(
+/// For each specification worth strengthening, the names of the candidates that are ruled out. A theorem is skipped if
+/// its formula invariant is ruled out, or if an earlier invariant of its specification is `refuted`. The `proved`
+/// invariants are assumed before a step.
+pub(super) fn filter_candidates(
     decomposition: &Decomposition,
     mut open: BTreeSet<usize>,
-    (proved, refuted): (&BTreeSet<usize>, &BTreeSet<usize>),
+    proved: &BTreeSet<usize>,
+    refuted: &BTreeSet<usize>,
     stop: &Stop,
 ) -> BTreeMap<About, BTreeSet<String>> {
     loop {
         let Candidates { module, of_each } = worth_a_search(decomposition, &open);
         let mut found = BTreeMap::new();
         let n_open = open.len();
-        let is_hopeless = |own: &Candidate| own.earlier.iter().any(|(fact, _)| refuted.contains(fact));
-        for candidate in of_each.into_iter().filter(|own| !is_hopeless(own)) {
+        let is_hopeless = |it: &Candidate| it.earlier.iter().any(|(fact, _)| refuted.contains(fact));
+        for candidate in of_each.into_iter().filter(|it| !is_hopeless(it)) {
             let behaviour = Behaviour { init: candidate.init.clone(), next: candidate.next.clone() };
-            let small = Small { module: &module, steps: &Steps::new(&module, &behaviour), stop };
-            let worlds = if candidate.is_partial { Vec::new() } else { small.worlds(&behaviour) };
+            let explorer = Explorer { module: &module, steps: &Steps::new(&module, &behaviour), stop };
+            let worlds = if candidate.is_partial { Vec::new() } else { explorer.worlds(&behaviour) };
             let is_false = |formula: &Expr| is_refuted(&module, &worlds, formula);
             let Candidate { about, said, claimed, earlier, .. } = candidate;
             let (refuted, left): (Vec<_>, Vec<_>) =
@@ -52,15 +52,15 @@ pub(super) fn worthy(
                 .filter(|(fact, _)| proved.contains(fact))
                 .map(|(_, known)| known)
                 .collect();
-            let mut none: BTreeSet<String> = refuted.into_iter().map(|(name, _)| name).collect();
-            if let Some(world) = worlds.first().filter(|_| none.is_disjoint(&claimed)) {
-                none.extend(small.broken(&behaviour, world, left, &known));
+            let mut ruled_out: BTreeSet<String> = refuted.into_iter().map(|(name, _)| name).collect();
+            if let Some(world) = worlds.first().filter(|_| ruled_out.is_disjoint(&claimed)) {
+                ruled_out.extend(explorer.not_inductive(&behaviour, world, left, &known));
             }
-            // If the others do not keep a claim, they do not prove it.
-            if !none.is_disjoint(&claimed) {
+            // No subset of the candidates makes this invariant inductive.
+            if !ruled_out.is_disjoint(&claimed) {
                 open.remove(&about.0);
             }
-            found.insert(about, none);
+            found.insert(about, ruled_out);
         }
         if open.len() == n_open {
             return found;
@@ -68,15 +68,15 @@ pub(super) fn worthy(
     }
 }
 
-/// A specification, of whose small instances something is asked.
-struct Small<'a> {
+/// A specification whose finite instances are explored.
+struct Explorer<'a> {
     module: &'a Module,
     steps: &'a Steps<'a>,
     stop: &'a Stop,
 }
 
-impl Small<'_> {
-    /// States that are reached; none if they cannot be found.
+impl Explorer<'_> {
+    /// Samples of reachable states; empty if none can be computed.
     fn worlds(&self, behaviour: &Behaviour) -> Vec<World> {
         let (init, next) = formulas(self.module, behaviour);
         let is_over = || self.stop.is_set();
@@ -85,18 +85,18 @@ impl Small<'_> {
         look.worlds()
     }
 
-    /// The names of what some step makes false although all that is left was true before it: each such step is looked at by
-    /// the evaluator, too.
-    fn broken(
+    /// Houdini on one instance: the names of the candidates that some step falsifies from a state that satisfies all
+    /// remaining ones. The evaluator confirms each such step.
+    fn not_inductive(
         &self,
         behaviour: &Behaviour,
         world: &World,
         left: Vec<(String, Expr)>,
         known: &[Expr],
     ) -> BTreeSet<String> {
-        let mut broken = BTreeSet::new();
+        let mut dropped = BTreeSet::new();
         let formulas_of = left.iter().map(|(_, formula)| formula).chain(known);
-        let Some(typing) = places(self.module, formulas_of) else { return broken };
+        let Some(typing) = type_invariants(self.module, formulas_of) else { return dropped };
         let (_, next) = formulas(self.module, behaviour);
         let deadline = Instant::now() + TIME_FOR_STEPS;
         let is_over = || self.stop.is_set() || Instant::now() >= deadline;
@@ -108,14 +108,14 @@ impl Small<'_> {
             is_exhaustive: false,
         };
         let mut step = OneStep::new(&of, (self.stop.flag(), deadline), &is_over);
-        let with_gates = |(name, own): (String, Expr)| {
-            let gates = (step.before(&own), step.after(&own));
-            (name, own, gates)
+        let with_gates = |(name, formula): (String, Expr)| {
+            let gates = (step.before(&formula), step.after(&formula));
+            (name, formula, gates)
         };
         let mut left: Vec<(String, Expr, (Gate, Gate))> = left.into_iter().map(with_gates).collect();
-        let known: Vec<Gate> = known.iter().map(|own| step.before(own)).collect();
+        let known: Vec<Gate> = known.iter().map(|formula| step.before(formula)).collect();
         if step.is_incomplete() {
-            return broken;
+            return dropped;
         }
         let evaluator = Evaluator::new(self.module, &world.instance, Bounds::Bounded);
         let stepper = Stepper::new(self.steps, &world.instance);
@@ -130,25 +130,25 @@ impl Small<'_> {
                 break;
             }
             let Some((before, after)) = step.states() else { break };
-            if left.iter().any(|(_, own, _)| is_false(own, &before))
+            if left.iter().any(|(_, formula, _)| is_false(formula, &before))
                 || stepper.step_to(&before, &after).is_none()
             {
                 break;
             }
             let (lost, kept): (Vec<_>, Vec<_>) =
-                left.into_iter().partition(|(_, own, _)| is_false(own, &after));
+                left.into_iter().partition(|(_, formula, _)| is_false(formula, &after));
             left = kept;
             if lost.is_empty() {
                 break;
             }
-            broken.extend(lost.into_iter().map(|(name, _, _)| name));
+            dropped.extend(lost.into_iter().map(|(name, _, _)| name));
         }
-        broken
+        dropped
     }
 }
 
-/// Where each variable lies, if these formulas say so of all.
-fn places<'e>(module: &Module, formulas: impl Iterator<Item = &'e Expr>) -> Option<Vec<Expr>> {
+/// A type invariant for each variable, if the formulas contain one for all.
+fn type_invariants<'e>(module: &Module, formulas: impl Iterator<Item = &'e Expr>) -> Option<Vec<Expr>> {
     let mut found: BTreeMap<VariableId, Expr> = BTreeMap::new();
     for formula in formulas.flat_map(vcgen::expr::conjuncts) {
         if let ExprKind::In(place, _) | ExprKind::SubsetEq(place, _) = &formula.kind

@@ -1,4 +1,4 @@
-//! Which alternative of a theorem, and which way for each of its parts, is tried next, and which came closest.
+//! Chooses the alternative of each theorem to try next, and the one to report.
 
 use std::collections::BTreeMap;
 
@@ -9,7 +9,7 @@ use crate::attempt::{Attempt, Finding};
 use crate::select::Selection;
 use crate::verdict::{self, Choice, Chosen, Standing, Verdicts};
 
-/// The alternatives of a theorem of which something is selected.
+/// The alternatives of a theorem that have a selected obligation.
 pub(super) fn choices(
     decomposition: &Decomposition,
     selection: &Selection,
@@ -37,9 +37,8 @@ pub(super) fn first_choice(decomposition: &Decomposition, selection: &Selection)
         .collect()
 }
 
-/// Moves theorems whose alternative did not do on: parts that failed to their next way, if there is one, or else
-/// the theorem to its next alternative. Those that failed go first, before those that wait for others. Says
-/// whether any moved.
+/// Advances the theorems that are not proved: each unproved part to its next method, or else the theorem to its
+/// next alternative. Blocked theorems advance only when no other can. Returns whether any advanced.
 pub(super) fn next_choice(
     decomposition: &Decomposition,
     selection: &Selection,
@@ -74,7 +73,7 @@ pub(super) fn next_choice(
     false
 }
 
-/// Moves each part of an alternative that failed to its next way, if it has one. Says whether any moved.
+/// Advances each unproved part of an alternative to its next method, if any. Returns whether any advanced.
 fn next_ways(
     tree: &ProofTree,
     selection: &Selection,
@@ -97,7 +96,7 @@ fn next_ways(
     has_moved
 }
 
-/// How many of these obligations were not found proved.
+/// The number of these obligations that are not proved.
 fn n_failures<'a>(
     attempts: &BTreeMap<ObligationIdx, Attempt>,
     obligations: impl Iterator<Item = &'a ObligationIdx>,
@@ -143,13 +142,14 @@ pub(super) fn best_choice(
             };
             Chosen { alternative, ways: parts.iter().enumerate().map(best_way).collect() }
         });
-        // What an induction over steps leaves open says more than that earlier invariants do not suffice.
+        // An alternative that is merely blocked is closest. After that, a failed induction is more informative than a
+        // failed derivation from earlier invariants.
         let distance = |chosen: &Chosen| {
             let selected = verdict::selected(decomposition, selection, theorem_idx, chosen);
             let alternative = &plan.alternatives[chosen.alternative];
             let n_failures = n_failures(attempts, selected.iter());
-            // Of a step of a structured proof there is no counterexample to show.
-            (alternative.name == BY_STEPS, alternative.conjuncts.is_empty(), n_failures)
+            // A step of a structured proof has no counterexample to show.
+            (n_failures > 0, alternative.name == BY_STEPS, alternative.conjuncts.is_empty(), n_failures)
         };
         if let Some(best) = closest.min_by_key(distance) {
             choice[theorem_idx] = best;

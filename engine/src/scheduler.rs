@@ -1,0 +1,227 @@
+//! The scheduler: proves a module by applying a table of strategies to one proof state, cheapest first.
+//!
+//! A strategy either works on the current obligations, or decomposes a variant of the module and proposes the
+//! result to [`ProofState::accept`]. Every state is built by [`Prover::solve`] and judged by
+//! [`crate::verdict`], so no strategy can make a verdict; it can only choose which obligations are tried.
+
+mod alternatives;
+mod assumptions;
+mod candidate_filter;
+mod helpers;
+mod houdini;
+mod retry;
+mod solve;
+mod written_proofs;
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use anyhow::Result;
+use lang::typed::{AssumedAbout, Module};
+use vcgen::budget::Budget;
+use vcgen::decompose::{Decomposition, Extras, Guidance, decompose_within};
+
+use crate::attempt::Solving;
+use crate::cache::failures::Failures;
+use crate::cache::memo::Identity;
+use crate::driver::Front;
+use crate::event::{Event, Phase};
+use crate::evidence::seek::Effort;
+use crate::model::assumptions::Strength;
+use crate::resources::{StageTimes, timed};
+use crate::saved::texts;
+use crate::select::Selection;
+use crate::verdict::{Standing, Verdicts};
+pub(crate) use solve::Results;
+
+/// A named way to make progress on the theorems that are not proved.
+struct Strategy {
+    name: &'static str,
+    apply: fn(&mut Prover<'_>, &mut ProofState) -> Result<()>,
+}
+
+/// The strategies after the first SMT pass, in order. Each returns at once if it has nothing to work on.
+const STRATEGIES: [Strategy; 11] = [
+    Strategy { name: "written proofs", apply: written_proofs::follow },
+    Strategy { name: "implicit assumptions", apply: assumptions::add_implicit },
+    Strategy { name: "short trace search", apply: |prover, state| prover.search(state, Effort::Brief) },
+    Strategy { name: "shallow SMT", apply: |prover, state| retry::retry(prover, state, retry::SHALLOW_BRIEF) },
+    Strategy { name: "counterexample search", apply: |prover, state| prover.search(state, Effort::Moderate) },
+    Strategy { name: "long shallow SMT", apply: |prover, state| retry::retry(prover, state, retry::SHALLOW) },
+    Strategy { name: "Houdini", apply: houdini::strengthen },
+    Strategy { name: "narrower family", apply: assumptions::narrow_family },
+    Strategy { name: "long shallow SMT", apply: |prover, state| retry::retry(prover, state, retry::SHALLOW) },
+    Strategy { name: "full search", apply: |prover, state| prover.search(state, Effort::Full) },
+    Strategy { name: "double-budget SMT", apply: |prover, state| retry::retry(prover, state, retry::DOUBLE) },
+];
+
+/// A variant of the module, its obligations, and their results.
+pub(crate) struct ProofState {
+    /// The module, with the assumptions and proof steps that strategies have added.
+    pub(crate) module: Module,
+    /// The strongest class of assumptions read off the configured model that later analyses should add.
+    pub(crate) strength: Option<Strength>,
+    pub(crate) decomposition: Decomposition,
+    pub(crate) results: Results,
+}
+
+/// Which of two states that prove equally many theorems is kept.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Tie {
+    /// The current one, which is closer to the user's text.
+    Current,
+    /// The candidate, which states the problem more precisely.
+    Candidate,
+}
+
+impl ProofState {
+    /// The acceptance rule: a candidate is better if it proves more theorems.
+    fn prefers(&self, candidate: &Self, tie: Tie) -> bool {
+        candidate.n_proved() + usize::from(tie == Tie::Candidate) > self.n_proved()
+    }
+
+    /// Replaces this state by a better candidate. Returns whether it did.
+    fn accept(&mut self, candidate: Self, tie: Tie) -> bool {
+        let is_accepted = self.prefers(&candidate, tie);
+        tracing::debug!(n_proved = candidate.n_proved(), is_accepted, "candidate proof");
+        if is_accepted {
+            *self = candidate;
+        }
+        is_accepted
+    }
+
+    /// The number of theorems that are proved as far as they are selected.
+    fn n_proved(&self) -> usize {
+        self.theorems(|status| matches!(status, Standing::Proved | Standing::Partial)).len()
+    }
+
+    /// The theorems with a matching status, as indices of their facts.
+    fn theorems(&self, is_wanted: fn(&Standing) -> bool) -> BTreeSet<usize> {
+        let theorems = self.decomposition.tree.theorems.iter().zip(&self.results.verdicts.theorems);
+        theorems.filter(|(_, verdict)| is_wanted(&verdict.standing)).map(|(plan, _)| plan.fact).collect()
+    }
+}
+
+/// Whether some theorem has an obligation that is not proved, or depends on such a theorem.
+pub(crate) fn has_open_theorem(verdicts: &Verdicts) -> bool {
+    verdicts.theorems.iter().any(|it| {
+        matches!(it.standing, Standing::Failed(_) | Standing::Refuted(_) | Standing::Blocked { .. })
+    })
+}
+
+/// The inputs that all strategies share, and the time that they have used.
+struct Prover<'a> {
+    front: &'a Front,
+    selection: &'a Selection,
+    solving: &'a Solving<'a>,
+    times: &'a mut StageTimes,
+}
+
+/// Proves the selected theorems of a module, starting from its first decomposition. An error means that a query
+/// could not be written to a file.
+pub(crate) fn prove(
+    front: &Front,
+    module: Module,
+    decomposition: Decomposition,
+    selection: &Selection,
+    solving: &Solving<'_>,
+    times: &mut StageTimes,
+) -> Result<ProofState> {
+    let failures = Failures::default();
+    let solving = &Solving { failures: Some(&failures), ..*solving };
+    let mut prover = Prover { front, selection, solving, times };
+    let mut state = prover.first_pass(module, decomposition)?;
+    for Strategy { name, apply } in &STRATEGIES {
+        let n_proved = state.n_proved();
+        if solving.stop.is_set() || n_proved == state.theorems(|it| *it != Standing::NotSelected).len() {
+            break;
+        }
+        tracing::info!(n_proved, "strategy: {name}");
+        apply(&mut prover, &mut state)?;
+    }
+    Ok(state)
+}
+
+impl Prover<'_> {
+    /// Solves the obligations of the module as written, with the cache's memo for unchanged sources.
+    fn first_pass(&mut self, module: Module, mut decomposition: Decomposition) -> Result<ProofState> {
+        tracing::info!(n_obligations = decomposition.tree.obligations.len(), "strategy: SMT");
+        // The memo does not record budgets, so it cannot serve obligations whose budget is reduced.
+        let is_reduced = written_proofs::reduce_budgets(self, &mut decomposition, &BTreeSet::new());
+        let cache = self.solving.cache.filter(|_| !is_reduced);
+        let memo = cache.and_then(|cache| {
+            // The same sources have other obligations under other assumptions about the model.
+            let assumed = decomposition.program.module.assumed_sorts.iter();
+            let assumed = assumed.filter(|it| it.about == AssumedAbout::Value);
+            cache.memo(&Identity {
+                texts: &assumed.fold(texts(&self.front.sources), |all, it| all + "\n" + &it.statement),
+                module: &decomposition.program.module.name,
+                rlimit: self.solving.rlimit,
+                seed: self.solving.limits.seed,
+                has_hints: cache.has_hints(),
+            })
+        });
+        let results = self.solve(&module, &decomposition, Results::default(), memo.as_ref())?;
+        if let Some((cache, memo)) = cache.zip(memo) {
+            cache.keep_memo(&memo);
+        }
+        let strength = self.front.model.as_ref().map(|model| model.strength);
+        Ok(ProofState { module, strength, decomposition, results })
+    }
+
+    /// Decomposes a variant of the module. Returns `None` if the run was cancelled.
+    fn decompose(&mut self, module: &Module, guidance: &Guidance) -> Option<Decomposition> {
+        decompose(module, self.front.extras, guidance, self.solving, self.times)
+    }
+
+    /// Solves the decomposition of a variant of the current module, continuing from `known`.
+    fn candidate(
+        &mut self,
+        current: &ProofState,
+        module: Module,
+        mut decomposition: Decomposition,
+        known: Results,
+    ) -> Result<ProofState> {
+        decomposition.tree.notes.clone_from(&current.decomposition.tree.notes);
+        // The proofs of imported modules do not depend on the variant.
+        let known = Results { others: current.results.others.clone(), ..known };
+        let results = self.solve(&module, &decomposition, known, None)?;
+        Ok(ProofState { module, strength: current.strength, decomposition, results })
+    }
+
+    /// Decomposes and solves a variant of the current module. Returns `None` if the run was cancelled.
+    fn prove_variant(
+        &mut self,
+        current: &ProofState,
+        module: Module,
+        guidance: &Guidance,
+    ) -> Result<Option<ProofState>> {
+        let Some(decomposition) = self.decompose(&module, guidance) else { return Ok(None) };
+        self.candidate(current, module, decomposition, Results::default()).map(Some)
+    }
+
+    /// Searches for counterexamples to the obligations that are not proved, and for traces that reach them.
+    #[expect(clippy::unnecessary_wraps, reason = "has the signature of a strategy")]
+    fn search(&mut self, state: &mut ProofState, effort: Effort) -> Result<()> {
+        let ProofState { module, decomposition, results, .. } = state;
+        let Some(refuter) = self.refuter(module, decomposition) else { return Ok(()) };
+        (self.solving.tell)(Event::Phase(Phase::Search));
+        timed(&mut self.times.search, || refuter.refute_theorems(&mut results.searches, &results.verdicts, effort));
+        results.judge(decomposition, &self.selection.within(&decomposition.tree));
+        Ok(())
+    }
+}
+
+/// Decomposes a module. Returns `None` if the run was cancelled, because a partial decomposition would be judged
+/// as if it were complete.
+pub(crate) fn decompose(
+    module: &Module,
+    extras: Extras,
+    guidance: &Guidance,
+    solving: &Solving<'_>,
+    times: &mut StageTimes,
+) -> Option<Decomposition> {
+    let budget = Budget::new(Arc::clone(solving.stop.flag()));
+    let decomposed = timed(&mut times.decompose, || decompose_within(module, budget, extras, guidance).value);
+    (!solving.stop.is_set()).then_some(decomposed)
+}

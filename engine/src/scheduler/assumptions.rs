@@ -1,0 +1,95 @@
+//! The strategies that add assumptions about constants: finiteness, and facts read off the configured model.
+//!
+//! [`crate::assumptions`] decides afterwards which of them a verdict may depend on.
+
+use anyhow::Result;
+use lang::typed::{AssumedAbout, Module};
+use vcgen::decompose::{Guidance, with_finiteness};
+use vcgen::obligation::VacuitySubject;
+
+use super::{ProofState, Prover, Tie, has_open_theorem, houdini};
+use crate::model::assumptions::{Strength, assume, without};
+use crate::verdict::VacuityVerdict;
+
+/// The maximum number of assumptions whose removal is tried.
+const MAX_TRIALS: usize = 6;
+/// Only a proof of fewer resource units is repeated with weaker assumptions, or with Houdini.
+const CHEAP: u64 = 5_000_000;
+
+fn may_assume(prover: &Prover<'_>, state: &ProofState) -> bool {
+    !prover.solving.is_strict && !prover.selection.is_of_shards() && has_open_theorem(&state.results.verdicts)
+}
+
+/// Proves again, assuming that counted sets are finite and that the relations of the configured model hold, unless
+/// that is contradictory. On a tie the assumptions stay, so that counterexamples satisfy them.
+pub(super) fn add_implicit(prover: &mut Prover<'_>, state: &mut ProofState) -> Result<()> {
+    if !may_assume(prover, state) {
+        return Ok(());
+    }
+    let related = prover.front.model.as_ref().and_then(|model| {
+        let mut module = state.module.clone();
+        assume(&mut module, model, Strength::Relations).then_some(module)
+    });
+    let Some(module) = with_finiteness(related.as_ref().unwrap_or(&state.module)).or(related) else {
+        return Ok(());
+    };
+    let Some(mut candidate) = prover.prove_variant(state, module, &Guidance::default())? else { return Ok(()) };
+    let mut checks = candidate.decomposition.tree.vacuity.iter().zip(&candidate.results.verdicts.vacuity);
+    let is_contradictory = checks.any(|(check, verdict)| {
+        check.subject == VacuitySubject::Assumptions && matches!(verdict, VacuityVerdict::Contradictory { .. })
+    });
+    if !is_contradictory {
+        candidate.strength = candidate.strength.map(|it| it.max(Strength::Relations));
+        state.accept(candidate, Tie::Candidate);
+    }
+    Ok(())
+}
+
+/// Proves again for a narrower family of models, then drops the assumptions that the proof does not need.
+pub(super) fn narrow_family(prover: &mut Prover<'_>, state: &mut ProofState) -> Result<()> {
+    let Some(model) = prover.front.model.as_ref().filter(|_| prover.solving.strengthens) else { return Ok(()) };
+    let base = state.module.clone();
+    for strength in [Strength::Bounds, Strength::Values] {
+        let mut module = base.clone();
+        if may_assume(prover, state)
+            && assume(&mut module, model, strength)
+            && propose(prover, state, module, Tie::Current)?
+        {
+            weaken(prover, state, &base)?;
+        }
+    }
+    Ok(())
+}
+
+/// Proves a variant with other assumptions, with Houdini if needed. Returns whether it was accepted.
+fn propose(prover: &mut Prover<'_>, state: &mut ProofState, module: Module, tie: Tie) -> Result<bool> {
+    let Some(mut candidate) = prover.prove_variant(state, module, &Guidance::default())? else {
+        return Ok(false);
+    };
+    if !state.prefers(&candidate, tie) && candidate.results.cost() < CHEAP {
+        houdini::strengthen(prover, &mut candidate)?;
+    }
+    Ok(state.accept(candidate, tie))
+}
+
+/// Tries to drop each used assumption that `base` lacks, the strongest first, because an unsat core need not name
+/// the weakest.
+fn weaken(prover: &mut Prover<'_>, state: &mut ProofState, base: &Module) -> Result<()> {
+    let mut tried: Vec<String> = Vec::new();
+    while tried.len() < MAX_TRIALS && state.results.cost() < CHEAP {
+        let is_used = |text: &String| state.results.verdicts.theorems.iter().any(|it| it.uses.contains(text));
+        let added = state.module.assumed_sorts.iter();
+        let added = added.filter(|it| it.about == AssumedAbout::Value && !base.assumed_sorts.contains(it));
+        let added: Vec<&String> = added.map(|it| &it.statement).collect();
+        let Some(idx) = added.iter().rposition(|text| is_used(text) && !tried.contains(text)) else {
+            break;
+        };
+        tried.push(added[idx].clone());
+        // Later assumptions are stronger, so an unused one must not replace the dropped one.
+        let dropped: Vec<&String> =
+            added[idx + 1..].iter().copied().filter(|text| !is_used(text)).chain([added[idx]]).collect();
+        let weaker = without(&state.module, |statement| dropped.iter().any(|text| *text == statement));
+        propose(prover, state, weaker, Tie::Candidate)?;
+    }
+    Ok(())
+}

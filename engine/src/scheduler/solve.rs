@@ -1,0 +1,207 @@
+//! The SMT pass over one decomposition, in which proof and refutation take turns.
+//!
+//! The solver gives every query a small budget first. Queries that stay open get a counterexample search of
+//! similar cost before the budget grows, and a query with a confirmed counterexample is not solved further.
+//! Neither are the other queries of its theorem, nor those of theorems that it blocks.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::{Mutex, PoisonError};
+use std::time::Duration;
+
+use anyhow::Result;
+use lang::typed::Module;
+use solver::discharge::Round;
+use vcgen::decompose::Decomposition;
+use vcgen::obligation::{ObligationIdx, Worth};
+
+use super::Prover;
+use super::alternatives::{best_choice, first_choice, next_choice};
+use super::helpers::{untried_helpers, untried_termination, withdraw_failed};
+use crate::attempt::{Attempt, Solving, Withdrawn, attempt};
+use crate::cache::memo::Memo;
+use crate::elsewhere::{self, Others};
+use crate::evidence::Evidence;
+use crate::evidence::seek::{Effort, Refuter, SearchLimits, Searches, has_failed};
+use crate::resources::timed;
+use crate::select::Selection;
+use crate::verdict::{self, Choice, Standing, Verdicts};
+
+/// The results for the obligations of one decomposition.
+#[derive(Default)]
+pub(crate) struct Results {
+    pub(crate) attempts: BTreeMap<ObligationIdx, Attempt>,
+    pub(crate) withdrawn: Withdrawn,
+    /// The proofs of imported modules.
+    pub(crate) others: Others,
+    /// The imported theorems that are not proved in their own modules.
+    pub(super) unproved_imports: BTreeSet<usize>,
+    /// For each theorem, the alternative that is reported.
+    pub(super) choice: Choice,
+    pub(super) searches: Searches,
+    /// The search results for the obligations of the reported alternatives.
+    pub(crate) evidence: Evidence,
+    pub(crate) verdicts: Verdicts,
+}
+
+impl Results {
+    /// The resource units of all attempts.
+    pub(super) fn cost(&self) -> u64 {
+        self.attempts.values().map(|attempt| attempt.rlimit).sum()
+    }
+
+    /// Recomputes the verdicts from the attempts and the searches.
+    pub(crate) fn judge(&mut self, decomposition: &Decomposition, selection: &Selection) {
+        let judging = (&self.choice, &self.unproved_imports);
+        self.verdicts = verdict::judge(decomposition, selection, &self.attempts, &Evidence::new(), judging);
+        self.evidence = self.searches.evidence(decomposition, &self.verdicts);
+        if !self.evidence.is_empty() {
+            self.verdicts = verdict::judge(decomposition, selection, &self.attempts, &self.evidence, judging);
+        }
+    }
+}
+
+impl<'a> Prover<'a> {
+    /// The counterexample search for a decomposition, unless it is disabled.
+    pub(super) fn refuter<'r>(&self, module: &'r Module, decomposition: &'r Decomposition) -> Option<Refuter<'r>>
+    where
+        'a: 'r,
+    {
+        let Solving { search, n_workers, stop, .. } = *self.solving;
+        let limits = SearchLimits { time: search?, n_workers, stop: stop.flag() };
+        // A user who selects obligations wants an answer for each.
+        Some(Refuter { module, decomposition, limits, is_exhaustive: !self.selection.is_everything() })
+    }
+
+    /// Attempts obligations until none is left: the alternatives of each theorem in turn, and the helper lemmas that
+    /// their proofs use. Continues from `results`.
+    pub(super) fn solve(
+        &mut self,
+        module: &Module,
+        decomposition: &Decomposition,
+        mut results: Results,
+        memo: Option<&Memo>,
+    ) -> Result<Results> {
+        let selection = &self.selection.within(&decomposition.tree);
+        let searches = std::mem::take(&mut results.searches);
+        let triage = Triage {
+            refuter: self.refuter(module, decomposition),
+            state: Mutex::new(TriageState { searches, ..TriageState::default() }),
+        };
+        let drop_jobs = |round: Round, ids: &[&str]| triage.jobs_to_drop(round, ids);
+        let solving = Solving { triage: triage.refuter.is_some().then_some(&drop_jobs), ..*self.solving };
+        let Results { attempts, withdrawn, others, unproved_imports, choice, verdicts, .. } = &mut results;
+        *choice = first_choice(decomposition, selection);
+        let mut wanted: BTreeSet<ObligationIdx> = verdict::selected_vacuity(decomposition, selection)
+            .into_iter()
+            .map(|check_idx| decomposition.tree.vacuity[check_idx].obligation)
+            .collect();
+        loop {
+            for (theorem_idx, chosen) in choice.iter().enumerate() {
+                wanted.extend(verdict::selected(decomposition, selection, theorem_idx, chosen));
+            }
+            wanted.extend(untried_termination(decomposition, selection, &wanted, attempts));
+            attempt(decomposition, &wanted, withdrawn, (&solving, memo), attempts, self.times)?;
+            timed(&mut self.times.others, || {
+                elsewhere::prove(self.front, decomposition, attempts, self.solving, others)
+            })?;
+            *unproved_imports = elsewhere::unproved(&decomposition.program.module, others);
+            *verdicts =
+                verdict::judge(decomposition, selection, attempts, &Evidence::new(), (choice, unproved_imports));
+            if solving.stop.is_set() {
+                break;
+            }
+            wanted = untried_helpers(decomposition, selection, attempts);
+            wanted.extend(withdraw_failed(decomposition, attempts, withdrawn));
+            if wanted.is_empty() {
+                if !next_choice(decomposition, selection, attempts, verdicts, choice) {
+                    break;
+                }
+                timed(&mut self.times.search, || triage.mark_blocked(verdicts));
+            }
+        }
+        *choice = best_choice(decomposition, selection, attempts, verdicts, choice.clone());
+        let state = triage.state.into_inner().unwrap_or_else(PoisonError::into_inner);
+        self.times.solve = self.times.solve.saturating_sub(state.time);
+        self.times.search += state.time;
+        results.searches = state.searches;
+        results.judge(decomposition, selection);
+        Ok(results)
+    }
+}
+
+/// Decides between solver rounds which queries get no larger budget.
+struct Triage<'a> {
+    refuter: Option<Refuter<'a>>,
+    state: Mutex<TriageState>,
+}
+
+#[derive(Default)]
+struct TriageState {
+    searches: Searches,
+    /// The theorems that this decomposition cannot prove, and those that they block.
+    hopeless: BTreeSet<String>,
+    /// The time spent searching between solver rounds.
+    time: Duration,
+}
+
+impl Triage<'_> {
+    /// Searches for counterexamples to open queries. Returns the positions of the queries to drop.
+    fn jobs_to_drop(&self, round: Round, ids: &[&str]) -> Vec<usize> {
+        let Some(refuter) = &self.refuter else { return Vec::new() };
+        let state = &mut *self.state.lock().unwrap_or_else(PoisonError::into_inner);
+        let all = &refuter.decomposition.tree.obligations;
+        let by_id: BTreeMap<&str, ObligationIdx> = all.iter_enumerated().map(|(idx, it)| (&*it.id, idx)).collect();
+        let open: Vec<ObligationIdx> = ids.iter().map(|id| by_id[id]).collect();
+        let is_hopeless = |hopeless: &BTreeSet<String>, idx: ObligationIdx| {
+            all[idx].id.split('.').next().is_some_and(|theorem| hopeless.contains(theorem))
+        };
+        let effort = match round {
+            Round::Cheap => Effort::Brief,
+            Round::Moderate => Effort::Moderate,
+        };
+        let mut searched = open.clone();
+        searched.retain(|idx| !is_hopeless(&state.hopeless, *idx));
+        timed(&mut state.time, || refuter.refute_suspects(&mut state.searches, &searched, effort));
+        self.mark_refuted(refuter, state);
+        let mut dropped = Vec::new();
+        for (position, idx) in open.into_iter().enumerate() {
+            if state.searches.is_refuted(&all[idx]) || is_hopeless(&state.hopeless, idx) {
+                tracing::debug!(obligation = all[idx].id, "dropped after a counterexample");
+                state.searches.skipped.insert(idx);
+                dropped.push(position);
+            }
+        }
+        dropped
+    }
+
+    /// Marks the theorems whose last alternative has a refuted obligation with no fallback.
+    fn mark_refuted(&self, refuter: &Refuter<'_>, state: &mut TriageState) {
+        let tree = &refuter.decomposition.tree;
+        let is_decisive = |idx: ObligationIdx| {
+            tree.obligations[idx].worth == Worth::Decisive && state.searches.is_refuted(&tree.obligations[idx])
+        };
+        for plan in tree.theorems.iter().filter(|_| !refuter.is_exhaustive) {
+            if plan.alternatives.last().is_some_and(|last| last.all().any(is_decisive)) {
+                state.hopeless.insert(plan.name.clone());
+            }
+        }
+    }
+
+    /// Marks the theorems that a refuted one blocks, so that their fallbacks get small budgets only.
+    fn mark_blocked(&self, verdicts: &Verdicts) {
+        let Some(refuter) = self.refuter.as_ref().filter(|it| !it.is_exhaustive) else { return };
+        let state = &mut *self.state.lock().unwrap_or_else(PoisonError::into_inner);
+        let tree = &refuter.decomposition.tree;
+        for (plan, verdict) in tree.theorems.iter().zip(&verdicts.theorems) {
+            let Standing::Blocked { on } = &verdict.standing else { continue };
+            let blockers = tree.theorems.iter().zip(&verdicts.theorems).filter(|(it, _)| on.contains(&it.name));
+            let mut failed: Vec<ObligationIdx> = blockers.flat_map(|(_, it)| it.needed.iter().copied()).collect();
+            failed.retain(|idx| verdicts.obligations.get(idx).is_some_and(has_failed));
+            refuter.refute_suspects(&mut state.searches, &failed, Effort::Brief);
+            self.mark_refuted(refuter, state);
+            if on.iter().any(|name| state.hopeless.contains(name)) {
+                state.hopeless.insert(plan.name.clone());
+            }
+        }
+    }
+}
