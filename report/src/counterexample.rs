@@ -1,5 +1,5 @@
-//! A counterexample in words: on which instance, from which state, by which action, what it changed, what is false
-//! then and why, and whether any behaviour comes to such a state.
+//! Describes a counterexample: the finite instance, the state, the action and its changes, the formula that
+//! is false and why, and whether the state is reachable.
 
 use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
@@ -24,31 +24,31 @@ use vcgen::program::Program;
 use super::itf;
 use super::states::{call, changed, changes, constants};
 
-/// Longer formulas are cut.
+/// Formulas with more characters than this are truncated.
 const MAX_TEXT: usize = 120;
 
-/// What there is to tell of a counterexample.
+/// A counterexample as text, in sections that each output format lays out itself.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Told {
-    /// What the constants are, a line for each.
+    /// The values of the constants, one per line.
     pub instance: Vec<String>,
-    /// The state before, or the only state: variables and their values.
+    /// The state before the step, or the only state if there is no step.
     pub before: Vec<Reading>,
     /// The action with its arguments, if there is a step.
     pub action: Option<String>,
-    /// What the step changed, a line for each part of a variable.
+    /// The changes that the step makes, one line per changed part of a variable.
     pub changed: Vec<String>,
-    /// What the step looks like to the specification that it does not refine, a line for each part that changes.
+    /// For a refinement, the step as seen through the refinement mapping, one line per component.
     pub image: Vec<String>,
-    /// What is false, and why, with the values of its parts.
+    /// The false formula, broken down into subformulas and the values of their terms.
     pub why: Vec<String>,
-    /// What was known before the step.
+    /// The hypotheses that hold in the state before the step.
     pub known: Vec<String>,
-    /// Whether not all of it could be evaluated, so that it may be none.
+    /// Whether evaluation was incomplete, so that the counterexample may be spurious.
     pub is_open: bool,
-    /// Whether any behaviour comes to such a state.
+    /// The result of the reachability search, as a sentence.
     pub reach: Option<String>,
-    /// The steps of a behaviour that does.
+    /// The steps of a trace from an initial state to a violation, if one was found.
     pub behaviour: Vec<String>,
     /// The states as a trace in the ITF format.
     pub itf: serde_json::Value,
@@ -57,15 +57,15 @@ pub struct Told {
 /// A variable with its value.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Reading {
-    /// Its name.
+    /// The name of the variable.
     pub variable: String,
-    /// Its value.
+    /// The value, in TLA+ syntax.
     pub value: String,
-    /// Whether the claim or the action reads it, or the step changes it.
+    /// Whether the goal or the action reads the variable, or the step changes it.
     pub matters: bool,
 }
 
-/// Tells of a counterexample to an obligation of the theorem that is the `fact`-th fact of the module.
+/// Describes a counterexample to an obligation of the theorem at index `fact` in the module's facts.
 pub fn tell(
     module: &Module,
     program: &Program,
@@ -113,7 +113,7 @@ pub fn tell(
     told
 }
 
-/// The variables that the claim or its action reads.
+/// The variables that the obligation's goal or action reads.
 fn relevant(program: &Program, obligation: &Obligation) -> BTreeSet<VariableId> {
     let mut read = BTreeSet::new();
     if let Some(claim) = &obligation.claim {
@@ -128,7 +128,7 @@ fn relevant(program: &Program, obligation: &Obligation) -> BTreeSet<VariableId> 
     read
 }
 
-/// The action that leads from the state before to that after, with its arguments.
+/// Finds the action that takes the counterexample's step, with its arguments.
 fn action(
     module: &Module,
     names: &Names<'_>,
@@ -145,12 +145,13 @@ fn action(
             found = Some(steps.label(&transition));
         }
     };
-    // Where the steps cannot be listed, the branch's name tells the action.
+    // If the successors cannot be enumerated, the obligation's id still names the action.
     stepper.transitions(before, &mut visit).ok()?;
     found.map(|label| call(names, &label))
 }
 
-/// What is false, and why: of the theorem's conjuncts the one that the obligation is about, if that is false.
+/// Explains why a conjunct of the theorem is false: the obligation's own conjunct if that is false, otherwise
+/// the first false one.
 fn why(
     module: &Module,
     names: &Names<'_>,
@@ -189,8 +190,8 @@ fn why(
     lines
 }
 
-/// What a step looks like to the specification that it does not refine, and for each action of that the first
-/// conjunct that is not true.
+/// For a refinement, returns the step as seen through the refinement mapping, and for each abstract action
+/// the first conjunct that is not true.
 fn refinement_image(
     module: &Module,
     names: &Names<'_>,
@@ -217,7 +218,7 @@ fn refinement_image(
                 seen.push(format!("{text} stays {}", names.value(before)));
             }
             (Some(before), Some(after)) => changes(names, &text, before, after, &mut seen),
-            (_, _) => seen.push(format!("{text} has no value that could be told")),
+            (_, _) => seen.push(format!("{text} could not be evaluated")),
         }
     }
     let explainer = Explainer::new(module, &evaluator, names);
@@ -226,27 +227,28 @@ fn refinement_image(
         let arguments = bound(arguments);
         let arguments =
             if arguments.is_empty() { String::new() } else { format!("({})", arguments.join(", ")) };
-        why.push(format!("it is no step `{action}{arguments}`, of which conjunct {number} fails"));
+        why.push(format!("the step is not `{action}{arguments}`: conjunct {number} does not hold"));
         write(&explainer.explain_with(conjunct, bound_names, step), None, 1, &mut why);
     }
     Some((seen, why))
 }
 
-/// Whether a reason leads to the place that an obligation is about.
+/// Whether an explanation includes a subformula within the obligation's span.
 fn mentions(reason: &Reason, obligation: &Obligation) -> bool {
     let (inner, outer) = (obligation.span, reason.span);
     (outer.file == inner.file && inner.start <= outer.start && outer.end <= inner.end)
         || reason.parts.iter().any(|part| mentions(part, obligation))
 }
 
-/// A reason as indented lines. What only leads on, such as the body of a quantifier, has no line of its own.
+/// Renders an explanation as indented lines. Pass-through nodes, such as the body of a quantifier, get no
+/// line of their own.
 fn write(reason: &Reason, name: Option<&str>, indent: usize, lines: &mut Vec<String>) {
     let role = match &reason.role {
         Role::Conjunct(number) => format!("conjunct {number}: "),
         Role::Disjunct(number) => format!("disjunct {number}: "),
         Role::Premise => "premise: ".to_owned(),
         Role::Conclusion => "conclusion: ".to_owned(),
-        Role::Side => "side: ".to_owned(),
+        Role::Side => "operand: ".to_owned(),
         Role::Negated => "negated: ".to_owned(),
         Role::Condition => "condition: ".to_owned(),
         Role::Claim | Role::Branch | Role::Instance => String::new(),
@@ -260,17 +262,17 @@ fn write(reason: &Reason, name: Option<&str>, indent: usize, lines: &mut Vec<Str
         let truth = match &reason.truth {
             Ok(true) => "true".to_owned(),
             Ok(false) => "false".to_owned(),
-            Err(why) => format!("open, since {why}"),
+            Err(why) => format!("unknown ({why})"),
         };
         let bound: Vec<String> =
             reason.bound.iter().map(|(name, value)| format!("{name} = {value}")).collect();
         let bound = if bound.is_empty() { String::new() } else { format!(" for {}", bound.join(", ")) };
         let text = name.map_or_else(|| format!("`{}`", cut(&reason.text)), |name| format!("`{name}`"));
         lines.push(format!("{}{role}{text} is {truth}{bound}", "  ".repeat(indent)));
-        // What is true is the way to what is false: its values explain nothing.
+        // A true subformula is shown only as context for a false one, so its values are omitted.
         let readings = reason.readings.iter().filter(|_| reason.truth != Ok(true));
         for reading in readings.filter(|reading| reading.value.as_deref() != Some(&reading.text)) {
-            let value = reading.value.as_deref().unwrap_or("not known");
+            let value = reading.value.as_deref().unwrap_or("unknown");
             let before = reading.before.as_ref().map(|before| format!(" (before: {before})"));
             let before = before.unwrap_or_default();
             lines.push(format!("{}{} = {value}{before}", "  ".repeat(indent + 1), cut(&reading.text)));
@@ -289,8 +291,10 @@ fn cut(text: &str) -> String {
     format!("{}...", text.chars().take(MAX_TEXT - 3).collect::<String>())
 }
 
-/// What was known of the state before: formulas as written, and the names of what is assumed. What other theorems claim is
-/// left out where it is false: a behaviour that breaks this one may have broken them before.
+/// The hypotheses about the state before the step: formulas as written, and assumptions by name.
+///
+/// Invariants of earlier theorems are omitted if they are false in that state, since a trace that violates
+/// this invariant may have violated them first.
 fn known(
     module: &Module,
     obligation: &Obligation,
@@ -332,41 +336,40 @@ fn known(
 }
 
 fn reach_text(reach: &Reach, integers: &RangeInclusive<i64>, is_mapped: bool) -> String {
-    let wrong =
-        if is_mapped { "the protocol does such a step" } else { "the protocol comes to such a state" };
-    let range = format!("numbers being read as {}..{}", integers.start(), integers.end());
+    let property = if is_mapped { "refinement" } else { "invariant" };
+    let range = format!("integers restricted to {}..{}", integers.start(), integers.end());
     match reach {
         Reach::Violated(behaviour) => {
             let steps = counted(behaviour.trace.labels.len(), "step");
             format!(
-                "{wrong}, after {steps} from an initial state{}: either it is wrong, or what is claimed of it",
-                if behaviour.is_other { ", on another instance" } else { "" }
+                "the {property} is violated after {steps} from an initial state{}",
+                if behaviour.is_other { ", in a different finite instance" } else { "" }
             )
         }
         Reach::Reached { n_steps } => format!(
-            "{wrong}: the state before is reached in {} from an initial state; either it is wrong, or what is claimed of \
-             it",
+            "the counterexample is reachable: the state before this step is {} from an initial state",
             counted(*n_steps, "step")
         ),
         Reach::Never { n_states } => format!(
-            "no behaviour of this instance comes to such a state ({}, {range}): strengthen the invariant so that it \
-             excludes the state before, or look at larger instances (`paxprove simulate`)",
+            "no violation is reachable in this finite instance ({}, {range}): strengthen the invariant to \
+             exclude the state before the step, or try larger instances with `paxprove simulate`",
             counted(*n_states, "state")
         ),
         Reach::NotMet { n_states, depth } => format!(
-            "no behaviour was met that comes to such a state, among {} up to {} from an initial state, {range}; \
-             strengthen the invariant, unless there is one farther away",
+            "no violation was found in {} within {} of an initial state ({range}): a longer trace may have \
+             one; otherwise, strengthen the invariant",
             counted(*n_states, "state"),
             counted(*depth, "step")
         ),
         Reach::Unknown(why) => {
-            format!("whether any behaviour comes to such a state could not be found out: {why}")
+            format!("could not determine whether a violation is reachable: {why}")
         }
     }
 }
 
 impl Told {
-    /// The counterexample as notes; `is_whole` for all variables, else those that matter.
+    /// Renders the counterexample as notes of a diagnostic. Shows all variables if `is_whole`, otherwise only
+    /// the relevant ones.
     pub fn notes(&self, is_whole: bool) -> Vec<String> {
         let heading = if self.is_open {
             "possible counterexample"
@@ -387,7 +390,7 @@ impl Told {
             shown.iter().map(|reading| format!("{} = {}", reading.variable, reading.value)).collect();
         if !hidden.is_empty() {
             let hidden: Vec<&str> = hidden.iter().map(|reading| reading.variable.as_str()).collect();
-            state.push(format!("(`-v` shows {} too)", hidden.join(", ")));
+            state.push(format!("(`-v` also shows {})", hidden.join(", ")));
         }
         let heading = if self.action.is_some() { "before" } else { "state" };
         block(heading.to_owned(), &state);
@@ -397,12 +400,12 @@ impl Told {
             block(format!("step {action}"), items);
         }
         block("abstract image".to_owned(), &self.image);
-        block("so that".to_owned(), &self.why);
-        // Of what is open there may be nothing to tell.
+        block("evaluation".to_owned(), &self.why);
+        // An unconfirmed counterexample may have no details; then its heading is omitted too.
         let mut notes = if lines.len() > 1 || !self.is_open { vec![lines.join("\n")] } else { Vec::new() };
         if !self.known.is_empty() {
             let known: Vec<String> = self.known.iter().map(|known| format!("`{known}`")).collect();
-            notes.push(format!("known: {}", known.join(", ")));
+            notes.push(format!("hypotheses: {}", known.join(", ")));
         }
         notes.extend(self.reach.as_ref().map(|reach| {
             let steps = self.behaviour.iter().map(|step| format!("    {step}"));

@@ -1,4 +1,4 @@
-//! What is wrong with a module's proofs, as diagnostics: every form of report shows these very findings.
+//! Turns the results of a run into diagnostics. Every output format renders these same findings.
 
 use std::fmt::Write as _;
 use std::sync::Arc;
@@ -24,39 +24,40 @@ use super::counterexample::{Told, tell};
 use super::states::shared;
 use super::{Request, fact_of};
 
-/// How much of a model is shown.
+/// Maximum number of lines shown of a solver's model.
 const MODEL_LINES: usize = 40;
 
-/// How much a finding tells: what tells most comes first where people read.
+/// The priority of a finding. Human-readable reports list findings in this order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Weight {
     /// A theorem is false.
     Refutation,
-    /// A proof fails, by a counterexample that was confirmed.
+    /// An obligation has a confirmed counterexample, but its theorem may still be true.
     Counterexample,
-    /// Something else is wrong that has a place of its own: a contradiction, a theorem without a proof.
+    /// Any other problem with a source location, such as contradictory hypotheses or a theorem without a
+    /// proof.
     Other,
     /// Neither a proof nor a counterexample was found.
     Open,
-    /// It rests on what is wrong elsewhere.
+    /// A theorem or obligation depends on another one that is not proved.
     Consequence,
 }
 
-/// Something that is wrong, with what it is about and the counterexample that shows it.
+/// A diagnostic with its subject and, if there is one, its counterexample.
 #[derive(Clone, Debug)]
 pub struct Finding {
-    /// The id of an obligation or of a vacuity check, the name of a theorem, or the message of a diagnostic: what
-    /// stays the same where lines move.
+    /// An identifier that is stable when lines move: the id of an obligation or vacuity check, the name of a
+    /// theorem, or the message of a diagnostic.
     pub subject: String,
-    /// The obligation, where it is about one.
+    /// The obligation that the finding is about, if any.
     pub obligation: Option<ObligationIdx>,
-    /// How much it tells.
+    /// The priority for display.
     pub weight: Weight,
-    /// What there is to say.
+    /// The message, labels and notes.
     pub diagnostic: Diagnostic,
-    /// The counterexample, where it is told apart.
+    /// The counterexample, unless it has been merged into the diagnostic.
     pub told: Option<Told>,
-    /// What is to be said after the counterexample.
+    /// Notes to print after the counterexample.
     pub after: Vec<String>,
 }
 
@@ -72,7 +73,7 @@ impl Finding {
         }
     }
 
-    /// The finding with all that there is to say in its diagnostic, the counterexample being a note.
+    /// Merges the counterexample and the trailing notes into the diagnostic.
     #[must_use]
     pub fn whole(self, request: &Request) -> Self {
         let told = self.told.map(|told| told.notes(request.is_whole)).unwrap_or_default();
@@ -81,7 +82,8 @@ impl Finding {
     }
 }
 
-/// All that is wrong with a run: its own diagnostics, then what came of its proofs.
+/// All findings of a run: front-end diagnostics and notes first, then those of the model check and the
+/// proofs.
 pub fn all(run: &Run, request: &Request) -> Vec<Finding> {
     let family = super::model::family_note(run);
     let added = added_notes(run);
@@ -90,7 +92,7 @@ pub fn all(run: &Run, request: &Request) -> Vec<Finding> {
     own.chain(details(run, request).into_iter().map(|finding| finding.whole(request))).collect()
 }
 
-/// All that is wrong with several runs, what tells most first.
+/// All findings of several runs, sorted by priority.
 pub fn ranked<'r>(runs: &'r [Run], request: &Request) -> Vec<(&'r Run, Finding)> {
     let of_run = |run: &'r Run| all(run, request).into_iter().map(move |finding| (run, finding));
     let mut found: Vec<(&Run, Finding)> = runs.iter().flat_map(of_run).collect();
@@ -98,12 +100,12 @@ pub fn ranked<'r>(runs: &'r [Run], request: &Request) -> Vec<(&'r Run, Finding)>
     found
 }
 
-/// The findings of a run beyond its own diagnostics, in the order of the proof tree.
+/// The diagnostics of the model check and the proofs, in the order of the proof tree.
 pub fn findings(run: &Run, request: &Request) -> Vec<Diagnostic> {
     details(run, request).into_iter().map(|finding| finding.whole(request).diagnostic).collect()
 }
 
-/// The same, each with what it is about, and with the counterexamples apart.
+/// The findings of the model check and the proofs, with counterexamples kept separate from the diagnostics.
 pub fn details(run: &Run, request: &Request) -> Vec<Finding> {
     let of_model = run.model.iter().flat_map(|outcome| {
         let weight = if outcome.is_violated() { Weight::Refutation } else { Weight::Other };
@@ -125,7 +127,7 @@ fn of_proof(run: &Run, request: &Request) -> Vec<Finding> {
         .filter_map(|(check, found)| Some(Finding::of(id(check.obligation), Some(check.obligation), found?)))
         .collect();
     let needed = needed(proof);
-    // A claim that was split has one counterexample.
+    // Obligations that were split from one goal share a counterexample, which is shown once.
     let mut shown: Vec<&Arc<Claim>> = Vec::new();
     // One term may have several well-definedness obligations, in several theorems.
     let mut undefined_places: Vec<(Span, Option<Span>)> = Vec::new();
@@ -143,7 +145,7 @@ fn of_proof(run: &Run, request: &Request) -> Vec<Finding> {
             }
             undefined_places.push(place);
         }
-        let diagnostic = diagnostic.help(format!("to try it again: {reproduce}"));
+        let diagnostic = diagnostic.help(format!("to reproduce: {reproduce}"));
         let mut finding = Finding::of(&obligation.id, Some(*obligation_idx), diagnostic);
         finding.weight = match verdict {
             ObligationVerdict::Refuted(refutation) if refutation.is_of_theorem => Weight::Refutation,
@@ -156,7 +158,7 @@ fn of_proof(run: &Run, request: &Request) -> Vec<Finding> {
         };
         match &obligation.claim {
             Some(claim) if shown.iter().any(|known| Arc::ptr_eq(known, claim)) => {
-                finding.after.push("the counterexample above is one of this, too".to_owned());
+                finding.after.push("the counterexample above also applies to this obligation".to_owned());
             }
             claim => {
                 finding.told = counterexample(run, decomposition, *obligation_idx, verdict);
@@ -166,7 +168,8 @@ fn of_proof(run: &Run, request: &Request) -> Vec<Finding> {
                 let left_out = run.front.typed.as_ref().and_then(|typed| typed.left_out.first());
                 finding.after.extend(left_out.filter(|_| finding.told.is_some()).map(|it| {
                     format!(
-                        "this does not refute the theorem: it may violate a part of `{}` that is left out",
+                        "this does not refute the theorem: the counterexample may violate a part of `{}` \
+                         that was ignored",
                         it.fact
                     )
                 }));
@@ -202,15 +205,15 @@ fn of_proof(run: &Run, request: &Request) -> Vec<Finding> {
     findings
 }
 
-/// What is wrong with a run as a whole, where no place in the text is to blame.
+/// Problems of the run as a whole, which have no source location.
 pub fn remarks(proof: &Proof) -> Vec<String> {
     let mut remarks: Vec<String> =
         proof.verdicts.internal.iter().map(|problem| format!("internal error: {problem}")).collect();
     remarks.extend(proof.verdicts.unfinished.iter().map(ToString::to_string));
     if !proof.verdicts.has_theorem {
         remarks.push(
-            "the module states no theorem, so nothing was checked: write `THEOREM Spec => []Inv`, or name the \
-             invariant by `--invariant Inv`"
+            "the module states no theorem, so nothing was checked: write `THEOREM Spec => []Inv`, or pass \
+             `--invariant Inv`"
                 .to_owned(),
         );
     } else if proof.verdicts.n_selected == 0 {
@@ -221,24 +224,24 @@ pub fn remarks(proof: &Proof) -> Vec<String> {
 
 fn of_obligation(obligation: &Obligation, verdict: &ObligationVerdict, is_whole: bool) -> Option<Diagnostic> {
     let reason = match verdict {
-        // What is blocked is told once, of its theorem, and what was not tried once, of the run.
+        // Blocked obligations are reported once per theorem, and interrupted ones once per run.
         ObligationVerdict::Proved(_)
         | ObligationVerdict::Blocked { .. }
         | ObligationVerdict::Undecided(UnknownReason::Interrupted) => return None,
         ObligationVerdict::Refuted(_) => None,
         ObligationVerdict::PossibleCounterexample(Possible::Model(_)) => {
             let shown = if is_whole { "" } else { " (`-v` shows it)" };
-            Some(format!("undecided: the solver found no proof, and only guesses at a counterexample{shown}"))
+            Some(format!("undecided: the solver found no proof, only an unconfirmed counterexample{shown}"))
         }
         ObligationVerdict::PossibleCounterexample(Possible::States(_, open)) => {
             let what: Vec<&str> = open.iter().map(|open| open.part).collect();
             Some(format!(
-                "there is a possible counterexample, but not all of it could be evaluated: {}",
+                "found a possible counterexample, but could not evaluate: {}",
                 what.join(", ")
             ))
         }
         ObligationVerdict::Undecided(reason) => Some(format!("undecided: {}", reason_text(reason))),
-        ObligationVerdict::Failed(error) => Some(format!("failed: {error}")),
+        ObligationVerdict::Failed(error) => Some(format!("solver error: {error}")),
     };
     if let Some(undefined) = &obligation.undefined {
         return Some(undefined_term(obligation, undefined, reason));
@@ -248,7 +251,7 @@ fn of_obligation(obligation: &Obligation, verdict: &ObligationVerdict, is_whole:
         ObligationVerdict::Refuted(found) if found.is_of_theorem => {
             format!("`{}` is refuted: {refutation}", obligation.id)
         }
-        // The theorem may be true all the same.
+        // A counterexample to induction does not refute the theorem.
         ObligationVerdict::Refuted(_) => format!("`{}` is not proved: {refutation}", obligation.id),
         ObligationVerdict::Proved(_)
         | ObligationVerdict::Blocked { .. }
@@ -284,8 +287,8 @@ fn undefined_term(obligation: &Obligation, undefined: &UndefinedTerm, reason: Op
             (format!("`{id}` is not proved: cannot show that `{term}` is defined"), "may be undefined")
         }
         None => (
-            format!("`{id}` is not proved: it may fail for values of another type"),
-            "not shown for all values",
+            format!("`{id}` is not proved: it may be false for values of another type"),
+            "not proved for all values",
         ),
     };
     let mut finding = Diagnostic::error(Code("no-value"), message, obligation.span, label);
@@ -301,27 +304,27 @@ fn undefined_term(obligation: &Obligation, undefined: &UndefinedTerm, reason: Op
             format!("it would follow from the invariant or premise `{formula}`")
         }
         Some(Remedy::Guard(formula)) => format!("it would follow from the guard `{formula}`"),
-        None => "it may be any value, of any type: give it a set to lie in".to_owned(),
+        None => "its type is unknown: state which set it belongs to".to_owned(),
     })
 }
 
-/// Where a counterexample was sought in vain.
+/// Describes how far an unsuccessful counterexample search went.
 fn sought(search: &Search) -> Option<String> {
     let found = match &search.found {
         Found::Refuted(_) => return None,
-        Found::Possible { .. } => "no counterexample was found that could be evaluated in full",
+        Found::Possible { .. } => "no fully evaluable counterexample was found",
         Found::Nothing => "no counterexample was found",
     };
     Some(match &search.tried {
-        None => format!("{found}: the search did not come to an end (`--search`)"),
+        None => format!("{found}: the search ran out of budget (`--search`)"),
         Some(size) => {
-            let end = if search.is_complete { "" } else { "; the search went no further (`--search`)" };
+            let end = if search.is_complete { "" } else { "; the search then ran out of budget (`--search`)" };
             format!("{found} with {size}{end}")
         }
     })
 }
 
-/// The states in which an obligation fails, or may fail.
+/// The states of an obligation's confirmed or possible counterexample.
 pub fn states(verdict: &ObligationVerdict) -> Option<&Counterexample> {
     match verdict {
         ObligationVerdict::Refuted(refutation) => Some(&refutation.counterexample),
@@ -334,7 +337,7 @@ pub fn states(verdict: &ObligationVerdict) -> Option<&Counterexample> {
     }
 }
 
-/// What there is to tell of an obligation's counterexample, if states were found.
+/// Describes an obligation's counterexample, if the search found states.
 pub fn counterexample(
     run: &Run,
     decomposition: &Decomposition,
@@ -357,7 +360,7 @@ pub fn counterexample(
     Some(Told { is_open, ..tell(typed, &decomposition.program, obligation, fact, states, reach) })
 }
 
-/// The code for a failure of an obligation of this kind.
+/// The diagnostic code for an unproved obligation of this kind.
 fn code(kind: &ObligationKind) -> Code {
     match kind {
         ObligationKind::Initiation => Code("not-initial"),
@@ -369,11 +372,11 @@ fn code(kind: &ObligationKind) -> Code {
     }
 }
 
-/// The beginning of a model.
+/// The first lines of a solver's model, without auxiliary symbols.
 fn essentials(model: &str) -> String {
     let lines: Vec<&str> = model.lines().filter(|line| !line.starts_with(vcgen::vc::AUXILIARY)).collect();
     if lines.is_empty() {
-        return "possible counterexample: whatever the values, the formula is false".to_owned();
+        return "possible counterexample: the formula is false for all values".to_owned();
     }
     let mut text = format!("possible counterexample:\n{}", lines[..lines.len().min(MODEL_LINES)].join("\n"));
     if lines.len() > MODEL_LINES {
@@ -392,32 +395,32 @@ fn of_theorem(plan: &TheoremPlan, standing: &Standing) -> Option<Diagnostic> {
         | Standing::Failed(_)
         | Standing::NotSelected => None,
         Standing::NoProof => plan.refused.clone().or_else(|| {
-            let message = format!("there is no way to prove `{}`", plan.name);
-            error(Code("no-proof-rule"), message, "no rule applies to this")
+            let message = format!("no proof rule applies to `{}`", plan.name);
+            error(Code("no-proof-rule"), message, "unsupported form of theorem")
                 .map(|finding| finding.help("state it as `Spec => []P`"))
         }),
         Standing::Blocked { on } => {
-            let message = format!("`{}` rests on what is not proved: {}", plan.name, listed(on));
-            error(Code("unproved-fact"), message, "proved only if those are")
-                .map(|finding| finding.help("look at those first"))
+            let message = format!("`{}` depends on unproved facts: {}", plan.name, listed(on));
+            error(Code("unproved-fact"), message, "blocked by these facts")
+                .map(|finding| finding.help("prove them first"))
         }
         Standing::Assumed => {
             let message = format!("`{}` is assumed, not proved: its proof is `OMITTED`", plan.name);
-            error(Code("assumed"), message, "taken for granted")
-                .map(|finding| finding.warning().help("remove `OMITTED` to have it proved"))
+            error(Code("assumed"), message, "assumed without proof")
+                .map(|finding| finding.warning().help("remove `OMITTED` to let paxprove attempt the proof"))
         }
         Standing::Vacuous => {
             let message = format!(
-                "`{}` is vacuous: what it is about contradicts itself, so it says nothing",
+                "`{}` is vacuous: its hypotheses are contradictory",
                 plan.name
             );
-            error(Code("vacuous"), message, "anything could be proved so")
-                .map(|finding| finding.help("repair the premises that contradict each other"))
+            error(Code("vacuous"), message, "holds vacuously")
+                .map(|finding| finding.help("fix the contradictory hypotheses"))
         }
     }
 }
 
-/// The word for how grave a finding is.
+/// The name of a severity.
 pub fn severity_word(severity: Severity) -> &'static str {
     match severity {
         Severity::Error => "error",

@@ -1,4 +1,4 @@
-//! What a run says about the model of its TLC configuration, in the parts that the output formats share.
+//! The result of checking the model in a TLC configuration, in the form that all output formats share.
 
 use engine::driver::Run;
 use engine::model::CheckEnd;
@@ -7,27 +7,27 @@ use lang::diag::{Code, Diagnostic, Severity};
 use schemars::JsonSchema;
 use serde::Serialize;
 
-/// The configured model, and the family of models that is proved.
+/// The model of the TLC configuration, and the family of models that the proofs cover.
 #[derive(Serialize, JsonSchema)]
 pub struct Model<'a> {
-    /// The file of the configuration.
+    /// The path of the configuration file.
     configuration: &'a str,
     /// How the model check ended.
     #[schemars(extend("enum" = ["complete", "stopped", "violated", "evaluation-error", "not-checked", "internal-error"]))]
     check: &'static str,
-    /// The same as a sentence.
+    /// The result of the model check, as a sentence.
     summary: String,
-    /// How many distinct states it found.
+    /// The number of distinct states found.
     states: u64,
     /// The configured values of the generalized constants.
     values: &'a [String],
     /// The constants that proved theorems leave free.
     generalized: &'a [String],
-    /// The bindings that keep their values.
+    /// The constant bindings that keep their configured values in the proofs.
     kept: &'a [String],
     /// The assumptions that proved theorems depend on, as TLA+; each is true of the configured model.
     assumptions: &'a [String],
-    /// What no proof covers, but only the model check.
+    /// The properties that were only model checked, not proved.
     not_proved: &'a [String],
     /// The trace of a violation, in the ITF format.
     itf: Option<&'a serde_json::Value>,
@@ -57,7 +57,8 @@ impl<'a> From<&'a ModelOutcome> for Model<'a> {
     }
 }
 
-/// What follows `PROVED: 2 theorems`: the family, and what the proof does not cover.
+/// The text after `PROVED: 2 theorems`: the family of models covered, and the properties that were only model
+/// checked.
 pub fn proved_suffix(outcome: &ModelOutcome) -> String {
     let family = outcome.family_text();
     let mut parts = vec![if family.is_empty() { family } else { format!(" {family}") }];
@@ -65,7 +66,7 @@ pub fn proved_suffix(outcome: &ModelOutcome) -> String {
     parts.join("; ")
 }
 
-/// The family of proved theorems as a note, for formats that consist of diagnostics.
+/// A note that names the family of models that the proofs cover, for formats that consist of diagnostics.
 pub fn family_note(run: &Run) -> Option<Diagnostic> {
     let (outcome, proof) = (run.model.as_ref()?, run.proof.as_ref()?);
     let has_proved =

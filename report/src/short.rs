@@ -1,4 +1,4 @@
-//! One line for each finding: `file:line:col: error[code]: message`. No times, no costs.
+//! The short format: one line per finding, `file:line:col: error[code]: message`, without times or costs.
 
 use std::fmt::Write as _;
 
@@ -11,7 +11,7 @@ use super::assumptions::added_notes;
 use super::findings::{findings, remarks, severity_word};
 use super::{Request, text};
 
-/// The report of all runs.
+/// Renders the report of all runs.
 pub fn render(runs: &[Run], request: &Request) -> String {
     let mut out = String::new();
     for run in runs {
@@ -28,7 +28,7 @@ pub fn render(runs: &[Run], request: &Request) -> String {
     out
 }
 
-/// A diagnostic in one line.
+/// Renders a diagnostic on one line.
 pub fn line(sources: &SourceMap, diagnostic: &Diagnostic) -> String {
     let (line, column) = sources.line_col(diagnostic.primary.span);
     let file = &sources.files[diagnostic.primary.span.file].name;

@@ -1,4 +1,4 @@
-//! States, steps and instances in words, for every report that shows some.
+//! Formats states, steps and finite instances as text, for all reports that show them.
 
 use std::sync::Arc;
 
@@ -9,14 +9,14 @@ use eval::value::{State, Value};
 use lang::sort::Sort;
 use lang::typed::{ConstantId, Expr, ExprKind, FactKind, Module};
 
-/// What the constants are on an instance, a line for each; elements that are named after their constant, and what is
-/// left to `CHOOSE`, included.
+/// Lists the values of the constants in a finite instance, one per line, followed by the choices made for
+/// `CHOOSE`.
 pub fn constants(module: &Module, instance: &Instance, names: &Names<'_>) -> Vec<String> {
     let constants = module.constants.iter().zip(&instance.constants);
     let mut lines: Vec<String> = constants
         .map(|(symbol, constant)| match constant {
             Constant::Value(value @ Value::Element(..)) if names.value(value) == symbol.name => {
-                format!("{} is an element of its own", symbol.name)
+                format!("{} is a model value", symbol.name)
             }
             Constant::Value(value) => format!("{} = {}", symbol.name, names.value(value)),
             Constant::Operator { entries, otherwise } => {
@@ -32,15 +32,15 @@ pub fn constants(module: &Module, instance: &Instance, names: &Names<'_>) -> Vec
     let several = instance.choices.table.iter().filter(|(candidates, _)| candidates.len() > 1);
     lines.extend(several.map(|(candidates, taken)| {
         let candidates: Vec<String> = candidates.iter().map(|value| names.value(value)).collect();
-        format!("CHOOSE takes {} from {}", names.value(taken), candidates.join(", "))
+        format!("CHOOSE picks {} from {}", names.value(taken), candidates.join(", "))
     }));
     let nothing = instance.choices.of_nothing.values();
-    lines.extend(nothing.map(|value| format!("CHOOSE from nothing is {}", names.value(value))));
+    lines.extend(nothing.map(|value| format!("CHOOSE without a witness is {}", names.value(value))));
     lines
 }
 
-/// What to say where two constant sets share elements and no assumption speaks of both: who writes `CONSTANTS Client,
-/// Server` seldom thinks of a client that is a server.
+/// A hint for an instance in which two constant sets overlap and no assumption mentions both. The author of
+/// `CONSTANTS Client, Server` rarely intends a client to be a server.
 pub fn shared(module: &Module, instance: &Instance) -> Option<String> {
     let sets: Vec<(ConstantId, &Arc<[Value]>)> = module
         .constants
@@ -69,25 +69,25 @@ pub fn shared(module: &Module, instance: &Instance) -> Option<String> {
     })?;
     let (one, other) = (&module.constants[one.0].name, &module.constants[other.0].name);
     Some(format!(
-        "here `{one}` and `{other}` have elements in common, which the module allows; if they never have, say so: \
-         `ASSUME {one} \\cap {other} = {{}}`"
+        "`{one}` and `{other}` overlap in this counterexample, which the module allows; if they are \
+         disjoint, add `ASSUME {one} \\cap {other} = {{}}`"
     ))
 }
 
-/// An action with its arguments, and what else was taken: `Vote(a = a1), m = ...`.
+/// Formats an action with its arguments and its other existential witnesses: `Vote(a = a1), m = ...`.
 pub fn call(names: &Names<'_>, label: &Label) -> String {
     let args = pairs(names, &label.args);
     let call = if args.is_empty() { label.action.clone() } else { format!("{}({args})", label.action) };
     if label.taken.is_empty() { call } else { format!("{call}, {}", pairs(names, &label.taken)) }
 }
 
-/// Names with their values: `a = a1, m = ...`.
+/// Formats names with their values: `a = a1, m = ...`.
 pub fn pairs<'v>(names: &Names<'_>, pairs: impl IntoIterator<Item = &'v (String, Value)>) -> String {
     let pairs = pairs.into_iter().map(|(name, value)| format!("{name} = {}", names.value(value)));
     pairs.collect::<Vec<String>>().join(", ")
 }
 
-/// What a step changes, a line for each part of a variable; nothing if it changes nothing.
+/// Lists the changes that a step makes, one line per changed part of a variable.
 pub fn changed(module: &Module, names: &Names<'_>, before: &State, after: &State) -> Vec<String> {
     let mut lines = Vec::new();
     for (symbol, (before, after)) in module.variables.iter().zip(before.iter().zip(after.iter())) {
@@ -96,7 +96,8 @@ pub fn changed(module: &Module, names: &Names<'_>, before: &State, after: &State
     lines
 }
 
-/// What changed of a value, as far down as it helps.
+/// Appends the differences between two values, descending into sets and functions where that is easier to
+/// read.
 pub fn changes(names: &Names<'_>, path: &str, before: &Value, after: &Value, lines: &mut Vec<String>) {
     if before == after {
         return;
@@ -133,17 +134,17 @@ pub fn changes(names: &Names<'_>, path: &str, before: &Value, after: &Value, lin
     }
 }
 
-/// Whether a function may as well be a sequence.
+/// Whether a function's domain is `1..n`, which makes it a sequence.
 pub fn is_sequence(entries: &[(Value, Value)]) -> bool {
     (1..).zip(entries).all(|(position, (argument, _))| *argument == Value::Int(position))
 }
 
-/// An argument that came or went, with its value.
+/// Formats an entry that was added to or removed from a function.
 fn entry(names: &Names<'_>, path: &str, sign: char, argument: &Value, value: &Value) -> String {
     format!("{path}: {sign} {} :> {}", names.value(argument), names.value(value))
 }
 
-/// The members that came and went.
+/// Appends the elements that were added to or removed from a set.
 fn members(names: &Names<'_>, path: &str, old: &[Value], new: &[Value], lines: &mut Vec<String>) {
     let (came, went) =
         (new.iter().filter(|item| !old.contains(item)), old.iter().filter(|item| !new.contains(item)));

@@ -1,5 +1,5 @@
-//! The report for people: theorem by theorem, branch by branch; what is proved in one line, what is not
-//! in full.
+//! The human-readable report: a summary of each theorem by action, a diagnostic for each obligation that is
+//! not proved, the totals, and the verdict line.
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
@@ -34,19 +34,19 @@ use super::model::{family_note, proved_suffix};
 use super::totals::{Totals, means_counts};
 use super::{Request, verdict_words};
 
-/// How many obligations are named as the hardest.
+/// Number of obligations listed under `hardest:`.
 const N_HARDEST: usize = 3;
 
-/// How much to tell, and with colours or without.
+/// Verbosity and color settings of a human-readable report.
 #[derive(Clone, Copy, Debug)]
 pub struct Style {
-    /// Whether there are colours.
+    /// Whether to emit ANSI colors.
     pub is_coloured: bool,
-    /// How much: 0 the conclusion, 1 as usual, 2 each obligation.
+    /// Verbosity: 0 prints only the verdict, 1 is the default, 2 lists every obligation.
     pub detail: u8,
 }
 
-/// The report of one run.
+/// Renders the report of one run.
 pub fn render(run: &Run, request: &Request, style: Style) -> String {
     let mut out = String::new();
     if style.detail > 0 {
@@ -60,7 +60,7 @@ pub fn render(run: &Run, request: &Request, style: Style) -> String {
             let Digest { full, rest, start } = digest(run, request, style.detail > 1);
             out.push_str(&diagnostics(&run.front.sources, &full, style));
             if !rest.is_empty() {
-                out.push_str("also (`-v` shows more):\n");
+                out.push_str("other findings (`-v` shows details):\n");
                 for message in &rest {
                     let _ = writeln!(out, "  {message}");
                 }
@@ -105,7 +105,7 @@ pub(crate) fn list_added(out: &mut String, run: &Run) {
     }
 }
 
-/// The last line: the overall result in one sentence, which says if assumptions were added.
+/// The verdict line: the overall result, with the number of implicit assumptions that were added.
 pub fn conclusion(run: &Run, status: ExitStatus) -> String {
     // The description of a proved family lists its assumptions.
     let is_listed = run.model.is_some() && status == ExitStatus::Proved;
@@ -130,7 +130,7 @@ fn bare_conclusion(run: &Run, status: ExitStatus) -> String {
             let first = errors.find(|it| it.severity == Severity::Error);
             format!(
                 "NOT PROVED: {summary}; no proof: {}",
-                first.map_or("stopped before anything was tried", |it| &it.message)
+                first.map_or("stopped before any proof was attempted", |it| &it.message)
             )
         }
         ExitStatus::Undecided => {
@@ -151,7 +151,7 @@ fn proof_conclusion(run: &Run, status: ExitStatus) -> String {
     let n_errors = run.front.diagnostics.iter().filter(is_error).count();
     let Some(proof) = &run.proof else {
         return match n_errors {
-            0 => "NOT PROVED: stopped before anything was tried".to_owned(),
+            0 => "NOT PROVED: stopped before any proof was attempted".to_owned(),
             _ => format!("NOT CHECKED: {}", counted(n_errors, "error")),
         };
     };
@@ -168,7 +168,8 @@ fn proof_conclusion(run: &Run, status: ExitStatus) -> String {
             let n_partial = count(|standing| matches!(standing, Standing::Partial));
             let n_left_out = count(|standing| matches!(standing, Standing::NotSelected));
             format!(
-                "PARTIAL: all that was selected is proved; {proved}, {n_partial} in part, {n_left_out} left out"
+                "PARTIAL: all selected obligations are proved; {proved}, {n_partial} partial, {n_left_out} \
+                 not selected"
             )
         }
         ExitStatus::Proved if proof.kernel.is_some() => format!("PROVED: {n_all}, confirmed by the kernel"),
@@ -180,9 +181,9 @@ fn proof_conclusion(run: &Run, status: ExitStatus) -> String {
         }
         ExitStatus::NothingSelected => "NOTHING CHECKED".to_owned(),
         ExitStatus::Regressed => format!("REGRESSED: {proved}"),
-        ExitStatus::Vacuous => format!("VACUOUS: premises contradict each other; {proved}"),
+        ExitStatus::Vacuous => format!("VACUOUS: the hypotheses are contradictory; {proved}"),
         ExitStatus::Undecided if proof.verdicts.unfinished.is_some() => {
-            format!("NOT PROVED: {proved}; stopped before all was tried")
+            format!("NOT PROVED: {proved}; stopped before all obligations were attempted")
         }
         ExitStatus::Undecided => {
             let n_assumed = count(|standing| matches!(standing, Standing::Assumed));
@@ -190,13 +191,13 @@ fn proof_conclusion(run: &Run, status: ExitStatus) -> String {
             let n_failed = count(|standing| {
                 matches!(standing, Standing::Refuted(_) | Standing::Failed(_) | Standing::NoProof)
             });
-            format!("NOT PROVED: {proved}, {n_failed} failed, {n_blocked} blocked, {n_assumed} assumed")
+            format!("NOT PROVED: {proved}, {n_failed} not proved, {n_blocked} blocked, {n_assumed} assumed")
         }
         ExitStatus::Refuted => format!("REFUTED: {proved}"),
         ExitStatus::Usage => {
-            format!("NOT PROVED: {proved}, others refused for {}", counted(n_errors, "error"))
+            format!("NOT PROVED: {proved}, others rejected because of {}", counted(n_errors, "error"))
         }
-        ExitStatus::Internal => "INTERNAL ERROR: believe nothing of the above".to_owned(),
+        ExitStatus::Internal => "INTERNAL ERROR: do not rely on the results above".to_owned(),
     }
 }
 
@@ -216,7 +217,7 @@ fn theorem(
         out,
         "{}: {} ({}{by})",
         plan.name,
-        standing_word(&verdict.standing),
+        status_label(&verdict.standing),
         counted(verdict.needed.len(), "obligation"),
     );
     let mut branches: IndexMap<String, Vec<ObligationIdx>> = IndexMap::new();
@@ -231,8 +232,8 @@ fn theorem(
         for (_, way) in simulated.iter().filter(|(own, _)| own == branch) {
             match *way {
                 "unchanged" => {}
-                "any" => drop(writeln!(out, "  {:width$}  is one of its steps", "")),
-                step => drop(writeln!(out, "  {:width$}  is {step}", "")),
+                "any" => drop(writeln!(out, "  {:width$}  simulates some abstract step", "")),
+                step => drop(writeln!(out, "  {:width$}  simulates {step}", "")),
             }
         }
         if style.detail > 1 {
@@ -243,7 +244,12 @@ fn theorem(
     }
 }
 
-/// What each branch that changes something simulates, as far as that is proved.
+/// The label for a theorem's status in human-readable output.
+pub fn status_label(status: &Standing) -> &'static str {
+    if matches!(status, Standing::Failed(_)) { "not proved" } else { standing_word(status) }
+}
+
+/// For a refinement, pairs each action with the abstract step that it is proved to simulate.
 pub fn simulated<'a>(
     proof: &Proof,
     plan: &'a TheoremPlan,
@@ -260,7 +266,7 @@ pub fn simulated<'a>(
         .collect()
 }
 
-/// The heading under which an obligation is shown.
+/// The heading that groups obligations of this kind: usually the name of the action.
 pub fn branch(kind: &ObligationKind) -> String {
     match kind {
         ObligationKind::Initiation => "initial states".to_owned(),
@@ -274,7 +280,7 @@ pub fn branch(kind: &ObligationKind) -> String {
     }
 }
 
-/// How many of these obligations are proved, by which means, and what became of the others.
+/// Counts obligations by proof method if they are proved, and by verdict otherwise.
 fn tally(proof: &Proof, verdict: &TheoremVerdict, obligations: &[ObligationIdx]) -> String {
     let mut by_means: BTreeMap<Means, usize> = BTreeMap::new();
     let mut others: BTreeMap<&'static str, usize> = BTreeMap::new();
@@ -294,20 +300,21 @@ fn tally(proof: &Proof, verdict: &TheoremVerdict, obligations: &[ObligationIdx])
     parts.join(", ")
 }
 
-/// What became of an obligation that is not proved. That it has a counterexample says nothing of its theorem yet.
+/// The label for an obligation's verdict. A counterexample to induction leaves the theorem open, so it is
+/// labeled "not proved" rather than "refuted".
 fn failure_word(verdict: &ObligationVerdict) -> &'static str {
     match verdict {
-        ObligationVerdict::Refuted(found) if !found.is_of_theorem => "broken",
+        ObligationVerdict::Refuted(found) if !found.is_of_theorem => "not proved",
+        ObligationVerdict::Failed(_) => "solver error",
         ObligationVerdict::Refuted(_)
         | ObligationVerdict::Proved(_)
         | ObligationVerdict::Blocked { .. }
         | ObligationVerdict::PossibleCounterexample(_)
-        | ObligationVerdict::Undecided(_)
-        | ObligationVerdict::Failed(_) => verdict_words(verdict).0,
+        | ObligationVerdict::Undecided(_) => verdict_words(verdict).0,
     }
 }
 
-/// An obligation in one line.
+/// Renders an obligation on one line, with its verdict and cost.
 fn one(
     decomposition: &Decomposition,
     proof: &Proof,
@@ -405,8 +412,8 @@ fn recheck(out: &mut String, rechecked: &Rechecked, style: Style) {
     let n_wholes = rechecked.wholes.iter().filter(|whole| whole.is_confirmed()).count();
     let _ = writeln!(
         out,
-        "recheck: {n_confirmed} of {} closed without the solver confirmed; {n_wholes} of {} follow from their \
-         cases; {}, {}",
+        "recheck: confirmed {n_confirmed} of {} closed without the solver; {n_wholes} of {} follow from \
+         their cases; {}, {}",
         counted(n_closed, "obligation"),
         counted(rechecked.wholes.len(), "conjunct"),
         units(rechecked.rlimit()),
@@ -419,11 +426,11 @@ fn recheck(out: &mut String, rechecked: &Rechecked, style: Style) {
                 let _ = writeln!(out, "  {} confirmed {cost}", whole.id);
             }
             Opinion::ConfirmedRest if style.detail > 1 => {
-                let _ = writeln!(out, "  {} confirmed of what was there before the step {cost}", whole.id);
+                let _ = writeln!(out, "  {} confirmed for the elements present before the step {cost}", whole.id);
             }
             Opinion::Confirmed | Opinion::ConfirmedRest | Opinion::Disagreement(_) | Opinion::Failed(_) => {}
             Opinion::RestsOn(claim) => {
-                let _ = writeln!(out, "  {} not confirmed: it rests on `{claim}` {cost}", whole.id);
+                let _ = writeln!(out, "  {} not confirmed: depends on `{claim}` {cost}", whole.id);
             }
             Opinion::NotConfirmed(reason) => {
                 let _ = writeln!(out, "  {} not confirmed: {} {cost}", whole.id, reason_text(reason));
@@ -432,7 +439,7 @@ fn recheck(out: &mut String, rechecked: &Rechecked, style: Style) {
     }
 }
 
-/// Resource units, readable.
+/// Formats a count of resource units, abbreviated with `k` or `M`.
 pub fn units(rlimit: u64) -> String {
     match rlimit {
         0..10_000 => format!("rlimit {rlimit}"),
@@ -441,12 +448,12 @@ pub fn units(rlimit: u64) -> String {
     }
 }
 
-/// Seconds, readable.
+/// Formats a duration in seconds.
 pub(super) fn seconds(time: Duration) -> String {
     format!("{:.2} s", time.as_secs_f64())
 }
 
-/// Diagnostics with the text that they speak of.
+/// Renders diagnostics with source snippets, in the style of rustc.
 pub fn diagnostics(sources: &SourceMap, diagnostics: &[Diagnostic], style: Style) -> String {
     let mut files = SimpleFiles::new();
     for file in &sources.files {

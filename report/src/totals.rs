@@ -1,4 +1,4 @@
-//! The figures of a module's proofs: how much was needed, what proved it, and what it took.
+//! Summary statistics of a module's proofs: obligation counts by proof method, and total cost.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
@@ -10,19 +10,19 @@ use lang::ids::Id;
 use vcgen::obligation::{Means, ObligationIdx};
 use vcgen::print;
 
-/// The figures of a module's proofs.
+/// Summary statistics of a module's proofs.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Totals {
-    /// The obligations that its theorems need.
+    /// The obligations that the module's theorems need.
     pub needed: BTreeSet<ObligationIdx>,
-    /// How many of these are proved, by which means.
+    /// The number of needed obligations proved by each method.
     pub by_means: BTreeMap<Means, usize>,
-    /// Resource units of all of these.
+    /// Resource units spent on the needed obligations.
     pub rlimit: u64,
 }
 
 impl Totals {
-    /// The figures of these proofs.
+    /// Computes the statistics of a proof.
     pub fn of(proof: &Proof) -> Self {
         let needed = needed(proof);
         let mut by_means: BTreeMap<Means, usize> = BTreeMap::new();
@@ -36,17 +36,17 @@ impl Totals {
         Self { needed, by_means, rlimit }
     }
 
-    /// How many are proved.
+    /// The number of needed obligations that are proved.
     pub fn n_proved(&self) -> usize {
         self.by_means.values().sum()
     }
 
-    /// The means and how often each was, in words.
+    /// Formats the count for each proof method.
     pub fn means(&self) -> String {
         means_counts(&self.by_means)
     }
 
-    /// Those that took most, the costliest first.
+    /// The needed obligations that used the solver, most expensive first.
     pub fn costliest(&self, proof: &Proof) -> Vec<ObligationIdx> {
         let is_counted = |idx: &ObligationIdx| proof.attempts.get(idx).is_some_and(|it| it.rlimit > 0);
         let mut costliest: Vec<ObligationIdx> = self.needed.iter().copied().filter(is_counted).collect();
@@ -55,7 +55,7 @@ impl Totals {
     }
 }
 
-/// The means and how often each was, in words.
+/// Formats the count for each proof method: `3 frame, 2 Z3`.
 pub fn means_counts(by_means: &BTreeMap<Means, usize>) -> String {
     if by_means.is_empty() {
         return "none".to_owned();

@@ -1,4 +1,4 @@
-//! The report of `paxprove vacuity`: what was found hollow, and a table of what was looked at.
+//! The report of `paxprove vacuity`: the findings, and a table of the checks that were run.
 
 use std::fmt::Write as _;
 
@@ -13,17 +13,17 @@ use studies::vacuity::{Answer, Kind, Row};
 use super::text::{Style, diagnostics};
 use super::{json, short, words};
 
-/// A module and what was found in it.
+/// A module with the results of its vacuity checks.
 #[derive(Debug)]
 pub struct Looked {
-    /// The run that proved it, or tried to.
+    /// The run that attempted the module's proofs.
     pub run: Run,
-    /// The checks.
+    /// The checks and their results.
     pub rows: Vec<Row>,
 }
 
 impl Looked {
-    /// How it ends.
+    /// The exit status for this module.
     pub fn exit(&self) -> ExitStatus {
         let Some(proof) = &self.run.proof else { return ExitStatus::Usage };
         let internal =
@@ -32,7 +32,7 @@ impl Looked {
         self.rows.iter().map(Row::exit).fold(internal.and(selected), ExitStatus::and)
     }
 
-    /// What was found, in the order of the text.
+    /// The findings, in source order.
     pub fn findings(&self) -> Vec<Diagnostic> {
         let found = self.rows.iter().filter_map(|row| match &row.answer {
             Answer::Found(finding) => Some((**finding).clone()),
@@ -51,7 +51,7 @@ impl Looked {
         self.run.proof.iter().flat_map(|proof| &proof.verdicts.internal)
     }
 
-    /// The last line.
+    /// The verdict line.
     fn conclusion(&self) -> String {
         let checks = counted(self.rows.len(), "check");
         let count =
@@ -66,7 +66,7 @@ impl Looked {
             ExitStatus::Undecided => {
                 format!("NOT SETTLED: {n_unsettled} of {checks}, {}", counted(n_found, "finding"))
             }
-            ExitStatus::Internal => "INTERNAL ERROR: believe nothing of the above".to_owned(),
+            ExitStatus::Internal => "INTERNAL ERROR: do not rely on the results above".to_owned(),
             ExitStatus::Usage | ExitStatus::Refuted | ExitStatus::Regressed => "NOT CHECKED".to_owned(),
         }
     }
@@ -79,7 +79,7 @@ fn is_found(answer: &Answer) -> bool {
     }
 }
 
-/// The report for people.
+/// Renders the human-readable report.
 pub fn human(looked: &[Looked], style: Style) -> String {
     let one = |looked: &Looked| {
         let mut out = String::new();
@@ -100,10 +100,10 @@ pub fn human(looked: &[Looked], style: Style) -> String {
     looked.iter().map(one).collect::<Vec<_>>().join("\n")
 }
 
-/// One line for each kind of check, and one for each check that was not settled.
+/// Writes a row for each kind of check, then a line for each inconclusive check.
 fn table(out: &mut String, rows: &[Row], style: Style) {
     let width = Kind::ALL.iter().map(|kind| kind.title().chars().count()).max().unwrap_or(0);
-    let _ = writeln!(out, "{:width$}  checked  found  not settled  example met", "looked for");
+    let _ = writeln!(out, "{:width$}  checked  found  inconclusive  witnessed", "check");
     for kind in Kind::ALL {
         let of_kind: Vec<&Row> = rows.iter().filter(|row| row.kind == kind).collect();
         if of_kind.is_empty() {
@@ -114,7 +114,7 @@ fn table(out: &mut String, rows: &[Row], style: Style) {
         let n_unsettled = of_kind.iter().filter(|row| matches!(row.answer, Answer::Unsettled(_))).count();
         let _ = writeln!(
             out,
-            "{:width$}  {:>7}  {n_found:>5}  {n_unsettled:>11}  {n_met:>11}",
+            "{:width$}  {:>7}  {n_found:>5}  {n_unsettled:>12}  {n_met:>9}",
             kind.title(),
             of_kind.len()
         );
@@ -123,7 +123,7 @@ fn table(out: &mut String, rows: &[Row], style: Style) {
     for row in rows {
         match &row.answer {
             Answer::Unsettled(why) => {
-                let _ = writeln!(out, "not settled: {} ({}): {why}", row.subject, row.kind.title());
+                let _ = writeln!(out, "inconclusive: {} ({}): {why}", row.subject, row.kind.title());
             }
             Answer::Witnessed
             | Answer::Fine
@@ -151,7 +151,7 @@ fn table(out: &mut String, rows: &[Row], style: Style) {
     }
 }
 
-/// The word for an answer, and what there is to say about it.
+/// The JSON name of a check's result, and its detail text.
 fn answer_words(answer: &Answer) -> (&'static str, Option<&str>) {
     match answer {
         Answer::Witnessed => ("witnessed", None),
@@ -163,7 +163,7 @@ fn answer_words(answer: &Answer) -> (&'static str, Option<&str>) {
     }
 }
 
-/// One line for each finding.
+/// Renders the short format: one line per finding.
 pub fn short(looked: &[Looked]) -> String {
     let mut out = String::new();
     for looked in looked {
@@ -173,7 +173,7 @@ pub fn short(looked: &[Looked]) -> String {
         let file = looked.run.front.file.display();
         for row in &looked.rows {
             if let Answer::Unsettled(why) = &row.answer {
-                let _ = writeln!(out, "{file}: not settled: {} ({}): {why}", row.subject, row.kind.title());
+                let _ = writeln!(out, "{file}: inconclusive: {} ({}): {why}", row.subject, row.kind.title());
             }
         }
         for problem in looked.internal() {
@@ -187,35 +187,35 @@ pub fn short(looked: &[Looked]) -> String {
 /// The report of `vacuity --format json`.
 #[derive(Serialize, JsonSchema)]
 pub struct Report<'a> {
-    /// Changes whenever a reader of an older report would misread a new one.
+    /// The version of this format. It changes whenever an existing reader would misread a new report.
     schema_version: u32,
-    /// What the run ends with.
+    /// The exit code of the process.
     exit_code: u8,
-    /// One for each file.
+    /// One entry per input file.
     modules: Vec<Module<'a>>,
 }
 
-/// What was found in a file.
+/// The results for one file.
 #[derive(Serialize, JsonSchema)]
 struct Module<'a> {
-    /// The file as the user named it.
+    /// The path as given on the command line.
     file: String,
-    /// The module in it.
+    /// The name of the module.
     name: &'a str,
-    /// What this file comes to.
+    /// The exit code for this file alone.
     exit_code: u8,
     diagnostics: Vec<json::Message<'a>>,
-    /// What is wrong with the run as a whole.
+    /// Problems of the run as a whole, which have no source location.
     remarks: Vec<&'a String>,
     checks: Vec<Check<'a>>,
 }
 
-/// One thing that was looked at.
+/// One vacuity check.
 #[derive(Serialize, JsonSchema)]
 struct Check<'a> {
     #[schemars(extend("enum" = Kind::ALL.map(Kind::word)))]
     kind: &'static str,
-    /// What was looked at, in words.
+    /// The subject of the check.
     subject: &'a str,
     #[schemars(extend("enum" = words::ANSWERS))]
     answer: &'static str,
@@ -224,7 +224,7 @@ struct Check<'a> {
     time_ms: f64,
 }
 
-/// The report for programs.
+/// Renders the JSON report.
 pub fn json(looked: &[Looked], status: ExitStatus) -> serde_json::Result<String> {
     let findings: Vec<Vec<Diagnostic>> = looked.iter().map(Looked::findings).collect();
     let modules = looked.iter().zip(&findings).map(|(looked, findings)| {
