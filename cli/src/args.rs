@@ -1,4 +1,4 @@
-//! The command line as types, and nothing else.
+//! The command-line arguments as clap types. Their doc comments are the `--help` texts.
 
 pub mod baseline;
 mod caching;
@@ -22,7 +22,7 @@ mod reporting;
 pub use kernel::{Confirm, KernelOptions};
 pub use model_check::ModelCheck;
 
-/// Proves invariants of protocols written in TLA+, without proof text.
+/// Proves invariants of TLA+ protocols, without written proofs.
 #[derive(Debug, Parser)]
 #[command(
     name = "paxprove",
@@ -30,119 +30,120 @@ pub use model_check::ModelCheck;
     arg_required_else_help = true,
     args_conflicts_with_subcommands = true,
     subcommand_negates_reqs = true,
-    after_help = "`paxprove FILE...` is `paxprove prove FILE...`. The exit code is 0 only if all is proved.",
+    after_help = "`paxprove FILE...` is `paxprove prove FILE...`. Exits with 0 only if everything is proved.",
     after_long_help = "`paxprove FILE...` is `paxprove prove FILE...`.\n\
-                       Exit codes: 0 proved; 1 refuted; 2 usage, syntax or sorts; 3 undecided, blocked or assumed; \
-                       4 nothing selected; 6 costlier than recorded; 7 vacuous; 70 internal error."
+                       Exit codes: 0 proved; 1 refuted or violated; 2 usage, syntax or sort error; \
+                       3 undecided, blocked or assumed; 4 nothing selected; 6 baseline regression; \
+                       7 vacuous; 70 internal error."
 )]
 pub struct Cli {
-    /// What to do; `prove` if it is not given.
+    /// The subcommand; default: `prove`.
     #[command(subcommand)]
     pub command: Option<Command>,
     /// Arguments of `prove`.
     #[command(flatten)]
     pub prove: Prove,
-    /// What holds for every command.
+    /// Options common to all commands.
     #[command(flatten)]
     pub global: Global,
 }
 
-/// What to do.
+/// The subcommand.
 #[derive(Debug, Subcommand)]
 pub enum Command {
     /// Prove the theorems of modules
     Prove(Prove),
-    /// Put together what several machines have proved, each a shard of it
+    /// Merge the shards of a proof that ran on several machines
     Merge(Merge),
-    /// Look at syntax and sorts only
+    /// Check syntax and sorts only
     Check(Check),
-    /// List the obligations and how each is closed
+    /// List the obligations and how each is discharged
     List(List),
-    /// Show a stage of the way from text to solver
+    /// Print an intermediate representation, from syntax tree to SMT-LIB
     Show(Show),
-    /// Explain an obligation of a module, or a code of an error or warning
+    /// Explain an obligation, or the code of an error or warning
     Explain(Explain),
-    /// Prove, and print the figures of each module beside published ones
+    /// Prove, and compare each module's statistics with published results
     Table(Table),
     /// Check every reachable state of a finite model, as TLC does, without any proof
     #[command(visible_alias = "simulate")]
     ModelCheck(ModelCheck),
-    /// Find the conjuncts that make a claim inductive, and prove it with them
+    /// Infer conjuncts that make an invariant inductive, and prove it
     Infer(Infer),
-    /// Prove, and write one page with matrix, proof tree, graphs, and counterexamples
+    /// Prove, and write an HTML report with proof tree, graphs and counterexamples
     Report(Report),
-    /// Prove, and draw what rests on what, which conjuncts help which, or the matrix
+    /// Prove, and draw theorem or conjunct dependencies, or the action-conjunct matrix
     Graph(Graph),
-    /// Look for what makes proofs hollow: contradictions, dead actions, unused parts
+    /// Check for vacuity: contradictions, dead actions, unused hypotheses
     Vacuity(Vacuity),
-    /// Change one thing of a spec at a time, and list the changes that theorems survive
+    /// Run mutation testing: list the changes to a spec that its theorems do not detect
     Mutate(Mutate),
-    /// Prove with other seeds, names and orders, and list what depends on them
+    /// Prove with different seeds, names and orders, and list unstable obligations
     Stability(Stability),
-    /// Put the whole proof to a second solver, cvc5
+    /// Cross-check the proof with a second solver, cvc5
     Certify(Certify),
     /// Check a saved certificate with the kernel, without search
     Confirm(Confirm),
-    /// Look after the answers that are kept between runs
+    /// Manage the cache of solver results
     Cache(Cache),
     /// Print the JSON schema of a report
     Schema(Schema),
-    /// Write down how modules are proved and at which cost, and compare with that later
+    /// Record proofs and their costs in a baseline, or compare against one
     Baseline(baseline::Baseline),
-    /// Look whether the program and its solver work
+    /// Check that paxprove and its solver work
     Doctor,
-    /// Answer an editor on standard input and output, by the language server protocol
+    /// Run the language server (LSP) on standard input and output
     Lsp(Lsp),
-    /// Print completions for a shell
+    /// Print shell completions
     Completions {
-        /// Which shell
+        /// The shell
         #[arg(value_enum)]
         shell: clap_complete::Shell,
     },
     /// Print the manual page
     Man,
-    /// Solve conditions that come on standard input
+    /// Solve verification conditions read from standard input
     #[command(hide = true)]
     SolveWorker,
 }
 
-/// What holds for every command.
+/// Options common to all commands.
 #[derive(Clone, Debug, Args)]
 #[command(next_help_heading = "Output")]
 pub struct Global {
-    /// When to colour the output
+    /// When to color the output
     #[arg(long, value_enum, default_value_t = Color::Auto, global = true, hide_short_help = true)]
     pub color: Color,
-    /// Show more: each obligation with time, cost and stage
+    /// Show each obligation with time, cost and stage
     #[arg(short, long, action = clap::ArgAction::Count, global = true)]
     pub verbose: u8,
-    /// Show less: the last line only
+    /// Show only the last line
     #[arg(short, long, global = true, conflicts_with = "verbose")]
     pub quiet: bool,
-    /// How progress is shown on standard error
+    /// How to show progress on standard error
     #[arg(long, value_enum, default_value_t = ProgressMode::Auto, global = true, hide_short_help = true)]
     pub progress: ProgressMode,
 }
 
-/// How progress is shown.
+/// The values of `--progress`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub enum ProgressMode {
-    /// A bar on a terminal, else lines; nothing with `-q`.
+    /// A bar on a terminal, otherwise lines; nothing with `-q`.
     Auto,
-    /// A bar, with what runs.
+    /// A progress bar that lists the running queries.
     Bar,
-    /// A line now and then.
+    /// Periodic status lines.
     Lines,
-    /// For programs: one JSON object a line.
+    /// One JSON event per line.
     Json,
-    /// Not at all.
+    /// No progress output.
     None,
 }
 
-/// When to colour the output.
+/// When to color the output.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub enum Color {
-    /// If it goes to a terminal.
+    /// Only on a terminal.
     Auto,
     /// Always.
     Always,
@@ -150,57 +151,57 @@ pub enum Color {
     Never,
 }
 
-/// Which modules to read.
+/// The input files and their configuration.
 #[derive(Clone, Debug, Args)]
 pub struct Input {
     /// Modules, `.pax` or `.tla`
     #[arg(required = true, value_name = "FILE")]
     pub files: Vec<PathBuf>,
-    /// Look here too for modules that are extended
+    /// Add DIR to the module search path
     #[arg(short = 'I', long = "include", value_name = "DIR")]
     pub include: Vec<PathBuf>,
     /// The TLC configuration; default: `FILE.cfg`, or a configuration inside FILE
     #[arg(long, value_name = "FILE")]
     pub config: Option<PathBuf>,
-    /// Prove that this state predicate of the module is an invariant of its specification; may be repeated
+    /// Prove that this state predicate is an invariant of the specification; may be repeated
     #[arg(long = "invariant", value_name = "NAME")]
     pub invariants: Vec<String>,
 }
 
-/// How to solve, and what.
+/// Solver options and the selection of obligations.
 #[derive(Clone, Debug, Args)]
 pub struct Solving {
     /// Only obligations whose id or theorem name matches; may be repeated
     #[arg(long, value_name = "GLOB")]
     pub only: Vec<String>,
-    /// How many solvers run at a time; all cores if not given
+    /// Number of solver processes; default: all cores
     #[arg(short, long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..))]
     pub jobs: Option<u16>,
-    /// The largest budget of a stage, in Z3's resource units; the others scale with it
+    /// Budget of the largest solver stage, in Z3 resource units; the other stages scale with it
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..), hide_short_help = true)]
     pub rlimit: Option<u32>,
-    /// Seconds of wall time after which a stage is stopped, whatever its budget
+    /// Wall-clock limit for each solver stage, in seconds, regardless of its budget
     #[arg(long, value_name = "S", default_value_t = 60, value_parser = clap::value_parser!(u32).range(1..), hide_short_help = true)]
     pub timeout: u32,
-    /// Megabytes of memory of a solver, and of the program itself
+    /// Memory limit for each solver process and for paxprove itself, in megabytes
     #[arg(long, value_name = "MB", default_value_t = 2048, value_parser = clap::value_parser!(u32).range(1..), hide_short_help = true)]
     pub memory: u32,
-    /// Seed of the solver's random choices
+    /// Random seed for the solver
     #[arg(long, value_name = "N", default_value_t = 0, hide_short_help = true)]
     pub seed: u32,
-    /// Seconds to search for a counterexample to each claim that is not proved; 0 for no search
+    /// Seconds of counterexample search for each unproved obligation; 0 disables the search
     #[arg(long, value_name = "S", default_value_t = 10)]
     pub search: u32,
     /// Add no implicit assumption; report the ASSUME that a theorem needs instead
     #[arg(long, hide_short_help = true)]
     pub strict: bool,
-    /// Write each condition into this folder, as SMT-LIB 2, with the hypotheses of its last stage
+    /// Write each verification condition to DIR as SMT-LIB 2, with the hypotheses of its last stage
     #[arg(long, value_name = "DIR", hide_short_help = true)]
     pub dump_smt: Option<PathBuf>,
 }
 
 impl Input {
-    /// These modules, and of them what these globs match.
+    /// Converts to the engine's input description, selecting the obligations that match `only`.
     pub fn wanted(&self, only: &[String]) -> Wanted {
         let Self { files, include, config, invariants } = self.clone();
         Wanted { files, include, only: only.to_vec(), invariants, config }
@@ -208,7 +209,7 @@ impl Input {
 }
 
 impl Solving {
-    /// How to solve.
+    /// Converts to the engine's options.
     pub fn options(&self) -> Options {
         let Self { only: _, jobs, rlimit, timeout, memory, seed, search, strict, dump_smt } = self.clone();
         Options { jobs, rlimit, timeout, memory, seed, search, dump_smt, is_strict: strict }
@@ -218,62 +219,62 @@ impl Solving {
 /// Arguments of `prove`.
 #[derive(Clone, Debug, Args)]
 pub struct Prove {
-    /// Which modules.
+    /// The input files.
     #[command(flatten)]
     pub input: Input,
-    /// How.
+    /// Solver options.
     #[command(flatten)]
     pub solving: Solving,
-    /// With which answers from before.
+    /// Cache options.
     #[command(flatten)]
     pub caching: Caching,
-    /// What is shown, and written.
+    /// Output options.
     #[command(flatten)]
     pub telling: Telling,
-    /// Look only at the K-th of N parts of the proof, such as `2/4`; the parts are put together by `merge`
+    /// Prove only shard K of N, such as `2/4`; combine the shards with `merge`
     #[arg(
         long,
         value_name = "K/N",
         conflicts_with = "recheck",
-        help_heading = "On several machines",
+        help_heading = "Sharding",
         hide_short_help = true
     )]
     pub shard: Option<Shard>,
-    /// Write all answers of this run into this file, for `merge`
+    /// Save the solver results of this run to FILE, for `merge`
     #[arg(
         long,
         value_name = "FILE",
         conflicts_with = "recheck",
-        help_heading = "On several machines",
+        help_heading = "Sharding",
         hide_short_help = true
     )]
     pub save: Option<PathBuf>,
-    /// Put to the solver, unrewritten, what decomposition closed by itself
+    /// Use the solver to recheck, without rewriting, the obligations that decomposition discharged
     #[arg(long, help_heading = None::<&str>, hide_short_help = true)]
     pub recheck: bool,
-    /// Whether the kernel confirms the proof.
+    /// Kernel options.
     #[command(flatten)]
     pub kernel: KernelOptions,
 }
 
-/// The form of a result.
+/// The output format of commands that print diagnostics.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub enum Format {
-    /// For people.
+    /// Human-readable text.
     Human,
-    /// One line for each finding: `file:line:col: error[code]: message`.
+    /// One line per diagnostic: `file:line:col: error[code]: message`.
     Short,
-    /// For programs.
+    /// JSON.
     Json,
 }
 
 /// Arguments of `cache`.
 #[derive(Clone, Debug, Args)]
 pub struct Cache {
-    /// What to do.
+    /// The subcommand.
     #[command(subcommand)]
     pub command: CacheCommand,
-    /// The folder below which answers are kept, rather than the user's folder for caches
+    /// The cache directory; default: in the user's cache directory
     #[arg(
         long = "cache-dir",
         value_name = "DIR",
@@ -284,27 +285,27 @@ pub struct Cache {
     pub folder: Option<PathBuf>,
 }
 
-/// What to do with kept answers.
+/// The subcommands of `cache`.
 #[derive(Clone, Debug, Subcommand)]
 pub enum CacheCommand {
-    /// Tell where they are, how many, how large, and which are damaged
+    /// Show the cache's location, number of entries, size and corrupt entries
     Stats,
-    /// Remove what was not used for long, then what was used least recently
+    /// Remove expired entries, then the least recently used ones
     Gc {
-        /// Remove what was not used for so many days
+        /// Remove entries unused for this many days
         #[arg(long, value_name = "DAYS", default_value_t = 30)]
         max_age: u32,
-        /// Leave no more than so many megabytes
+        /// Shrink the cache to at most this many megabytes
         #[arg(long, value_name = "MB", default_value_t = 512)]
         max_size: u32,
     },
-    /// Write all answers into one file
+    /// Export all cached results to one file
     Export {
         /// The file
         #[arg(value_name = "FILE")]
         file: PathBuf,
     },
-    /// Take over answers from a file that `export` wrote
+    /// Import results from a file written by `export`
     Import {
         /// The file
         #[arg(value_name = "FILE")]
@@ -315,19 +316,19 @@ pub enum CacheCommand {
 /// Arguments of `lsp`.
 #[derive(Clone, Debug, Args)]
 pub struct Lsp {
-    /// Talk over standard input and output, as is done anyway; VS Code always says so
+    /// Use standard input and output (always the case; accepted because VS Code passes it)
     #[arg(long)]
     pub stdio: bool,
-    /// Look here too for modules that are extended
+    /// Add DIR to the module search path
     #[arg(short = 'I', long = "include", value_name = "DIR")]
     pub include: Vec<PathBuf>,
-    /// How many solvers run at a time; all cores if not given
+    /// Number of solver processes; default: all cores
     #[arg(short, long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..))]
     pub jobs: Option<u16>,
-    /// Seconds to search for a counterexample to each claim that is not proved; 0 for no search
+    /// Seconds of counterexample search for each unproved obligation; 0 disables the search
     #[arg(long, value_name = "S", default_value_t = 10)]
     pub search: u32,
-    /// With which answers from before.
+    /// Cache options.
     #[command(flatten)]
     pub caching: Caching,
 }
@@ -335,37 +336,37 @@ pub struct Lsp {
 /// Arguments of `merge`.
 #[derive(Clone, Debug, Args)]
 #[command(
-    after_help = "The modules are read again, so run it where the runs were made, or in a checkout of the same \
-                  texts. Nothing is solved but what no shard could know of.\n\
-                  Exit codes: those of `prove`; 3 if something is missing that `--require-complete` asks for; 2 if \
-                  the runs do not belong together."
+    after_help = "`merge` reads the modules again, so run it on the same sources as the shards. It solves \
+                  only the queries that no shard could anticipate.\n\
+                  Exit codes: as for `prove`; 3 if a shard is missing with `--require-complete`; 2 if the \
+                  saved runs are incompatible."
 )]
 pub struct Merge {
-    /// Runs that `prove --save` wrote
+    /// Files written by `prove --save`
     #[arg(required = true, value_name = "RUN")]
     pub runs: Vec<PathBuf>,
     /// Fail if a shard is missing, and list its obligations
     #[arg(long)]
     pub require_complete: bool,
-    /// How many solvers run at a time; all cores if not given
+    /// Number of solver processes; default: all cores
     #[arg(short, long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..))]
     pub jobs: Option<u16>,
-    /// What is shown, and written.
+    /// Output options.
     #[command(flatten)]
     pub telling: Telling,
 }
 
-/// What is shown of a proof, and what is written beside it.
+/// Output options of `prove` and `merge`: report formats and additional files.
 #[derive(Clone, Debug, Args)]
 #[command(next_help_heading = "Output")]
 pub struct Telling {
-    /// In which forms the result is told.
+    /// Report formats.
     #[command(flatten)]
     pub reporting: Reporting,
-    /// Write each counterexample into this folder, as a trace in the ITF format
+    /// Write each counterexample to DIR as an ITF trace
     #[arg(long, value_name = "DIR", hide_short_help = true)]
     pub counterexamples: Option<PathBuf>,
-    /// Where a folder is made that holds what is needed to look into an internal error
+    /// Where to write the bug report directory after an internal error
     #[arg(long, value_name = "DIR", default_value = ".", hide_short_help = true)]
     pub bug_dir: PathBuf,
 }
@@ -373,10 +374,10 @@ pub struct Telling {
 /// Arguments of `check`.
 #[derive(Clone, Debug, Args)]
 pub struct Check {
-    /// Which modules.
+    /// The input files.
     #[command(flatten)]
     pub input: Input,
-    /// In which forms the result is told.
+    /// Report formats.
     #[command(flatten)]
     pub reporting: Reporting,
 }
@@ -384,10 +385,10 @@ pub struct Check {
 /// Arguments of `list`.
 #[derive(Clone, Debug, Args)]
 pub struct List {
-    /// Which modules.
+    /// The input files.
     #[command(flatten)]
     pub input: Input,
-    /// Only obligations whose id, or whose theorem's name, matches; may be repeated
+    /// Only obligations whose id or theorem name matches; may be repeated
     #[arg(long, value_name = "GLOB")]
     pub only: Vec<String>,
 }
@@ -395,18 +396,18 @@ pub struct List {
 /// Arguments of `show`.
 #[derive(Clone, Debug, Args)]
 pub struct Show {
-    /// Which modules.
+    /// The input files.
     #[command(flatten)]
     pub input: Input,
-    /// Which stage
+    /// The representation to print
     #[arg(long, value_enum)]
     pub stage: Stage,
-    /// Only obligations whose id, or whose theorem's name, matches; may be repeated
+    /// Only obligations whose id or theorem name matches; may be repeated
     #[arg(long, value_name = "GLOB")]
     pub only: Vec<String>,
 }
 
-/// A stage that can be shown.
+/// An intermediate representation that `show` can print.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub enum Stage {
     /// The module as parsed.
@@ -425,46 +426,48 @@ pub enum Stage {
 
 /// Arguments of `explain`.
 #[derive(Clone, Debug, Args)]
-#[command(after_help = "`explain ID FILE` tells of one obligation, `explain CODE` of an error or warning.\n\
-                  Exit codes: those of `prove` for that obligation.")]
+#[command(
+    after_help = "`explain ID FILE` explains an obligation; `explain CODE` explains an error or warning.\n\
+                  Exit codes: as for `prove` on that obligation."
+)]
 pub struct Explain {
-    /// With FILE an obligation's id, a beginning or end of it, or a glob; else a code, such as `sort-mismatch`; all
-    /// codes are listed if it is not given
+    /// With FILE: an obligation id, a prefix or suffix of one, or a glob. Without FILE: a diagnostic code,
+    /// such as `sort-mismatch`. Omit it to list all codes
     #[arg(value_name = "ID|CODE")]
     pub what: Option<String>,
     /// The module of the obligation, `.pax` or `.tla`
     #[arg(value_name = "FILE")]
     pub file: Option<PathBuf>,
-    /// Look here too for modules that are extended
+    /// Add DIR to the module search path
     #[arg(short = 'I', long = "include", value_name = "DIR")]
     pub include: Vec<PathBuf>,
     /// The TLC configuration; default: `FILE.cfg`, or a configuration inside FILE
     #[arg(long, value_name = "FILE")]
     pub config: Option<PathBuf>,
-    /// How.
+    /// Solver options.
     #[command(flatten)]
     pub solving: Solving,
-    /// The form of the explanation of an obligation
+    /// The output format for an obligation
     #[arg(long, value_enum, default_value_t = ExplanationFormat::Human)]
     pub format: ExplanationFormat,
 }
 
-/// The form of an explanation.
+/// The output format of `explain`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub enum ExplanationFormat {
-    /// For people.
+    /// Human-readable text.
     Human,
-    /// For programs.
+    /// JSON.
     Json,
 }
 
 /// Arguments of `table`.
 #[derive(Clone, Debug, Args)]
 pub struct Table {
-    /// Which modules.
+    /// The input files.
     #[command(flatten)]
     pub input: Input,
-    /// How.
+    /// Solver options.
     #[command(flatten)]
     pub solving: Solving,
 }
@@ -472,19 +475,19 @@ pub struct Table {
 /// Arguments of `report`.
 #[derive(Clone, Debug, Args)]
 pub struct Report {
-    /// Which modules.
+    /// The input files.
     #[command(flatten)]
     pub input: Input,
-    /// How.
+    /// Solver options.
     #[command(flatten)]
     pub solving: Solving,
-    /// With which answers from before.
+    /// Cache options.
     #[command(flatten)]
     pub caching: Caching,
-    /// Write the page into this file
+    /// Write the HTML report to this file
     #[arg(long, value_name = "OUT.html")]
     pub html: PathBuf,
-    /// Draw the value of this operator in the states of a counterexample, instead of the variables
+    /// Draw the value of this operator in each counterexample state, instead of the variables
     #[arg(long, value_name = "NAME")]
     pub draw: Option<String>,
 }
@@ -492,127 +495,128 @@ pub struct Report {
 /// Arguments of `graph`.
 #[derive(Clone, Debug, Args)]
 pub struct Graph {
-    /// Which modules.
+    /// The input files.
     #[command(flatten)]
     pub input: Input,
-    /// How.
+    /// Solver options.
     #[command(flatten)]
     pub solving: Solving,
-    /// With which answers from before.
+    /// Cache options.
     #[command(flatten)]
     pub caching: Caching,
-    /// What to draw
+    /// The graph to draw
     #[arg(long, value_enum, default_value_t = GraphOf::Proof)]
     pub of: GraphOf,
-    /// The form of the drawing
+    /// The output format
     #[arg(long, value_enum, default_value_t = GraphFormat::Svg)]
     pub format: GraphFormat,
 }
 
-/// What can be drawn.
+/// The graphs that `graph` can draw.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub enum GraphOf {
-    /// Which theorem rests on what.
+    /// Dependencies between theorems.
     Proof,
-    /// Which conjuncts of an invariant help which.
+    /// Dependencies between the conjuncts of an invariant.
     Helps,
-    /// What became of each conjunct across each action.
+    /// The result for each pair of conjunct and action.
     Matrix,
 }
 
-/// The form of a drawing.
+/// The output format of `graph`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub enum GraphFormat {
-    /// A drawing that stands alone.
+    /// A standalone SVG image.
     Svg,
-    /// For Graphviz.
+    /// Graphviz DOT.
     Dot,
-    /// For programs.
+    /// JSON.
     Json,
 }
 
 /// Arguments of `infer`.
 #[derive(Clone, Debug, Args)]
 #[command(
-    after_help = "What the module claims is read as `prove` reads it: from its theorems, from `--invariant`, or from \
-                  a `.cfg` beside it.\n\
-                  Exit codes: 0 proved, with what was found or without; 1 a behaviour violates a claim; 2 usage, \
-                  syntax, sorts, or no claim; 3 no invariant was proved."
+    after_help = "As with `prove`, the invariants to prove come from the module's theorems, `--invariant`, \
+                  or the TLC configuration.\n\
+                  Exit codes: 0 proved, with or without inferred conjuncts; 1 an invariant is violated; \
+                  2 usage, syntax or sort error, or no invariant to prove; 3 not proved."
 )]
 pub struct Infer {
     /// The module, `.pax` or `.tla`
     #[arg(value_name = "FILE")]
     pub file: PathBuf,
-    /// Look here too for modules that are extended
+    /// Add DIR to the module search path
     #[arg(short = 'I', long = "include", value_name = "DIR")]
     pub include: Vec<PathBuf>,
     /// The TLC configuration; default: `FILE.cfg`, or a configuration inside FILE
     #[arg(long, value_name = "FILE")]
     pub config: Option<PathBuf>,
-    /// Claim this state predicate of the module, rather than what the module claims; may be repeated
+    /// Prove this state predicate instead of the module's own invariants; may be repeated
     #[arg(long = "invariant", value_name = "NAME")]
     pub invariants: Vec<String>,
-    /// Put what was proved into the module; a copy of what was there is kept beside it
+    /// Write the proved invariant into the module, and keep a backup next to it
     #[arg(long)]
     pub write: bool,
-    /// Give up after so many seconds
+    /// Give up after S seconds
     #[arg(long, value_name = "S", default_value_t = 60, value_parser = clap::value_parser!(u32).range(1..))]
     pub seconds: u32,
-    /// How many elements each constant set has in the states that are looked at
+    /// Size of each constant set in the sampled states
     #[arg(long, value_name = "N", default_value_t = 3, value_parser = clap::value_parser!(u32).range(1..=6))]
     pub size: u32,
-    /// How many names a conjunct binds at most
+    /// Maximum number of bound variables in a conjunct
     #[arg(long, value_name = "N", default_value_t = 5, value_parser = clap::value_parser!(u8).range(0..=5))]
     pub names: u8,
-    /// How many conditions a conjunct joins at most
+    /// Maximum number of literals in a conjunct
     #[arg(long, value_name = "N", default_value_t = 6, value_parser = clap::value_parser!(u8).range(1..=6))]
     pub literals: u8,
-    /// Seed of the random walks to states
+    /// Seed for the random walks that sample states
     #[arg(long, value_name = "N", default_value_t = 0)]
     pub seed: u64,
-    /// How many solvers run at a time; all cores if not given
+    /// Number of solver processes; default: all cores
     #[arg(short, long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..))]
     pub jobs: Option<u16>,
-    /// The form of the result
+    /// The output format
     #[arg(long, value_enum, default_value_t = Format::Human)]
     pub format: Format,
 }
 
-/// Which instance of a module.
+/// Options that define a finite instance of a module.
 #[derive(Clone, Debug, Args)]
 pub struct InstanceArgs {
-    /// How many elements a sort, or a constant set, has: `Acceptors=3`; may be repeated
+    /// Size of a sort or constant set, such as `Acceptors=3`; may be repeated
     #[arg(long, value_name = "NAME=N", value_parser = setting)]
     pub size: Vec<(String, String)>,
-    /// What a constant is: `Quorums={{a1, a2}, {a2, a3}}`, elements being a1, a2, ...; may be repeated
+    /// Value of a constant, such as `Quorums={{a1, a2}, {a2, a3}}`, with model values a1, a2, ...; may be
+    /// repeated
     #[arg(long, value_name = "NAME=EXPR", value_parser = setting)]
     pub constant: Vec<(String, String)>,
-    /// What `Nat` and `Int` are read as where something ranges over them
+    /// The range that replaces `Nat` and `Int` where they are enumerated
     #[arg(long, value_name = "A..B", default_value = "0..2", value_parser = integers, allow_hyphen_values = true)]
     pub integers: RangeInclusive<i64>,
-    /// What `CHOOSE` takes where there are several: 0 the least, other numbers something at random
+    /// How `CHOOSE` picks among several witnesses: 0 picks the least, any other seed picks at random
     #[arg(long, value_name = "SEED", default_value_t = 0)]
     pub choose: u64,
 }
 
-/// The form of a trace.
+/// The output format of `model-check`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub enum TraceFormat {
-    /// For people.
+    /// Human-readable text.
     Human,
-    /// For programs.
+    /// JSON.
     Json,
-    /// The trace alone, in the ITF format.
+    /// Only the trace, in ITF.
     Itf,
 }
 
-/// `NAME=VALUE`
+/// Parses `NAME=VALUE`.
 fn setting(text: &str) -> Result<(String, String), String> {
     let (name, value) = text.split_once('=').ok_or("expected NAME=VALUE")?;
     Ok((name.trim().to_owned(), value.trim().to_owned()))
 }
 
-/// `K` for up to so many, or `A..K`.
+/// Parses a range of depths: `A..K`, or `K` for `0..K`.
 fn depths(text: &str) -> Result<RangeInclusive<usize>, String> {
     let (first, last) = text.split_once("..").unwrap_or(("0", text));
     match (first.trim().parse::<usize>(), last.trim().parse::<usize>()) {
@@ -621,29 +625,29 @@ fn depths(text: &str) -> Result<RangeInclusive<usize>, String> {
     }
 }
 
-/// `A..B`
+/// Parses a nonempty range `A..B`.
 fn integers(text: &str) -> Result<RangeInclusive<i64>, String> {
     let (low, high) = text.split_once("..").ok_or("expected A..B")?;
     let number = |text: &str| text.trim().parse::<i64>().map_err(|_| format!("`{text}` is not a number"));
     let range = number(low)?..=number(high)?;
-    if range.is_empty() { Err("there is no number in it".to_owned()) } else { Ok(range) }
+    if range.is_empty() { Err("the range is empty".to_owned()) } else { Ok(range) }
 }
 
 /// Arguments of `vacuity`.
 #[derive(Clone, Debug, Args)]
 #[command(
-    after_help = "Exit codes: 0 nothing vacuous (there may be warnings); 7 a contradiction, no initial \
-                        state, or an action that cannot happen; 3 something could not be settled within the \
-                        budget, or its theorem is not proved; 2 usage, syntax or sorts; 4 nothing selected."
+    after_help = "Exit codes: 0 nothing is vacuous (warnings are possible); 7 a contradiction, no initial \
+                  state, or an action that is never enabled; 3 a check was undecided within the budget, or \
+                  its theorem is not proved; 2 usage, syntax or sort error; 4 nothing selected."
 )]
 pub struct Vacuity {
-    /// Which modules.
+    /// The input files.
     #[command(flatten)]
     pub input: Input,
-    /// How.
+    /// Solver options.
     #[command(flatten)]
     pub solving: Solving,
-    /// The form of the result
+    /// The output format
     #[arg(long, value_enum, default_value_t = Format::Human)]
     pub format: Format,
 }
@@ -651,55 +655,55 @@ pub struct Vacuity {
 /// Arguments of `mutate`.
 #[derive(Clone, Debug, Args)]
 #[command(
-    after_help = "A mutant is refuted, undecided, vacuous, or survives: then what was changed is not needed for \
-                  the theorems.\n\
-                  Exit codes: 0 all mutants were judged, whether some survive or not; 6 the score is below \
-                  `--min-score`; 3 the spec itself is not proved; 2 it has errors; 4 no mutant is selected."
+    after_help = "A mutant is a copy of the spec with one change. It is refuted, undecided or vacuous, or \
+                  it survives: the theorems still hold, so they do not depend on the changed part.\n\
+                  Exit codes: 0 all mutants were checked, even if some survive; 6 the score is below \
+                  `--min-score`; 3 the original spec is not proved; 2 it has errors; 4 no mutant is selected."
 )]
 pub struct Mutate {
-    /// Which modules.
+    /// The input files.
     #[command(flatten)]
     pub input: Input,
-    /// Only mutants whose name, or whose definition's name, matches; may be repeated
+    /// Only mutants whose name or definition name matches; may be repeated
     #[arg(long, value_name = "GLOB")]
     pub only: Vec<String>,
-    /// No more than the first N of the selected mutants of each file
+    /// Check at most the first N selected mutants of each file
     #[arg(long, value_name = "N")]
     pub limit: Option<usize>,
-    /// List the mutants, and judge none
+    /// List the mutants without checking them
     #[arg(long)]
     pub list: bool,
-    /// Try all obligations of a mutant, rather than stop at the first that fails
+    /// Try all obligations of a mutant instead of stopping at the first that is not proved
     #[arg(long)]
     pub exhaustive: bool,
-    /// Write what becomes of each mutant to this new file, a line of JSON for each, as soon as it is known
+    /// Stream the outcome of each mutant to this new file, as JSON Lines
     #[arg(long, value_name = "FILE")]
     pub out: Option<PathBuf>,
-    /// Take from this file what is known already, if it is there; judge the rest, and append that to it
+    /// Reuse the outcomes in this file, if it exists; check the remaining mutants and append theirs
     #[arg(long, value_name = "FILE", conflicts_with = "out")]
     pub resume: Option<PathBuf>,
-    /// End with exit code 6 if less than P percent of the mutants that count are killed
+    /// Exit with 6 if the mutation score (killed mutants among those that count) is below P percent
     #[arg(long, value_name = "P", value_parser = clap::value_parser!(u32).range(..=100))]
     pub min_score: Option<u32>,
-    /// How many mutants are judged at a time; as many as there are cores if not given
+    /// Number of mutants to check in parallel; default: all cores
     #[arg(short, long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..))]
     pub jobs: Option<u16>,
-    /// The largest budget of a stage, in Z3's resource units; the others scale with it
+    /// Budget of the largest solver stage, in Z3 resource units; the other stages scale with it
     #[arg(long, value_name = "N", default_value_t = 1_000_000, value_parser = clap::value_parser!(u32).range(1..))]
     pub rlimit: u32,
-    /// Seconds of wall time after which a stage is stopped, whatever its budget
+    /// Wall-clock limit for each solver stage, in seconds, regardless of its budget
     #[arg(long, value_name = "S", default_value_t = 60, value_parser = clap::value_parser!(u32).range(1..))]
     pub timeout: u32,
-    /// Megabytes of memory of a solver
+    /// Memory limit for each solver process, in megabytes
     #[arg(long, value_name = "MB", default_value_t = 2048, value_parser = clap::value_parser!(u32).range(1..))]
     pub memory: u32,
-    /// Seed of the solver's random choices
+    /// Random seed for the solver
     #[arg(long, value_name = "N", default_value_t = 0)]
     pub seed: u32,
-    /// Seconds to search for a counterexample to what is not proved of a mutant; 0 for no search
+    /// Seconds of counterexample search for a mutant's unproved obligations; 0 disables the search
     #[arg(long, value_name = "S", default_value_t = 2)]
     pub search: u32,
-    /// The form of the result
+    /// The output format
     #[arg(long, value_enum, default_value_t = Format::Human)]
     pub format: Format,
 }
@@ -707,16 +711,16 @@ pub struct Mutate {
 /// Arguments of `stability`.
 #[derive(Clone, Debug, Args)]
 pub struct Stability {
-    /// Which modules.
+    /// The input files.
     #[command(flatten)]
     pub input: Input,
-    /// How.
+    /// Solver options.
     #[command(flatten)]
     pub solving: Solving,
-    /// How many seeds, and as many shuffles of names and orders
+    /// Number of seeds to try, and also of shuffles of names and orders
     #[arg(long, value_name = "N", default_value_t = 5, value_parser = clap::value_parser!(u32).range(1..=1000))]
     pub seeds: u32,
-    /// The form of the result
+    /// The output format
     #[arg(long, value_enum, default_value_t = TableFormat::Text)]
     pub format: TableFormat,
 }
@@ -724,36 +728,36 @@ pub struct Stability {
 /// Arguments of `certify`.
 #[derive(Clone, Debug, Args)]
 pub struct Certify {
-    /// Which modules.
+    /// The input files.
     #[command(flatten)]
     pub input: Input,
-    /// Only obligations whose id, or whose theorem's name, matches; may be repeated
+    /// Only obligations whose id or theorem name matches; may be repeated
     #[arg(long, value_name = "GLOB")]
     pub only: Vec<String>,
-    /// How many solvers run at a time; all cores if not given
+    /// Number of solver processes; default: all cores
     #[arg(short, long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..))]
     pub jobs: Option<u16>,
-    /// Seconds of wall time that cvc5 has for each question
+    /// Wall-clock limit for each cvc5 query, in seconds
     #[arg(long, value_name = "S", default_value_t = 10, value_parser = clap::value_parser!(u32).range(1..))]
     pub timeout: u32,
-    /// Where cvc5 is; else `PAXPROVE_CVC5` says it, or it is on the path
+    /// The cvc5 executable; default: `PAXPROVE_CVC5`, or `cvc5` on the PATH
     #[arg(long, value_name = "PATH")]
     pub cvc5: Option<PathBuf>,
-    /// The form of the result
+    /// The output format
     #[arg(long, value_enum, default_value_t = TableFormat::Text)]
     pub format: TableFormat,
 }
 
-/// The form of a table.
+/// The output format of commands that print a table.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub enum TableFormat {
-    /// For people.
+    /// Human-readable text.
     Text,
-    /// For programs.
+    /// JSON.
     Json,
 }
 
-/// What `--version` prints after the program's name: version, commit, and solver.
+/// The text of `--version` after the program name: version, commit and Z3 version.
 pub fn version() -> &'static str {
     static VERSION: OnceLock<String> = OnceLock::new();
     VERSION.get_or_init(|| {

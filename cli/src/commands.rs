@@ -1,5 +1,5 @@
-//! The commands. Each renders its result as text for standard output and says how it ended; only [`run`]
-//! writes, and only `main` exits.
+//! The commands. Each returns its text for standard output and its exit status; only [`run`] writes that
+//! text, and only `main` exits.
 
 pub mod baseline;
 pub mod cache;
@@ -44,18 +44,19 @@ use crate::args::{Cli, Color, Command, Global};
 use crate::progress::signal;
 use crate::user::User;
 
-/// What a command leaves behind: text for standard output, and how it ended.
+/// The result of a command.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Output {
-    /// The result.
+    /// The text for standard output.
     pub text: String,
-    /// How it ended.
+    /// The exit status.
     pub status: ExitStatus,
 }
 
-/// Runs what the command line asks for, as long as the user waits for it.
+/// Runs the requested command on a worker thread, while this thread handles interrupts and limits.
 pub fn run(cli: Cli) -> ExitStatus {
-    // The signal that asks a run how far it is ends none, solvers among them; some answer it.
+    // `SIGUSR1` requests a progress report. It must not terminate any of our processes, including solver
+    // workers.
     let _ = signal::noticed();
     if let Some(Command::SolveWorker) = cli.command {
         return worker::run();
@@ -65,7 +66,8 @@ pub fn run(cli: Cli) -> ExitStatus {
     waiting.wait_for(move || answer(&cli, &user))
 }
 
-/// Does what is asked for. Errors are those of usage: files that cannot be read, broken globs.
+/// Runs the command and prints its output. An `Err`, such as an unreadable file or an invalid glob, is a
+/// usage error.
 fn answer(cli: &Cli, user: &User) -> ExitStatus {
     let style = style(&cli.global);
     let result = match &cli.command {
@@ -98,24 +100,21 @@ fn answer(cli: &Cli, user: &User) -> ExitStatus {
     match result.and_then(|output| write(&output.text).map(|()| output.status)) {
         Ok(status) => status,
         Err(error) => {
-            // When not even standard error takes the message, the exit code still tells.
+            // If standard error is not writable either, the exit code still reports the error.
             let _ = writeln!(io::stderr(), "error: {error:#}");
             ExitStatus::Usage
         }
     }
 }
 
-/// Says which modules a command does not look at that takes one of each file.
+/// Prints a note that lists the ignored modules, for commands that handle one module per file.
 fn tell_of_others(file: &Path, sources: &SourceMap, root: &Module) -> io::Result<()> {
     let others = load::beside(sources, root);
     if others.is_empty() {
         return Ok(());
     }
-    let (file, others, own) = (file.display(), listed(&others), &root.name.text);
-    writeln!(
-        io::stderr(),
-        "note: of the modules in `{file}`, this is about `{own}` only, and not about {others}"
-    )
+    let (file, others, name) = (file.display(), listed(&others), &root.name.text);
+    writeln!(io::stderr(), "note: using only module `{name}` of `{file}`, and ignoring {others}")
 }
 
 fn style(global: &Global) -> Style {
@@ -130,12 +129,12 @@ fn style(global: &Global) -> Style {
     Style { is_coloured, detail }
 }
 
-/// Whether the terminal, as some editors have one, shows codes instead of heeding them.
+/// Whether `TERM` is `dumb`, as in some editors, so that escape codes would be printed literally.
 pub(crate) fn is_dumb_terminal() -> bool {
     std::env::var_os("TERM").is_some_and(|terminal| terminal == "dumb")
 }
 
-/// Writes a result. A reader that has gone away, as in `paxprove ... | head`, is no error.
+/// Writes to standard output. A closed pipe, as in `paxprove ... | head`, is not an error.
 fn write(text: &str) -> Result<()> {
     let mut out = io::stdout().lock();
     match out.write_all(harmless(text).as_bytes()).and_then(|()| out.flush()) {

@@ -1,7 +1,7 @@
-//! Results in files, beside what goes to standard output.
+//! Writes reports to files, in addition to standard output.
 //!
-//! Invariants: a file is there whole or not at all; that one cannot be written is told and ends the run with 2, but
-//! takes nothing away from the verdict.
+//! Invariants: files are written atomically. A write error is reported and gives exit code 2, but does not
+//! suppress the verdict.
 
 use std::collections::BTreeSet;
 use std::fs::{self, File, OpenOptions};
@@ -13,19 +13,19 @@ use engine::exit::ExitStatus;
 
 use crate::args::{Emit, ReportFormat, Reporting};
 
-/// Where the runner of GitHub's workflows says which file holds the summary of a step.
+/// The environment variable in which GitHub Actions names the file for a step's summary.
 const STEP_SUMMARY: &str = "GITHUB_STEP_SUMMARY";
 
-/// An error if two reports would go into one file.
+/// Fails if two reports have the same destination.
 pub fn demand_different(emits: &[Emit]) -> Result<()> {
     let mut seen = BTreeSet::new();
     match emits.iter().find(|emit| !seen.insert(&emit.file)) {
-        Some(twice) => bail!("two reports go into `{}`: name two files", twice.file.display()),
+        Some(twice) => bail!("two reports would be written to `{}`: use different files", twice.file.display()),
         None => Ok(()),
     }
 }
 
-/// Writes all reports that go into files; what goes wrong is told on standard error.
+/// Writes the `--emit` reports and the GitHub step summary. Errors are printed to standard error.
 pub fn emit_all(reporting: &Reporting, render: impl Fn(ReportFormat) -> Result<String>) -> ExitStatus {
     let mut status = ExitStatus::Proved;
     for Emit { format, file } in &reporting.emit {
@@ -40,26 +40,25 @@ pub fn emit_all(reporting: &Reporting, render: impl Fn(ReportFormat) -> Result<S
     status
 }
 
-/// Tells what went wrong, if something did.
+/// Prints the error, if any, and returns the corresponding exit status.
 pub fn told(result: Result<()>) -> ExitStatus {
     let Err(error) = result else { return ExitStatus::Proved };
-    // When not even standard error takes the message, the exit code still tells.
+    // If standard error is not writable either, the exit code still reports the error.
     let _ = writeln!(io::stderr(), "error: {error:#}");
     ExitStatus::Usage
 }
 
-/// Writes a file, and the folders above it where they are missing: under another name first, so that nobody sees half
-/// of it.
+/// Writes a file atomically by renaming a temporary file, and creates missing parent directories.
 pub fn write(file: &Path, text: &str) -> Result<()> {
     write_whole(file, text.as_bytes()).with_context(|| format!("cannot write `{}`", file.display()))
 }
 
 fn write_whole(file: &Path, bytes: &[u8]) -> io::Result<()> {
-    // A link stays a link.
+    // Write through a symbolic link instead of replacing it.
     let target = fs::canonicalize(file).unwrap_or_else(|_| file.to_owned());
     match fs::metadata(&target) {
         Ok(found) if found.is_dir() => return Err(io::ErrorKind::IsADirectory.into()),
-        // A device or a pipe has no other name.
+        // A device or pipe cannot be replaced by renaming.
         Ok(found) if !found.is_file() => return File::options().write(true).open(&target)?.write_all(bytes),
         Ok(found) if found.permissions().readonly() => return Err(io::ErrorKind::PermissionDenied.into()),
         Ok(_) | Err(_) => {}
@@ -70,7 +69,7 @@ fn write_whole(file: &Path, bytes: &[u8]) -> io::Result<()> {
     #[cfg(unix)]
     {
         use std::os::unix::fs::PermissionsExt;
-        // As for any new file: what the user's mask leaves of it.
+        // The usual mode for a new file; the umask still applies.
         builder.permissions(fs::Permissions::from_mode(0o666));
     }
     let mut whole = builder.tempfile_in(folder)?;
@@ -98,7 +97,7 @@ mod tests {
         write(&file, "a longer text").unwrap();
         write(&file, "short").unwrap();
         assert_eq!(fs::read_to_string(&file).unwrap(), "short");
-        // Nothing else is left beside it.
+        // No temporary file is left behind.
         assert_eq!(fs::read_dir(file.parent().unwrap()).unwrap().count(), 1);
     }
 

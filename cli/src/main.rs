@@ -1,10 +1,10 @@
-//! `paxprove`: parses the command line, runs it, and ends with the exit code that the outcome calls for.
+//! `paxprove`: parses the command line, runs the command, and returns its exit code.
 
 use std::process::ExitCode;
 
 use cli::args::Cli;
 
-/// Terms are many small pieces of memory, on several threads.
+/// Terms cause many small allocations on several threads, which mimalloc handles well.
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 

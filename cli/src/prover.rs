@@ -1,4 +1,4 @@
-//! What commands prove with: a session whose solver processes are this very program, within the limits that the user sets.
+//! Creates the proof session for a command. Its solver workers are child processes of this executable.
 
 use anyhow::{Context, Result};
 use engine::cache::Cache;
@@ -8,15 +8,16 @@ use solver::worker::WorkerCommand;
 
 use crate::user::User;
 
-/// A session with these answers from before. From now on the user may interrupt the work.
+/// Creates a session with the given cache, installs the interrupt handler, and applies the time and memory
+/// limits.
 pub fn session(user: &User, options: Options, answers: Option<Cache>) -> Result<Session> {
     user.may_interrupt()?;
     user.limit(&options);
     Ok(Session::new(options, worker()?, answers))
 }
 
-/// How a solver process is started.
+/// Returns the command that starts a solver worker.
 pub fn worker() -> Result<WorkerCommand> {
-    let program = std::env::current_exe().context("cannot find the program itself")?;
+    let program = std::env::current_exe().context("cannot locate the paxprove executable")?;
     Ok(WorkerCommand { program, args: vec!["solve-worker".to_owned()] })
 }

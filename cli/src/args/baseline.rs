@@ -7,62 +7,63 @@ use engine::options::Options;
 
 use super::{Caching, Input, TableFormat};
 
-/// What to do with baselines.
+/// Arguments of `baseline`.
 #[derive(Clone, Debug, Args)]
 #[command(
-    after_help = "A baseline is a file for review and version control, `specs/x.baseline` for `specs/x.pax`: which \
-                  obligations there are, what closes them, and at which cost.\n\
-                  Exit codes of `check`: 6 a condition became much costlier, or something has no obligation any more; \
-                  1, 3, 7 what `prove` ends with; 2 there is no baseline, or it cannot be read; 0 neither."
+    after_help = "A baseline records a module's obligations, how each is discharged, and its cost. It is \
+                  meant for review and version control: `specs/x.baseline` for `specs/x.pax`.\n\
+                  Exit codes of `check`: 0 no regression; 6 a query became much more expensive, or a \
+                  recorded item has no obligation left; 1, 3, 7 as for `prove`; 2 the baseline is missing \
+                  or unreadable."
 )]
 pub struct Baseline {
-    /// What to do.
+    /// The subcommand.
     #[command(subcommand)]
     pub action: Action,
 }
 
-/// What to do with baselines.
+/// The subcommands of `baseline`.
 #[derive(Clone, Debug, Subcommand)]
 pub enum Action {
-    /// Prove each module, and write down how, and at which cost
+    /// Prove each module, and record its obligations and their costs
     Write(Write),
-    /// Prove each module, and fail if that is much costlier than recorded, or if something is not claimed any more
+    /// Prove each module, and fail if it costs much more than recorded or if coverage was lost
     Check(Compare),
-    /// Prove each module, and show all that differs from what is recorded; never fails because of that
+    /// Prove each module, and show all differences from the baseline without failing on them
     Diff(Compare),
 }
 
-/// Arguments of all of them.
+/// Arguments common to the subcommands of `baseline`.
 #[derive(Clone, Debug, Args)]
 pub struct Subject {
-    /// Which modules.
+    /// The input files.
     #[command(flatten)]
     pub input: Input,
-    /// The baseline, if it is not beside the module; for one module only
+    /// The baseline file, for a single module; default: next to the module
     #[arg(long, value_name = "FILE")]
     pub baseline: Option<PathBuf>,
-    /// How many solvers run at a time; all cores if not given
+    /// Number of solver processes; default: all cores
     #[arg(short, long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..))]
     pub jobs: Option<u16>,
-    /// The largest budget of a stage, in Z3's resource units; what is recorded if not given
+    /// Budget of the largest solver stage, in Z3 resource units; default: the recorded budget
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..))]
     pub rlimit: Option<u32>,
-    /// Seconds of wall time after which a stage is stopped, whatever its budget
+    /// Wall-clock limit for each solver stage, in seconds, regardless of its budget
     #[arg(long, value_name = "S", default_value_t = 60, value_parser = clap::value_parser!(u32).range(1..))]
     pub timeout: u32,
-    /// Megabytes of memory of a solver
+    /// Memory limit for each solver process, in megabytes
     #[arg(long, value_name = "MB", default_value_t = 2048, value_parser = clap::value_parser!(u32).range(1..))]
     pub memory: u32,
-    /// Seconds to search for a counterexample to each claim that is not proved; 0 for no search
+    /// Seconds of counterexample search for each unproved obligation; 0 disables the search
     #[arg(long, value_name = "S", default_value_t = 10)]
     pub search: u32,
-    /// With which answers from before.
+    /// Cache options.
     #[command(flatten)]
     pub caching: Caching,
 }
 
 impl Subject {
-    /// How to solve: with the usual seed.
+    /// Converts to the engine's options, with the default seed.
     pub fn options(&self) -> Options {
         Options {
             jobs: self.jobs,
@@ -78,7 +79,7 @@ impl Subject {
 /// Arguments of `baseline write`.
 #[derive(Clone, Debug, Args)]
 pub struct Write {
-    /// Of what.
+    /// The modules and solver options.
     #[command(flatten)]
     pub subject: Subject,
 }
@@ -86,28 +87,28 @@ pub struct Write {
 /// Arguments of `baseline check` and `baseline diff`.
 #[derive(Clone, Debug, Args)]
 pub struct Compare {
-    /// Of what.
+    /// The modules and solver options.
     #[command(flatten)]
     pub subject: Subject,
-    /// Warn of a condition whose text changed if its median is more than so many times the recorded one
+    /// Warn if the median cost of a changed query exceeds X times the recorded median
     #[arg(long, value_name = "X", default_value_t = 3.0, value_parser = ratio)]
     pub warn_ratio: f64,
-    /// Fail if it is more than so many times the recorded one, and above the floor
+    /// Fail if the median cost of a changed query exceeds both X times the recorded median and `--floor`
     #[arg(long, value_name = "X", default_value_t = 5.0, value_parser = ratio)]
     pub max_ratio: f64,
-    /// Fail if all medians together are more than so many times the recorded ones, and the difference is above the floor
+    /// Fail if the sum of the medians exceeds X times the recorded sum, and grew by more than `--floor`
     #[arg(long, value_name = "X", default_value_t = 1.5, value_parser = ratio)]
     pub max_total: f64,
-    /// Costs up to so many resource units never fail
+    /// Never fail on costs of at most N resource units
     #[arg(long, value_name = "N", default_value_t = 50_000)]
     pub floor: u64,
-    /// The form of the result
+    /// The output format
     #[arg(long, value_enum, default_value_t = TableFormat::Text)]
     pub format: TableFormat,
 }
 
-/// A number of times.
+/// Parses a ratio of at least 1.
 fn ratio(text: &str) -> Result<f64, String> {
     let ratio: f64 = text.parse().map_err(|_| format!("`{text}` is not a number"))?;
-    if ratio.is_finite() && ratio >= 1.0 { Ok(ratio) } else { Err("it is not at least 1".to_owned()) }
+    if ratio.is_finite() && ratio >= 1.0 { Ok(ratio) } else { Err("must be at least 1".to_owned()) }
 }

@@ -1,4 +1,4 @@
-//! Which answers from before are used, and where they are.
+//! Options for the local and the shared cache of solver results.
 
 use std::path::PathBuf;
 
@@ -6,14 +6,14 @@ use anyhow::{Result, bail, ensure};
 use clap::{Args, ValueEnum};
 use engine::cache::{self, Cache, SAMPLE, spot, usual_folder};
 
-/// Where answers are kept, and what for.
+/// The mode and location of the cache.
 #[derive(Clone, Debug, Args)]
-#[command(next_help_heading = "Answers from before")]
+#[command(next_help_heading = "Cache")]
 pub struct Caching {
-    /// What to do with answers from before
+    /// Whether solver results are read from and written to the cache
     #[arg(long = "cache", value_name = "MODE", env = "PAXPROVE_CACHE", value_enum, default_value_t = Mode::Rw, hide_env_values = true, hide_short_help = true)]
     pub mode: Mode,
-    /// Keep answers below this folder, rather than in the user's folder for caches
+    /// The cache directory; default: in the user's cache directory
     #[arg(
         long = "cache-dir",
         value_name = "DIR",
@@ -22,18 +22,18 @@ pub struct Caching {
         hide_short_help = true
     )]
     pub folder: Option<PathBuf>,
-    /// How many percent of the answers `--cache verify` solves again
+    /// Percentage of cached results that `--cache verify` solves again
     #[arg(long = "cache-sample", value_name = "P", default_value_t = SAMPLE, value_parser = clap::value_parser!(u8).range(1..=100), hide_short_help = true)]
     pub sample: u8,
-    /// What others keep.
+    /// Options for the shared cache.
     #[command(flatten)]
     pub sharing: Sharing,
 }
 
-/// Which answers are shared with others, and how.
+/// The location and mode of the shared cache.
 #[derive(Clone, Debug, Args)]
 pub struct Sharing {
-    /// Look answers up here too: `s3://BUCKET/PREFIX`, `file:///FOLDER`, or a folder's whole path
+    /// Also look up results in this shared cache: `s3://BUCKET/PREFIX`, `file:///FOLDER`, or an absolute path
     #[arg(
         id = "shared-cache",
         long = "shared-cache",
@@ -43,35 +43,35 @@ pub struct Sharing {
         hide_short_help = true
     )]
     pub url: Option<String>,
-    /// What to do with the shared cache
+    /// Whether the shared cache is also written to
     #[arg(id = "shared-cache-mode", long = "shared-cache-mode", value_name = "MODE", value_enum, default_value_t = SharedMode::Read, hide_short_help = true)]
     pub mode: SharedMode,
-    /// How many percent of the answers of the shared cache are solved again; one at least
+    /// Percentage of shared results to verify by solving them again (at least one result)
     #[arg(id = "shared-cache-sample", long = "shared-cache-sample", value_name = "P", default_value_t = spot::SAMPLE, value_parser = clap::value_parser!(u8).range(1..=100), hide_short_help = true)]
     pub sample: u8,
 }
 
-/// What a cache may be used for.
+/// The values of `--cache`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub enum Mode {
-    /// Nothing is looked up, nothing is kept
+    /// Do not use the cache
     Off,
-    /// Answers are looked up, and none is kept
+    /// Read results, but write none
     Read,
-    /// Answers are looked up and kept
+    /// Read and write results
     Rw,
-    /// Answers are looked up, and nothing is solved: what is not there fails
+    /// Use only cached results and never run the solver; a cache miss is not proved
     Enforce,
-    /// As `rw`, and a sample of the answers that were looked up is solved again
+    /// Like `rw`, and verify a sample of the cache hits by solving them again
     Verify,
 }
 
-/// What a shared cache may be used for.
+/// The values of `--shared-cache-mode`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub enum SharedMode {
-    /// Answers are looked up
+    /// Read results
     Read,
-    /// Answers are looked up, and what is solved here is kept for others
+    /// Read results, and upload new ones
     Rw,
 }
 
@@ -97,7 +97,7 @@ impl From<SharedMode> for cache::SharedMode {
 }
 
 impl Caching {
-    /// The cache that is asked for, if any. An error means that there is no place for it.
+    /// Opens the requested cache, if any. Fails if there is no directory for it or the options conflict.
     pub fn open(&self) -> Result<Option<Cache>> {
         if self.mode == Mode::Off {
             return Ok(None);
@@ -108,15 +108,15 @@ impl Caching {
             (Some(folder), mode) => {
                 Cache::new(mode.into(), &folder).with_sample(self.sample).with_spot(self.sharing.sample)
             }
-            // Nobody asked for it.
+            // The user did not ask for a cache explicitly, so run without one.
             (None, Mode::Off | Mode::Rw) if url.is_none() => return Ok(None),
-            (None, _) => bail!("there is no folder for answers: say which with `--cache-dir`"),
+            (None, _) => bail!("cannot find a cache directory: specify one with `--cache-dir`"),
         };
         let Some(url) = url else { return Ok(Some(cache)) };
         ensure!(
             self.mode != Mode::Enforce,
-            "with `--cache enforce` nothing is solved, so nothing that a shared cache says is verified: leave \
-             `--shared-cache` out"
+            "`--cache enforce` never runs the solver, so it cannot verify results from a shared cache: \
+             remove `--shared-cache`"
         );
         Ok(Some(cache.sharing(url, self.sharing.mode.into())?))
     }

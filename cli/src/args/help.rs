@@ -1,6 +1,6 @@
-//! What `-h` and `--help` show of the commands: first those that a newcomer needs, then the rest in groups.
+//! The command list in `-h` and `--help`: the commands for newcomers first, then the others in groups.
 //!
-//! Invariant: each command is in one group, with the words that its own help begins with.
+//! Invariant: each command is in exactly one group, and is described by the first line of its own help.
 
 use std::fmt::Write as _;
 
@@ -9,28 +9,28 @@ use clap::{Command, CommandFactory as _, FromArgMatches as _};
 
 use super::Cli;
 
-/// The commands in groups, by what one wants.
+/// The commands, grouped by purpose.
 const GROUPS: [(&str, &[&str]); 6] = [
-    ("Commands to begin with", &["prove", "explain", "model-check", "infer"]),
-    ("Read a proof", &["check", "list", "show", "report", "graph", "table"]),
-    ("Doubt a proof", &["vacuity", "mutate", "stability", "certify", "confirm"]),
-    ("Keep a proof", &["baseline", "merge", "cache", "schema"]),
-    ("Edit", &["lsp", "completions"]),
-    ("The program itself", &["doctor", "man", "help"]),
+    ("Main commands", &["prove", "explain", "model-check", "infer"]),
+    ("Inspect a proof", &["check", "list", "show", "report", "graph", "table"]),
+    ("Validate a proof", &["vacuity", "mutate", "stability", "certify", "confirm"]),
+    ("Maintain a proof", &["baseline", "merge", "cache", "schema"]),
+    ("Editor and shell", &["lsp", "completions"]),
+    ("Other", &["doctor", "man", "help"]),
 ];
 
-/// What stands in `-h` and `--help`, in this order.
+/// The layout of `-h` and `--help`.
 const TEMPLATE: &str = "{about-with-newline}\n{usage-heading} {usage}\n\n{before-help}{all-args}{after-help}";
 
 impl Cli {
-    /// Reads the arguments of this process; ends it with a message if they are wrong, or ask for help.
+    /// Parses the process's arguments. Prints a message and exits if they are invalid or ask for help.
     pub fn from_user() -> Self {
         let arguments = command().get_matches();
         Self::from_arg_matches(&arguments).unwrap_or_else(|error| error.exit())
     }
 }
 
-/// The command line with the commands in groups.
+/// Builds the clap command, with the subcommands listed in groups.
 fn command() -> Command {
     let command = Cli::command();
     let (short, long) = (commands(&command, false), commands(&command, true));
@@ -43,7 +43,8 @@ fn command() -> Command {
         .before_long_help(long)
 }
 
-/// All groups; where only the first has a line for each command, the others have one together.
+/// Renders the groups. The short help describes only the commands of the first group, and gives each other
+/// group one line.
 fn commands(command: &Command, is_long: bool) -> StyledStr {
     let styles = command.get_styles();
     let (header, literal) = (styles.get_header(), styles.get_literal());
@@ -58,14 +59,14 @@ fn commands(command: &Command, is_long: bool) -> StyledStr {
             continue;
         }
         if position == 1 {
-            let _ = writeln!(text, "{header}More commands{header:#} (`--help` says what each does):");
+            let _ = writeln!(text, "{header}More commands{header:#} (`--help` describes each):");
         }
         let _ = writeln!(text, "  {title:18}  {literal}{}{literal:#}", names.join(", "));
     }
     text.trim_end().to_owned().into()
 }
 
-/// What a command does, in a line.
+/// Returns the one-line description of a command.
 fn about(command: &Command, name: &str) -> String {
     let own = command.find_subcommand(name).and_then(Command::get_about);
     own.map_or_else(|| "Show this help, or that of a command".to_owned(), ToString::to_string)
@@ -75,7 +76,7 @@ fn about(command: &Command, name: &str) -> String {
 mod tests {
     use super::*;
 
-    /// Wider lines are broken by terminals, and badly.
+    /// Terminals wrap wider lines badly.
     const WIDTH: usize = 100;
 
     #[test]

@@ -29,7 +29,7 @@ pub struct Confirm {
     /// Reject a certificate that adds assumptions or type premises
     #[arg(long)]
     pub strict: bool,
-    /// The number of solver processes; default: one for each core
+    /// Number of solver processes; default: all cores
     #[arg(short, long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..))]
     pub jobs: Option<u16>,
     /// The output format

@@ -10,38 +10,40 @@ use super::{InstanceArgs, TraceFormat, depths};
 /// Arguments of `model-check`.
 #[derive(Clone, Debug, Args)]
 #[command(
-    after_help = "With a TLC configuration, exactly that model is checked; `--size` and `--constant` change it. Without \
-                  one, the module's theorems are checked on a small instance.\n\
-                  Exit codes: 0 nothing is violated; 1 something is violated; 2 usage, syntax, the configuration, or a \
-                  variable without a next value; 3 a limit was reached, something could not be evaluated, a liveness \
-                  property was not checked, or the solver found nothing; 4 nothing to check."
+    after_help = "With a TLC configuration, exactly that model is checked; `--size` and `--constant` \
+                  override it. Without one, the module's theorems are checked on a small finite instance.\n\
+                  Exit codes: 0 no violation; 1 a property is violated; 2 usage, syntax or configuration \
+                  error, or a variable without a next value; 3 a limit was reached, an expression could not \
+                  be evaluated, a liveness property was not checked, or `--unroll` found no violation; \
+                  4 nothing to check."
 )]
 pub struct ModelCheck {
     /// The module, `.pax` or `.tla`
     #[arg(value_name = "FILE")]
     pub file: PathBuf,
-    /// Look here too for modules that are extended
+    /// Add DIR to the module search path
     #[arg(short = 'I', long = "include", value_name = "DIR")]
     pub include: Vec<PathBuf>,
     /// The TLC configuration; default: `FILE.cfg`, or a configuration inside FILE
     #[arg(long, value_name = "FILE")]
     pub config: Option<PathBuf>,
-    /// Which instance.
+    /// The finite instance.
     #[command(flatten)]
     pub instance: InstanceArgs,
-    /// Check this operator or theorem instead of the configured properties or the module's theorems; may be repeated
+    /// Check this operator or theorem instead of the configured properties or the module's theorems; may be
+    /// repeated
     #[arg(long, value_name = "NAME")]
     pub check: Vec<String>,
     /// Take N random walks instead of searching every state
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..))]
     pub walks: Option<u64>,
-    /// Go at most D steps from an initial state (walks: 100)
+    /// Explore at most D steps from an initial state; default for walks: 100
     #[arg(long, value_name = "D")]
     pub depth: Option<usize>,
-    /// Ask a solver for a violation in up to K steps, or in `A..K` steps, instead of searching every state
+    /// Bounded model checking: ask a solver for a violation in up to K steps, or in `A..K` steps
     #[arg(long, value_name = "K", value_parser = depths, conflicts_with_all = ["walks", "depth"])]
     pub unroll: Option<RangeInclusive<usize>>,
-    /// Seed of the random walks, and of `RandomElement` and `RandomSubset`
+    /// Seed for the random walks, `RandomElement` and `RandomSubset`
     #[arg(long, value_name = "N", default_value_t = 0)]
     pub seed: u64,
     /// Give up after N states
@@ -50,25 +52,26 @@ pub struct ModelCheck {
     /// Give up after S seconds
     #[arg(long, value_name = "S", default_value_t = 60, value_parser = clap::value_parser!(u32).range(1..))]
     pub timeout: u32,
-    /// Give up beyond MB megabytes of memory
+    /// Give up when memory use exceeds MB megabytes
     #[arg(long, value_name = "MB", default_value_t = 4096, value_parser = clap::value_parser!(u32).range(1..))]
     pub memory: u32,
     /// Do not use symmetry reduction
     #[arg(long)]
     pub no_symmetry: bool,
-    /// The number of threads; default: all cores
+    /// Number of threads; default: all cores
     #[arg(short, long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..))]
     pub jobs: Option<u16>,
-    /// The form of the result
+    /// The output format
     #[arg(long, value_enum, default_value_t = TraceFormat::Human)]
     pub format: TraceFormat,
-    /// Write the trace into this file, in the ITF format
+    /// Write the trace to this file, in ITF
     #[arg(long, value_name = "FILE")]
     pub itf: Option<PathBuf>,
-    /// Draw the trace, state by state, into this file
+    /// Draw the trace, state by state, to this SVG file
     #[arg(long, value_name = "FILE.svg")]
     pub picture: Option<PathBuf>,
-    /// Draw the value of this operator in each state, instead of the variables: a record has a panel for each field
+    /// Draw the value of this operator in each state, instead of the variables; a record gets one panel per
+    /// field
     #[arg(long, value_name = "NAME", requires = "picture")]
     pub draw: Option<String>,
 }

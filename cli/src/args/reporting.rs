@@ -1,41 +1,41 @@
-//! In which forms results are told, and where: the options that commands share.
+//! Report formats and destinations, shared by several commands.
 
 use std::path::PathBuf;
 
 use clap::{Args, ValueEnum};
 use report::Form;
 
-/// In which forms a result is told.
+/// The formats in which a result is reported.
 #[derive(Clone, Debug, Args)]
 pub struct Reporting {
-    /// The form of the result
+    /// The output format
     #[arg(long, value_enum, default_value_t = ReportFormat::Human)]
     pub format: ReportFormat,
-    /// Write the result in this form into this file, too; may be repeated
-    #[arg(long, value_name = "FORM=FILE", value_parser = emit, hide_short_help = true)]
+    /// Also write the report to FILE in FORMAT; may be repeated
+    #[arg(long, value_name = "FORMAT=FILE", value_parser = emit, hide_short_help = true)]
     pub emit: Vec<Emit>,
 }
 
-/// The form of a report.
+/// The format of a report.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub enum ReportFormat {
-    /// For people.
+    /// Human-readable text.
     Human,
-    /// One line for each finding: `file:line:col: error[code]: message`.
+    /// One line per diagnostic: `file:line:col: error[code]: message`.
     Short,
-    /// For programs.
+    /// JSON.
     Json,
-    /// For programs that read line by line: one JSON object a line.
+    /// JSON Lines: one object per line.
     Jsonl,
-    /// Annotations for the workflows of GitHub.
+    /// GitHub Actions annotations.
     Github,
-    /// A summary for the workflows of GitHub: a table in Markdown.
+    /// A GitHub Actions job summary, as a Markdown table.
     GithubSummary,
-    /// Findings in SARIF 2.1.0, for code scanning and editors.
+    /// SARIF 2.1.0, for code scanning and editors.
     Sarif,
-    /// Results in the XML of JUnit, for build servers.
+    /// JUnit XML, for CI servers.
     Junit,
-    /// A page to read the proof in.
+    /// An HTML page for browsing the proof.
     Html,
 }
 
@@ -55,22 +55,22 @@ impl From<ReportFormat> for Form {
     }
 }
 
-/// A file to write a report into.
+/// One `--emit` argument: a report to write to a file.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Emit {
-    /// In which form.
+    /// The report's format.
     pub format: ReportFormat,
-    /// Where.
+    /// The destination.
     pub file: PathBuf,
 }
 
-/// `FORM=FILE`
+/// Parses `FORMAT=FILE`.
 fn emit(text: &str) -> Result<Emit, String> {
-    let (form, file) = text.split_once('=').ok_or("expected FORM=FILE")?;
+    let (form, file) = text.split_once('=').ok_or("expected FORMAT=FILE")?;
     let format = ReportFormat::from_str(form, false).map_err(|_| {
         let all = ReportFormat::value_variants().iter().filter_map(ValueEnum::to_possible_value);
         let all: Vec<String> = all.map(|value| value.get_name().to_owned()).collect();
-        format!("there is no form `{form}`; there are {}", all.join(", "))
+        format!("unknown format `{form}`; expected one of {}", all.join(", "))
     })?;
     match file {
         "" => Err("the file is missing".to_owned()),
@@ -82,7 +82,7 @@ fn emit(text: &str) -> Result<Emit, String> {
 /// Arguments of `schema`.
 #[derive(Clone, Debug, Args)]
 pub struct Schema {
-    /// Of which report
+    /// The report whose schema to print
     #[arg(value_enum, default_value_t = SchemaOf::Json)]
     pub of: SchemaOf,
 }
@@ -132,8 +132,8 @@ mod tests {
         for (wrong, why) in [
             ("json=-", "`-` is not a file: use `--format json`"),
             ("json=", "the file is missing"),
-            ("json", "expected FORM=FILE"),
-            ("jason=a", "there is no form `jason`; there are human, short, json, jsonl"),
+            ("json", "expected FORMAT=FILE"),
+            ("jason=a", "unknown format `jason`; expected one of human, short, json, jsonl"),
         ] {
             let error = Cli::try_parse_from(["paxprove", "a.pax", "--emit", wrong]).unwrap_err();
             assert!(error.to_string().contains(why), "{error}");

@@ -29,7 +29,7 @@ use crate::progress::Watcher;
 use crate::prover::session;
 use crate::user::User;
 
-/// The longest search for conjuncts that a claim lacks.
+/// The time limit for inferring conjuncts to suggest when an invariant is not inductive.
 const OFFER_SECONDS: u32 = 3;
 
 /// Proves each file and reports on all of them.
@@ -73,8 +73,8 @@ pub fn run(args: &Prove, style: Style, user: &User) -> Result<Output> {
     Ok(Output { status: output.status.and(status), ..output })
 }
 
-/// What is shown of runs; reports in other forms, counterexamples and what is needed to look into internal errors are
-/// written to files. A file that cannot be written hides no verdict.
+/// Renders the report for standard output, and writes the `--emit` reports, counterexamples and bug bundles
+/// to files. A write error changes the exit code but does not suppress the verdict.
 pub fn tell(runs: &[Run], request: &Request, telling: &Telling, style: Style) -> Result<Output> {
     let mut status = report::status_of_all(runs, request);
     for run in runs.iter().filter(|run| exit(run) == ExitStatus::Internal) {
@@ -92,11 +92,11 @@ pub fn tell(runs: &[Run], request: &Request, telling: &Telling, style: Style) ->
     Ok(Output { text, status: status.and(emitted) })
 }
 
-/// Writes what is needed to look into an internal error.
+/// Writes a bug bundle for a run with an internal error, and prints its location.
 fn write_bundle(bug_dir: &Path, run: &Run, request: &Request) -> Result<()> {
     let whole = json::render(std::slice::from_ref(run), request, peak_memory())?;
     let folder = bundle::write(bug_dir, run, request.options.rlimit, &whole)?;
-    writeln!(io::stderr(), "internal error: `{}` holds what is needed to look into it", folder.display())?;
+    writeln!(io::stderr(), "internal error: the files for a bug report are in `{}`", folder.display())?;
     Ok(())
 }
 
@@ -121,29 +121,29 @@ fn write_trace(folder: &Path, name: &str, itf: &serde_json::Value) -> Result<()>
     fs::write(&path, text).with_context(|| format!("cannot write `{}`", path.display()))
 }
 
-/// What was asked for, as far as reports repeat it.
+/// Collects the options that reports include.
 pub fn request(wanted: &Wanted, options: &Options, is_whole: bool) -> Request {
     let Wanted { files: _, include, invariants, config, only } = wanted.clone();
     Request { include, invariants, config, only, options: options.clone(), is_whole, ..Request::default() }
 }
 
-/// How to prove, beside what the solver is told.
+/// Settings of a proof run other than the solver options.
 #[derive(Clone, Debug, Default)]
 pub struct How {
-    /// Only these shards.
+    /// The shards to prove; all if `None`.
     pub shards: Option<Shards>,
-    /// Whether decomposition is rechecked.
+    /// Whether the solver rechecks the obligations that decomposition discharged.
     pub is_rechecked: bool,
-    /// Seconds to look for conjuncts that a claim lacks; 0 for no search.
+    /// Seconds to spend on inferring conjuncts to suggest; 0 disables the suggestion.
     pub offers: u32,
 }
 
-/// Proves what is selected of each file, with solvers in processes of their own and without answers from before.
+/// Proves the selected obligations of each file, without a cache.
 pub fn prove_all(wanted: &Wanted, options: &Options, user: &User) -> Result<Vec<Run>> {
     prove_so(&session(user, options.clone(), None)?, wanted, &How::default(), user)
 }
 
-/// The same, with answers from before.
+/// Proves the selected obligations of each file, using the cache.
 pub fn prove_kept(wanted: &Wanted, options: &Options, caching: &Caching, user: &User) -> Result<Vec<Run>> {
     let session = session(user, options.clone(), caching.open()?)?;
     let runs = prove_so(&session, wanted, &How::default(), user)?;
@@ -153,7 +153,7 @@ pub fn prove_kept(wanted: &Wanted, options: &Options, caching: &Caching, user: &
     Ok(runs)
 }
 
-/// The same in a particular way.
+/// Proves the selected obligations of each file in the given session, showing progress.
 pub fn prove_so(session: &Session, wanted: &Wanted, how: &How, user: &User) -> Result<Vec<Run>> {
     let How { shards, is_rechecked, offers } = how;
     let until = if *is_rechecked { Until::Rechecks } else { Until::Obligations };
@@ -167,7 +167,7 @@ pub fn prove_so(session: &Session, wanted: &Wanted, how: &How, user: &User) -> R
         }
         watcher.turn_to(&format!("proving {}", file.display()));
         let stop = user.stop_of_file();
-        // Of what comes after an interrupt no more is said than that it was not tried.
+        // After an interrupt, the remaining files are only type-checked and reported as not tried.
         let until = if stop.is_set() { Until::Typed } else { until };
         let mut own = Vec::new();
         for front in driver::read_all(file, wanted, until)? {
@@ -184,7 +184,7 @@ pub fn prove_so(session: &Session, wanted: &Wanted, how: &How, user: &User) -> R
             }
             own.push(run);
         }
-        // `--only` may name what stands in one module of the file.
+        // `--only` may match in just one of the file's modules; omit the others.
         let is_selected = |run: &Run| exit(run) != ExitStatus::NothingSelected;
         if own.iter().any(is_selected) {
             own.retain(is_selected);
