@@ -1,4 +1,4 @@
-//! Lets the program find Z3, and tells it the sources of its stages by a hash.
+//! Build script: sets the library search path for Z3 and hashes the sources of the pipeline stages.
 
 use std::fs;
 use std::io;
@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 #[path = "build/find_z3.rs"]
 mod find_z3;
 
-/// What leads from a text to conditions and their answers, relative to this crate.
+/// The sources that turn a module into verification conditions and solver results, relative to this crate.
 const STAGES: [&str; 5] = ["../lang", "../vcgen", "../solver", "../Cargo.lock", "src"];
 
 fn main() {
@@ -20,7 +20,7 @@ fn main() {
     }
 }
 
-/// A hash of the sources of all stages: what is remembered of a module is of one program.
+/// Hashes the sources of all stages, so that a cached module result is used only by the same program.
 fn stages() -> io::Result<String> {
     let mut files = Vec::new();
     for path in STAGES {
@@ -38,8 +38,8 @@ fn stages() -> io::Result<String> {
     Ok(hasher.finalize().to_hex().as_str()[..16].to_owned())
 }
 
-/// The files of a crate that are compiled, but for tests and benchmarks, whose changes are no reason to build this one
-/// once more.
+/// Collects the files under `path`. Tests and benchmarks are skipped, so that changing them does not rebuild
+/// this crate.
 fn collect(path: &Path, files: &mut Vec<PathBuf>) -> io::Result<()> {
     if !path.is_dir() {
         println!("cargo::rerun-if-changed={}", path.display());

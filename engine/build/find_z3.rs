@@ -1,5 +1,5 @@
-//! Lets the program find the Z3 library that it was linked with: beside itself, as in a release archive,
-//! or where the crate `solver` keeps it.
+//! Sets the run-time search path for the Z3 library: next to the executable, as in a release archive, or in
+//! the directory where the `solver` crate stores it.
 
 use std::env;
 

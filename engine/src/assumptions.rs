@@ -1,7 +1,9 @@
-//! Decides which implicit assumptions the verdicts of a run depend on, and withholds those that may not be added.
+//! Decides which implicit assumptions the verdicts of a run depend on, and withholds those that may not be
+//! added.
 //!
-//! Invariant: after a proof, `assumed_sorts` of the decomposed module lists every implicit assumption that a proved theorem
-//! depends on, directly or through the listed theorems. None of them may conflict with the module, and a strict run has none.
+//! Invariant: after a proof, `assumed_sorts` of the decomposed module lists every implicit assumption that a
+//! proved theorem depends on, directly or through the listed theorems. None of them may conflict with the
+//! module, and a strict run has none.
 
 pub(crate) mod consistency;
 
@@ -26,7 +28,7 @@ pub struct Withheld {
 }
 
 impl Withheld {
-    /// Its name among the causes of a [`Standing::Blocked`].
+    /// The name under which it is listed among the causes of a [`TheoremStatus::Blocked`].
     pub fn name(&self) -> String {
         format!("ASSUME {}", self.assumption.statement)
     }
@@ -39,8 +41,8 @@ pub fn added(run: &Run) -> impl Iterator<Item = &AssumedSort> {
     all.filter(|it| it.about != AssumedAbout::Variable)
 }
 
-/// Records which theorems depend on each implicit assumption. Drops the assumptions that none depends on, and those that
-/// the module states word for word.
+/// Records which theorems depend on each implicit assumption. Drops the assumptions that none depends on, and
+/// those that the module states word for word.
 pub(crate) fn keep_used(decomposition: &mut Decomposition, verdicts: &Verdicts, front: &Front) {
     let module = &decomposition.program.module;
     let stated = stated_texts(module, front);
@@ -97,7 +99,8 @@ fn is_proved(standing: &Standing) -> bool {
 
 /// The source texts of the root module's assumptions and of their conjuncts, without white space.
 ///
-/// Sort inference recognizes only some forms as type assumptions. This covers the other forms that the report prints.
+/// Sort inference recognizes only some forms as type assumptions. This covers the other forms that the report
+/// prints.
 fn stated_texts(module: &Module, front: &Front) -> BTreeSet<String> {
     let units = front.ast.units.iter();
     let mut spans: Vec<Span> = units
@@ -146,7 +149,8 @@ pub(crate) fn withhold_all(run: &mut Run) {
     withhold(run, all);
 }
 
-/// Takes assumptions off the list, and blocks the proved theorems that depend on them, directly or through other theorems.
+/// Removes assumptions from the list and blocks the proved theorems that depend on them, directly or through
+/// other theorems.
 fn withhold(run: &mut Run, withheld: Vec<Withheld>) {
     let (Some(decomposition), Some(proof)) = (&mut run.front.decomposition, &mut run.proof) else { return };
     let mut blocked: BTreeSet<&String> = BTreeSet::new();
@@ -180,7 +184,8 @@ fn withhold(run: &mut Run, withheld: Vec<Withheld>) {
     }
 }
 
-/// Records in a strict run the assumptions with which the `lenient` run of the same module proves more theorems.
+/// Records in a strict run the assumptions with which the `lenient` run of the same module proves more
+/// theorems.
 pub(crate) fn suggest(strict: &mut Run, lenient: &Run) {
     let (before, after) = (proved_facts(strict), proved_facts(lenient));
     let Some(proof) = &mut strict.proof else { return };

@@ -1,6 +1,7 @@
 //! Finds and parses the TLC configuration of a module.
 //!
-//! The first of these is used: the file named by `--config`, `Foo.cfg` beside `Foo.tla`, a configuration inside the file.
+//! The first of these is used: the file named by `--config`, `Foo.cfg` beside `Foo.tla`, a configuration
+//! inside the file.
 //!
 //! Invariant: a configuration that cannot be read or parsed is an error among the diagnostics, never skipped.
 
@@ -78,8 +79,8 @@ fn read_file(loaded: &mut Loaded, path: &Path) -> (FileId, Checked<Config>) {
     (id, embedded.unwrap_or_else(|| config::parse(id, text)))
 }
 
-/// Parses the configuration inside the module's file. The file is added again, so that the file of a span tells the
-/// module from its configuration.
+/// Parses the configuration inside the module's file. The file is added to the sources again, so that the
+/// file id of a span distinguishes the module from its configuration.
 fn read_embedded(loaded: &mut Loaded) -> Option<(FileId, Checked<Config>)> {
     let source = loaded.sources.files[loaded.root.span.file].clone();
     config::embedded(loaded.root.span.file, &source.text, &loaded.root.name.text)?;
@@ -87,8 +88,8 @@ fn read_embedded(loaded: &mut Loaded) -> Option<(FileId, Checked<Config>)> {
     Some((id, config::embedded(id, &source.text, &loaded.root.name.text)?))
 }
 
-/// A note that lists the configurations beside a module that has none. Those that belong to other modules are listed only
-/// if the module has nothing to prove.
+/// A note that lists the configurations in the directory of a module that has none. Those that belong to
+/// other modules are listed only if the module has nothing to prove.
 fn other_configurations(loaded: &Loaded, file: &Path) -> Option<Diagnostic> {
     let folder = file.parent().filter(|_| file.is_file())?;
     let entries = fs::read_dir(if folder.as_os_str().is_empty() { Path::new(".") } else { folder }).ok()?;

@@ -6,7 +6,7 @@ use crate::words::counted;
 /// Which theorems of a module the kernel confirmed.
 #[derive(Clone, Debug, Default)]
 pub struct Confirmation {
-    /// Each theorem of the module's own text that is not `OMITTED`, in order.
+    /// The theorems stated in the module itself that are not `OMITTED`, in order.
     pub theorems: Vec<TheoremConfirmation>,
     /// The assumptions beyond the module's own under which they are confirmed.
     pub assumptions: Vec<String>,

@@ -1,13 +1,13 @@
-//! Theorems of instantiated modules, which are proved in those modules: a run of its own for each.
+//! Imported theorems: proves each instantiated module whose theorems are used, in a separate run.
 //!
-//! Invariant: a theorem is inherited only if its module's run says that it is proved, and if all that this module
-//! assumes is among what the instance was found to assume; that this holds here is for obligations of the root.
-//! Theorems and assumptions are the same if they stand in the same place: modules within modules may have the name
-//! of another.
+//! Invariant: a theorem is inherited only if the run of its module proves it, and if every assumption of that
+//! module is among the assumptions collected for the instance. The root module has obligations to show that
+//! these assumptions hold. Theorems and assumptions are identified by their spans, because a nested module
+//! may have the same name as another module.
 //!
-//! NOTE(shapes): a record has the sort of all records that are used like it, so that in a module that knows one
-//! shape only, no record of that sort has other fields. A theorem may rest on that; so it is inherited only where
-//! records of these shapes have no others.
+//! NOTE(shapes): records that are used in the same way share a sort. In a module that mentions only one shape
+//! (set of fields), no record of that sort has other fields, and a theorem may depend on this. So a theorem
+//! is inherited only if its record sorts have no additional shapes in the importing module.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -25,33 +25,33 @@ use crate::resources::StageTimes;
 use crate::select::Selection;
 use crate::verdict::Standing;
 
-/// What came of a module whose theorems are used.
+/// The result of proving a module whose theorems are imported.
 #[derive(Clone, Debug, Default)]
 pub struct Elsewhere {
-    /// The theorems that are proved.
+    /// The names of the proved theorems.
     pub proved: BTreeSet<String>,
-    /// Where these stand.
+    /// The spans of the proved theorems.
     places: BTreeSet<Span>,
-    /// Where what the module assumes stands.
+    /// The spans of the module's assumptions and axioms.
     assumptions: BTreeSet<Span>,
-    /// The shapes of its records.
+    /// The shapes of each of its record sorts.
     records: Vec<Shapes>,
-    /// Mistakes of our own in its run: then nothing is proved by it.
+    /// Internal errors of its run. If there is one, none of its theorems counts as proved.
     pub internal: Vec<String>,
-    /// How many obligations were needed.
+    /// The number of obligations that its theorems need.
     pub n_obligations: usize,
-    /// Resource units of these.
+    /// The resource units spent on those obligations.
     pub rlimit: u64,
 }
 
-/// The shapes of one sort of records, each the names of its fields, in order. Shapes that differ in the sorts of
-/// their fields only count as two.
+/// The shapes of one record sort, each a sorted list of field names. Shapes that differ only in the sorts of
+/// their fields count as two.
 type Shapes = Vec<Vec<String>>;
 
-/// Modules whose theorems are used, by name.
+/// The results of imported modules, by module name.
 pub type Others = BTreeMap<String, Elsewhere>;
 
-/// Proves the modules of which the proofs so far use theorems, apart from those that were.
+/// Proves the modules whose theorems the proofs so far use, except those that already have a result.
 pub fn prove(
     front: &Front,
     decomposition: &Decomposition,
@@ -69,7 +69,7 @@ pub fn prove(
     Ok(())
 }
 
-/// The theorems of instantiated modules that proofs use, by their positions.
+/// The imported theorems that the proofs use, as indices into [`typed::Module::inherited`].
 pub fn used(decomposition: &Decomposition, attempts: &BTreeMap<ObligationIdx, Attempt>) -> BTreeSet<usize> {
     let mut used = BTreeSet::new();
     for (obligation_idx, attempt) in attempts {
@@ -128,7 +128,8 @@ fn is_assumed(kind: FactKind) -> bool {
     }
 }
 
-/// The theorems of instantiated modules that are not proved there, or not known to be, by their positions.
+/// The indices of the imported theorems that cannot be used: their module does not prove them, has not been
+/// run, or differs from the instance in its assumptions or record shapes.
 pub fn unproved(module: &typed::Module, others: &Others) -> BTreeSet<usize> {
     let inherited = module.inherited.iter().enumerate();
     let own = records(module);
@@ -158,7 +159,8 @@ fn records(module: &typed::Module) -> Vec<Shapes> {
     module.sorts.records.iter().map(shapes).collect()
 }
 
-/// See [NOTE(shapes)](self): whether records of one of these shapes have no others here than there.
+/// Whether each record sort of the imported module has exactly the same shapes in the importing module. See
+/// [NOTE(shapes)](self).
 fn have_same_shapes(there: &[Shapes], here: &[Shapes]) -> bool {
     there.iter().all(|shapes| {
         let mut alike = here.iter().filter(|own| own.iter().any(|shape| shapes.contains(shape))).peekable();

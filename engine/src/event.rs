@@ -1,67 +1,67 @@
-//! What happens while a module is proved, as data for whoever watches.
+//! Progress events, which the engine sends to an observer while it proves a module.
 
 use std::time::Duration;
 
 use solver::discharge::{Discharged, Outcome};
 
-/// Somebody who watches, called from any thread.
+/// An observer of progress events. It may be called from any thread.
 pub type Tell<'a> = &'a (dyn Fn(Event<'_>) + Sync);
 
-/// Something that happens.
+/// A progress event.
 #[derive(Clone, Copy, Debug)]
 pub enum Event<'a> {
-    /// Something else begins that may take long.
+    /// A phase that may take a long time has started.
     Phase(Phase),
-    /// The conditions of these obligations are to be solved, too.
+    /// The queries of these obligations were added to the queue.
     Expected(&'a [&'a str]),
-    /// Somebody solves the condition of this obligation from now on.
+    /// A solver has started on the query of this obligation.
     Started(&'a str),
-    /// The condition of this obligation is done.
+    /// The query of this obligation has a result.
     Done(&'a str, Done<'a>),
-    /// Another solver has been asked about this obligation, too.
+    /// A second solver has cross-checked this obligation.
     Asked(&'a str),
 }
 
-/// What is done beside solving conditions.
+/// A phase of a run other than solving.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Phase {
-    /// Conditions are written for the solver.
+    /// Obligations are lowered to verification conditions.
     Lower,
-    /// Invariants that nobody claimed are looked for among the definitions.
+    /// The module's definitions are searched for auxiliary invariants.
     Strengthen,
-    /// Theorems that lack little are tried longer.
+    /// Nearly proved theorems are retried with a larger budget.
     Persist,
-    /// Counterexamples are looked for to what is not proved.
+    /// Counterexamples to unproved obligations are searched for.
     Search,
-    /// Nothing more is tried: what was found is put together.
+    /// Solving is over, and the verdicts are computed.
     Judge,
 }
 
-/// What there is to tell at once of a condition that is done.
+/// The result of one query, as reported to an observer.
 #[derive(Clone, Copy, Debug)]
 pub struct Done<'a> {
-    /// Whether it holds.
+    /// Whether the verification condition was proved.
     pub outcome: &'a Outcome,
     /// Resource units of all stages.
     pub rlimit: u64,
     /// Wall time of all stages.
     pub time: Duration,
-    /// Whether this was known from before.
+    /// Whether the result came from the cache.
     pub is_cached: bool,
 }
 
 impl<'a> Done<'a> {
-    /// Of a condition that was just solved.
+    /// The result of a query that was just solved.
     pub fn of(discharged: &'a Discharged) -> Self {
         let Discharged { outcome, stages: _, had_hint: _, rlimit_total, time_total } = discharged;
         Self { outcome, rlimit: *rlimit_total, time: *time_total, is_cached: false }
     }
 
-    /// Of a condition whose answer was kept from before.
+    /// The result of a query that was found in the cache.
     pub fn kept(discharged: &'a Discharged) -> Self {
         Self { is_cached: true, ..Self::of(discharged) }
     }
 }
 
-/// Watches nothing.
+/// An observer that ignores all events.
 pub fn unwatched(_event: Event<'_>) {}

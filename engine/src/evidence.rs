@@ -1,4 +1,4 @@
-//! What was found about an obligation that the solver did not prove, by search and replay.
+//! Counterexamples to obligations that the solver did not prove: the results of search and replay.
 
 mod behaviours;
 pub mod cross;
@@ -13,33 +13,33 @@ use lang::source::Span;
 use refute::Size;
 use vcgen::obligation::ObligationIdx;
 
-/// What was found, for each obligation that was looked at.
+/// The counterexample search for each obligation that was examined.
 pub type Evidence = BTreeMap<ObligationIdx, Search>;
 
-/// A search for a counterexample.
+/// The result and the extent of a search for a counterexample.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Search {
-    /// What was found.
+    /// The result.
     pub found: Found,
-    /// The largest size of instances that was searched to the end, if any was.
+    /// The largest instance size that was searched exhaustively, if any.
     pub tried: Option<Size>,
-    /// Whether the search ended with the last size, rather than with its budget.
+    /// Whether all sizes were searched before the budget ran out.
     pub is_complete: bool,
 }
 
-/// What a search found.
+/// The result of a counterexample search.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Found {
-    /// States that were replayed.
+    /// A counterexample that the evaluator replayed and confirmed.
     Refuted(Box<Refutation>),
-    /// States that may be a counterexample; but not all of it could be evaluated.
+    /// A candidate counterexample that could be evaluated only in part.
     Possible {
         /// The states.
         counterexample: Box<Counterexample>,
-        /// What could not be evaluated, and why.
+        /// The parts that could not be evaluated.
         open: Vec<Open>,
     },
-    /// Nothing.
+    /// No counterexample was found.
     Nothing,
 }
 
@@ -48,57 +48,59 @@ pub enum Found {
 pub struct Refutation {
     /// The states.
     pub counterexample: Counterexample,
-    /// Whether any behaviour of its instance comes to such a state; none if the claim is not about behaviours.
+    /// Whether such a state is reachable in its finite instance; `None` if the property is not about
+    /// behaviors.
     pub reach: Option<Reach>,
-    /// Whether the theorem itself is false, and not only one way to prove it fails: no behaviour need come to a state
-    /// that breaks an induction.
+    /// Whether the theorem itself is false. Otherwise only this proof attempt is refuted, since a
+    /// counterexample to induction need not be reachable.
     pub is_of_theorem: bool,
 }
 
-/// Something that could not be evaluated.
+/// A part of a candidate counterexample that could not be evaluated.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Open {
-    /// What it is to the counterexample.
+    /// The role of the formula in the counterexample, for messages.
     pub part: &'static str,
-    /// Why.
+    /// The reason why it could not be evaluated.
     pub why: String,
-    /// Where.
+    /// The location of the expression.
     pub span: Span,
 }
 
-/// The beginning of a behaviour, on an instance.
+/// A trace from an initial state to a violation, in a finite instance.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Behaviour {
-    /// The instance.
+    /// The finite instance.
     pub instance: Instance,
-    /// Whether it is another than that of the counterexample.
+    /// Whether the instance differs from that of the counterexample to induction.
     pub is_other: bool,
-    /// States and steps.
+    /// The states and steps.
     pub trace: Trace,
 }
 
-/// Whether any behaviour of a counterexample's instance, or of a natural small one, violates what the counterexample does.
+/// Whether the property that a counterexample falsifies is also violated in a reachable state, either in the
+/// counterexample's finite instance or in a default small one.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Reach {
-    /// One does, confirmed by the evaluator: what is claimed is false.
+    /// The evaluator confirmed a trace that violates the property.
     Violated(Box<Behaviour>),
-    /// The state before the step is reached, in so many steps, confirmed by the evaluator: what is claimed is false.
+    /// The evaluator confirmed that the counterexample's pre-state is reachable, so the property is false.
     Reached {
-        /// How many.
+        /// The number of steps from an initial state.
         n_steps: usize,
     },
-    /// None does, as far as numbers are read as those of the instance.
+    /// No reachable state violates it, with numbers restricted to those of the instance.
     Never {
-        /// How many states there are, up to symmetry.
+        /// The number of reachable states, up to symmetry.
         n_states: usize,
     },
-    /// None was met within the budget.
+    /// No violation was found within the budget.
     NotMet {
-        /// How many states were seen, up to symmetry.
+        /// The number of visited states, up to symmetry.
         n_states: usize,
-        /// How many steps from an initial state the farthest of them is.
+        /// The largest distance of a visited state from an initial state.
         depth: usize,
     },
-    /// The states could not be found; why.
+    /// The states could not be enumerated, for this reason.
     Unknown(String),
 }

@@ -1,31 +1,31 @@
-//! How a run ends, as an exit code. Invariant: the most severe status wins, and success is never a default.
+//! The exit status of a run. Invariant: the most severe status wins, and success is never a default.
 
 use std::process::ExitCode;
 
 /// How a run, or a part of it, ended; a later variant is more severe.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum ExitStatus {
-    /// All that was selected is proved.
+    /// Everything selected is proved.
     Proved,
     /// The selection matched nothing: nothing was checked.
     NothingSelected,
     /// Proved, but costlier than the recorded baseline allows.
     Regressed,
-    /// Proved, but from premises that contradict each other.
+    /// Proved, but from contradictory premises.
     Vacuous,
-    /// Something is neither proved nor refuted, or rests on something that is not proved.
+    /// Something is neither proved nor refuted, or depends on something that is not proved.
     Undecided,
     /// A theorem is false: a counterexample to it was confirmed.
     Refuted,
-    /// The command line, the syntax or the sorts are wrong, so that nothing was tried; or a file that was asked for could
-    /// not be written.
+    /// A command-line, syntax or sort error prevented any proof attempt, or a requested file could not be
+    /// written.
     Usage,
-    /// The program found a mistake of its own.
+    /// An internal error: the program detected a bug in itself.
     Internal,
 }
 
 impl ExitStatus {
-    /// All statuses, from the least severe.
+    /// All statuses, from the least to the most severe.
     pub const ALL: [Self; 8] = [
         Self::Proved,
         Self::NothingSelected,
@@ -37,7 +37,7 @@ impl ExitStatus {
         Self::Internal,
     ];
 
-    /// The number that the process ends with.
+    /// The exit code of the process.
     pub fn code(self) -> u8 {
         match self {
             Self::Proved => 0,
@@ -51,7 +51,7 @@ impl ExitStatus {
         }
     }
 
-    /// The more severe of two.
+    /// The more severe of two statuses.
     #[must_use]
     pub fn and(self, other: Self) -> Self {
         self.max(other)

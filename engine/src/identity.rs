@@ -1,6 +1,6 @@
-//! Who is speaking: the program and its solver, by version.
+//! The versions of the program and of its solver.
 
-/// The version of Z3 inside.
+/// The version of the linked Z3 library.
 pub fn z3_version() -> String {
     solver::z3::z3_version()
 }

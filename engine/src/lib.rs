@@ -1,4 +1,4 @@
-//! `engine`: proves a module, from its text to what may be said of it.
+//! The proof engine: takes a module from its source to the verdicts on its theorems.
 //!
 //! ```text
 //! text ─parse→ ast ─resolve→ resolved ─check→ typed ─decompose→ obligations

@@ -1,11 +1,12 @@
-//! Reads the modules of a file and those that they extend or instantiate.
+//! Loads the modules of a file and those that they extend or instantiate.
 //!
-//! A module is looked for in the folder of the file, then in each `-I DIR`, then in the file itself, then among the
-//! standard modules inside the program, then in the folder above, where specs in folders keep what they share. One that
-//! is found nowhere is left to name resolution, which knows the modules that are built in and reports the others.
+//! The search order for a module is: the directory of the file, each `-I DIR`, the file itself, the embedded
+//! standard modules, and the parent directory, where specs in sibling directories keep shared modules. A
+//! module that is not found is left to name resolution, which knows the built-in modules and reports the
+//! others.
 //!
-//! Invariant: what cannot be read is an error among the diagnostics, so that each form of report tells it, and
-//! other files are looked at all the same.
+//! Invariant: an unreadable file becomes an error diagnostic, so that every report format shows it and the
+//! other files are still processed.
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -25,18 +26,18 @@ use crate::texts::{Folders, Text, Texts};
 mod lost;
 mod official;
 
-/// A module as parsed, with all that it extends or instantiates.
+/// A parsed module with all the modules that it extends or instantiates.
 #[derive(Clone, Debug)]
 pub struct Loaded {
-    /// All texts that were read.
+    /// All source files that were read.
     pub sources: SourceMap,
-    /// The module itself.
+    /// The root module.
     pub root: ast::Module,
-    /// The modules that it refers to, directly or not; each comes before those that it refers to itself.
+    /// The modules that the root refers to, directly or indirectly. Each precedes those that it refers to.
     pub library: Vec<ast::Module>,
-    /// What reading and parsing found.
+    /// The diagnostics from reading and parsing.
     pub diagnostics: Vec<Diagnostic>,
-    /// What text that could not be read may have declared.
+    /// The names that unparsed source may have declared.
     pub lost: Lost,
     /// Its TLC configuration, if one was looked for and found.
     pub configuration: Option<Configuration>,
@@ -45,7 +46,7 @@ pub struct Loaded {
 }
 
 impl Loaded {
-    /// Modules that were read without errors before, and may have been changed since.
+    /// Wraps modules that were parsed without errors and may have been modified since.
     pub fn of_parsed(
         sources: SourceMap,
         root: ast::Module,
@@ -64,8 +65,8 @@ impl Loaded {
     }
 }
 
-/// Reads the module that a command-line argument names (see [`configuration::module_path`]) with its configuration.
-/// `config` is the argument of `--config`.
+/// Reads the module that a command-line argument names (see [`configuration::module_path`]) with its
+/// configuration. `config` is the argument of `--config`.
 pub fn load_configured(argument: &Path, include: &[PathBuf], config: Option<&Path>) -> Result<Loaded> {
     let file = find_module(argument)?;
     let mut loaded = load(&file, include)?;
@@ -84,7 +85,7 @@ pub fn find_module(argument: &Path) -> Result<PathBuf> {
     Ok(file)
 }
 
-/// Reads the main module of a file, which is the one that is named like it, or else the first.
+/// Loads the main module of a file: the one with the file's name, or else the first.
 pub fn load(file: &Path, include: &[PathBuf]) -> Result<Loaded> {
     Ok(File::open(file, include).main())
 }
@@ -94,7 +95,7 @@ pub fn load_all(file: &Path, include: &[PathBuf]) -> Result<Vec<Loaded>> {
     Ok(File::open(file, include).all())
 }
 
-/// The names of the other modules with theorems that stand in the file of a module.
+/// The names of the other modules in the file of `root` that have theorems.
 pub fn beside(sources: &SourceMap, root: &ast::Module) -> Vec<String> {
     let file = root.span.file;
     let modules = parse::parse_all(file, &sources.files[file].text).value;
@@ -102,7 +103,8 @@ pub fn beside(sources: &SourceMap, root: &ast::Module) -> Vec<String> {
     others.filter(|module| module.units.iter().any(is_theorem)).map(|module| module.name.text).collect()
 }
 
-/// Leaves out the main module if it claims nothing and others of its file do; what was found in the file stays.
+/// Drops the main module if it has nothing to prove and another module of its file does. The file's
+/// diagnostics move to that module.
 pub(crate) fn without_claims(loaded: &mut Vec<Loaded>) {
     let [main, next, ..] = loaded.as_mut_slice() else { return };
     let is_error = |found: &Diagnostic| found.severity == Severity::Error;
@@ -123,28 +125,28 @@ fn is_theorem(unit: &ast::Unit) -> bool {
     matches!(unit.kind, ast::UnitKind::Theorem(_))
 }
 
-/// Parses a text that is at hand; what it refers to is looked for in `folders`.
+/// Parses an in-memory source. The modules that it refers to are looked up in `folders`.
 pub fn load_text(name: &str, text: String, folders: &[PathBuf]) -> Result<Loaded> {
     load_from(Text { name: name.to_owned(), bytes: text.into_bytes() }, &Folders(folders.to_vec()))
 }
 
-/// Parses a text; what it refers to is looked for among `texts`.
+/// Parses a source. The modules that it refers to are looked up in `texts`.
 pub fn load_from(root: Text, texts: &dyn Texts) -> Result<Loaded> {
     Ok(File::read(root, Place::Texts(texts), None).main())
 }
 
-/// A file whose modules are parsed.
+/// A source file with its parsed modules.
 struct File<'t> {
     sources: SourceMap,
     modules: Vec<ast::Module>,
-    /// The position of the main one.
+    /// The index of the main module.
     main: usize,
-    /// What was found in the file.
+    /// The diagnostics for the whole file.
     diagnostics: Vec<Diagnostic>,
     texts: Place<'t>,
 }
 
-/// Where other modules are looked for.
+/// The place where referenced modules are looked up.
 enum Place<'t> {
     Folders(Folders),
     Texts(&'t dyn Texts),
@@ -164,7 +166,7 @@ impl<'t> File<'t> {
         let folder = file.parent().unwrap_or(Path::new("")).to_owned();
         let folders = std::iter::once(folder).chain(include.iter().cloned()).collect();
         let place = Place::Folders(Folders(folders));
-        // Standard input has no name to hold against the module's.
+        // Standard input has no file name to compare with the module's name.
         let stem = file.file_stem().and_then(|stem| stem.to_str()).filter(|stem| *stem != "-");
         match Text::of_file(file) {
             Ok(text) => Self::read(text, place, stem),
@@ -192,7 +194,7 @@ impl<'t> File<'t> {
         if let ([only], Some(stem)) = (modules.as_mut_slice(), stem)
             && only.name.text.is_empty()
         {
-            // Reports name what they are about, also where there is no module.
+            // Reports need a module name even if the file contains no module.
             stem.clone_into(&mut only.name.text);
         }
         let named = stem.and_then(|stem| modules.iter().position(|module| module.name.text == stem));
@@ -213,16 +215,16 @@ impl<'t> File<'t> {
         std::iter::once(self.main).chain(others).map(|position| self.loaded(position)).collect()
     }
 
-    /// Whether a module is proved beside the main one.
+    /// Whether a module other than the main one gets a separate run.
     fn has_own_run(&self, position: usize) -> bool {
         position != self.main && self.modules[position].units.iter().any(is_theorem)
     }
 
-    /// One of the modules with all that it refers to.
+    /// Loads the module at `position` with all the modules that it refers to.
     fn loaded(&self, position: usize) -> Loaded {
         let mut sources = self.sources.clone();
         let root = self.modules[position].clone();
-        // Modules of this file that take part.
+        // The modules of this file that the run uses.
         let mut own = vec![position];
         let mut library = Vec::new();
         let mut diagnostics = Vec::new();
@@ -264,8 +266,9 @@ impl<'t> File<'t> {
         Loaded { sources, root, library, diagnostics, lost, configuration: None, model: None }
     }
 
-    /// Whether something that was found in the file is told with the module at `position`, beside which those in
-    /// `own` take part: what concerns no module with a run of its own is told with the main one.
+    /// Whether a diagnostic of the file is reported with the module at `position`, whose run uses the modules
+    /// in `used_modules`. A diagnostic that belongs to no module with a separate run is reported with the
+    /// main module.
     fn concerns(&self, found: &Diagnostic, position: usize, own: &[usize]) -> bool {
         let at = found.primary.span;
         let module = self.modules.iter().position(|module| holds(module.span, at));
@@ -277,7 +280,7 @@ impl<'t> File<'t> {
     }
 }
 
-/// The modules in a file, and all that is wrong with them.
+/// Parses the modules of a file and collects their diagnostics.
 fn parse(sources: &SourceMap, read: Checked<FileId>) -> Checked<Vec<ast::Module>> {
     let Checked { value: file, mut diagnostics } = read;
     let text = sources.files[file].text.clone();
@@ -304,7 +307,7 @@ fn holds(outer: Span, inner: Span) -> bool {
     outer.file == inner.file && outer.start <= inner.start && inner.end <= outer.end
 }
 
-/// A module that stands in a file of its own, or comes with the program.
+/// Loads a module from a separate file or from the standard library.
 fn elsewhere(
     sources: &mut SourceMap,
     name: &str,
@@ -348,7 +351,7 @@ fn elsewhere(
     Some(Checked { value: module, diagnostics })
 }
 
-/// Adds a built-in module to those that a module may refer to, unless one of that name is there.
+/// Adds a built-in module to `library`, unless it already has a module of that name.
 pub fn add_standard(name: &str, sources: &mut SourceMap, library: &mut Vec<ast::Module>) {
     if let Some(text) = stdlib::module(name).filter(|_| library.iter().all(|known| known.name.text != name)) {
         let modules = parse::parse_all(sources.add(format!("stdlib/{name}.pax"), text), text).value;
@@ -356,13 +359,13 @@ pub fn add_standard(name: &str, sources: &mut SourceMap, library: &mut Vec<ast::
     }
 }
 
-/// A note on which of two modules was taken.
+/// A note that says which of two modules with the same name is used.
 fn taken(message: String, at: Span, help: &str) -> Diagnostic {
     let note = Diagnostic::error(Code("standard-module"), message, at, "").help(help);
     Diagnostic { severity: Severity::Note, ..note }
 }
 
-/// A warning about a file that other modules would look for under another name.
+/// A warning that a module's name differs from its file name, so that other modules cannot find it.
 fn unlike(module: &ast::Name, stem: &str) -> Diagnostic {
     let name = &module.text;
     let message = format!("the module `{name}` stands in a file that is called `{stem}`");

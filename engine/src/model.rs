@@ -4,8 +4,9 @@
 //! configuration ─prepare→ family, theorems ─check→ model check ─prove→ verdicts ─conclude→ outcome
 //! ```
 //!
-//! Invariant: the family that is proved includes the configured model. Constants either keep their configured values
-//! ([`family`]) or are left free under assumptions that were evaluated to `TRUE` on the model ([`assumptions`]).
+//! Invariant: the family that is proved includes the configured model. Constants either keep their configured
+//! values ([`family`]) or are left free under assumptions that were evaluated to `TRUE` on the model
+//! ([`assumptions`]).
 
 pub mod assumptions;
 mod backend;
@@ -35,7 +36,7 @@ pub struct ConfiguredModel {
     shared: Arc<Shared>,
     /// The assumptions that a proof starts with.
     pub(crate) strength: Strength,
-    /// Whether the module at hand still has the behaviors of the model; a mutant does not.
+    /// Whether the module still has the behaviors of the model; a mutant does not.
     is_original: bool,
 }
 
@@ -63,7 +64,7 @@ struct Spec {
 pub struct ModelCheck {
     /// How it ended.
     pub end: CheckEnd,
-    /// How many distinct states it found.
+    /// The number of distinct states that it found.
     pub n_states: u64,
     /// The violation or the evaluation error with its trace, and warnings.
     pub diagnostics: Vec<Diagnostic>,
@@ -80,7 +81,7 @@ pub enum CheckEnd {
     Stopped,
     /// The model violates a property, an assumption or an assertion; the message says which.
     Violated(String),
-    /// An expression has no value in a reachable state.
+    /// An expression is undefined in a reachable state.
     EvaluationError(String),
     /// There is no finite model to check, for this reason.
     NotChecked(String),
@@ -121,8 +122,8 @@ impl ModelCheck {
     }
 }
 
-/// Adds the properties of a module's configuration to it as theorems, and sets [`Loaded::model`]. `invariants` are those
-/// of `--invariant`, which replace the properties of the configuration.
+/// Adds the properties of a module's configuration to it as theorems, and sets [`Loaded::model`].
+/// `invariants` are those of `--invariant`, which replace the properties of the configuration.
 pub fn prepare(loaded: &mut Loaded, invariants: &[String]) {
     let mut config = loaded.configuration.as_ref().map(|it| it.config.clone()).unwrap_or_default();
     if !invariants.is_empty() {
@@ -176,13 +177,14 @@ impl ConfiguredModel {
         &self.shared.family
     }
 
-    /// The same family for a module whose behaviors differ, of which the model check says nothing.
+    /// The same family for a module with different behaviors, to which the model check does not apply.
     #[must_use]
     pub fn for_mutant(&self) -> Self {
         Self { is_original: false, ..self.clone() }
     }
 
-    /// Adds the configuration's theorems to a new parse of the module, to which only definitions and theorems were added.
+    /// Adds the configuration's theorems to a new parse of the module, to which only definitions and theorems
+    /// were added.
     pub fn add_theorems(&self, root: &mut ast::Module) {
         let theorems = config::theorems(&self.configuration().config, root, &self.shared.spec.library);
         root.units.extend(theorems.unwrap_or_default());
@@ -201,7 +203,8 @@ impl ConfiguredModel {
         check.get_or_init(run).clone()
     }
 
-    /// The truth value of each formula about the constants on the configured model; none if it has none.
+    /// Evaluates formulas about the constants on the configured model; `None` for one that cannot be
+    /// evaluated.
     pub fn evaluate(&self, formulas: &[String]) -> Vec<Option<bool>> {
         let mut truths = self.shared.truths.lock().unwrap_or_else(PoisonError::into_inner);
         let new: Vec<String> = formulas.iter().filter(|text| !truths.contains_key(*text)).cloned().collect();

@@ -1,4 +1,5 @@
-//! Compiles a module with its TLC configuration for the model checker, and evaluates expressions on that model.
+//! Compiles a module with its TLC configuration for the model checker, and evaluates expressions on that
+//! model.
 
 use checker::{Model, Named, Settings, Task, Value};
 use lang::ast;
@@ -11,7 +12,8 @@ use lang::source::SourceMap;
 /// The evaluation steps for one expression of [`evaluate`].
 const EVALUATION_STEPS: u64 = 2_000_000;
 
-/// Compiles the configured model. It needs no sorts. The errors are those of names, in the module or the configuration.
+/// Compiles the configured model. It needs no sorts. The errors are those of names, in the module or the
+/// configuration.
 pub fn compile(
     sources: &mut SourceMap,
     root: &ast::Module,
@@ -71,8 +73,8 @@ pub fn prepare(
     Ok(Prepared { module: resolved.value, settings })
 }
 
-/// Evaluates constant expressions, given as TLA+ text, on the configured model. The names of the root module are in
-/// scope.
+/// Evaluates constant expressions, given as TLA+ text, on the configured model. The names of the root module
+/// are in scope.
 pub fn evaluate(
     sources: &mut SourceMap,
     root: &ast::Module,
@@ -83,7 +85,7 @@ pub fn evaluate(
     match evaluate_all(sources, root, library, config, expressions) {
         Ok(values) => values,
         Err(mut errors) if expressions.len() == 1 => vec![Err(errors.swap_remove(0))],
-        // An expression with a syntax error or an unknown name must not spoil the others.
+        // An expression with a syntax error or an unknown name must not affect the others, so bisect.
         Err(_) => {
             let halves = expressions.chunks(expressions.len().div_ceil(2).max(1));
             halves.flat_map(|half| evaluate(sources, root, library, config, half)).collect()

@@ -1,4 +1,4 @@
-//! What a run is asked: which modules, and how to solve.
+//! The options of a run: the modules and theorems to prove, and the solver settings.
 
 use std::num::NonZero;
 use std::path::PathBuf;
@@ -7,37 +7,37 @@ use std::time::Duration;
 
 use solver::backend::Limits;
 
-/// Which modules are read, and what of them is proved.
+/// The modules to load and the parts of them to prove.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Wanted {
     /// The modules, as the user named them.
     pub files: Vec<PathBuf>,
-    /// Where else modules are looked for that are extended.
+    /// Additional directories that are searched for referenced modules.
     pub include: Vec<PathBuf>,
-    /// Globs over the ids of obligations and the names of theorems; everything, if there is none.
+    /// Globs over obligation ids and theorem names. An empty list selects everything.
     pub only: Vec<String>,
-    /// State predicates that are claimed to be invariants, beside what the modules claim.
+    /// State predicates to prove as invariants, in addition to the modules' theorems.
     pub invariants: Vec<String>,
-    /// The TLC configuration, if not the one that is found by the module's name.
+    /// The TLC configuration, if not the one with the module's name.
     pub config: Option<PathBuf>,
 }
 
-/// How to solve.
+/// The solver and search settings.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Options {
-    /// How many solvers run at a time; as many as there are cores, if nobody says.
+    /// The number of parallel solver processes; by default, the number of cores.
     pub jobs: Option<u16>,
-    /// The largest budget of a stage, in resource units, if not what lowering chose.
+    /// The largest budget of a stage, in resource units; by default, lowering chooses it.
     pub rlimit: Option<u32>,
     /// Seconds of wall time after which a stage is stopped.
     pub timeout: u32,
-    /// Megabytes of memory.
+    /// The solver's memory limit, in megabytes.
     pub memory: u32,
     /// The solver's seed.
     pub seed: u32,
-    /// Seconds to search for a counterexample to each claim that is not proved; 0 for no search.
+    /// Seconds to search for a counterexample to each unproved property; 0 disables the search.
     pub search: u32,
-    /// Where conditions are written, if anywhere.
+    /// The directory to which queries are written as SMT-LIB, if any.
     pub dump_smt: Option<PathBuf>,
     /// Whether no implicit assumption is added: a theorem that needs one is not proved.
     pub is_strict: bool,
@@ -59,19 +59,19 @@ impl Default for Options {
 }
 
 impl Options {
-    /// What bounds each check.
+    /// The limits of each solver call.
     pub fn limits(&self) -> Limits {
         let timeout = Duration::from_secs(self.timeout.into());
         Limits { timeout, seed: self.seed, memory_mb: self.memory }
     }
 
-    /// How many solvers run at a time.
+    /// The number of parallel solver processes.
     pub fn n_workers(&self) -> usize {
         let all = || thread::available_parallelism().map_or(1, NonZero::get);
         self.jobs.map_or_else(all, usize::from)
     }
 
-    /// How long a counterexample is sought to each claim that is not proved; none if not at all.
+    /// The time for the counterexample search per unproved property; `None` if the search is disabled.
     pub fn search_time(&self) -> Option<Duration> {
         (self.search > 0).then(|| Duration::from_secs(self.search.into()))
     }

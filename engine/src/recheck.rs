@@ -1,8 +1,9 @@
-//! `--recheck`: what decomposition closed by itself, or split, is put to the solver as it was before any
-//! rewriting.
+//! `--recheck`: validates decomposition by sending the formulas that it closed or split to the solver in
+//! their original form, before any rewriting.
 //!
-//! Invariant: a formula counts as confirmed only if the solver's answer for its own condition was unsat, and a
-//! model of that condition ends the run as a disagreement between two parts of this program.
+//! Invariant: a formula counts as confirmed only if the solver returned unsat for its own verification
+//! condition. A model of that condition is a disagreement between two parts of this program, and ends the run
+//! as an internal error.
 
 use std::borrow::Cow;
 use std::collections::BTreeSet;
@@ -21,28 +22,28 @@ use crate::driver::Run;
 use crate::resources::timed;
 use crate::words::reason_text;
 
-/// The largest budget of a stage, unless the user says otherwise: what is confirmed is found early.
+/// The default for the largest budget of a stage. It is small because confirmations are found early.
 const BUDGET: u32 = 1_000_000;
 
-/// What came of rechecking a module.
+/// The results of rechecking a module.
 #[derive(Clone, Debug)]
 pub struct Rechecked {
-    /// One entry for each formula that was split into cases of which some was tried.
+    /// One entry for each split formula with at least one attempted case.
     pub wholes: Vec<WholeChecked>,
-    /// Wall time of all of it.
+    /// The total wall time.
     pub time: Duration,
 }
 
-/// What came of rechecking one formula.
+/// The result of rechecking one formula.
 #[derive(Clone, Debug)]
 pub struct WholeChecked {
-    /// The path of the node above its cases.
+    /// The path of the proof tree node above its cases.
     pub id: String,
-    /// Those of its cases that decomposition closed.
+    /// The cases that decomposition closed without the solver.
     pub closed: Vec<ObligationIdx>,
-    /// What was found.
+    /// The solver's result.
     pub opinion: Opinion,
-    /// Labels of the hypotheses that suffice, if it is confirmed, or confirmed of what was there before.
+    /// The unsat core, as hypothesis labels, if the formula is confirmed in full or for the old elements.
     pub core: Vec<String>,
     /// Resource units of all stages.
     pub rlimit: u64,
@@ -50,26 +51,28 @@ pub struct WholeChecked {
     pub time: Duration,
 }
 
-/// What the solver thinks of a formula that decomposition split.
+/// The solver's result for a formula that decomposition split.
 #[derive(Clone, Debug)]
 pub enum Opinion {
-    /// It follows, as written, from the cases that were left open.
+    /// The original formula follows from the cases that were left open.
     Confirmed,
-    /// That holds of all elements but those that the step adds to a set, and so of what decomposition closed.
+    /// It follows for all elements except those that the step adds to a set. This covers the cases that
+    /// decomposition closed.
     ConfirmedRest,
-    /// It does, if operators become across the step what decomposition takes them to become; this claim is not
-    /// confirmed.
+    /// It follows if operators change across the step as decomposition assumes. The lemma that states this,
+    /// whose id is given, is not confirmed.
     RestsOn(String),
-    /// Neither that nor the contrary was found.
+    /// The solver neither proved nor refuted it.
     NotConfirmed(UnknownReason),
-    /// It does not follow: here is a model.
+    /// It does not follow, as this model shows.
     Disagreement(String),
-    /// The question could not be put.
+    /// The solver could not be queried.
     Failed(SolverError),
 }
 
 impl Rechecked {
-    /// How many obligations that decomposition closed are confirmed, and how many there are.
+    /// The number of confirmed obligations among those that decomposition closed, and the total of the
+    /// latter.
     pub fn closed(&self) -> (usize, usize) {
         let count = |is_wanted: &dyn Fn(&WholeChecked) -> bool| {
             self.wholes.iter().filter(|whole| is_wanted(whole)).map(|whole| whole.closed.len()).sum()
@@ -91,7 +94,7 @@ impl Rechecked {
 }
 
 impl Opinion {
-    /// The word for it, and what there is to say about it.
+    /// The result's keyword in reports, and an optional explanation.
     pub fn words(&self) -> (&'static str, Option<String>) {
         match self {
             Self::Confirmed => ("confirmed", None),
@@ -105,13 +108,13 @@ impl Opinion {
 }
 
 impl WholeChecked {
-    /// Whether the solver agrees on the whole.
+    /// Whether the solver confirmed the whole formula.
     pub fn is_confirmed(&self) -> bool {
         matches!(self.opinion, Opinion::Confirmed)
     }
 }
 
-/// Rechecks what was tried of a module; a disagreement becomes an internal error of the run.
+/// Rechecks the attempted part of a module. A disagreement becomes an internal error of the run.
 pub fn recheck(run: &mut Run, solving: &Solving<'_>) -> Result<()> {
     let (Some(decomposition), Some(proof)) = (&run.front.decomposition, &mut run.proof) else {
         return Ok(());
@@ -133,8 +136,8 @@ pub fn recheck(run: &mut Run, solving: &Solving<'_>) -> Result<()> {
     Ok(())
 }
 
-/// The formulas of which some case is wanted that were split or of which something was closed, and what these
-/// need to know of operators across steps.
+/// Selects the formulas to recheck: those with a wanted case that were split or partly closed, and the lemmas
+/// about operators across steps that these depend on.
 pub fn wanted<'a>(
     decomposition: &'a Decomposition,
     is_wanted: &dyn Fn(ObligationIdx) -> bool,
@@ -146,7 +149,7 @@ pub fn wanted<'a>(
             && (recheck.cases.len() > 1 || recheck.cases.iter().any(|(case, _)| is_closed(*case)))
     };
     let mut needed: BTreeSet<String> = BTreeSet::new();
-    // Claims about operators come first, and rest on earlier ones only.
+    // Lemmas about operators come first, and depend only on earlier ones.
     let mut wanted: Vec<&Recheck> = Vec::new();
     for recheck in all.iter().rev() {
         if has_wanted(recheck) || needed.contains(&recheck.whole.id) {
@@ -159,13 +162,13 @@ pub fn wanted<'a>(
     wanted
 }
 
-/// The id of the claim that a hypothesis states, if its label is that of one.
+/// The id of the operator lemma that a hypothesis states, if it has the label of such a lemma.
 fn claim_of(label: &str) -> Option<String> {
     hypothesis_of(label).strip_prefix(ACROSS).map(str::to_owned)
 }
 
-/// Rechecks these formulas. What is not confirmed as a whole is tried once more without the elements that the
-/// step adds, where all that decomposition closed is about the others.
+/// Rechecks these formulas. One that is not confirmed in full is retried without the elements that the step
+/// adds, provided that decomposition closed only cases about the old elements.
 pub fn recheck_these(
     decomposition: &Decomposition,
     wanted: &[&Recheck],
@@ -212,7 +215,7 @@ pub fn recheck_these(
     Ok(Rechecked { wholes, time })
 }
 
-/// Puts obligations to the solver, each with its condition and what came of it.
+/// Sends obligations to the solver, and returns the query and the result of each.
 fn ask(
     decomposition: &Decomposition,
     obligations: &[Cow<'_, Obligation>],

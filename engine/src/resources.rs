@@ -1,4 +1,4 @@
-//! What a run takes: wall time by stage and peak memory.
+//! Resource usage of a run: wall time by stage and peak memory.
 
 use std::time::{Duration, Instant};
 
@@ -15,13 +15,13 @@ pub struct StageTimes {
     pub check: Duration,
     /// Splitting into obligations.
     pub decompose: Duration,
-    /// Lowering to conditions.
+    /// Lowering to verification conditions.
     pub lower: Duration,
     /// Solving, vacuity checks included.
     pub solve: Duration,
-    /// Seeking and replaying counterexamples.
+    /// Searching for counterexamples and replaying them.
     pub search: Duration,
-    /// All stages of other modules whose theorems are used.
+    /// All stages of the modules whose theorems are imported.
     pub others: Duration,
 }
 
@@ -44,13 +44,13 @@ pub fn timed<T>(spent: &mut Duration, work: impl FnOnce() -> T) -> T {
 /// Peak memory, in kilobytes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct PeakMemory {
-    /// Of this process, if the system tells.
+    /// The peak of this process, if the operating system reports it.
     pub process_kb: Option<u64>,
-    /// Of the largest solver process, if the system tells.
+    /// The peak of the largest solver process, if the operating system reports it.
     pub worker_kb: Option<u64>,
 }
 
-/// The peak of memory until now.
+/// The peak memory usage so far.
 pub fn peak_memory() -> PeakMemory {
     PeakMemory {
         process_kb: max_rss_kb(UsageWho::RUSAGE_SELF),
@@ -58,7 +58,8 @@ pub fn peak_memory() -> PeakMemory {
     }
 }
 
-/// The peak of the largest child process that still runs, where `/proc` tells: solvers wait for more questions.
+/// The peak of the largest running child process, read from `/proc`. Solver processes stay alive between
+/// queries, so `getrusage` does not count them.
 fn peak_of_children() -> Option<u64> {
     let tasks = std::fs::read_dir("/proc/self/task").ok()?.flatten();
     let children = tasks.filter_map(|task| std::fs::read_to_string(task.path().join("children")).ok());
@@ -66,14 +67,14 @@ fn peak_of_children() -> Option<u64> {
     children.flat_map(|pids| pids.split_whitespace().filter_map(peak).collect::<Vec<u64>>()).max()
 }
 
-/// A line of a process's status that is an amount of memory.
+/// Reads a memory field from `/proc/<process>/status`.
 fn status_kb(process: &str, name: &str) -> Option<u64> {
     let status = std::fs::read_to_string(format!("/proc/{process}/status")).ok()?;
     let line = status.lines().find_map(|line| line.strip_prefix(name))?;
     line.split_whitespace().next()?.parse().ok()
 }
 
-/// The memory that this process takes now, in kilobytes; where the system does not tell, the most that it ever took.
+/// The current memory usage of this process in kilobytes, or its peak usage if the former is unavailable.
 pub fn memory_kb() -> Option<u64> {
     status_kb("self", "VmRSS:").or_else(|| max_rss_kb(UsageWho::RUSAGE_SELF))
 }
@@ -83,7 +84,8 @@ fn max_rss_kb(who: UsageWho) -> Option<u64> {
     Some(if cfg!(target_os = "macos") { max_rss / 1024 } else { max_rss })
 }
 
-/// Allows or forbids transparent huge pages in this process, where the system has them. It affects speed and memory only.
+/// Allows or forbids transparent huge pages in this process, where the system has them. It affects speed and
+/// memory only.
 pub fn allow_huge_pages(is_allowed: bool) {
     #[cfg(target_os = "linux")]
     nix::sys::prctl::set_thp_disable(!is_allowed).ok();

@@ -1,8 +1,8 @@
-//! Runs in files: what each shard of a proof was asked and answered, to be put together by `paxprove merge`.
+//! Saved runs: the parameters and solver results of each shard of a proof, which `paxprove merge` combines.
 //!
-//! Invariants: runs are put together only if they are about the same texts, in the same way, by the same solver, and
-//! each shard at most once; answers are found by their questions, so that the proof is built again and judged as if
-//! all had been solved here.
+//! Invariants: runs are merged only if they have the same sources, options and solver, and each shard occurs
+//! at most once. Results are keyed by query, so the proof is rebuilt and judged as if everything had been
+//! solved locally.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
@@ -19,29 +19,29 @@ use crate::identity;
 use crate::options::{Options, Wanted};
 use crate::shard::{Shard, Shards};
 
-/// A run of some modules, or of a shard of it.
+/// A saved run, or one shard of it.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Saved {
-    /// What all shards of one proof have in common.
+    /// The parameters, which all shards of one proof share.
     pub asked: Asked,
-    /// Which part it is.
+    /// The shard that was run.
     pub shard: Shard,
-    /// All answers.
+    /// All solver results.
     pub answers: Vec<Entry>,
 }
 
-/// What was asked, and of whom.
+/// The inputs and options of a run, with the versions of the program and the solver.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Asked {
-    /// The program.
+    /// The version of the program.
     pub tool: String,
-    /// The solver, with its encoding.
+    /// The solver build and the version of the encoding.
     pub solver: String,
-    /// The modules, as the user named them, each with a hash of all texts that were read for it.
+    /// The modules, as the user named them, each with a hash of all sources that were read for it.
     pub files: Vec<(PathBuf, String)>,
-    /// Where else extended modules were looked for.
+    /// `-I`.
     pub include: Vec<PathBuf>,
     /// `--invariant`.
     #[serde(default)]
@@ -67,11 +67,11 @@ pub struct Asked {
 }
 
 impl Asked {
-    /// What these runs were asked.
+    /// The parameters of these runs.
     pub fn new(runs: &[Run], wanted: &Wanted, options: &Options) -> Self {
         let Options { jobs: _, rlimit, timeout, memory, seed, search, dump_smt: _, is_strict } = options;
         let file = |run: &Run| (run.front.file.clone(), texts(&run.front.sources));
-        // The modules of one file follow one another; the main one stands for all.
+        // The modules of one file are adjacent, and the main one represents them all.
         let mut files: Vec<_> = runs.iter().map(file).collect();
         files.dedup_by(|next, main| next.0 == main.0);
         Self {
@@ -91,7 +91,7 @@ impl Asked {
         }
     }
 
-    /// What asks the same again.
+    /// The request and options that repeat the run.
     pub fn again(&self, jobs: Option<u16>) -> (Wanted, Options) {
         let files = self.files.iter().map(|(file, _)| file.clone()).collect();
         let options = Options {
@@ -108,7 +108,7 @@ impl Asked {
         (Wanted { files, include, only, invariants, config }, options)
     }
 
-    /// An error if the texts are no longer those that were proved.
+    /// Returns an error if the sources differ from those of the saved run.
     pub fn expect_same_texts(&self) -> Result<()> {
         let (wanted, _) = self.again(None);
         for (file, hash) in &self.files {
@@ -124,7 +124,7 @@ impl Asked {
     }
 }
 
-/// A hash of texts, without the names of their files.
+/// Hashes the contents of all source files, without their names.
 pub fn texts(sources: &SourceMap) -> String {
     let mut hasher = blake3::Hasher::new();
     for file in &sources.files {
@@ -134,7 +134,7 @@ pub fn texts(sources: &SourceMap) -> String {
     hasher.finalize().to_hex().to_string()
 }
 
-/// Begins such a file; the digit is the version of the format.
+/// The header of a saved run. The digit is the format version.
 const RUN: &str = "paxprove-run-1";
 
 impl Saved {
@@ -157,18 +157,18 @@ impl Saved {
     }
 }
 
-/// Runs put together.
+/// The result of merging saved runs.
 #[derive(Clone, Debug)]
 pub struct Together {
-    /// What all of them were asked.
+    /// Their common parameters.
     pub asked: Asked,
-    /// Their shards, if some are missing.
+    /// The shards that are present, if some are missing.
     pub shards: Option<Shards>,
-    /// All their answers.
+    /// All their solver results.
     pub answers: BTreeMap<Key, Entry>,
 }
 
-/// Puts runs together. An error if they do not belong together.
+/// Merges saved runs. Returns an error unless they are distinct shards of the same proof.
 pub fn together(runs: Vec<(PathBuf, Saved)>) -> Result<Together> {
     let Some((first_path, first)) = runs.first().cloned() else { bail!("there is no run") };
     let count = first.shard.count();
@@ -187,7 +187,7 @@ pub fn together(runs: Vec<(PathBuf, Saved)>) -> Result<Together> {
         );
         ensure!(taken.insert(run.shard.index()), "shard {} is there twice: `{}`", run.shard, path.display());
         for entry in run.answers {
-            // Where shards had the same question, a proof is taken before a failure, which the clock may have made.
+            // If shards share a query, prefer a proof to an unknown result, which may be due to a timeout.
             let known = answers.get(&entry.key).is_some_and(|known| known.is_proved() || !entry.is_proved());
             if !known {
                 answers.insert(entry.key, entry);
@@ -199,7 +199,7 @@ pub fn together(runs: Vec<(PathBuf, Saved)>) -> Result<Together> {
     Ok(Together { asked: first.asked, shards, answers })
 }
 
-/// In what two runs differ, if they do.
+/// Describes the first parameter in which two runs differ, if any.
 fn difference(one: &Asked, other: &Asked) -> Option<&'static str> {
     let differ = [
         ("the program's version", one.tool != other.tool),

@@ -1,4 +1,4 @@
-//! What a run is to look at: `--only` and `--shard`.
+//! The selection of obligations by `--only` and `--shard`.
 
 use std::collections::BTreeSet;
 
@@ -11,26 +11,26 @@ use crate::shard::Shards;
 #[derive(Clone, Debug, Default)]
 pub struct Selection {
     globs: Vec<Pattern>,
-    /// Which shards, if not all of them.
+    /// The selected shards; `None` for all.
     shards: Option<Shards>,
-    /// The ids of what is in these shards, once the tree is known.
+    /// The ids of the obligations in these shards, once the proof tree is known.
     own: BTreeSet<String>,
 }
 
 impl Selection {
-    /// Everything, if there is no glob.
+    /// Selects by globs. An empty list selects everything.
     pub fn new(globs: &[String]) -> Result<Self, PatternError> {
         let globs = globs.iter().map(|glob| Pattern::new(glob)).collect::<Result<_, _>>()?;
         Ok(Self { globs, ..Self::default() })
     }
 
-    /// The same, but only what is in some shards.
+    /// Restricts the selection to some shards.
     #[must_use]
     pub fn in_shards(self, shards: Option<Shards>) -> Self {
         Self { shards, ..self }
     }
 
-    /// The same for the obligations of a tree. Before that, nothing is in any shard.
+    /// Assigns the obligations of a proof tree to shards. Until then, the shards are empty.
     #[must_use]
     pub fn within(&self, tree: &ProofTree) -> Self {
         let own = self.shards.as_ref().map(|shards| shards.own(tree)).unwrap_or_default();
@@ -52,7 +52,7 @@ impl Selection {
         (self.shards.is_none() || self.own.contains(obligation)) && self.may_use(obligation, theorem)
     }
 
-    /// Whether an obligation of a theorem may be tried where another uses it, whatever shard that is in.
+    /// Whether an obligation may be attempted when another one uses it, regardless of its shard.
     pub fn may_use(&self, obligation: &str, theorem: Option<&str>) -> bool {
         self.globs.is_empty()
             || self

@@ -1,8 +1,9 @@
-//! The prover as other programs call it: an editor, a notebook, the command line.
+//! The prover's API for other programs, such as an editor, a notebook or the command line.
 //!
-//! A session keeps solver processes and answers between proofs. Nothing in it belongs to a single proof, so that several
-//! run at a time, each with a stop of its own. The root is given as a text, and not by its name: a file need not be
-//! called as its module, and an editor has the text at hand. What it refers to is looked for by name.
+//! A session keeps solver processes and cached results between proofs. It has no per-proof state, so several
+//! proofs can run concurrently, each with its own [`Stop`]. The root module is passed as source text, because
+//! a file need not be named after its module and an editor may have unsaved changes. Referenced modules are
+//! looked up by name.
 //!
 //! ```text
 //! Text, Texts ─analyse→ Front (diagnostics, trees, obligations) ─prove→ Run (verdicts, evidence)
@@ -26,7 +27,7 @@ use crate::stop::Stop;
 use crate::texts::{Text, Texts};
 use crate::{configuration, model};
 
-/// How to prove, by which solvers, with which answers from before.
+/// The options, solver processes and cache that several proofs share.
 #[derive(Debug)]
 pub struct Session {
     options: Options,
@@ -35,14 +36,15 @@ pub struct Session {
 }
 
 impl Session {
-    /// Nothing is started yet. Solvers run in processes that `worker` starts: a program that calls
-    /// [`solver::worker::serve`] on its standard input and output.
+    /// Creates a session without starting any process. `worker` is the command for a solver process: a
+    /// program that calls [`solver::worker::serve`] on its standard input and output.
     pub fn new(options: Options, worker: WorkerCommand, answers: Option<Cache>) -> Self {
         Self { options, solvers: Solvers::new(worker), answers }
     }
 
-    /// Takes a module as far as `until`, without any solver. What is wrong with it is among the diagnostics; an error
-    /// means that a text is there and cannot be read. The properties of its configuration count as theorems.
+    /// Runs the front end on a module up to `until`, without a solver. Problems in the module become
+    /// diagnostics; an error means that a source exists but cannot be read. The properties of its TLC
+    /// configuration count as theorems.
     pub fn analyse(&self, root: Text, others: &dyn Texts, until: Until) -> Result<Front> {
         let mut times = StageTimes::default();
         let name = root.name.clone();
@@ -52,13 +54,13 @@ impl Session {
         Ok(driver::front(Path::new(&name), loaded, times, until))
     }
 
-    /// Proves what is selected of a module, until all is tried or `stop` is set. An error means that a condition could
-    /// not be written to a file.
+    /// Proves the selected part of a module, until everything has been attempted or `stop` is set. An error
+    /// means that a query could not be written to a file.
     pub fn prove(&self, front: Front, selection: &Selection, stop: &Stop, tell: Tell<'_>) -> Result<Run> {
         driver::prove(front, selection, &self.solving(stop, tell))
     }
 
-    /// How conditions are solved here, for whoever asks about more than theorems.
+    /// The solver context of this session, for callers that make their own queries.
     pub fn solving<'a>(&'a self, stop: &'a Stop, tell: Tell<'a>) -> Solving<'a> {
         Solving {
             n_workers: self.options.n_workers(),
@@ -69,7 +71,7 @@ impl Session {
             search: self.options.search_time(),
             depth: None,
             strengthens: true,
-            // Who says what may be spent gets just that.
+            // An explicit `--rlimit` is never exceeded.
             persists: self.options.rlimit.is_none(),
             is_strict: self.options.is_strict,
             dump_smt: self.options.dump_smt.as_deref(),
@@ -84,7 +86,7 @@ impl Session {
         self.solvers.warm_up(self.options.n_workers());
     }
 
-    /// The answers that are kept, if any are.
+    /// The cache of solver results, if there is one.
     pub fn answers(&self) -> Option<&Cache> {
         self.answers.as_ref()
     }

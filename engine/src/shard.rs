@@ -1,7 +1,8 @@
-//! Shards: a proof spread over machines, each of which looks at a part that depends on names alone.
+//! Shards: distributes a proof over machines by hashing the names of its obligations.
 //!
-//! Invariants: every obligation belongs to one shard, the same on every machine; what is decided by how other
-//! obligations came out (which alternative of a theorem, which way for a branch) is decided within one shard.
+//! Invariants: every obligation belongs to one shard, the same on every machine. A choice that depends on the
+//! results of other obligations (the alternative of a theorem, the way to simulate a branch) is made within
+//! one shard.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -19,15 +20,15 @@ pub struct Shard {
 }
 
 impl Shard {
-    /// All there is.
+    /// The single shard of an unsharded run.
     pub const WHOLE: Self = Self { index: 1, count: 1 };
 
-    /// Which, counted from one.
+    /// The number of this shard, counted from one.
     pub fn index(self) -> u32 {
         self.index
     }
 
-    /// Of how many.
+    /// The total number of shards.
     pub fn count(self) -> u32 {
         self.count
     }
@@ -68,28 +69,28 @@ impl TryFrom<String> for Shard {
     }
 }
 
-/// Some of so many shards.
+/// A subset of the shards of a proof.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Shards {
-    /// How many there are.
+    /// The total number of shards.
     pub count: u32,
-    /// Those that are meant, counted from one.
+    /// The shards in the subset, counted from one.
     pub taken: BTreeSet<u32>,
 }
 
 impl Shards {
-    /// One shard; none if it is all there is.
+    /// The subset with one shard; `None` if the run is not sharded.
     pub fn one(shard: Shard) -> Option<Self> {
         (shard.count > 1).then(|| Self { count: shard.count, taken: BTreeSet::from([shard.index]) })
     }
 
-    /// The ids of the obligations, vacuity checks included, that are in one of these shards. Helpers, which stand in
-    /// no alternative of a theorem, are in none: they are tried where something uses them.
+    /// The ids of the obligations in these shards, vacuity checks included. Helper lemmas belong to no
+    /// alternative of a theorem and so to no shard: they are attempted wherever they are used.
     pub fn own(&self, tree: &ProofTree) -> BTreeSet<String> {
         self.choose(tree, true)
     }
 
-    /// The ids of those that are in none of these shards.
+    /// The ids of the obligations in the other shards.
     pub fn others(&self, tree: &ProofTree) -> BTreeSet<String> {
         self.choose(tree, false)
     }
@@ -101,15 +102,15 @@ impl Shards {
     }
 }
 
-/// The shard of what has this name, counted from one; a name has the same shard for ever.
+/// The shard for a name, counted from one. The mapping must stay the same across versions.
 fn shard_of(name: &str, count: u32) -> u32 {
     let hash = blake3::hash(name.as_bytes());
     let [a, b, c, d, ..] = *hash.as_bytes();
     u32::from_le_bytes([a, b, c, d]) % count + 1
 }
 
-/// The name by which each obligation is put into a shard. Obligations of which one is tried only where another failed
-/// have the same name.
+/// The name that is hashed to assign each obligation to a shard. An obligation that is a fallback for another
+/// has the same name as that one.
 fn groups(tree: &ProofTree) -> BTreeMap<ObligationIdx, String> {
     let mut groups = BTreeMap::new();
     for plan in &tree.theorems {
@@ -150,7 +151,7 @@ mod tests {
 
     #[test]
     fn names_stay_in_their_shards() {
-        // Runs of other versions may be put together with those of this one: a change here is a change of format.
+        // Runs of other versions may be merged with those of this one, so a change here is a format change.
         let shards: Vec<u32> = ["a", "b", "c", "d", "e", "f"].map(|name| shard_of(name, 4)).to_vec();
         assert_eq!(shards, SHARDS);
         let count = |index: u32| (0..1000).filter(|n| shard_of(&n.to_string(), 4) == index).count();

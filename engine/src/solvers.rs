@@ -1,4 +1,4 @@
-//! Where solvers come from: processes that are kept for whoever comes next, or anything else that answers.
+//! The pool of solver processes, and the trait that lets callers supply other backends.
 
 use std::sync::{Arc, Mutex, PoisonError};
 use std::thread;
@@ -9,9 +9,9 @@ use vcgen::vc::{Stage, Vc};
 
 use crate::stop::Stop;
 
-/// Where the backends of solving threads come from.
+/// A factory of solver backends for worker threads.
 pub trait Backends: Sync {
-    /// A backend for the thread of this number, whose checks end when `stop` is set.
+    /// A backend for the thread `worker_idx`. Its checks are interrupted when `stop` is set.
     fn backend(&self, worker_idx: usize, stop: &Stop) -> Box<dyn Backend + Send>;
 }
 
@@ -21,15 +21,15 @@ impl<F: Fn(usize) -> Box<dyn Backend + Send> + Sync> Backends for F {
     }
 }
 
-/// Starts solver processes, and keeps those that nobody uses at the moment: an answer does not depend on what a process
-/// did before.
+/// A pool that starts solver processes and reuses idle ones. Reuse is safe because a result does not depend
+/// on a process's earlier queries.
 #[derive(Clone, Debug)]
 pub struct Solvers {
     command: WorkerCommand,
     idle: Arc<Mutex<Vec<Subprocess>>>,
 }
 
-/// A process on loan.
+/// A process borrowed from the pool, to which it returns when dropped.
 struct Lent {
     process: Option<Subprocess>,
     stop: Stop,
@@ -62,7 +62,7 @@ impl Backends for Solvers {
 }
 
 impl Solvers {
-    /// Solvers that this command starts; it must call [`solver::worker::serve`].
+    /// An empty pool whose processes `command` starts. The command must call [`solver::worker::serve`].
     pub fn new(command: WorkerCommand) -> Self {
         Self { command, idle: Arc::default() }
     }

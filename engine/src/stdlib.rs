@@ -1,16 +1,16 @@
-//! Texts that are part of the program: the standard modules and the pages on errors.
+//! Files embedded in the executable: the standard modules and the explanations of diagnostic codes.
 
 use include_dir::{Dir, include_dir};
 
 static MODULES: Dir<'_> = include_dir!("$CARGO_MANIFEST_DIR/../stdlib");
 static ERRORS: Dir<'_> = include_dir!("$CARGO_MANIFEST_DIR/../docs/errors");
 
-/// The text of a standard module, by its name.
+/// The source of a standard module, by name.
 pub fn module(name: &str) -> Option<&'static str> {
     MODULES.get_file(format!("{name}.pax"))?.contents_utf8()
 }
 
-/// The page on an error's code.
+/// The page that explains a diagnostic code.
 pub fn error_page(code: &str) -> Option<&'static str> {
     ERRORS.get_file(format!("{code}.md"))?.contents_utf8()
 }
@@ -39,7 +39,7 @@ fn names(folder: &'static Dir<'static>, extension: &str) -> Vec<&'static str> {
 mod tests {
     use super::*;
 
-    /// The macro notices changed files but not added ones, so that a stale build would lack them.
+    /// `include_dir!` tracks changed files but not added ones, which a stale build would lack.
     #[test]
     fn the_folders_are_embedded_whole() {
         for (folder, extension, embedded) in

@@ -1,47 +1,47 @@
-//! How work ends before it is done: somebody sets a flag, and every phase looks at it.
+//! Cancellation: any thread can set a flag, which every phase polls.
 //!
-//! Invariant: the first reason stays; a stop is never taken back.
+//! Invariant: the first reason is kept, and the flag is never cleared.
 
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, OnceLock};
 
-/// A flag that ends work. All copies are one flag, so that any thread may set it.
+/// A cancellation token. Clones share one flag, so any thread can set it.
 #[derive(Clone, Debug, Default)]
 pub struct Stop {
     flag: Arc<AtomicBool>,
     reason: Arc<OnceLock<Reason>>,
 }
 
-/// Why work ends before it is done.
+/// The reason for a cancellation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Reason {
-    /// Somebody wants no more.
+    /// The user or the caller requested it.
     Asked,
-    /// There is no time left.
+    /// The time limit was reached.
     Time,
-    /// The program itself takes too much memory.
+    /// The main process exceeded its memory limit.
     Memory,
 }
 
 impl Stop {
-    /// Ends the work.
+    /// Cancels the work.
     pub fn set(&self, reason: Reason) {
-        // Whoever sees the flag finds a reason.
+        // Store the reason first, so that a thread that sees the flag also sees a reason.
         let _ = self.reason.set(reason);
         self.flag.store(true, Ordering::Release);
     }
 
-    /// Whether the work is to end.
+    /// Whether the work was canceled.
     pub fn is_set(&self) -> bool {
         self.flag.load(Ordering::Acquire)
     }
 
-    /// Why, if it is.
+    /// The reason, if the work was canceled.
     pub fn reason(&self) -> Option<Reason> {
         self.reason.get().copied()
     }
 
-    /// The flag itself, for searches and solvers, which want to know no reason.
+    /// The raw flag, for searches and solvers, which do not need the reason.
     pub fn flag(&self) -> &Arc<AtomicBool> {
         &self.flag
     }

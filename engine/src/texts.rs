@@ -1,4 +1,4 @@
-//! Where the texts of modules come from.
+//! Providers of module sources: directories and in-memory maps.
 
 use std::collections::BTreeMap;
 use std::io::Read as _;
@@ -7,33 +7,34 @@ use std::{fs, io};
 
 use anyhow::{Context, Result};
 
-/// Something that has texts of modules: a disk, the buffers of an editor, a map.
+/// A provider of module sources, such as the file system, an editor's buffers or a map.
 pub trait Texts {
-    /// The text of the module of this name; none if it is not here. An error means that it is here and cannot be read.
+    /// The source of a module, or `None` if there is no such module. An error means that it exists but cannot
+    /// be read.
     fn read(&self, module: &str) -> Result<Option<Text>>;
 
-    /// The same one folder higher, where a module is looked for that is nowhere else.
+    /// Like [`Self::read`], in the parent directory, which is searched last.
     fn read_above(&self, _module: &str) -> Result<Option<Text>> {
         Ok(None)
     }
 }
 
-/// A text, as it is stored, with the name that messages call it by.
+/// The raw contents of a source file, with the name that messages use for it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Text {
-    /// A path, or anything else that tells the reader which text is meant.
+    /// A path, or any other name that identifies the source to the user.
     pub name: String,
-    /// What stands in it.
+    /// The contents.
     pub bytes: Vec<u8>,
 }
 
 impl Text {
-    /// A text that is at hand.
+    /// An in-memory source.
     pub fn new(name: &str, text: &str) -> Self {
         Self { name: name.to_owned(), bytes: text.as_bytes().to_vec() }
     }
 
-    /// The text of a file; `-` is standard input.
+    /// Reads a file; `-` is standard input.
     pub fn of_file(file: &Path) -> Result<Self> {
         if file == Path::new("-") {
             let mut bytes = Vec::new();
@@ -45,8 +46,8 @@ impl Text {
     }
 }
 
-/// Folders with files that are called as the modules in them, `.pax` or `.tla`; the first that has one counts. The first
-/// of all is that of the root module.
+/// A search path of directories with `.pax` or `.tla` files named after their modules. The first match wins,
+/// and the first directory is that of the root module.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Folders(pub Vec<PathBuf>);
 
@@ -62,7 +63,7 @@ impl Texts for Folders {
     }
 }
 
-/// The folder above another one.
+/// The parent of a directory.
 pub fn above(folder: &Path) -> PathBuf {
     match folder.parent() {
         Some(above) if folder.file_name().is_some() => above.to_owned(),
@@ -70,7 +71,7 @@ pub fn above(folder: &Path) -> PathBuf {
     }
 }
 
-/// Texts by the names of their modules.
+/// In-memory sources, by module name.
 impl Texts for BTreeMap<String, String> {
     fn read(&self, module: &str) -> Result<Option<Text>> {
         Ok(self.get(module).map(|text| Text::new(&format!("{module}.tla"), text)))

@@ -1,4 +1,5 @@
-//! What a stop left undone. What was not tried is no finding about the module, but the user has to know of it.
+//! The obligations that a stopped run did not attempt. They imply nothing about the module, but must be
+//! reported.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -9,20 +10,20 @@ use vcgen::obligation::{ObligationIdx, ProofTree};
 use crate::attempt::{Attempt, Finding};
 use crate::words::{counted, listed};
 
-/// So many conditions are named.
+/// The maximum number of obligations that the message lists.
 const N_NAMED: usize = 10;
 
-/// A run that was stopped before all conditions were tried.
+/// A run that was stopped before all obligations were attempted.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Unfinished {
-    /// How many conditions were tried to the end.
+    /// The number of queries that finished.
     pub n_tried: usize,
-    /// The obligations whose conditions were not.
+    /// The ids of the obligations whose queries did not finish.
     pub untried: Vec<String>,
 }
 
 impl Unfinished {
-    /// What is missing of these attempts, if anything is.
+    /// Collects the interrupted attempts; `None` if there are none.
     pub fn of(tree: &ProofTree, attempts: &BTreeMap<ObligationIdx, Attempt>) -> Option<Self> {
         let open = attempts.iter().filter(|(idx, _)| tree.obligations[**idx].closed.is_none());
         let (untried, tried): (Vec<_>, Vec<_>) = open.partition(|(_, attempt)| is_untried(attempt));
@@ -32,7 +33,7 @@ impl Unfinished {
     }
 }
 
-/// Whether a stop came before there was an answer.
+/// Whether the run was stopped before this attempt had a result.
 pub fn is_untried(attempt: &Attempt) -> bool {
     matches!(attempt.finding, Finding::Unknown(UnknownReason::Interrupted))
 }

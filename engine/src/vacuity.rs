@@ -1,11 +1,11 @@
-//! Vacuity checks, which every run makes: unsatisfiable premises prove anything.
+//! Vacuity checks, which are part of every run, because anything follows from unsatisfiable premises.
 
 pub mod contradiction;
 pub mod instance;
 pub mod solve;
 pub(crate) mod witness;
 
-/// A conjunct's name in messages: one that has only a position is told with its theorem.
+/// A conjunct's name in messages. An unnamed conjunct is identified by its theorem and position.
 pub fn conjunct_name(theorem: &str, name: &str) -> String {
     let is_position = name.chars().all(|c| c.is_ascii_digit() || c == '.');
     if is_position { format!("{theorem}.{name}") } else { name.to_owned() }

@@ -1,9 +1,9 @@
-//! From what came of each obligation to what may be said of it, of its theorem, and of the whole.
+//! Computes the verdicts on obligations, theorems and the module from the results of the proof attempts.
 //!
-//! Invariants: a theorem counts as proved only if every obligation that one of its alternatives needs was
-//! found proved, and everything that those proofs use is proved or an assumption, transitively; there is
-//! no other way to [`Standing::Proved`]. Hypotheses are traced by their labels; a label that nobody made
-//! is a mistake of ours and ends the run as such.
+//! Invariants: a theorem counts as proved only if every obligation that one of its alternatives needs is
+//! proved, and everything that those proofs use is proved or an assumption, transitively. There is no other
+//! path to [`TheoremStatus::Proved`]. Dependencies are traced through hypothesis labels, and an unknown label
+//! ends the run as an internal error.
 
 use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -25,133 +25,135 @@ use crate::exit::ExitStatus;
 use crate::select::Selection;
 use crate::unfinished::Unfinished;
 
-/// Labels of what lowering adds by itself begin with one of these.
+/// The label prefixes of the hypotheses that lowering adds.
 const OWN_LABELS: [&str; 2] = ["definition:", "background:"];
-/// What may be said of a module.
+
+/// The verdicts for a module.
 #[derive(Clone, Debug)]
 pub struct Verdicts {
-    /// Of each obligation that was tried.
+    /// The verdict on each attempted obligation.
     pub obligations: BTreeMap<ObligationIdx, ObligationVerdict>,
-    /// Of each theorem, in the order of the proof tree.
+    /// The verdict on each theorem, in the order of the proof tree.
     pub theorems: Vec<TheoremVerdict>,
-    /// Of each vacuity check, in the order of the proof tree.
+    /// The verdict on each vacuity check, in the order of the proof tree.
     pub vacuity: Vec<VacuityVerdict>,
-    /// Mistakes of our own.
+    /// Internal errors.
     pub internal: Vec<String>,
-    /// What was not tried because the run was stopped.
+    /// The obligations that were not attempted because the run was stopped.
     pub unfinished: Option<Unfinished>,
     /// Whether `--only` left something out.
     pub is_partial: bool,
-    /// Whether selecting nothing is no mistake: there may be less to do than there are shards.
+    /// Whether an empty selection is acceptable, since there may be more shards than obligations.
     pub may_be_empty: bool,
-    /// How many theorems and checks something was selected of.
+    /// The number of theorems and vacuity checks that are selected, in full or in part.
     pub n_selected: usize,
     /// Whether the module itself states a theorem.
     pub has_theorem: bool,
 }
 
-/// What may be said of an obligation.
+/// The verdict on an obligation.
 #[derive(Clone, Debug, PartialEq)]
 pub enum ObligationVerdict {
-    /// It holds, and so does all that it rests on.
+    /// It is proved, and so are all its dependencies.
     Proved(Means),
-    /// It holds if what it uses does, but something of that is not proved.
+    /// Its proof depends on something that is not proved.
     Blocked {
-        /// Names of what it uses directly and that is not proved or blocked itself.
+        /// The names of its direct dependencies that are unproved or blocked.
         on: Vec<String>,
     },
-    /// It fails: the evaluator confirmed a counterexample. Its theorem may be true all the same.
+    /// The evaluator confirmed a counterexample. The theorem may still be true.
     Refuted(Box<Refutation>),
-    /// The solver or the search says that it fails, and the evaluator could not confirm that.
+    /// The solver or the search found a counterexample that the evaluator could not confirm.
     PossibleCounterexample(Possible),
-    /// Neither was found.
+    /// Neither a proof nor a counterexample was found.
     Undecided(UnknownReason),
-    /// The question could not be put to the solver.
+    /// The solver could not be queried.
     Failed(SolverError),
 }
 
-/// A counterexample that nobody confirmed.
+/// An unconfirmed counterexample.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Possible {
-    /// The solver's model, in words.
+    /// The solver's model, rendered as text.
     Model(String),
-    /// States that the search found, and what of them could not be evaluated.
+    /// The states that the search found, and the parts that could not be evaluated.
     States(Box<Counterexample>, Vec<Open>),
 }
 
-/// What may be said of a theorem.
+/// The verdict on a theorem, with the obligations and facts that it is based on.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct TheoremVerdict {
-    /// What may be said.
+    /// Whether the theorem is proved.
     pub standing: Standing,
-    /// The alternative that this is about, by its position; none if nothing of it was tried.
+    /// The index of the alternative that the verdict is about; `None` if no obligation was attempted.
     pub alternative: Option<usize>,
-    /// The way that was taken for each part of that alternative, by its position.
+    /// The index of the chosen way for each part of that alternative.
     pub ways: Vec<usize>,
-    /// The obligations that were tried for it: those of that alternative, and the helpers that it needs.
+    /// The attempted obligations: those of the alternative, and the helper lemmas that it needs.
     pub tried: Vec<ObligationIdx>,
-    /// Those of them that the theorem needs: all but helpers that nothing uses.
+    /// The attempted obligations that the theorem needs: all except unused helper lemmas.
     pub needed: BTreeSet<ObligationIdx>,
     /// Names of the facts that its proofs use directly.
     pub uses: BTreeSet<String>,
 }
 
-/// How a theorem stands.
+/// The status of a theorem.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Standing {
-    /// It holds, and so does all that it rests on.
+    /// It is proved, and so are all its dependencies.
     Proved,
-    /// What was selected of it holds, or it rests on something that was not selected.
+    /// Its selected obligations are proved, but others, or one of its dependencies, were not selected.
     Partial,
-    /// It is false: so many obligations of it have a counterexample that shows it.
+    /// It is false, as the counterexamples to this number of its obligations show.
     Refuted(usize),
-    /// So many obligations of it are not proved, and nothing shows that it is false.
+    /// This number of its obligations are not proved, and it is not known to be false.
     Failed(usize),
-    /// There is no way to prove it.
+    /// No proof rule applies to it.
     NoProof,
-    /// Its proofs use something that is not proved.
+    /// Its proof depends on something that is not proved.
     Blocked {
-        /// Names of that.
+        /// The names of those dependencies.
         on: Vec<String>,
     },
-    /// It was taken for granted at the user's word.
+    /// It is assumed, because its proof is `OMITTED`.
     Assumed,
-    /// It holds because its premises contradict each other.
+    /// It holds only because its premises are contradictory.
     Vacuous,
-    /// Nothing of it was selected.
+    /// None of its obligations was selected.
     NotSelected,
 }
 
-/// What may be said of a vacuity check.
+/// The verdict on a vacuity check.
 #[derive(Clone, Debug)]
 pub enum VacuityVerdict {
-    /// No contradiction was found within the budget, as it should be.
+    /// No contradiction was found within the budget. This is the expected result.
     NoneFound,
     /// The premises contradict each other.
     Contradictory {
-        /// Labels of hypotheses that do so.
+        /// The labels of the contradictory hypotheses.
         core: Vec<String>,
     },
-    /// The solver did not live to look, or the run was stopped.
+    /// The check did not finish, because the solver crashed or the run was stopped.
     NotChecked(String),
     /// It was not selected.
     NotSelected,
 }
 
-/// Which alternative of each theorem is looked at.
+/// The chosen alternative of each theorem.
 pub type Choice = Vec<Chosen>;
 
-/// An alternative of a theorem, and a way for each of its parts, by their positions.
+/// A proof alternative of a theorem, with a way to simulate each of its parts.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Chosen {
-    /// The alternative.
+    /// The index of the alternative.
     pub alternative: usize,
-    /// The ways.
+    /// For each part, the index of the way.
     pub ways: Vec<usize>,
 }
 
 impl Chosen {
-    /// An alternative with the first way of each part of which something is selected, or else the first.
+    /// Chooses for each part of an alternative the first way with a selected obligation, or else the first
+    /// way.
     pub fn first_ways(
         tree: &ProofTree,
         selection: &Selection,
@@ -164,7 +166,7 @@ impl Chosen {
     }
 }
 
-/// The first way of a part from this position on of which something is selected.
+/// The first way of a part, starting at index `from`, that has a selected obligation.
 pub fn next_way(
     tree: &ProofTree,
     selection: &Selection,
@@ -176,9 +178,9 @@ pub fn next_way(
     (from..part.ways.len()).find(|way| part.ways[*way].obligations.iter().any(is_selected))
 }
 
-/// The obligations of a theorem that are selected, with this alternative of it: those of the alternative,
-/// and, if not all of these are selected, helpers of the theorem that the selection names. Helpers, which
-/// stand in no alternative, are otherwise tried where something uses them.
+/// The selected obligations of a theorem's chosen alternative. If only some of them are selected, the result
+/// also includes the theorem's helper lemmas that the selection names. Otherwise helper lemmas, which belong
+/// to no alternative, are attempted only where they are used.
 pub fn selected(
     decomposition: &Decomposition,
     selection: &Selection,
@@ -208,8 +210,9 @@ pub fn selected(
     selected
 }
 
-/// Whether an obligation that proofs use may be tried: the selection takes it, or all of its theorem. What the program
-/// only guesses, that a predicate lasts or that a recursion ends, is tried wherever it is used: it may be false.
+/// Whether an obligation that a proof uses may be attempted, because it or its whole theorem is selected.
+/// Continuity and termination lemmas are conjectured by the prover and may be false, so they are always
+/// attempted when used.
 pub fn is_selected_with_owner(
     decomposition: &Decomposition,
     selection: &Selection,
@@ -232,7 +235,7 @@ pub fn is_selected_with_owner(
     selection.selects(&obligation.id, name) || (selection.may_use(&obligation.id, name) && is_helper())
 }
 
-/// The topmost node above a node.
+/// The root of the subtree that contains `node`.
 pub fn root(tree: &ProofTree, mut node: NodeId) -> NodeId {
     while let Some(parent) = tree.nodes[node].parent {
         node = parent;
@@ -240,11 +243,11 @@ pub fn root(tree: &ProofTree, mut node: NodeId) -> NodeId {
     node
 }
 
-/// The vacuity checks that belong to a selection, by their positions: those that it names, and those of
-/// theorems of which it takes something.
+/// The indices of the selected vacuity checks: those that the selection names, and those of theorems with a
+/// selected obligation.
 pub fn selected_vacuity(decomposition: &Decomposition, selection: &Selection) -> BTreeSet<usize> {
     let tree = &decomposition.tree;
-    // Asked once for each theorem, however many checks it has.
+    // Computed once per theorem, not once per check.
     let taken: LazyCell<BTreeSet<&str>, _> = LazyCell::new(|| {
         let is_taken = |(theorem_idx, plan): &(usize, &TheoremPlan)| {
             (0..plan.alternatives.len()).any(|alternative| {
@@ -258,7 +261,7 @@ pub fn selected_vacuity(decomposition: &Decomposition, selection: &Selection) ->
     let is_selected = |(_, check): &(usize, &vcgen::obligation::VacuityCheck)| {
         selection.selects(&tree.obligations[check.obligation].id, None)
             || match &check.subject {
-                // Each is in a shard of its own.
+                // Each check is assigned to a shard independently of its theorem.
                 _ if selection.is_of_shards() => false,
                 VacuitySubject::Assumptions => !taken.is_empty(),
                 VacuitySubject::Action { theorem, .. } | VacuitySubject::Initial { theorem } => {
@@ -269,8 +272,8 @@ pub fn selected_vacuity(decomposition: &Decomposition, selection: &Selection) ->
     tree.vacuity.iter().enumerate().filter(is_selected).map(|(index, _)| index).collect()
 }
 
-/// Judges a module by what came of its obligations, with the alternatives that were chosen, and the theorems of
-/// instantiated modules that are not proved there.
+/// Computes the verdicts for a module from the attempts at its obligations, the chosen alternatives, and the
+/// set of imported theorems that are not proved.
 pub fn judge(
     decomposition: &Decomposition,
     selection: &Selection,
@@ -298,13 +301,13 @@ struct Judge<'a> {
     attempts: &'a BTreeMap<ObligationIdx, Attempt>,
     evidence: &'a Evidence,
     choice: &'a Choice,
-    /// Theorems of instantiated modules that are not proved there.
+    /// The imported theorems that are not proved in their modules.
     unproved_elsewhere: &'a BTreeSet<usize>,
     graph: ProofGraph,
     internal: BTreeSet<String>,
 }
 
-/// The claim that a source is; definitions claim nothing.
+/// The dependency graph node for the source of a hypothesis. Definitions need no proof and have none.
 fn claim_of(source: &Source) -> Option<Claim> {
     match source {
         Source::Fact(fact_idx) => Some(Claim::Fact(*fact_idx)),
@@ -315,7 +318,8 @@ fn claim_of(source: &Source) -> Option<Claim> {
 }
 
 impl Judge<'_> {
-    /// Fills the graph: proofs use what their cores name, theorems use the obligations that they need.
+    /// Builds the dependency graph: a proof depends on its unsat core, and a theorem on its required
+    /// obligations.
     fn link(&mut self) {
         for (obligation_idx, attempt) in self.attempts {
             let Finding::Proved { core, .. } = &attempt.finding else {
@@ -338,11 +342,11 @@ impl Judge<'_> {
         }
     }
 
-    /// What a hypothesis rests on, by its label.
+    /// The dependencies of the hypothesis with this label.
     fn claims_of(&mut self, obligation_idx: ObligationIdx, label: &str) -> Vec<Claim> {
         let obligation = &self.decomposition.tree.obligations[obligation_idx];
         let label = vcgen::lower::hypothesis_of(label);
-        // Labels are unique; if two were not, the proof would rest on what either of them does.
+        // Labels are unique. If two were equal, the proof would conservatively depend on both hypotheses.
         let named: Vec<&Hypothesis> =
             obligation.hypotheses.iter().filter(|hypothesis| hypothesis.label == label).collect();
         if !named.is_empty() {
@@ -361,7 +365,7 @@ impl Judge<'_> {
         selected(self.decomposition, self.selection, theorem_idx, &self.choice[theorem_idx])
     }
 
-    /// Whether nothing of the alternative at hand is left out.
+    /// Whether all obligations of the chosen alternative are selected.
     fn is_whole(&self, theorem_idx: usize) -> bool {
         let plan = &self.decomposition.tree.theorems[theorem_idx];
         let selected = self.selected(theorem_idx);
@@ -371,8 +375,8 @@ impl Judge<'_> {
             .is_none_or(|alternative| alternative.with(&chosen.ways).all(|idx| selected.contains(&idx)))
     }
 
-    /// The obligations without which the alternative at hand proves nothing. Continuity lemmas help others
-    /// and count where those use them; only where single obligations were selected, each counts.
+    /// The obligations that the chosen alternative requires. Continuity lemmas count only where a proof uses
+    /// them, unless individual obligations were selected, in which case all selected ones count.
     fn required(&self, theorem_idx: usize) -> BTreeSet<ObligationIdx> {
         let mut required = self.selected(theorem_idx);
         if self.is_whole(theorem_idx) {
@@ -407,7 +411,7 @@ impl Judge<'_> {
             && matches!(found, Some(Found::Refuted(refutation)) if refutation.is_of_theorem)
     }
 
-    /// What is known not to be proved: claims that failed, and theorems that have no proof at all.
+    /// The graph nodes that are known to be unproved: unsuccessful attempts, and theorems without a proof.
     fn unproved(&self) -> BTreeSet<Claim> {
         let tree = &self.decomposition.tree;
         let failed = self.attempts.keys().filter(|obligation_idx| !self.is_found_proved(**obligation_idx));
@@ -430,7 +434,7 @@ impl Judge<'_> {
             }
         }
         if self.selection.is_everything() {
-            // Nobody asked to leave it out, so what was not tried may not be relied on.
+            // The user excluded nothing, so an obligation that was not attempted must count as unproved.
             unproved.extend(self.untried());
         }
         unproved
@@ -441,7 +445,7 @@ impl Judge<'_> {
         all.filter(|obligation_idx| !self.attempts.contains_key(obligation_idx)).map(Claim::Obligation)
     }
 
-    /// What was left out, in whole or in part, and is not in `unproved` for another reason.
+    /// The obligations that were not attempted, and the partly selected theorems that are not in `unproved`.
     fn unchecked(&self, unproved: &BTreeSet<Claim>) -> BTreeSet<Claim> {
         let tree = &self.decomposition.tree;
         let mut unchecked: BTreeSet<Claim> = self.untried().collect();
@@ -454,8 +458,9 @@ impl Judge<'_> {
         unchecked
     }
 
-    /// Theorems whose premises contradict each other. If the assumptions do, these are all theorems: there is
-    /// nothing that they are about, and which assumptions a proof names is the solver's choice among many.
+    /// The theorems with contradictory premises. Contradictory assumptions make all theorems vacuous: the
+    /// module has no model, and the assumptions in an unsat core are only one of the solver's possible
+    /// choices.
     fn vacuous(&self, vacuity: &[VacuityVerdict]) -> BTreeSet<Claim> {
         let tree = &self.decomposition.tree;
         let mut vacuous = BTreeSet::new();
@@ -613,7 +618,7 @@ impl Judge<'_> {
         }
     }
 
-    /// `required` together with the obligations that their proofs use, transitively, as far as they were tried.
+    /// The closure of `required` under the obligations that their proofs use, restricted to attempted ones.
     fn needed(&mut self, required: BTreeSet<ObligationIdx>) -> BTreeSet<ObligationIdx> {
         let mut needed = BTreeSet::new();
         let mut todo: Vec<ObligationIdx> = required.into_iter().collect();
@@ -678,7 +683,7 @@ fn obligation_verdict(
     }
 }
 
-/// Whether an error of the solver says that we asked wrongly, rather than that it could not be asked.
+/// Whether a solver error indicates a bug in this program, as opposed to an unavailable solver or result.
 fn is_our_mistake(error: &SolverError) -> bool {
     match error {
         SolverError::IllFormed(_) | SolverError::WrongVersion { .. } | SolverError::Internal(_) => true,
@@ -687,10 +692,10 @@ fn is_our_mistake(error: &SolverError) -> bool {
 }
 
 impl Standing {
-    /// What a theorem that stands so contributes to the exit code.
+    /// The contribution of a theorem with this status to the exit code.
     pub fn exit(&self) -> ExitStatus {
         match self {
-            // What was left out on request says nothing, neither good nor bad.
+            // A theorem that the user excluded does not affect the exit code.
             Self::Proved | Self::Partial | Self::NotSelected => ExitStatus::Proved,
             Self::Failed(_) | Self::NoProof | Self::Blocked { .. } | Self::Assumed => ExitStatus::Undecided,
             Self::Refuted(_) => ExitStatus::Refuted,
@@ -700,7 +705,7 @@ impl Standing {
 }
 
 impl Verdicts {
-    /// How the run for this module ends.
+    /// The exit status of the run for this module.
     pub fn exit(&self) -> ExitStatus {
         let internal = if self.internal.is_empty() { ExitStatus::Proved } else { ExitStatus::Internal };
         let is_empty = (self.n_selected == 0 && !self.may_be_empty) || !self.has_theorem;
@@ -714,7 +719,7 @@ impl Verdicts {
         theorems.chain(vacuity).fold(internal.and(selection), ExitStatus::and)
     }
 
-    /// Whether everything was looked at: nothing was left out.
+    /// Whether the selection covers the whole module.
     pub fn is_complete(&self) -> bool {
         !self.is_partial && self.n_selected > 0
     }

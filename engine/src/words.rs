@@ -1,9 +1,9 @@
-//! Small words of messages: counts, lists of names, reasons.
+//! Helpers for wording messages: counts, lists of names, and reasons for unknown results.
 
 use solver::backend::UnknownReason;
 use vcgen::obligation::ObligationKind;
 
-/// What to think of an unknown: whether a larger budget may help.
+/// Describes why the solver returned unknown, and whether a larger budget may help.
 pub fn reason_text(reason: &UnknownReason) -> String {
     match reason {
         UnknownReason::ResourceLimit => "resource limit reached, more may help (`--rlimit`)".to_owned(),
@@ -15,22 +15,22 @@ pub fn reason_text(reason: &UnknownReason) -> String {
     }
 }
 
-/// Names in backticks, with commas.
+/// Formats names in backticks, separated by commas.
 pub fn listed(names: &[String]) -> String {
     names.iter().map(|name| format!("`{name}`")).collect::<Vec<_>>().join(", ")
 }
 
-/// A count with its noun.
+/// Formats a count with its noun, in the singular or the plural.
 pub fn counted(n: usize, noun: &str) -> String {
     if n == 1 { format!("{n} {noun}") } else { format!("{n} {noun}s") }
 }
 
-/// A number with commas between its thousands.
+/// Formats a number with thousands separators.
 pub fn grouped(n: u64) -> String {
     if n < 1000 { n.to_string() } else { format!("{},{:03}", grouped(n / 1000), n % 1000) }
 }
 
-/// The word for a kind of obligation.
+/// The name of an obligation kind in reports.
 pub fn kind_word(kind: &ObligationKind) -> &'static str {
     match kind {
         ObligationKind::Initiation => "initiation",

@@ -1,8 +1,9 @@
 //! Checks that an implicit assumption does not contradict the module.
 //!
-//! The solver cannot be relied on to find such a contradiction, so the burden of proof is reversed. That a set is finite, or
-//! leaves a number or string free, is accepted if no connected formula has a form that can force a set to be large, or if
-//! the evaluator finds a finite instance of all connected formulas. Formulas are connected if they share a constant.
+//! The solver cannot be relied on to find such a contradiction, so the burden of proof is reversed. That a
+//! set is finite, or leaves a number or string free, is accepted if no connected formula has a form that can
+//! force a set to be large, or if the evaluator finds a finite instance of all connected formulas. Formulas
+//! are connected if they share a constant.
 
 #![allow(clippy::wildcard_enum_match_arm, reason = "few forms bear on the size of a set")]
 
@@ -22,7 +23,8 @@ use vcgen::expr;
 
 /// The largest size of the instances that are tried.
 const MAX_SIZE: u32 = 5;
-/// How many enumeration steps each size gets. Steps are counted, not timed, so that verdicts do not depend on the machine.
+/// The number of enumeration steps per size. Steps are counted, not timed, so that verdicts do not depend on
+/// the machine.
 const MAX_STEPS: u32 = 5_000;
 
 /// A formula of the module that `assumption` may contradict.
@@ -58,7 +60,7 @@ pub(super) fn find_conflict(module: &Module, assumption: &AssumedSort) -> Option
     (!has_finite_instance(module, &connected, &constants, 0)).then_some(suspect.span)
 }
 
-/// A conjunct that was left out and may constrain one of these constants.
+/// Finds an omitted conjunct that may constrain one of these constants.
 fn left_out_mentioning(module: &Module, constants: &BTreeSet<ConstantId>) -> Option<Span> {
     let mut left_out = module.left_out.iter();
     left_out.find(|it| !it.is_disequality && !it.constants.is_disjoint(constants)).map(|it| it.span)
@@ -169,8 +171,8 @@ impl Scan<'_> {
         }
     }
 
-    /// Whether an expression mentions an infinite set, binds a variable, recurses, or tests finiteness. Sets of records
-    /// count too, since they may be recursive: `[next : S] \subseteq S`.
+    /// Whether an expression mentions an infinite set, binds a variable, recurses, or tests finiteness. Sets
+    /// of records count too, since they may be recursive: `[next : S] \subseteq S`.
     fn has_large_part(&self, expr: &Expr) -> bool {
         reaches(self.module, expr, &mut |node| match &node.kind {
             ExprKind::Builtin(BuiltinSet::Nat) => self.is_nat_large,
@@ -183,7 +185,8 @@ impl Scan<'_> {
         })
     }
 
-    /// The same for the right side of `\in` or `\subseteq`, where an infinite set only allows more values.
+    /// Like [`Self::has_large_part`], for the right side of `\in` or `\subseteq`, where an infinite set only
+    /// allows more values.
     fn has_large_part_in_bound(&mut self, set: &Expr) -> bool {
         match &set.kind {
             ExprKind::Builtin(_) => false,
@@ -208,8 +211,8 @@ impl Scan<'_> {
     }
 }
 
-/// Whether the evaluator confirms `formulas` in a small instance in which each set among `constants` is finite and has at
-/// least `min_size` members.
+/// Whether the evaluator confirms `formulas` in a small instance in which each set among `constants` is
+/// finite and has at least `min_size` members.
 pub(crate) fn has_finite_instance(
     module: &Module,
     formulas: &[Expr],
@@ -237,7 +240,8 @@ pub(crate) fn has_finite_instance(
         let is_over = || n_steps.replace(n_steps.get() + 1) >= MAX_STEPS;
         let sizes = Sizes::all(&module, size, 0..=i64::from(size));
         for found in instances_until(&module, &sizes, &is_over).take_while(|_| !is_over()) {
-            // A formula that cannot be evaluated here cannot be in larger instances either, and costs more there.
+            // A formula that cannot be evaluated here cannot be in larger instances either, and costs more
+            // there.
             if !found.unsettled.is_empty() {
                 return false;
             }

@@ -1,8 +1,9 @@
-//! Looks for behaviours that break a claim, where the search for a single step refuted no part of its induction: a
-//! protocol that goes wrong often does so on two elements of each sort, where all states are soon seen.
+//! Searches for traces that violate a theorem when the single-step search refuted none of its obligations. A
+//! wrong protocol often goes wrong with two elements of each sort, where the state space is small.
 //!
-//! Soundness: the evaluator confirms the whole behaviour, from an initial state by steps of the specification to a state
-//! that violates the theorem. Other claims may be false on its way: they are not proved then.
+//! Soundness: the evaluator confirms the whole trace, from an initial state through steps of the
+//! specification to a state that violates the theorem. Other theorems may be false along the trace, in which
+//! case they are not proved.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::Ordering;
@@ -18,10 +19,11 @@ use refute::Question;
 use super::seek::{Failed, Seeking, natural, reach_on};
 use super::{Behaviour, Found, Reach, Refutation, Search};
 
-/// How long, for all claims together.
+/// The time budget for all theorems together.
 const TIME: Duration = Duration::from_secs(3);
 
-/// Says of the claims that a behaviour breaks that they are refuted.
+/// Searches for a violating trace for each theorem without a counterexample, and marks as refuted the
+/// obligations that the end of the trace falsifies.
 pub(super) fn look(
     typed: &Module,
     (failed, questions): (&[Failed<'_>], &[Question<'_>]),
@@ -62,7 +64,7 @@ pub(super) fn look(
     }
 }
 
-/// The end of a behaviour, if it is a counterexample to this part of the induction.
+/// The last step of a trace (for initiation, its only state), if it is a counterexample to this obligation.
 fn breaks(failed: &Failed<'_>, question: &Question<'_>, behaviour: &Behaviour) -> Option<Counterexample> {
     let Behaviour { instance, trace, .. } = behaviour;
     let (before, after) = match (failed.subject, trace.states.as_slice()) {

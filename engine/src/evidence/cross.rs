@@ -1,8 +1,9 @@
-//! Holds counterexamples against proofs: what is proved must not be false in any state that was found.
+//! Cross-checks proofs against counterexamples: nothing that is proved may be false in a state that was
+//! found.
 //!
-//! A claim is refuted by a state, or a step, in which what is known before is true, the branch is true, and the
-//! goal is false. If the evaluator says so of a claim all of whose obligations are proved, one of the two is
-//! wrong, and nobody should believe either.
+//! A state or a step refutes a [`Claim`] if it satisfies the hypotheses about the pre-state and the action,
+//! and falsifies the goal. If the evaluator refutes a formula whose obligations are all proved, then either
+//! the prover or the evaluator has a bug, and neither result can be trusted.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -16,13 +17,13 @@ use vcgen::obligation::{Claim, ObligationKind};
 use super::{Evidence, Found};
 use crate::verdict::{ObligationVerdict, Verdicts};
 
-/// A claim with the ids of its obligations, all of which are proved.
+/// A formula with the ids of its obligations, all of which are proved.
 struct Proved<'a> {
     claim: &'a Claim,
     ids: Vec<&'a str>,
 }
 
-/// What is proved and yet false in a counterexample, in words.
+/// Returns a message for each proved formula that a counterexample falsifies.
 pub fn disagreements(decomposition: &Decomposition, verdicts: &Verdicts, evidence: &Evidence) -> Vec<String> {
     let program = &decomposition.program;
     let module = Module { locals: program.all_locals(), ..program.module.clone() };
@@ -49,7 +50,7 @@ pub fn disagreements(decomposition: &Decomposition, verdicts: &Verdicts, evidenc
     found
 }
 
-/// Claims all of whose obligations are proved, and do not wait for anything else.
+/// The formulas whose obligations are all proved and not blocked.
 fn proved_claims<'a>(decomposition: &'a Decomposition, verdicts: &Verdicts) -> Vec<Proved<'a>> {
     let mut by_claim: BTreeMap<usize, (Proved<'a>, bool)> = BTreeMap::new();
     for (obligation_idx, obligation) in decomposition.tree.obligations.iter_enumerated() {
@@ -67,8 +68,8 @@ fn proved_claims<'a>(decomposition: &'a Decomposition, verdicts: &Verdicts) -> V
     proved
 }
 
-/// What tells the claims apart that are proved by several obligations together. A case of an induction proves
-/// nothing by itself: the formula is proved only by all of its cases, which state it as their claim.
+/// A key that groups the obligations that together prove one formula. A single case of an induction proves
+/// nothing: each case has the whole formula as its [`Claim`], and all cases are needed.
 fn whole_of(kind: &ObligationKind, claim: &Arc<Claim>) -> usize {
     match kind {
         ObligationKind::Induction => claim.goal.as_written().address(),
@@ -82,7 +83,7 @@ fn whole_of(kind: &ObligationKind, claim: &Arc<Claim>) -> usize {
     }
 }
 
-/// Whether the states refute the claim, for certain.
+/// Whether the counterexample definitely falsifies the formula.
 fn is_false_there(
     evaluator: &Evaluator<'_>,
     counterexample: &Counterexample,
@@ -96,7 +97,7 @@ fn is_false_there(
     let now = Moment { now: counterexample.before.as_ref(), next: None };
     let both = Moment { now: counterexample.before.as_ref(), next: counterexample.after.as_ref() };
     let is = |formula: &Expr, moment, wanted| evaluator.formula(formula, moment) == Ok(wanted);
-    // The goal first: it is true nearly everywhere.
+    // Evaluate the goal first, since it is true in nearly all states.
     is(goal, both, false)
         && step.is_none_or(|step| is(step, both, true))
         && before.iter().all(|formula| is(formula, now, true))

@@ -1,15 +1,15 @@
-//! What a text that could not be read may have declared.
+//! Error recovery: collects the names that unparsed source may have declared.
 //!
-//! Invariant: in a file without mistakes nothing is lost. Otherwise every word outside of the declarations
-//! that could be read counts as lost, apart from comments, so that no name is reported as unknown merely
-//! because its declaration could not be read.
+//! Invariant: a file without errors has no such names. Otherwise every word outside the parsed declarations
+//! and outside comments counts, so that no name is reported as unknown merely because its declaration has a
+//! syntax error.
 
 use lang::ast;
 use lang::diag::{Checked, Diagnostic, Severity};
 use lang::resolve::Lost;
 use lang::source::{SourceMap, Span};
 
-/// Adds what was lost of a module.
+/// Adds the words in the unparsed parts of a module to `lost`.
 pub(super) fn collect(sources: &SourceMap, parsed: &Checked<ast::Module>, lost: &mut Lost) {
     let is_error = |found: &&Diagnostic| found.severity == Severity::Error;
     let Some(first) = parsed.diagnostics.iter().find(is_error) else { return };
@@ -31,7 +31,7 @@ pub(super) fn collect(sources: &SourceMap, parsed: &Checked<ast::Module>, lost: 
     words(text.get(from..end).unwrap_or_default(), parsed.value.extends.is_empty(), lost);
 }
 
-/// The places of what could be read.
+/// Collects the spans of the declarations that were parsed.
 fn cover(module: &ast::Module, read: &mut Vec<Span>) {
     for unit in &module.units {
         if let ast::UnitKind::Module(inner) = &unit.kind {
@@ -42,7 +42,7 @@ fn cover(module: &ast::Module, read: &mut Vec<Span>) {
     }
 }
 
-/// Adds the words of a text that was not read.
+/// Adds the words of an unparsed piece of source.
 fn words(text: &str, no_extends: bool, lost: &mut Lost) {
     let text = without_comments(text);
     let words = text.split(|c: char| !(c.is_alphanumeric() || c == '_')).filter(|word| !word.is_empty());
@@ -57,7 +57,7 @@ fn words(text: &str, no_extends: bool, lost: &mut Lost) {
     }
 }
 
-/// A text without its comments.
+/// Removes the comments from TLA+ source.
 pub(super) fn without_comments(text: &str) -> String {
     let mut kept = String::new();
     let mut rest = text;

@@ -1,9 +1,10 @@
-//! The standard modules as other tools have them: stand-ins, whose operators each tool replaces by its own.
+//! Recognizes the official standard modules, which are stubs whose operators each tool overrides.
 //!
-//! `a * b == TRUE`, says such a file. Where a folder holds one, what is built in is meant, and not the text. A module
-//! that somebody wrote and called `Naturals` has other definitions, and means what they say.
+//! Such a file has definitions like `a * b == TRUE`. If a directory contains one, the built-in module is used
+//! instead. A user's module that is called `Naturals` has other definitions, and is used as written.
 
-/// For each module the digests of its declarations in all texts that were published, for the tools and for the book.
+/// For each module, the digests of its declarations in all published versions, from the tools and from the
+/// book.
 const DIGESTS: &[(&str, &[u32])] = &[
     (
         "Bags",
@@ -169,14 +170,15 @@ const DIGESTS: &[(&str, &[u32])] = &[
     ),
 ];
 
-/// Whether a module is an official stand-in, or a part of one: each of its declarations is one of that.
+/// Whether a module is an official stub or a part of one, that is, all its declarations occur in the stub.
 pub(super) fn is_official(name: &str, text: &str) -> bool {
     let Some((_, digests)) = DIGESTS.iter().find(|(known, _)| *known == name) else { return false };
     let declarations = declarations(text);
     !declarations.is_empty() && declarations.iter().all(|declaration| digests.contains(&digest(declaration)))
 }
 
-/// The declarations of a module without comments and spaces. Each begins at the margin, as in all that was published.
+/// The declarations of a module, without comments and white space. Each starts in the first column, as in all
+/// published versions.
 fn declarations(text: &str) -> Vec<String> {
     let text = super::lost::without_comments(text);
     let module = text.find("MODULE").map_or("", |start| &text[start..]);

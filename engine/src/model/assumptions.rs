@@ -1,9 +1,11 @@
-//! Assumptions that are read off the configured model: `Nil \notin Node`, `Boss \in Node`, `N >= 2`, `Room = 2`.
+//! Assumptions that are read off the configured model: `Nil \notin Node`, `Boss \in Node`, `N >= 2`,
+//! `Room = 2`.
 //!
 //! Candidates are generated from the sorts and the configured values of the generalized constants.
 //!
-//! Sound: a candidate is assumed only if its text evaluates to `TRUE` on the configured model, so the family still includes
-//! that model. The rules below therefore decide only how much is proved. Theorems depend on these assumptions by name.
+//! Sound: a candidate is assumed only if its text evaluates to `TRUE` on the configured model, so the family
+//! still includes that model. The rules below therefore decide only how much is proved. Theorems depend on
+//! these assumptions by name.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -24,7 +26,7 @@ use super::backend::Value;
 use super::family::has_model_value;
 use super::sizes::{sizing_constants, statements, visit_reachable};
 
-/// With more model values of one sort than these, one assumption says that all are distinct.
+/// With more model values of one sort than this, a single assumption states that all are distinct.
 const MAX_PAIRWISE: usize = 3;
 
 /// How much an assumption narrows the family. A proof tries the weaker ones first.
@@ -74,8 +76,8 @@ impl Constant<'_> {
     }
 }
 
-/// Adds to a module the assumptions up to `strength` that are true of the model and that it does not have yet. Returns
-/// whether there are any.
+/// Adds to a module the assumptions up to `strength` that are true of the model and that it does not have
+/// yet. Returns whether there are any.
 pub(crate) fn assume(module: &mut Module, model: &ConfiguredModel, strength: Strength) -> bool {
     let constants = generalized_constants(module, model);
     let mut generator = Generator { module, span: model.span(), strength, candidates: Vec::new() };
@@ -120,8 +122,8 @@ fn add(module: &mut Module, Candidate { constant, text, formula }: Candidate) {
     });
 }
 
-/// The module without those assumptions of the model that `is_dropped` names. They follow all facts that proofs cite, so
-/// no position changes.
+/// The module without the model assumptions that `is_dropped` selects. These come after all facts that proofs
+/// cite, so no index changes.
 pub(crate) fn without(module: &Module, is_dropped: impl Fn(&str) -> bool) -> Module {
     let mut module = module.clone();
     let all = std::mem::take(&mut module.assumed_sorts).into_iter();
@@ -223,7 +225,7 @@ impl Generator<'_> {
         }
     }
 
-    /// Model values are none of the module's strings.
+    /// Proposes that model values differ from all string literals of the module.
     fn no_string(&mut self, constant: &Constant<'_>, strings: &BTreeSet<Arc<str>>) {
         let strings = strings.iter().map(|text| self.make(ExprKind::Str(Arc::clone(text)), Sort::Str));
         let strings = self.enumeration(strings.collect(), &Sort::Str);
@@ -268,7 +270,8 @@ impl Generator<'_> {
         }
     }
 
-    /// `Home \in [Client -> 1..2]`, for each set that may be its domain or hold its values.
+    /// Proposes types such as `Home \in [Client -> 1..2]`, for each set that may be the domain or the
+    /// codomain.
     fn function(&mut self, constant: &Constant<'_>, constants: &[Constant<'_>]) {
         let (Value::Function(pairs), Sort::Function(from, to)) = (constant.value, &constant.expr.sort) else {
             return;
@@ -301,7 +304,7 @@ impl Generator<'_> {
         }
     }
 
-    /// Membership, inclusion and disjointness of `left` and the set `right`.
+    /// Proposes membership, inclusion and disjointness between `left` and the set `right`.
     fn relation(&mut self, left: &Constant<'_>, right: &Constant<'_>, is_first: bool) {
         let Some(element) = right.element_sort() else { return };
         let subsets =
@@ -326,7 +329,7 @@ impl Generator<'_> {
         }
     }
 
-    /// Any two quorums intersect.
+    /// Proposes that any two quorums intersect.
     fn intersection(&mut self, left: &Constant<'_>, right: &Constant<'_>) {
         let Some(quorum @ Sort::Set(_)) =
             left.element_sort().filter(|sort| right.element_sort() == Some(sort))
@@ -338,7 +341,8 @@ impl Generator<'_> {
         self.propose(Strength::Relations, left, expr::for_all(&[first.0, second.0], meet));
     }
 
-    /// How the number `left` compares with the number or the cardinality `right`: `N > 3 * F`, majorities.
+    /// Proposes comparisons of the number `left` with the number or cardinality `right`: `N > 3 * F`,
+    /// majorities.
     fn inequality(&mut self, left: &Constant<'_>, right: &Constant<'_>, has_cardinality: bool) {
         if left.number().is_none() {
             return;
@@ -361,7 +365,7 @@ impl Generator<'_> {
                 .iter()
                 .map(|it| self.compare(Comparison::Less, it, &size)),
         );
-        // Beside the value of `left`, an upper bound would limit the size of the model.
+        // Together with a fixed value of `left`, an upper bound would limit the size of the model.
         if self.strength < Strength::Values || left.is_sizing || !(is_set || right.is_sizing) {
             formulas.push(self.compare(Comparison::Less, &size, &times(2)));
             formulas.extend(is_set.then(|| self.compare(Comparison::LessEqual, &size, &left.expr)));

@@ -1,6 +1,7 @@
-//! What the prover needs from the model checker: validating a configuration, checking a model, evaluating constants.
+//! The prover's interface to the model checker: validating a configuration, checking a model, evaluating
+//! constants.
 //!
-//! Invariant: whatever cannot be evaluated or checked is reported as such, never as true.
+//! Invariant: anything that cannot be evaluated or checked is reported as such, never as true.
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
@@ -28,10 +29,11 @@ const STANDARD: [&str; 5] = ["Naturals", "Integers", "Sequences", "FiniteSets", 
 /// The budget of a model check before a proof: deterministic, and about a second.
 const BRIEF: Limits = Limits { states: 200_000, depth: usize::MAX, steps: 20_000_000, memory: 256 << 20 };
 
-/// Adds an error for each line of the configuration that only the model checker reads and that it rejects. Returns why
-/// there is no model to check, if there is none.
+/// Adds an error for each line of the configuration that only the model checker reads and that it rejects.
+/// Returns why there is no model to check, if there is none.
 ///
-/// It also adds the checker's own files to the sources, so that a later [`check`] reports no span outside them.
+/// It also adds the checker's own files to the sources, so that a later [`check`] reports no span outside
+/// them.
 pub(super) fn validate(loaded: &mut Loaded, config: &Config) -> Option<String> {
     let errors = match model_check::prepare(&mut loaded.sources, &loaded.root, &loaded.library, config) {
         Ok(Prepared { mut module, settings }) => Task::configured(&mut module, config, &settings).err()?,
@@ -92,7 +94,8 @@ pub(super) fn check(spec: &Spec, config: &Config, solving: &Solving<'_>) -> Mode
     ModelCheck { end, n_states: report.n_states as u64, diagnostics, itf }
 }
 
-/// The violation of a property or an assumption, with its trace, if a brief check finds one. A failing `Assert` is none.
+/// The violation of a property or an assumption, with its trace, if a brief check finds one. A false `Assert`
+/// does not count.
 pub(super) fn refute(spec: &Spec, config: &Config, solving: &Solving<'_>) -> Option<Vec<Diagnostic>> {
     let (model, report) = search(spec, config, solving).ok()?;
     let Outcome::Violation(violation) = &report.outcome else { return None };
@@ -139,8 +142,8 @@ pub(super) fn evaluate(spec: &Spec, config: &Config, names: &[String]) -> Vec<Op
 
 /// The truth value of each formula where the constants have these values.
 ///
-/// The formulas are evaluated in a module of their own. There `Nat` is not overridden, and bound variables clash with no
-/// definition of the user's module.
+/// The formulas are evaluated in a separate module, where `Nat` is not overridden and bound variables cannot
+/// clash with the user's definitions.
 pub(super) fn evaluate_formulas(values: &BTreeMap<String, Value>, formulas: &[String]) -> Vec<Option<bool>> {
     let mut text = "---- MODULE Constants ----\nEXTENDS Integers, FiniteSets, TLC".to_owned();
     // Only on demand, since a constant may be called `Head` or `Len`.
@@ -174,7 +177,7 @@ pub(super) fn evaluate_formulas(values: &BTreeMap<String, Value>, formulas: &[St
     model_check::evaluate(&mut sources, &root, &library, &config, formulas).into_iter().map(truth).collect()
 }
 
-/// The name of the `idx`-th model value in a module that has no other names of the user's.
+/// The name of the `idx`-th model value in the generated module.
 fn model_value_name(idx: usize) -> String {
     format!("ModelValueNumber{idx}")
 }

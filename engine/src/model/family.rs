@@ -1,7 +1,8 @@
-//! The family of models that is proved: which bindings of a configuration are kept, and which are generalized.
+//! The family of models that is proved: which bindings of a configuration are kept, and which are
+//! generalized.
 //!
-//! Sound: a kept binding is substituted exactly as in the configured model, and a generalized one leaves a constant that
-//! may have any value, the configured one among them.
+//! Sound: a kept binding is substituted exactly as in the configured model, and a generalized one leaves a
+//! constant that may have any value, the configured one among them.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -13,7 +14,7 @@ use lang::resolved::{self, ExprKind};
 use super::Spec;
 use super::backend::{self, Value};
 
-/// The bindings of a configuration, divided.
+/// The bindings of a configuration, divided into kept and generalized ones.
 #[derive(Clone, Debug, Default)]
 pub struct Family {
     /// The bindings that the module is resolved with.
@@ -98,8 +99,8 @@ impl Family {
         matches!(self.values.get(name), Some(Value::Model(_)))
     }
 
-    /// Whether an override may change the meaning of an instantiated module. Its theorems are proved without the
-    /// overrides, and then say nothing about the instance.
+    /// Whether an override may change the meaning of an instantiated module. Its theorems are proved without
+    /// the overrides, so they would not apply to the instance.
     pub(crate) fn changes(&self, module: &ast::Module, root: &ast::Module, library: &[ast::Module]) -> bool {
         let mut reached = vec![module];
         let mut position = 0;
@@ -136,8 +137,8 @@ fn is_defined(module: &resolved::Module, name: &str) -> bool {
     module.defs.iter().any(|def| def.name == name && def.params.is_empty())
 }
 
-/// The values of the constants `C <- Def` whose `Def` is finite data that mentions no constant but model values. That is
-/// how the Toolbox writes `C = value`.
+/// The values of the constants `C <- Def` whose `Def` is finite data that mentions no constant but model
+/// values. That is how the Toolbox writes `C = value`.
 fn literal_replacements(spec: &Spec, config: &Config, module: &resolved::Module) -> BTreeMap<String, Value> {
     let is_model_value = |name: &str| {
         let is_it = |it: &Binding| {

@@ -1,8 +1,8 @@
 //! Combines the model check with the proof: the outcome table of `docs/proving-models.md`.
 //!
-//! Invariants: a theorem stays proved only if every implicit assumption that it depends on is true of the configured model;
-//! it stays refuted only if the configured model violates it, or the family has no other member; and the status is not success
-//! while a line of the configuration was not honored.
+//! Invariants: a theorem stays proved only if every implicit assumption that it depends on is true of the
+//! configured model; it stays refuted only if the configured model violates it, or the family has no other
+//! member; and the status is not success while a line of the configuration was not honored.
 
 use std::collections::BTreeSet;
 
@@ -20,10 +20,10 @@ use crate::exit::ExitStatus;
 use crate::verdict::{ObligationVerdict, Standing, VacuityVerdict};
 use crate::words::listed;
 
-/// How many failed theorems of the module itself are model checked.
+/// The maximum number of the module's unproved theorems that are model checked.
 const MAX_THEOREM_CHECKS: usize = 4;
 
-/// What a run says about the configured model.
+/// The results of a run for the configured model.
 #[derive(Clone, Debug)]
 pub struct ModelOutcome {
     /// The name of the configuration's file.
@@ -38,13 +38,14 @@ pub struct ModelOutcome {
     pub kept: Vec<String>,
     /// The implicit assumptions that proved theorems depend on, as TLA+; each is true of the model.
     pub assumptions: Vec<String>,
-    /// What only the model check covers: `CHECK_DEADLOCK`, `POSTCONDITION`, `_POSSIBLE`, `Assert`.
+    /// The checks that only the model check covers: `CHECK_DEADLOCK`, `POSTCONDITION`, `_POSSIBLE`, `Assert`.
     pub model_only: Vec<String>,
-    /// Whether the proof is about more than the configured model: other constants, or states beyond a constraint.
+    /// Whether the proof is about more than the configured model: other constants, or states beyond a
+    /// constraint.
     is_wider: bool,
     /// Violations, lines that were not honored, and assumptions that are false of the model.
     pub diagnostics: Vec<Diagnostic>,
-    /// What all this contributes to the exit code.
+    /// The contribution to the exit code.
     pub status: ExitStatus,
 }
 
@@ -87,7 +88,7 @@ impl ModelOutcome {
         self.status == ExitStatus::Refuted
     }
 
-    /// Whether a counterexample for some member of the family may say nothing about the configured model.
+    /// Whether a counterexample for some member of the family may not apply to the configured model.
     pub fn may_exclude_counterexample(&self) -> bool {
         self.check.has_passed() || (self.check.is_unchecked() && self.is_wider)
     }
@@ -100,7 +101,7 @@ impl ModelOutcome {
         any.into_iter().chain(with).collect::<Vec<_>>().join(", ")
     }
 
-    /// What a proof does not cover, as a clause.
+    /// A clause that lists the checks that the proof does not cover.
     pub fn model_only_text(&self) -> Option<String> {
         let what = listed(&self.model_only);
         (!self.model_only.is_empty()).then(|| match self.check.end {
@@ -115,7 +116,7 @@ impl ModelOutcome {
         })
     }
 
-    /// Lines that no theorem stands for are honored only by a model check that ran to its end.
+    /// Reports configuration lines that have no corresponding theorem, unless the model check was complete.
     fn require_complete_check(&mut self, front: &Front, model: &ConfiguredModel) {
         let config = &model.configuration().config;
         let deadlock = config.check_deadlock.filter(|(is_checked, _)| *is_checked);
@@ -155,8 +156,8 @@ impl ModelOutcome {
         self.status = self.status.and(ExitStatus::Undecided);
     }
 
-    /// If every theorem of the module depends on an assumption that is false of the model, reports these and returns true:
-    /// no proof would count.
+    /// If every theorem of the module depends on an assumption that is false of the model, reports these and
+    /// returns true: no proof would count.
     pub(crate) fn rejects_all_theorems(&mut self, module: &Module, model: &ConfiguredModel) -> bool {
         let rejected = self.rejected_assumptions(module, model);
         let facts = module.facts.iter().enumerate();
@@ -173,9 +174,10 @@ impl ModelOutcome {
         is_all
     }
 
-    /// The implicit assumptions that are false of the model, or have no value there.
+    /// The implicit assumptions that are false or undefined in the model.
     fn rejected_assumptions(&self, module: &Module, model: &ConfiguredModel) -> Vec<AssumedSort> {
-        // An assumption about a variable is a premise of its lemma. Without a model, only constants with values count.
+        // An assumption about a variable is a premise of its lemma. Without a model, only constants with
+        // values count.
         let has_model = !self.check.is_unchecked();
         let is_due = |it: &&AssumedSort| {
             it.about != AssumedAbout::Variable
@@ -188,7 +190,8 @@ impl ModelOutcome {
         truths.filter(|(_, truth)| *truth != Some(true)).map(|(it, _)| it.clone()).collect()
     }
 
-    /// Corrects the verdicts of a proof of the family for the configured model, and lists the assumptions that it uses.
+    /// Corrects the verdicts of a proof of the family for the configured model, and lists the assumptions
+    /// that it uses.
     pub(crate) fn conclude(&mut self, front: &mut Front, proof: &mut Proof, solving: &Solving<'_>) {
         let (Some(model), Some(decomposition)) = (&front.model, &mut front.decomposition) else { return };
         let rejected = self.rejected_assumptions(&decomposition.program.module, model);
@@ -219,7 +222,8 @@ impl ModelOutcome {
         decomposition.program.module.assumed_sorts = listed;
     }
 
-    /// Decides for each failed theorem whether the configured model violates it, or only another member of the family.
+    /// Decides for each unproved theorem whether the configured model violates it, or only another member of
+    /// the family.
     fn classify_failures(
         &mut self,
         model: &ConfiguredModel,
@@ -325,8 +329,8 @@ fn implies(stronger: &AssumedSort, weaker: &AssumedSort) -> bool {
 
 /// Whether an assumption says only that a constant is a string, in a module that never mentions `STRING`.
 ///
-/// Sound: such a module only compares strings, and there are infinitely many, so any other value can be mapped to a string
-/// that the module does not mention. That is how a model value may stand beside strings.
+/// Sound: such a module only compares strings, and there are infinitely many, so any other value can be
+/// mapped to a string that the module does not mention. This allows a model value to be mixed with strings.
 fn is_needless(module: &Module, assumed: &AssumedSort) -> bool {
     if ![" \\in STRING", " \\subseteq STRING", " \\subseteq SUBSET STRING"].contains(&predicate(assumed)) {
         return false;
@@ -396,8 +400,8 @@ fn block_dependents(decomposition: &Decomposition, proof: &mut Proof, rejected: 
     }
 }
 
-/// The model satisfies the module's assumptions, so a contradiction among them comes from the sorts that the prover gave
-/// the constants. Then theorems are neither proved nor vacuous.
+/// The model satisfies the module's assumptions, so a contradiction among them comes from the sorts that the
+/// prover gave the constants. Then theorems are neither proved nor vacuous.
 fn discard_contradiction(decomposition: &Decomposition, proof: &mut Proof) {
     for (check, verdict) in decomposition.tree.vacuity.iter().zip(&mut proof.verdicts.vacuity) {
         if matches!(

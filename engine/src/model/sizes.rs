@@ -1,6 +1,7 @@
-//! What the facts of a module mention, and which constants determine the size of a model, like the `N` of `1..N`.
+//! Finds the constants that determine the size of a model, like the `N` of `1..N`.
 //!
-//! A proof with such a constant fixed would be a model check by other means, so it is never assumed to keep its value.
+//! A proof with such a constant fixed would be a model check by other means, so it is never assumed to keep
+//! its value.
 #![allow(clippy::wildcard_enum_match_arm, reason = "few forms give a domain its size")]
 
 use std::collections::{BTreeMap, BTreeSet};

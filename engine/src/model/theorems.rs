@@ -1,4 +1,4 @@
-//! Model checks a theorem of the module itself on the configured model, once its proof has failed.
+//! Model checks a theorem of the module itself on the configured model when it is not proved.
 //!
 //! Sound: a behavior of the configured model that satisfies `A` and violates `B` refutes `A => B`.
 

@@ -1,7 +1,7 @@
-//! Contradictory premises, explained: a smallest set of them, and an instance that shows why.
+//! Explains contradictory premises with a minimal unsat core and, if possible, a falsifying instantiation.
 //!
-//! Soundness: what is named suffices, since the solver said unsat for just that; that it is no smaller set is
-//! only as good as the solver's patience.
+//! Soundness: the reported premises are contradictory, since the solver returned unsat for exactly those.
+//! They are minimal only as far as the solver can tell within its budget.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -22,31 +22,31 @@ use crate::attempt::{Attempt, Finding, Solving};
 /// Premises that contradict each other.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Contradiction {
-    /// The premises, in the order of the text as far as they have one.
+    /// The premises, in source order where they have a location.
     pub parts: Vec<Part>,
     /// Whether each of them is needed.
     pub is_minimal: bool,
-    /// A case that shows it.
+    /// An instantiation that shows the contradiction.
     pub instance: Option<Shown>,
     /// The constant set whose emptiness satisfies the premises, if they contradict only its being nonempty.
     pub emptied_set: Option<String>,
 }
 
-/// A premise.
+/// One premise of a contradiction.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Part {
-    /// What it is.
+    /// The kind of premise.
     pub role: Role,
     /// The name of the fact or conjunct.
     pub name: Option<String>,
-    /// Its text.
+    /// Its location.
     pub span: Span,
 }
 
-/// What a premise is.
+/// The kind of a premise.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Role {
-    /// A condition of the action, or of the initial predicate.
+    /// A guard of the action, or a conjunct of the initial predicate.
     Condition,
     /// A conjunct of the invariant.
     Conjunct,
@@ -54,7 +54,8 @@ pub enum Role {
     Fact,
 }
 
-/// Explains each contradiction that was found, and makes its core as small as that.
+/// Explains each contradiction that a vacuity check found, and shrinks its unsat core to the reported
+/// premises.
 pub fn explain(
     decomposition: &Decomposition,
     typed: &Module,
@@ -80,8 +81,9 @@ pub fn explain(
     explained
 }
 
-/// An assumption that the solver did not find to contradict itself, and that the evaluator says is false. As it
-/// is about no constant, and chooses nothing, it is false in every instance; so the check has found something.
+/// Finds an assumption that the evaluator shows to be false although the solver did not. The assumption
+/// mentions no constant and no `CHOOSE`, so it is false in every model, and the check counts as a
+/// contradiction.
 fn by_evaluation(
     decomposition: &Decomposition,
     typed: &Module,
@@ -112,8 +114,9 @@ fn by_evaluation(
     Some(Contradiction { parts: vec![part], is_minimal: true, instance: Some(shown), emptied_set: None })
 }
 
-/// Quantified assumptions that hold only if a constant set is empty. Such an axiom is almost always a mistake, and makes
-/// theorems as vacuous as a contradiction does. A set that unquantified assumptions make empty is empty on purpose.
+/// Quantified assumptions that hold only if a constant set is empty. Such an axiom is almost always a
+/// mistake, and makes theorems as vacuous as a contradiction does. A set that unquantified assumptions make
+/// empty is empty on purpose.
 fn by_emptiness(
     decomposition: &Decomposition,
     typed: &Module,
@@ -188,8 +191,8 @@ fn by_emptiness(
     Some(contradiction)
 }
 
-/// The explanation of a contradiction, and the labels of its obligation's hypotheses that suffice for it, if
-/// those are fewer.
+/// Explains the contradiction of one check. Also returns the labels of a smaller unsat core, if one was
+/// found.
 fn one(
     decomposition: &Decomposition,
     typed: &Module,
@@ -213,21 +216,22 @@ fn one(
         };
         return (Contradiction { instance, ..contradiction }, Some(labels));
     }
-    // The solver found it once, and not in the same premises taken apart: what it named then is true as well.
+    // The solver did not find the contradiction again in the split premises. Its original core is still
+    // valid.
     let in_core = obligation.hypotheses.iter().filter(|hypothesis| core.contains(&hypothesis.label));
     let parts = in_core.filter_map(|hypothesis| part(decomposition, check, &hypothesis.label, hypothesis));
     (Contradiction { parts: parts.collect(), is_minimal: false, instance: None, emptied_set: None }, None)
 }
 
-/// A hypothesis that may be left out or not, with the label of the one that it is a part of.
+/// A hypothesis in core minimization, with the label of the hypothesis that it was split from.
 struct Unit {
     hypothesis: Hypothesis,
     whole: String,
     is_removable: bool,
 }
 
-/// The hypotheses of an obligation, taken apart, and what else is given. What is to be named rather than others
-/// comes first: instances, then conditions.
+/// Splits the wanted hypotheses of an obligation, and those in `more`, into conjuncts. Those that should
+/// preferably stay in the core come first: quantifier instantiations, then guards.
 fn units(
     obligation: &Obligation,
     check: &VacuityCheck,
@@ -281,7 +285,7 @@ fn smallest(
     Some((Contradiction { parts, is_minimal, instance: None, emptied_set: None }, labels))
 }
 
-/// What a hypothesis is to the user; definitions are nothing that could be wrong.
+/// Describes a hypothesis as a premise for the user. Definitions are omitted, since they cannot be false.
 fn part(
     decomposition: &Decomposition,
     check: &VacuityCheck,
@@ -316,8 +320,8 @@ fn part(
     }
 }
 
-/// A case that shows why the assumptions with these labels contradict each other: one that makes a fact false
-/// by itself.
+/// Finds an instantiation that shows why the assumptions with these labels are contradictory, preferably one
+/// that falsifies a single fact.
 fn instance_of(
     decomposition: &Decomposition,
     typed: &Module,

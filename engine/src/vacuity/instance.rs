@@ -1,10 +1,10 @@
-//! Cases that make an assumption false: values for the names that it quantifies over, tried one after the other
-//! by the evaluator.
+//! Searches for values of an assumption's bound variables that falsify it, by enumeration with the evaluator.
 //!
-//! Soundness: only assumptions about no constant and no state are tried, so that a case does not depend on what
-//! these are; and a case counts only if the strict evaluator says that the values are in the sets that they range
-//! over and that the rest is false. What `CHOOSE` takes where TLA+ leaves it open is fixed to something: so a
-//! case alone shows what goes wrong, and it is the solver that says that the assumption contradicts itself.
+//! Soundness: only assumptions without constants and state variables are tried, so the result does not depend
+//! on their values. An instantiation counts only if the strict evaluator confirms that the values are in
+//! their domains and that the body is false. Where TLA+ leaves the result of `CHOOSE` unspecified, an
+//! arbitrary value is used. In that case the instantiation is only an illustration, and the solver
+//! establishes the contradiction.
 #![allow(
     clippy::wildcard_enum_match_arm,
     reason = "few forms are of interest, and any other is none of these"
@@ -22,19 +22,19 @@ use lang::source::Span;
 use lang::typed::{Binder, BuiltinSet, Expr, ExprKind, LocalId, Module, OperatorId, Quantifier, Time};
 use vcgen::program::Program;
 
-/// At most so many combinations of values are tried for an assumption.
+/// The maximum number of value combinations that are tried for an assumption.
 const MAX_CASES: usize = 200;
-/// Which integers the evaluator tries for quantifiers over infinite sets.
+/// The integers that the evaluator tries for quantifiers over infinite sets.
 const INTEGERS: std::ops::RangeInclusive<i64> = -1..=4;
 
-/// A case, in words.
+/// An instantiation of an assumption, rendered for messages.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Shown {
-    /// Names and what they stand for.
+    /// The bound variables with their values.
     pub values: Vec<(String, String)>,
-    /// What the assumption says of these.
+    /// The body of the assumption with the values substituted.
     pub claim: String,
-    /// Whether that is false by itself, and not only together with other premises.
+    /// Whether the body is false by itself, and not only together with other premises.
     pub is_false: bool,
 }
 
@@ -49,7 +49,7 @@ impl std::fmt::Display for Shown {
     }
 }
 
-/// An instance that decomposition made.
+/// Renders a quantifier instantiation that decomposition made.
 pub fn shown(program: &Program, instance: &vcgen::obligation::Instance, is_false: bool) -> Shown {
     let values = instance
         .values
@@ -58,7 +58,7 @@ pub fn shown(program: &Program, instance: &vcgen::obligation::Instance, is_false
     Shown { values: values.collect(), claim: vcgen::print::formula(program, &instance.body), is_false }
 }
 
-/// The first case, in the order of size, that makes a fact false; nothing if none of those tried does.
+/// Finds the smallest instantiation that falsifies a fact, among those that are tried.
 pub fn false_case(module: &Module, fact_idx: usize) -> Option<Shown> {
     let statement = &module.facts[fact_idx].statement;
     if !is_about_values(module, statement) {
@@ -77,7 +77,7 @@ pub fn false_case(module: &Module, fact_idx: usize) -> Option<Shown> {
     })
 }
 
-/// An instance, with anything for what is not mentioned.
+/// A finite instance with arbitrary values for the constants, which the fact does not mention.
 fn instance(module: &Module, choices: Choices) -> Instance {
     let mut instance = Instance { sizes: IdVec::new(), constants: IdVec::new(), integers: INTEGERS, choices };
     for _ in module.sorts.uninterpreted.ids() {
@@ -89,16 +89,16 @@ fn instance(module: &Module, choices: Choices) -> Instance {
     instance
 }
 
-/// Whether a fact speaks of something that is chosen, through the operators that it applies: TLA+ may leave open
-/// what that is.
+/// Whether a fact contains a `CHOOSE`, directly or through definitions. TLA+ may leave its result
+/// unspecified.
 pub fn chooses(module: &Module, fact_idx: usize) -> bool {
     speaks_of(module, &module.facts[fact_idx].statement, &mut BTreeSet::new(), &|node| {
         matches!(node.kind, ExprKind::Choose(..))
     })
 }
 
-/// Whether a formula is about values that everybody knows: it mentions no constant, no state, and nothing of a
-/// declared sort, through the operators that it applies.
+/// Whether a formula means the same in all models: it mentions no constant, state variable or uninterpreted
+/// sort, directly or through definitions.
 fn is_about_values(module: &Module, formula: &Expr) -> bool {
     !speaks_of(module, formula, &mut BTreeSet::new(), &|node| match &node.kind {
         ExprKind::Constant(_)
@@ -110,7 +110,7 @@ fn is_about_values(module: &Module, formula: &Expr) -> bool {
     })
 }
 
-/// Whether a part of an expression, or of an operator that it applies, is such.
+/// Whether a subexpression of `expr`, or of a definition that it uses, satisfies the predicate.
 fn speaks_of(
     module: &Module,
     expr: &Expr,
@@ -140,7 +140,7 @@ fn is_open(sort: &Sort) -> bool {
     }
 }
 
-/// Something for each `CHOOSE` that has nothing to choose from.
+/// Picks an arbitrary value for each `CHOOSE` without a witness.
 fn arbitrary_choices(module: &Module) -> Choices {
     let mut of_nothing = BTreeMap::new();
     for operator in &module.operators {
@@ -181,7 +181,7 @@ fn conjuncts(module: &Module, formula: &Expr, into: &mut Vec<Expr>) {
     }
 }
 
-/// The leading universal quantifiers of a formula, as one, and what they quantify.
+/// Splits a formula into the binders of its leading universal quantifiers and their body.
 fn universal(formula: &Expr) -> (Vec<Binder>, Expr) {
     let (mut binders, mut body) = (Vec::new(), formula.clone());
     while let ExprKind::Quantifier(Quantifier::Forall, own, inner) = &body.kind {
@@ -237,7 +237,7 @@ impl Search<'_> {
     }
 }
 
-/// An expression with values for bound names; these have no names in them that could be captured.
+/// Substitutes values for bound variables. The values are closed, so no variable can be captured.
 fn with_values(expr: &Expr, values: &[(LocalId, Expr)]) -> Expr {
     if let ExprKind::Local(id) = &expr.kind
         && let Some((_, value)) = values.iter().find(|(local, _)| local == id)

@@ -1,4 +1,5 @@
-//! Asks the solver single questions: whether hypotheses suffice for a goal, and which of them are needed.
+//! Single solver queries: whether hypotheses imply a goal, and which of them are needed (unsat core
+//! minimization).
 
 use std::collections::BTreeSet;
 
@@ -10,20 +11,20 @@ use crate::attempt::{Solving, condition};
 use crate::cache::asking::answers;
 use crate::event::unwatched;
 
-/// How many times a set of hypotheses is tried again with one less.
+/// The maximum number of queries that try to drop a hypothesis.
 const MAX_TRIES: usize = 60;
 
-/// A set of hypotheses that suffices.
+/// A set of hypotheses that implies the goal.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Sufficient {
-    /// Positions among the hypotheses, ascending.
+    /// Indices into the hypotheses, ascending.
     pub positions: Vec<usize>,
-    /// Whether the solver needs each of them; otherwise there was no time to find out.
+    /// Whether the solver needs each of them. False if minimization stopped at its limit of queries.
     pub is_minimal: bool,
 }
 
-/// The smallest set of hypotheses that was found to suffice for the obligation's goal, by leaving out one after
-/// the other, the last first; nothing if not even all of them suffice. Those that are not `removable` stay.
+/// Minimizes the hypotheses of an obligation by deletion, from the last to the first. Hypotheses that are not
+/// `removable` are always assumed. Returns `None` if the goal is not proved even with all hypotheses.
 pub fn shrink(
     program: &Program,
     obligation: &Obligation,
@@ -48,7 +49,7 @@ pub fn shrink(
         let tried = kept[end];
         let without: Vec<usize> = kept.iter().copied().filter(|position| *position != tried).collect();
         if let Some(fewer) = suffices(program, obligation, &without, removable, solving) {
-            // What comes after was found to be needed, and still is.
+            // The later hypotheses were found to be needed, and remain so.
             end = fewer.iter().filter(|position| **position < tried).count();
             kept = fewer;
         }
@@ -57,7 +58,7 @@ pub fn shrink(
     Some(Sufficient { positions: kept, is_minimal })
 }
 
-/// Whether these hypotheses suffice: those of them that the solver used, and those that are not removable.
+/// If these hypotheses prove the goal, returns those that are in the unsat core or not removable.
 fn suffices(
     program: &Program,
     obligation: &Obligation,
@@ -79,7 +80,8 @@ pub fn holds(program: &Program, obligation: &Obligation, solving: &Solving<'_>) 
     proved(program, obligation, solving).is_some()
 }
 
-/// [`holds`] through the cache, which also keeps a failure. Verdicts may depend on this one: saved runs record it.
+/// Like [`is_provable`], but through the cache, which also stores negative results. Verdicts may depend on
+/// the result, so saved runs record it.
 pub(super) fn holds_cached(program: &Program, obligation: &Obligation, solving: &Solving<'_>) -> bool {
     let mut jobs = [Job::new(&obligation.id, condition(program, obligation, solving.rlimit))];
     let solving = Solving { n_workers: 1, tell: &unwatched, ..*solving };
@@ -87,7 +89,7 @@ pub(super) fn holds_cached(program: &Program, obligation: &Obligation, solving: 
     results.filter_map(|it| it.discharged).any(|it| matches!(it.outcome, Outcome::Proved { .. }))
 }
 
-/// The labels of a core, if the solver proves the obligation.
+/// The labels of an unsat core, if the solver proves the obligation.
 fn proved(program: &Program, obligation: &Obligation, solving: &Solving<'_>) -> Option<Vec<String>> {
     let vc = condition(program, obligation, solving.rlimit);
     let job = Job::new(&obligation.id, vc);
@@ -98,7 +100,7 @@ fn proved(program: &Program, obligation: &Obligation, solving: &Solving<'_>) -> 
     }
 }
 
-/// A hypothesis in parts, one for each conjunct, with labels of their own: `label` and its position.
+/// Splits a hypothesis into its conjuncts, labeled `label/1`, `label/2` and so on.
 pub fn parts(hypothesis: &Hypothesis) -> Vec<Hypothesis> {
     let conjuncts = vcgen::expr::conjuncts(&hypothesis.formula);
     if conjuncts.len() < 2 {

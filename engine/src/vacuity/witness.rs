@@ -1,8 +1,9 @@
-//! States of a small instance in which actions can be taken although all hypotheses of a proof hold: these contradict
-//! nothing, and no solver need look for it.
+//! Settles vacuity checks without the solver, by finding states of a small finite instance in which an action
+//! is enabled and all hypotheses of the proof hold.
 //!
-//! Soundness: a vacuity check is settled only if the strict evaluator says that the guards of its branch and all other
-//! hypotheses are true, for the same values of the branch's names. What is not met here goes to the solver as ever.
+//! Soundness: a check is settled only if the strict evaluator confirms the guards of its branch and all other
+//! hypotheses, for the same values of the branch's bound variables. Checks without a witness go to the
+//! solver.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
@@ -20,13 +21,13 @@ use vcgen::obligation::{Hypothesis, ObligationIdx, Source, VacuityCheck, Vacuity
 
 use crate::stop::Stop;
 
-/// Fewer checks of one theorem are put to the solver at once.
+/// A theorem with fewer checks than this goes directly to the solver.
 const MANY: usize = 32;
-/// So many states for each check are looked at, and no longer than a solver would take for it.
+/// The search budget per check, in states and in time. The time is about that of a solver query.
 const STATES_PER_CHECK: usize = 2;
 const TIME_PER_CHECK: Duration = Duration::from_millis(20);
 
-/// Those of the checks that a state settles.
+/// Returns the open checks for which a witness state is found.
 pub(crate) fn met(
     decomposition: &Decomposition,
     open: &[ObligationIdx],
@@ -64,7 +65,7 @@ fn of_theorem(
     let deadline = Instant::now() + TIME_PER_CHECK * u32::try_from(checks.len()).unwrap_or(u32::MAX);
     let is_over = || stop.is_set() || Instant::now() >= deadline;
     let steps = Steps::new(module, &behaviour);
-    // A single element of each sort has the shortest way to each action; some need a second one.
+    // With one element per sort, the path to each action is shortest. Some actions need a second element.
     for size in [1, 2] {
         let sizes = Sizes::all(module, size, 0..=1);
         let found = instances_until(module, &sizes, &is_over).find(|found| found.unsettled.is_empty());
@@ -92,10 +93,10 @@ fn of_theorem(
     met
 }
 
-/// What a check asks for: that the branch can be taken where all else that is known holds.
+/// The formula that a witness must satisfy: the branch is enabled and all other hypotheses hold.
 fn formula(decomposition: &Decomposition, check: &VacuityCheck) -> Option<Expr> {
     let hypotheses = &decomposition.tree.obligations[check.obligation].hypotheses;
-    // The evaluator takes operators to be what their definitions say.
+    // The evaluator expands definitions itself, so the hypotheses that state them are not needed.
     let is_definition =
         |hypothesis: &Hypothesis| matches!(hypothesis.sources.first(), Some(Source::Definition(_)));
     let known = hypotheses.iter().filter(|hypothesis| !hypothesis.is_guard() && !is_definition(hypothesis));
