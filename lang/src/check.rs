@@ -1,7 +1,8 @@
-//! `check_sorts`: every expression gets a sort, every operator one version for each sorts it is used at.
+//! Sort inference: gives every expression a sort, and monomorphizes each operator for the sorts it is used
+//! at.
 //!
-//! Only what facts need must have sorts. Definitions without parameters that no fact needs are given
-//! sorts where that is possible, and left out where it is not.
+//! Only the definitions that facts depend on must be well sorted. Any other definition without parameters is
+//! kept if it is well sorted, and dropped otherwise.
 
 mod apart;
 mod conjuncts;
@@ -29,8 +30,8 @@ use crate::resolved;
 use crate::resolved::{DefId, Expr, ExprKind, Level};
 use crate::typed;
 
-/// Infers the sorts of a module. What is broken has any sort; facts of other modules that need what has no
-/// meaning are left out.
+/// Infers the sorts of a module. An erroneous expression fits any sort. A fact of another module that depends
+/// on an unsupported construct is dropped.
 pub fn check_sorts(module: &resolved::Module) -> Checked<typed::Module> {
     let needs::Needs { mut diagnostics, kept, broken } = needs::needs(module);
     let kept_facts = || kept.iter().map(|position| &module.facts[*position]);
@@ -44,7 +45,7 @@ pub fn check_sorts(module: &resolved::Module) -> Checked<typed::Module> {
     let facts: Vec<InstanceId> = kept_facts().map(|fact| infer.fact(&fact.statement)).collect();
     infer.settle();
     if infer.is_broken() {
-        // Where a part is missing, what nothing decides might have been decided by it.
+        // An unresolved sort may be a consequence of an earlier error, so it is not reported.
         let errors = infer.errors.drain(..).filter(|error| !(broken && error.is_of_ignorance()));
         diagnostics.extend(errors.map(Diagnostic::from));
         diagnostics.sort_by_key(Diagnostic::sort_key);
@@ -79,7 +80,7 @@ pub fn check_sorts(module: &resolved::Module) -> Checked<typed::Module> {
     Checked { value: typed::Module { inherited, assumed_sorts, ..emit.finish(facts) }, diagnostics }
 }
 
-/// What is inherited, if it has sorts.
+/// The typed form of a fact of an instantiated module, if it is well sorted.
 fn inherited(inherited: &resolved::Inherited, emit: &Emit<'_>) -> Option<typed::Inherited> {
     let resolved::Inherited { prefix, module, fact, kind, def, span } = inherited;
     let operator = emit.operators_of(*def).next()?;
@@ -95,7 +96,8 @@ fn reach(expr: &Expr, reached: &mut [bool]) {
     expr.kind.for_each_child(|child| reach(child, reached));
 }
 
-/// Marks what marked definitions mention; bodies mention earlier definitions only.
+/// Closes the marked definitions under dependency. One pass suffices: bodies mention only earlier
+/// definitions.
 fn close(module: &resolved::Module, reached: &mut [bool]) {
     for (def, definition) in module.defs.iter_enumerated().rev() {
         if reached[def.index()] {
@@ -112,10 +114,12 @@ fn define_all(infer: &mut Infer<'_>, reached: &[bool]) {
     }
 }
 
-/// Adds the definitions without parameters that no fact needs, as far as they have sorts. None may make one of the
-/// sorts that theorems speak of a sort of few values. Those about constants alone, which come last, may not make two
-/// of them one either: `Permutations(Node) \cup Permutations(Value)`, which a model checker wants, does not mean that
-/// nodes are values.
+/// Adds the well-sorted definitions without parameters that no fact depends on.
+///
+/// None may narrow a sort that theorems mention to a finite sort built from Booleans. Constant-level
+/// definitions come last, and may not merge two such sorts either:
+/// `Permutations(Node) \cup Permutations(Value)`, written for a model checker, does not mean that nodes are
+/// values.
 fn add_unneeded<'a>(
     infer: Infer<'a>,
     spoken_of: &[SortVar],
@@ -142,7 +146,7 @@ fn add_unneeded<'a>(
     (infer, all)
 }
 
-/// Adds definitions all at once, or else one by one, as far as they have sorts.
+/// Adds the definitions that are well sorted: all at once if possible, else one by one.
 fn add_as_can_be<'a>(
     mut infer: Infer<'a>,
     defs: &[DefId],
@@ -190,7 +194,7 @@ fn attempt<'a>(
     (!infer.is_broken() && !narrows && !merges).then_some((infer, added, reached))
 }
 
-/// A proof whose citations are positions among the facts that are kept; what it cites is kept.
+/// The typed form of a proof, with citations renumbered as positions in `kept`, which holds all cited facts.
 fn proof(proof: &resolved::Proof, kept: &[usize], emit: &Emit<'_>) -> typed::Proof {
     match proof {
         resolved::Proof::None => typed::Proof::None,

@@ -298,8 +298,8 @@ impl Mended {
             Kind::Prime => "a typographic apostrophe is read as a prime".to_owned(),
             Kind::Dash => format!("a typographic dash is read as `{written}`"),
             Kind::Space => "a special space is read as an ordinary one".to_owned(),
-            Kind::Invisible => "an invisible character is left out".to_owned(),
-            Kind::Margin => "what stands before each line is left out".to_owned(),
+            Kind::Invisible => "an invisible character is ignored".to_owned(),
+            Kind::Margin => "the prefix of each line is ignored".to_owned(),
         };
         let help = match kind {
             Kind::Quote | Kind::Prime | Kind::Dash => format!("write `{written}`"),

@@ -128,7 +128,7 @@ fn write(names: &Names<'_>, e: &Expr, around: Strength, out: &mut String) {
     }
 }
 
-#[expect(clippy::wildcard_enum_match_arm, reason = "names and brackets are all alike here")]
+#[expect(clippy::wildcard_enum_match_arm, reason = "names and brackets are treated the same")]
 fn strength(kind: &ExprKind) -> Strength {
     match kind {
         ExprKind::Quantifier(..) | ExprKind::Choose(..) | ExprKind::If(..) => Strength::Open,
@@ -228,7 +228,7 @@ fn field_name<'a>(names: &'a Names<'_>, record: &Expr, position: usize) -> &'a s
     names.module.sorts.records[id].fields.get(position).map_or("?", |field| field.name.as_str())
 }
 
-#[expect(clippy::wildcard_enum_match_arm, reason = "only some operands are written in a way of their own")]
+#[expect(clippy::wildcard_enum_match_arm, reason = "only some operands have a special notation")]
 fn write_kind(names: &Names<'_>, e: &Expr, out: &mut String) {
     match &e.kind {
         ExprKind::Bool(true) => out.push_str("TRUE"),

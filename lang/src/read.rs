@@ -9,7 +9,7 @@ use crate::{copied, decode};
 /// Adds a file to `sources`; if its bytes are not text, it is added as empty, with an error.
 pub fn read(sources: &mut SourceMap, name: &str, bytes: &[u8]) -> Checked<FileId> {
     let Some(decoded) = decode::decode(bytes) else {
-        return unreadable(sources, name, "it is no text");
+        return unreadable(sources, name, "it is not a text file");
     };
     let mended = copied::mend(&decoded.text);
     let notes = |file| mended.iter().flat_map(move |mended| mended.notes(file));
@@ -24,6 +24,6 @@ pub fn unreadable(sources: &mut SourceMap, name: &str, why: &str) -> Checked<Fil
     let file = sources.add(name, "");
     let at = Span { file, start: 0, end: 0 };
     let error = Diagnostic::error(Code("unreadable-file"), format!("cannot read `{name}`: {why}"), at, "")
-        .help("name a file with a module of TLA+");
+        .help("pass a file that contains a TLA+ module");
     Checked { value: file, diagnostics: vec![error] }
 }

@@ -740,7 +740,7 @@ impl<'a> Ctx<'a> {
                     } else {
                         let what = format!("`NEW {} {}`", level.as_deref().unwrap_or("CONSTANT"), name.text);
                         // Add an unsupported premise, so that the declaration is not silently ignored.
-                        let premise = unsupported(what, name.span, "`NEW x` and `NEW x \\in S` can be used");
+                        let premise = unsupported(what, name.span, "use `NEW x` or `NEW x \\in S`");
                         parts.push(Part::Premise(vec![premise]));
                         Meaning::Broken
                     };
@@ -765,7 +765,7 @@ impl<'a> Ctx<'a> {
         let changes =
             formula.level == Level::Temporal || self.primed_params(&formula, &states).contains(&true);
         if !states.is_empty() && changes {
-            let help = "in a formula about one state, `NEW STATE x` can be used";
+            let help = "use `NEW STATE x` only in a formula about one state";
             return (unsupported("`NEW STATE` in a formula about several states", sequent.span, help), 0);
         }
         (formula, n_assumed)
@@ -800,7 +800,7 @@ impl<'a> Ctx<'a> {
     }
 
     /// Resolves one cited item between `BY` and `DEF`.
-    #[expect(clippy::wildcard_enum_match_arm, reason = "everything but names is refused alike")]
+    #[expect(clippy::wildcard_enum_match_arm, reason = "everything but a name is rejected")]
     fn hint(&mut self, hint: &'a ast::Expr, hints: &mut Hints) {
         let (name, args) = match hint.kind.as_ref() {
             ast::ExprKind::Name(name) => (name, &[][..]),

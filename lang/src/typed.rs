@@ -1,9 +1,9 @@
-//! IR 3: every expression has a sort, every name is an id, and sugar is gone.
+//! The typed tree: every expression has a sort, every name is an id, and there is no syntactic sugar.
 //!
 //! Invariants, established by `check_sorts`:
 //! - operators are monomorphic: an operator used at several sorts has one [`Operator`] for each;
-//! - `LET` definitions are operators of their own, with what they capture as additional parameters (first);
-//! - priming has been pushed to the leaves: only variables and applications carry a [`Time`];
+//! - `LET` definitions are lambda-lifted, with the captured names as their first parameters;
+//! - primes are pushed to the leaves: only variables and applications carry a [`Time`];
 //! - `#`, `\notin`, `>`, `>=` are negations and swapped comparisons; junctions are flat lists;
 //! - `EXCEPT` has one step, with `@` replaced; tuple patterns are components of a fresh local;
 //! - `\A x, y \in S` has one [`Binder`] for each name.
@@ -39,7 +39,7 @@ define_id! {
     pub struct OperatorId;
 }
 define_id! {
-    /// A bound name or parameter.
+    /// A bound variable or parameter.
     pub struct LocalId;
 }
 
@@ -56,7 +56,7 @@ pub struct Module {
     pub variables: IdVec<VariableId, Symbol>,
     /// Operators; a body mentions only operators of smaller id, and itself if it is recursive.
     pub operators: IdVec<OperatorId, Operator>,
-    /// Bound names and parameters.
+    /// Bound variables and parameters.
     pub locals: IdVec<LocalId, Symbol>,
     /// Assumptions, axioms and theorems of all modules, in order: those of extended modules first.
     pub facts: Vec<Fact>,
@@ -66,14 +66,15 @@ pub struct Module {
     pub assumed_sorts: Vec<AssumedSort>,
     /// The conjuncts of the module's assumptions that are missing from [`Module::facts`].
     pub left_out: Vec<LeftOut>,
-    /// Whether a configuration fixes or restricts constants, so that an action that is never enabled is no mistake.
+    /// Whether a configuration fixes or restricts constants, so that an action may legitimately never be
+    /// enabled.
     pub may_disable_actions: bool,
 }
 
 /// An implicit assumption about a constant, or a type premise about a variable in the states that a lemma mentions.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct AssumedSort {
-    /// The constant or variable, or the definition that is a choice.
+    /// The name of the constant or variable, or of the definition that contains the `CHOOSE`.
     pub name: String,
     /// The kind of assumption.
     pub about: AssumedAbout,
@@ -90,7 +91,7 @@ pub enum AssumedAbout {
     Constant,
     /// A variable belongs to its inferred sort.
     Variable,
-    /// A constant set whose members are counted is finite.
+    /// A constant set that is passed to `Cardinality` is finite.
     Size,
     /// A relation that is true of the model of the TLC configuration.
     Value,
@@ -98,34 +99,36 @@ pub enum AssumedAbout {
     Choice,
 }
 
-/// A conjunct of an assumption that proofs cannot use: it has no sorts, or contains an unsupported construct.
+/// A conjunct of an assumption that proofs cannot use: it is ill sorted, or contains an unsupported
+/// construct.
 #[derive(Clone, Debug)]
 pub struct LeftOut {
     /// The name of the assumption.
     pub fact: String,
     /// The constants that the conjunct mentions, through definitions.
     pub constants: BTreeSet<ConstantId>,
-    /// Whether it is `c # d` or `c \notin D` for constants and literals, which is compatible with any sorts and sizes.
+    /// Whether it is `c # d` or `c \notin D` for constants and literals, which is compatible with any sorts
+    /// and sizes.
     pub is_disequality: bool,
     /// The conjunct.
     pub span: Span,
 }
 
-/// An assumption or a theorem of an instantiated module, without parameters: a formula about the substituted
-/// expressions. Nothing is known of it before the module's own theorem is proved, and its assumptions hold here.
+/// An assumption or a theorem of an instantiated module, without parameters, after substitution. It may be
+/// used only once the theorem is proved in that module and that module's assumptions are proved here.
 #[derive(Clone, Debug)]
 pub struct Inherited {
-    /// What names of the instance begin with: `V!`.
+    /// The prefix of the instance's names: `V!`.
     pub prefix: String,
     /// The instantiated module.
     pub module: String,
     /// Its name in that module.
     pub fact: String,
-    /// What kind.
+    /// The kind of fact.
     pub kind: FactKind,
     /// The formula: an operator without parameters.
     pub operator: OperatorId,
-    /// Its name there.
+    /// The span of its name in that module.
     pub span: Span,
 }
 
@@ -170,13 +173,13 @@ pub struct Operator {
 pub struct Fact {
     /// Its name, or `<keyword>@<n>` for the n-th fact without a name after that keyword.
     pub name: String,
-    /// What kind.
+    /// The kind of fact.
     pub kind: FactKind,
     /// The formula. `ASSUME NEW x \in S, P PROVE Q` is `\A x \in S : P => Q`.
     pub statement: Expr,
     /// Its proof text; `None` for assumptions.
     pub proof: Proof,
-    /// The steps of that text, if they were asked for.
+    /// The steps of its structured proof, if they were requested.
     pub steps: Steps<Expr>,
     /// Whether it comes from the root module.
     pub root: bool,
@@ -195,7 +198,7 @@ pub enum FactKind {
     Theorem,
 }
 
-/// What somebody wrote as a proof.
+/// The proof that the user wrote.
 #[derive(Clone, Debug, Default)]
 pub enum Proof {
     /// Nothing, or `OBVIOUS`.
@@ -231,16 +234,16 @@ pub struct Strategy {
     pub name: String,
     /// Its arguments as text, as written.
     pub args: Vec<String>,
-    /// Where.
+    /// The span of the pragma.
     pub span: Span,
 }
 
-/// When a state-dependent expression is read.
+/// The state in which a state-dependent expression is evaluated.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Time {
-    /// In the state before the step.
+    /// The current state.
     Now,
-    /// In the state after it.
+    /// The next state.
     Next,
 }
 
@@ -251,14 +254,14 @@ pub struct Expr(Arc<Node>);
 /// The parts of an expression.
 #[derive(Debug)]
 pub struct Node {
-    /// What it is.
+    /// The operator and operands.
     pub kind: ExprKind,
     /// Its sort.
     pub sort: Sort,
-    /// Where it was written, or what it was generated from.
+    /// Its span, or that of the expression from which it was generated.
     pub span: Span,
     summary: Summary,
-    /// See [`Expr::digest`]; 0 if nobody has asked yet.
+    /// See [`Expr::digest`]; 0 until it is computed.
     digest: AtomicU64,
 }
 
@@ -268,28 +271,28 @@ impl Expr {
         let summary = Summary::of(&kind, &sort);
         Self(Arc::new(Node { kind, sort, span, summary, digest: AtomicU64::new(0) }))
     }
-    /// Whether the name may occur in it, bound or not: if not, it certainly does not.
+    /// Whether `local` may occur, free or bound. There are false positives, but no false negatives.
     pub fn may_mention(&self, local: LocalId) -> bool {
         self.summary.may_mention(Summary::name(local))
     }
-    /// The same for some of several names, as [`Expr::names`] gives them.
+    /// Like [`Expr::may_mention`], for any of the locals in a mask from [`Expr::local_mask`].
     pub fn may_mention_any(&self, names: u64) -> bool {
         self.summary.may_mention(names)
     }
-    /// A set that holds these names, and maybe others.
+    /// A one-word Bloom filter of these locals.
     pub fn names(locals: impl IntoIterator<Item = LocalId>) -> u64 {
         locals.into_iter().fold(0, |names, local| names | Summary::name(local))
     }
-    /// Whether a part of it, or the whole, is of that form.
+    /// Whether the expression or a subexpression has that form.
     pub fn has(&self, form: Form) -> bool {
         self.summary.has(form)
     }
-    /// How many expressions it is written with, or `u32::MAX` if there are more. What is shared in memory counts as
-    /// often as it occurs.
+    /// The number of nodes as a tree, saturating at `u32::MAX`. A shared node counts once per occurrence.
     pub fn n_parts(&self) -> u32 {
         self.summary.n_parts()
     }
-    /// A number that depends on the expression only, computed when it is first asked for. There is room for one.
+    /// A hash of the expression, cached in the node. There is one slot, so all callers must pass the same
+    /// function.
     pub fn digest(&self, compute: impl FnOnce() -> u64) -> u64 {
         match self.0.digest.load(Ordering::Relaxed) {
             0 => {
@@ -300,7 +303,7 @@ impl Expr {
             digest => digest,
         }
     }
-    /// Whether both are the very same node.
+    /// Whether both are the same node in memory.
     pub fn same_node(&self, other: &Self) -> bool {
         Arc::ptr_eq(&self.0, &other.0)
     }
@@ -317,12 +320,13 @@ impl Deref for Expr {
     }
 }
 
-/// A bound name.
+/// A bound variable with its domain.
 #[derive(Clone, Debug)]
 pub struct Binder {
-    /// The name.
+    /// The variable.
     pub local: LocalId,
-    /// The set it ranges over, if given; it does not see the other binders of the same quantifier.
+    /// The set that it ranges over, if any. The other variables of the same quantifier are not in scope
+    /// there.
     pub domain: Option<Expr>,
 }
 
@@ -383,7 +387,7 @@ pub enum ExprKind {
     Int(i128),
     /// A string.
     Str(Arc<str>),
-    /// A bound name or parameter.
+    /// A bound variable or parameter.
     Local(LocalId),
     /// A declared constant.
     Constant(ConstantId),
@@ -469,12 +473,12 @@ pub enum ExprKind {
 
     /// `<<a, b>>` read as a sequence: the function with the domain `1..2` and these values.
     Sequence(Vec<Expr>),
-    /// `Len(s)`: the number of `Nat` such that `DOMAIN s = 1..Len(s)`, if there is one.
+    /// `Len(s)`: the natural number such that `DOMAIN s = 1..Len(s)`, if there is one.
     Len(Expr),
     /// `Seq(S)`
     SequenceSet(Expr),
-    /// That a function is a sequence, whatever its values. Nothing in the language means just this;
-    /// rewriting makes it out of `s \in Seq(S)`.
+    /// States that a function is a sequence of any values. It has no TLA+ syntax; rewriting derives it from
+    /// `s \in Seq(S)`.
     IsSequence(Expr),
 
     /// `a + b`, ...
@@ -490,7 +494,7 @@ pub enum ExprKind {
     ActionBox(Expr, Expr),
     /// `[]F`
     Always(Expr),
-    /// Temporal formulas that have no proof rule yet (`<>F`, `F ~> G`, fairness): kept so that they
-    /// can be ignored where that is sound, or refused at their place.
+    /// A temporal formula without a proof rule (`<>F`, `F ~> G`, fairness). It is kept so that it can be
+    /// ignored where that is sound, and otherwise rejected at its span.
     Temporal(&'static str, Vec<Expr>),
 }

@@ -582,7 +582,7 @@ fn equality_of_truth_values_is_equivalence() {
 fn mismatches_name_both_places() {
     let found = front("VARIABLE x\nInit == x = 1\nLEMMA L == Init => x = \"one\"", &[]);
     assert_eq!(listed(&found), ["sort-mismatch: \"one\""]);
-    assert_eq!(found.diagnostics[0].message, "`Int` is expected, but this has the sort `Str`");
+    assert_eq!(found.diagnostics[0].message, "expected sort `Int`, found `Str`");
     assert_eq!(found.sources.text(found.diagnostics[0].secondary[0].span), "1");
 }
 

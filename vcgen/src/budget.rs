@@ -32,9 +32,9 @@ impl TooLarge {
         match self.definition {
             Some(operator) => {
                 let name = &program.module.operators[operator].name;
-                format!("it is too large to be tried, mostly because `{name}` is written out in it so often")
+                format!("it is too large to attempt, mostly because `{name}` is expanded too often")
             }
-            None => "it is too large to be tried".to_owned(),
+            None => "it is too large to attempt".to_owned(),
         }
     }
 }

@@ -134,11 +134,11 @@ fn circular_proof(module: &Module, circle: &[Claim]) -> Diagnostic {
     let names: Vec<String> = facts.iter().map(|(name, _)| format!("`{name}`")).collect();
     let message = match names.as_slice() {
         [single] => format!("the proof of {single} cites {single} itself"),
-        _ => format!("the proofs of {} cite one another in a circle", names.join(", ")),
+        _ => format!("the proofs of {} cite one another in a cycle", names.join(", ")),
     };
     let (_, first) = facts[0];
     let mut diagnostic =
-        Diagnostic::error(Code("circular-proof"), message, first, "this proof rests on itself")
+        Diagnostic::error(Code("circular-proof"), message, first, "this proof depends on itself")
             .help("cite only facts whose proofs do not lead back here");
     for (name, span) in &facts[1..] {
         diagnostic = diagnostic.because(*span, format!("through the proof of `{name}`"));

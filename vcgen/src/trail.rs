@@ -164,40 +164,40 @@ impl Move {
     pub fn words(&self, program: &Program) -> String {
         let operator = |id: OperatorId| program.module.operators[id].name.as_str();
         let own = match self.rule {
-            Rule::Primed => "read in the state after the step",
-            Rule::Step => "with the values after the step",
+            Rule::Primed => "evaluate in the next state",
+            Rule::Step => "substitute the next-state values",
             Rule::Frame => "frame: the action changes nothing that it reads",
             Rule::Continuity => "by definition, before and after the step",
             Rule::Let => match &self.before.kind {
                 ExprKind::Quantifier(_, binders, _) if binders.iter().all(|own| own.domain.is_none()) => {
-                    "let it be any value"
+                    "take an arbitrary value"
                 }
-                _ => "let it be any element of the set",
+                _ => "take an arbitrary element of the set",
             },
             Rule::Assume => "assume the premise",
             Rule::Conjunct(number) => return format!("split the conjunction: conjunct {number}"),
             Rule::Old => "case old: an element that was there before the step",
-            Rule::New => "case new: the element that is added",
+            Rule::New => "case new: the added element",
             Rule::Part(number) => return format!("case part {number} of the set: an element of it"),
             Rule::Then => "case then: the condition holds",
             Rule::Else => "case else: the condition does not hold",
-            Rule::Hypothesis => "it is what is known of the state before the step",
-            Rule::Cases => "it follows from what is known of the state before the step",
-            Rule::Contradiction => "what is assumed contradicts itself",
+            Rule::Hypothesis => "it is a hypothesis about the current state",
+            Rule::Cases => "it follows from the hypotheses about the current state",
+            Rule::Contradiction => "the hypotheses are contradictory",
             Rule::Value(id) => return format!("`{}` after the step", program.module.variables[id].name),
-            Rule::Template(id) => return format!("what `{}` becomes across the step", operator(id)),
+            Rule::Template(id) => return format!("the next-state value of `{}`", operator(id)),
             Rule::Form => return of_form(&self.before).to_owned(),
             Rule::Definition(id) => return format!("unfold `{}`", operator(id)),
             Rule::Known if expr::is_bool(&self.after, false) => "known to be false",
             Rule::Known => "known",
-            Rule::Unchanged => "what is unchanged has the same value after the step",
+            Rule::Unchanged => "an unchanged expression keeps its value",
             Rule::Condition => "the condition is known",
             Rule::Same => "both cases are the same",
             Rule::Negation => "negation moves inward",
-            Rule::OnePoint => "the equation says which value it is",
-            Rule::Unused => "the bound name is not used",
-            Rule::AtMostOne => "a set that is empty or has a single element has at most one",
-            Rule::Sifted => "the condition leaves out the added element",
+            Rule::OnePoint => "one-point rule: the equation determines the value",
+            Rule::Unused => "the bound variable is unused",
+            Rule::AtMostOne => "an empty or singleton set has at most one element",
+            Rule::Sifted => "the condition excludes the added element",
         };
         own.to_owned()
     }
@@ -223,13 +223,13 @@ fn of_form(expr: &Expr) -> &'static str {
         K::Field(of, _) => match &of.kind {
             K::Record(..) => "a field of a record",
             K::If(..) => "a field, in each case",
-            _ => "a field of a record that was updated",
+            _ => "a field of an updated record",
         },
         K::Component(..) => "a component of a tuple",
         K::Index(of, _) => match &of.kind {
             K::Function(..) => "a function at an argument in its domain",
-            K::Except(..) => "an updated function: the new value there, the old one elsewhere",
-            K::Sequence(_) => "an item of a sequence",
+            K::Except(..) => "an updated function: the new value at the updated argument, else the old one",
+            K::Sequence(_) => "an element of a sequence",
             _ => "a function at an argument, in each case",
         },
         K::Domain(of) => match &of.kind {
@@ -237,16 +237,16 @@ fn of_form(expr: &Expr) -> &'static str {
             K::Except(..) => "an update keeps the domain",
             _ => "the domain is known",
         },
-        K::IsFinite(_) => "finite, by what the set is made of",
-        K::Cardinality(_) => "the size of a set, by what it is made of",
+        K::IsFinite(_) => "finite by construction",
+        K::Cardinality(_) => "the cardinality of a set, by its construction",
         K::Len(_) => "the length of a sequence",
-        K::IsSequence(_) => "what is a sequence",
+        K::IsSequence(_) => "membership in a set of sequences",
         K::Arithmetic(..) | K::Negate(_) => "arithmetic",
         K::Compare(..) => "comparing numbers",
         K::Iff(..) => "an equivalence",
-        K::And(_) => "each of them is true",
+        K::And(_) => "each operand is true",
         K::If(..) => "a conditional",
-        _ => "by its meaning",
+        _ => "by definition",
     }
 }
 
@@ -269,7 +269,7 @@ fn member_of(element: &Expr, set: &Expr) -> &'static str {
         K::FunctionSet(..) => "a member of [S -> T]: the domain is S, the values are in T",
         K::SequenceSet(_) => "a member of Seq(S): a sequence, with values in S",
         K::If(..) => "a member of a conditional set, in each case",
-        _ => "a member of a set that includes where it is",
+        _ => "a member of a superset of a set that contains it",
     }
 }
 
@@ -278,13 +278,13 @@ fn same(left: &Expr, right: &Expr) -> &'static str {
     match (&left.kind, &right.kind) {
         (K::Record(..), K::Record(..)) => "equal records: the same fields with equal values",
         (K::Tuple(_), K::Tuple(_)) => "equal tuples: equal components",
-        (K::Sequence(_), K::Sequence(_)) => "equal sequences: as long, with equal items",
+        (K::Sequence(_), K::Sequence(_)) => "equal sequences: the same length and equal elements",
         (K::If(..), _) | (_, K::If(..)) => "equality with a conditional, by cases",
         _ => match &left.sort {
             lang::sort::Sort::Set(_) => "equal sets: the same elements",
             lang::sort::Sort::Function(..) => "equal functions: the same domain and values",
             lang::sort::Sort::Int => "comparing numbers",
-            _ => "equal by what they are",
+            _ => "equal by construction",
         },
     }
 }

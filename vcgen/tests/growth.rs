@@ -193,7 +193,7 @@ fn too_large_a_theorem() {
             (decomposition.tree.obligations[*idx].id.as_str(), why.tell(&decomposition.program))
         })
         .collect();
-    assert_eq!(told, [("Large.1", "it is too large to be tried".to_owned())]);
+    assert_eq!(told, [("Large.1", "it is too large to attempt".to_owned())]);
 }
 
 /// Nothing is worked out for somebody who has gone.

@@ -1,8 +1,9 @@
-//! `check_apart`: isolates the facts that have no sorts or contain an unsupported construct.
+//! Isolates the facts that are ill sorted or contain an unsupported construct, so that the rest can be
+//! proved.
 //!
-//! Such a theorem is refused, and such a conjunct of an assumption is left out. Sound for proofs: without it less is
-//! known, and sorts are at least as general. Not so for counterexamples, which may violate the missing conjunct; so
-//! [`typed::Module::left_out`] records each one.
+//! Such a theorem is rejected, and such a conjunct of an assumption is dropped. This is sound for proofs:
+//! there are fewer hypotheses, and the sorts are at least as general. It is not sound for counterexamples,
+//! which may violate a dropped conjunct, so [`typed::Module::left_out`] records each one.
 
 use std::borrow::Cow;
 use std::collections::BTreeSet;
@@ -14,28 +15,28 @@ use crate::resolved::{Expr, ExprKind, Fact, Module, Proof};
 use crate::source::Span;
 use crate::typed::{self, FactKind, LeftOut};
 
-/// A module with sorts, but for the facts that are refused.
+/// A typed module, and the facts that had to be rejected to obtain it.
 #[derive(Clone, Debug)]
 pub struct Apart {
-    /// The module; its diagnostics concern all of it.
+    /// The module, with the diagnostics that concern it as a whole.
     pub checked: Checked<typed::Module>,
-    /// What is refused.
+    /// The rejected facts.
     pub refused: Vec<Refused>,
 }
 
-/// A fact that is left out, in whole or in part.
+/// A fact that is dropped, in whole or in part.
 #[derive(Clone, Debug)]
 pub struct Refused {
     /// Its position in [`Module::facts`].
     pub fact: usize,
     /// Whether it is an assumption of which some conjuncts are kept.
     pub is_partial: bool,
-    /// Why: errors for a theorem; for an assumption, which could only help, warnings.
+    /// The reasons: errors for a theorem, and warnings for an assumption, which is sound to drop.
     pub diagnostics: Vec<Diagnostic>,
 }
 
-/// Infers the sorts of a module, without the facts that stand in the way. If no theorem of its own is left, or if
-/// no fact is to blame, errors concern the whole module.
+/// Infers the sorts of a module, dropping the facts that prevent it. If no theorem of the root module
+/// remains, or no single fact is at fault, the errors concern the whole module.
 pub fn check_apart(module: &Module) -> Apart {
     let plain = with_truths_as_needed(module);
     let places = mismatches(&plain);
@@ -47,14 +48,14 @@ pub fn check_apart(module: &Module) -> Apart {
 }
 
 impl Apart {
-    /// Whether less is wrong with it than with another reading of the module, which has so many mistakes more.
+    /// Whether this result has fewer problems than `other`, which is charged with `n_more` additional ones.
     fn is_better(&self, other: &Self, n_more: usize) -> bool {
         !self.checked.has_errors()
             && (other.checked.has_errors() || self.refused.len() < other.refused.len() + n_more)
     }
 }
 
-/// The places at which sorts disagree.
+/// The spans of all sort mismatches.
 fn mismatches(apart: &Apart) -> Vec<Span> {
     let refused = apart.refused.iter().flat_map(|refused| &refused.diagnostics);
     let all =
@@ -75,15 +76,15 @@ fn with_truths_as_needed(module: &Module) -> Apart {
     let errors = mistaken.iter().map(|name| {
         let constant = module.constants.iter().find(|constant| constant.name.text == *name);
         let span = constant.map_or_else(|| module.facts[0].span, |constant| constant.name.span);
-        let message = format!("`{name}` stands beside truth values, and nothing uses it as one");
-        Diagnostic::error(Code("borrowed-sort"), message, span, "this would have two values only")
-            .help("use strings, such as \"yes\" and \"no\", where other values may stand, too")
+        let message = format!("`{name}` is mixed with Booleans, but is never used as a Boolean");
+        Diagnostic::error(Code("borrowed-sort"), message, span, "this would be limited to two values")
+            .help("use strings, such as \"yes\" and \"no\", where Booleans are mixed with other values")
     });
     plain.checked.diagnostics.extend(errors);
     plain
 }
 
-/// Checks a module without its refused theorems and without the unusable conjuncts of its assumptions.
+/// Checks a module without its rejected theorems and without the unusable conjuncts of its assumptions.
 fn check_usable_facts(module: &Module) -> Apart {
     let mut module = Cow::Borrowed(module);
     let (mut refused, mut left_out) = (Vec::new(), Vec::new());
@@ -94,7 +95,8 @@ fn check_usable_facts(module: &Module) -> Apart {
     apart
 }
 
-/// Drops the unsupported conjuncts from the assumptions of extended modules, which [`check_sorts`] would drop whole.
+/// Drops the unsupported conjuncts from the assumptions of extended modules, which [`check_sorts`] would drop
+/// whole.
 fn trim_extended_assumptions(
     module: &mut Cow<'_, Module>,
     refused: &mut Vec<Refused>,
@@ -148,7 +150,7 @@ fn isolate_errors(module: &Module) -> Apart {
         }
         errors = places(&rest.diagnostics);
     }
-    // Where two facts disagree, theorems stay.
+    // Theorems are added back first, so that they win a conflict with an assumption.
     let is_theorem = |fact: &usize| module.facts[*fact].kind == FactKind::Theorem;
     let (theorems, others): (Vec<usize>, Vec<usize>) = suspects.into_iter().partition(is_theorem);
     let mut refused = Vec::new();
@@ -171,7 +173,8 @@ fn isolate_errors(module: &Module) -> Apart {
     Apart { checked, refused }
 }
 
-/// Keeps, in order, each conjunct of a refused assumption that has sorts beside the kept facts. Returns the others.
+/// Keeps, in order, each conjunct of a rejected assumption that is well sorted together with the kept facts.
+/// Returns the other conjuncts.
 fn keep_conjuncts(module: &mut Module, kept: &mut BTreeSet<usize>, refused: &mut Refused) -> Vec<Expr> {
     let whole = module.facts[refused.fact].statement.clone();
     let parts = conjuncts::split(module, &whole);
@@ -202,7 +205,8 @@ fn keep_conjuncts(module: &mut Module, kept: &mut BTreeSet<usize>, refused: &mut
     dropped
 }
 
-/// Adds the facts of a group that have sorts beside those that are kept; the others are refused.
+/// Adds the facts of `group` that are well sorted together with the kept ones, and rejects the others, which
+/// it finds by bisection.
 fn acquit(module: &Module, group: &[usize], kept: &mut BTreeSet<usize>, refused: &mut Vec<Refused>) {
     let all: BTreeSet<usize> = kept.iter().chain(group).copied().collect();
     let checked = check_sorts(&only(module, &all));
@@ -226,10 +230,10 @@ fn refuse(module: &Module, position: usize, diagnostics: Vec<Diagnostic>) -> Ref
     let errors = diagnostics.into_iter().filter(|found| found.severity == Severity::Error);
     let told = errors.map(|error| {
         if fact.kind == FactKind::Theorem {
-            error.note(format!("`{}` alone is refused for this", fact.name))
+            error.note(format!("this error affects only `{}`", fact.name))
         } else {
-            let message = format!("`{}` is left out: {}", fact.name, error.message);
-            let help = "nothing needs to be done unless a theorem depends on it";
+            let message = format!("`{}` is ignored: {}", fact.name, error.message);
+            let help = "no change is needed unless a theorem depends on it";
             Diagnostic { message, ..error }.warning().help(help)
         }
     });
@@ -241,7 +245,7 @@ fn places(diagnostics: &[Diagnostic]) -> Vec<Span> {
     errors.map(|error| error.primary.span).collect()
 }
 
-/// Whether a fact's statement, or a definition that it needs, holds one of these places.
+/// Whether the statement of a fact, or a definition that it depends on, contains one of the spans.
 fn reaches(module: &Module, fact: &Fact, places: &[Span]) -> bool {
     let mut seen = vec![false; module.defs.len()];
     let mut waiting = vec![&fact.statement];
@@ -262,7 +266,7 @@ fn reaches(module: &Module, fact: &Fact, places: &[Span]) -> bool {
     false
 }
 
-/// The module with these facts only; proofs cite no others.
+/// The module restricted to the given facts; citations of other facts are dropped.
 fn only(module: &Module, kept: &BTreeSet<usize>) -> Module {
     let position = |cited: &usize| kept.contains(cited).then(|| kept.range(..cited).count());
     let facts = kept.iter().map(|fact| {

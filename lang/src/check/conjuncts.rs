@@ -1,4 +1,4 @@
-//! Splits assumptions into conjuncts, so that only the conjuncts that proofs cannot use are left out.
+//! Splits assumptions into conjuncts, so that only the conjuncts that proofs cannot use are dropped.
 //!
 //! Invariant: the conjunction of the parts is equivalent to the assumption.
 
@@ -61,7 +61,7 @@ pub(super) fn join(whole: &Expr, parts: &[Expr]) -> Expr {
     }
 }
 
-/// Describes a conjunct of `fact` that is left out.
+/// Describes a dropped conjunct of `fact`.
 pub(super) fn left_out(module: &Module, fact: &Fact, conjunct: &Expr) -> LeftOut {
     let mut reached = vec![false; module.defs.len()];
     reach(conjunct, &mut reached);

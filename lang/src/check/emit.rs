@@ -1,6 +1,7 @@
-//! From inferred instances to typed trees: sorts are fixed, equal instances become one operator.
+//! Builds typed trees from inferred instances: fixes the sorts, and merges instances with equal sorts into
+//! one operator.
 //!
-//! Invariant: this walk visits what `Infer::infer` visited, in the same order.
+//! Invariant: this walk visits the same nodes as `Infer::infer`, in the same order.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -24,28 +25,28 @@ pub(crate) struct Emit<'a> {
     infer: Infer<'a>,
     sorts: SortTable,
     records: IndexMap<ClassId, RecordId>,
-    /// The sort of what stayed unknown and matters to nobody.
+    /// The sort shared by all sort variables that remain unconstrained.
     anything: Option<SortId>,
-    /// Record classes of which nothing says which fields their records have.
+    /// The record classes whose records may have fields that the module does not mention.
     open: BTreeSet<ClassId>,
     operators: IdVec<OperatorId, typed::Operator>,
     locals: IdVec<LocalId, Symbol>,
-    /// The typed local of each resolved one, where it is in scope.
+    /// The typed local for each resolved local that is in scope.
     scope: Vec<Option<LocalId>>,
     by_sorts: IndexMap<(DefId, Vec<Sort>), OperatorId>,
     done: IndexMap<InstanceId, OperatorId>,
 }
 
-/// How far the walk over an instance has come.
+/// The position of the walk in an instance's lists of sorts and calls.
 struct Cursor {
     sorts: std::vec::IntoIter<SortVar>,
     calls: std::vec::IntoIter<Option<InstanceId>>,
-    /// The operator that a call without an instance applies.
+    /// The operator being emitted, which a recursive call applies.
     itself: OperatorId,
 }
 
 impl<'a> Emit<'a> {
-    /// Names the unknown sorts after constants and variables; nothing is unified from here on.
+    /// Names the unknown sorts after constants and variables. No unification happens after this.
     pub(crate) fn new(infer: Infer<'a>) -> Self {
         let scope = vec![None; infer.module.locals.len()];
         let open = open_records(&infer);
@@ -73,7 +74,8 @@ impl<'a> Emit<'a> {
             .zip(&self.infer.constants)
             .map(|(constant, (_, sort))| (*sort, constant.name.text.clone(), constant.name.span))
             .collect();
-        // Sets first: the elements of `Acceptors` are acceptors, even if `Quorums` is declared before.
+        // Sets come first, so that `Acceptors` names the sort of its elements even if `Quorums` is declared
+        // earlier.
         for (sort, name, span) in &constants {
             if let Node::Set(element) = *self.infer.store.node(*sort) {
                 self.name_if_free(element, name, *span);
@@ -117,7 +119,7 @@ impl<'a> Emit<'a> {
         candidates.into_iter().find(|candidate| !taken(candidate)).unwrap_or_default()
     }
 
-    /// The final sort.
+    /// The final sort of a sort variable.
     fn sort(&mut self, var: SortVar) -> Sort {
         match self.infer.store.node(var).clone() {
             Node::Bool => Sort::Bool,
@@ -137,7 +139,7 @@ impl<'a> Emit<'a> {
         }
     }
 
-    /// The one sort of everything that nothing is known of; `var` is where it was met first.
+    /// The sort shared by all unconstrained sort variables. The first `var` supplies its span.
     fn anything(&mut self, var: SortVar) -> SortId {
         if let Some(id) = self.anything {
             return id;
@@ -152,7 +154,7 @@ impl<'a> Emit<'a> {
         if let Some(id) = self.records.get(&class) {
             return *id;
         }
-        // Entered before its fields, which may be records of this very sort.
+        // Registered before its fields, which may be records of the same sort.
         let id = self.sorts.records.push(RecordSort { fields: Vec::new(), shapes: Vec::new() });
         self.records.insert(class, id);
         let mut record = RecordSort { fields: Vec::new(), shapes: Vec::new() };
@@ -178,8 +180,8 @@ impl<'a> Emit<'a> {
         id
     }
 
-    /// Lets the records of a sort have more than the fields that the module mentions: each shape is there once more,
-    /// with a field that nobody can name.
+    /// Allows the records of a sort to have more fields than the module mentions: each shape is duplicated
+    /// with an extra field that TLA+ cannot name.
     fn add_further_fields(&mut self, record: &mut RecordSort, var: SortVar) {
         let further = record.fields.len();
         let sort = Sort::Uninterpreted(self.anything(var));
@@ -248,7 +250,7 @@ impl<'a> Emit<'a> {
         id
     }
 
-    /// The typed tree of what an instance walked.
+    /// The typed tree of `body`, with the sorts recorded in the instance `id`.
     pub(crate) fn body(&mut self, body: &resolved::Expr, id: InstanceId) -> Expr {
         let instance = &self.infer.instances[id];
         let mut cursor = Cursor {
@@ -295,7 +297,7 @@ impl<'a> Emit<'a> {
     fn expr(&mut self, expr: &resolved::Expr, cursor: &mut Cursor) -> Expr {
         let sort = self.next_sort(cursor);
         let kind = match &expr.kind {
-            // Emission only happens where nothing is broken.
+            // Unreachable in practice: only error-free expressions are emitted.
             From::Error | From::Unsupported(_) => ExprKind::Bool(true),
             From::Bool(value) => ExprKind::Bool(*value),
             From::Int(value) => ExprKind::Int(*value),
@@ -341,7 +343,7 @@ impl<'a> Emit<'a> {
             From::In(a, b) => {
                 let a = self.expr(a, cursor);
                 let b = self.expr(b, cursor);
-                // Only what is chosen beside a set may be of another sort than its elements.
+                // The sorts can differ only in the body of `CHOOSE v : v \notin S`.
                 if element(&b.sort) == a.sort { ExprKind::In(a, b) } else { ExprKind::Bool(false) }
             }
             From::SubsetEq(a, b) => ExprKind::SubsetEq(self.expr(a, cursor), self.expr(b, cursor)),
@@ -447,7 +449,7 @@ impl<'a> Emit<'a> {
         Expr::new(kind, sort, expr.span)
     }
 
-    /// `<<>>` among functions whose arguments are no numbers.
+    /// `<<>>` as a function whose argument sort is not `Int`.
     fn empty_function(&mut self, from: &Sort, to: &Sort, span: Span) -> ExprKind {
         let mut local =
             |sort: &Sort| self.locals.push(Symbol { name: "none".to_owned(), sort: sort.clone(), span });
@@ -459,7 +461,8 @@ impl<'a> Emit<'a> {
         ExprKind::Function(binder, Expr::new(body, to.clone(), span))
     }
 
-    /// `r[name]`: the record as a function, of which nobody knows the value at a name that is none of its fields.
+    /// `r[name]`: applies the record as a function, whose value is unspecified if `name` is not one of its
+    /// fields.
     fn field_of_name(&mut self, record: &Expr, id: RecordId, name: Expr, sort: &Sort) -> ExprKind {
         let span = record.span;
         let fields = &self.sorts.records[id].fields;
@@ -491,7 +494,7 @@ impl<'a> Emit<'a> {
         if let Sort::Record(id) = record.sort { self.field_position(id, &name.text, sort) } else { 0 }
     }
 
-    /// Constants, variables and the tables, with nothing defined or stated.
+    /// Assembles the typed module from the constants, variables, emitted operators and `facts`.
     pub(crate) fn finish(mut self, facts: Vec<typed::Fact>) -> typed::Module {
         let module = self.infer.module;
         let constants: Vec<(String, SortVar, Span)> = module
@@ -530,7 +533,7 @@ impl<'a> Emit<'a> {
         out
     }
 
-    /// The operators that a definition became.
+    /// The monomorphic operators that were emitted for a definition.
     pub(crate) fn operators_of(&self, def: DefId) -> impl Iterator<Item = OperatorId> + '_ {
         self.by_sorts.iter().filter(move |((of, _), _)| *of == def).map(|(_, operator)| *operator)
     }
@@ -549,7 +552,7 @@ fn element(sort: &Sort) -> Sort {
     }
 }
 
-/// `[tuple EXCEPT ![index] = value]`: a tuple of its parts, one of them another.
+/// `[tuple EXCEPT ![index] = value]`, as a tuple literal with one component replaced.
 fn with_part(tuple: &Expr, parts: &[Sort], index: i128, value: &Expr) -> ExprKind {
     let part = |(position, sort): (usize, &Sort)| {
         if i128::try_from(position + 1) == Ok(index) {

@@ -1,8 +1,7 @@
-//! Sorts that no value can have, or none that anybody would write out: records that consist of records like
-//! themselves, without end, and tuples whose parts multiply.
+//! Rejects degenerate sorts: records that would be infinitely nested, and tuples that are too large.
 //!
-//! A record may hold sets of records of its own sort, or functions to them: some of these are empty. A record of one
-//! shape with a field that is such a record again has no value; its sort would be empty, and sorts are not.
+//! A record may contain sets of records of its own sort, or functions to them, because these can be empty. A
+//! record sort with one shape that directly contains itself has no values, and sorts must be nonempty.
 
 use super::errors::SortError;
 use super::infer::Infer;
@@ -10,7 +9,7 @@ use super::unify::SortVar;
 use crate::source::Span;
 
 impl Infer<'_> {
-    /// Reports record sorts that no value can have.
+    /// Reports a record sort that has no values.
     pub(super) fn refuse_endless(&mut self) {
         if let Some((record, field, at)) = self.store.endless_record() {
             let sort = self.render(record);
@@ -18,7 +17,7 @@ impl Infer<'_> {
         }
     }
 
-    /// Reports a sort of more parts than anybody would write out.
+    /// Whether a sort has too many components; if so, reports it.
     pub(super) fn is_too_large(&mut self, sort: SortVar, at: Span) -> bool {
         let is_too_large = self.store.is_too_large(sort);
         if is_too_large {

@@ -1,30 +1,30 @@
-//! What can be wrong with sorts, as data; one `From` turns it into a diagnostic.
+//! Sort errors as data, and their conversion to diagnostics.
 
 use crate::diag::{Code, Diagnostic};
 use crate::near::near;
 use crate::source::Span;
 
-/// A problem found while inferring sorts; sorts are already rendered, as they were known at the time.
+/// An error of sort inference. Sorts are stored as text, as they were known when the error occurred.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum SortError {
-    /// Two places disagree.
+    /// Two expressions have conflicting sorts.
     Mismatch { expected: String, found: String, at: Span, because: Span },
     /// A sort would contain itself.
     Infinite { sort: String, at: Span, because: Span },
-    /// A field has several sorts, and nothing decides between them.
+    /// A field has several sorts, and the context does not select one.
     AmbiguousField { field: String, versions: Vec<(String, Span)>, at: Span },
     /// A record sort has no such field.
     UnknownField { field: String, fields: Vec<String>, at: Span },
-    /// A field is read from something of which nothing is known.
+    /// A field is read from an expression of unknown sort.
     UnknownRecord { field: String, at: Span },
-    /// Definitions that multiply without end in sight.
+    /// Monomorphization exceeds the limit on instances.
     TooManyInstances { at: Span },
-    /// A tuple whose parts multiply.
+    /// A tuple has too many components.
     TooLarge { at: Span },
 }
 
 impl SortError {
-    /// Whether it says that something is not known, rather than that two things disagree.
+    /// Whether the error is due to missing information rather than to a conflict.
     pub(crate) fn is_of_ignorance(&self) -> bool {
         match self {
             Self::AmbiguousField { .. } | Self::UnknownField { .. } | Self::UnknownRecord { .. } => true,
@@ -42,72 +42,72 @@ impl From<SortError> for Diagnostic {
             SortError::Mismatch { expected, found, at, because } => {
                 let error = Self::error(
                     Code("sort-mismatch"),
-                    format!("`{expected}` is expected, but this has the sort `{found}`"),
+                    format!("expected sort `{expected}`, found `{found}`"),
                     at,
                     format!("of sort `{found}`"),
                 )
-                .help(format!("make the two places agree: write something of sort `{expected}` here"));
+                .help(format!("write an expression of sort `{expected}` here"));
                 if because == at {
                     error
                 } else {
-                    error.because(because, format!("this is why `{expected}` is expected"))
+                    error.because(because, format!("`{expected}` is expected because of this"))
                 }
             }
             SortError::Infinite { sort, at, because } => {
                 let error = Self::error(
                     Code("infinite-sort"),
-                    format!("this would need a sort that contains itself: `{sort}`"),
+                    format!("this expression needs a sort that contains itself: `{sort}`"),
                     at,
                     "no finite sort fits",
                 )
-                .help("keep a set or function and its elements apart: give each a name of its own");
+                .help("use different names for a set or function and for its elements");
                 if because == at { error } else { error.because(because, "its other use is here") }
             }
             SortError::AmbiguousField { field, versions, at } => {
                 let names: Vec<String> = versions.iter().map(|(sort, _)| format!("`{sort}`")).collect();
                 let error = Self::error(
                     Code("ambiguous-field"),
-                    format!("field `{field}` may be of sort {} here", names.join(" or ")),
+                    format!("the sort of field `{field}` is ambiguous: {}", names.join(" or ")),
                     at,
-                    "nothing decides which",
+                    "ambiguous sort",
                 );
                 let error = versions.into_iter().fold(error, |error, (sort, span)| {
                     error.because(span, format!("here `{field}` is of sort `{sort}`"))
                 });
-                error.help(format!("compare `{field}` with something of the sort that is meant"))
+                error.help(format!("compare `{field}` with an expression of the intended sort"))
             }
             SortError::UnknownField { field, fields, at } => Self::error(
                 Code("unknown-field"),
-                format!("no record that can be here has a field `{field}`"),
+                format!("this record has no field `{field}`"),
                 at,
                 "unknown field",
             )
             .note(format!("the fields are {}", fields.join(", ")))
             .help(match near(&field, &fields) {
                 Some(similar) => format!("did you mean `{similar}`?"),
-                None => "read one of the fields that there are, or add this one to the records".to_owned(),
+                None => "use an existing field, or add this field to the records".to_owned(),
             }),
             SortError::UnknownRecord { field, at } => Self::error(
                 Code("unknown-field"),
-                format!("nothing says which record has this field `{field}`"),
+                format!("cannot infer which record the field `{field}` belongs to"),
                 at,
-                "of an unknown record",
+                "field of an unknown record",
             )
-            .help("bound the name by the set that it ranges over"),
+            .help("give the variable a domain, as in `x \\in S`"),
             SortError::TooManyInstances { at } => Self::error(
                 Code("unsupported-construct"),
-                "this definition is needed at too many different sorts",
+                "this definition is used at too many different sorts",
                 at,
-                "given up here",
+                "sort inference stopped here",
             )
-            .help("write a definition of its own for each sort that is meant"),
+            .help("write a separate definition for each sort"),
             SortError::TooLarge { at } => Self::error(
                 Code("unsupported-construct"),
-                "this is a tuple of more than 10,000 parts",
+                "this tuple has more than 10,000 components",
                 at,
-                "given up here",
+                "sort inference stopped here",
             )
-            .help("use a function or a sequence: its length does not matter"),
+            .help("use a function or a sequence, whose length is not limited"),
         }
     }
 }

@@ -1,11 +1,11 @@
-//! What could not be decided during the walk: which version of a field is meant, whether `f[1]` reads
-//! a function or a tuple, and whether `DOMAIN f` is that of a function or of a record.
+//! Solves the constraints that the inference walk deferred: which version of a field is meant, whether `f[1]`
+//! reads a function or a tuple, and whether `DOMAIN f` is applied to a function or a record.
 //!
-//! Field accesses are settled in rounds, from the certain to the plausible: a field with one version has
-//! that sort; of several versions, the only one that fits the context; versions that are equal are one.
-//! When nothing moves any more, an unknown version takes the sort that all known versions agree on; what is
-//! indexed by a number is taken for a function; and `<<a, b>>`, which may be a sequence, for a tuple. A constant of
-//! which only fields are mentioned is a record with these.
+//! A field has one version for each sort that it has in the shapes of a record. An access gets the only
+//! version, or the only one that fits the context; equal versions are merged. When this makes no more
+//! progress, defaults apply: an unknown version takes the sort on which all known versions agree, a constant
+//! that is only accessed by fields is a record with those fields, a value indexed by a number is a function,
+//! and `<<a, b>>` is a tuple rather than a sequence.
 
 use std::collections::BTreeMap;
 
@@ -17,23 +17,24 @@ use super::unify::{ClassId, Node, Shape, SortVar, Store};
 use crate::resolved::Name;
 use crate::source::Span;
 
-/// What became of a deferred question.
+/// The result of an attempt to solve a deferred constraint.
 enum Progress {
     Settled,
     Open,
 }
 
-/// The sort of the component of this number, counted from 1.
+/// The sort of the component at `index`, counted from 1.
 fn part(parts: &[SortVar], index: i128) -> Option<SortVar> {
     let index = index.checked_sub(1)?;
     usize::try_from(index).ok().and_then(|index| parts.get(index).copied())
 }
 
 impl Infer<'_> {
-    /// Settles all deferred questions, or reports them.
+    /// Solves all deferred constraints, and reports those that remain.
     pub(crate) fn settle(&mut self) {
         self.settle_deferred();
-        // Nobody asks for a field that only says `{}` somewhere; it is what it is elsewhere all the same.
+        // A field that is only given `{}` and never read has no constraint, but gets the sort that it has
+        // elsewhere.
         while !self.is_partial && self.adopt_agreed_versions(&self.rigid()) {}
         self.store.default_literals();
         self.store.join_same_records();
@@ -161,7 +162,7 @@ impl Infer<'_> {
             Deferred::Index { function, index, result, at } => match self.store.node(*function).clone() {
                 Node::Free => Progress::Open,
                 Node::Error => Progress::Settled,
-                // Of a literal the component is the same, however it is read in the end.
+                // A component of a literal has the same sort whether the literal is a tuple or a sequence.
                 Node::Literal(parts) if part(&parts, *index).is_some() => {
                     if let Some(part) = part(&parts, *index) {
                         self.require(*result, part, *at);
@@ -174,7 +175,7 @@ impl Infer<'_> {
                     } else {
                         let found = self.render(*function);
                         let because = self.store.why(*function);
-                        let expected = format!("a tuple of at least {index} parts");
+                        let expected = format!("a tuple of at least {index} components");
                         self.report(SortError::Mismatch { expected, found, at: *at, because });
                     }
                     Progress::Settled
@@ -197,14 +198,13 @@ impl Infer<'_> {
         }
     }
 
-    /// The versions of a field that the context leaves open: those of the tags that it speaks of, or
-    /// all if there is no such record.
+    /// The versions of a field in the shapes that match `tags`, or in all shapes if none matches.
     fn versions(&self, class: ClassId, field: &str, tags: &[(String, String)]) -> Vec<(SortVar, Span)> {
         let narrow = self.store.versions(class, field, tags);
         if narrow.is_empty() { self.store.versions(class, field, &[]) } else { narrow }
     }
 
-    /// Makes versions of a field one that have turned out to be the same.
+    /// Unifies the versions of a field that have become equal.
     fn join_same_versions(&mut self) -> bool {
         let mut moved = false;
         for (class, name) in self.ambiguous_fields() {
@@ -221,9 +221,9 @@ impl Infer<'_> {
         moved
     }
 
-    /// Unknown sorts that are those of constants, which no guess may decide: whatever the constants are, they are
-    /// of that sort. Versions of a field of records that are constants are not among them, since which of these is
-    /// meant is what is to be decided.
+    /// The unknown sorts of constants, which defaults must not determine because the constants are arbitrary.
+    /// The versions of an ambiguous field of a constant are exempt, since the defaults exist to choose among
+    /// them.
     fn rigid(&self) -> IndexSet<SortVar> {
         let mut versions: IndexSet<SortVar> = IndexSet::new();
         for (class, name) in self.ambiguous_fields() {
@@ -237,7 +237,7 @@ impl Infer<'_> {
         rigid
     }
 
-    /// The field names of each record class that have more than one sort there.
+    /// The fields that have more than one sort in their record class.
     fn ambiguous_fields(&self) -> Vec<(ClassId, String)> {
         let mut found: IndexMap<(ClassId, &str), (SortVar, bool)> = IndexMap::new();
         for class in self.store.class_ids() {
@@ -251,7 +251,7 @@ impl Infer<'_> {
         ambiguous.map(|((class, name), _)| (class, name.to_owned())).collect()
     }
 
-    /// Where all known versions of a field are one sort, gives it to those that are not quite known.
+    /// If all known versions of a field have the same sort, unifies the partly unknown versions with it.
     fn adopt_agreed_versions(&mut self, rigid: &IndexSet<SortVar>) -> bool {
         let mut moved = false;
         for (class, name) in self.ambiguous_fields() {
@@ -268,7 +268,7 @@ impl Infer<'_> {
                 if !self.store.compatible(*first, version, rigid) {
                     continue;
                 }
-                // Record sorts may still clash in their fields, which must leave no trace.
+                // Unify on a copy: record sorts may still clash in their fields.
                 let mut attempt = self.store.clone();
                 if attempt.unify(*first, version).is_ok() {
                     self.store = attempt;
@@ -279,7 +279,7 @@ impl Infer<'_> {
         moved
     }
 
-    /// Makes versions of a field one that can be, where nothing else decides which is meant.
+    /// Unifies the compatible versions of a field, if nothing else selects one.
     fn join_like_versions(&mut self, rigid: &IndexSet<SortVar>) -> bool {
         let open = self.deferred.iter().filter_map(|question| match question {
             Deferred::Field { record, field, tags, .. } => {
@@ -305,7 +305,7 @@ impl Infer<'_> {
         joined.map(|joined| self.store = joined).is_some()
     }
 
-    /// Takes a constant of which fields are mentioned, and nothing else, for a record that has them.
+    /// Defaults a constant that is only accessed by fields to a record with those fields.
     fn default_record(&mut self) -> bool {
         let constants = self.constant_leaves(Store::leaves);
         let open: Vec<(SortVar, String, Span)> = self
@@ -336,8 +336,7 @@ impl Infer<'_> {
         true
     }
 
-    /// Takes what is indexed by a number, or has a domain, for a function, if nothing says that it is a tuple
-    /// or a record.
+    /// Defaults a value of unknown sort that is indexed by a number, or passed to `DOMAIN`, to a function.
     fn default_function(&mut self) -> bool {
         let is_open = |infer: &Self, function: SortVar| *infer.store.node(function) == Node::Free;
         let open = self.deferred.iter().find_map(|question| match question {
@@ -361,7 +360,7 @@ impl Infer<'_> {
         true
     }
 
-    /// Takes `<<>>` for a sequence where nothing says what its arguments would be. Those of constants stay what they are.
+    /// Defaults `<<>>` to a sequence if its argument sort is unknown, unless that sort belongs to a constant.
     fn default_empty(&mut self) -> bool {
         let constants = self.constant_leaves(Store::leaves);
         let is_empty = |question: &Deferred| matches!(question, Deferred::Empty { .. });
@@ -375,8 +374,8 @@ impl Infer<'_> {
         true
     }
 
-    /// Takes what is chosen beside a set for something of the sort of its elements, if nothing else is known of it and
-    /// there always is such a value: a sort of numbers, of strings or of truth values has no other.
+    /// Defaults `CHOOSE v : v \notin S` to the element sort of `S`, if it is unconstrained and that sort can
+    /// have a value outside `S`. This excludes numbers, strings and Booleans, which `S` may exhaust.
     fn default_beside(&mut self, rigid: &IndexSet<SortVar>) -> bool {
         let is_beside = |question: &Deferred| matches!(question, Deferred::Beside { .. });
         let Some(position) = self.deferred.iter().position(is_beside) else { return false };
@@ -394,7 +393,7 @@ impl Infer<'_> {
         if !self.store.compatible(a, b, rigid) {
             return;
         }
-        // Record sorts may still clash in their fields, which must leave no trace.
+        // Unify on a copy: record sorts may still clash in their fields.
         let mut attempt = self.store.clone();
         if attempt.unify(a, b).is_ok() {
             self.store = attempt;

@@ -1,8 +1,9 @@
-//! Records and products that a module uses as the functions which they are in TLA+: `[alice |-> 5, bob |-> 0]` beside
-//! `[balance EXCEPT ![name] = 0]`, and `Node \X Node` beside `<<>>`.
+//! Rewrites records and products that a module uses as functions, which they are in TLA+. Examples are
+//! `[alice |-> 5, bob |-> 0]` used with `[balance EXCEPT ![name] = 0]`, and `Node \X Node` used with `<<>>`.
 //!
-//! Sound whichever are taken: each is replaced by its definition. A record is a function of strings, `r.a` is `r["a"]`, and
-//! `S \X T` is `{<<s, t>> : s \in S, t \in T}`, whose members may be sequences.
+//! The rewriting is sound for any selection, because each construct is replaced by its definition. A record
+//! is a function on strings, `r.a` is `r["a"]`, and `S \X T` is `{<<s, t>> : s \in S, t \in T}`, whose
+//! members may be sequences.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -13,8 +14,8 @@ use crate::source::Span;
 use crate::stack::deeper;
 use crate::typed::Time;
 
-/// The module with functions for the records whose fields all have names that it writes as strings, too, and for the
-/// products at these places. Nothing if there are none.
+/// Rewrites the records whose field names all also occur as string literals, and the products at the given
+/// spans. Returns `None` if there are none.
 pub(super) fn as_functions(module: &Module, places: &[Span]) -> Option<Module> {
     let mut reading =
         Reading { fields: fields(module), places, locals: module.locals.clone(), is_changed: false };
@@ -40,7 +41,7 @@ fn fields(module: &Module) -> BTreeSet<String> {
 }
 
 struct Reading<'a> {
-    /// The names of the fields of records that are functions.
+    /// The field names of the records that become functions.
     fields: BTreeSet<String>,
     places: &'a [Span],
     locals: IdVec<LocalId, Name>,

@@ -1,9 +1,9 @@
-//! The walk that gives every expression a sort variable.
+//! Constraint generation: the walk that gives every expression a sort variable and unifies them.
 //!
-//! A definition is inferred once by itself. If its sorts depend on nothing but constants and variables,
-//! all its uses share that one instance; otherwise each use at new sorts walks the body again.
-//! Emission walks the same way: an [`Instance`] lists sort variables in visiting order, one for each
-//! expression and one for each binder, and the instances that are called.
+//! Each definition is first inferred in isolation. If its sorts depend only on those of constants and
+//! variables, all its uses share that instance; otherwise each use at new sorts walks the body again. An
+//! [`Instance`] lists one sort variable for each expression and binder, and the called instances, in visiting
+//! order. Emission relies on that order.
 
 use std::collections::BTreeMap;
 
@@ -17,7 +17,7 @@ use crate::source::Span;
 use crate::stack::deeper;
 use crate::typed::BuiltinSet;
 
-/// More instances than this are taken for a mistake.
+/// The limit on instances, beyond which inference reports an error.
 const MAX_INSTANCES: usize = 20_000;
 
 define_id! {
@@ -25,18 +25,18 @@ define_id! {
     pub(crate) struct InstanceId;
 }
 
-/// One walk over a body.
+/// The result of one walk over a body.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Instance {
     /// Sorts of the parameters.
     pub(crate) params: Vec<SortVar>,
     /// Sorts in visiting order.
     pub(crate) sorts: Vec<SortVar>,
-    /// Called instances in visiting order; none stands for the instance itself.
+    /// The called instances in visiting order; `None` is a recursive call.
     pub(crate) calls: Vec<Option<InstanceId>>,
-    /// The recursive definition that is walked, and the sort of its applications in its body.
+    /// The recursive definition being walked, and the result sort of its recursive calls.
     itself: Option<(DefId, SortVar)>,
-    /// Whether a sort error lies in it.
+    /// Whether it contains a sort error.
     pub(crate) broken: bool,
 }
 
@@ -50,28 +50,28 @@ impl Instance {
 /// How uses of a definition get their instance.
 #[derive(Clone, Copy, Debug)]
 enum Scheme {
-    /// All share one.
+    /// All uses share one instance.
     Mono(InstanceId),
-    /// Each walks the body again.
+    /// Each use at new sorts walks the body again.
     Poly,
 }
 
-/// What can only be decided when more is known.
+/// A constraint that can only be solved once more sorts are known.
 #[derive(Clone, Debug)]
 pub(crate) enum Deferred {
-    /// `record.field` has the sort `result`; `tags` are what the context says of the record's strings.
+    /// `record.field` has the sort `result`; `tags` are the record's string fields that the context fixes.
     Field { record: SortVar, field: String, tags: Vec<(String, String)>, result: SortVar, at: Span },
-    /// `function[n]` with a literal: a function at a number, or the n-th component of a tuple.
+    /// `function[n]` with a literal `n`: a function application, or a component of a tuple.
     Index { function: SortVar, index: i128, result: SortVar, at: Span },
     /// `DOMAIN function` has elements of the sort `result`: arguments of a function, or names of fields.
     Domain { function: SortVar, result: SortVar, at: Span, why: Span },
-    /// `<<>>` is a function from `from`: of numbers, if nothing says of what.
+    /// `<<>>` is a function with the argument sort `from`, which defaults to `Int`.
     Empty { from: SortVar },
-    /// `CHOOSE v : v \notin S`: there is such a value whatever `S` is, so it need not be of the sort of `elements`.
+    /// `CHOOSE v : v \notin S`. Such a value exists for any `S`, but need not have the sort `elements`.
     Beside { chosen: SortVar, elements: SortVar },
 }
 
-/// That a field of a bound name is a certain string, in the part of a formula being walked.
+/// An equation `local.field = "value"` that holds in the subformula being walked.
 #[derive(Clone, Debug)]
 struct Tag {
     local: LocalId,
@@ -79,7 +79,7 @@ struct Tag {
     value: String,
 }
 
-/// The state of inference; cloned to try something out.
+/// The state of sort inference. Callers clone it to backtrack.
 #[derive(Clone)]
 pub(crate) struct Infer<'a> {
     pub(crate) module: &'a Module,
@@ -93,14 +93,14 @@ pub(crate) struct Infer<'a> {
     schemes: Vec<Option<Scheme>>,
     shared: IndexMap<(DefId, Vec<usize>), InstanceId>,
     locals: Vec<Option<SortVar>>,
-    /// What the formulas around say of strings: `m.type = "1b"`.
+    /// The tags that the enclosing formulas fix, such as `m.type = "1b"`.
     known: Vec<Tag>,
     /// The instance being walked.
     current: Instance,
     gave_up: bool,
-    /// The name that is bound by a choice of something beside a set, in the choice's body.
+    /// The variable `v`, while the body of `CHOOSE v : v \notin S` is walked.
     beside: Option<LocalId>,
-    /// Whether parts of the module are broken, so that what is still unknown is no matter for guesses.
+    /// Whether the module has errors, in which case unknown sorts get no defaults.
     pub(super) is_partial: bool,
 }
 
@@ -132,7 +132,7 @@ impl<'a> Infer<'a> {
         }
     }
 
-    /// The instance of a definition all of whose uses share it, or at sorts of its own.
+    /// The shared instance of a monomorphic definition, or a fresh instance of a polymorphic one.
     pub(crate) fn root_instance(&mut self, def: DefId) -> InstanceId {
         match self.schemes[def.index()] {
             Some(Scheme::Mono(id)) => id,
@@ -152,12 +152,12 @@ impl<'a> Infer<'a> {
         self.instances.push(instance)
     }
 
-    /// Whether something has no sorts.
+    /// Whether there is a sort error or an erroneous expression.
     pub(crate) fn is_broken(&self) -> bool {
         !self.errors.is_empty() || self.instances.iter().any(|instance| instance.broken)
     }
 
-    /// Infers a definition by itself; all that it mentions must have been inferred.
+    /// Infers a definition in isolation. Its dependencies must already be inferred.
     pub(crate) fn define(&mut self, def: DefId) {
         if self.schemes[def.index()].is_some() {
             return;
@@ -245,7 +245,7 @@ impl<'a> Infer<'a> {
         self.current.broken = true;
     }
 
-    /// Makes `found`, the sort of what stands at `at`, the `expected` one.
+    /// Unifies `found`, the sort of the expression at `at`, with `expected`, and reports a failure.
     pub(crate) fn require(&mut self, expected: SortVar, found: SortVar, at: Span) {
         // Rendered before unification, which may leave both half unified.
         let because = self.store.why(expected);
@@ -283,7 +283,7 @@ impl<'a> Infer<'a> {
         !self.store.compatible(a, b, &IndexSet::new())
     }
 
-    /// A sort for people to read.
+    /// Renders a sort for a diagnostic.
     pub(crate) fn render(&self, var: SortVar) -> String {
         match self.store.node(var) {
             Node::Link(_) | Node::Error | Node::Free | Node::Uninterpreted(_) => self.render_unknown(var),
@@ -307,7 +307,7 @@ impl<'a> Infer<'a> {
         }
     }
 
-    /// The name of the constant that an unknown sort will get its name from.
+    /// The name of the constant after which an unknown sort will be named, or `_`.
     fn render_unknown(&self, var: SortVar) -> String {
         let root = self.store.root(var);
         let named = self.constants.iter().zip(&self.module.constants).find(|((_, sort), _)| {
@@ -327,7 +327,8 @@ impl<'a> Infer<'a> {
 
     /// Walks an expression that must have a certain sort.
     fn expect(&mut self, expr: &Expr, expected: SortVar) {
-        // Both branches of an IF are held to the expectation, so that the guilty one is shown.
+        // Both branches of an `IF` are checked against `expected`, so that an error points at the wrong
+        // branch.
         if let ExprKind::If(condition, then, otherwise) = &expr.kind {
             self.current.sorts.push(expected);
             self.expect_bool(condition);
@@ -349,7 +350,7 @@ impl<'a> Infer<'a> {
         self.expect(expr, sort);
     }
 
-    /// Walks a set, and gives the sort of its elements.
+    /// Walks a set, and returns the sort of its elements.
     fn elements(&mut self, set: &Expr) -> SortVar {
         let element = self.store.free(set.span);
         let sort = self.store.add(Node::Set(element), set.span);
@@ -361,13 +362,13 @@ impl<'a> Infer<'a> {
         self.store.add(Node::Set(element), why)
     }
 
-    /// A sequence is a function of numbers.
+    /// The sort of sequences, which are functions on integers.
     fn sequence_of(&mut self, element: SortVar, why: Span) -> SortVar {
         let from = self.store.add(Node::Int, why);
         self.store.add(Node::Function(from, element), why)
     }
 
-    /// Walks the domains, then gives the bound names their sorts.
+    /// Walks the domains, then gives the bound variables their sorts.
     fn binders(&mut self, binders: &[Binder]) -> Vec<SortVar> {
         let mut sorts = Vec::with_capacity(binders.len());
         for binder in binders {
@@ -379,7 +380,7 @@ impl<'a> Infer<'a> {
         }
         for (binder, sort) in binders.iter().zip(&sorts) {
             if let Some(arity) = binder.arity {
-                // Whether or not anybody mentions the components, only tuples of so many are meant.
+                // A tuple pattern fixes the arity, even if its components are unused.
                 let span = self.module.locals[binder.local].span;
                 let parts = (0..arity).map(|_| self.store.free(span)).collect();
                 let tuple = self.store.add(Node::Tuple(parts), span);
@@ -393,11 +394,11 @@ impl<'a> Infer<'a> {
     }
 
     fn local(&mut self, local: LocalId, span: Span) -> SortVar {
-        // Resolution leaves no name unbound; a sort of its own keeps a mistake there harmless.
+        // Resolution binds every name; if it did not, a fresh sort would be harmless.
         self.locals[local.index()].unwrap_or_else(|| self.store.free(span))
     }
 
-    /// Walks an expression and gives its sort.
+    /// Walks an expression and returns its sort.
     pub(crate) fn infer(&mut self, expr: &Expr) -> SortVar {
         let slot = self.reserve(expr.span);
         let sort = self.infer_kind(expr);
@@ -435,7 +436,7 @@ impl<'a> Infer<'a> {
             ExprKind::Variable(id, _) => self.variables[id.index()],
             ExprKind::Apply(def, args, _) => self.apply(*def, args, span),
             ExprKind::Not(a) | ExprKind::Always(a) => self.bools(&[a], span),
-            // Each conjunct is only of interest where the others hold.
+            // Each conjunct matters only where the others hold, so their tags apply to it.
             ExprKind::And(items) => {
                 let items: Vec<&Expr> = items.iter().collect();
                 self.knowing(expr, |infer| infer.bools(&items, span))
@@ -564,7 +565,7 @@ impl<'a> Infer<'a> {
             ExprKind::Tuple(items) => {
                 let parts: Vec<SortVar> = items.iter().map(|item| self.infer(item)).collect();
                 if parts.is_empty() {
-                    // The empty sequence is the empty function, whatever the arguments of others are.
+                    // The empty sequence is the empty function, which can have any argument sort.
                     let (from, to) = (self.store.free(span), self.store.free(span));
                     self.deferred.push(Deferred::Empty { from });
                     return self.store.add(Node::Function(from, to), span);
@@ -708,8 +709,8 @@ impl<'a> Infer<'a> {
         });
     }
 
-    /// What a filter says of its own element holds of an element of the filtered set. It is never
-    /// forgotten: the name is bound to nothing else.
+    /// Transfers the tags of a set filter to a variable that ranges over the filtered set. They need no
+    /// scope, because the variable is bound only once.
     fn inherit_tags(&mut self, binder: &Binder) {
         let Some(domain) = &binder.domain else { return };
         let ExprKind::SetFilter(filtered, condition) = &domain.kind else { return };
@@ -720,14 +721,14 @@ impl<'a> Infer<'a> {
         self.known.extend(about.map(|tag| Tag { local: binder.local, ..tag }));
     }
 
-    /// What the context says of the strings in a record.
+    /// The tags that the context fixes for a record.
     fn known_tags(&self, record: &Expr) -> Vec<(String, String)> {
         let ExprKind::Local(local, _) = record.kind else { return Vec::new() };
         let about = self.known.iter().filter(|tag| tag.local == local);
         about.map(|tag| (tag.field.clone(), tag.value.clone())).collect()
     }
 
-    /// Walks what is only of interest where `condition` holds.
+    /// Runs `walk` with the tags of `condition` in scope.
     fn knowing<R>(&mut self, condition: &Expr, walk: impl FnOnce(&mut Self) -> R) -> R {
         let mark = self.known.len();
         learn(condition, &mut self.known);
@@ -747,7 +748,7 @@ impl<'a> Infer<'a> {
         if let Node::Record(class) = *self.store.node(sort)
             && let [shape] = self.store.shapes(class)
         {
-            // A record is a function of the names of its fields, which then have one sort.
+            // A record is applied as a function on its field names, so all fields must have one sort.
             let fields: Vec<SortVar> = shape.fields.iter().map(|(_, field)| *field).collect();
             for field in fields {
                 self.require(result, field, span);
@@ -765,12 +766,12 @@ impl<'a> Infer<'a> {
 
     fn apply(&mut self, def: DefId, args: &[Expr], span: Span) -> SortVar {
         let call = self.current.calls.len();
-        // The place in the list of calls comes before those of the arguments.
+        // Reserve the slot of this call before the calls in its arguments.
         self.current.calls.push(None);
         if let Some((own, result)) = self.current.itself
             && own == def
         {
-            // Within its body a definition has the sorts that it is being inferred at.
+            // Recursion is monomorphic.
             for (arg, param) in args.iter().zip(self.current.params.clone()) {
                 self.expect(arg, param);
             }
@@ -797,7 +798,8 @@ impl<'a> Infer<'a> {
             self.store.key(*sort, &mut key);
         }
         if let Some(id) = self.shared.get(&(def, key)) {
-            // The key may be stale, from before its unknown sorts were unified: require it again.
+            // The key may be stale, because its sort variables may have been unified since: compare the sorts
+            // again.
             let id = *id;
             let params = self.instances[id].params.clone();
             if params.iter().zip(&sorts).all(|(param, sort)| self.store.same(*param, *sort)) {
@@ -828,7 +830,7 @@ impl<'a> Infer<'a> {
         result
     }
 
-    /// Lets later uses at the same sorts have the same instance, if these decide the result's sort.
+    /// Caches an instance for later uses at the same argument sorts, if these determine the result sort.
     fn share(&mut self, def: DefId, args: &[SortVar], result: SortVar, id: InstanceId) {
         let (mut in_args, mut in_result) = (IndexSet::new(), IndexSet::new());
         for arg in args {
@@ -845,7 +847,7 @@ impl<'a> Infer<'a> {
     }
 }
 
-/// Whether a choice is one of a value that is in none of some sets.
+/// Whether a `CHOOSE` has the form `CHOOSE v : v \notin S /\ v \notin T /\ ...`.
 fn is_beside(binder: &Binder, body: &Expr) -> bool {
     let is_own = |part: &Expr| {
         let ExprKind::Not(inner) = &part.kind else { return false };
@@ -857,7 +859,7 @@ fn is_beside(binder: &Binder, body: &Expr) -> bool {
     binder.domain.is_none() && parts.iter().all(is_own)
 }
 
-/// Collects what a formula says of strings in fields of bound names.
+/// Collects the tags that a formula fixes.
 fn learn(condition: &Expr, known: &mut Vec<Tag>) {
     if let ExprKind::And(items) = &condition.kind {
         for item in items {
@@ -870,12 +872,12 @@ fn learn(condition: &Expr, known: &mut Vec<Tag>) {
     known.push(Tag { local, field: name.text.clone(), value: text.to_string() });
 }
 
-/// The string that a record literal gives a field.
+/// The tag of a field in a record literal, if its value is a string literal.
 fn own_tag(value: &Expr) -> Option<Vec<String>> {
     if let ExprKind::Str(text) = &value.kind { Some(vec![text.to_string()]) } else { None }
 }
 
-/// The strings that a set of records gives a field.
+/// The tags of a field in a set of records, if its set consists of string literals.
 fn set_tags(value: &Expr) -> Option<Vec<String>> {
     let ExprKind::SetEnum(items) = &value.kind else { return None };
     let tags: Vec<Vec<String>> = items.iter().filter_map(own_tag).collect();

@@ -1,9 +1,9 @@
-//! What facts need that has no meaning for the prover.
+//! Finds the unsupported constructs that facts depend on.
 //!
-//! A definition may contain anything. What counts is what the facts of the root module reach, and what
-//! their proofs cite: there each construct without a meaning is an error, told once, with the way that
-//! leads to it. A fact of another module that needs such a construct is left out, which is sound because a
-//! fact can only help.
+//! An unused definition may contain anything. An unsupported construct is an error only if it is reachable
+//! from a fact of the root module or from a fact that its proof cites. It is reported once, with the chain of
+//! definitions that leads to it. Any other fact that depends on one is dropped, which is sound because it
+//! only removes a hypothesis.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
@@ -12,21 +12,21 @@ use crate::ids::Id;
 use crate::resolved::{DefId, Expr, ExprKind, Fact, Module, Proof, Unsupported};
 use crate::source::Span;
 
-/// What is to be done about a module's facts.
+/// The facts of a module that are kept, and the diagnostics about unsupported constructs.
 #[derive(Debug, Default)]
 pub(super) struct Needs {
-    /// Errors, and warnings about facts that are left out.
+    /// Errors, and warnings about dropped facts.
     pub(super) diagnostics: Vec<Diagnostic>,
-    /// The facts that stay, by their positions.
+    /// The positions of the kept facts.
     pub(super) kept: Vec<usize>,
-    /// Whether something that facts reach is broken or without a meaning.
+    /// Whether some fact depends on an erroneous or unsupported expression.
     pub(super) broken: bool,
 }
 
-/// How something was first reached: from which definition (or a fact) and at which place.
+/// For each definition, the definition (or `None` for the fact) and the span from which it was first reached.
 type Way = BTreeMap<DefId, (Option<DefId>, Span)>;
 
-/// Finds what the facts of a module need.
+/// Checks the facts of a module for unsupported constructs.
 pub(super) fn needs(module: &Module) -> Needs {
     let mut needs = Needs::default();
     let cited: BTreeSet<usize> = module.facts.iter().filter(|fact| fact.root).flat_map(cited).collect();
@@ -55,7 +55,7 @@ pub(super) fn unsupported_conjunct(module: &Module, fact: &Fact, conjunct: &Expr
     search(module, conjunct).constructs.first().map(|(why, at, _)| left_out(fact, why, *at))
 }
 
-/// The positions of facts that a fact's proof names.
+/// The positions of the facts that a fact's proof cites.
 fn cited(fact: &Fact) -> Vec<usize> {
     match &fact.proof {
         Proof::By(hints) => hints.facts.clone(),
@@ -63,15 +63,15 @@ fn cited(fact: &Fact) -> Vec<usize> {
     }
 }
 
-/// What lies behind a statement.
+/// The result of searching a statement and its dependencies.
 struct Found<'a> {
-    /// Constructs without a meaning, with their places and the definitions that hold them.
+    /// The unsupported constructs, each with its span and its enclosing definition.
     constructs: Vec<(&'a Unsupported, Span, Option<DefId>)>,
     way: Way,
     broken: bool,
 }
 
-/// Searches a statement and what it mentions, the nearest definitions first.
+/// Searches a statement and the definitions that it depends on, breadth first.
 fn search<'a>(module: &'a Module, statement: &'a Expr) -> Found<'a> {
     let mut found = Found { constructs: Vec::new(), way: Way::new(), broken: false };
     let mut waiting: VecDeque<Option<DefId>> = VecDeque::from([None]);
@@ -98,7 +98,7 @@ fn search<'a>(module: &'a Module, statement: &'a Expr) -> Found<'a> {
     found
 }
 
-/// The error about a construct that a fact needs.
+/// The error for an unsupported construct that a fact depends on.
 fn refused(
     module: &Module,
     fact: &Fact,
@@ -109,7 +109,7 @@ fn refused(
 ) -> Diagnostic {
     let error = Diagnostic::error(
         Code("unsupported-construct"),
-        format!("{} cannot be used here yet", why.what),
+        format!("{} is not supported here", why.what),
         at,
         "outside the supported fragment",
     );
@@ -132,17 +132,17 @@ fn refused(
         .zip(&names)
         .filter(|((_, place), _)| *place != at)
         .fold(error, |error, ((_, place), name)| error.because(*place, format!("{name} is needed here")));
-    error.help(why.help.clone().unwrap_or_else(|| "state what the theorem needs without it".to_owned()))
+    error.help(why.help.clone().unwrap_or_else(|| "restate the theorem without this construct".to_owned()))
 }
 
-/// The warning about a fact of another module that is left out.
+/// The warning for a dropped fact of another module.
 fn left_out(fact: &Fact, why: &Unsupported, at: Span) -> Diagnostic {
     Diagnostic::error(
         Code("unsupported-construct"),
-        format!("`{}` is left out: {} cannot be used here yet", fact.name, why.what),
+        format!("`{}` is ignored: {} is not supported here", fact.name, why.what),
         at,
         "outside the supported fragment",
     )
     .warning()
-    .help("nothing needs to be done unless a theorem depends on it")
+    .help("no change is needed unless a theorem depends on it")
 }

@@ -1,10 +1,13 @@
-//! What a module says of where its constants lie, and what only their use says.
+//! Computes the implicit assumptions that sort inference makes about constants.
 //!
-//! `ASSUME N \in Nat` says that `N` is a number. Where nothing does, but `N` is compared with numbers, that it is one
-//! is an assumption of ours, which the report lists as the user would write it. Each theorem is answerable for its own
-//! uses only: what another theorem, or a definition that nothing needs, says of a constant must not help. For a sort
-//! with numbers in it that does no harm: a theorem that says nothing of numbers holds of them if it holds of all
-//! elements. A sort of a few values, such as that of truth values, is another matter.
+//! `ASSUME N \in Nat` states that `N` is a number. If no assumption does, but `N` is compared with numbers,
+//! then `N \in Int` is an implicit assumption, which the report lists in TLA+ syntax. A constant is *typed*
+//! if an assumption or a premise states its type.
+//!
+//! A theorem's implicit assumptions come from its own uses only, and not from other theorems or unused
+//! definitions. Borrowing an infinite sort from those is harmless: a theorem that mentions no numbers holds
+//! of all elements if it holds of numbers. Borrowing a finite sort, such as the Booleans, is unsound and is
+//! an error.
 
 mod indirect;
 
@@ -20,7 +23,7 @@ use crate::ids::Id;
 use crate::resolved::{Binder, DefId, Expr, ExprKind, Fact, Level, LocalId, Module, Proof};
 use crate::typed::{AssumedAbout, AssumedSort, ConstantId, FactKind, Quantifier, VariableId};
 
-/// Records may contain records of their own sort: nothing is looked for further down.
+/// The depth limit for walks over sorts, needed because record sorts can be recursive.
 const MAX_DEPTH: usize = 6;
 
 fn is_theorem(fact: &Fact) -> bool {
@@ -30,15 +33,15 @@ fn is_theorem(fact: &Fact) -> bool {
     }
 }
 
-/// The constants of which assumptions say in which set they are. `c \in D` says that of `c` only if `D` is placed
-/// itself, or has a sort of which there is nothing to say.
+/// The symbols that assumptions type, or whose sorts need no assumption. `c \in D` types `c` only if `D` is
+/// one of them.
 fn placed(infer: &Infer<'_>) -> Symbols {
     let module = infer.module;
     let mut placed = Symbols::default();
     for (id, constant) in module.constants.iter_enumerated() {
         let (args, result) = &infer.constants[id.index()];
         let is_said = statement_of(infer, &constant.name.text, args.len(), *result).is_some();
-        // Of records of several kinds there is no sentence to assume, and yet something to know.
+        // A record sort with several shapes has no statement to assume, but still needs to be typed.
         if !is_said && !has_records(&infer.store, *result) {
             placed.constants.insert(id);
         }
@@ -58,7 +61,7 @@ fn has_records(store: &Store, sort: SortVar) -> bool {
     leaves.iter().any(|leaf| matches!(store.node(*leaf), Node::Record(_)))
 }
 
-/// Adds what assumptions say of where things lie, until they say no more.
+/// Adds the symbols that the assumptions type, up to a fixpoint.
 fn place_all(module: &Module, placed: &mut Symbols) {
     loop {
         let before = placed.len();
@@ -71,7 +74,7 @@ fn place_all(module: &Module, placed: &mut Symbols) {
     }
 }
 
-/// Leaves out what follows from the others: `f \in [S -> Int]` says where `f` lies once `S` is known to hold numbers.
+/// Removes the constants whose types follow from the others: `f \in [S -> Int]` types `f` once `S` is typed.
 fn without_what_follows(module: &Module, known: &Symbols, owed: &mut Vec<ConstantId>) {
     let mut position = 0;
     while let Some(own) = owed.get(position).copied() {
@@ -86,12 +89,12 @@ fn without_what_follows(module: &Module, known: &Symbols, owed: &mut Vec<Constan
     }
 }
 
-/// Whether it is known of what a set holds, or of a value, what it is.
-#[expect(clippy::wildcard_enum_match_arm, reason = "most forms are known if their parts are")]
+/// Whether the type of an expression follows from the typed symbols.
+#[expect(clippy::wildcard_enum_match_arm, reason = "most forms are typed if their operands are")]
 fn is_known(module: &Module, expr: &Expr, placed: &Symbols) -> bool {
     let inner = |expr: &Expr| is_known(module, expr, placed);
     match &expr.kind {
-        // Whatever the bounds are, these are integers.
+        // The members are integers for any bounds.
         ExprKind::Range(..) => true,
         ExprKind::Constant(id, _) => placed.constants.contains(id),
         ExprKind::Variable(id, _) => placed.variables.contains(id),
@@ -110,7 +113,7 @@ fn is_known(module: &Module, expr: &Expr, placed: &Symbols) -> bool {
     }
 }
 
-#[expect(clippy::wildcard_enum_match_arm, reason = "few formulas say where something lies")]
+#[expect(clippy::wildcard_enum_match_arm, reason = "few formulas state a type")]
 fn place(module: &Module, formula: &Expr, placed: &mut Symbols) {
     match &formula.kind {
         ExprKind::And(items) => items.iter().for_each(|item| place(module, item, placed)),
@@ -149,7 +152,7 @@ fn place(module: &Module, formula: &Expr, placed: &mut Symbols) {
     }
 }
 
-/// The same of what the premises of a lemma say.
+/// Adds the symbols that the premises of a lemma type.
 #[expect(clippy::wildcard_enum_match_arm, reason = "few formulas have premises")]
 fn place_by_premises(module: &Module, formula: &Expr, placed: &mut Symbols) {
     match &formula.kind {
@@ -168,8 +171,8 @@ fn place_by_premises(module: &Module, formula: &Expr, placed: &mut Symbols) {
     }
 }
 
-/// The bound names that a formula places in a set.
-#[expect(clippy::wildcard_enum_match_arm, reason = "few formulas say where something lies")]
+/// Collects the bound variables that a formula types.
+#[expect(clippy::wildcard_enum_match_arm, reason = "few formulas state a type")]
 fn elements(module: &Module, formula: &Expr, placed: &Symbols, into: &mut Vec<LocalId>) {
     match &formula.kind {
         ExprKind::And(items) => items.iter().for_each(|item| elements(module, item, placed, into)),
@@ -182,19 +185,19 @@ fn elements(module: &Module, formula: &Expr, placed: &Symbols, into: &mut Vec<Lo
     }
 }
 
-/// Constants and variables.
+/// A set of constants and variables.
 #[derive(Clone, Default)]
 struct Symbols {
     constants: BTreeSet<ConstantId>,
     variables: BTreeSet<VariableId>,
-    /// Bound names that range over all values.
+    /// The bound variables without a domain.
     any: BTreeSet<LocalId>,
-    /// Bound names that range over sets of which it is not known what they hold, or over all values.
+    /// The bound variables whose domain is missing or untyped.
     vague: BTreeSet<LocalId>,
 }
 
 impl Symbols {
-    /// Those that formulas mention, through definitions.
+    /// The symbols that the formulas mention, directly or through definitions.
     fn of<'f>(module: &Module, formulas: impl IntoIterator<Item = &'f Expr>) -> Self {
         let mut reached = vec![false; module.defs.len()];
         let mut symbols = Self::default();
@@ -209,7 +212,7 @@ impl Symbols {
         symbols
     }
 
-    /// Notes what names range over that a formula binds.
+    /// Records whether the domains of the binders are missing or untyped.
     fn bind(&mut self, module: &Module, binders: &[Binder]) {
         for binder in binders {
             if binder.domain.is_none() {
@@ -227,7 +230,7 @@ impl Symbols {
         self.constants.len() + self.variables.len()
     }
 
-    /// Adds what a formula places: `F(1)` is one value of `F`, and `F(x)` all of them, if `x` may be anything.
+    /// Marks a symbol as typed. `F(1)` does not type the operator `F`, but `F(x)` does if `x` is unbounded.
     fn place(&mut self, expr: &Expr) {
         let is_any = |arg: &Expr| matches!(arg.kind, ExprKind::Local(id, _) if self.any.contains(&id));
         if !matches!(&expr.kind, ExprKind::Constant(_, args) if !args.iter().all(is_any)) {
@@ -235,7 +238,7 @@ impl Symbols {
         }
     }
 
-    /// Adds an expression, if it is one.
+    /// Adds `expr` if it is a constant or a variable.
     #[expect(clippy::wildcard_enum_match_arm, reason = "two kinds are symbols")]
     fn add(&mut self, expr: &Expr) {
         match &expr.kind {
@@ -255,7 +258,7 @@ impl Symbols {
     }
 }
 
-/// The unknown sorts of what theorems speak of: what no theorem needs may not make them sorts of few values.
+/// The unknown sorts of the symbols that theorems mention. Unused definitions must not make these finite.
 pub(super) fn spoken_of(infer: &Infer<'_>, kept: &[usize]) -> Vec<SortVar> {
     let module = infer.module;
     let theorems = kept.iter().map(|position| &module.facts[*position]).filter(|fact| is_theorem(fact));
@@ -271,7 +274,7 @@ pub(super) fn spoken_of(infer: &Infer<'_>, kept: &[usize]) -> Vec<SortVar> {
     leaves.into_iter().filter(|leaf| *infer.store.node(*leaf) == Node::Free).collect()
 }
 
-/// Whether a sort has a few elements only: it is made of truth values.
+/// Whether a sort is built from Booleans only, and so is finite.
 pub(super) fn is_of_few(store: &Store, sort: SortVar) -> bool {
     is_few(store, sort, 0)
 }
@@ -293,7 +296,7 @@ fn is_few(store: &Store, sort: SortVar, depth: usize) -> bool {
         }
 }
 
-/// Whether one sort has few values where the other, of the same thing, is unknown.
+/// Whether the first sort of a symbol is finite at a position where the second is unknown.
 fn is_narrower<'s>(few: (&'s Store, SortVar), own: (&'s Store, SortVar), depth: usize) -> bool {
     let inner = |a: SortVar, b: SortVar| is_narrower((few.0, a), (own.0, b), depth + 1);
     depth < MAX_DEPTH
@@ -308,7 +311,7 @@ fn is_narrower<'s>(few: (&'s Store, SortVar), own: (&'s Store, SortVar), depth: 
                     fields(own.0, *b).any(|(other, b)| other.text == name.text && inner(*a, *b))
                 })
             }
-            // A tuple of which the theorem only selects components is a function to it.
+            // A theorem that only selects components of a tuple infers a function for it.
             (Node::Tuple(parts) | Node::Literal(parts), Node::Function(_, range)) => {
                 parts.iter().any(|part| inner(*part, *range))
             }
@@ -319,7 +322,8 @@ fn is_narrower<'s>(few: (&'s Store, SortVar), own: (&'s Store, SortVar), depth: 
         }
 }
 
-/// Whether a sort says how long something is of which the other, of the same thing, says only that it is applied.
+/// Whether the first sort of a symbol is a tuple, of fixed length, at a position where the second is a
+/// function.
 fn is_longer(all: (&Store, SortVar), own: (&Store, SortVar), depth: usize) -> bool {
     let inner = |a: SortVar, b: SortVar| is_longer((all.0, a), (own.0, b), depth + 1);
     depth < MAX_DEPTH
@@ -351,7 +355,7 @@ fn mentions_few(store: &Store, sort: SortVar, depth: usize) -> bool {
         }
 }
 
-/// The sorts that a theorem gives by itself, with the assumptions and what its proof cites.
+/// Infers sorts from only one theorem, the assumptions and the facts that its proof cites.
 fn alone<'a>(infer: &Infer<'a>, kept: &[usize], theorem: usize) -> Option<Infer<'a>> {
     let module = infer.module;
     let cited: &[usize] = match &module.facts[theorem].proof {
@@ -371,12 +375,12 @@ fn alone<'a>(infer: &Infer<'a>, kept: &[usize], theorem: usize) -> Option<Infer<
         infer.fact(&fact.statement);
     }
     infer.settle();
-    // What is ambiguous by itself has the sorts that the whole module gives it.
+    // A theorem that is ambiguous in isolation keeps the sorts of the whole module.
     infer.errors.is_empty().then_some(infer)
 }
 
-/// What is assumed of constants because of their use alone, and by which theorems; and errors where another theorem
-/// makes a constant one of few values.
+/// The implicit assumptions about sorts, each with the theorems that depend on it, and an error for each
+/// finite sort that a theorem borrows from another.
 pub(super) fn assumed(infer: &Infer<'_>, kept: &[usize]) -> (Vec<AssumedSort>, Vec<Diagnostic>) {
     let module = infer.module;
     let placed = placed(infer);
@@ -399,7 +403,7 @@ pub(super) fn assumed(infer: &Infer<'_>, kept: &[usize]) -> (Vec<AssumedSort>, V
         let is_owed = |id: &ConstantId| !known.constants.contains(id) && says(infer, *id).is_some();
         let mut owed: Vec<ConstantId> = spoken.iter().copied().filter(is_owed).collect();
         without_what_follows(module, &known, &mut owed);
-        // What is said of behaviours gives variables their values.
+        // In a temporal theorem, the specification determines the values of the variables.
         let is_lemma = fact.statement.level < Level::Temporal;
         let is_owed = |id: &VariableId| {
             is_lemma && !known.variables.contains(id) && says_of_state(infer, *id).is_some()
@@ -425,17 +429,17 @@ pub(super) fn assumed(infer: &Infer<'_>, kept: &[usize]) -> (Vec<AssumedSort>, V
         for (name, (all, alone), help, remedy) in constants.chain(variables) {
             if is_narrower((&infer.store, all), (&own.store, alone), 0) {
                 let message =
-                    format!("`{}` does not say that `{name}` has to do with truth values", fact.name);
+                    format!("`{}` does not state that `{name}` is Boolean-valued", fact.name);
                 let help =
-                    help.unwrap_or_else(|| format!("write {remedy} that says in which set `{name}` is"));
+                    help.unwrap_or_else(|| format!("write {remedy} that states the type of `{name}`"));
                 let error =
-                    Diagnostic::error(Code("borrowed-sort"), message, fact.span, "speaks of it all the same");
-                errors.push(error.because(infer.store.why(all), "another theorem says so").help(help));
+                    Diagnostic::error(Code("borrowed-sort"), message, fact.span, "this theorem mentions it");
+                errors.push(error.because(infer.store.why(all), "inferred from another theorem").help(help));
             }
         }
         let of_constants = owed.iter().map(|id| {
             let (all, alone) = (infer.constants[id.index()].1, own.constants[id.index()].1);
-            // The proof uses the length that another theorem gives.
+            // The proof uses the tuple length that another theorem determines.
             let is_longer = is_longer((&infer.store, all), (&own.store, alone), 0);
             (
                 &module.constants[*id].name.text,
@@ -461,8 +465,7 @@ pub(super) fn assumed(infer: &Infer<'_>, kept: &[usize]) -> (Vec<AssumedSort>, V
     (found, errors)
 }
 
-/// The record sorts that hold records of which nothing says which fields they have: those of constants that no
-/// assumption places.
+/// The record sorts in untyped constants, whose records may have fields that the module does not mention.
 pub(super) fn open_records(infer: &Infer<'_>) -> BTreeSet<ClassId> {
     let placed = placed(infer);
     let mut leaves = IndexSet::new();
@@ -486,7 +489,7 @@ pub(super) fn open_records(infer: &Infer<'_>) -> BTreeSet<ClassId> {
     leaves.iter().filter_map(class).collect()
 }
 
-/// What a constant's sort says of it; nothing if any value of TLA+ would do.
+/// The formula that states the sort of a constant; `None` if the sort does not restrict its value.
 fn statement_of(infer: &Infer<'_>, name: &str, n_args: usize, result: SortVar) -> Option<String> {
     if n_args == 0 {
         return statement(infer, name, result, 0);
@@ -541,7 +544,7 @@ fn statement(infer: &Infer<'_>, value: &str, sort: SortVar, depth: usize) -> Opt
             joined(std::iter::once(whole).chain(said).collect())
         }
         Node::Record(class) => {
-            // Of records of several kinds the user has to say which there are.
+            // For records of several shapes, the user has to state the type.
             let [shape] = store.shapes(*class) else { return None };
             let names: Vec<String> =
                 shape.fields.iter().map(|(name, _)| format!("\"{}\"", name.text)).collect();
@@ -578,7 +581,7 @@ fn bound_name(module: &Module, wanted: &str) -> String {
     name
 }
 
-/// The set of everything of a sort, if it can be written.
+/// The set of all values of a sort, in TLA+ syntax, if it can be written.
 fn all_of(store: &Store, sort: SortVar, depth: usize) -> Option<String> {
     let inner = |sort: &SortVar| all_of(store, *sort, depth + 1);
     if depth >= MAX_DEPTH {
@@ -589,7 +592,7 @@ fn all_of(store: &Store, sort: SortVar, depth: usize) -> Option<String> {
         Node::Int => Some("Int".to_owned()),
         Node::Str => Some("STRING".to_owned()),
         Node::Set(element) => inner(element).map(|set| format!("SUBSET {set}")),
-        // TLA+ has no product of one set: `(BOOLEAN)` would be the truth values themselves.
+        // TLA+ has no product of one set: `(BOOLEAN)` would be the Booleans themselves.
         Node::Tuple(parts) | Node::Literal(parts) if parts.len() > 1 => {
             let sets: Option<Vec<String>> = parts.iter().map(inner).collect();
             sets.map(|sets| format!("({})", sets.join(" \\X ")))

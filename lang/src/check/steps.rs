@@ -1,7 +1,8 @@
-//! Sorts for the steps of structured proofs, as far as they have any beside those of the module.
+//! Infers sorts for the steps of structured proofs, and drops the steps that are ill sorted.
 //!
-//! Invariant: a step decides nothing that the facts leave open. What they say of anything is not proved of numbers alone
-//! because a step took it for one; such a step is left out, like one without sorts.
+//! Invariant: a step never determines a sort that the facts leave unknown. Otherwise a theorem about
+//! arbitrary values could be proved for numbers only, because a step used one as a number. Such a step is
+//! dropped too.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -13,7 +14,7 @@ use super::{close, define_all, reach};
 use crate::resolved::{Expr, Level};
 use crate::steps::{Step, Steps};
 
-/// The sort inference walks over the formulas of the steps that have sorts, by [`place`].
+/// The inferred instance of each well-sorted step, by [`step_key`].
 pub(super) type Walks = BTreeMap<usize, InstanceId>;
 
 /// The identity of a step's formula: the address of its node. Generated steps may share a span.
@@ -21,7 +22,7 @@ pub(super) fn place(step: &Step<Expr>) -> usize {
     std::ptr::from_ref(&*step.formula).addr()
 }
 
-/// Infers the sorts of the steps of these proofs, once all else is settled.
+/// Infers the sorts of the steps of these proofs. All other constraints must already be solved.
 pub(super) fn add_steps<'a>(
     infer: Infer<'a>,
     proofs: &[&Steps<Expr>],
@@ -47,7 +48,7 @@ struct Sorted<'a> {
 }
 
 impl Sorted<'_> {
-    /// Adds steps all at once, so that later ones tell what the names of earlier ones are; or else half by half.
+    /// Adds all steps at once, so that later steps determine the sorts of earlier names. On failure, bisects.
     fn add(&mut self, steps: &[&Step<Expr>], open: &BTreeSet<SortVar>) {
         if let Some(more) = self.with(steps, open) {
             *self = more;
@@ -72,7 +73,7 @@ impl Sorted<'_> {
     }
 }
 
-/// The sorts of which nothing is known.
+/// The sort variables that are still unknown.
 fn open_sorts(infer: &Infer<'_>) -> BTreeSet<SortVar> {
     let of_constants = infer.constants.iter().flat_map(|(args, result)| args.iter().chain([result]));
     let of_bodies = infer.instances.iter().flat_map(|instance| &instance.sorts);

@@ -1,12 +1,12 @@
-//! Truth values beside others: `Nil` for what is not known yet, where `TRUE` and `FALSE` may stand later.
+//! Encodes Booleans as strings in modules that mix them with other values, as in `{Nil, TRUE, FALSE}`.
 //!
-//! Sorts tell formulas from values, and a sort of truth values has two elements. If a declared set shares its sort with
-//! them only because both stand beside `Nil`, what is proved would be proved of two servers. So in such a module truth
-//! values are elements like others: where a value is meant, `"TRUE"` stands for `TRUE`, and a formula for the one or the
-//! other; where a formula is meant, `v` stands for `v = "TRUE"`.
+//! The sort of Booleans has two elements. If a declared set got that sort only because both are mixed with
+//! `Nil`, theorems would be proved for just two servers. In such a module, `TRUE` in a value position becomes
+//! `"TRUE"`, a formula in a value position becomes a conditional, and a value `v` in a formula position
+//! becomes `v = "TRUE"`.
 //!
-//! Sound: this renames two values everywhere, so that a claim is as true as before. A module that has these strings itself,
-//! or speaks of all strings, is left as it is.
+//! This is sound because it renames two values consistently. A module that contains these strings or mentions
+//! `STRING` is left unchanged.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -16,7 +16,7 @@ use crate::resolved::{Def, DefId, Expr, ExprKind, Level, LocalId, Module};
 use crate::sort::Sort;
 use crate::typed::{self, AssumedAbout, BuiltinSet, ConstantId};
 
-/// The names of constants whose values would be truth values although nothing uses them as such.
+/// The names of the constants that get a Boolean sort although they are never used as Booleans.
 pub(super) fn mistaken(module: &Module, typed: &typed::Module) -> Vec<String> {
     let is_assumed = |name: &str| {
         typed.assumed_sorts.iter().any(|own| own.about == AssumedAbout::Constant && own.name == name)
@@ -31,7 +31,7 @@ pub(super) fn mistaken(module: &Module, typed: &typed::Module) -> Vec<String> {
     few.into_iter().filter(|id| !used.contains(id)).map(|id| typed.constants[id].name.clone()).collect()
 }
 
-/// Whether all values of a sort are made of truth values.
+/// Whether a sort is Boolean, or a set, function or tuple with a Boolean part.
 fn is_few(sort: &Sort) -> bool {
     match sort {
         Sort::Bool => true,
@@ -42,7 +42,7 @@ fn is_few(sort: &Sort) -> bool {
     }
 }
 
-/// The module with truth values that are elements like others; nothing if it has strings of these names.
+/// The module with Boolean values encoded as strings; `None` if it could already contain those strings.
 pub(super) fn as_elements(module: &Module) -> Option<Module> {
     let truths = Truths::of(module);
     if truths.has_strings {
@@ -60,18 +60,18 @@ pub(super) fn as_elements(module: &Module) -> Option<Module> {
     Some(Module { defs, facts, ..module.clone() })
 }
 
-/// Where a module has formulas, and where values.
+/// The classification of a module's expressions into formulas and values.
 #[derive(Default)]
 struct Truths {
     /// For each definition, whether it is a formula.
     is_formula: Vec<bool>,
-    /// Parameters that stand for formulas.
+    /// The parameters that are used only as formulas.
     params: BTreeSet<LocalId>,
     /// For each definition, which arguments are formulas.
     args: Vec<Vec<bool>>,
-    /// Constants that are used as truth values, or whose values or elements are.
+    /// The constants that are used as Booleans, or whose values or elements are.
     used: BTreeSet<ConstantId>,
-    /// Whether it has the strings that stand for truth values, or speaks of all strings.
+    /// Whether the module contains `"TRUE"`, `"FALSE"` or `STRING`.
     has_strings: bool,
 }
 
@@ -79,7 +79,8 @@ impl Truths {
     fn of(module: &Module) -> Self {
         let mut truths = Self::default();
         for def in &module.defs {
-            // Bodies mention earlier definitions only, and themselves: such a value is none until it is known.
+            // A body mentions only earlier definitions and itself. A recursive call counts as a value at
+            // first.
             let at = truths.is_formula.len();
             truths.is_formula.push(false);
             truths.args.push(vec![false; def.params.len()]);
@@ -96,7 +97,7 @@ impl Truths {
         truths
     }
 
-    /// Whether an expression is a formula by its form.
+    /// Whether an expression is syntactically a formula.
     #[expect(clippy::wildcard_enum_match_arm, reason = "all other forms are values")]
     fn is_formula(&self, expr: &Expr) -> bool {
         use ExprKind as K;
@@ -126,7 +127,8 @@ impl Truths {
         }
     }
 
-    /// Which operands are meant to be formulas, in visiting order, where the expression itself is one or not.
+    /// For each operand in visiting order, whether it is in a formula position, given whether `expr` is in
+    /// one.
     #[expect(clippy::wildcard_enum_match_arm, reason = "the operands of all other forms are values")]
     fn operands(&self, expr: &Expr, is_formula: bool) -> Vec<bool> {
         use ExprKind as K;
@@ -150,7 +152,7 @@ impl Truths {
         }
     }
 
-    /// Notes what is used as a formula, and what as a value.
+    /// Records which symbols are used as formulas and which as values.
     fn read(&mut self, expr: &Expr, is_formula: bool, uses: &mut Uses) {
         if let ExprKind::Local(local, _) = expr.kind {
             if is_formula { &mut uses.formulas } else { &mut uses.values }.insert(local);
@@ -206,7 +208,7 @@ impl Truths {
     }
 }
 
-/// The bound names that are used as formulas and as values.
+/// The bound variables that are used as formulas, and those that are used as values.
 #[derive(Default)]
 struct Uses {
     formulas: BTreeSet<LocalId>,
@@ -216,7 +218,7 @@ struct Uses {
 const TRUE: &str = "TRUE";
 const FALSE: &str = "FALSE";
 
-/// What a value is taken from: `f` of `f[x].a`.
+/// The base of an access path: `f` in `f[x].a`.
 #[expect(clippy::wildcard_enum_match_arm, reason = "few forms take a value from another")]
 fn root(expr: &Expr) -> Option<&Expr> {
     match &expr.kind {

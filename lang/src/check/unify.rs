@@ -1,8 +1,8 @@
-//! Sorts that are not known yet: union-find over sort variables, each with the place that decided it.
+//! Unification: a union-find structure over sort variables, each with the span that determined its sort.
 //!
-//! Record sorts are classes of shapes. Two shapes of one class are the same shape if they have the same
-//! field names and no tag tells them apart: a tag is a field given by a literal string, or by a set of
-//! them. The fields of shapes that are told apart keep sorts of their own.
+//! A record sort is a class of shapes. Two shapes of a class are merged if they have the same field names and
+//! no tag distinguishes them. A tag is a field whose value is a string literal, or ranges over a set of them.
+//! The fields of distinct shapes have independent sorts.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -22,19 +22,19 @@ define_id! {
     pub(crate) struct ClassId;
 }
 
-/// What is known of a sort.
+/// The structure of a sort, as far as it is known.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Node {
-    /// The same as another one.
+    /// Unified with another variable.
     Link(SortVar),
-    /// Nothing.
+    /// Unknown.
     Free,
-    /// What is broken, and fits anything.
+    /// The sort of an erroneous expression, which unifies with anything.
     Error,
     Bool,
     Int,
     Str,
-    /// Given a name at the end.
+    /// An unknown sort that was given a name after inference.
     Uninterpreted(SortId),
     Set(SortVar),
     Function(SortVar, SortVar),
@@ -50,7 +50,7 @@ struct Entry {
     why: Span,
 }
 
-/// One way to be a record.
+/// One variant of a record sort: its fields and tags.
 #[derive(Clone, Debug)]
 pub(crate) struct Shape {
     /// The fields, as written.
@@ -73,7 +73,7 @@ impl Shape {
         })
     }
 
-    /// Whether no tag tells the two apart.
+    /// Whether two shapes have the same fields and no tag distinguishes them.
     fn agrees(&self, other: &Self) -> bool {
         self.has_fields_of(other)
             && self.tags.len() == other.tags.len()
@@ -84,33 +84,33 @@ impl Shape {
     }
 }
 
-/// What a comparison of record classes has found out.
+/// The memo table of a coinductive comparison of record classes.
 #[derive(Debug, Default)]
 struct Compared {
-    /// Pairs that are being compared, or have been found to be the same if these are.
+    /// The pairs that are assumed equal: those being compared, and those that are equal if these are.
     assumed: IndexSet<(ClassId, ClassId)>,
-    /// Pairs that are different, whatever is assumed.
+    /// The pairs that differ under any assumption.
     different: IndexSet<(ClassId, ClassId)>,
 }
 
-/// Why two sorts cannot be one: the innermost parts that clash.
+/// The reason why unification failed.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum Clash {
-    /// Different constructions.
+    /// The sort constructors differ.
     Different,
-    /// One would contain itself.
+    /// The occurs check failed.
     Infinite,
 }
 
-/// A sort of more parts than this is taken for a mistake.
+/// The limit on the number of components of a sort.
 const MAX_PARTS: usize = 10_000;
 
-/// All sort variables of a run.
+/// The union-find structure that holds all sort variables.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Store {
     entries: IdVec<SortVar, Entry>,
     classes: IdVec<ClassId, Vec<Shape>>,
-    /// The sort that each class was made for.
+    /// The sort variable for which each class was created.
     records: IdVec<ClassId, SortVar>,
 }
 
@@ -141,12 +141,12 @@ impl Store {
         var
     }
 
-    /// What is known; never a link.
+    /// The node of the representative; never a link.
     pub(crate) fn node(&self, var: SortVar) -> &Node {
         &self.entries[self.root(var)].node
     }
 
-    /// The place that decided the sort.
+    /// The span that determined the sort.
     pub(crate) fn why(&self, var: SortVar) -> Span {
         self.entries[self.root(var)].why
     }
@@ -156,13 +156,12 @@ impl Store {
         &self.classes[class]
     }
 
-    /// How many classes there are, those without shapes any more included.
+    /// All classes, including those that were emptied by a merge.
     pub(crate) fn class_ids(&self) -> impl Iterator<Item = ClassId> + use<> {
         self.classes.ids()
     }
 
-    /// The distinct sorts of the fields of this name, with a place for each, in the shapes that have
-    /// these strings as their tags.
+    /// The distinct sorts of a field, each with a span, in the shapes that allow `tags`.
     pub(crate) fn versions(
         &self,
         class: ClassId,
@@ -190,7 +189,7 @@ impl Store {
         self.entries[from].node = Node::Link(to);
     }
 
-    /// Makes two sorts one.
+    /// Unifies two sorts.
     pub(crate) fn unify(&mut self, a: SortVar, b: SortVar) -> Result<(), Clash> {
         let (a, b) = (self.root(a), self.root(b));
         if a == b {
@@ -235,7 +234,7 @@ impl Store {
                 self.bind(b, a)?;
                 self.sequence(items, from, to)
             }
-            // Of different lengths: both are sequences.
+            // Literals of different lengths must both be sequences.
             (Node::Literal(items), Node::Literal(others)) => {
                 let why = self.why(a);
                 let (from, to) = (self.add(Node::Int, why), self.free(why));
@@ -264,14 +263,14 @@ impl Store {
         }
     }
 
-    /// Makes the items of a literal the values of a function of numbers.
+    /// Unifies the items of a literal with the values of a function on integers.
     fn sequence(&mut self, items: Vec<SortVar>, from: SortVar, to: SortVar) -> Result<(), Clash> {
         let number = self.add(Node::Int, self.why(from));
         self.unify(number, from)?;
         items.into_iter().try_for_each(|item| self.unify(to, item))
     }
 
-    /// Takes every literal of which nothing has decided for a tuple; whether there was one.
+    /// Defaults every undecided literal to a tuple. Returns whether there was one.
     pub(crate) fn default_literals(&mut self) -> bool {
         let mut moved = false;
         for var in self.entries.ids() {
@@ -291,7 +290,7 @@ impl Store {
         Ok(())
     }
 
-    /// Whether a sort contains an unknown one; records are named, so that they may contain themselves.
+    /// The occurs check. It does not enter records, which are nominal and may be recursive.
     fn occurs(&self, needle: SortVar, within: SortVar) -> bool {
         let within = self.root(within);
         if within == needle {
@@ -319,7 +318,7 @@ impl Store {
         }
         let mut result = Ok(());
         for shape in std::mem::take(&mut self.classes[from]) {
-            // Merging fields may have moved the class on.
+            // Unifying fields may have merged the class into another.
             let Node::Record(class) = *self.node(var) else { return Err(Clash::Different) };
             let Some(known) = self.classes[class].iter_mut().find(|known| known.agrees(&shape)) else {
                 self.classes[class].push(shape);
@@ -342,7 +341,7 @@ impl Store {
         result
     }
 
-    /// Whether two sorts could be made one without making one of the `rigid` unknown sorts another.
+    /// Whether two sorts could be unified without binding any of the `rigid` sort variables.
     pub(crate) fn compatible(&self, a: SortVar, b: SortVar, rigid: &IndexSet<SortVar>) -> bool {
         let (a, b) = (self.root(a), self.root(b));
         if a == b {
@@ -401,7 +400,7 @@ impl Store {
         self.collect_leaves(var, true, into);
     }
 
-    /// The same, but nothing inside of records.
+    /// Like [`Store::leaves`], but does not enter records.
     pub(crate) fn leaves_outside_records(&self, var: SortVar, into: &mut IndexSet<SortVar>) {
         self.collect_leaves(var, false, into);
     }
@@ -422,7 +421,7 @@ impl Store {
                     self.collect_leaves(*part, has_fields, into);
                 }
             }
-            // Undecided itself.
+            // A literal is itself undecided.
             Node::Literal(parts) => {
                 into.insert(root);
                 for part in parts {
@@ -440,8 +439,7 @@ impl Store {
         }
     }
 
-    /// Whether a sort has more parts than anybody would write out. What records are made of is not counted: they are
-    /// named.
+    /// Whether a sort has more than `MAX_PARTS` components. A record counts as one, because it is nominal.
     pub(crate) fn is_too_large(&self, var: SortVar) -> bool {
         let mut waiting = vec![var];
         let mut n_parts = 0;
@@ -467,14 +465,14 @@ impl Store {
         false
     }
 
-    /// A record sort of one shape whose values would consist of values of that sort: the sort, the field that holds
-    /// one, and the place that decided the sort.
+    /// Finds a record sort with one shape that directly contains itself. Returns the sort, the span of the
+    /// recursive field, and the span that determined the sort.
     pub(crate) fn endless_record(&self) -> Option<(SortVar, Span, Span)> {
         let mut done = IndexSet::new();
         self.classes.ids().find_map(|class| self.endless_from(class, &mut Vec::new(), &mut done))
     }
 
-    /// The same for what a class leads to; `around` are the classes that lead to it, with their fields.
+    /// Searches depth first from `class`; `around` is the path of classes and fields that leads to it.
     fn endless_from(
         &self,
         class: ClassId,
@@ -500,7 +498,7 @@ impl Store {
         None
     }
 
-    /// The record classes of which every value of a sort has a value.
+    /// The record classes that every value of a sort contains directly or in a tuple.
     fn parts(&self, var: SortVar) -> Vec<ClassId> {
         match self.node(var) {
             Node::Record(class) => vec![*class],
@@ -519,7 +517,7 @@ impl Store {
         }
     }
 
-    /// Whether something in a sort is unknown that is none of the `rigid` unknown sorts.
+    /// Whether a sort contains an unknown sort that is not `rigid`.
     pub(crate) fn is_open(&self, var: SortVar, rigid: &IndexSet<SortVar>) -> bool {
         let mut leaves = IndexSet::new();
         self.leaves(var, &mut leaves);
@@ -563,13 +561,13 @@ impl Store {
         key
     }
 
-    /// Whether two sorts are the same as far as they are known; record sorts are if they have the same
-    /// shapes with the same sorts in them.
+    /// Whether two sorts are structurally equal, as far as they are known. Record sorts are equal if they
+    /// have the same shapes with equal field sorts.
     pub(crate) fn same(&self, a: SortVar, b: SortVar) -> bool {
         self.same_under(a, b, &mut Compared::default())
     }
 
-    /// The same, where record classes that are being compared are taken to be.
+    /// Like [`Store::same`], assuming that the record classes being compared are equal.
     fn same_under(&self, a: SortVar, b: SortVar, compared: &mut Compared) -> bool {
         let (a, b) = (self.root(a), self.root(b));
         if a == b {
@@ -617,10 +615,10 @@ impl Store {
         })
     }
 
-    /// Makes record sorts one that have the same shapes with the same sorts in them, even if they never
-    /// met: what is proved of one is meant for the other too.
+    /// Unifies structurally equal record sorts even if no expression relates them, so that a lemma about one
+    /// also applies to the other.
     pub(crate) fn join_same_records(&mut self) {
-        // Sorts that are the same do not clash; if they do after all, each stays as it was.
+        // Equal sorts should not clash; if they do, the store is restored.
         let before = self.clone();
         let mut by_names: IndexMap<Vec<String>, Vec<ClassId>> = IndexMap::new();
         for class in self.classes.ids() {

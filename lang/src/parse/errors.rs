@@ -195,17 +195,17 @@ impl From<ParseError> for Diagnostic {
             .help("write `---- MODULE Name ----`"),
             ParseError::SecondModule { name, at, first } => Self::error(
                 Code("duplicate-name"),
-                format!("the file has two modules `{name}`"),
+                format!("the file has two modules named `{name}`"),
                 at,
-                "the second",
+                "second module",
             )
-            .because(first, "the first")
-            .help("give one of them another name, or put it into a comment"),
+            .because(first, "first module")
+            .help("rename one of them, or comment it out"),
             ParseError::MissingModuleEnd { at, name } => Self::error(
                 Code("missing-module-end"),
-                format!("module `{name}` has no end"),
+                format!("module `{name}` is not terminated"),
                 at,
-                "the text stops here",
+                "the file ends here",
             )
             .help("end the module with a line `====`"),
             ParseError::FileTooLarge { at } => {
@@ -226,7 +226,7 @@ impl From<ParseError> for Diagnostic {
             .help("add the closing `\"`"),
             ParseError::UnknownEscape { character, at } => Self::error(
                 Code("unknown-escape"),
-                format!("`\\{character}` means nothing in a string"),
+                format!("unknown escape sequence `\\{character}` in a string"),
                 at,
                 "unknown escape",
             )
@@ -238,26 +238,26 @@ impl From<ParseError> for Diagnostic {
                     if is_letter { character.to_string() } else { character.escape_default().to_string() };
                 let error = Self::error(
                     Code("unknown-character"),
-                    format!("`{shown}` begins no TLA+ token"),
+                    format!("unexpected character `{shown}`"),
                     at,
                     if n_more == 0 {
                         "not TLA+".to_owned()
                     } else {
-                        format!("not TLA+, as in {n_more} more places")
+                        format!("not TLA+, here and in {n_more} more places")
                     },
                 );
                 error.help(match meant(character) {
-                    Some("") => "delete it: nobody sees it".to_owned(),
+                    Some("") => "delete this invisible character".to_owned(),
                     Some(" ") => "write an ordinary space".to_owned(),
                     Some(text) => format!("write `{text}`"),
-                    None if is_letter => "names have the letters A to Z, digits and `_`".to_owned(),
+                    None if is_letter => "names consist of the letters A to Z, digits and `_`".to_owned(),
                     None => "remove it, or put it in a comment or a string".to_owned(),
                 })
             }
             ParseError::UnknownOperator { text, similar, at } => {
                 let error = Self::error(
                     Code("unknown-operator"),
-                    format!("there is no operator `{text}`"),
+                    format!("unknown operator `{text}`"),
                     at,
                     "unknown operator",
                 );
@@ -269,12 +269,12 @@ impl From<ParseError> for Diagnostic {
             }
             ParseError::NumberTooLong { at } => {
                 Self::error(Code("number-too-long"), "a number has more than 1000 digits", at, "too long")
-                    .help("declare a constant and state what is assumed of it")
+                    .help("declare a constant and state its properties with `ASSUME`")
             }
             ParseError::UnexpectedToken { found, reserved, expected, instead, at } => {
                 let mut error = Self::error(
                     Code("unexpected-token"),
-                    format!("`{found}` cannot stand here"),
+                    format!("unexpected `{found}`"),
                     at,
                     expectation(&expected),
                 );
@@ -308,7 +308,7 @@ impl From<ParseError> for Diagnostic {
             }
             ParseError::UnopenedBracket { at, text } => Self::error(
                 Code("unopened-bracket"),
-                format!("`{text}` closes nothing"),
+                format!("unmatched closing `{text}`"),
                 at,
                 "no opening bracket",
             )
@@ -330,23 +330,23 @@ impl From<ParseError> for Diagnostic {
                 };
                 Self::error(
                     Code("precedence-conflict"),
-                    format!("`{}` and `{}` have no order of precedence here", left.0, right.0),
+                    format!("`{}` and `{}` have conflicting precedence", left.0, right.0),
                     right.1,
-                    "binds neither more nor less tightly",
+                    "this operator conflicts",
                 )
-                .because(left.1, format!("than this `{}`", left.0))
+                .because(left.1, format!("with this `{}`", left.0))
                 .note(format!("either `{first}`"))
                 .note(format!("or `{second}`"))
                 .help(help)
             }
             ParseError::MisplacedLabel { name, at, before, within } => Self::error(
                 Code("precedence-conflict"),
-                format!("the label `{name}` changes what `{}` and `{within}` apply to", before.0),
+                format!("the label `{name}` changes the operands of `{}` and `{within}`", before.0),
                 at,
-                format!("labels what follows, with its `{within}`"),
+                format!("this label extends over the `{within}`"),
             )
             .because(before.1, format!("without the label, this `{}` would end before it", before.0))
-            .help("put what is labelled in parentheses, with the label or behind it"),
+            .help("put the labeled expression in parentheses, with or without its label"),
             ParseError::NestingTooDeep { what, at, limit } => Self::error(
                 Code("nesting-too-deep"),
                 match what {
@@ -356,21 +356,21 @@ impl From<ParseError> for Diagnostic {
                 },
                 at,
                 match what {
-                    Nested::Expression => "too deep from here outwards",
+                    Nested::Expression => "too deep from here outward",
                     Nested::Proof | Nested::Module => "too deep from here on",
                 },
             )
             .help(match what {
-                Nested::Expression => "name a part of it by a definition",
+                Nested::Expression => "move a subexpression into a definition",
                 Nested::Proof => "state a part of it as a lemma",
-                Nested::Module => "put the inner module into a file of its own",
+                Nested::Module => "move the inner module to a separate file",
             }),
             ParseError::UnfinishedProof { at } => {
                 Self::error(Code("unfinished-proof"), "a structured proof has no `QED`", at, "begins here")
                     .help("end the proof with a `QED` step of the same level")
             }
             ParseError::MisplacedStep { why, at } => {
-                Self::error(Code("misplaced-step"), "a proof step cannot stand here", at, why)
+                Self::error(Code("misplaced-step"), "a proof step is not allowed here", at, why)
                     .help("give it the level of the steps that it belongs to")
             }
         }

@@ -63,10 +63,10 @@ pub(super) fn assemble(head: Proof, steps: Vec<ProofStep>, errors: &mut Vec<Pars
     }
 }
 
-const HAS_PROOF: &str = "what stands before it has a proof already";
-const NEEDS_NONE: &str = "the step before it needs no proof";
-const AFTER_QED: &str = "the proof of this level has ended with a `QED`";
-const NO_LEVEL: &str = "no step around it has this level";
+const HAS_PROOF: &str = "the preceding statement already has a proof";
+const NEEDS_NONE: &str = "the preceding step takes no proof";
+const AFTER_QED: &str = "the proof at this level already ended with `QED`";
+const NO_LEVEL: &str = "no enclosing step has this level";
 
 /// Inserts a step at the position that its level determines.
 fn insert_step(open: &mut Vec<OpenLevel>, step: ProofStep, errors: &mut Vec<ParseError>) {

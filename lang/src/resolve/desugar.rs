@@ -74,7 +74,7 @@ impl<'a> Ctx<'a> {
         let several = binders.len() > 1;
         let mut body = self.expr(body);
         if several {
-            body = unsupported("more than one name", span, "bind one name, or a tuple `<<x, y>>`");
+            body = unsupported("more than one bound variable", span, "bind one name, or a tuple `<<x, y>>`");
         }
         self.scope.leave(mark);
         if binders.is_empty() {
@@ -121,7 +121,7 @@ impl<'a> Ctx<'a> {
                 }
                 ast::Pattern::Tuple(_) => {
                     let help = "bind the tuple as one name";
-                    return unsupported("a tuple pattern beside other arguments", span, help);
+                    return unsupported("a tuple pattern among other arguments", span, help);
                 }
             }
         }
@@ -234,7 +234,7 @@ impl<'a> Ctx<'a> {
         if let Some((guard, value)) = arms.iter().find(|(p, v)| p.level.max(v.level) > Level::State) {
             let at = if value.level > Level::State { value.span } else { guard.span };
             let help = "make the guards exclude each other, or use `IF`";
-            return unsupported("an action in a `CASE` whose guards may hold together", at, help);
+            return unsupported("an action in a `CASE` whose guards may overlap", at, help);
         }
         let local = self.fresh(&ast::Name { text: "case".to_owned(), span }, false);
         let mut cases = Vec::new();

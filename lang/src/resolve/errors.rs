@@ -75,26 +75,26 @@ impl From<ResolveError> for Diagnostic {
     fn from(error: ResolveError) -> Self {
         match error {
             ResolveError::UnknownModule { name, at } => {
-                Self::error(Code("unknown-module"), format!("there is no module `{name}`"), at, "not found")
+                Self::error(Code("unknown-module"), format!("cannot find module `{name}`"), at, "not found")
                     .help(format!("put `{name}.pax` or `{name}.tla` beside this file, or check the spelling"))
             }
             ResolveError::ModuleCycle { names, at } => Self::error(
                 Code("module-cycle"),
                 format!("module `{}` extends itself", names.first().map_or("", String::as_str)),
                 at,
-                "this closes the circle",
+                "this closes the cycle",
             )
-            .note(format!("the circle is {}", names.join(" -> ")))
-            .help("put what both need into a third module"),
+            .note(format!("the cycle is {}", names.join(" -> ")))
+            .help("move the shared definitions to a third module"),
             ResolveError::DuplicateName { name, at, before } => {
                 let error = Self::error(
                     Code("duplicate-name"),
-                    format!("`{name}` already has a meaning here"),
+                    format!("`{name}` is already declared or defined"),
                     at,
                     "declared again",
                 );
                 let error = match before {
-                    Some(before) => error.because(before, "declared here before"),
+                    Some(before) => error.because(before, "first declared here"),
                     None => error,
                 };
                 error.help("TLA+ has no shadowing: choose another name")
@@ -102,19 +102,19 @@ impl From<ResolveError> for Diagnostic {
             ResolveError::TwoDefinitions { name, at, first, second } => {
                 let warning = Self::error(
                     Code("two-definitions"),
-                    format!("`{name}` is defined twice; the first definition counts"),
+                    format!("`{name}` is defined twice; the first definition is used"),
                     at,
                     "this one defines it again",
                 )
                 .warning();
-                let warning = first.into_iter().fold(warning, |w, first| w.because(first, "this one counts"));
+                let warning = first.into_iter().fold(warning, |w, first| w.because(first, "this is used"));
                 let warning =
-                    second.into_iter().fold(warning, |w, second| w.because(second, "this does not"));
+                    second.into_iter().fold(warning, |w, second| w.because(second, "this is ignored"));
                 warning.help(format!("use `LOCAL INSTANCE` for one of them, or rename `{name}`"))
             }
             ResolveError::CitedFormula { at } => Self::error(
                 Code("cited-formula"),
-                "a formula among the facts of `BY` is not used",
+                "a formula cited in `BY` is ignored",
                 at,
                 "not the name of a fact",
             )
@@ -123,18 +123,18 @@ impl From<ResolveError> for Diagnostic {
             ResolveError::UnknownName { name, at, similar, later, module, is_sibling_binder } => {
                 let error = Self::error(
                     Code("unknown-name"),
-                    format!("`{name}` has no meaning here"),
+                    format!("unknown name `{name}`"),
                     at,
                     "not declared or defined",
                 );
                 if is_sibling_binder {
                     return error.help(format!(
-                        "bounds of one list do not see each other: nest them, `\\A {name} \\in S : \\A ... : ...`"
+                        "bounds cannot refer to each other: nest them, `\\A {name} \\in S : \\A ... : ...`"
                     ));
                 }
                 match (later, module, similar) {
                     (Some(later), _, _) => error
-                        .because(later, "defined here, which is later")
+                        .because(later, "defined later, here")
                         .help(format!("move the definition of `{name}` above this use")),
                     (None, Some(module), _) => error.help(format!("add `EXTENDS {module}`")),
                     (None, None, similar) => error.help(match (instead_of(&name), similar) {
@@ -162,12 +162,12 @@ impl From<ResolveError> for Diagnostic {
             ResolveError::ArityMismatch { name, expected, found, at, declared } => {
                 let error = Self::error(
                     Code("arity-mismatch"),
-                    format!("`{name}` takes {} but has {found} here", count(expected)),
+                    format!("`{name}` takes {} but is given {found}", count(expected)),
                     at,
                     format!("{} expected", count(expected)),
                 )
                 .help(match (expected, found) {
-                    (0, _) => format!("write `{name}[...]` for a value of a function, else `{name}` alone"),
+                    (0, _) => format!("write `{name}[...]` to apply a function, or `{name}` alone"),
                     (_, 0) => format!("write `{name}(...)` with {}", count(expected)),
                     _ => format!("write {} here", count(expected)),
                 });
@@ -179,16 +179,16 @@ impl From<ResolveError> for Diagnostic {
             ResolveError::Unsupported { what, at, help } => {
                 let error = Self::error(
                     Code("unsupported-construct"),
-                    format!("{what} cannot be used here yet"),
+                    format!("{what} is not supported here"),
                     at,
                     "outside the supported fragment",
                 );
-                error.help(help.unwrap_or_else(|| "state what the theorem needs without it".to_owned()))
+                error.help(help.unwrap_or_else(|| "restate the theorem without this construct".to_owned()))
             }
             ResolveError::DoublePrime { at, inner } => {
                 let error = Self::error(
                     Code("double-prime"),
-                    "a prime is applied to what is primed already",
+                    "an expression is primed twice",
                     at,
                     "this primes it again",
                 )
@@ -196,7 +196,7 @@ impl From<ResolveError> for Diagnostic {
                 if inner == at {
                     error
                 } else {
-                    error.because(inner, "this already speaks of the next state")
+                    error.because(inner, "this already refers to the next state")
                 }
             }
             ResolveError::WrongLevel { found, allowed, context, at } => Self::error(
@@ -212,34 +212,34 @@ impl From<ResolveError> for Diagnostic {
             .note(match found {
                 Level::Constant => "a constant expression depends on no state",
                 Level::State => "it depends on the value of a variable in one state",
-                Level::Action => "it speaks of two states: something in it is primed",
-                Level::Temporal => "it speaks of a whole behaviour",
+                Level::Action => "it refers to two states, because it contains a prime",
+                Level::Temporal => "it refers to a whole behavior",
             })
             .help(match found {
-                Level::Constant | Level::State => "use something that depends on no variable",
+                Level::Constant | Level::State => "use an expression that mentions no variable",
                 Level::Action => "remove the prime, or write `[A]_v` for an action `A`",
-                Level::Temporal => "state it as a formula of its own, after `=>` in a theorem",
+                Level::Temporal => "state it as a separate formula, after `=>` in a theorem",
             }),
             ResolveError::UnknownFact { name, at, similar } => {
                 let error = Self::error(
                     Code("unknown-fact"),
                     format!("`{name}` is not the name of a fact"),
                     at,
-                    "neither an assumption nor a theorem nor a strategy",
+                    "not an assumption, a theorem or a strategy",
                 );
                 match similar {
                     Some(similar) => error.help(format!("did you mean `{similar}`?")),
-                    None => error.help("name a definition after `DEF`, and facts before it"),
+                    None => error.help("cite definitions after `DEF`, and facts before it"),
                 }
             }
             ResolveError::MisplacedAt { at } => {
-                Self::error(Code("misplaced-at"), "`@` stands outside `EXCEPT`", at, "no old value here")
-                    .help("`@` means the old value, in the right side of an `EXCEPT` update")
+                Self::error(Code("misplaced-at"), "`@` is used outside `EXCEPT`", at, "no old value here")
+                    .help("use `@` only on the right side of an `EXCEPT` update, for the old value")
             }
             ResolveError::UnknownSubstitution { name, module, at, similar } => {
                 let error = Self::error(
                     Code("unknown-substitution"),
-                    format!("module `{module}` declares no constant and no variable `{name}`"),
+                    format!("module `{module}` declares no constant or variable `{name}`"),
                     at,
                     "nothing to substitute for",
                 );
@@ -250,16 +250,16 @@ impl From<ResolveError> for Diagnostic {
             }
             ResolveError::MissingSubstitution { name, module, at, declared } => Self::error(
                 Code("missing-substitution"),
-                format!("nothing stands for `{name}` of module `{module}`"),
+                format!("missing substitution for `{name}` of module `{module}`"),
                 at,
-                format!("`{name}` has no meaning here"),
+                format!("`{name}` is not declared or defined here"),
             )
             .because(declared, "declared here")
             .help(format!("add `WITH {name} <- ...`, or declare a `{name}` here")),
             ResolveError::UnknownInInstance { name, instance, at, similar } => {
                 let error = Self::error(
                     Code("unknown-name"),
-                    format!("`{name}` has no meaning in the instance `{instance}`"),
+                    format!("unknown name `{name}` in the instance `{instance}`"),
                     at,
                     "not defined in the module",
                 );
@@ -272,36 +272,36 @@ impl From<ResolveError> for Diagnostic {
                 Code("misplaced-instance"),
                 format!("`{name}` is an instance, not an expression"),
                 at,
-                "names a module's definitions",
+                "this is a module instance",
             )
             .help(format!("name one of its definitions: `{name}!...`")),
             ResolveError::OperatorMisplaced { name, at } => Self::error(
                 Code("misplaced-operator"),
-                format!("`{name}` stands where a value is expected"),
+                format!("expected a value, found the operator `{name}`"),
                 at,
-                "an operator is no value",
+                "an operator is not a value",
             )
-            .help("pass it to an operator that takes an operator, or write `[x \\in S |-> e]`"),
+            .help("pass it to a higher-order operator, or write `[x \\in S |-> e]`"),
             ResolveError::OperatorExpected { arity, at } => Self::error(
                 Code("operator-expected"),
-                format!("an operator that takes {} is expected here", count(arity)),
+                format!("expected an operator that takes {}", count(arity)),
                 at,
                 "this is a value",
             )
             .help(format!("write `LAMBDA {} : ...`", ["x", "x, y", "x, y, z"][arity.clamp(1, 3) - 1])),
             ResolveError::NoSuchPart { name, at, definition } => Self::error(
                 Code("no-such-part"),
-                format!("the definition of `{name}` has no such part"),
+                format!("the definition of `{name}` has no such subexpression"),
                 at,
-                "leads nowhere",
+                "selects nothing",
             )
             .because(definition, "the definition")
-            .help("give the part a label, `name :: e`, and use that"),
+            .help("give the subexpression a label, `name :: e`, and use that"),
             ResolveError::CitedInstance { name, at } => Self::error(
                 Code("cited-instance"),
-                format!("`{name}` is not used: what an instantiated module claims is no fact here"),
+                format!("`{name}` is ignored: a theorem or assumption of an instance is not a fact here"),
                 at,
-                "only a formula with a name",
+                "only a named formula",
             )
             .warning()
             .help("state it as a theorem of this module"),
@@ -309,10 +309,10 @@ impl From<ResolveError> for Diagnostic {
                 Code("inner-theorem"),
                 format!("theorems of the inner module `{module}` are not proved"),
                 at,
-                "passed over",
+                "skipped",
             )
             .warning()
-            .help("put the module into a file of its own"),
+            .help("move the module to a separate file"),
         }
     }
 }

@@ -45,9 +45,9 @@ impl<'a> Ctx<'a> {
             ast::ExprKind::Number(digits) => match digits.parse() {
                 Ok(value) => ExprKind::Int(value),
                 Err(_) if digits.contains('.') => {
-                    return unsupported("a number with a fraction", span, "use whole numbers");
+                    return unsupported("a number with a fraction", span, "use integers");
                 }
-                Err(_) => return unsupported("a number this large", span, "numbers have 127 bits"),
+                Err(_) => return unsupported("a number this large", span, "integers are limited to 127 bits"),
             },
             ast::ExprKind::Str(text) => ExprKind::Str(Arc::from(text.as_str())),
             ast::ExprKind::Path(steps) => return self.path(steps, span),
@@ -57,7 +57,7 @@ impl<'a> Ctx<'a> {
             }
             ast::ExprKind::TemporalQuantifier { universal, .. } => {
                 let what = if *universal { "`\\AA`" } else { "`\\EE`" };
-                return unsupported(what, span, "give the hidden variable by a definition instead");
+                return unsupported(what, span, "define the hidden variable explicitly instead");
             }
             ast::ExprKind::Label { body, .. } => return self.expr(body),
             ast::ExprKind::Chain { operator, operands } => return self.chain(operator, operands, span),
@@ -161,7 +161,7 @@ impl<'a> Ctx<'a> {
     fn enabled_of_substituted(&mut self, span: Span) -> Option<Expr> {
         (!self.scope.plain && !self.is_model_checking()).then(|| {
             let what = "`ENABLED` in an instance that substitutes expressions for variables";
-            unsupported(what, span, "state the refinement of the safety part by itself")
+            unsupported(what, span, "state the refinement of the safety part separately")
         })
     }
 

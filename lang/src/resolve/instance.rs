@@ -415,7 +415,7 @@ impl<'a> Ctx<'a> {
         let found = self.out.defs[*id].body.level;
         // A configuration may replace a constant operator by an action.
         if has_variables && found > Level::Constant && !self.is_model_checking() {
-            let context = "what stands for a constant operator";
+            let context = "the substitute for a constant operator";
             self.errors.push(ResolveError::WrongLevel { found, allowed: Level::Constant, context, at });
             return Meaning::Broken;
         }
@@ -477,7 +477,7 @@ impl<'a> Ctx<'a> {
         let allowed = allowed(of, has_variables);
         if value.level > allowed {
             let context =
-                if of.variable { "what stands for a variable" } else { "what stands for a constant" };
+                if of.variable { "the substitute for a variable" } else { "the substitute for a constant" };
             self.at_most(value, allowed, context);
             return false;
         }

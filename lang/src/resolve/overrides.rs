@@ -7,7 +7,7 @@
 //! As in TLC, a replaced definition is also replaced inside every instance of its module. Standard modules
 //! keep their own definitions: their theorems are about the real `Nat`.
 
-#![allow(clippy::wildcard_enum_match_arm, reason = "few meanings can take part in an override")]
+#![allow(clippy::wildcard_enum_match_arm, reason = "few kinds of names can be overridden")]
 
 use indexmap::IndexMap;
 

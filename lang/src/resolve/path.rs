@@ -41,7 +41,7 @@ impl<'a> Ctx<'a> {
             Target::Whole { meaning, .. } => Some(meaning),
             Target::Part { .. } => {
                 let refused = unsupported(
-                    "a part of a definition as an operator",
+                    "a subexpression of a definition used as an operator",
                     span,
                     "write it as a `LAMBDA` or give it a name",
                 );
@@ -55,7 +55,7 @@ impl<'a> Ctx<'a> {
         let Some((first, rest)) = steps.split_first() else { return Target::Broken };
         let ast::Selector::Name(begin) = &first.selector else {
             self.errors.push(ResolveError::Unsupported {
-                what: "a path that begins with no name".to_owned(),
+                what: "a path that does not begin with a name".to_owned(),
                 at: first.span,
                 help: Some("begin it with the name of a definition or an instance".to_owned()),
             });
@@ -101,7 +101,7 @@ impl<'a> Ctx<'a> {
             for ((param, rigid), arg) in instance.params.iter().zip(&instance.rigid).zip(args) {
                 let value = self.expr(arg);
                 if *rigid && value.level > Level::Constant {
-                    self.at_most(&value, Level::Constant, "what stands for a constant");
+                    self.at_most(&value, Level::Constant, "the substitute for a constant");
                     return Target::Broken;
                 }
                 values.insert(*param, value);

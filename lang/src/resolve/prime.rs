@@ -47,7 +47,7 @@ impl Ctx<'_> {
     }
 
     /// Reports temporal formulas inside terms, and actions where a state expression is required.
-    #[expect(clippy::wildcard_enum_match_arm, reason = "most forms only refuse temporal operands")]
+    #[expect(clippy::wildcard_enum_match_arm, reason = "most forms only reject temporal operands")]
     fn check_operands(&mut self, kind: &ExprKind, level: Level) {
         match kind {
             ExprKind::Unchanged(inner) => self.not_primed(inner),
@@ -104,13 +104,13 @@ impl Ctx<'_> {
             let inner = first_primed(expr);
             self.errors.push(ResolveError::DoublePrime { at: expr.span, inner });
         }
-        self.at_most(expr, Level::Action, "what is primed");
+        self.at_most(expr, Level::Action, "a primed expression");
     }
 
     /// `expr'`, written at `span`.
     pub(super) fn prime(&mut self, expr: &Expr, span: Span) -> Expr {
         if expr.level == Level::Temporal {
-            self.at_most(expr, Level::State, "what is primed");
+            self.at_most(expr, Level::State, "a primed expression");
             return error(span);
         }
         if expr.level == Level::Action {
@@ -229,7 +229,7 @@ impl Ctx<'_> {
         primed
     }
 
-    #[expect(clippy::wildcard_enum_match_arm, reason = "most forms prime what they are told to")]
+    #[expect(clippy::wildcard_enum_match_arm, reason = "most forms just prime their operands")]
     fn mark_primed(&self, expr: &Expr, priming: bool, params: &[LocalId], primed: &mut [bool]) {
         match &expr.kind {
             ExprKind::Local(id, time) => {

@@ -147,7 +147,7 @@ impl Ctx<'_> {
             return unsupported(
                 format!("`{}`, which mentions both itself and `{other}`", def.name),
                 span,
-                "define one of them without recursion of its own",
+                "define one of them without calling itself",
             );
         }
         let body = def.body.clone();

@@ -60,7 +60,7 @@ impl Ctx<'_> {
             let names: Vec<&str> =
                 order.path.iter().skip(start).map(|id| order.old[*id].name.as_str()).collect();
             let message =
-                format!("with the overrides of the configuration, `{}` is defined by itself", def.name);
+                format!("the overrides of the configuration make the definition of `{}` cyclic", def.name);
             let error = Diagnostic::error(Code("invalid-configuration"), message, def.span, "");
             return Err(error.note(format!("the cycle is {} -> {}", names.join(" -> "), def.name)).into());
         }

@@ -56,8 +56,8 @@ impl<'a> Ctx<'a> {
         let source =
             if let Meaning::Def { id, .. } = meaning { self.templates.source(*id).cloned() } else { None };
         let Some(source) = source else {
-            let what = "a part of what is not a definition of an operator by an expression";
-            return unsupported(what, span, "give the part a name of its own");
+            let what = "a subexpression of anything but an ordinary operator definition";
+            return unsupported(what, span, "give the subexpression a name");
         };
         if source.params.len() != args.len() {
             return self.wrong_arity(&source.name, source.params.len(), args.len(), span, Some(source.span));
@@ -88,7 +88,7 @@ impl<'a> Ctx<'a> {
                 error(span)
             }
             Err(SelectError::Unsupported(what, at)) => {
-                unsupported(what, at, "give the part a name of its own")
+                unsupported(what, at, "give the subexpression a name")
             }
             Err(SelectError::Reported) => error(span),
         }
@@ -130,7 +130,7 @@ impl<'a> Ctx<'a> {
             ast::Selector::First => operand(selection, Some(1)).ok_or(SelectError::Missing(step.span))??,
             ast::Selector::Last => operand(selection, None).ok_or(SelectError::Missing(step.span))??,
             ast::Selector::Inside => {
-                return Err(SelectError::Unsupported("`!@`, a part as an operator,", step.span));
+                return Err(SelectError::Unsupported("`!@`, a subexpression used as an operator,", step.span));
             }
             ast::Selector::Instantiate => self.instantiated(selection, step, values)?,
         };
@@ -176,7 +176,7 @@ impl<'a> Ctx<'a> {
                     match outer {
                         Enclosing::Let(unit) => self.let_definition(unit),
                         Enclosing::Bound => {
-                            let what = "a definition inside of what binds names";
+                            let what = "a definition under a binder";
                             return Err(SelectError::Unsupported(what, step.span));
                         }
                     }
@@ -215,7 +215,7 @@ impl<'a> Ctx<'a> {
             match &bound.pattern {
                 ast::Pattern::Names(bound) => names.extend(bound),
                 ast::Pattern::Tuple(_) => {
-                    return Err(SelectError::Unsupported("a part of what binds a tuple", step.span));
+                    return Err(SelectError::Unsupported("a subexpression under a tuple binder", step.span));
                 }
             }
         }
@@ -227,7 +227,7 @@ impl<'a> Ctx<'a> {
             if arg.level > Level::Constant {
                 // A bound variable is constant, so substituting a state expression for it would be wrong
                 // under a prime.
-                let what = "a part that puts what changes in the place of a bound name";
+                let what = "substituting a non-constant expression for a bound variable";
                 return Err(SelectError::Unsupported(what, step.span));
             }
             let local = self.fresh(name, false);
@@ -356,7 +356,7 @@ fn operand<'a>(selection: Selection<'a>, number: Option<usize>) -> Operand<'a> {
         | ast::ExprKind::Field { .. }
         | ast::ExprKind::Path(_)
         | ast::ExprKind::TemporalQuantifier { .. } => {
-            Some(Err(SelectError::Unsupported("a part of this form by its position", expr.span)))
+            Some(Err(SelectError::Unsupported("selection by position in this construct", expr.span)))
         }
         ast::ExprKind::Paren(_)
         | ast::ExprKind::Label { .. }

@@ -264,7 +264,7 @@ impl<'a> Ctx<'a> {
             return unsupported(what, span, "write a definition for each operator that is passed");
         }
         if self.templates.made.len() > MAX_SPECIALIZATIONS {
-            return unsupported("an operator passed in so many ways", span, "");
+            return unsupported("specializing operators for this many operator arguments", span, "");
         }
         let Some((id, mut all)) = self.make_from(template, &source, &operators, span) else {
             return match operators.iter().find(|operator| matches!(operator, Meaning::Unsupported(_))) {

@@ -1,21 +1,23 @@
-//! Constants that are values of their own: `Nil` in `Value \cup {Nil}`, `Follower` and `Leader` in a variable.
+//! Finds the constants that are meant as model values, such as `Nil` in `Value \cup {Nil}`, or `Follower` and
+//! `Leader` as values of a variable.
 //!
-//! A model checker gives each such constant a value that is equal to itself only, so that hardly any module says that
-//! `Nil` is no `Value`, or that a `Leader` is no `Follower`. In TLA+ they may be the same, and nothing is proved as if they
-//! were not, unless the module says so. Here stands what it means by them: small instances have it so first, and an
-//! invariant that is looked for comes with the `ASSUME` that it needs.
+//! TLC makes a model value distinct from all other values, so few modules state `Nil \notin Value` or
+//! `Leader # Follower`. TLA+ does not imply these, and proofs do not assume them silently. This analysis
+//! recovers the intent: finite instances that respect it are tried first, and an inferred invariant comes
+//! with the `ASSUME` that it needs.
 //!
-//! Only what variables hold is such a value. `Cardinality(S \cup {a}) = Cardinality(S) + 1`, of constants alone, is false
-//! where `a` lies in `S`, and is to stay false.
+//! Only constants that are stored in variables count. The constant formula
+//! `Cardinality(S \cup {a}) = Cardinality(S) + 1` is false if `a \in S`, and must remain refutable.
 
-#![allow(clippy::wildcard_enum_match_arm, reason = "few forms say what a constant is")]
+#![allow(clippy::wildcard_enum_match_arm, reason = "few forms define a constant")]
 
 use std::collections::BTreeSet;
 
 use super::{ConstantId, Expr, ExprKind, FactKind, Module, OperatorId};
 use crate::sort::Sort;
 
-/// Pairs of constants that a module takes to be apart: two elements, or an element and a set that it is not in.
+/// The pairs of constants that a module treats as distinct: two elements, or an element and a set that does
+/// not contain it.
 pub fn apart(module: &Module) -> Vec<(ConstantId, ConstantId)> {
     let is_element =
         |constant: &ConstantId| matches!(module.constants[*constant].sort, Sort::Uninterpreted(_));
@@ -31,7 +33,7 @@ pub fn apart(module: &Module) -> Vec<(ConstantId, ConstantId)> {
             uses.all_are_members(module, &fact.statement);
         }
     }
-    // What a module says beside its theorems may be the only place that puts `Nil` beside a set: `TypeOK`.
+    // A definition that no theorem uses, such as `TypeOK`, may be the only one that adds `Nil` to a set.
     module.operators.iter().for_each(|operator| uses.read(module, &operator.body));
     elements.retain(|constant| uses.seen.contains(constant) && !uses.members.contains(constant));
     let mut pairs = Vec::new();
@@ -44,7 +46,7 @@ pub fn apart(module: &Module) -> Vec<(ConstantId, ConstantId)> {
     pairs
 }
 
-/// Whether a formula reads a variable, through definitions.
+/// Whether a formula reads a variable, directly or through definitions.
 pub fn is_about_states(module: &Module, formula: &Expr) -> bool {
     reads_state(module, formula, &mut BTreeSet::new())
 }
@@ -61,13 +63,13 @@ fn reads_state(module: &Module, expr: &Expr, seen: &mut BTreeSet<OperatorId>) ->
     found
 }
 
-/// What is done with the constants of a module.
+/// How a module uses its constants.
 #[derive(Default)]
 struct Uses {
     seen: BTreeSet<ConstantId>,
-    /// Those that are members of some set, as far as anybody can tell, or of which the module speaks itself.
+    /// The constants that appear to be members of some set, or that a constant-level fact mentions.
     members: BTreeSet<ConstantId>,
-    /// Each with a set that it is added to.
+    /// The pairs `(c, S)` for which `S \cup {c}` occurs.
     beside: BTreeSet<(ConstantId, ConstantId)>,
     opened: BTreeSet<OperatorId>,
     assumed: BTreeSet<OperatorId>,
@@ -79,7 +81,7 @@ impl Uses {
             ExprKind::Constant(constant) => {
                 self.seen.insert(*constant);
             }
-            // What a function is applied to is in its domain.
+            // The argument of a function is in its domain.
             ExprKind::Index(_, key) | ExprKind::Except(_, key, _) => self.member(key),
             ExprKind::In(item, set) if !matches!(set.kind, ExprKind::SetEnum(_)) => self.member(item),
             ExprKind::Apply(_, args, _) | ExprKind::ConstantApply(_, args) => {
@@ -87,7 +89,7 @@ impl Uses {
                     self.member(arg);
                 }
             }
-            // That is asked, or claimed.
+            // Comparing two constants suggests that they may be equal.
             ExprKind::Equal(left, right) if is_constant(left) && is_constant(right) => {
                 self.member(left);
                 self.member(right);
@@ -114,7 +116,7 @@ impl Uses {
         }
     }
 
-    /// Where a module speaks of constants alone, it says itself what they are.
+    /// Excludes all constants of a constant-level fact, since the module constrains them explicitly.
     fn all_are_members(&mut self, module: &Module, expr: &Expr) {
         self.member(expr);
         if let ExprKind::Apply(operator, _, _) = &expr.kind
@@ -130,7 +132,7 @@ fn is_constant(expr: &Expr) -> bool {
     matches!(expr.kind, ExprKind::Constant(_))
 }
 
-/// The constants that a union lists, and those that are sets in it.
+/// Collects the constants that a union lists as elements, and those that are its operands.
 fn parts(expr: &Expr, elements: &mut Vec<ConstantId>, sets: &mut Vec<ConstantId>) {
     match &expr.kind {
         ExprKind::Union(left, right) => {

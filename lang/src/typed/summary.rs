@@ -1,5 +1,5 @@
-//! What an expression is made of, in three words: enough to pass over parts in which there is nothing to look for, and
-//! to leave alone what is too large to be written out.
+//! A small summary stored in each expression. It lets walks skip irrelevant subtrees, and detects expressions
+//! that are too large to expand.
 
 use super::{Arithmetic, Expr, ExprKind, LocalId};
 use crate::ids::Id;
@@ -8,30 +8,30 @@ use crate::sort::Sort;
 /// Forms of expression that walks look for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Form {
-    /// It binds names.
+    /// It binds variables.
     Binder,
-    /// It may read a state: a variable, an operator applied, `UNCHANGED e`, `[A]_v`.
+    /// It may read a state: a variable, an operator application, `UNCHANGED e`, `[A]_v`.
     State,
-    /// An operator applied.
+    /// An operator application.
     Apply,
-    /// It speaks of lengths: `Len(s)`, `IsSequence(s)`, `Seq(S)`.
+    /// It involves sequence lengths: `Len(s)`, `IsSequence(s)`, `Seq(S)`.
     Length,
-    /// It compares the size of a set with 1 or 2, or adds such a number: `Cardinality(S) - 1`.
+    /// A cardinality is compared with 1 or 2, or offset by it: `Cardinality(S) - 1`.
     Few,
-    /// It takes one of two values by a condition.
+    /// A conditional.
     If,
-    /// It is a formula, or a term that may have a shorter form: not so a value that is built of names and literals.
+    /// A formula, or a term that rewriting may simplify, unlike a value built from names and literals.
     Reducible,
 }
 
-/// Which forms occur, which names may, and how many parts there are.
+/// The forms that occur in an expression, the locals that may occur, and its size.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Summary {
     /// A bit for each form.
     forms: u8,
-    /// A bit for each name, which it shares with others.
+    /// A Bloom filter of the locals, with one bit for each.
     names: u64,
-    /// How many expressions it is written with; what is shared counts as often as it occurs.
+    /// The number of nodes; a shared node counts once per occurrence.
     n_parts: u32,
 }
 
@@ -79,7 +79,7 @@ fn bit(form: Form) -> u8 {
     }
 }
 
-/// Whether a term may have a shorter form although its parts do not.
+/// Whether rewriting may simplify a term even if its operands are in normal form.
 #[expect(clippy::wildcard_enum_match_arm, reason = "few kinds only build a value")]
 fn is_reducible(kind: &ExprKind) -> bool {
     use ExprKind as K;
@@ -105,7 +105,7 @@ fn is_reducible(kind: &ExprKind) -> bool {
     }
 }
 
-/// The forms of an expression of this kind, its parts aside.
+/// The forms of the top node of an expression.
 #[expect(clippy::wildcard_enum_match_arm, reason = "few kinds are of a form that is looked for")]
 fn own_forms(kind: &ExprKind) -> u8 {
     match kind {

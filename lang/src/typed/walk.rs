@@ -1,14 +1,14 @@
-//! The direct parts of a typed expression, and the names that it binds.
+//! The children of a typed expression, and the variables that it binds.
 
 use super::{Binder, Expr, ExprKind};
 
 impl Expr {
-    /// The names that the expression binds at its head.
+    /// The variables that the top node binds.
     pub fn binders(&self) -> &[Binder] {
         self.kind.binders()
     }
 
-    /// Visits each direct part, the domains of its binders first.
+    /// Visits each child, starting with the domains of the binders.
     pub fn for_each_child<'a>(&'a self, visit: &mut dyn FnMut(&'a Expr)) {
         self.kind.for_each_child(visit);
     }

@@ -171,7 +171,7 @@ impl IdMap {
     fn sort(&self, sort: VcSort) -> VcSort {
         match sort {
             VcSort::Uninterpreted(own) => {
-                VcSort::Uninterpreted(self.sorts[own.index()].expect("variables have sorts that were met"))
+                VcSort::Uninterpreted(self.sorts[own.index()].expect("the sorts of variables were recorded"))
             }
             VcSort::Bool | VcSort::Int => sort,
         }

@@ -7,7 +7,8 @@ use super::{Infer, Symbols, alone, is_theorem, place_by_premises, statement_of, 
 use crate::ids::Id;
 use crate::typed::{AssumedAbout, AssumedSort, ConstantId};
 
-/// Adds these facts to the sort assumptions in `found`, or adds new ones. `placed` are the constants of known type.
+/// Adds these facts to the sort assumptions in `found`, or adds new ones. `typed` are the constants of known
+/// type.
 pub(super) fn add_sort_assumptions(
     infer: &Infer<'_>,
     kept: &[usize],

@@ -80,12 +80,12 @@ fn each_code() {
 fn messages_point_at_the_smallest_text() {
     assert_eq!(
         only("A == a b"),
-        ("`b` cannot stand here".to_owned(), "b".to_owned(), "write an operator here".to_owned())
+        ("unexpected `b`".to_owned(), "b".to_owned(), "write an operator here".to_owned())
     );
     assert_eq!(only("A == a \\subsetq b").2, "did you mean `\\subseteq`?");
     assert_eq!(only("A == a +\nB == 1").1, "+");
     assert_eq!(only("A == [f EXCEPT [x] = 1]").2, "write `!` here");
-    assert_eq!(only("A == NEW").0, "`NEW` cannot stand here");
+    assert_eq!(only("A == NEW").0, "unexpected `NEW`");
     for (text, help) in [
         ("A == x == 3", "write `=` here"),
         ("A == /\\ x' == y + 1\n     /\\ y = 2", "write `=` here"),
@@ -100,7 +100,7 @@ fn messages_point_at_the_smallest_text() {
         ("A == x < 1 && y = 2", "write `/\\` for `&&`, or put one of the two in parentheses"),
         ("A == x \\wedge y", "write `/\\` for `\\wedge`"),
         ("A == x &lt; 3 /\\ x &lt; 4", "did you mean `<`?"),
-        ("Gr\u{f6}\u{df}e == 3", "names have the letters A to Z, digits and `_`"),
+        ("Gr\u{f6}\u{df}e == 3", "names consist of the letters A to Z, digits and `_`"),
         ("A == UNCHANGED x, y", "write `UNCHANGED <<x, y>>` for several variables"),
     ] {
         assert_eq!(only(text).2, help, "{text}");
