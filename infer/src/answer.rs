@@ -1,4 +1,4 @@
-//! What came of a search, as data for reports.
+//! The result of invariant inference, as data for reports.
 
 use engine::driver::Run;
 use eval::instance::Instance;
@@ -9,110 +9,111 @@ use lang::typed::Module;
 
 use crate::text::Change;
 
-/// What came of a search.
+/// The result of invariant inference on one module.
 #[derive(Debug)]
 pub struct Answer {
-    /// The module that states are about.
+    /// The typed module that the states in the result belong to.
     pub module: Module,
-    /// The claims, as the module writes them.
+    /// The properties to prove, as written in the module.
     pub claims: Vec<String>,
-    /// What was found.
+    /// The outcome of the search.
     pub found: Found,
-    /// The check of the configured model, which found no violation.
+    /// The result of model checking the TLC configuration, if the module has one.
     pub model: Option<engine::model::outcome::ModelOutcome>,
 }
 
-/// What was found.
+/// The outcome of invariant inference.
 #[derive(Debug)]
 pub enum Found {
-    /// The prover needs nothing more than the module has.
+    /// The module is proved without additional conjuncts.
     Nothing(Box<Run>),
-    /// With these conjuncts the claims are inductive, and the prover proved the module with them.
+    /// The inferred conjuncts make the properties inductive, and the prover proved the module with them.
     Invariant(Box<Invariant>),
-    /// A behaviour comes to a state in which a claim is false.
+    /// A trace from an initial state violates a property.
     Violation(Box<Violation>),
-    /// Nothing was proved.
+    /// The search found neither a proof nor a violation.
     Partial(Box<Partial>),
 }
 
-/// Conjuncts that make claims inductive.
+/// An inferred inductive invariant, with its proof.
 #[derive(Debug)]
 pub struct Invariant {
-    /// The conjuncts, in the order in which they are written.
+    /// The inferred conjuncts, in the order in which they are written.
     pub conjuncts: Vec<Conjunct>,
-    /// The module with them.
+    /// The edit that adds them to the module.
     pub change: Change,
-    /// Its proof.
+    /// The prover's run on the edited module.
     pub run: Run,
 }
 
-/// A formula that holds in all states.
+/// An inferred conjunct of the invariant.
 #[derive(Clone, Debug)]
 pub struct Conjunct {
-    /// Its text.
+    /// Its TLA+ text.
     pub text: String,
-    /// Why it is needed, if that can be shown on a small instance.
+    /// A counterexample to induction that shows why it is needed, if a small instance has one.
     pub need: Option<Need>,
 }
 
-/// A step that breaks something, so that a conjunct has to exclude it.
+/// A counterexample to induction that an additional conjunct must exclude.
 #[derive(Clone, Debug)]
 pub struct Need {
-    /// What is false after the step.
+    /// The formula that is false after the step.
     pub broken: Broken,
-    /// The action, if the state before the step is not bad enough by itself.
+    /// The action taken, or `None` if the formula is already false in `before`.
     pub label: Option<Label>,
-    /// The instance.
+    /// The finite instance.
     pub instance: Instance,
-    /// The state that the conjunct excludes, and no other does.
+    /// The state before the step. If the example justifies a conjunct, no other conjunct excludes this state.
     pub before: State,
     /// The state after the step.
     pub after: State,
 }
 
-/// What a step breaks.
+/// The formula that a counterexample to induction falsifies.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Broken {
-    /// A claim, as the module calls it.
+    /// A property, by its name in the module.
     Claim(String),
-    /// Another conjunct that was found, by position.
+    /// Another inferred conjunct, by index.
     Conjunct(usize),
 }
 
-/// A behaviour that refutes a claim.
+/// A trace that violates a property.
 #[derive(Clone, Debug)]
 pub struct Violation {
-    /// What is false in its last state.
+    /// The violated property.
     pub claim: String,
-    /// The instance.
+    /// The finite instance.
     pub instance: Instance,
-    /// The behaviour.
+    /// The trace from an initial state.
     pub trace: Trace,
 }
 
-/// How far a search came that proved nothing.
+/// The progress of a search that ended without a proof.
 #[derive(Clone, Debug, Default)]
 pub struct Partial {
-    /// Conjuncts that the claims rest on in a small instance, but that are not proved.
+    /// Conjuncts that the properties depend on in a small instance, but that are not proved.
     pub candidates: Vec<Conjunct>,
-    /// Those of them, by position, for which nothing was found that keeps them even there.
+    /// The indices of the candidates that were not shown to be preserved even in that instance.
     pub unkept: Vec<usize>,
-    /// What the prover did not prove of them.
+    /// The obligations that the prover left unproved with these candidates.
     pub open: Vec<String>,
-    /// Actions that can never happen. If there are some, and nothing is open, that alone keeps the proof from counting.
+    /// Actions that are never enabled. If there are any and `open` is empty, the proof is complete but
+    /// vacuous.
     pub dead: Vec<String>,
-    /// The claim for which nothing was found, if it was that.
+    /// The property for which no supporting conjuncts were found, if that ended the search.
     pub unsupported: Option<String>,
-    /// A step that breaks a claim although all claims hold before it.
+    /// A counterexample to induction for the properties alone, without inferred conjuncts.
     pub breach: Option<Need>,
-    /// A variable that holds a function on an infinite set: then no conjuncts are looked for.
+    /// A variable that holds a function with an infinite domain, which rules out the search for conjuncts.
     pub endless: Option<String>,
-    /// Whether a step of the module is too large to be asked about.
+    /// Whether the next-state relation is too large to encode as a circuit.
     pub is_too_large: bool,
     /// Why the search ended early, if it did.
     pub stopped: Option<engine::stop::Reason>,
-    /// How many reachable states walks have met.
+    /// The number of reachable states that random walks visited.
     pub n_states: usize,
-    /// Whether these are all states of that instance.
+    /// Whether the state space of the first instance was searched exhaustively for violations.
     pub is_all: bool,
 }

@@ -1,4 +1,4 @@
-//! A candidate: a disjunction that may be an invariant, in the expressions of the module.
+//! Candidate invariants: universally quantified clauses over typed expressions.
 
 use lang::source::Span;
 use lang::typed::{Binder, Expr, LocalId};
@@ -6,7 +6,7 @@ use vcgen::expr::{for_all, mentions_free, not, or};
 
 use crate::vocabulary::roles::Role;
 
-/// A name of which a candidate is said, for all members of a set; that may speak of the names before it.
+/// A universally quantified variable of a candidate. Its domain may mention earlier bound variables.
 #[derive(Clone, Debug)]
 pub(crate) struct Name {
     pub(crate) local: LocalId,
@@ -14,18 +14,19 @@ pub(crate) struct Name {
     pub(crate) role: Role,
 }
 
-/// A disjunction, for all values of its names.
+/// A universally quantified disjunction of literals that may be an invariant.
 #[derive(Clone, Debug)]
 pub(crate) struct Candidate {
     pub(crate) names: Vec<Name>,
-    /// Each with whether it is to be true.
+    /// The atoms, each with its sign (`true` for a positive literal).
     pub(crate) literals: Vec<(Expr, bool)>,
-    /// How much there is to read.
+    /// A measure of syntactic size; cheaper candidates are preferred.
     pub(crate) cost: u32,
 }
 
 impl Candidate {
-    /// What it says, with each literal as far outside as it can stand, so that its circuit is small.
+    /// Builds the formula, moving each literal out of as many quantifiers as possible (miniscoping) to keep
+    /// its circuit small.
     pub(crate) fn formula(&self, span: Span) -> Expr {
         let literal = |(atom, sign): &(Expr, bool)| if *sign { atom.clone() } else { not(atom) };
         let mut outer: Vec<Expr> = self.literals.iter().map(literal).collect();

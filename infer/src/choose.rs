@@ -1,8 +1,11 @@
-//! From the claim backwards: which candidates does a step need to keep it, which do these need, and so on. Where a step
-//! breaks something although all candidates hold, one more is made that excludes the state before it.
+//! Selects an inductive set of candidates, working backward from the properties.
 //!
-//! Invariant: what is chosen is inductive on some instances, as far as their circuits say what TLA+ says; whether it is
-//! so on all of them is for the prover to find out.
+//! The *support* of a goal is a set of candidates relative to which the goal is inductive. Each candidate in
+//! a support becomes a goal in turn. If a goal has a counterexample to induction, a candidate that excludes
+//! the state before the step is added, much as in IC3.
+//!
+//! Invariant: the selection is inductive on a few finite instances, provided that their circuits are faithful
+//! to TLA+. Only the prover can establish it for all instances.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -15,39 +18,40 @@ use crate::pool::{CandidateId, Pool};
 use crate::protocol::is_place;
 use crate::states::WorldId;
 
-/// Conflicts for the question whether something is kept, and for each attempt to do without a candidate.
+/// The SAT conflict budgets for checking that a goal is preserved, and for each attempt to drop a candidate.
 const NARROW: u64 = 300_000;
 const WITHOUT: u64 = 20_000;
-/// Conflicts for a look at another instance: a step that breaks something is found soon, or there is none.
+/// The SAT conflict budget for checking an additional instance. A counterexample, if any, is usually found
+/// early.
 const GLANCE: u64 = 1_500;
 
-/// Something that is to hold after each step.
+/// A formula that every step must preserve.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Goal {
-    /// A claim about states, or after these one about steps.
+    /// A property, by index: state properties come first, then step properties.
     Claim(usize),
     Candidate(CandidateId),
 }
 
-/// Why nothing is chosen.
+/// The reason why no inductive set was selected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Unsupported {
-    /// No candidates keep this claim.
+    /// No set of candidates supports the property with this index.
     Claim(usize),
-    /// It was not found out in time.
+    /// The time ran out.
     Budget,
 }
 
-/// What is said of a goal where some candidates hold.
+/// The result of checking whether a goal is inductive relative to some candidates.
 enum Kept {
-    /// These of them keep it.
+    /// The goal is preserved, and this subset of the candidates suffices (an unsat core).
     By(Vec<CandidateId>),
-    /// This circuit has a step that breaks it.
+    /// The circuit with this index has a counterexample to induction.
     Not(usize),
     Unknown,
 }
 
-/// What candidates are chosen for.
+/// The properties to make inductive, with the initial predicate.
 #[derive(Clone, Copy)]
 pub(crate) struct Claims<'a> {
     pub(crate) init: &'a Expr,
@@ -55,15 +59,16 @@ pub(crate) struct Claims<'a> {
     pub(crate) of_steps: &'a [(String, Expr)],
 }
 
-/// Chooses among candidates.
+/// The state of the backward search for an inductive set of candidates.
 pub(crate) struct Chooser<'a> {
     pub(crate) pool: Pool<'a>,
     claims: Claims<'a>,
-    /// One step of each instance that is asked, the smallest first.
+    /// The one-step circuit of each instance in use, smallest first.
     circuits: Vec<(WorldId, OneStep<'a>)>,
-    /// What keeps each goal, as far as it is known.
+    /// The support of each goal that has one so far.
     supports: BTreeMap<Goal, Vec<CandidateId>>,
-    /// Whether claims have to follow from what is chosen, rather than hold before a step, too.
+    /// Whether the candidates must imply the properties. If not, the properties are also assumed before each
+    /// step.
     are_implied: bool,
 }
 
@@ -72,7 +77,7 @@ impl<'a> Chooser<'a> {
         Self { pool, claims, circuits: vec![circuit], supports: BTreeMap::new(), are_implied: false }
     }
 
-    /// Says how claims are taken from now on; gives how they were.
+    /// Sets whether the candidates must imply the properties, and returns the previous setting.
     pub(crate) fn imply(&mut self, are_implied: bool) -> bool {
         if self.are_implied != are_implied {
             self.supports.clear();
@@ -84,13 +89,13 @@ impl<'a> Chooser<'a> {
         (0..self.claims.of_states.len() + self.claims.of_steps.len()).map(Goal::Claim)
     }
 
-    /// Whether a goal is about a step, rather than about any state.
+    /// Whether a goal is checked after a step, rather than in an arbitrary state.
     pub(crate) fn is_after_step(&self, goal: Goal) -> bool {
         let Goal::Claim(at) = goal else { return true };
         !self.are_implied || self.claims.of_states.get(at).is_none_or(is_place)
     }
 
-    /// A small set of candidates that keeps the claims and itself.
+    /// Selects a small set of candidates that is inductive together with the properties.
     pub(crate) fn choose(&mut self) -> Result<Vec<CandidateId>, Unsupported> {
         loop {
             let (chosen, open) = self.so_far();
@@ -101,7 +106,8 @@ impl<'a> Chooser<'a> {
         }
     }
 
-    /// What the claims rest on as far as it is known, and the goals of which it is not known.
+    /// Returns the candidates that the properties transitively depend on, and the goals that still lack a
+    /// support.
     pub(crate) fn so_far(&self) -> (Vec<CandidateId>, Vec<Goal>) {
         let (mut chosen, mut open) = (Vec::new(), Vec::new());
         let mut work: Vec<Goal> = self.claims().collect();
@@ -121,7 +127,7 @@ impl<'a> Chooser<'a> {
         (chosen, open)
     }
 
-    /// Whether these candidates keep themselves without the claims, which follow from them.
+    /// Whether these candidates are inductive without the properties, and imply them.
     pub(crate) fn implies(&mut self, chosen: &[CandidateId]) -> bool {
         let were_implied = std::mem::replace(&mut self.are_implied, true);
         let mut goals = self.claims().chain(chosen.iter().copied().map(Goal::Candidate));
@@ -130,12 +136,13 @@ impl<'a> Chooser<'a> {
         is_so
     }
 
-    /// Whether the steps of an instance are asked about.
+    /// Whether the circuit of an instance is in use.
     pub(crate) fn asks(&self, world: WorldId) -> bool {
         self.circuits.iter().any(|(own, _)| *own == world)
     }
 
-    /// Asks about the steps of one more instance from now on, if what is chosen does not keep one of these goals there.
+    /// Adds the circuit of another instance if `chosen` does not preserve one of `goals` there. Returns
+    /// whether it was added.
     pub(crate) fn widen(
         &mut self,
         circuit: (WorldId, OneStep<'a>),
@@ -152,7 +159,8 @@ impl<'a> Chooser<'a> {
         is_needed
     }
 
-    /// Few candidates that keep a goal; nothing if it is a candidate that has to go. Those that are chosen cost nothing.
+    /// Finds a small support for a goal, preferring candidates in `chosen`. Returns `None` if the goal is a
+    /// candidate that must be discarded.
     fn support(
         &mut self,
         goal: Goal,
@@ -186,7 +194,8 @@ impl<'a> Chooser<'a> {
         }
     }
 
-    /// Gives up a goal, which may be false in a state that cannot be excluded.
+    /// Abandons a goal: bans a candidate, or returns an error for a property. `state` falsifies the goal and
+    /// cannot be excluded.
     fn give_up(&mut self, goal: Goal, state: Option<(WorldId, State)>) -> Result<(), Unsupported> {
         match goal {
             Goal::Claim(claim) => Err(Unsupported::Claim(claim)),
@@ -200,7 +209,7 @@ impl<'a> Chooser<'a> {
         }
     }
 
-    /// An initial state that walks have missed, and in which a candidate is false.
+    /// Searches for an initial state, missed by the random walks, that falsifies a candidate.
     fn false_at_first(&mut self, goal: Goal) -> Option<(WorldId, State)> {
         let Goal::Candidate(own) = goal else { return None };
         let (world, step) = &mut self.circuits[0];
@@ -210,7 +219,8 @@ impl<'a> Chooser<'a> {
         Some((*world, found??.0))
     }
 
-    /// Leaves out of what keeps a goal as much as can be, the costliest first; those that are chosen stay.
+    /// Minimizes a support by dropping the most expensive candidates first. Those in `chosen` are always
+    /// available.
     fn fewest(&mut self, goal: Goal, mut core: Vec<CandidateId>, chosen: &[CandidateId]) -> Vec<CandidateId> {
         let alive = chosen.iter().copied().filter(|id| self.pool.alive().contains(id));
         let chosen: Vec<CandidateId> = alive.collect();
@@ -232,7 +242,7 @@ impl<'a> Chooser<'a> {
         order
     }
 
-    /// Leaves out one after the other what the rest does without, the costliest first.
+    /// Removes the candidates that the others do not need, most expensive first.
     fn without_needless(&mut self, mut chosen: Vec<CandidateId>) -> Vec<CandidateId> {
         for needless in self.costliest_first(&chosen) {
             let rest: Vec<CandidateId> = chosen.iter().copied().filter(|id| *id != needless).collect();
@@ -251,12 +261,12 @@ impl<'a> Chooser<'a> {
         chosen
     }
 
-    /// The candidates that keep a goal.
+    /// The support of a goal.
     pub(crate) fn rests_on(&self, goal: Goal) -> &[CandidateId] {
         self.supports.get(&goal).map_or(&[], Vec::as_slice)
     }
 
-    /// A step that breaks a goal although these hold before it.
+    /// Finds a counterexample to induction for a goal, with `held` assumed before the step.
     pub(crate) fn breach(&mut self, goal: Goal, held: &[CandidateId]) -> Option<(WorldId, Case)> {
         self.forget();
         let Kept::Not(circuit) = self.kept(goal, held, WITHOUT) else { return None };
@@ -291,8 +301,8 @@ impl<'a> Chooser<'a> {
         Kept::By(held.iter().copied().filter(|id| core.contains(id)).collect())
     }
 
-    /// What is assumed where something is to go wrong with a goal: that it does, by a step; the claims; and last what is
-    /// `held`.
+    /// Builds the SAT assumptions for a counterexample, in this order: the negated goal, the step, the
+    /// properties, and `held`.
     fn against(&mut self, circuit: usize, goal: Goal, held: &[CandidateId]) -> Vec<Gate> {
         let Claims { of_states, of_steps, .. } = self.claims;
         let is_after_step = self.is_after_step(goal);

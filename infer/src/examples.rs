@@ -1,4 +1,4 @@
-//! Why a conjunct is needed: a state that only it excludes, and the step from there that breaks something else.
+//! Justifies each inferred conjunct with a counterexample to induction that only this conjunct excludes.
 
 use eval::successors::{Stepper, Steps};
 use refute::Case;
@@ -8,7 +8,8 @@ use crate::choose::{Chooser, Goal};
 use crate::pool::CandidateId;
 use crate::states::Worlds;
 
-/// An example for one of several conjuncts, each of which stands for some candidates. `claim` names a claim.
+/// Finds the justification for the conjunct at `position`. Each conjunct is a group of merged candidates, and
+/// `claim` maps the index of a property to its name.
 pub(crate) fn need(
     chooser: &mut Chooser<'_>,
     (conjuncts, position): (&[Vec<CandidateId>], usize),
@@ -27,7 +28,7 @@ pub(crate) fn need(
     })
 }
 
-/// A step that breaks a goal although these candidates are `held`.
+/// Finds a counterexample to induction for a goal, with the candidates in `held` assumed before the step.
 pub(crate) fn breach(
     chooser: &mut Chooser<'_>,
     (goal, broken): (Goal, Broken),

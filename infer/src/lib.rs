@@ -1,14 +1,17 @@
-//! `infer`: finds the conjuncts that make a claim inductive.
+//! Invariant inference: finds conjuncts that make the properties of a module inductive.
 //!
-//! ```text
-//! module ─protocol, typing→ behaviour and claims ─states→ small instances, and states that they reach
-//!        ─vocabulary→ what the module can say
-//!        ─choose→ a step that breaks a claim ─separate→ a clause that excludes it, and no state that is reached;
-//!                 the same for that clause, until no step breaks anything
-//!        ─merge, wording→ conjuncts ─text→ the module with them ─proof→ what the prover says of it
-//! ```
+//! The steps, by module:
 //!
-//! Invariant: only the prover's own proof of the finished text makes an invariant; everything before it proposes.
+//! - `protocol` and `typing` extract the specification, its properties and a type invariant.
+//! - `states` picks small finite instances and samples their reachable states.
+//! - `vocabulary` collects the terms and predicates that conjuncts may use.
+//! - `choose` finds a counterexample to induction, and `separate` learns a clause that excludes it but no
+//!   sampled state. Both repeat until the properties and clauses are inductive on the instances.
+//! - `merge` and `pretty` turn the clauses into readable conjuncts, and `edit` inserts them into the module.
+//! - `proof` runs the prover on the edited module.
+//!
+//! Invariant: conjuncts count as an invariant only if the prover proves the edited text. All earlier steps
+//! are heuristics.
 
 mod candidate;
 mod choose;

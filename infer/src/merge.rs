@@ -1,6 +1,6 @@
-//! Conjuncts that differ in one value only are written as one: `x = "a" => P` and `x = "b" => P` are
+//! Merges conjuncts that differ in a single value: `x = "a" => P` and `x = "b" => P` become
 //! `x \in {"a", "b"} => P`.
-#![allow(clippy::wildcard_enum_match_arm, reason = "few forms can be put together")]
+#![allow(clippy::wildcard_enum_match_arm, reason = "few forms can be merged")]
 
 use std::sync::Arc;
 
@@ -11,20 +11,20 @@ use lang::typed::{Expr, ExprKind as K, Module};
 use crate::candidate::{Candidate, Name};
 use crate::expr::{formula, is_literal};
 
-/// A candidate that stands for several of the chosen ones.
+/// A candidate that replaces one or more of the selected candidates.
 #[derive(Clone, Debug)]
 pub(crate) struct Merged {
     pub(crate) candidate: Candidate,
-    /// Which, by position.
+    /// The indices of the candidates that it replaces.
     pub(crate) of: Vec<usize>,
 }
 
-/// Puts together what belongs together, in the order of what was chosen.
+/// Merges candidates until no two can be merged, preserving their order.
 pub(crate) fn merged(module: &Module, chosen: &[&Candidate]) -> Vec<Merged> {
     let single =
         |(position, own): (usize, &&Candidate)| Merged { candidate: (*own).clone(), of: vec![position] };
     let mut all: Vec<Merged> = chosen.iter().enumerate().map(single).collect();
-    // What was put together may differ from something else in one value again.
+    // A merged candidate may in turn be mergeable with another one.
     loop {
         let n_before = all.len();
         for own in std::mem::take(&mut all) {
@@ -45,7 +45,7 @@ pub(crate) fn merged(module: &Module, chosen: &[&Candidate]) -> Vec<Merged> {
     }
 }
 
-/// Two candidates as one, if they differ in the value of one term.
+/// Merges two candidates if they differ only in the value that one term is compared with.
 fn both(module: &Module, one: &Candidate, other: &Candidate) -> Option<Candidate> {
     let head = |name: &Name| (name.local, print(module, &name.set));
     if one.names.iter().map(head).ne(other.names.iter().map(head))
@@ -71,7 +71,7 @@ fn both(module: &Module, one: &Candidate, other: &Candidate) -> Option<Candidate
     Some(found)
 }
 
-/// `x = "a"` or `x = "b"` as `x \in {"a", "b"}`.
+/// Combines `x = "a"` and `x = "b"` into `x \in {"a", "b"}`.
 fn cases(module: &Module, one: &Expr, other: &Expr) -> Option<Expr> {
     let parts = |literal: &Expr| match &literal.kind {
         K::Equal(term, value) if is_literal(value) => Some((term.clone(), vec![value.clone()])),

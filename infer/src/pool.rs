@@ -1,6 +1,6 @@
-//! The candidates that were made so far, and the states that they have to be true in.
+//! The pool of candidates generated so far, and the sample states in which they must hold.
 //!
-//! Invariant: a candidate that is alive is true in all states that were met or presumed.
+//! Invariant: a live candidate is true in every state that was reached or is presumed reachable.
 
 use std::collections::BTreeSet;
 use std::panic::resume_unwind;
@@ -18,33 +18,33 @@ use crate::candidate::Candidate;
 use crate::separate::{Clause, Language, Separator};
 use crate::states::{Explorer, STACK_BYTES, WorldId, Worlds};
 
-/// How many states the first instance has at first, and at most.
+/// The initial and the maximum number of sample states of the first instance.
 const FIRST_STATES: usize = 400;
 const MAX_STATES: usize = 25_600;
-/// How many states are looked at after one that is presumed.
+/// The number of states explored from a state that is presumed reachable.
 const FOLLOWING: usize = 40;
 
 define_id! {
-    /// A candidate that was made.
+    /// The index of a candidate in the pool.
     pub(crate) struct CandidateId;
 }
 
-/// Candidates and states.
+/// The generated candidates and the sample states.
 pub(crate) struct Pool<'a> {
     explorer: Explorer<'a>,
     worlds: &'a Worlds,
-    /// The walks of each instance.
+    /// The random walks of each instance.
     swarms: Vec<Swarm<'a>>,
     n_states: usize,
     separator: Separator<'a>,
     made: IndexMap<Clause, (Candidate, Expr)>,
     alive: BTreeSet<CandidateId>,
-    /// A behaviour that violates a claim, once a walk was one.
+    /// A violation of a property, if a walk has found one.
     pub(crate) violation: Option<Box<Violation>>,
 }
 
 impl<'a> Pool<'a> {
-    /// No candidates, and the first states.
+    /// Creates a pool without candidates and samples the first states.
     pub(crate) fn new(explorer: Explorer<'a>, worlds: &'a Worlds, separator: Separator<'a>) -> Self {
         let swarms = worlds
             .instances
@@ -57,13 +57,13 @@ impl<'a> Pool<'a> {
         pool
     }
 
-    /// The states that walks have met.
+    /// The states that the walks have reached.
     pub(crate) fn reached(&self) -> Vec<(WorldId, &State)> {
         let swarms = self.worlds.instances.ids().zip(&self.swarms);
         swarms.flat_map(|(world, own)| own.states().map(move |state| (world, state))).collect()
     }
 
-    /// A variable that has a function on an infinite set, which no circuit holds.
+    /// The name of a variable that holds a function with an infinite domain, which circuits cannot represent.
     pub(crate) fn endless(&self) -> Option<String> {
         let first = self.swarms.first()?.states().next()?;
         let (id, _) = first.iter_enumerated().find(|(_, value)| is_endless(value))?;
@@ -78,30 +78,30 @@ impl<'a> Pool<'a> {
         &self.made[id.index()].1
     }
 
-    /// Those that nothing speaks against yet.
+    /// The candidates that are neither falsified nor banned.
     pub(crate) fn alive(&self) -> &BTreeSet<CandidateId> {
         &self.alive
     }
 
-    /// Goes on with another language.
+    /// Switches to another clause language.
     pub(crate) fn speak(&mut self, language: Language) {
         self.separator.speak(language);
     }
 
-    /// Leaves a candidate out from now on.
+    /// Discards a candidate and prevents it from being generated again.
     pub(crate) fn ban(&mut self, id: CandidateId) {
         if self.alive.remove(&id) {
             self.separator.ban(self.made.keys()[id.index()].clone());
         }
     }
 
-    /// Whether there is no more to look for.
+    /// Whether the search must end, because it found a violation or was stopped.
     pub(crate) fn is_over(&self) -> bool {
         self.violation.is_some() || self.explorer.stop.is_set()
     }
 
-    /// A candidate that is false in a state which those that are `held` let pass: the cheapest that is alive, or else a new
-    /// one, if the language has any.
+    /// Finds a candidate outside `held` that excludes the state before a counterexample step: the cheapest
+    /// live one, or else a new one if the language has any.
     pub(crate) fn exclude(
         &mut self,
         world: WorldId,
@@ -116,7 +116,8 @@ impl<'a> Pool<'a> {
         if let Some(position) = self.separator.first_false(world, state, clauses) {
             return Some(known[position]);
         }
-        // Where many candidates are made, most of them are false, and more states are the cheapest way to tell.
+        // When many candidates are generated, most are not invariants, and more states are the cheapest way
+        // to find out.
         if self.made.len().pow(2) > self.n_states {
             self.grow();
         }
@@ -125,15 +126,17 @@ impl<'a> Pool<'a> {
         let id = CandidateId::from_index(entry.index());
         let formula = candidate.formula(self.explorer.protocol.next.span);
         entry.or_insert((candidate, formula));
-        // A circuit that lets a state pass which a candidate excludes reads that candidate in another way.
+        // If the candidate was already live, the circuit and the evaluator disagree about it, so it is
+        // unusable.
         if !self.alive.insert(id) {
             self.ban(id);
         }
         Some(id)
     }
 
-    /// Takes note of a state that no invariant in this language excludes; then none excludes what follows it either.
-    /// Gives a claim that is false in one of these, if there is one: this language does not prove it.
+    /// Presumes a state reachable because no invariant of the current language excludes it; the same then
+    /// holds for its successors. If one of these states falsifies a property, returns its index: this
+    /// language cannot prove it.
     pub(crate) fn presume(&mut self, world: WorldId, state: State) -> Option<usize> {
         let mut swarm = self.swarms[world.index()].restarted(state, self.explorer.options.seed);
         let broken = self.explorer.walk(&mut swarm, FOLLOWING);
@@ -145,12 +148,13 @@ impl<'a> Pool<'a> {
         broken.map(|(_, claim)| claim)
     }
 
-    /// Looks at twice as many states.
+    /// Doubles the number of sample states.
     pub(crate) fn grow(&mut self) {
         self.grow_to(MAX_STATES.min(2 * self.n_states));
     }
 
-    /// Looks at so many states of the first instance, and at as many of the others as are their share.
+    /// Samples up to `n_states` states of the first instance, and a proportional number of each other
+    /// instance.
     pub(crate) fn grow_to(&mut self, n_states: usize) {
         if self.n_states >= n_states {
             return;

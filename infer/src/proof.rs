@@ -1,4 +1,4 @@
-//! Puts texts to the prover, and reads off which conjuncts it did not prove.
+//! Runs the prover on the original or edited module, and maps unproved obligations back to conjuncts.
 
 use std::collections::BTreeSet;
 
@@ -18,12 +18,13 @@ use vcgen::obligation::{ObligationIdx, ObligationKind, VacuitySubject};
 
 use crate::text::Change;
 
-/// The largest budget for what may well fail.
+/// The budget, in resource units, for an attempt that is likely to fail.
 const BRIEF: u32 = 300_000;
-/// The same for what no small instance speaks against.
+/// The budget for conjuncts that have no counterexample on any small instance.
 const FULL: u32 = 2_000_000;
 
-/// The words of standard modules that conjuncts may have though the module does not.
+/// The operators of each standard module that a conjunct may use although the user's module does not import
+/// them.
 const STANDARD: [(&str, &[&str]); 4] = [
     ("Naturals", &["Nat", "..", "+", "<", "=<", ">", ">="]),
     ("Integers", &["Int", "-", "-."]),
@@ -31,41 +32,41 @@ const STANDARD: [(&str, &[&str]); 4] = [
     ("FiniteSets", &["Cardinality"]),
 ];
 
-/// The prover, with the module that is to be changed.
+/// The prover, bound to the module to be edited.
 #[derive(Clone, Copy)]
 pub(crate) struct Prover<'a> {
     pub(crate) front: &'a Front,
     pub(crate) solving: Solving<'a>,
-    /// Whether the module's other theorems are tried, too, once the claims are proved.
+    /// Whether to try the module's other theorems as well once the properties are proved.
     pub(crate) wants_all: bool,
 }
 
-/// How hard the prover tries.
+/// The budget of a proof attempt.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Effort {
     Brief,
     Full,
 }
 
-/// What the prover did not prove of a change.
+/// The unproved part of an edited module.
 #[derive(Debug)]
 pub(crate) struct Missing {
-    /// The conjuncts that were not proved, by position.
+    /// The indices of the conjuncts that were not proved.
     pub(crate) failed: BTreeSet<usize>,
-    /// What was not proved, by the names of obligations.
+    /// The ids of the unproved obligations, or the error messages if the edited module was rejected.
     pub(crate) open: Vec<String>,
-    /// What can never happen, which keeps a proof from counting.
+    /// Actions that are never enabled and other contradictory premises, which make a proof vacuous.
     pub(crate) dead: Vec<String>,
 }
 
 impl Missing {
-    /// The standard modules of whose words the prover complains.
+    /// The standard modules that define operators mentioned in the error messages.
     pub(crate) fn modules(&self) -> Vec<&'static str> {
         let is_unknown = |word: &&str| self.open.iter().any(|error| error.contains(&format!("`{word}`")));
         STANDARD.iter().filter(|(_, words)| words.iter().any(is_unknown)).map(|(name, _)| *name).collect()
     }
 
-    /// Whether all is proved, and counts for nothing. Other conjuncts would not change that.
+    /// Whether everything is proved, but vacuously. Different conjuncts would not help.
     pub(crate) fn is_hollow(&self) -> bool {
         self.open.is_empty() && !self.dead.is_empty()
     }
@@ -77,14 +78,14 @@ impl Prover<'_> {
         Self { solving: Solving { rlimit, ..self.solving }, ..*self }
     }
 
-    /// Proves the module as it is, with the predicates that it defines.
+    /// Proves the unedited module, strengthening it with the predicates that it defines.
     pub(crate) fn as_it_is(&self, theorems: &[String], effort: Effort) -> Result<Option<Run>> {
         let Front { sources, ast, .. } = self.front;
         let run = self.trying(effort).prove(sources, ast, theorems, true)?;
         Ok(is_proved(&run, theorems).then_some(run))
     }
 
-    /// Proves the module with a change.
+    /// Proves the module with an edit applied.
     pub(crate) fn with(&self, change: &Change, effort: Effort) -> Result<Result<Run, Missing>> {
         let Front { sources, ast, .. } = self.front;
         let mut sources = sources.clone();
@@ -98,7 +99,7 @@ impl Prover<'_> {
             model.add_theorems(&mut root);
         }
         let run = self.trying(effort).prove(&sources, &root, &change.theorems, false)?;
-        // A property of the configuration may be refused alone, whatever the change is.
+        // A single property of the TLC configuration may be rejected regardless of the edit.
         let is_refused = run.front.has_errors() && (run.proof.is_none() || !self.front.has_errors());
         let open = if is_refused {
             let errors = run.front.diagnostics.iter().filter(|found| found.severity == Severity::Error);
@@ -117,7 +118,7 @@ impl Prover<'_> {
         Ok(Err(Missing { failed, open: open.into_iter().map(|(id, _)| id).collect(), dead }))
     }
 
-    /// Proves some theorems, and if that succeeds the others that are wanted.
+    /// Proves `theorems` and, if that succeeds and `wants_all` is set, the module's other theorems.
     fn prove(
         &self,
         sources: &SourceMap,
@@ -165,8 +166,8 @@ impl Prover<'_> {
     }
 }
 
-/// Theorems that proofs of the wanted ones use, and that are not wanted themselves: those of other modules, and what the
-/// module says of other behaviours.
+/// The theorems outside `wanted` that the wanted proofs depend on: imported theorems, and theorems about
+/// other specifications.
 fn left_out(run: &Run, wanted: &[String]) -> BTreeSet<String> {
     let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) else {
         return BTreeSet::new();
@@ -188,7 +189,7 @@ fn is_proved(run: &Run, theorems: &[String]) -> bool {
     proof.verdicts.internal.is_empty() && theorems.iter().all(is_proved)
 }
 
-/// The obligations that failed by themselves, with what they are about.
+/// The ids and spans of the needed obligations that are not proved, except those that are merely blocked.
 fn unproved(run: &Run) -> Vec<(String, Span)> {
     let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) else {
         return Vec::new();
@@ -204,7 +205,7 @@ fn unproved(run: &Run) -> Vec<(String, Span)> {
             | ObligationVerdict::Failed(_) => true,
         };
         let obligation = &decomposition.tree.obligations[*idx];
-        // A vacuity check is one that must not be provable.
+        // A vacuity check is expected to be unprovable.
         if has_failed && obligation.kind != ObligationKind::Vacuity && needed.contains(idx) {
             found.push((obligation.id.clone(), conjunct_span(run, *idx).unwrap_or(obligation.span)));
         }
@@ -212,7 +213,7 @@ fn unproved(run: &Run) -> Vec<(String, Span)> {
     found
 }
 
-/// What can never happen, by the vacuity checks.
+/// Describes the actions and other premises that the vacuity checks found contradictory.
 fn dead(run: &Run) -> Vec<String> {
     let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) else {
         return Vec::new();
@@ -227,7 +228,7 @@ fn dead(run: &Run) -> Vec<String> {
     subjects.collect::<IndexSet<_>>().into_iter().collect()
 }
 
-/// The place of the conjunct that an obligation proves.
+/// The span of the conjunct that an obligation belongs to.
 fn conjunct_span(run: &Run, obligation: ObligationIdx) -> Option<Span> {
     let plans = run.front.decomposition.iter().flat_map(|it| &it.tree.theorems);
     let conjuncts = plans.flat_map(|plan| &plan.alternatives).flat_map(|it| &it.conjuncts);

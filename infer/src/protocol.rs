@@ -1,4 +1,5 @@
-//! What is asked: a behaviour, and what the module claims of all its states and steps.
+//! The input of inference: a specification, and the invariants and refinements that the module states about
+//! it.
 
 use std::collections::BTreeSet;
 
@@ -14,29 +15,30 @@ use vcgen::expr::{and, equal, free_locals, is_in, not, quantifier};
 
 use crate::expr::opened;
 
-/// A behaviour with claims about all its states.
+/// A specification with the properties to prove about it.
 #[derive(Clone, Debug)]
 pub(crate) struct Protocol {
     pub(crate) behaviour: Behaviour,
     pub(crate) init: Expr,
     pub(crate) next: Expr,
-    /// How the module calls the behaviour: `Spec`.
+    /// The specification as the module names it, such as `Spec`.
     pub(crate) name: String,
-    /// The theorems that claim something.
+    /// The indices, among the module's facts, of the theorems that state the properties.
     pub(crate) theorems: Vec<usize>,
-    /// What they claim, each conjunct as the module writes it.
+    /// The top-level conjuncts of the invariants, as written.
     pub(crate) written: Vec<Expr>,
-    /// The same down to formulas that are no conjunctions.
+    /// The invariants, unfolded and split until none is a conjunction.
     pub(crate) claims: Vec<Predicate>,
-    /// What it refines, and what each step has to be for that: `[Next]_vars` of the abstract specification.
+    /// For each refinement, its text and the formula that every step must satisfy: `[Next]_vars` of the
+    /// abstract specification.
     pub(crate) refined: Vec<(String, Expr)>,
-    /// That constants which are values of their own are apart, as far as the module does not say it.
+    /// The implicit assumption that model values are distinct, where the module does not state it.
     pub(crate) unsaid: Option<Expr>,
-    /// The refinements as they are claimed.
+    /// The refinements as the theorems state them.
     pub(crate) refinements: Vec<Refinement>,
 }
 
-/// What a theorem claims: of a behaviour, that these hold in all states, and these of all steps.
+/// The content of one theorem: a specification with its state and step properties.
 struct Claimed {
     behaviour: Behaviour,
     invariants: Vec<Expr>,
@@ -67,7 +69,8 @@ impl Claimed {
     }
 }
 
-/// The claims about the behaviour that the last theorem of the module speaks of, as `Spec => []P` or `Spec => M!Spec`.
+/// Collects the properties of the specification in the module's last theorem of the form `Spec => []P` or
+/// `Spec => M!Spec`.
 pub(crate) fn protocol(module: &Module) -> Option<Protocol> {
     let (last, claimed) = module
         .facts
@@ -111,7 +114,7 @@ pub(crate) fn protocol(module: &Module) -> Option<Protocol> {
 }
 
 impl Protocol {
-    /// What is claimed, for the reader.
+    /// The text of each property, for reports.
     pub(crate) fn told(&self, module: &Module) -> Vec<String> {
         let mut told: Vec<String> = self.written.iter().map(|claim| print(module, claim)).collect();
         told.extend(self.refined.iter().map(|(name, _)| name.clone()));
@@ -119,7 +122,8 @@ impl Protocol {
         told
     }
 
-    /// Whether a module says more of states than its behaviour and its claims do.
+    /// Whether the module has state predicates or theorems, besides the specification and its properties,
+    /// that could help a proof.
     pub(crate) fn leaves_out_some(&self, module: &Module) -> bool {
         let mut used = BTreeSet::new();
         let mut work: Vec<&Expr> =
@@ -139,7 +143,7 @@ impl Protocol {
             || !module.inherited.is_empty()
     }
 
-    /// What a claim is called: by its name if it has one, else by what it says.
+    /// The name of a property, or its formula if it has no name.
     pub(crate) fn claim_text(&self, module: &Module, claim: usize) -> String {
         let claim = &self.claims[claim];
         let is_named = module.operators.iter().any(|operator| operator.name == claim.name);
@@ -159,7 +163,7 @@ fn unsaid(module: &Module) -> Option<Expr> {
     Some(and(all, span))
 }
 
-/// The predicates about states that a module defines, each as its name.
+/// A reference to each state predicate without parameters that the module defines.
 pub(crate) fn state_predicates(module: &Module) -> Vec<Expr> {
     let reads = Reads::new(module);
     let own = module.operators.iter_enumerated().filter(|(_, operator)| {
@@ -174,12 +178,12 @@ pub(crate) fn state_predicates(module: &Module) -> Vec<Expr> {
         .collect()
 }
 
-/// Whether a formula says where a variable lies.
+/// Whether a formula is a type constraint: `x \in S` or `x \subseteq S` for a variable `x`.
 pub(crate) fn is_place(formula: &Expr) -> bool {
     matches!(&formula.kind, K::In(place, _) | K::SubsetEq(place, _) if matches!(place.kind, K::Variable(..)))
 }
 
-/// What stands before `=>`, if it is one behaviour.
+/// The text of a theorem's premise (the left side of `=>`), unless it mentions bound variables.
 fn premise(module: &Module, fact: &Fact) -> Option<String> {
     let mut statement = &fact.statement;
     while let K::Apply(operator, args, _) = &statement.kind
@@ -191,7 +195,7 @@ fn premise(module: &Module, fact: &Fact) -> Option<String> {
     free_locals(premise).is_empty().then(|| print(module, premise))
 }
 
-/// The names for all of whose values something is claimed, and that.
+/// Splits a formula into its outermost universal binders and its body.
 fn for_all(formula: &Expr) -> (&[Binder], &Expr) {
     if let K::Quantifier(Quantifier::Forall, binders, body) = &formula.kind {
         (binders, body)

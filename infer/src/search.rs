@@ -1,7 +1,7 @@
-//! The search from beginning to end: what the module has already, states, and then stage after stage, each of which says
-//! more than the one before.
+//! The top level of inference: samples states, tries the unedited module, then runs stages with increasingly
+//! expressive clause languages.
 //!
-//! Invariant: it ends soon after the time is up or the user wants no more, with the best that is known by then.
+//! Invariant: after a timeout or an interrupt, the search ends promptly with its best result so far.
 
 use std::panic::resume_unwind;
 use std::sync::mpsc::{self, RecvTimeoutError};
@@ -32,38 +32,38 @@ use crate::violation::Searched;
 use crate::vocabulary::unused::{predicates, with_uses};
 use crate::vocabulary::{Vocabulary, vocabulary};
 
-/// How often it is looked whether the search is to end.
+/// The interval at which the deadline and the interrupt flag are polled.
 const TICK: Duration = Duration::from_millis(20);
-/// How long the prover may take for one condition: there are others to try.
+/// The time limit for one verification condition. It is short because other conjuncts can be tried instead.
 const CONDITION: Duration = Duration::from_secs(5);
-/// How many of the nearest states are searched for a violation at first, in one part of so many of the time. What is left
-/// after all stages is for all others.
+/// The first breadth-first search for a violation is limited to `FIRST_STATES` states and to the total time
+/// divided by `SHARE_FOR_VIOLATIONS`. A search without a state limit runs after the last stage.
 const FIRST_STATES: usize = 1_000;
 const SHARE_FOR_VIOLATIONS: u32 = 20;
-/// After this time a second thread looks for violations far from the initial states.
+/// The delay after which a second thread searches for violations far from the initial states.
 const BEFORE_DOUBT: Duration = Duration::from_secs(2);
 
-/// What is said, from little to much.
+/// The clause language of each stage, from least to most expressive.
 const STAGES: [Language; 3] = [
     Language { cost: 13, n_names: 3, n_literals: 4, n_scopes: 200, n_atoms: 400 },
     Language { cost: 17, n_names: 4, n_literals: 4, n_scopes: 300, n_atoms: 1_200 },
     Language { cost: 24, n_names: 5, n_literals: 6, n_scopes: 600, n_atoms: 3_000 },
 ];
 
-/// How to search.
+/// The options of invariant inference.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Options {
-    /// When to give up.
+    /// The time limit.
     pub time: Duration,
-    /// How many elements constant sets have on the small instance.
+    /// The number of elements of each constant set in the main instance.
     pub size: u32,
-    /// How many names a conjunct binds at most.
+    /// The maximum number of bound variables in a conjunct.
     pub n_names: usize,
-    /// How many conditions it joins at most.
+    /// The maximum number of literals in a conjunct.
     pub n_literals: usize,
     /// The seed of random walks.
     pub seed: u64,
-    /// Whether the prover has tried the module as it is, and found no behaviour that violates a claim.
+    /// Whether the caller has already tried to prove the unedited module, and found no violation.
     pub is_tried: bool,
 }
 
@@ -73,8 +73,10 @@ impl Default for Options {
     }
 }
 
-/// Finds conjuncts with which the claims of a module are proved. `tell` is told what is tried. An error means that the
-/// module claims nothing of all states, or that no states of it can be found.
+/// Infers conjuncts with which the properties of a module are proved, passing progress messages to
+/// `report_progress`.
+///
+/// Returns an error if the module states no invariant or refinement, or if no states can be generated.
 pub fn infer(
     front: &Front,
     solving: &Solving<'_>,
@@ -118,11 +120,11 @@ fn answer(
     let (mut module, unused) = with_uses(prover.front, typed);
     let Some(mut protocol) = protocol(&module) else {
         bail!(
-            "`{}` claims nothing of all states: state `THEOREM Spec => []Safe`, or name a predicate with `--invariant`",
+            "`{}` has no invariant to prove: add `THEOREM Spec => []Safe`, or use `--invariant`",
             typed.name
         );
     };
-    // An `ASSUME` that the configured model violates must not be written into the module.
+    // An `ASSUME` that the TLC configuration violates must not be written into the module.
     if let Some(model) = &prover.front.model {
         protocol.unsaid.take_if(|assumed| {
             let has_values = model.family().has_values();
@@ -154,7 +156,7 @@ fn answer(
     Ok(Answer { module, claims, found, model })
 }
 
-/// A search for one module.
+/// One run of inference on a module.
 struct Search<'a> {
     prover: Prover<'a>,
     explorer: Explorer<'a>,
@@ -166,7 +168,7 @@ impl Search<'_> {
     fn run(&self, vocabulary: &Vocabulary) -> Result<Found> {
         let Self { prover, explorer, tell, .. } = *self;
         let Explorer { options, stop, .. } = explorer;
-        tell("looking at reachable states");
+        tell("sampling reachable states");
         let worlds = explorer.worlds(&prover.front.sources);
         let natural = worlds.as_ref().ok().and_then(|worlds| worlds.instances.iter().next().cloned());
         let search = || match worlds {
@@ -180,7 +182,7 @@ impl Search<'_> {
         if let Some(Searched::Violated(violation)) = natural.as_ref().map(near) {
             return Ok(Found::Violation(violation));
         }
-        // The longer no invariant is found, the likelier there is none.
+        // The longer the search for an invariant takes, the more likely it is that a property is violated.
         let (searching, search_ends) = mpsc::channel::<()>();
         let (doubting, doubt_ends) = mpsc::channel::<()>();
         let doubt = move || {
@@ -208,7 +210,7 @@ impl Search<'_> {
         })
     }
 
-    /// Looks for conjuncts, on the steps of one instance first.
+    /// Searches for conjuncts, starting with the circuit of the first instance only.
     fn conjuncts(&self, vocabulary: &Vocabulary, worlds: &Worlds) -> Result<Found> {
         let Some(first) = worlds.instances.ids().next() else { return Ok(self.partial(Partial::default())) };
         let Self { prover, explorer, tell, deadline, .. } = *self;
@@ -244,14 +246,15 @@ impl Search<'_> {
             step,
         );
         let is_inductive = chooser.claims().all(|claim| chooser.breach(claim, &[]).is_none());
-        // No conjunct is missing then, but perhaps an assumption.
+        // If the properties are already inductive, no conjunct is missing, but an assumption may be.
         let is_asked = is_inductive && !explorer.options.is_tried;
         if is_asked
             && let Some(violation) = explorer.where_alike(explorer.options.time / SHARE_FOR_VIOLATIONS)
         {
             return Ok(Found::Violation(violation));
         }
-        // A failing proof is slow, so it is not tried where a step breaks the claims and the module has nothing to add.
+        // An unsuccessful proof is slow, so skip it if the properties are not inductive and the module has no
+        // other facts that could help.
         if (is_inductive || protocol.leaves_out_some(module))
             && let Some(found) = self.as_it_is(if is_inductive { Effort::Full } else { Effort::Brief })?
         {
@@ -263,24 +266,24 @@ impl Search<'_> {
         )
     }
 
-    /// The proof of the module as it is, if there is one.
+    /// Tries to prove the unedited module.
     fn as_it_is(&self, effort: Effort) -> Result<Option<Found>> {
         let Explorer { module, protocol, options, .. } = self.explorer;
         if options.is_tried {
             return Ok(None);
         }
-        (self.tell)("proving the module as it is");
+        (self.tell)("proving the module without new conjuncts");
         let facts: Vec<String> =
             protocol.theorems.iter().map(|position| module.facts[*position].name.clone()).collect();
         Ok(self.prover.as_it_is(&facts, effort)?.map(|run| Found::Nothing(Box::new(run))))
     }
 
-    /// All stages, and if they find nothing, a violation on the first instance.
+    /// Runs the stages. If none finds a proof, searches the first instance for a violation.
     fn stages(&self, mut bench: Bench<'_>, first: WorldId) -> Result<Found> {
         let Options { n_names, n_literals, time, .. } = self.explorer.options;
         bench.note_breach();
         for (number, own) in STAGES.into_iter().enumerate() {
-            (self.tell)(&format!("looking for conjuncts, stage {} of {}", number + 1, STAGES.len()));
+            (self.tell)(&format!("inferring conjuncts, stage {} of {}", number + 1, STAGES.len()));
             let (n_names, n_literals) = (own.n_names.min(n_names), own.n_literals.min(n_literals));
             bench.chooser.pool.speak(Language { n_names, n_literals, ..own });
             match bench.stage()? {
@@ -291,7 +294,7 @@ impl Search<'_> {
             }
         }
         let best = Partial { n_states: bench.chooser.pool.reached().len(), ..bench.best };
-        (self.tell)("looking for a behaviour that violates a claim");
+        (self.tell)("searching for a violation");
         let search = || self.explorer.violation(&bench.worlds.instances[first], usize::MAX, time);
         Ok(match bench.chooser.pool.violation.map_or_else(search, Searched::Violated) {
             Searched::Violated(violation) => Found::Violation(violation),

@@ -1,10 +1,12 @@
-//! The cheapest clause that is false in one state and true in all that are known to be reached.
+//! Clause learning: finds the cheapest clause that is false in a *bad* state and true in all *good*
+//! (reachable) states.
 //!
-//! Clauses are never listed. For some names and their values in the bad state, the literals that are false there have to
-//! cover a table of cases from good states. What covers the table is tried on all good states, and a case in which it fails
-//! becomes a row. So a table holds only the few cases that have mattered.
+//! Clauses are not enumerated. A *scope* is a list of bound variables, and a *case* is a state with values
+//! for them. For a case of the bad state, the literals that are false there must form a hitting set for a
+//! table of cases of good states. Each hitting set is tested on all good states, and a case that falsifies it
+//! becomes a new row. The table therefore holds only the few cases that have mattered.
 //!
-//! Invariant: a clause that is given out is true in each good state.
+//! Invariant: every returned clause is true in every good state.
 
 mod atoms;
 mod cover;
@@ -32,58 +34,60 @@ pub(crate) use terms::Clause;
 use terms::{Literal, Term, Terms};
 use truths::{Seen, Truths};
 
-/// What a clause costs on top if it does not exclude the states that are bad for the same reason, too.
+/// The cost penalty for a clause that does not also exclude the variations of the bad state.
 const BESIDE_THE_POINT: u32 = 3;
 
-/// What each literal costs beside its atom.
+/// The cost of a literal, in addition to that of its atom.
 const LITERAL: u32 = 2;
-/// How many names of a clause range over sets of the state, and how many cases of a bad state are looked at for some names.
+/// The maximum number of bound variables of a clause whose domain depends on the state, and the maximum
+/// number of cases of a bad state per scope.
 const MAX_OF_STATE: usize = 2;
 const MAX_CASES: usize = 200;
 
-/// How much may be said.
+/// The limits on the clauses of one stage.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Language {
-    /// What a clause costs at most, and how many names and literals it has.
+    /// The maximum cost of a clause. The next two fields limit its bound variables and literals.
     pub(crate) cost: u32,
     pub(crate) n_names: usize,
     pub(crate) n_literals: usize,
-    /// How many choices of names there are, and how many atoms for each.
+    /// The maximum number of scopes. `n_atoms` limits the atoms of each scope.
     pub(crate) n_scopes: usize,
     pub(crate) n_atoms: usize,
 }
 
-/// Some names, and what is known of the clauses about them.
+/// A list of bound variables, with the search state for clauses over them.
 #[derive(Debug, Default)]
 struct Scope {
     names: Vec<Term>,
     cost: u32,
-    /// None until a bad state has values for the names.
+    /// The available literals; `None` until a bad state has values for the bound variables.
     literals: Option<Vec<Literal>>,
-    /// What each literal costs.
+    /// The cost of each literal.
     costs: Vec<u32>,
-    /// The literals that are true in cases of good states.
+    /// For each recorded case of a good state, the bit set of its true literals.
     rows: Vec<Vec<u64>>,
-    /// The literals that are false in cases of bad states, with the cost below which no clause is made of them.
+    /// For each case of a bad state, the bit set of its false literals, with a lower bound on the cost of a
+    /// clause made of them.
     cases: IndexMap<Vec<u64>, u32, FastHash>,
 }
 
-/// Tells bad states from good ones.
+/// Learns clauses that separate a bad state from the good states.
 pub(crate) struct Separator<'m> {
     grammar: Grammar<'m>,
     truths: Truths<'m>,
     language: Language,
     scopes: Vec<Scope>,
-    /// The good states, and whether each is known to be reached.
+    /// The good states, each with whether it is known to be reachable.
     good: Vec<(Seen, bool)>,
-    /// Their positions; the one that last refuted a clause comes first.
+    /// Indices into `good`, in move-to-front order: the state that last falsified a clause is first.
     order: Vec<usize>,
     banned: Vec<Clause>,
     is_over: &'m dyn Fn() -> bool,
 }
 
 impl<'m> Separator<'m> {
-    /// It knows no state yet, and no language.
+    /// Creates a separator with no states and an empty language.
     pub(crate) fn new(
         module: &'m Module,
         vocabulary: &'m Vocabulary,
@@ -96,28 +100,28 @@ impl<'m> Separator<'m> {
         Self { grammar, truths, language, scopes, good, order, banned, is_over }
     }
 
-    /// Takes a state as good: because it `is_reached`, or because this language cannot exclude it.
+    /// Adds a good state, which either was reached (`is_reached`) or cannot be excluded in this language.
     pub(crate) fn allow(&mut self, world: WorldId, state: &State, is_reached: bool) {
         self.order.push(self.good.len());
         self.good.push((self.truths.see(world, state), is_reached));
-        // States of one walk are much alike, so they are spread out.
+        // Consecutive states of a walk are similar, so shuffle them.
         let last = self.order.len() - 1;
         self.order.swap(last, last - last.wrapping_mul(0x9e37_79b9) / 64 % (last / 2 + 1));
     }
 
-    /// How many states are good.
+    /// The number of good states.
     pub(crate) fn n_good(&self) -> usize {
         self.good.len()
     }
 
-    /// Whether a clause is true in the good states but for the first so many.
+    /// Whether a clause is true in all good states after the first `n_good`.
     pub(crate) fn holds_since(&mut self, clause: &Clause, n_good: usize) -> bool {
         self.good[n_good..]
             .iter()
             .all(|(seen, _)| !self.truths.look(&self.grammar.terms, seen).violates(clause))
     }
 
-    /// The position of the first of some clauses that a state violates.
+    /// The index of the first clause that is false in a state.
     pub(crate) fn first_false<'c>(
         &mut self,
         world: WorldId,
@@ -128,12 +132,12 @@ impl<'m> Separator<'m> {
         clauses.position(|clause| self.truths.look(&self.grammar.terms, &seen).violates(clause))
     }
 
-    /// Gives out neither this clause from now on, nor a longer one.
+    /// Prevents this clause, and any that extends it, from being returned.
     pub(crate) fn ban(&mut self, clause: Clause) {
         self.banned.push(clause);
     }
 
-    /// Goes on with another language, and forgets what was only so in the last.
+    /// Switches to another language, and forgets the bans and presumed states of the previous one.
     pub(crate) fn speak(&mut self, language: Language) {
         let mut all: Vec<_> = std::mem::take(&mut self.good).into_iter().map(Some).collect();
         self.good = self
@@ -168,7 +172,7 @@ impl<'m> Separator<'m> {
         }
     }
 
-    /// Two names for one set would give each clause twice.
+    /// Removes domains that equal an earlier one in all good states, since they would duplicate every clause.
     fn drop_equal_domains(&mut self) {
         let mut known = BTreeSet::new();
         for set in std::mem::take(&mut self.grammar.domains) {
@@ -180,8 +184,11 @@ impl<'m> Separator<'m> {
         }
     }
 
-    /// The cheapest clause that excludes a state; nothing if the language has none, or once it is over. One that excludes
-    /// those which are `alike`, too, is about what makes the state bad, and may cost a little more.
+    /// Finds the cheapest clause that excludes `bad`. Returns `None` if the language has none or the search
+    /// is stopped.
+    ///
+    /// A clause that also excludes the variations of `bad` in `variations` is more likely to capture the
+    /// cause, so it may cost slightly more.
     pub(crate) fn separate(
         &mut self,
         world: WorldId,
@@ -195,7 +202,7 @@ impl<'m> Separator<'m> {
             .flat_map(|cost| [(0, cost), (1, cost.saturating_sub(BESIDE_THE_POINT))]);
         for (turn, cost) in turns {
             for (scope, cases) in cases.iter_mut().enumerate() {
-                // Many names are tied together by several literals.
+                // A clause needs several literals to relate several bound variables.
                 let Scope { names, cost: of_names, .. } = &self.scopes[scope];
                 let least = of_names + LITERAL * u32::try_from(names.len().clamp(1, 3)).unwrap_or(0);
                 if !(least..=self.language.cost).contains(&cost) {
@@ -215,8 +222,9 @@ impl<'m> Separator<'m> {
         None
     }
 
-    /// The different cases that the first of some bad states has for the names of a scope, by their positions there: with
-    /// what is false in all of these states, and with what is false in the first.
+    /// Records the distinct cases of the bad state `all[0]` for a scope. Returns two sets of indices into the
+    /// scope's cases: one for the literals that are false in all of `all`, and one for those that are false
+    /// in `all[0]`.
     fn cases(&mut self, scope: usize, all: &[Seen]) -> [IndexSet<usize>; 2] {
         let (bad, alike) = (&all[0], &all[1..]);
         let Scope { names, literals, costs, cases, .. } = &mut self.scopes[scope];
@@ -256,7 +264,7 @@ impl<'m> Separator<'m> {
         found
     }
 
-    /// A clause of this cost at most that is false in a case of a bad state.
+    /// Finds a clause of at most this cost that is false in the given case of a bad state.
     fn clause(&mut self, scope: usize, case: usize, cost: u32) -> Option<Clause> {
         let Scope { names, literals, costs, rows, cases, cost: of_names } = &mut self.scopes[scope];
         let (literals, (allowed, least)) = (literals.as_ref()?, cases.get_index_mut(case)?);
@@ -286,7 +294,8 @@ impl<'m> Separator<'m> {
                         if self.grammar.terms.uses_all_names(&clause) {
                             return Some(clause);
                         }
-                        // It was said with fewer names, and banned.
+                        // The clause has an unused bound variable, so it was already found in a smaller scope
+                        // and banned.
                         *least = u32::MAX;
                         break;
                     };

@@ -1,4 +1,4 @@
-//! One stage: what the claims need in one language, and what the prover says to that.
+//! One stage of inference: selects conjuncts in one clause language, and runs the prover on them.
 
 use anyhow::Result;
 use engine::driver::Run;
@@ -22,40 +22,40 @@ use crate::typing::Typing;
 use crate::vocabulary::Vocabulary;
 use crate::wording::wording;
 
-/// How many sets of conjuncts are put to the prover.
+/// The maximum number of sets of conjuncts that a stage submits to the prover.
 const N_ATTEMPTS: usize = 10;
-/// How many states are looked at once the prover has doubts.
+/// The number of states to sample after an unsuccessful proof attempt.
 const STATES_IN_DOUBT: usize = 800;
 
-/// What all stages work with.
+/// The state shared by all stages.
 pub(crate) struct Bench<'a> {
     pub(crate) prover: Prover<'a>,
     pub(crate) explorer: Explorer<'a>,
     pub(crate) tell: &'a (dyn Fn(&str) + Sync),
     pub(crate) vocabulary: &'a Vocabulary,
     pub(crate) typing: &'a Typing,
-    /// What is claimed, and where variables lie.
+    /// The properties and the type invariant.
     pub(crate) claims: &'a [Expr],
     pub(crate) worlds: &'a Worlds,
-    /// Makes the circuit of a step, unless that is too large.
+    /// Builds the one-step circuit of an instance, unless it is too large.
     pub(crate) circuit: &'a dyn Fn(WorldId) -> Option<(WorldId, OneStep<'a>)>,
     pub(crate) chooser: Chooser<'a>,
-    /// The best that is not proved.
+    /// The best unproved result so far.
     pub(crate) best: Partial,
 }
 
-/// How a stage ends.
+/// The outcome of a stage.
 #[derive(Debug)]
 pub(crate) enum Ending {
-    /// With a proof.
+    /// The prover proved an invariant.
     Proved(Box<Invariant>),
-    /// With nothing; others may say more.
+    /// No invariant was found; a later stage may find one.
     Nothing,
-    /// All is proved, but something that the module says can never happen, so that it does not count.
+    /// Everything is proved, but vacuously: an action is never enabled, or a premise is contradictory.
     Hollow,
 }
 
-/// Conjuncts, and the candidates that each stands for.
+/// The text of each conjunct, and the candidates that were merged into it.
 struct Worded {
     texts: Vec<String>,
     groups: Vec<Vec<CandidateId>>,
@@ -72,7 +72,7 @@ impl Worded {
 }
 
 impl Bench<'_> {
-    /// Looks for an invariant in the language that is spoken.
+    /// Searches for an invariant in the current clause language.
     pub(crate) fn stage(&mut self) -> Result<Ending> {
         let mut may_imply = true;
         self.chooser.imply(false);
@@ -88,7 +88,8 @@ impl Bench<'_> {
             let worded = self.worded(&chosen);
             let texts = &worded.texts;
             (self.tell)(&format!("proving with {}", counted(texts.len(), "conjunct")));
-            // Claims that follow anyway are in the way of the solver.
+            // Properties that the conjuncts imply only slow the solver down if they are part of the
+            // invariant.
             let form = if !chosen.is_empty() && self.chooser.implies(&chosen) {
                 Form::Apart
             } else {
@@ -112,7 +113,7 @@ impl Bench<'_> {
                 Ok(proof) => return Ok(self.finished(worded, proof)),
                 Err(missing) => missing,
             };
-            // The prover may do better with something else that says as much.
+            // The prover may succeed with a different formulation.
             let mut failed = worded.failed(&missing);
             if failed.is_empty() && form == Form::Together && std::mem::take(&mut may_imply) {
                 self.chooser.imply(true);
@@ -132,7 +133,8 @@ impl Bench<'_> {
         Ok(Ending::Nothing)
     }
 
-    /// Whether more states, or the steps of another instance, show that the prover was right not to prove something.
+    /// Whether more states, or the circuit of another instance, show that the selection is not an inductive
+    /// invariant.
     fn is_false_elsewhere(&mut self, chosen: &[CandidateId], failed: &[CandidateId]) -> bool {
         self.chooser.pool.grow_to(STATES_IN_DOUBT);
         if chosen.iter().any(|id| !self.chooser.pool.alive().contains(id)) {
@@ -148,7 +150,7 @@ impl Bench<'_> {
         })
     }
 
-    /// Keeps a step that shows why the claims need more, in case that nothing is found.
+    /// Records a counterexample to induction for the properties, to report if no invariant is found.
     pub(crate) fn note_breach(&mut self) {
         self.best.breach = self.chooser.claims().enumerate().find_map(|(at, goal)| {
             let broken = Broken::Claim(self.claim_text(at));
@@ -156,7 +158,8 @@ impl Bench<'_> {
         });
     }
 
-    /// Keeps candidates that the prover has seen, if less is open of them than of any before.
+    /// Records these conjuncts as the best result if they leave fewer obligations unproved than any earlier
+    /// attempt.
     fn note_unproved(&mut self, worded: &Worded, missing: &Missing) {
         let is_first = self.best.open.is_empty();
         if is_first || !self.explorer.stop.is_set() && missing.open.len() < self.best.open.len() {
@@ -168,7 +171,7 @@ impl Bench<'_> {
         }
     }
 
-    /// Keeps what the claims rest on so far, unless something was inductive before.
+    /// Records the incomplete selection as the best result, unless an earlier selection reached the prover.
     fn note_unfinished(&mut self, unsupported: Unsupported) {
         if !self.best.open.is_empty() {
             return;
@@ -186,7 +189,7 @@ impl Bench<'_> {
         }
     }
 
-    /// What a claim is called, or what a step has to be a step of.
+    /// The name or text of a property. For a step property, that of its refinement.
     fn claim_text(&self, claim: usize) -> String {
         let Explorer { module, protocol, .. } = self.explorer;
         match self.claims.get(claim) {
@@ -196,7 +199,7 @@ impl Bench<'_> {
         }
     }
 
-    /// Candidates in as few conjuncts as can be.
+    /// Merges candidates into as few conjuncts as possible, and prints them.
     fn worded(&self, chosen: &[CandidateId]) -> Worded {
         let module = self.explorer.module;
         let own: Vec<&Candidate> = chosen.iter().map(|id| self.chooser.pool.candidate(*id)).collect();
@@ -207,7 +210,7 @@ impl Bench<'_> {
         Worded { texts, groups }
     }
 
-    /// What was proved, with the reason for each conjunct.
+    /// Builds the successful outcome, with a justification for each conjunct.
     fn finished(&mut self, Worded { texts, groups }: Worded, (change, run): (Change, Run)) -> Ending {
         let claims: Vec<String> = (0..self.chooser.claims().count()).map(|at| self.claim_text(at)).collect();
         let with_reason = |(position, text)| Conjunct {
@@ -220,7 +223,7 @@ impl Bench<'_> {
         Ending::Proved(Box::new(Invariant { conjuncts, change, run }))
     }
 
-    /// Puts conjuncts to the prover.
+    /// Runs the prover on the module with these conjuncts, importing standard modules if they are needed.
     fn proved(&self, texts: &[String], form: Form, effort: Effort) -> Result<Result<(Change, Run), Missing>> {
         let Explorer { module, protocol, .. } = self.explorer;
         let added: Vec<String> = self.typing.added.iter().map(|added| print(module, added)).collect();

@@ -1,4 +1,4 @@
-//! Reachable states of small instances, to learn from.
+//! Picks small finite instances and samples their reachable states, from which clauses are learned.
 
 use std::cell::Cell;
 use std::time::Instant;
@@ -18,34 +18,36 @@ use lang::typed::Module;
 use crate::protocol::Protocol;
 use crate::search::Options;
 
-/// The time to look at the states of one size: one part of so many.
+/// Sampling the states of one size may take the total time divided by this number.
 const SHARE: u32 = 15;
-/// The stack of a thread that evaluates: formulas are deep.
+/// The stack size of an evaluator thread, which must hold deeply nested formulas.
 pub(crate) const STACK_BYTES: usize = 256 << 20;
-/// How many instances of each size are looked at, among how many values of constants, and how many states of each.
+/// The number of instances probed per size, the number of constant values tried to find them, and the number
+/// of states sampled per probe.
 const N_INSTANCES: usize = 5;
 const MAX_TRIES: u32 = 20_000;
 const PROBE: usize = 60;
-/// So many instances in which a declared set is empty are passed over.
+/// The maximum number of instances scanned while skipping those in which a constant set is empty.
 const MAX_HOLLOW: usize = 200;
-/// The most natural instance of a further size gets so many times fewer states than the first, and any other so many.
+/// The divisors of the sample size, relative to the first instance: for the preferred instance of each other
+/// size, and for all remaining instances.
 const FEWER_IF_NATURAL: usize = 2;
 const FEWER: usize = 16;
 
 define_id! {
-    /// A small instance.
+    /// The index of an instance in an [`InstanceSet`].
     pub(crate) struct WorldId;
 }
 
-/// Small instances that have states. The first is the smallest that has enough to show.
+/// Small instances that have states. The first is the smallest that shows enough of the protocol's behavior.
 #[derive(Debug)]
 pub(crate) struct Worlds {
     pub(crate) instances: IdVec<WorldId, Instance>,
-    /// How many times fewer states of each are worth looking at than of the first.
+    /// For each instance, the divisor of its sample size relative to the first instance.
     pub(crate) fewer: IdVec<WorldId, usize>,
 }
 
-/// A protocol whose states are looked at.
+/// The context for exploring the states of a protocol.
 #[derive(Clone, Copy)]
 pub(crate) struct Explorer<'a> {
     pub(crate) module: &'a Module,
@@ -57,7 +59,7 @@ pub(crate) struct Explorer<'a> {
 }
 
 impl<'a> Explorer<'a> {
-    /// The protocol with its claims, on an instance.
+    /// The search task for the protocol and its properties on an instance.
     pub(crate) fn task<'i>(&self, instance: &'i Instance) -> Task<'i>
     where
         'a: 'i,
@@ -65,20 +67,21 @@ impl<'a> Explorer<'a> {
         Task { steps: self.steps, instance, predicates: &self.protocol.claims }
     }
 
-    /// Instances of several sizes: what is true of one size alone is no invariant.
+    /// Picks instances of several sizes, since a formula that holds for only one size is not an invariant.
     pub(crate) fn worlds(&self, sources: &SourceMap) -> Result<Worlds> {
         let (module, size) = (self.module, self.options.size);
         let has_numbers =
             module.variables.iter().chain(&module.constants).any(|own| speaks_of_integers(module, &own.sort));
         let mut found: Vec<(usize, Instance)> = Vec::new();
         let mut trouble = None;
-        // A constant that is a number mostly says how many processes there are, and two are too few.
+        // An integer constant is usually the number of processes, and two processes are too few.
         let [first, second] =
             if module.constants.iter().any(|own| own.sort == Sort::Int) { [3, 2] } else { [2, 3] };
         for (own, highest) in [(size, first), (size, second), (size + 1, 4), (2, 2), (1, 2)] {
             let sizes = Sizes::all(module, own, -1..=if has_numbers { highest } else { 2 });
             let probed = self.probed(&sizes, &mut trouble);
-            // The first instances are the most natural ones, unless much less happens in them.
+            // Instances are enumerated most natural first. Prefer the first, unless it shows much less
+            // activity than another.
             let most = probed.iter().map(|(_, score)| *score).max();
             let natural = probed.iter().position(|(_, score)| most.is_some_and(|most| 3 * score > 2 * most));
             for (position, (instance, _)) in probed.into_iter().enumerate() {
@@ -91,7 +94,8 @@ impl<'a> Explorer<'a> {
                 }
             }
         }
-        // Where all numbers are processes, states show nothing that could be listed.
+        // Prefer instances without infinite constant sets, such as `Proc = Nat`, whose states cannot be
+        // enumerated.
         let is_finite = |(_, own): &(usize, Instance)| {
             !own.constants.iter().any(|it| matches!(it, Constant::Value(Value::Whole(_))))
         };
@@ -103,14 +107,15 @@ impl<'a> Explorer<'a> {
             (Some((fewer, _)), _) => *fewer = 1,
             (None, _) if self.stop.is_set() => {}
             (None, Some(Trouble::NotAssigned { variable, .. })) => {
-                bail!("no states were found: a step says nothing of `{}`", module.variables[variable].name)
+                bail!("cannot generate states: `{}` is not assigned a value", module.variables[variable].name)
             }
             (None, Some(Trouble::Stuck(stuck))) => {
-                bail!("no states were found: of `{}`, {}", sources.text(stuck.span), stuck.why)
+                bail!("cannot generate states: cannot evaluate `{}`: {}", sources.text(stuck.span), stuck.why)
             }
             (None, None) => {
                 bail!(
-                    "no small instance was found that satisfies the assumptions and has initial states; `paxprove simulate` says more"
+                    "found no small instance that satisfies the assumptions and has an initial state: \
+                     run `paxprove simulate` for details"
                 )
             }
         }
@@ -118,7 +123,7 @@ impl<'a> Explorer<'a> {
         Ok(Worlds { instances: found.into_iter().map(|(_, instance)| instance).collect(), fewer })
     }
 
-    /// The first instances of a size that have states, each with how much happens in it.
+    /// Returns the first instances of a size that have states, each with a score for its states and actions.
     fn probed(&self, sizes: &Sizes, trouble: &mut Option<Trouble>) -> Vec<(Instance, usize)> {
         let until = Instant::now() + self.options.time / SHARE;
         let is_over = || self.is_past(until);
@@ -134,7 +139,8 @@ impl<'a> Explorer<'a> {
             let score = swarm.states().len().min(PROBE) * (swarm.n_actions() + 4);
             (score > 0 && !is_stuck).then_some((instance, score))
         };
-        // Where declared sets have nothing in common, the first instances give all elements to one of them.
+        // If constant sets are disjoint, the first instances give all elements to one of them and leave the
+        // others empty.
         let mut hollow = Vec::new();
         let mut instances = instances
             .take_while(|instance| instance.keeps_apart(self.module))
@@ -148,19 +154,20 @@ impl<'a> Explorer<'a> {
         let n_left = N_INSTANCES - first.len();
         let mut probed: Vec<_> = first.into_iter().filter_map(&mut probe).collect();
         if probed.is_empty() {
-            // The initial predicate may say more of constants than assumptions do.
+            // The initial predicate may constrain the constants more than the assumptions do.
             probed.extend(instances.find_map(&mut probe));
         }
         probed.extend(hollow.into_iter().take(n_left).filter_map(probe));
         probed
     }
 
-    /// Walks on until about `n` states are known. Gives a new one in which a claim is false, and that claim.
+    /// Continues the walks until about `n` states are known. If a new state violates a property, returns the
+    /// indices of the state and the property.
     pub(crate) fn walk(&self, swarm: &mut Swarm<'_>, n: usize) -> Option<(usize, usize)> {
         self.walk_until(swarm, n, Instant::now() + self.options.time / SHARE)
     }
 
-    /// The same, for no longer than this.
+    /// Like [`Self::walk`], with an explicit deadline.
     pub(crate) fn walk_until(
         &self,
         swarm: &mut Swarm<'_>,
@@ -172,7 +179,8 @@ impl<'a> Explorer<'a> {
         swarm.grow(n, &is_over);
         let new = n_known..swarm.states().len();
         let mut broken = |position| Some((position, swarm.false_predicate(position, &is_over)?));
-        // A claim costs more than a step, and a false one mostly stays false for some steps.
+        // Checking a property costs more than a step, and a violation usually lasts several steps, so check
+        // only some states at first.
         let stride = if n_known == 0 { 1 } else { 4 };
         let to_last = new.len().saturating_sub(1) % stride;
         let some =
@@ -180,7 +188,7 @@ impl<'a> Explorer<'a> {
         new.into_iter().find_map(broken).or(Some(some))
     }
 
-    /// Whether a time has come, or the search is to end.
+    /// Whether `time` has passed or the search was stopped.
     pub(crate) fn is_past(&self, time: Instant) -> bool {
         self.stop.is_set() || Instant::now() >= time
     }

@@ -1,7 +1,7 @@
-//! The change to a module: an invariant with the conjuncts that were found, and a theorem that claims it.
+//! Builds the edit that adds an inferred invariant, and a theorem that states it, to a module.
 //!
-//! Invariant: nothing that stands in the module is changed; what is new stands before the theorem that it serves.
-#![allow(clippy::wildcard_enum_match_arm, reason = "only theorems and applications are looked for")]
+//! Invariant: existing text is never changed. The new text is inserted before the theorem that needs it.
+#![allow(clippy::wildcard_enum_match_arm, reason = "only theorems and applications matter")]
 
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
@@ -14,64 +14,65 @@ use lang::typed::{Expr, ExprKind, Fact, Module};
 
 use crate::protocol::Protocol;
 
-/// Lines that are longer are broken.
+/// The line width at which conjuncts are wrapped.
 const WIDTH: usize = 78;
 
-/// Text that is put into a module.
+/// An insertion into a module.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Change {
-    /// The position in the module's file, in bytes, where lines end with `\n`.
+    /// The byte offset of the insertion in the module's file, with lines ending in `\n`.
     pub at: usize,
-    /// The line, counted from 1, that stands after it.
+    /// The one-based number of the line before which the text is inserted.
     pub line: usize,
-    /// What is put there: whole lines.
+    /// The inserted text, as whole lines.
     pub text: String,
     /// The name of the invariant.
     pub invariant: String,
-    /// What it assumes that the module does not.
+    /// The implicit assumption that the edit adds as an `ASSUME`, if any.
     pub assumed: Option<String>,
-    /// The theorems that have to be proved: the new ones, then those of the module.
+    /// The theorems to prove: the new inductive one, the module's own, and any added for external properties.
     pub theorems: Vec<String>,
-    /// Where each of the conjuncts stands in the changed text.
+    /// The byte range of each inferred conjunct in the edited text.
     pub(crate) places: Vec<Range<usize>>,
 }
 
 impl Change {
-    /// The text with the change.
+    /// Applies the insertion to the module's text.
     pub fn applied(&self, text: &str) -> String {
         let (before, after) = text.split_at(self.at);
         format!("{before}{}{after}", self.text)
     }
 }
 
-/// How claims and conjuncts are put.
+/// Whether the properties are part of the new invariant.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Form {
-    /// In one invariant.
+    /// The invariant contains both the properties and the inferred conjuncts.
     Together,
-    /// The claims follow from an invariant of the conjuncts and of where variables lie.
+    /// The invariant contains only the type invariant and the inferred conjuncts; the properties follow from
+    /// it.
     Apart,
 }
 
-/// What the new text is made of.
+/// The inputs for building an edit.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Material<'a> {
     pub(crate) front: &'a Front,
     pub(crate) module: &'a Module,
     pub(crate) protocol: &'a Protocol,
-    /// Predicates and formulas that say where variables lie, and that nobody claims.
+    /// The conjuncts of the type invariant that are not among the properties.
     pub(crate) typing: &'a [String],
-    /// For each conjunct of the claims as written whether it says where variables lie.
+    /// For each entry of `protocol.written`, whether it consists of type constraints only.
     pub(crate) is_typing: &'a [bool],
 }
 
 impl Material<'_> {
-    /// The change that adds these conjuncts, and the standard `modules` that they need.
+    /// Builds the edit that adds these conjuncts and imports the standard `modules` that they need.
     pub(crate) fn change(&self, conjuncts: &[String], form: Form, modules: &[&str]) -> Change {
         let Self { module, protocol, .. } = self;
         let own = protocol.theorems.iter().map(|position| &module.facts[*position]);
         let standing: Vec<(&Fact, &Unit)> = own.filter_map(|fact| Some((fact, self.unit(fact)?))).collect();
-        // Claims of a configuration or of the command line do not stand in the text.
+        // Properties from a TLC configuration or the command line have no theorem in the text.
         let is_all = standing.len() == protocol.theorems.len();
         let first = standing.iter().map(|(_, unit)| unit.span.start).min();
         let at = self.place(first.filter(|start| self.is_said_by(*start)));
@@ -81,7 +82,7 @@ impl Material<'_> {
         let claims = protocol.written.iter().zip(self.is_typing);
         let claims = claims.filter(|(_, is_typing)| form == Form::Together || **is_typing);
         let claims: Vec<String> = claims.map(|(claim, _)| print(module, claim)).collect();
-        // A line is left free before it, and after it where something follows.
+        // Leave a blank line before the insertion, and after it if a theorem follows.
         let gap = if self.text()[..at].ends_with("\n\n") { "" } else { "\n" };
         let assumed = protocol.unsaid.as_ref().map(|unsaid| print(module, unsaid));
         let mut text = gap.to_owned();
@@ -126,7 +127,8 @@ impl Material<'_> {
         &self.front.sources.files[self.front.ast.span.file].text
     }
 
-    /// Whether all that is claimed is defined before this place: what `--invariant` names may stand after a theorem.
+    /// Whether all properties are defined before offset `start`. A predicate named by `--invariant` may be
+    /// defined after a theorem.
     fn is_said_by(&self, start: u32) -> bool {
         let Self { front, module, protocol, .. } = self;
         let is_later = |node: &Expr| match &node.kind {
@@ -140,7 +142,7 @@ impl Material<'_> {
         !protocol.written.iter().chain(refined).any(|claim| vcgen::expr::any(claim, &mut { is_later }))
     }
 
-    /// The declaration of a theorem, if it stands in the module rather than in a configuration or on the command line.
+    /// The declaration of a theorem, unless it comes from a TLC configuration or the command line.
     fn unit(&self, fact: &Fact) -> Option<&Unit> {
         let root = &self.front.ast;
         let is_it = |unit: &&Unit| match &unit.kind {
@@ -153,8 +155,8 @@ impl Material<'_> {
         root.units.iter().find(is_it).filter(|unit| unit.span.file == root.span.file)
     }
 
-    /// The beginning of the line of a theorem, or of the comment that belongs to it, or else of the line that ends the
-    /// module.
+    /// The offset at which to insert: the start of the theorem's line or of the comment above it, or else of
+    /// the module's last line.
     fn place(&self, theorem: Option<u32>) -> usize {
         let text = self.text();
         let start = theorem.unwrap_or(self.front.ast.span.end.saturating_sub(1));
@@ -167,7 +169,7 @@ impl Material<'_> {
     }
 }
 
-/// All names that a definition must not have.
+/// The names that a new definition must avoid.
 fn names(module: &Module) -> BTreeSet<String> {
     let symbols = module.constants.iter().chain(&module.variables).chain(&module.locals);
     let operators = module.operators.iter().map(|operator| &operator.name);
@@ -183,7 +185,7 @@ fn fresh(taken: &mut BTreeSet<String>, name: &str) -> String {
     found
 }
 
-/// A conjunct in as many lines as it needs: the names that it binds, then premises, then the conclusion.
+/// Wraps a long conjunct, breaking after the quantifier, then after `=>`, `/\` or `\cup`.
 fn broken(text: &str) -> String {
     let mut out = String::new();
     let mut indent = 5;

@@ -1,7 +1,8 @@
-//! Where each variable lies: as the claims say it, or a predicate of the module, or else as reachable states show it.
+//! Finds a type invariant. The type of each variable comes from the properties, from a predicate of the
+//! module, or else from the sampled states.
 //!
-//! Invariant: what is found here is a conjunct like any other, which the prover has to prove.
-#![allow(clippy::wildcard_enum_match_arm, reason = "few formulas say where a variable lies")]
+//! Invariant: the result is not trusted. The prover must prove it like any other conjunct.
+#![allow(clippy::wildcard_enum_match_arm, reason = "few formulas are type constraints")]
 
 mod shapes;
 
@@ -19,22 +20,22 @@ use crate::states::{WorldId, Worlds};
 use crate::vocabulary::Vocabulary;
 use shapes::{Held, Shapes};
 
-/// Where variables lie.
+/// A type invariant.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Typing {
-    /// For each variable a formula `x \in S` or `x \subseteq S`.
+    /// A type constraint, `x \in S` or `x \subseteq S`, for each variable whose type was found.
     pub(crate) places: Vec<Expr>,
-    /// What of it nobody claims: predicates of the module, and formulas that are made here.
+    /// The parts that are not among the properties: predicates of the module, and generated constraints.
     pub(crate) added: Vec<Expr>,
 }
 
-/// The variable that a formula places.
+/// The variable that a type constraint is about.
 fn placed(e: &Expr) -> Option<VariableId> {
     let (K::In(place, _) | K::SubsetEq(place, _)) = &e.kind else { return None };
     if let K::Variable(id, Time::Now) = &place.kind { Some(*id) } else { None }
 }
 
-/// Finds a place for each variable.
+/// Finds a type constraint for each variable.
 pub(crate) fn typing(
     module: &Module,
     protocol: &Protocol,
@@ -58,7 +59,8 @@ pub(crate) fn typing(
     let states = || reached.iter().copied();
     let mut predicates: Vec<_> =
         state_predicates(module).into_iter().map(|own| (conjuncts(module, "typing", &own), own)).collect();
-    // One that says more than where variables lie would have to be proved as a whole.
+    // Prefer predicates with few conjuncts other than type constraints, since a predicate must be proved as a
+    // whole.
     predicates.sort_by_key(|(parts, _)| parts.iter().filter(|part| placed(&part.formula).is_none()).count());
     for (parts, predicate) in predicates {
         let holds = |(world, state): (WorldId, _)| {

@@ -1,6 +1,7 @@
-//! Behaviours that violate a claim: among the nearest states, on long walks, and as a SAT solver finds them.
+//! Searches for traces that violate a property, by breadth-first search, random walks and bounded model
+//! checking.
 //!
-//! Invariant: the strict evaluator has confirmed each step of what is given out.
+//! Invariant: the strict evaluator has confirmed every step of a returned trace.
 
 mod far;
 
@@ -23,34 +24,35 @@ use crate::answer::Violation;
 use crate::protocol::Protocol;
 use crate::states::Explorer;
 
-/// How many states walks meet for a first look.
+/// The number of states that a quick random search visits.
 const FEW_STATES: usize = 50;
-/// The smallest instances, and how far a solver looks on them for what constants that are alike do.
+/// The smallest instance size, and the depth bound for bounded model checking with coinciding model values.
 const SMALLEST: Size = Size { elements: 1, few: 1, highest: 1, slots: 8, inner_slots: 2 };
 const FEW_STEPS: usize = 8;
-/// How long the evaluator may take to confirm a behaviour: of assumptions about infinite sets it may never be sure.
+/// The time limit for confirming a trace. Evaluating assumptions about infinite sets may never finish.
 const CONFIRMING: Duration = Duration::from_secs(3);
-/// How long a shorter behaviour is looked for than one that a walk took.
+/// The time limit for finding a shorter trace than that of a random walk.
 const SHORTENING: Duration = Duration::from_secs(1);
 
-/// What came of a search for a violation.
+/// The result of a search for a violation.
 #[derive(Debug)]
 pub(crate) enum Searched {
     Violated(Box<Violation>),
-    /// There are no more states.
+    /// The state space was exhausted without a violation.
     All,
     Some,
 }
 
 impl Explorer<'_> {
-    /// A violation where constants are alike that look as if they were apart, such as `None` and a value.
+    /// Searches for a violation in instances where presumed model values are not distinct, for example where
+    /// `None` is also an ordinary value.
     pub(crate) fn where_alike(&self, time: Duration) -> Option<Box<Violation>> {
         let protocol =
             &Protocol { unsaid: Some(not(self.protocol.unsaid.as_ref()?)), ..self.protocol.clone() };
         Explorer { protocol, ..*self }.unrolled(On::Size(&SMALLEST), &mut (0..=FEW_STEPS), time)
     }
 
-    /// A violation that walks to so many states meet in this time.
+    /// Searches for a violation with random walks, within a state limit and a time limit.
     fn on_walks(&self, swarm: &mut Swarm<'_>, n_states: usize, time: Duration) -> Option<Box<Violation>> {
         let until = Instant::now() + time;
         while swarm.states().len() < n_states && !swarm.is_spent() && !self.is_past(until) {
@@ -67,7 +69,8 @@ impl Explorer<'_> {
         None
     }
 
-    /// A violation after so many steps, as a solver finds it; the `depths` that are left are worth more time.
+    /// Searches for a violation by bounded model checking at the given `depths`. On return, `depths` holds
+    /// those that more time could still decide.
     fn unrolled(
         &self,
         on: On<'_>,
@@ -91,7 +94,7 @@ impl Explorer<'_> {
             found = Some(own);
             true
         });
-        // More time would not help what ended otherwise.
+        // More time helps only if the search was stopped.
         let next = unrolled.searched.map_or(*depths.start(), |searched| searched + 1);
         *depths = if unrolled.end == Ending::Stopped { next } else { usize::MAX }..=*depths.end();
         found
@@ -105,7 +108,8 @@ impl Explorer<'_> {
         })
     }
 
-    /// The behaviour by which walks came to a state in which a claim is false, or a shorter one.
+    /// Returns the trace of the walk that reached a violating state, or a shorter one if that is found
+    /// quickly.
     pub(crate) fn walked_into(
         &self,
         swarm: &Swarm<'_>,
@@ -120,14 +124,14 @@ impl Explorer<'_> {
         }
     }
 
-    /// What tells elements apart.
+    /// The formulas that the symmetry must respect.
     fn formulas(&self) -> Vec<&Expr> {
         let Protocol { init, next, claims, .. } = self.protocol;
         claims.iter().map(|claim| &claim.formula).chain([init, next]).collect()
     }
 
-    /// Looks for a behaviour that comes to a state in which a claim is false, or that takes a step which refines nothing,
-    /// among so many states.
+    /// Searches up to `n_states` states for a violation of an invariant, or for a step that violates a
+    /// refinement.
     pub(crate) fn violation(&self, instance: &Instance, n_states: usize, time: Duration) -> Searched {
         let until = Instant::now() + time;
         let found = self.false_claim(instance, n_states, until);
@@ -166,7 +170,7 @@ impl Explorer<'_> {
         self.confirmed(instance, trace, predicate).map_or(Searched::Some, Searched::Violated)
     }
 
-    /// A violation, if the strict evaluator agrees with each step of it.
+    /// Builds a violation if the strict evaluator confirms every step of the trace.
     fn confirmed(&self, instance: &Instance, trace: Trace, claim: usize) -> Option<Box<Violation>> {
         let Protocol { claims, behaviour, .. } = self.protocol;
         let task = self.task(instance);

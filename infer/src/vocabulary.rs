@@ -1,7 +1,8 @@
-//! The vocabulary of a module: the sets that its names range over, the values that it writes down, the conditions and
-//! terms that it has of such names, and the records that it makes.
+//! The vocabulary from which clauses are built: the quantifier domains, literals, predicates, terms and
+//! record constructors that occur in a module.
 //!
-//! Invariant: all of it is read off the module, in the order of its text; nothing depends on what a protocol is about.
+//! Invariant: everything is extracted from the module in source order. Nothing is specific to a kind of
+//! protocol.
 
 mod flow;
 pub(crate) mod roles;
@@ -19,15 +20,15 @@ use lang::typed::{Expr, LocalId, Module, Symbol, VariableId};
 use flow::Flow;
 use roles::{Role, Roles};
 
-/// How many names one conjunct binds at most, those inside of it included.
+/// The maximum number of bound variables in a conjunct, including those of nested quantifiers.
 pub(crate) const N_SLOTS: usize = 8;
 
 define_id! {
-    /// An expression of the module.
+    /// The index of a [`Word`].
     pub(crate) struct WordId;
 }
 
-/// An expression of the module, with parameters in the place of what it is said of.
+/// An entry of the vocabulary: an expression of the module, with its free variables turned into parameters.
 #[derive(Clone, Debug)]
 pub(crate) struct Word {
     pub(crate) body: Expr,
@@ -36,52 +37,52 @@ pub(crate) struct Word {
     pub(crate) usage: Usage,
     /// The variables that it reads.
     pub(crate) variables: Vec<VariableId>,
-    /// How much there is to read.
+    /// A measure of syntactic size.
     pub(crate) cost: u32,
 }
 
-/// What a word is good for.
+/// The kind of a word.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Usage {
-    /// A value that is written down: a string, a number, `None`.
+    /// A literal value: a string, a number, or a constant such as `None`.
     Literal,
-    /// A set that names range over, the same in all states.
+    /// A constant set that bound variables range over.
     Domain,
-    /// The numbers between two counters, which names range over, too.
+    /// The interval between two counters, which bound variables can also range over.
     Window,
-    /// Any other condition or term.
+    /// Any other predicate or term.
     Phrase,
 }
 
-/// A form of records that the module makes, with the literals in its fields, by their positions in the sort.
+/// A record constructor in the module. It maps the index of each field to its value, if that is a literal.
 #[derive(Clone, Debug)]
 pub(crate) struct Form {
     pub(crate) role: Role,
     pub(crate) fields: BTreeMap<usize, Option<WordId>>,
 }
 
-/// What a module speaks of. Each role in it is the root of its class.
+/// The vocabulary of a module. Every role in it is the representative of its class.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Vocabulary {
     pub(crate) words: IdVec<WordId, Word>,
     pub(crate) forms: Vec<Form>,
     pub(crate) roles: Roles,
     pub(crate) variables: IdVec<VariableId, Role>,
-    /// The numbers to which something is added, or from which something is taken.
+    /// The roles of numbers that are operands of `+` or `-`.
     pub(crate) counters: BTreeSet<Role>,
-    /// The functions that are sequences, and those whose domain is asked for.
+    /// The roles of sequences. `partial` holds those of functions to which `DOMAIN` is applied.
     pub(crate) sequences: BTreeSet<Role>,
     pub(crate) partial: BTreeSet<Role>,
-    /// What the module calls values of each role.
+    /// The names that the module gives to bound variables of each role.
     pub(crate) written: BTreeMap<Role, Vec<String>>,
-    /// Whether it counts the members of sets.
+    /// Whether the module uses `Cardinality` or `IsFiniteSet`.
     pub(crate) has_sizes: bool,
-    /// The names that conjuncts may bind.
+    /// The bound variables reserved for conjuncts, by sort and slot.
     pub(crate) names: BTreeMap<Sort, [LocalId; N_SLOTS]>,
 }
 
-/// Reads the vocabulary off formulas: phrases off those that are `spoken`, all else also off the `silent` ones. Adds the
-/// names that it needs to the module.
+/// Extracts the vocabulary. Predicates and terms come from `phrase_sources` only; everything else also comes
+/// from `other_sources`. Adds the bound variables that it needs to the module.
 pub(crate) fn vocabulary(module: &mut Module, spoken: &[Expr], silent: &[Expr]) -> Vocabulary {
     let mut flow = Flow::new(module);
     for (formulas, is_spoken) in [(spoken, true), (silent, false)] {
@@ -97,7 +98,8 @@ pub(crate) fn vocabulary(module: &mut Module, spoken: &[Expr], silent: &[Expr]) 
         module.sorts.visit(sort, &mut |part| sorts.extend([(part.clone(), span)]));
     }
     for (sort, span) in sorts {
-        // No name of a module has such a form; how they are written is decided when they are.
+        // These placeholder names cannot clash with the module's. Readable names are chosen when a conjunct
+        // is printed.
         let name = |slot| module.locals.push(Symbol { name: format!("#{slot}"), sort: sort.clone(), span });
         found.names.insert(sort.clone(), std::array::from_fn(name));
     }
@@ -105,7 +107,7 @@ pub(crate) fn vocabulary(module: &mut Module, spoken: &[Expr], silent: &[Expr]) 
 }
 
 impl Vocabulary {
-    /// The words of one usage.
+    /// The words of one kind.
     pub(crate) fn all(&self, usage: Usage) -> impl Iterator<Item = (WordId, &Word)> {
         self.words.iter_enumerated().filter(move |(_, word)| word.usage == usage)
     }

@@ -1,5 +1,6 @@
-//! Conjuncts as people write them: what is negated is a premise, and names are those of the module.
-#![allow(clippy::wildcard_enum_match_arm, reason = "few forms are written in a way of their own")]
+//! Prints a clause as a readable conjunct: negative literals become premises, and bound variables are named
+//! as in the module.
+#![allow(clippy::wildcard_enum_match_arm, reason = "few forms need special treatment")]
 
 mod names;
 
@@ -17,7 +18,7 @@ use crate::expr::{formula, is_literal, name};
 use crate::vocabulary::{Usage, Vocabulary};
 use names::Namer;
 
-/// The text of a candidate.
+/// Prints a candidate as TLA+.
 pub(crate) fn wording(module: &Module, vocabulary: &Vocabulary, candidate: &Candidate) -> String {
     let mut module = module.clone();
     let binders = candidate.names.iter().map(|own| (own.local, own.set.clone())).collect();
@@ -41,7 +42,7 @@ pub(crate) fn wording(module: &Module, vocabulary: &Vocabulary, candidate: &Cand
     let binders: Vec<(LocalId, Expr)> =
         binders.iter().map(|(local, set)| (*local, namer.within(set))).collect();
     let body = namer.within(&body);
-    // `\A x \in S : x \in T`
+    // Print `\A x \in S : x \in T` as `S \subseteq T`.
     if let ([outer @ .., (name, set)], K::In(element, other)) = (&binders[..], &body.kind)
         && matches!(element.kind, K::Local(local) if local == *name)
         && !mentions_free(other, *name)
@@ -52,7 +53,7 @@ pub(crate) fn wording(module: &Module, vocabulary: &Vocabulary, candidate: &Cand
     heads(&module, &binders) + &print(&module, &body)
 }
 
-/// Formulas that imply that one of others is true, for all members of some sets.
+/// A universally quantified implication from a conjunction of premises to a disjunction of conclusions.
 struct Parts {
     binders: Vec<(LocalId, Expr)>,
     premises: Vec<Expr>,
@@ -60,12 +61,13 @@ struct Parts {
 }
 
 impl Parts {
-    /// `(\E x \in S : P(x)) => Q` is `\A x \in S : P(x) => Q`.
+    /// Rewrites `(\E x \in S : P(x)) => Q` to `\A x \in S : P(x) => Q`.
     fn lift(&mut self, module: &mut Module) {
         for premise in std::mem::take(&mut self.premises) {
             match &premise.kind {
                 K::Quantifier(Quantifier::Exists, own, body) if own.iter().all(|it| it.domain.is_some()) => {
-                    // Two premises may come from one formula, and bind the same name.
+                    // Two premises may come from the same formula and bind the same variable, so each gets a
+                    // fresh copy.
                     let mut values = BTreeMap::new();
                     for Binder { local, domain } in own {
                         let fresh = module.locals.push(module.locals[*local].clone());
@@ -79,8 +81,8 @@ impl Parts {
         }
     }
 
-    /// `\A x \in T : x \in S => P(x)` is `\A x \in S : P(x)`, where `S` is a part of `T`, as it is of the only
-    /// constant set of its sort.
+    /// Rewrites `\A x \in T : x \in S => P(x)` to `\A x \in S : P(x)` if `T` is the only constant set of its
+    /// sort, and so presumably contains `S`.
     fn narrow(&mut self, is_only_set: &dyn Fn(&Expr) -> bool) {
         let mut n_parts = self.premises.len() + self.conclusions.len();
         self.premises.retain(|premise| {
@@ -88,7 +90,7 @@ impl Parts {
             let K::Local(name) = element.kind else { return true };
             let is_constant = |domain: &Expr| matches!(domain.kind, K::Constant(_)) && is_only_set(domain);
             match self.binders.iter_mut().find(|(it, domain)| *it == name && is_constant(domain)) {
-                // Something has to be left to say.
+                // At least one literal must remain.
                 Some((_, domain)) if matches!(set.kind, K::Variable(..)) && n_parts > 1 => {
                     *domain = set.clone();
                     n_parts -= 1;
@@ -99,9 +101,9 @@ impl Parts {
         });
     }
 
-    /// An implication, if there is more than one part.
+    /// Builds the body, which is an implication if there are several literals.
     fn body(mut self) -> Option<Expr> {
-        // Tags and program counters say what the rest is about.
+        // Tests of tags and program counters come first, because they give the context for the rest.
         self.premises.sort_by_key(|own| match &own.kind {
             K::Equal(_, value) => !is_literal(value),
             K::In(_, set) => !matches!(set.kind, K::SetEnum(_)),
@@ -121,7 +123,7 @@ impl Parts {
     }
 }
 
-/// An equation with the name first that is bound first: `f[p] = f[q]`.
+/// Orients an equation so that the variable bound first is on the left: `f[p] = f[q]`.
 fn in_order(e: &Expr, candidate: &Candidate) -> Expr {
     let K::Equal(left, right) = &e.kind else { return e.clone() };
     let first = |side: &Expr| candidate.names.iter().position(|own| mentions_free(side, own.local));
@@ -131,19 +133,19 @@ fn in_order(e: &Expr, candidate: &Candidate) -> Expr {
     if is_turned { formula(K::Equal(right.clone(), left.clone()), e) } else { e.clone() }
 }
 
-/// The formula with its negations as far inside as one would write them.
+/// Pushes negations inward where that reads better.
 fn pushed_in(e: &Expr) -> Expr {
     let e = map_children(e, &mut pushed_in);
     if let K::Not(inner) = &e.kind { negated(inner) } else { e }
 }
 
-/// A conjunction or disjunction, if there is something to join.
+/// Joins formulas into a conjunction or disjunction. Returns `None` if there are none.
 fn joined(mut items: Vec<Expr>, join: fn(Vec<Expr>) -> K) -> Option<Expr> {
     let first = items.first()?.clone();
     Some(if items.len() > 1 { formula(join(items), &first) } else { items.remove(0) })
 }
 
-/// The opposite, as one would write it.
+/// Negates a formula, simplifying double negations, comparisons and simple quantifiers.
 fn negated(e: &Expr) -> Expr {
     match &e.kind {
         K::Not(inner) => inner.clone(),
@@ -166,7 +168,7 @@ fn negated(e: &Expr) -> Expr {
     }
 }
 
-/// `\A p, q \in Proc : \A m \in inbox[p] : `
+/// Prints the quantifier prefix, such as `\A p, q \in Proc : \A m \in inbox[p] : `.
 fn heads(module: &Module, binders: &[(LocalId, Expr)]) -> String {
     let is_free = |at: &usize| binders[..*at].iter().all(|(name, _)| !mentions_free(&binders[*at].1, *name));
     let (own, inner) = binders.split_at((0..binders.len()).take_while(is_free).count());

@@ -1,4 +1,4 @@
-//! Atoms: what can be said of a few names in one breath, from the cheapest on.
+//! Enumerates the atomic formulas over a list of bound variables, cheapest first.
 #![allow(clippy::wildcard_enum_match_arm, reason = "few sorts have atoms of their own")]
 
 use indexmap::IndexSet;
@@ -9,22 +9,24 @@ use super::terms::{Literal, Op, Term, positions};
 use super::truths::MAX_ARGS;
 use crate::expr::is_scalar;
 
-/// How much an atom costs at most, and one that is made of the module's words.
+/// The maximum cost of an atom, and of an atom that applies a predicate of the vocabulary.
 const MAX_COST: u32 = 8;
 const MAX_COST_OF_CALLS: u32 = 5;
-/// What it costs to compare values that the module keeps apart, and to bind a name inside of an atom.
+/// The extra cost of comparing values of different roles, and of a quantifier inside an atom.
 const UNRELATED: u32 = 4;
 const QUANTIFIER: u32 = 2;
-/// Sums are made of so many numbers.
+/// The maximum number of terms considered as summands.
 const MAX_SUMMANDS: usize = 10;
 
 impl Grammar<'_> {
-    /// The cheapest atoms about these names, no more than `most`, and their negations, by ascending cost.
+    /// Returns up to `most` of the cheapest atoms over these bound variables, each with both signs, by
+    /// ascending cost.
     pub(crate) fn literals(&mut self, names: &[Term], most: usize) -> Vec<(Literal, u32)> {
         let mut all = Vec::new();
         for atom in self.atoms(names, most) {
             let (cost, (op, args)) = (self.terms[atom].cost, self.terms.node(atom));
-            // That there is no such message is better said of all messages.
+            // "No such message exists" reads better as a clause over all messages, so the negation costs
+            // more.
             let more = match (op, args.first().map(|set| &self.terms[*set].sort)) {
                 (Op::Has(fields), Some(Sort::Set(of))) if matches!(**of, Sort::Record(_)) => {
                     fields.count_ones()
@@ -59,7 +61,7 @@ impl Grammar<'_> {
         all.into_iter().take(most).collect()
     }
 
-    /// A formula that costs so much more than its parts.
+    /// Builds an atom whose cost is that of its arguments plus `more`.
     fn atom(&mut self, op: Op, args: &[Term], more: u32) -> Term {
         let cost = more + args.iter().map(|arg| self.terms[*arg].cost).sum::<u32>();
         self.terms.make(op, args, (Sort::Bool, self.terms[args[0]].role), cost)
@@ -69,7 +71,7 @@ impl Grammar<'_> {
         self.terms[term].slots == 0 && !self.terms[term].reads_state
     }
 
-    /// What is said of one value or of two.
+    /// Builds the emptiness tests, membership tests and comparisons over these terms.
     fn comparisons(&mut self, values: &[Term]) -> Vec<Term> {
         let mut all = Vec::new();
         for (position, &one) in values.iter().enumerate() {
@@ -115,7 +117,7 @@ impl Grammar<'_> {
             _ => None,
         };
         let more = more + u32::from(order == Some(Op::Subset));
-        // What lies on one side of a constant is often true of small instances alone.
+        // A comparison with a constant bound is often true only in small instances.
         let is_bound = self.is_constant(other);
         all.push(self.atom(Op::Equal, &[one, other], more));
         for pair in [[one, other], [other, one]] {
@@ -123,7 +125,8 @@ impl Grammar<'_> {
         }
     }
 
-    /// What the module says of such values, and that there is a message with them, as far as it costs just so much.
+    /// Builds the atoms of exactly this cost that apply a predicate of the vocabulary, or assert that a set
+    /// has a record with given fields.
     fn conditions(&mut self, values: &[Term], cost: u32) -> Vec<Term> {
         let words =
             self.terms.vocabulary.words.iter_enumerated().filter(|(_, word)| word.body.sort == Sort::Bool);
@@ -142,7 +145,8 @@ impl Grammar<'_> {
         all
     }
 
-    /// That a set has a member with some of these values in its fields; those that say more come first.
+    /// Builds the atoms asserting that `set` has an element with given values in some fields, most specific
+    /// first.
     fn members_with(
         &mut self,
         set: Term,
@@ -170,8 +174,7 @@ impl Grammar<'_> {
         }
     }
 
-    /// What counting adds: that a number is one more than another, how many members sets have, and that two numbers make
-    /// up a third.
+    /// Builds the arithmetic atoms: comparisons with successors, cardinalities and sums of two numbers.
     fn arithmetic(&mut self, names: &[Term], values: &[Term]) -> Vec<Term> {
         let vocabulary = self.terms.vocabulary;
         let mut all = Vec::new();
@@ -217,7 +220,8 @@ impl Grammar<'_> {
         all
     }
 
-    /// How many members these sets have, and of how many members of a constant set something is true.
+    /// Builds the cardinalities of the sets in `values`, and of the subsets of a constant set that satisfy an
+    /// atom.
     fn sizes(&mut self, names: &[Term], values: &[Term]) -> Vec<Term> {
         let number = (Sort::Int, self.roles.fresh());
         let mut all = Vec::new();
@@ -238,7 +242,8 @@ impl Grammar<'_> {
         all
     }
 
-    /// That something is true of some member of a constant set, of all of them, or of all members of some quorum.
+    /// Builds the atoms asserting that a predicate holds for some or all elements of a constant set, or for
+    /// all members of some quorum.
     fn quantified(&mut self, names: &[Term]) -> Vec<Term> {
         let mut all = Vec::new();
         for set in self.domains.clone() {
@@ -246,7 +251,8 @@ impl Grammar<'_> {
                 let is_bound = |atom: &Term| matches!(self.terms.node(*atom), (Op::Less, sides) if sides.contains(&name));
                 let simple = atoms.iter().copied().filter(|atom| self.terms[*atom].cost == 1);
                 let (bounds, others): (Vec<Term>, Vec<Term>) = simple.partition(is_bound);
-                // Numbered processes take turns: one of those up to some number has done something.
+                // Numbered processes often take turns, so also try "some process up to a bound satisfies the
+                // predicate".
                 for (bound, other) in
                     bounds.iter().flat_map(|bound| others.iter().map(move |other| (*bound, *other)))
                 {
@@ -273,7 +279,8 @@ impl Grammar<'_> {
         all
     }
 
-    /// A name for the members of a set of scalars, and the cheap atoms that are about it and the state.
+    /// Returns bound variables over a set of scalars, each with the cheap atoms that mention both it and the
+    /// state.
     fn said_of_members(&mut self, names: &[Term], set: Term, slot: usize) -> Vec<(Term, Vec<Term>)> {
         let mut members = self.names_in(set, slot);
         members.retain(|name| is_scalar(&self.terms[*name].sort));

@@ -1,30 +1,32 @@
-//! The cheapest few literals of which one is true in each row of a table: a hitting set, by branch and bound.
+//! Finds a minimum-cost hitting set by branch and bound: a few literals of which at least one is true in each
+//! row of a table.
 
 use super::terms::positions;
 
-/// So many branches are followed for one question.
+/// The maximum number of branches explored per call.
 const MAX_BRANCHES: usize = 3_000;
 
-/// What a cover may be.
+/// The constraints on a cover.
 #[derive(Clone, Copy)]
 pub(crate) struct Limits<'a> {
     /// The cost of each literal, ascending.
     pub(crate) costs: &'a [u32],
     pub(crate) cost: u32,
     pub(crate) n_literals: usize,
-    /// Whether these literals will not do, though they cover all rows.
+    /// Whether a set of literals is rejected even if it covers all rows.
     pub(crate) is_banned: &'a dyn Fn(&[usize]) -> bool,
 }
 
 /// Why there is no cover.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum NoCover {
-    /// Some row has none of the literals.
+    /// Some row contains none of the allowed literals.
     AtAll,
     WithinLimits,
 }
 
-/// The cheapest of the `allowed` literals that cover all `rows`, ascending. Both have a bit for each literal.
+/// Finds the cheapest subset of `allowed` that covers all `rows`, as ascending indices. `allowed` and each
+/// row are bit sets of literals.
 pub(crate) fn cover(rows: &[Vec<u64>], allowed: &[u64], limits: Limits<'_>) -> Result<Vec<usize>, NoCover> {
     let mut counted = Vec::with_capacity(rows.len());
     for row in rows.iter().rev() {
@@ -33,7 +35,7 @@ pub(crate) fn cover(rows: &[Vec<u64>], allowed: &[u64], limits: Limits<'_>) -> R
             count => counted.push((count, row.as_slice())),
         }
     }
-    // The row with the fewest literals leaves the fewest choices.
+    // Branching on the row with the fewest literals keeps the search tree small.
     counted.sort_by_key(|(count, _)| *count);
     let rows: Vec<&[u64]> = counted.into_iter().map(|(_, row)| row).collect();
     let mut search = Search { limits, below: limits.cost + 1, chosen: Vec::new(), best: None, n_branches: 0 };
@@ -43,7 +45,7 @@ pub(crate) fn cover(rows: &[Vec<u64>], allowed: &[u64], limits: Limits<'_>) -> R
 
 struct Search<'a> {
     limits: Limits<'a>,
-    /// Only what costs less is of interest.
+    /// The exclusive upper bound on the cost of a better cover.
     below: u32,
     chosen: Vec<usize>,
     best: Option<Vec<usize>>,
@@ -51,7 +53,7 @@ struct Search<'a> {
 }
 
 impl Search<'_> {
-    /// Adds literals to those that are chosen, which cost `spent` and leave these rows `open`.
+    /// Extends the chosen literals, which cost `spent` and leave the rows in `open` uncovered.
     fn extend(&mut self, open: &[&[u64]], allowed: &[u64], spent: u32) {
         let Limits { costs, n_literals, .. } = self.limits;
         let Some(first) = open.first() else { return self.found(spent) };

@@ -1,6 +1,7 @@
-//! The values that can be spoken of where some names are bound, and the names that can be bound next.
+//! Enumerates the terms over a list of bound variables, and the variables that can be bound next.
 //!
-//! Invariant: a term costs about as many as the variables and words that it mentions; names and their fields are free.
+//! Invariant: the cost of a term is roughly the number of state variables and vocabulary words in it. Bound
+//! variables and their fields cost nothing.
 #![allow(clippy::wildcard_enum_match_arm, reason = "few sorts have parts")]
 
 use std::collections::BTreeMap;
@@ -14,29 +15,30 @@ use crate::expr::{is_scalar, part_sorts};
 use crate::vocabulary::roles::{Part, Role, Roles};
 use crate::vocabulary::{Usage, WordId};
 
-/// How much a term costs at most, how deep it looks into a value, and how many there are for some names.
+/// The maximum cost of a term, the maximum depth of indexing and field access, and the maximum number of
+/// terms per scope.
 const MAX_COST: u32 = 2;
 const MAX_DEPTH: usize = 4;
 const MAX_TERMS: usize = 200;
-/// What it costs beyond that to look something up at what was looked up.
+/// The extra cost of a nested function application such as `f[g[p]]`.
 const NESTED: u32 = 2;
-/// How many ways to give something arguments are tried.
+/// The maximum number of argument lists tried for one word.
 const MAX_CALLS: usize = 200;
 
-/// One kind of the records in a set.
+/// One variant of the records in a set, such as a message type.
 #[derive(Clone, Debug)]
 pub(crate) struct Variant {
-    /// The field that tells it from others, and what it has there.
+    /// The tag field that identifies the variant, and its value.
     pub(crate) tag: Option<(usize, Term)>,
     /// Its other fields.
     pub(crate) fields: Vec<usize>,
 }
 
-/// Makes terms.
+/// The generator of terms and atoms.
 pub(crate) struct Grammar<'m> {
     pub(crate) terms: Terms<'m>,
     pub(crate) roles: Roles,
-    /// The constant sets that names range over.
+    /// The constant sets that bound variables range over.
     pub(crate) domains: Vec<Term>,
 }
 
@@ -48,7 +50,7 @@ impl<'m> Grammar<'m> {
         grammar
     }
 
-    /// The values that can be spoken of with these names, the cheapest first.
+    /// Enumerates the terms over these bound variables, cheapest first.
     pub(crate) fn values(&mut self, names: &[Term]) -> Vec<Term> {
         let Terms { module, vocabulary, .. } = self.terms;
         let mut wholes = names.to_vec();
@@ -61,7 +63,8 @@ impl<'m> Grammar<'m> {
             ));
         }
         let mut all: IndexSet<Term> = IndexSet::new();
-        // Fields of names, then what variables hold for these, then what they hold for that.
+        // Three rounds: the fields of bound variables, state variables indexed by those, and one more level
+        // of indexing.
         for _ in 0..3 {
             let keys: Vec<Term> = all.iter().copied().collect();
             let mut wholes = wholes.clone();
@@ -81,7 +84,7 @@ impl<'m> Grammar<'m> {
         all.into_iter().collect()
     }
 
-    /// A term, and what it holds at these keys.
+    /// Adds a term, its fields, and its applications to `keys`, recursively.
     fn parts(&mut self, whole: Term, keys: &[Term], depth: usize, all: &mut IndexSet<Term>) {
         all.insert(whole);
         let Some(depth) = depth.checked_sub(1) else { return };
@@ -97,7 +100,8 @@ impl<'m> Grammar<'m> {
             for key in [self.fitting(keys, from, key), self.tuples(keys, from, key)].concat() {
                 let cost = about.cost + self.cost_as_argument(key);
                 if cost <= MAX_COST {
-                    // There are very many `f[g[p]]`; those that the module has are words.
+                    // There are very many terms `f[g[p]]`. Those that occur in the module are words, which
+                    // are cheaper.
                     let is_nested = self.terms[key].cost > 0 && self.terms[key].slots != 0;
                     let cost = cost + if is_nested { NESTED } else { 0 };
                     let part = self.terms.make(Op::Index, &[whole, key], ((**to).clone(), result), cost);
@@ -120,7 +124,7 @@ impl<'m> Grammar<'m> {
         }
     }
 
-    /// The tuples of names and their fields that may stand at a place.
+    /// Builds the tuples of bound variables and their fields that have the given sort and role.
     fn tuples(&mut self, values: &[Term], sort: &Sort, role: Role) -> Vec<Term> {
         if !matches!(sort, Sort::Tuple(parts) if (1..=MAX_ARGS).contains(&parts.len())) {
             return Vec::new();
@@ -130,7 +134,7 @@ impl<'m> Grammar<'m> {
         rows.iter().map(|row| self.terms.make(Op::Tuple, row, (sort.clone(), role), 0)).collect()
     }
 
-    /// For each field of a record or tuple, those of some values that may stand there.
+    /// For each field of a record or tuple, the terms in `values` that fit its sort and role.
     pub(crate) fn columns(&mut self, values: &[Term], sort: &Sort, role: Role) -> Vec<Vec<Term>> {
         let sorts = part_sorts(self.terms.module, sort);
         let column = |(at, sort)| {
@@ -146,8 +150,8 @@ impl<'m> Grammar<'m> {
         self.terms.make(Op::Domain, &[function], set, self.terms[function].cost)
     }
 
-    /// The names that can be bound after these: to members of constant sets, to messages, and to places in sequences and
-    /// between counters.
+    /// Enumerates the variables that can be bound after `names`. They range over constant sets, sets in the
+    /// state (such as messages), sequence indices, and intervals between counters.
     pub(crate) fn next_names(&mut self, names: &[Term]) -> Vec<Term> {
         let vocabulary = self.terms.vocabulary;
         let mut sets = self.domains.clone();
@@ -174,7 +178,7 @@ impl<'m> Grammar<'m> {
         sets.into_iter().flat_map(|set| self.names_in(set, names.len())).collect()
     }
 
-    /// A name for each kind of members of a set.
+    /// Creates one bound variable for each variant of the elements of a set.
     pub(crate) fn names_in(&mut self, set: Term, slot: usize) -> Vec<Term> {
         let Some((sort, role)) = self.element(set) else { return Vec::new() };
         let variants = self.variants(&sort, role).into_iter();
@@ -185,13 +189,13 @@ impl<'m> Grammar<'m> {
         variants.map(name).collect()
     }
 
-    /// What the members of a set are.
+    /// The sort and role of the elements of a set.
     pub(crate) fn element(&mut self, set: Term) -> Option<(Sort, Role)> {
         let Sort::Set(of) = &self.terms[set].sort else { return None };
         Some(((**of).clone(), self.roles.part(self.terms[set].role, Part::Element)))
     }
 
-    /// The kinds of values of a role; one, unless they are records that a field tells apart.
+    /// The variants of the values of a role. There is only one, unless they are records with a tag field.
     pub(crate) fn variants(&mut self, sort: &Sort, role: Role) -> Vec<Variant> {
         let vocabulary = self.terms.vocabulary;
         let sorts = part_sorts(self.terms.module, sort);
@@ -234,7 +238,7 @@ impl<'m> Grammar<'m> {
         values.iter().map(variant).collect()
     }
 
-    /// A word with these values as arguments, in all ways that cost just so much.
+    /// Builds all applications of a word to arguments from `values` that have exactly this cost.
     pub(crate) fn calls(&mut self, id: WordId, values: &[Term], cost: u32) -> Vec<Term> {
         let Terms { module, vocabulary, .. } = self.terms;
         let word = &vocabulary.words[id];
@@ -253,7 +257,7 @@ impl<'m> Grammar<'m> {
         self.terms.make(Op::Word(id), args, (word.body.sort.clone(), word.role), cost)
     }
 
-    /// The ways to take one of each column that cost just so much.
+    /// Enumerates the argument lists, with one term from each column, that have exactly this cost.
     pub(crate) fn arguments(&self, columns: &[Vec<Term>], cost: u32) -> Vec<Vec<Term>> {
         let Some((last, others)) = columns.split_last() else {
             return Vec::from_iter((cost == 0).then(Vec::new));
@@ -270,7 +274,8 @@ impl<'m> Grammar<'m> {
         found
     }
 
-    /// What is said of a literal, or of `f[m.by]`, is a special case of what is said of a name, or of `f[p]`.
+    /// The cost of a term as an argument. A literal or `f[m.by]` costs extra, because it only gives a special
+    /// case of the formula with a bound variable or `f[p]`.
     fn cost_as_argument(&self, term: Term) -> u32 {
         let about = &self.terms[term];
         let is_of_field = matches!(self.terms.node(term), (Op::Index, [_, key]) if matches!(self.terms.node(*key).0, Op::Part(_)));
@@ -281,7 +286,7 @@ impl<'m> Grammar<'m> {
         }
     }
 
-    /// Those of some values that may stand at a place.
+    /// The terms in `values` that have the given sort and role.
     pub(crate) fn fitting(&mut self, values: &[Term], sort: &Sort, role: Role) -> Vec<Term> {
         let mut fits = |term: &Term| {
             let own = &self.terms[*term];

@@ -1,7 +1,7 @@
-//! Terms: what conjuncts are made of while they are looked for. They are small enough to be evaluated millions of times,
-//! and each can be written as an expression of the module.
+//! Hash-consed terms, the representation of formulas during clause learning. They are cheap enough to
+//! evaluate millions of times, and each converts to a typed expression.
 //!
-//! Invariant: equal terms have equal ids, and the parts of a term have smaller ids than it has.
+//! Invariant: equal terms have equal ids, and a term's id is greater than those of its arguments.
 
 use std::ops::Index;
 
@@ -21,14 +21,15 @@ use crate::vocabulary::roles::Role;
 use crate::vocabulary::{N_SLOTS, Vocabulary, WordId};
 
 define_id! {
-    /// A term.
+    /// The id of a term.
     pub(crate) struct Term;
 }
 
-/// What a term does with its arguments.
+/// The operator of a term.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(crate) enum Op {
-    /// A member of the first argument. With a `tag`, it has the second argument in that field.
+    /// A bound variable that ranges over the first argument. With a `tag`, only over the records in which
+    /// that field equals the second argument.
     Name {
         slot: usize,
         tag: Option<usize>,
@@ -50,44 +51,44 @@ pub(crate) enum Op {
     In,
     Subset,
     IsEmpty,
-    /// Some member of the first argument has the others in these fields, a bit for each.
+    /// Some element of the first argument has the remaining arguments in the fields of this bit set.
     Has(u64),
-    /// For some value of the first argument, a name, all others are true.
+    /// The remaining arguments are all true for some value of the first, which is a bound variable.
     Exists,
-    /// For how many values of the first argument the second is true.
+    /// The number of values of the first argument, a bound variable, for which the second is true.
     Count,
 }
 
-/// What is known of a term.
+/// The attributes of a term.
 #[derive(Clone, Debug)]
 pub(crate) struct About {
     pub(crate) sort: Sort,
     pub(crate) role: Role,
-    /// How much there is to read.
+    /// A measure of syntactic size.
     pub(crate) cost: u32,
-    /// The slots of the names that are free in it, a bit for each.
+    /// The bit set of the slots of its free bound variables.
     pub(crate) slots: u8,
     pub(crate) reads_state: bool,
 }
 
 impl About {
-    /// How many names must have values before it has one.
+    /// The number of leading slots that need values before the term can be evaluated.
     pub(crate) fn depth(&self) -> usize {
         (u8::BITS - self.slots.leading_zeros()) as usize
     }
 }
 
-/// An atom, and whether it is to be true.
+/// An atom with its sign (`true` for a positive literal).
 pub(crate) type Literal = (Term, bool);
 
-/// A disjunction that is said of all values of some names.
+/// A universally quantified disjunction of literals.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) struct Clause {
     pub(crate) names: Vec<Term>,
     pub(crate) literals: Vec<Literal>,
 }
 
-/// All terms that were made.
+/// The table of all terms.
 pub(crate) struct Terms<'m> {
     pub(crate) module: &'m Module,
     pub(crate) vocabulary: &'m Vocabulary,
@@ -101,7 +102,7 @@ impl Index<Term> for Terms<'_> {
     }
 }
 
-/// The positions of the bits of a number.
+/// The indices of the set bits, in ascending order.
 pub(crate) fn positions(mut bits: u64) -> impl Iterator<Item = usize> {
     std::iter::from_fn(move || {
         let lowest = (bits != 0).then(|| bits.trailing_zeros() as usize);
@@ -120,7 +121,7 @@ impl<'m> Terms<'m> {
     }
 
     pub(crate) fn node(&self, term: Term) -> (Op, &[Term]) {
-        let ((op, args), _) = self.all.get_index(term.index()).expect("terms are made here");
+        let ((op, args), _) = self.all.get_index(term.index()).expect("the term belongs to this table");
         (*op, args)
     }
 
@@ -141,7 +142,7 @@ impl<'m> Terms<'m> {
         term
     }
 
-    /// Whether a clause says something of each of its names; a tag does.
+    /// Whether every bound variable of a clause occurs in a literal or has a tag.
     pub(crate) fn uses_all_names(&self, clause: &Clause) -> bool {
         let tagged =
             clause.names.iter().filter(|name| matches!(self.node(**name).0, Op::Name { tag: Some(_), .. }));
@@ -149,11 +150,11 @@ impl<'m> Terms<'m> {
         all.fold(0, |slots, term| slots | self[*term].slots).count_ones() as usize == clause.names.len()
     }
 
-    /// A clause in the module's expressions.
+    /// Converts a clause to typed expressions.
     pub(crate) fn candidate(&self, clause: &Clause, cost: u32) -> Candidate {
         let names = clause.names.iter().map(|own| {
             let Binder { local, domain } = self.binder(*own);
-            Name { local, set: domain.expect("a name has a set"), role: self[*own].role }
+            Name { local, set: domain.expect("a bound variable has a domain"), role: self[*own].role }
         });
         let tags = clause.names.iter().filter_map(|own| Some((self.tag(*own)?, false)));
         let literals = clause.literals.iter().map(|(atom, sign)| (self.expr(*atom), *sign));
@@ -165,7 +166,7 @@ impl<'m> Terms<'m> {
         Binder { local, domain: Some(self.expr(self.node(own).1[0])) }
     }
 
-    /// What a name has in the field that tells kinds of records apart.
+    /// The equation for the tag field of a bound variable, if it has a tag.
     fn tag(&self, own: Term) -> Option<Expr> {
         let (Op::Name { tag: Some(at), .. }, &[_, value]) = self.node(own) else { return None };
         Some(equal(&part(self.module, &self.expr(own), at), &self.expr(value)))
@@ -221,7 +222,7 @@ impl<'m> Terms<'m> {
         beside(kind, &self[term].sort)
     }
 
-    /// `\E m \in set : m.a = x /\ m.b = y`, or `<<x, y>> \in set`.
+    /// Builds `\E m \in set : m.a = x /\ m.b = y`, or `<<x, y>> \in set`.
     fn has(&self, set: &Expr, fields: u64, values: &[Expr]) -> K {
         let Sort::Set(of) = &set.sort else { unreachable!("only sets have members") };
         if matches!(&**of, Sort::Tuple(parts) if parts.len() == values.len()) {
@@ -230,7 +231,7 @@ impl<'m> Terms<'m> {
         let local = self.vocabulary.names[&**of][N_SLOTS - 1];
         let member = name(self.module, local);
         let mut parts: Vec<(usize, &Expr)> = positions(fields).zip(values).collect();
-        // The tag comes first: it says that the other fields are there.
+        // The tag comes first, because it guarantees that the other fields exist.
         parts.sort_by_key(|(_, value)| value.sort == Sort::Int || !is_literal(value));
         let parts = parts.into_iter().map(|(at, value)| equal(&part(self.module, &member, at), value));
         K::Quantifier(

@@ -1,8 +1,8 @@
-//! What terms say of states. The evaluator is asked about the module's own words only, once for each case that a word can
-//! tell apart.
+//! Evaluates terms in states. Only vocabulary words go to the general evaluator, and their results are cached
+//! by their arguments and the variables that they read.
 //!
-//! Invariant: a term has the value of the expression that it is written as, or none; but names over `Nat` take the numbers
-//! that the state holds, and a few more.
+//! Invariant: a term has the value of its expression, or is undefined. As an approximation, `Nat` and `Int`
+//! are restricted to the numbers in the state and a few more.
 
 use std::collections::BTreeSet;
 use std::hash::{Hash, Hasher};
@@ -22,34 +22,36 @@ use super::values::{Val, Values};
 use crate::states::WorldId;
 use crate::vocabulary::{N_SLOTS, WordId};
 
-/// How many arguments a term has at most.
+/// The maximum number of arguments of a term.
 pub(crate) const MAX_ARGS: usize = 8;
 
-/// A state, ready to be asked about.
+/// A state with its values interned.
 #[derive(Debug)]
 pub(crate) struct Seen {
     world: WorldId,
     state: State,
     variables: IdVec<VariableId, Val>,
-    /// What `Int` and `Nat` are read as.
+    /// The finite substitutes for `Int` and `Nat`.
     integers: Rc<[Val]>,
     naturals: Rc<[Val]>,
 }
 
-/// Evaluates terms.
+/// The term evaluator, with its caches.
 pub(crate) struct Truths<'m> {
     evaluators: IdVec<WorldId, Evaluator<'m>>,
     values: Values<'m>,
-    /// What words were found to be, by a hash of all that it depends on; a collision misleads the search, no more.
+    /// The cached values of each word, keyed by a hash of its inputs. A collision can only mislead the
+    /// heuristic search.
     words: Vec<IndexMap<u64, Val, FastHash>>,
     names: [Val; N_SLOTS],
-    /// For each number of names, when the state or one of these names was last given a value.
+    /// For each depth, the logical time at which the state or a bound variable in an earlier slot last
+    /// changed.
     stamps: [u64; N_SLOTS + 1],
-    /// The value that each term last had, and when.
+    /// The cached value of each term, with its time stamp.
     last: Vec<(u64, Val)>,
 }
 
-/// The terms of one state.
+/// The evaluator applied to one state.
 pub(crate) struct Look<'a, 'm> {
     truths: &'a mut Truths<'m>,
     terms: &'a Terms<'m>,
@@ -89,7 +91,7 @@ impl<'m> Truths<'m> {
 }
 
 impl Look<'_, '_> {
-    /// Whether a clause fails to be true; then names keep the values for which it does.
+    /// Whether a clause is not true in the state. If so, the bound variables keep the falsifying values.
     pub(crate) fn violates(&mut self, clause: &Clause) -> bool {
         self.violates_from(clause, 0).is_break()
     }
@@ -104,7 +106,7 @@ impl Look<'_, '_> {
         self.each(*name, |look| look.violates_from(clause, depth + 1)).unwrap_or(ControlFlow::Continue(()))
     }
 
-    /// Visits each way to give these names values; names that are alike get ascending ones.
+    /// Visits each assignment to the bound variables. Interchangeable variables get ascending values only.
     pub(crate) fn cases(&mut self, names: &[Term], depth: usize, visit: &mut dyn FnMut(&mut Self)) {
         let Some(name) = names.get(depth) else { return visit(self) };
         let is_alike = depth > 0
@@ -118,12 +120,12 @@ impl Look<'_, '_> {
         });
     }
 
-    /// The values that names have.
+    /// The current values of the bound variables.
     pub(crate) fn names(&self) -> [Val; N_SLOTS] {
         self.truths.names
     }
 
-    /// Gives names these values; whether they can have them in this state.
+    /// Assigns these values to the bound variables. Returns whether they lie in their domains in this state.
     pub(crate) fn give(&mut self, names: &[Term], values: [Val; N_SLOTS]) -> bool {
         names.iter().enumerate().all(|(slot, name)| {
             let is_it = |look: &mut Self| {
@@ -137,7 +139,7 @@ impl Look<'_, '_> {
         })
     }
 
-    /// Which literals have this truth value, a bit for each.
+    /// The bit set of the literals that have the given truth value.
     pub(crate) fn row(&mut self, literals: &[Literal], truth: bool) -> Vec<u64> {
         let mut row = vec![0; literals.len().div_ceil(64)];
         for (position, (atom, sign)) in literals.iter().enumerate() {
@@ -146,7 +148,8 @@ impl Look<'_, '_> {
         row
     }
 
-    /// Gives a name each of its values; nothing if its set has none.
+    /// Visits each value of a bound variable. Returns `None` if its domain is undefined or cannot be
+    /// enumerated.
     fn each(
         &mut self,
         name: Term,
@@ -235,7 +238,7 @@ impl Look<'_, '_> {
         })
     }
 
-    /// For how many values of a name the formulas after it are true, up to `enough`.
+    /// Counts, up to `enough`, the values of the bound variable `terms[0]` that satisfy the remaining terms.
     fn count(&mut self, terms: &[Term], enough: i64) -> Option<i64> {
         let (mut count, mut is_open) = (0, false);
         let ended = self.each(terms[0], |look| {

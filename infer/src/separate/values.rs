@@ -1,4 +1,4 @@
-//! Values as numbers, so that comparing them and taking them apart costs next to nothing.
+//! Interns values as integer ids, which makes comparison and field access cheap.
 //!
 //! Invariant: equal values have equal ids.
 
@@ -11,14 +11,14 @@ use lang::ids::{Id, define_id};
 use lang::sort::SortTable;
 
 define_id! {
-    /// A value, or none.
+    /// The id of a value, or `NONE`.
     pub(crate) struct Val;
 }
 
 impl Val {
     pub(crate) const FALSE: Self = Self(0);
     pub(crate) const TRUE: Self = Self(1);
-    /// What TLA+ leaves open.
+    /// A value that is undefined, or that TLA+ leaves unspecified.
     pub(crate) const NONE: Self = Self(u32::MAX);
 }
 
@@ -28,7 +28,7 @@ impl From<bool> for Val {
     }
 }
 
-/// All values that were met, with their parts.
+/// The table of interned values, with the ids of their parts.
 pub(crate) struct Values<'m> {
     sorts: &'m SortTable,
     all: IndexMap<Value, Rc<[Val]>, FastHash>,
@@ -81,7 +81,8 @@ impl<'m> Values<'m> {
         matches!(value, Value::Set(_)).then_some(parts)
     }
 
-    /// A field of a record or a component of a tuple; of a function its domain, and then its values.
+    /// A field of a record or a component of a tuple. For a function, part 0 is the domain and the others are
+    /// its values.
     pub(crate) fn part(&self, id: Val, at: usize) -> Val {
         self.all.get_index(id.index()).and_then(|(_, parts)| parts.get(at).copied()).unwrap_or(Val::NONE)
     }

@@ -1,5 +1,6 @@
-//! A set in the module's words around the values that states hold at some place, on all instances.
-#![allow(clippy::wildcard_enum_match_arm, reason = "the values at a place are of its sort")]
+//! Guesses a type: a set, written in the module's vocabulary, that contains the values observed for a
+//! variable or one of its parts in all instances.
+#![allow(clippy::wildcard_enum_match_arm, reason = "the observed values have the expected sort")]
 
 use std::collections::BTreeSet;
 
@@ -16,10 +17,10 @@ use crate::states::WorldId;
 use crate::vocabulary::roles::{Part, Role, Roles};
 use crate::vocabulary::{Usage, Vocabulary};
 
-/// Values, each with its instance.
+/// Observed values, each with its instance.
 pub(super) type Held<'v> = IndexSet<(WorldId, &'v Value)>;
 
-/// Finds sets around values.
+/// Builds set expressions that contain observed values.
 pub(super) struct Shapes<'m> {
     pub(super) module: &'m Module,
     pub(super) vocabulary: &'m Vocabulary,
@@ -28,7 +29,7 @@ pub(super) struct Shapes<'m> {
     pub(super) span: Span,
 }
 
-/// A constant set with its members on each instance.
+/// A constant set with its elements in each instance.
 type Known = (Expr, IdVec<WorldId, Vec<Value>>);
 
 impl Shapes<'_> {
@@ -36,7 +37,7 @@ impl Shapes<'_> {
         Expr::new(kind, Sort::Set(element.clone().into()), self.span)
     }
 
-    /// A set that has these values, and all that are like them.
+    /// Builds a set that contains the observed values and generalizes them.
     pub(super) fn around(&mut self, sort: &Sort, role: Role, held: &Held<'_>) -> Option<Expr> {
         let kind = match sort {
             Sort::Bool => K::Builtin(BuiltinSet::Boolean),
@@ -74,7 +75,7 @@ impl Shapes<'_> {
         held.iter().flat_map(|(world, value)| of(value).into_iter().map(|part| (*world, part))).collect()
     }
 
-    /// The finite constant sets with members of a role, the smallest first.
+    /// The finite constant sets whose elements have this role, smallest first.
     fn known(&mut self, sort: &Sort, role: Role) -> Vec<Known> {
         let sets = self.vocabulary.words.iter().filter(|word| {
             word.params.is_empty()
@@ -97,7 +98,8 @@ impl Shapes<'_> {
         Some((set, members))
     }
 
-    /// A set of the module, the literals that flow there, or both: `Node \cup {None}`.
+    /// Builds a type for scalars from a set of the module, the literals of this role, or both, as in
+    /// `Node \cup {None}`.
     fn scalars(&mut self, sort: &Sort, role: Role, held: &Held<'_>) -> Option<Expr> {
         let literals =
             self.vocabulary.all(Usage::Literal).filter(|(_, own)| own.role == role && own.body.sort == *sort);
@@ -121,7 +123,8 @@ impl Shapes<'_> {
                 );
             }
         }
-        // A string that no walk has met may well be met.
+        // For strings, try the set of all literals first: one that no walk has produced may still be
+        // reachable.
         let at = if *sort == Sort::Str { 0 } else { tried.len() };
         if !is_counter && !literals.is_empty() {
             tried.splice(at..at, self.listed(self.set(K::SetEnum(literals.clone()), sort)));
@@ -136,7 +139,7 @@ impl Shapes<'_> {
         })
     }
 
-    /// `Nat`, `Nat \cup {-1}` or `Int`; but a bit that is flipped is no counter.
+    /// Chooses `Nat`, `Nat \cup {-1}` or `Int`, or `{0, 1}` if exactly these two values were observed.
     fn numbers(&self, held: &Held<'_>) -> Expr {
         let set = |kind| self.set(kind, &Sort::Int);
         let number = |own: i128| Expr::new(K::Int(own), Sort::Int, self.span);
@@ -151,7 +154,7 @@ impl Shapes<'_> {
         }
     }
 
-    /// `[S -> T]`, where all have one domain, or `Seq(T)`.
+    /// Builds `[S -> T]` if all observed functions have the same domain, or else `Seq(T)`.
     fn functions(
         &mut self,
         sort: &Sort,
@@ -179,7 +182,8 @@ impl Shapes<'_> {
         (*from == Sort::Int && are_sequences).then(|| self.set(K::SequenceSet(range), sort))
     }
 
-    /// `[type : {"a", "b"}, by : S] \cup [type : {"c"}]`: a set for each shape that the module makes, or that is met.
+    /// Builds a union such as `[type : {"a", "b"}, by : S] \cup [type : {"c"}]`, with one record set for each
+    /// shape that the module constructs or that was observed.
     fn records(&mut self, id: RecordId, sort: &Sort, role: Role, held: &Held<'_>) -> Option<Expr> {
         let (record, vocabulary) = (&self.module.sorts.records[id], self.vocabulary);
         let mut sets = Vec::new();
@@ -191,7 +195,7 @@ impl Shapes<'_> {
                 .collect();
             let forms =
                 vocabulary.forms.iter().filter(|form| form.role == role && form.fields.keys().eq(fields));
-            // Records may hold records of their own sort, without end.
+            // Skip shapes without evidence; a recursive record sort would otherwise never terminate.
             if own.is_empty() && (held.is_empty() || forms.clone().count() == 0) {
                 continue;
             }

@@ -1,7 +1,8 @@
-//! Violations far from the initial states. Nobody knows where a mistake shows, so that searches take turns, each longer
-//! than the one before: walks on random instances, walks that go on where something rare happened, and a SAT solver.
+//! Searches for violations far from the initial states. No single strategy finds every bug, so three
+//! alternate in rounds of increasing length: walks on random instances, bounded model checking, and
+//! novelty-guided walks.
 //!
-//! Invariant: all threads end once one has found something.
+//! Invariant: all threads end once one finds a violation.
 
 use std::ops::RangeInclusive;
 use std::panic::resume_unwind;
@@ -17,28 +18,28 @@ use super::SMALLEST;
 use crate::answer::Violation;
 use crate::states::{Explorer, STACK_BYTES};
 
-/// How many states of one instance walks meet at most.
+/// The maximum number of states that walks visit in one instance.
 const MANY_STATES: usize = 100_000;
-/// How many random instances a turn looks at, and for how long in the first one.
+/// The number of random instances per round, and the time for each in the first round.
 const N_DRAWN: u32 = 16;
 const GLANCE: Duration = Duration::from_millis(60);
-/// The sizes at which a solver chooses the constants.
+/// The sizes at which the SAT solver chooses the constants.
 static SIZES: [Size; 3] = [
     SMALLEST,
     Size { elements: 2, few: 3, highest: 2, ..SMALLEST },
     Size { elements: 3, few: 2, highest: 3, ..SMALLEST },
 ];
-/// How many steps the solver is asked about.
+/// The depth bound for bounded model checking.
 const MAX_DEPTH: usize = 30;
 
-/// Searches that go on from turn to turn.
+/// The searches that are resumed in each round.
 struct Turns<'i> {
     swarms: Vec<Swarm<'i>>,
     asked: Vec<(On<'i>, RangeInclusive<usize>)>,
 }
 
 impl Explorer<'_> {
-    /// Looks until the search ends, on the `natural` instance and on others.
+    /// Searches the `natural` instance and others until a violation is found or inference stops.
     pub(crate) fn far_violation(&self, natural: Option<&Instance>) -> Option<Box<Violation>> {
         let one_more = |own: &Instance| Instance {
             integers: *own.integers.start()..=own.integers.end() + 1,
@@ -90,8 +91,9 @@ impl Explorer<'_> {
             .or_else(|| swarms.iter_mut().find_map(|swarm| self.on_walks(swarm, MANY_STATES, long)))
     }
 
-    /// Where each step takes a fresh name, small instances have short behaviours only. A long one is a single hard question,
-    /// which cannot wait for its turn: the solver would lose what it has learnt.
+    /// Runs bounded model checking on an instance with many fresh identifiers. If each step consumes one,
+    /// small instances have only short traces. A long trace is a single hard query, so it gets its own
+    /// thread: interrupting it between rounds would lose the solver's learned clauses.
     fn using_up_names(&self, size: u32) -> Option<Box<Violation>> {
         let n_steps = SUPPLY as usize - 1;
         self.unrolled(On::Instance(&self.roomy(size)?), &mut (n_steps..=n_steps), self.options.time)

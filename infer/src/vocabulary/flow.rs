@@ -1,8 +1,9 @@
-//! One walk through the formulas of a module and what they call: which values flow into which, and which expressions
-//! are met on the way.
+//! A unification-based flow analysis of a module's formulas and the operators that they call. It assigns a
+//! role to each expression and collects the subexpressions that may become words.
 //!
-//! Invariant: an operator is read anew for arguments of other roles, so that `Max` and `Append` mix nothing up.
-#![allow(clippy::wildcard_enum_match_arm, reason = "through formulas nothing flows")]
+//! Invariant: an operator is analyzed again for each combination of argument roles, so generic operators such
+//! as `Max` and `Append` do not merge roles.
+#![allow(clippy::wildcard_enum_match_arm, reason = "no value flows through the other forms")]
 
 use std::collections::BTreeMap;
 
@@ -18,23 +19,23 @@ use super::Usage;
 use super::roles::{Part, Role, Roles};
 use crate::expr::is_scalar;
 
-/// After so many calls no more definitions are opened.
+/// The maximum number of operator calls that are unfolded.
 const MAX_CALLS: usize = 5_000;
-/// Larger expressions are no words.
+/// The maximum size of a word, in expression nodes.
 pub(super) const MAX_PARTS: u32 = 50;
 
-/// An expression, where it was met.
+/// An occurrence of an expression, with its roles.
 #[derive(Clone, Debug)]
 pub(super) struct Met {
     pub(super) expr: Expr,
     pub(super) usage: Usage,
     pub(super) role: Role,
-    /// The roles of its direct parts, and of the names that are free in it.
+    /// The roles of its direct subexpressions. `free` holds those of its free variables.
     pub(super) parts: Vec<Role>,
     pub(super) free: BTreeMap<LocalId, Role>,
 }
 
-/// What a walk found.
+/// The results of the flow analysis.
 #[derive(Debug, Default)]
 pub(super) struct Notes {
     pub(super) roles: Roles,
@@ -48,7 +49,7 @@ pub(super) struct Notes {
     pub(super) has_sizes: bool,
 }
 
-/// A walk.
+/// The state of the flow analysis.
 pub(super) struct Flow<'m> {
     module: &'m Module,
     reads: Reads,
@@ -67,10 +68,12 @@ impl<'m> Flow<'m> {
         Self { module, reads: Reads::new(module), constants, locals, calls, notes }
     }
 
-    /// The role of an expression. Only what `is_spoken` gives phrases.
+    /// Analyzes an expression and returns its role. Predicates and terms are collected only if
+    /// `collects_phrases` is set.
     pub(super) fn read(&mut self, e: &Expr, is_spoken: bool) -> Role {
         if self.is_literal(e) {
-            // That two things begin with 0 does not make them alike.
+            // Each occurrence of a literal gets a fresh role: two variables that both start at 0 need not be
+            // related.
             let role = self.notes.roles.fresh();
             self.note(e, Usage::Literal, role, Vec::new());
             return role;
@@ -81,12 +84,12 @@ impl<'m> Flow<'m> {
         let n_domains = e.binders().iter().filter(|binder| binder.domain.is_some()).count();
         let n_counters = self.notes.counters.len();
         for child in &children[n_domains..] {
-            // The 1 of `x + 1` and of `1..n` is no value that anything has.
+            // The 1 in `x + 1` or `1..n` is not a value of any variable, so it is not collected.
             let is_operand = matches!((&e.kind, &child.kind), (K::Arithmetic(..) | K::Range(..), K::Int(_)));
             parts.push(if is_operand { self.notes.roles.fresh() } else { self.read(child, is_spoken) });
         }
         if let K::Range(..) = e.kind {
-            // Nor does `0..n - 1` count anything.
+            // The subtraction in `0..n - 1` does not make `n` a counter.
             self.notes.counters.truncate(n_counters);
         }
         let role = match &e.kind {
@@ -158,12 +161,12 @@ impl<'m> Flow<'m> {
         }
         self.calls.insert(key, role);
         self.locals.extend(operator.params.iter().copied().zip(args.iter().copied()));
-        // How `Max` is defined says nothing of a protocol.
+        // The body of a constant operator such as `Max` is irrelevant to the protocol.
         let body = self.read(&operator.body, is_spoken && !self.is_rigid(&operator.body));
         self.notes.roles.unify(role, body)
     }
 
-    /// The role of an expression, from those of the names that it binds and of its other parts.
+    /// Computes the role of an expression from those of its bound variables and subexpressions.
     fn combined(&mut self, e: &Expr, parts: &[Role]) -> Role {
         let Notes { roles, variables, counters, sequences, partial, records, has_sizes, .. } =
             &mut self.notes;

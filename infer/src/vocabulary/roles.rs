@@ -1,14 +1,17 @@
-//! Roles are finer than sorts: ballots, indices and processes may all be numbers, but a module that never compares them or
-//! puts one in the place of another has an invariant that hardly does so either.
+//! Roles: classes of values that a module compares with or assigns to each other, kept in a union-find
+//! structure.
 //!
-//! Invariant: the parts of values of one role have one role each.
+//! Roles are finer than sorts. Ballots, indices and processes may all be numbers, but if a module never mixes
+//! them, its invariant is unlikely to.
+//!
+//! Invariant: each part (element, field, argument or result) of a role has a single role.
 
 use std::collections::BTreeMap;
 
 use lang::ids::{IdVec, define_id};
 
 define_id! {
-    /// Values that flow into each other.
+    /// A class of values that flow into each other.
     pub(crate) struct Role;
 }
 
@@ -22,7 +25,7 @@ pub(crate) enum Part {
     Field(usize),
 }
 
-/// Which roles are one.
+/// The union-find structure of roles.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Roles {
     parents: IdVec<Role, Role>,
@@ -34,7 +37,7 @@ impl Roles {
         self.parents.push(self.parts.push(BTreeMap::new()))
     }
 
-    /// The oldest of all that are one with it.
+    /// The representative of a role's class, which is its oldest member.
     pub(crate) fn root(&self, mut role: Role) -> Role {
         while self.parents[role] != role {
             role = self.parents[role];
@@ -52,7 +55,7 @@ impl Roles {
         fresh
     }
 
-    /// A role with these parts.
+    /// Creates a role with these parts.
     pub(crate) fn made_of(&mut self, parts: impl IntoIterator<Item = (Part, Role)>) -> Role {
         let whole = self.fresh();
         for (part, role) in parts {
@@ -61,7 +64,7 @@ impl Roles {
         whole
     }
 
-    /// Takes note of what flows into a part.
+    /// Records that values of `role` flow into a part of `whole`.
     pub(crate) fn put(&mut self, whole: Role, part: Part, role: Role) {
         let own = self.part(whole, part);
         self.unify(own, role);

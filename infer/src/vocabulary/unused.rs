@@ -1,7 +1,9 @@
-//! Predicates that the module defines and does not use yet, such as those that somebody wrote for the invariant to come.
-//! What has no use has no sorts; so each is used once here, for all values of its parameters.
+//! Makes unused predicates available to the vocabulary, such as those written in preparation for an
+//! invariant. An unused operator gets no sorts, so a synthetic definition applies each one to quantified
+//! arguments.
 //!
-//! Invariant: constants and variables keep their sorts, and nothing of this is in the text that is proved.
+//! Invariant: constants and variables keep their sorts, and the synthetic definitions never appear in the
+//! text that is proved.
 #![allow(clippy::wildcard_enum_match_arm, reason = "few forms define or bind names")]
 
 use std::collections::BTreeMap;
@@ -18,10 +20,11 @@ use lang::typed::{self, Module};
 use crate::expr::is_plain_name;
 use crate::protocol::{Protocol, state_predicates};
 
-/// What names of definitions that are made here begin with.
+/// The prefix of the names of synthetic definitions.
 const PREFIX: &str = "Unused_";
 
-/// The module in which its unused predicates have uses, and these, as far as that can be.
+/// Returns the module extended with the synthetic definitions that pass sort checking, and the bodies of
+/// those definitions.
 pub(crate) fn with_uses(front: &Front, typed: &Module) -> (Module, Vec<typed::Expr>) {
     let mut used: Vec<Unit> = Vec::new();
     let mut best = typed.clone();
@@ -48,7 +51,7 @@ pub(crate) fn with_uses(front: &Front, typed: &Module) -> (Module, Vec<typed::Ex
     (best, made)
 }
 
-/// The predicates without parameters that a conjunct may mention: those that stand before the theorems that it serves.
+/// The predicates without parameters that a conjunct may mention: those defined before the theorems to prove.
 pub(crate) fn predicates(front: &Front, module: &Module, protocol: &Protocol) -> Vec<typed::Expr> {
     let file = front.ast.span.file;
     let theorems = protocol.theorems.iter().map(|position| module.facts[*position].span);
@@ -70,8 +73,8 @@ fn has_same_sorts(one: &Module, other: &Module) -> bool {
     sorts(one) == sorts(other) && one.facts.len() == other.facts.len()
 }
 
-/// A definition for each unused predicate, in which its parameters range over what names like theirs range over
-/// elsewhere in the module.
+/// Generates a definition that uses each unused predicate. A parameter ranges over the same set as bound
+/// variables of that name elsewhere in the module.
 fn uses(front: &Front, typed: &Module) -> Vec<String> {
     let root = &front.ast;
     let mut sets: BTreeMap<String, String> = BTreeMap::new();
@@ -85,7 +88,7 @@ fn uses(front: &Front, typed: &Module) -> Vec<String> {
     }
     let theorems = root.units.iter().filter(|unit| matches!(unit.kind, UnitKind::Theorem(_)));
     let here = theorems.filter(|unit| unit.span.file == root.span.file).map(|unit| unit.span.start);
-    // What is found has to stand before the theorem.
+    // The inferred invariant is inserted before the theorem, so it can use only earlier definitions.
     let end = here.min().unwrap_or(u32::MAX);
     let unused = root.units.iter().filter(|unit| unit.span.start < end).filter_map(|unit| match &unit.kind {
         UnitKind::Operator(def) if !def.params.is_empty() => Some(def),
@@ -108,7 +111,7 @@ fn used(def: &OperatorDef, sets: &BTreeMap<String, String>) -> Option<String> {
         .then(|| format!("{PREFIX}{name} == \\A {} : {name}({})", binders.join(", "), params.join(", ")))
 }
 
-/// Takes note of which named set each name ranges over.
+/// Records the named set that each bound variable ranges over.
 fn note_sets(e: &Expr, sets: &mut BTreeMap<String, String>) {
     let bounds: &[Bound] = match e.kind.as_ref() {
         ExprKind::Quantifier { bounds, .. }

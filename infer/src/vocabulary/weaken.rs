@@ -1,6 +1,7 @@
-//! What a quorum has done, it could do before: from "all of a quorum have done it in round `r`" comes "each of them has, or
-//! is not past `r` yet". Protocols with rounds keep their claims by what can no longer happen, and no guard says that.
-#![allow(clippy::wildcard_enum_match_arm, reason = "few forms speak of a quorum")]
+//! Weakens quorum conditions. "Every member of a quorum has acted in round `r`" becomes "every member has
+//! acted in round `r` or is not yet past it". The safety of round-based protocols depends on whether a quorum
+//! can still form, and no guard expresses that.
+#![allow(clippy::wildcard_enum_match_arm, reason = "few forms are quorum conditions")]
 
 use eval::substitute::substitute;
 use lang::ids::IdVec;
@@ -13,7 +14,7 @@ use super::roles::{Part, Role};
 use super::{Word, WordId};
 use crate::expr::{formula, name};
 
-/// The weaker forms of a condition about a quorum, with the same parameters.
+/// Builds the weakened forms of a quorum condition, with the same parameters.
 pub(super) fn weakened(
     module: &Module,
     notes: &mut Notes,
@@ -35,7 +36,7 @@ pub(super) fn weakened(
                 &deed,
             ));
         }
-        // Where no variable holds the round of a member, a guard speaks of both.
+        // If no variable holds a member's round, use a guard that mentions both a member and a round.
         for guard in all
             .iter()
             .filter(|guard| numbers.is_empty() && guard.body.sort == Sort::Bool && guard.params.len() == 2)
@@ -53,7 +54,8 @@ pub(super) fn weakened(
         .collect()
 }
 
-/// `a` and `P` of `\E Q \in Quorums : \A a \in Q : P`, or of what counts `{a \in S : P}`.
+/// Extracts `a` and `P` from `\E Q \in Quorums : \A a \in Q : P`, or from a formula that contains
+/// `{a \in S : P}`.
 fn deed(condition: &Expr) -> Option<(LocalId, Expr)> {
     if let K::Quantifier(Quantifier::Exists, quorums, body) = &condition.kind {
         let K::Quantifier(Quantifier::Forall, members, deed) = &body.kind else { return None };
@@ -71,7 +73,7 @@ fn deed(condition: &Expr) -> Option<(LocalId, Expr)> {
     found
 }
 
-/// The numbers that variables hold for a member: `f[a]` and `f[a].n`.
+/// The integer terms `f[a]` and `f[a].n` for a member `a` and a state variable `f`.
 fn numbers_of(module: &Module, notes: &mut Notes, member: LocalId, role: Role) -> Vec<(Expr, Role)> {
     let Notes { roles, variables, .. } = notes;
     let mut found = Vec::new();

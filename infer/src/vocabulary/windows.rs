@@ -1,11 +1,11 @@
-//! Two counters of which one stays behind the other, as in a queue: what lies between them, and what the module looks up at
-//! one of them, looked up anywhere there.
+//! Windows: the interval between two counters of which one trails the other, as in a queue. A lookup at the
+//! trailing counter is generalized to any index in the interval.
 
 use lang::sort::Sort;
 use lang::typed::{Arithmetic, Comparison, Expr, ExprKind as K, VariableId};
 use vcgen::expr::{any, map_children};
 
-/// Of a guard `a < b` between variables: the first, and `a..b - 1`.
+/// For a guard `a < b` between variables, returns `a` and the interval `a..b - 1`.
 pub(super) fn window(guard: &Expr) -> Option<(VariableId, Expr)> {
     let K::Compare(Comparison::Less, low, high) = &guard.kind else { return None };
     let (K::Variable(behind, _), K::Variable(..)) = (&low.kind, &high.kind) else { return None };
@@ -14,7 +14,7 @@ pub(super) fn window(guard: &Expr) -> Option<(VariableId, Expr)> {
     Some((*behind, Expr::new(K::Range(low.clone(), last), Sort::Set(Sort::Int.into()), guard.span)))
 }
 
-/// Of `f[e]`, where `e` is computed from a counter: the same with a name in the counter's place.
+/// For `f[e]` where `e` is computed from a counter, replaces the counter with a bound variable.
 pub(super) fn anywhere(
     lookup: &Expr,
     counter: VariableId,

@@ -1,6 +1,7 @@
-//! From the expressions that were met to words: those that say something of their own, with parameters, each once.
+//! Turns the expressions collected by the flow analysis into words: drops those that the grammar generates
+//! anyway, abstracts free variables into parameters, and removes duplicates.
 //!
-//! Invariant: a word can be written at the end of the module: what only a `LET` knows is written out.
+//! Invariant: a word is valid at the top level of the module, because `LET` definitions are inlined.
 #![allow(clippy::wildcard_enum_match_arm, reason = "few forms are words")]
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -20,15 +21,15 @@ use super::{Form, Usage, Vocabulary, Word, WordId};
 use crate::expr::{is_literal, is_plain_name, is_scalar, name, opened};
 use crate::protocol::is_place;
 
-/// How many parameters a word has at most.
+/// The maximum number of parameters of a word.
 const MAX_PARAMS: usize = 4;
-/// So many parts of an expression cost as much as one variable.
+/// The number of expression nodes that cost as much as one state variable.
 const PARTS_PER_COST: u32 = 10;
 
-/// The vocabulary, but for the names of conjuncts.
+/// Builds the vocabulary, except for the bound variables of conjuncts.
 pub(super) fn of(module: &mut Module, mut notes: Notes) -> Vocabulary {
     let met = std::mem::take(&mut notes.met);
-    // `1..N` means the same wherever it stands, `Nat` does not.
+    // All occurrences of a finite domain such as `1..N` share a role; those of `Nat` do not.
     let mut domains: BTreeMap<String, Role> = BTreeMap::new();
     for own in met.iter().filter(|own| own.usage == Usage::Domain && !is_endless(module, &own.expr)) {
         notes.roles.unify(own.role, *domains.entry(print(module, &own.expr)).or_insert(own.role));
@@ -53,7 +54,7 @@ struct Words<'m> {
     reads: Reads,
     notes: Notes,
     found: Vocabulary,
-    /// The words by their text and roles.
+    /// The words, keyed by text and roles.
     known: BTreeMap<(String, Vec<Role>), WordId>,
 }
 
@@ -73,7 +74,7 @@ impl Words<'_> {
         }
     }
 
-    /// Adds the windows at whose first counter something is looked up.
+    /// Adds each window whose trailing counter is used in a lookup.
     fn windows(&mut self, met: &[Met]) {
         let phrases = || met.iter().filter(|own| own.usage == Usage::Phrase);
         for (counter, between) in phrases().filter_map(|guard| window(&guard.expr)) {
@@ -96,7 +97,7 @@ impl Words<'_> {
     fn phrase(&mut self, met: &Met) {
         let e = &met.expr;
         if e.sort == Sort::Bool && !self.reads.of(e, Time::Now).is_empty() {
-            // What is said of a quorum is said of some quorum.
+            // A condition on a quorum variable is quantified existentially over the quorums.
             let binders = self.notes.binders.iter().map(|(binder, _)| binder);
             let mut quorums = binders.filter(|binder| {
                 met.free.contains_key(&binder.local)
@@ -134,7 +135,7 @@ impl Words<'_> {
         self.general(e, met);
     }
 
-    /// Whether an expression says something that is not put together anyway.
+    /// Whether an expression is worth a word, because the grammar would not generate it anyway.
     fn is_phrase(&self, e: &Expr) -> bool {
         let reads_state = !self.reads.of(e, Time::Now).is_empty();
         let is_closed = free_locals(e).is_empty();
@@ -175,7 +176,7 @@ impl Words<'_> {
         }
     }
 
-    /// Makes a word of an expression, whose free names, and their fields, become parameters.
+    /// Adds a word for an expression, turning its free variables and their fields into parameters.
     fn general(&mut self, e: &Expr, met: &Met) {
         let Some(e) = written_out(self.module, e) else { return };
         let free: BTreeMap<LocalId, Role> =
@@ -277,7 +278,7 @@ impl Words<'_> {
     }
 }
 
-/// Whether an expression only names values, takes them apart and puts them together.
+/// Whether an expression consists only of names, literals, accessors and constructors.
 fn is_plain(e: &Expr) -> bool {
     !any(e, &mut |part| match &part.kind {
         K::Local(_)
@@ -298,7 +299,7 @@ fn is_plain(e: &Expr) -> bool {
     })
 }
 
-/// Whether an expression only looks for the members of a set that have given values in some fields.
+/// Whether an expression only selects the elements of a set that have given values in some fields.
 fn is_lookup(e: &Expr) -> bool {
     let ([binder], K::Quantifier(_, _, body) | K::SetFilter(_, body)) = (e.binders(), &e.kind) else {
         return false;
@@ -309,7 +310,7 @@ fn is_lookup(e: &Expr) -> bool {
         .all(|part| matches!(&part.kind, K::Equal(field, value) if is_field(field) && is_plain(value)))
 }
 
-/// Whether a set is made of an infinite one.
+/// Whether a set expression is built from an infinite set.
 fn is_endless(module: &Module, set: &Expr) -> bool {
     any(set, &mut |part| match &part.kind {
         K::Builtin(builtin) => *builtin != BuiltinSet::Boolean,
@@ -321,7 +322,8 @@ fn is_endless(module: &Module, set: &Expr) -> bool {
     })
 }
 
-/// Whether a set has few members on a small instance, which are not just all that can be put together.
+/// Whether a set is small in a small instance: a constant, or a finite set of scalars or of sets of scalars
+/// that is not a power set.
 fn is_listed(module: &Module, set: &Expr) -> bool {
     let Sort::Set(of) = &set.sort else { return false };
     match (&opened(module, set).kind, &**of) {
@@ -332,7 +334,8 @@ fn is_listed(module: &Module, set: &Expr) -> bool {
     }
 }
 
-/// The expression without operators that cannot be called by their name; nothing if that is too long.
+/// Inlines the operators that cannot be called by name at the top level. Returns `None` if the result is too
+/// large.
 fn written_out(module: &Module, e: &Expr) -> Option<Expr> {
     if let K::Apply(id, ..) = &e.kind
         && !is_plain_name(&module.operators[*id].name)

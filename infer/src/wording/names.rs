@@ -1,4 +1,5 @@
-//! What the bound names of a conjunct are called: as the module calls such values, and unlike all that is in scope.
+//! Names the bound variables of a conjunct, following the module's names for values of the same role and
+//! avoiding every name in scope.
 #![allow(clippy::wildcard_enum_match_arm, reason = "few forms bind names")]
 
 use std::collections::BTreeMap;
@@ -14,11 +15,11 @@ use crate::expr::name;
 use crate::vocabulary::roles::{Part, Role};
 use crate::vocabulary::{Usage, Vocabulary};
 
-/// Gives names.
+/// Assigns names to bound variables.
 pub(super) struct Namer<'a> {
     module: &'a mut Module,
     vocabulary: &'a Vocabulary,
-    /// What is in scope, the innermost last.
+    /// The names in scope, innermost last.
     taken: IndexSet<String>,
 }
 
@@ -30,7 +31,7 @@ impl<'a> Namer<'a> {
         Self { module, vocabulary, taken }
     }
 
-    /// Names a member of a set, which is in scope from now on.
+    /// Names a variable that ranges over `set`, and brings the name into scope.
     pub(super) fn give(&mut self, local: LocalId, set: &Expr, role: Option<Role>) {
         let Self { module, vocabulary, taken } = self;
         let of_set = || {
@@ -53,7 +54,7 @@ impl<'a> Namer<'a> {
         };
         let stem =
             known.find(is_fit).unwrap_or(usual).trim_end_matches(|c: char| c.is_ascii_digit()).to_owned();
-        // `p` is followed by `q`, as people do, unless that stands for something else.
+        // By convention `q` follows `p`, unless the module uses `q` for another role.
         let next = match stem.as_bytes() {
             [letter @ b'a'..=b'y'] if *letter != b'n' => Some(char::from(letter + 1).to_string()),
             _ => None,
@@ -66,7 +67,7 @@ impl<'a> Namer<'a> {
         module.locals[local].name = all.find(|own| taken.insert(own.clone())).unwrap_or_default();
     }
 
-    /// The expression with names for all that it binds.
+    /// Names all variables bound inside an expression.
     pub(super) fn within(&mut self, e: &Expr) -> Expr {
         let n_taken = self.taken.len();
         let mut values = BTreeMap::new();
