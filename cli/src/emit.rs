@@ -20,7 +20,7 @@ const STEP_SUMMARY: &str = "GITHUB_STEP_SUMMARY";
 pub fn demand_different(emits: &[Emit]) -> Result<()> {
     let mut seen = BTreeSet::new();
     match emits.iter().find(|emit| !seen.insert(&emit.file)) {
-        Some(twice) => bail!("two reports would be written to `{}`: use different files", twice.file.display()),
+        Some(twice) => bail!("two reports would be written to `{}`: use two files", twice.file.display()),
         None => Ok(()),
     }
 }

@@ -1,7 +1,7 @@
-//! Progress on standard error: a bar on a terminal, else a line now and then, or events for programs; and an answer to
-//! whoever asks by a signal how far a run is.
+//! Progress on standard error: a bar on a terminal, periodic lines, or JSON events. Also prints the status
+//! when `SIGUSR1` arrives.
 //!
-//! Invariant: what is shown changes nothing of the run; that nobody can read it is no failure.
+//! Invariant: progress output never affects the run, and errors in writing it are ignored.
 
 pub mod board;
 pub(crate) mod events;
@@ -23,24 +23,24 @@ use board::Board;
 use engine::event::{Event, Phase};
 use events::Event as Line;
 
-/// How often the bar is drawn anew and the signal is looked for.
+/// The interval at which the bar is redrawn and the signal flag is polled.
 const TICK: Duration = Duration::from_millis(100);
 
-/// In which form progress is shown.
+/// The progress display, after `--progress auto` is resolved.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Form {
-    /// A bar.
+    /// A progress bar.
     Bar,
-    /// Lines now and then.
+    /// Periodic status lines.
     Lines,
     /// Events as JSON.
     Json,
-    /// Not at all.
+    /// No output.
     None,
 }
 
 impl Form {
-    /// The form that the user chose, or that suits standard error.
+    /// Returns the display that the user chose, or the one that suits standard error.
     pub fn of(global: &Global) -> Self {
         match global.progress {
             ProgressMode::Auto if global.quiet => Self::None,
@@ -53,14 +53,14 @@ impl Form {
     }
 }
 
-/// Watches conditions, and tells of them.
+/// Receives the engine's events and displays the progress of the verification conditions.
 #[derive(Debug)]
 pub struct Watcher {
     shown: Arc<Shown>,
     ticker: Option<Ticker>,
 }
 
-/// A thread that does something ten times a second until this is dropped.
+/// A thread that runs a callback every [`TICK`] until it is dropped.
 #[derive(Debug)]
 struct Ticker {
     stop: Option<Sender<()>>,
@@ -68,7 +68,7 @@ struct Ticker {
 }
 
 impl Ticker {
-    /// Without a thread nothing is done, which is no failure.
+    /// Starts the thread. If that fails, the callback never runs, which is not an error.
     fn new(mut tick: impl FnMut() + Send + 'static) -> Self {
         let (stop, is_stopped) = mpsc::channel();
         let work = move || {
@@ -90,20 +90,20 @@ impl Drop for Ticker {
     }
 }
 
-/// What is shown, and how.
+/// The progress state shared by the watcher, its ticker and the supervising thread.
 #[derive(Debug)]
 pub(crate) struct Shown {
     board: Mutex<Board>,
-    /// Whether all is tried, so that only the report is missing.
+    /// Whether proving is finished and only the report remains.
     is_over: AtomicBool,
-    /// Since when the program itself works, rather than a solver or a search.
+    /// The start of the current stretch of work in paxprove itself, as opposed to a solver or a search.
     busy_since: Mutex<Option<Instant>>,
     form: Form,
     bar: ProgressBar,
 }
 
 impl Watcher {
-    /// Watches from now on.
+    /// Starts displaying progress.
     pub fn new(user: &User) -> Self {
         let bar = bar(user.form, 0);
         let board = Mutex::new(Board::new(Instant::now()));
@@ -122,7 +122,7 @@ impl Watcher {
         Self { shown, ticker: Some(ticker) }
     }
 
-    /// Takes away what is still shown, and tells nothing more.
+    /// Clears the display and stops updating it.
     pub fn finish(&mut self) {
         self.shown.is_over.store(true, Ordering::Relaxed);
         self.ticker = None;
@@ -145,12 +145,12 @@ impl Shown {
         self.board().elapsed(now)
     }
 
-    /// Whether all is tried, so that only the report is missing.
+    /// Whether proving is finished and only the report remains.
     pub(crate) fn is_over(&self) -> bool {
         self.is_over.load(Ordering::Relaxed)
     }
 
-    /// How long the program itself has been at work without a pause.
+    /// The length of the current stretch of work in paxprove itself.
     pub(crate) fn busy_for(&self) -> Option<Duration> {
         let since = *self.busy_since.lock().unwrap_or_else(PoisonError::into_inner);
         since.map(|since| since.elapsed())
@@ -160,13 +160,13 @@ impl Shown {
         *self.busy_since.lock().unwrap_or_else(PoisonError::into_inner) = is_busy.then(Instant::now);
     }
 
-    /// Takes away what is shown, and says how far the work is.
+    /// Clears the display and returns a full status report.
     pub(crate) fn last_words(&self) -> String {
         self.bar.finish_and_clear();
         self.board().dump(Instant::now())
     }
 
-    /// Tells what is due.
+    /// Answers a pending signal, and prints periodic output if it is due.
     fn tick(&self, asked: &AtomicBool, pace: &mut Pace) {
         let now = Instant::now();
         if asked.swap(false, Ordering::Relaxed) {
@@ -175,13 +175,13 @@ impl Shown {
         }
         match self.form {
             Form::Bar => self.draw(&self.board()),
-            // Nobody waits for the board while somebody reads slowly.
+            // Release the lock before writing, so that a slow reader does not block the workers.
             Form::Lines if pace.is_due(self.elapsed(now)) => {
                 let line = self.board().line(now);
                 write(&(line + "\n"));
             }
             Form::Json if pace.is_due(self.elapsed(now)) => {
-                // In order with what begins and what is done.
+                // Hold the lock while writing, to keep these events ordered with `start` and `done`.
                 let board = self.board();
                 let running = board.running(now).into_iter();
                 write(&running.map(|(name, time)| Line::running(name, time).line()).collect::<String>());
@@ -197,7 +197,7 @@ impl Shown {
         self.bar.set_message(board.message(Instant::now()));
     }
 
-    /// Tells an event, in the order of what happens.
+    /// Updates the board and displays the event under one lock, which keeps the events in order.
     fn tell(&self, change: impl FnOnce(&mut Board), line: &Line<'_>) {
         let mut board = self.board();
         change(&mut board);
@@ -210,17 +210,17 @@ impl Shown {
 }
 
 impl Watcher {
-    /// Something happens.
+    /// Handles an event from the engine.
     pub fn see(&self, event: Event<'_>) {
         match event {
-            Event::Phase(Phase::Persist) => self.turn_to("trying longer what lacks little"),
-            Event::Phase(Phase::Strengthen) => self.turn_to("looking for invariants among the definitions"),
+            Event::Phase(Phase::Persist) => self.turn_to("retrying obligations that hit the resource limit"),
+            Event::Phase(Phase::Strengthen) => self.turn_to("searching the definitions for invariants"),
             Event::Phase(Phase::Lower) => {
                 self.shown.is_over.store(false, Ordering::Relaxed);
                 self.shown.note_busy(true);
             }
             Event::Phase(Phase::Search) => {
-                self.turn_to("looking for counterexamples");
+                self.turn_to("searching for counterexamples");
                 self.shown.note_busy(false);
             }
             Event::Phase(Phase::Judge) => self.shown.is_over.store(true, Ordering::Relaxed),
@@ -239,14 +239,14 @@ impl Watcher {
                 self.shown.tell(change, &Line::done(obligation, &done));
             }
             Event::Asked(obligation) => {
-                // How long it took is for the report to tell.
+                // The final report shows the time of a cross-check.
                 let change = |board: &mut Board| board.done(obligation, Duration::ZERO, false);
                 self.shown.tell(change, &Line::Asked { obligation });
             }
         }
     }
 
-    /// Something else begins that may take long.
+    /// Starts a phase that may take a long time.
     pub fn turn_to(&self, what: &str) {
         self.shown.is_over.store(false, Ordering::Relaxed);
         self.shown.note_busy(true);
@@ -254,19 +254,19 @@ impl Watcher {
     }
 }
 
-/// When a line is due: none for what takes hardly any time, then one every few seconds, and fewer the longer it takes.
+/// The schedule of status lines: none for a short run, then one every few seconds, at growing intervals.
 #[derive(Clone, Copy, Debug, Default)]
 struct Pace {
     last: Option<Duration>,
 }
 
 impl Pace {
-    /// Nothing is told before.
+    /// The delay before the first line.
     const FIRST: Duration = Duration::from_secs(2);
     /// The shortest and the longest time between two lines.
     const BETWEEN: (Duration, Duration) = (Duration::from_secs(5), Duration::from_secs(60));
 
-    /// Whether it is, after so long; if so, the next is due later.
+    /// Returns whether a line is due after `elapsed`, and if so schedules the next one.
     fn is_due(&mut self, elapsed: Duration) -> bool {
         let (shortest, longest) = Self::BETWEEN;
         let next = self.last.map_or(Self::FIRST, |last| last + (last / 10).clamp(shortest, longest));
@@ -278,7 +278,7 @@ impl Pace {
     }
 }
 
-/// A bar, if that is the form; else one that nobody sees.
+/// Creates the progress bar, which is hidden unless `form` asks for a bar.
 fn bar(form: Form, length: usize) -> ProgressBar {
     let bar = match form {
         Form::Bar => ProgressBar::new(length as u64),
@@ -295,7 +295,7 @@ fn write(text: &str) {
     let _ = io::stderr().lock().write_all(text.as_bytes());
 }
 
-/// A counter of things of a known number, other than conditions.
+/// A progress counter for a known number of items other than verification conditions, such as mutants.
 #[derive(Debug)]
 pub struct Counter {
     bar: ProgressBar,
@@ -304,10 +304,10 @@ pub struct Counter {
 }
 
 impl Counter {
-    /// A line for every so many things.
+    /// The number of items between two status lines.
     const LINE_EVERY: u64 = 25;
 
-    /// A counter to `n_all`.
+    /// Creates a counter for `n_all` items.
     pub fn new(form: Form, n_all: usize) -> Self {
         let bar = bar(form, n_all);
         let asked = signal::noticed();
@@ -322,7 +322,7 @@ impl Counter {
         Self { bar, form, _ticker: ticker }
     }
 
-    /// One more is done.
+    /// Counts one finished item.
     pub fn done(&self, message: &str) {
         self.bar.set_message(message.to_owned());
         self.bar.inc(1);

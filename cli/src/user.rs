@@ -1,8 +1,8 @@
-//! The user who waits for a command: in which form they see how far it is, whether they want no more, and what it may take.
+//! Supervises a running command: its progress display, interrupts, and time and memory limits.
 //!
-//! Invariant: who wants no more has an answer within half a second. Mostly it is the command's own, about what was found
-//! until then. Where that takes longer, they are told so, and may ask again; where the work does not end by itself, it is
-//! what the board knows.
+//! Invariant: an interrupt gets a response within half a second. Usually that is the command's own report of
+//! its results so far. If the report takes longer, a message says so, and a second interrupt exits at once.
+//! If the command does not stop, it is abandoned and the last progress status is printed.
 
 use std::io::{self, Write as _};
 use std::panic::resume_unwind;
@@ -21,36 +21,37 @@ use engine::stop::{Reason, Stop};
 use crate::args::Global;
 use crate::progress::{Form, Shown};
 
-/// Stack of the thread that works: trees may be deep. Only what is touched is ever taken from memory.
+/// The stack size of the worker thread, large because trees can be deep. Only touched pages use memory.
 const STACK_BYTES: usize = 1 << 30;
-/// How often it is looked whether the work is to end.
+/// The interval at which interrupts and limits are polled.
 const TICK: Duration = Duration::from_millis(50);
-/// How long work may go on that is to end, before the user is told that there is more to come, and before it is left alone.
+/// How long a command may keep running after a stop request before a message asks the user to wait.
 const GRACE: Duration = Duration::from_millis(350);
+/// How long a command may keep running after a stop request before it is abandoned.
 const PATIENCE: Duration = Duration::from_secs(3);
 
-/// The user who waits.
+/// The supervisor of a command, which connects it to the terminal and enforces its limits.
 #[derive(Clone, Debug)]
 pub struct User {
-    /// In which form they see how far it is.
+    /// The progress display.
     pub form: Form,
-    /// Set when they want no more.
+    /// Set on the first interrupt.
     pub stop: Stop,
-    /// Set when they have asked twice.
+    /// Set on the second interrupt.
     at_once: Arc<AtomicBool>,
     at: Arc<Mutex<At>>,
 }
 
-/// What the user waits for at the moment.
+/// The work in progress.
 #[derive(Debug, Default)]
 struct At {
-    /// Ends the work on the file at hand, and leaves the others.
+    /// Stops the current file without affecting the following ones.
     stop: Option<Stop>,
     shown: Option<Arc<Shown>>,
     limits: Option<Limits>,
 }
 
-/// What the program itself may take, solvers left out.
+/// The limits on paxprove itself, excluding its solver processes.
 #[derive(Clone, Copy, Debug)]
 struct Limits {
     time: Duration,
@@ -58,28 +59,30 @@ struct Limits {
 }
 
 impl User {
-    /// The user of this command line.
+    /// Creates a supervisor for the global options.
     pub fn new(global: &Global) -> Self {
         Self { form: Form::of(global), stop: Stop::default(), at_once: Arc::default(), at: Arc::default() }
     }
 
-    /// Lets an interrupt end the work rather than the program, so that what is known by then is reported.
+    /// Installs a Ctrl-C handler that stops the work instead of the process, so that partial results are
+    /// reported.
     pub fn may_interrupt(&self) -> Result<()> {
         let (stop, at_once) = (self.stop.clone(), Arc::clone(&self.at_once));
         let ask = move || {
             at_once.fetch_or(stop.is_set(), Ordering::Relaxed);
             stop.set(Reason::Asked);
         };
-        ctrlc::set_handler(ask).context("cannot watch for interrupts")
+        ctrlc::set_handler(ask).context("cannot install the interrupt handler")
     }
 
-    /// Bounds what the program itself takes, as solvers are bounded.
+    /// Applies the solver's time and memory limits to paxprove itself.
     pub fn limit(&self, options: &Options) {
         let time = Duration::from_secs(options.timeout.into());
         self.at().limits = Some(Limits { time, memory_kb: u64::from(options.memory) * 1024 });
     }
 
-    /// What ends the work on another file from now on: the user, or a limit, which leaves the files after it.
+    /// Returns the stop flag for the next file. An interrupt or an exceeded limit sets it; a limit affects
+    /// only that file.
     pub fn stop_of_file(&self) -> Stop {
         let stop = Stop::default();
         if self.stop.is_set() {
@@ -89,7 +92,7 @@ impl User {
         stop
     }
 
-    /// What the user sees from now on.
+    /// Registers the current progress display.
     pub(crate) fn watches(&self, shown: &Arc<Shown>) {
         self.at().shown = Some(Arc::clone(shown));
     }
@@ -98,8 +101,8 @@ impl User {
         self.at.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Does some work while the user waits for it. If it goes on although it is to end, it is left alone, and the user is
-    /// told how far it came.
+    /// Runs `work` on its own thread and waits for it. If it ignores a stop request, abandons it and prints
+    /// the last progress status.
     pub fn wait_for(&self, work: impl FnOnce() -> ExitStatus + Send + 'static) -> ExitStatus {
         let (done, ended) = mpsc::channel();
         let thread = thread::Builder::new().name("work".to_owned()).stack_size(STACK_BYTES);
@@ -137,7 +140,7 @@ impl User {
             if !std::mem::replace(&mut is_told, true) && reason == Reason::Asked {
                 let _ = writeln!(
                     io::stderr(),
-                    "interrupted; putting together what is known (again to end at once)"
+                    "interrupted; collecting the results so far (press Ctrl-C again to exit immediately)"
                 );
             }
         }
@@ -145,7 +148,8 @@ impl User {
 }
 
 impl At {
-    /// Why the work at hand is to end and has not come to an end yet; then it is told so.
+    /// Forwards an interrupt or exceeded limit to the current work, and returns the reason for stopping
+    /// unless that work has already finished.
     fn why_to_end(&self, user: &Stop) -> Option<Reason> {
         let stop = self.stop.as_ref().unwrap_or(user);
         let reason = user.reason().or_else(|| self.exceeded());
@@ -155,7 +159,7 @@ impl At {
         stop.reason().filter(|_| !self.shown.as_ref().is_some_and(|shown| shown.is_over()))
     }
 
-    /// The limit that the program itself is beyond, if it is.
+    /// Returns the limit that paxprove itself has exceeded, if any.
     fn exceeded(&self) -> Option<Reason> {
         let Limits { time, memory_kb: most } = self.limits?;
         let busy = self.shown.as_ref().and_then(|shown| shown.busy_for()).unwrap_or_default();
@@ -165,14 +169,14 @@ impl At {
         memory_kb().is_some_and(|now| now > most).then_some(Reason::Memory)
     }
 
-    /// What there is to say where the command itself says nothing.
+    /// Renders the final message for an abandoned command.
     fn last_words(&self, reason: Reason) -> String {
         let why = match reason {
             Reason::Asked => "interrupted",
-            Reason::Time => "out of time, more may help (`--timeout`)",
-            Reason::Memory => "out of memory, more may help (`--memory`)",
+            Reason::Time => "out of time (try a larger `--timeout`)",
+            Reason::Memory => "out of memory (try a larger `--memory`)",
         };
         let board = self.shown.as_ref().map(|shown| shown.last_words());
-        format!("{why}; nothing more is tried\n{}", board.unwrap_or_default())
+        format!("{why}; stopping\n{}", board.unwrap_or_default())
     }
 }

@@ -13,7 +13,7 @@ use super::{Caching, Input, TableFormat};
     after_help = "A baseline records a module's obligations, how each is discharged, and its cost. It is \
                   meant for review and version control: `specs/x.baseline` for `specs/x.pax`.\n\
                   Exit codes of `check`: 0 no regression; 6 a query became much more expensive, or a \
-                  recorded item has no obligation left; 1, 3, 7 as for `prove`; 2 the baseline is missing \
+                  recorded formula lost its obligations; 1, 3, 7 as for `prove`; 2 the baseline is missing \
                   or unreadable."
 )]
 pub struct Baseline {

@@ -1,4 +1,5 @@
-//! `paxprove baseline`: writes down how modules are proved and at which cost, and compares with that.
+//! `paxprove baseline`: records how modules are proved and their costs, and compares later runs with the
+//! record.
 
 use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
@@ -25,7 +26,7 @@ use crate::progress::Watcher;
 use crate::prover::session;
 use crate::user::User;
 
-/// Writes, checks or shows.
+/// Runs `baseline write`, `check` or `diff`.
 pub fn run(args: &Args, style: Style, user: &User) -> Result<Output> {
     match &args.action {
         Action::Write(args) => write(&args.subject, style, user),
@@ -53,7 +54,8 @@ fn write(subject: &Subject, style: Style, user: &User) -> Result<Output> {
     Ok(Output { text: out, status })
 }
 
-/// The baseline of a module that is proved, with all medians; or how the attempt ended.
+/// Builds the baseline of a proved module, including all median costs. Returns the exit status if a median
+/// cannot be measured.
 fn baseline(run: &Run, solving: &Solving<'_>) -> Result<Baseline, ExitStatus> {
     let (mut baseline, jobs) = observe(run, solving).ok_or(ExitStatus::Undecided)?;
     let all: Vec<String> = jobs.keys().cloned().collect();
@@ -63,7 +65,8 @@ fn baseline(run: &Run, solving: &Solving<'_>) -> Result<Baseline, ExitStatus> {
     if is_whole && has_medians { Ok(baseline) } else { Err(ExitStatus::Undecided) }
 }
 
-/// Compares each module with its baseline. How that ends, and what it means for the exit code.
+/// Compares each module with its baseline. `judge` combines the exit statuses of the proof and the
+/// comparison.
 fn check(
     args: &Compare,
     style: Style,
@@ -91,7 +94,7 @@ fn check(
             old.configuration.as_ref().filter(|name| configuration_name(&run).as_ref() != Some(name))
         {
             let problem = format!(
-                "`{}` was written with the configuration `{recorded}`: name it with `--config`",
+                "`{}` was written with the configuration `{recorded}`: pass it with `--config`",
                 path.display()
             );
             modules.push(Checked::without(prove.file, &problem));
@@ -120,7 +123,7 @@ fn check(
     Ok(Output { text, status })
 }
 
-/// What a run says against its baseline; nothing if it was stopped or has errors.
+/// Compares a run with its baseline. Returns `None` if the run was stopped or has errors.
 fn comparison(
     run: &Run,
     old: &Baseline,
@@ -132,7 +135,7 @@ fn comparison(
     add_medians(&mut new, &wanted, &jobs, solving).then(|| compare(old, &new, thresholds))
 }
 
-/// Proves a module.
+/// Callbacks that prove one module with a given budget.
 struct Prove<'a> {
     file: &'a Path,
     run: &'a dyn Fn(Option<u32>) -> Result<Run>,
@@ -140,13 +143,13 @@ struct Prove<'a> {
 }
 
 impl<'a> Prove<'a> {
-    /// With this budget.
+    /// Proves the module with this budget.
     fn run(&self, rlimit: Option<u32>) -> Result<(Run, Solving<'a>)> {
         Ok(((self.run)(rlimit)?, (self.solving)(rlimit)))
     }
 }
 
-/// Does something with each module and the place of its baseline.
+/// Calls `work` for each module, with the path of its baseline.
 fn each(
     subject: &Subject,
     style: Style,
@@ -155,9 +158,9 @@ fn each(
 ) -> Result<()> {
     let Subject { input, baseline, .. } = subject;
     if baseline.is_some() && input.files.len() > 1 {
-        bail!("`--baseline` names one file, but there are several modules: leave it out");
+        bail!("`--baseline` requires a single module: remove it, or pass one module at a time");
     }
-    // What a core of another run suggests changes costs.
+    // Unsat cores cached by other runs would change the costs.
     let cache = subject.caching.open()?.map(Cache::without_hints);
     let session = session(user, subject.options(), cache)?;
     let mut watcher = Watcher::new(user);
@@ -172,7 +175,7 @@ fn each(
             super::tell_of_others(file, &front.sources, &front.ast)?;
             driver::prove(front, &Selection::default(), &solving(rlimit))
         };
-        // Each configuration of a module has a baseline of its own.
+        // Each configuration of a module has its own baseline.
         let usual =
             || file::usual_path(input.config.as_ref().filter(|_| input.files.len() == 1).unwrap_or(file));
         let path: PathBuf = baseline.clone().unwrap_or_else(usual);

@@ -1,4 +1,4 @@
-//! `paxprove certify`: a second opinion on whole proofs.
+//! `paxprove certify`: cross-checks proofs with a second solver, cvc5.
 
 use std::fmt::Write as _;
 use std::time::Duration;
@@ -27,11 +27,11 @@ use crate::progress::Watcher;
 use crate::prover::session;
 use crate::user::User;
 
-/// Proves each file with Z3, rechecks decomposition, and asks cvc5 about all of it.
+/// Proves each file with Z3, rechecks the decomposition, and sends all these queries to cvc5.
 pub fn run(args: &Certify, style: Style, user: &User) -> Result<Output> {
     let cvc5 = Cvc5::new(find_cvc5(args.cvc5.clone()), Duration::from_secs(args.timeout.into()));
     let version = version(&cvc5)?;
-    let selection = Selection::new(&args.only).context("`--only` is not a glob")?;
+    let selection = Selection::new(&args.only).context("invalid glob in `--only`")?;
     let session = session(user, Options { jobs: args.jobs, search: 0, ..Options::default() }, None)?;
     let mut watcher = Watcher::new(user);
     let tell = |event: Event<'_>| watcher.see(event);
@@ -58,7 +58,7 @@ pub fn run(args: &Certify, style: Style, user: &User) -> Result<Output> {
     Ok(Output { text, status })
 }
 
-/// A module with the second opinion on its proof.
+/// A module with the results of its cross-check.
 struct Asked {
     run: Run,
     certified: Vec<Certified>,
@@ -74,7 +74,7 @@ fn status(run: &Run, certified: &[Certified]) -> ExitStatus {
     certified.iter().map(of_one).fold(exit(run), ExitStatus::and)
 }
 
-/// How many questions had which answer.
+/// The number of queries with each result.
 #[derive(Clone, Copy, Default, Serialize, JsonSchema)]
 struct Tally {
     questions: usize,
@@ -98,7 +98,7 @@ impl Tally {
     }
 }
 
-/// The tallies by kind, and of all kinds together.
+/// Tallies the results by kind of obligation, and in total under `all`.
 fn tallies(certified: &[Certified]) -> IndexMap<&'static str, Tally> {
     let mut tallies: IndexMap<&'static str, Tally> = IndexMap::new();
     for one in certified {
@@ -121,7 +121,7 @@ fn text(module: &Asked, version: &str, style: Style) -> String {
         let _ = writeln!(
             out,
             "{:14} {:>9} {:>11} {:>7} {:>8} {:>9} {:>8}",
-            "kind", "questions", "obligations", "agreed", "gave up", "disagreed", "seconds"
+            "kind", "queries", "obligations", "agreed", "gave up", "disagreed", "seconds"
         );
         for (kind, tally) in &tallies {
             let _ = writeln!(
@@ -140,7 +140,7 @@ fn text(module: &Asked, version: &str, style: Style) -> String {
                 Second::Agreed if style.detail < 2 => continue,
                 Second::Agreed => "agreed".to_owned(),
                 Second::GaveUp(reason) => format!("gave up: {reason}"),
-                Second::Disagreement => "DISAGREES: it has a model".to_owned(),
+                Second::Disagreement => "DISAGREES: cvc5 found a model".to_owned(),
                 Second::Stopped => "stopped".to_owned(),
             };
             let _ = writeln!(out, "  {} {line} [{:.2} s]", one.id, one.time.as_secs_f64());
@@ -154,11 +154,12 @@ fn text(module: &Asked, version: &str, style: Style) -> String {
     } else {
         "NOT ALL AGREED"
     };
+    let queries = if all.questions == 1 { "query" } else { "queries" };
     let _ = writeln!(
         out,
-        "{word}: {version} agrees on {} of {}, which stand for {}",
+        "{word}: {version} agrees on {} of {} {queries}, covering {}",
         all.agreed,
-        counted(all.questions, "question"),
+        all.questions,
         counted(all.obligations, "obligation"),
     );
     out
@@ -167,27 +168,27 @@ fn text(module: &Asked, version: &str, style: Style) -> String {
 /// The report of `certify --format json`.
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct Report<'a> {
-    /// Changes whenever a reader of an older report would misread a new one.
+    /// Incremented on each incompatible change to this format.
     schema_version: u32,
-    /// Its name and version.
+    /// The name and version of the second solver.
     second_solver: &'a str,
-    /// What the run ends with.
+    /// The exit code of the run.
     exit_code: u8,
     modules: Vec<Module<'a>>,
 }
 
-/// What came of a file.
+/// The result for one file.
 #[derive(Serialize, JsonSchema)]
 struct Module<'a> {
     /// The file as the user named it.
     file: String,
-    /// What this file comes to.
+    /// The exit code for this file alone.
     exit_code: u8,
     kinds: IndexMap<&'static str, Tally>,
     questions: Vec<Question<'a>>,
 }
 
-/// A question to the second solver.
+/// A query to the second solver.
 #[derive(Serialize, JsonSchema)]
 struct Question<'a> {
     id: &'a str,

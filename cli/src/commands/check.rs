@@ -15,7 +15,7 @@ use super::Output;
 use crate::args::{Check, ReportFormat};
 use crate::emit;
 
-/// Looks at each file.
+/// Parses and type-checks each file.
 pub fn run(args: &Check, style: Style) -> Result<Output> {
     emit::demand_different(&args.reporting.emit)?;
     let mut runs = Vec::new();
@@ -49,7 +49,7 @@ fn human(runs: &[Run], style: Style) -> String {
             out.push_str(&diagnostics(&front.sources, &front.diagnostics, style));
         }
         let conclusion = if front.has_errors() {
-            counted(front.diagnostics.len(), "finding")
+            counted(front.diagnostics.len(), "diagnostic")
         } else {
             "no errors; nothing was proved".to_owned()
         };
@@ -71,12 +71,12 @@ fn short(runs: &[Run]) -> String {
 /// The report of `check --format json`.
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct Report<'a> {
-    /// Changes whenever a reader of an older report would misread a new one.
+    /// Incremented on each incompatible change to this format.
     schema_version: u32,
     files: Vec<File<'a>>,
 }
 
-/// What was found in a file.
+/// The diagnostics of one file.
 #[derive(Serialize, JsonSchema)]
 struct File<'a> {
     /// The file as the user named it.
@@ -90,13 +90,13 @@ struct File<'a> {
 #[derive(Serialize, JsonSchema)]
 #[serde(tag = "type", rename_all = "kebab-case")]
 pub(crate) enum Line<'a> {
-    /// Something that was found.
+    /// An error or warning.
     Diagnostic {
-        /// What was found.
+        /// The diagnostic.
         #[serde(flatten)]
         message: json::Message<'a>,
     },
-    /// A file; it stands after what was found in it.
+    /// The summary of a file, which follows its diagnostics.
     File {
         /// The file as the user named it.
         name: String,
@@ -105,9 +105,9 @@ pub(crate) enum Line<'a> {
     },
     /// The last line.
     Summary {
-        /// Changes whenever a reader of an older report would misread a new one.
+        /// Incremented on each incompatible change to this format.
         schema_version: u32,
-        /// What the files come to.
+        /// The exit code of the run.
         exit_code: u8,
     },
 }

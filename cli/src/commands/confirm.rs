@@ -1,4 +1,5 @@
-//! `paxprove confirm` checks a saved certificate; `paxprove prove --kernel` finds one for a proof and checks it.
+//! `paxprove confirm` checks a saved certificate; `paxprove prove --kernel` finds one for a proof and checks
+//! it.
 
 use std::fmt::Write as _;
 use std::fs;
@@ -53,7 +54,7 @@ pub fn run(args: &Confirm, user: &User) -> Result<Output> {
     let pool = pool(&Options { jobs: args.jobs, ..Options::default() }, user)?;
     let report = check(&source, &certificate, &pool);
     let report =
-        report.map_err(|error| anyhow!("`{name}` does not fit `{}`: {}", file.display(), error.message))?;
+        report.map_err(|error| anyhow!("`{name}` does not match `{}`: {}", file.display(), error.message))?;
     let confirmation = confirmation(report, &pool)?;
     let is_added = |assumption: &&String| args.strict && assumption.starts_with("ASSUME ");
     if let Some(assumption) = confirmation.assumptions.iter().find(is_added) {

@@ -1,4 +1,4 @@
-//! `paxprove doctor`: whether the program, its solver and its solver processes work here.
+//! `paxprove doctor`: a self-test of paxprove, Z3 and the solver worker processes.
 
 use std::fmt::Write as _;
 use std::time::Duration;
@@ -20,7 +20,7 @@ use super::Output;
 use crate::prover::session;
 use crate::user::User;
 
-/// A module whose proof needs the whole way, solver included.
+/// A module whose proof exercises the whole pipeline, including the solver.
 const MODULE: &str = "---- MODULE Doctor ----
 EXTENDS Integers
 VARIABLE n
@@ -31,7 +31,7 @@ THEOREM Positive == Spec => [](n \\in Int /\\ n > 0)
 ====
 ";
 
-/// Tries everything once.
+/// Runs each self-test once.
 pub fn run(user: &User) -> Result<Output> {
     let mut text = String::new();
     let _ = writeln!(text, "paxprove {}", identity::VERSION);
@@ -56,7 +56,7 @@ pub fn run(user: &User) -> Result<Output> {
     Ok(Output { text, status })
 }
 
-/// Whether a solver process proves `p => p` and does not prove `p`.
+/// Checks that a solver process proves `p => p` and does not prove `p`.
 fn solve(session: &Session) -> Result<(), String> {
     use solver::backend::Answer;
     let mut vc = Vc::default();
@@ -79,7 +79,7 @@ fn solve(session: &Session) -> Result<(), String> {
     }
 }
 
-/// Whether a small module is proved.
+/// Checks that [`MODULE`] is proved.
 fn prove(session: &Session) -> Result<(), String> {
     let text = Text::new("Doctor.pax", MODULE);
     let run = session

@@ -1,4 +1,4 @@
-//! `paxprove explain`: the page on a code of an error or warning, or all that there is to tell of one obligation.
+//! `paxprove explain`: prints the page for a diagnostic code, or a detailed explanation of one obligation.
 
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
@@ -27,7 +27,7 @@ use crate::args::{Explain, ExplanationFormat};
 use crate::prover::session;
 use crate::user::User;
 
-/// The page on one code, the list of all codes, or one obligation of a module.
+/// Explains an obligation if a file is given, and otherwise a diagnostic code.
 pub fn run(args: &Explain, style: Style, user: &User) -> Result<Output> {
     match (&args.what, &args.file) {
         (Some(what), Some(file)) => obligation(args, what, file, style, user),
@@ -35,7 +35,7 @@ pub fn run(args: &Explain, style: Style, user: &User) -> Result<Output> {
     }
 }
 
-/// The page on one code, or the list of all codes.
+/// Returns the page for a diagnostic code, or the list of all codes.
 fn code(code: Option<&str>) -> Result<Output> {
     let all = || stdlib::error_codes().join("\n");
     let Some(code) = code else {
@@ -43,12 +43,13 @@ fn code(code: Option<&str>) -> Result<Output> {
     };
     if Path::new(code).is_file() {
         bail!(
-            "which obligation of `{code}`? `paxprove list {code}` lists them; then `paxprove explain ID {code}`"
+            "missing obligation id: find one with `paxprove list {code}`, then run \
+             `paxprove explain ID {code}`"
         );
     }
     let Some(page) = stdlib::error_page(code) else {
         let text = format!(
-            "there is no code `{code}` (for an obligation: `paxprove explain ID FILE`); the codes are:\n{}\n",
+            "unknown code `{code}` (for an obligation, use `paxprove explain ID FILE`); the codes are:\n{}\n",
             all()
         );
         return Ok(Output { text, status: ExitStatus::Usage });
@@ -56,13 +57,13 @@ fn code(code: Option<&str>) -> Result<Output> {
     Ok(Output { text: page.to_owned(), status: ExitStatus::Proved })
 }
 
-/// Tells of one obligation.
+/// Finds the obligation that the user named, and explains it.
 fn obligation(args: &Explain, what: &str, file: &Path, style: Style, user: &User) -> Result<Output> {
     if !args.solving.only.is_empty() {
-        bail!("`--only` has no place here: ID says which obligation is meant");
+        bail!("`explain` does not accept `--only`: the ID argument selects the obligation");
     }
     if Path::new(what).is_file() && !file.is_file() {
-        bail!("`{what}` is a file: the obligation comes first, `paxprove explain {} {what}`", file.display());
+        bail!("`{what}` is a file, but the id comes first: `paxprove explain {} {what}`", file.display());
     }
     let mut not_found = None;
     let mut found = None;
@@ -102,7 +103,7 @@ fn obligation(args: &Explain, what: &str, file: &Path, style: Style, user: &User
     told(front, obligation_idx, &solving, &request, args.format, style)
 }
 
-/// Proves an obligation, and tells of it.
+/// Tries to prove an obligation, and renders its explanation.
 pub fn told(
     front: Front,
     obligation_idx: ObligationIdx,
@@ -111,7 +112,7 @@ pub fn told(
     format: ExplanationFormat,
     style: Style,
 ) -> Result<Output> {
-    let id = front.decomposition.as_ref().map(|own| own.tree.obligations[obligation_idx].id.clone());
+    let id = front.decomposition.as_ref().map(|it| it.tree.obligations[obligation_idx].id.clone());
     let selection = Selection::new(&[glob_of(&id.unwrap_or_default())])?;
     let run = driver::prove(front, &selection, solving)?;
     let (Some(decomposition), Some(proof)) = (&run.front.decomposition, &run.proof) else {
@@ -120,7 +121,7 @@ pub fn told(
     let attempt = tried(&run, proof, obligation_idx, solving)?;
     let needed = needs(decomposition, obligation_idx, &attempt, &proof.withdrawn, solving)?;
     let explanation =
-        explain(&run, obligation_idx, &attempt, &needed, request).context("it was decomposed")?;
+        explain(&run, obligation_idx, &attempt, &needed, request).context("the module was not decomposed")?;
     let text = match format {
         ExplanationFormat::Human => explanation::render(&explanation, style),
         ExplanationFormat::Json => serde_json::to_string_pretty(&explanation)? + "\n",
@@ -131,7 +132,8 @@ pub fn told(
     Ok(Output { text, status: own.and(internal) })
 }
 
-/// What came of the obligation: conditions that are no part of a theorem are tried by themselves.
+/// Returns the proof attempt for the obligation. An obligation that belongs to no theorem is attempted
+/// separately.
 fn tried(
     run: &Run,
     proof: &Proof,
@@ -144,7 +146,7 @@ fn tried(
         let mut times = StageTimes::default();
         attempt(decomposition, &wanted, &proof.withdrawn, (solving, None), &mut attempts, &mut times)?;
     }
-    attempts.remove(&obligation_idx).context("it was tried")
+    attempts.remove(&obligation_idx).context("the obligation was not attempted")
 }
 
 fn status(kind: &ObligationKind, attempt: &Attempt, verdict: Option<&ObligationVerdict>) -> ExitStatus {
@@ -168,13 +170,13 @@ fn status(kind: &ObligationKind, attempt: &Attempt, verdict: Option<&ObligationV
     }
 }
 
-/// Says that no single obligation is meant, and which might be.
+/// Renders the error for a pattern that does not match exactly one obligation, with the candidates.
 fn not_one(what: &str, file: &Path, not_found: &NotFound) -> String {
     let file = file.display();
     let mut text = String::new();
     match not_found {
         NotFound::Several(ids, n_ids) => {
-            let _ = writeln!(text, "`{what}` may be {}; name one of them:", counted(*n_ids, "obligation"));
+            let _ = writeln!(text, "`{what}` matches {}; choose one:", counted(*n_ids, "obligation"));
             for id in ids {
                 let _ = writeln!(text, "  {id}");
             }
@@ -184,9 +186,9 @@ fn not_one(what: &str, file: &Path, not_found: &NotFound) -> String {
         }
         NotFound::Nothing(near) => {
             let _ =
-                writeln!(text, "no obligation of `{file}` is `{what}`; `paxprove list {file}` lists them");
+                writeln!(text, "no obligation matches `{what}`; `paxprove list {file}` lists them");
             if !near.is_empty() {
-                let _ = writeln!(text, "these begin alike:");
+                let _ = writeln!(text, "similar ids:");
             }
             for id in near {
                 let _ = writeln!(text, "  {id}");

@@ -1,4 +1,4 @@
-//! `paxprove graph`: proves, and draws what rests on what.
+//! `paxprove graph`: proves modules and draws their dependency graphs or action-conjunct matrices.
 
 use std::io::{self, Write as _};
 
@@ -25,24 +25,25 @@ pub fn run(args: &Graph, style: Style, user: &User) -> Result<Output> {
     let text = match args.of {
         GraphOf::Proof => {
             let own = |run: &Run| graphs::proof(run).into_iter().collect();
-            of_graphs(&runs, args.format, ("proof", own, layered), |it| format!("What {it} rests on"))
+            of_graphs(&runs, args.format, ("proof", own, layered), |it| format!("Dependencies of {it}"))
         }
         GraphOf::Helps => of_graphs(&runs, args.format, ("helps", helps, arcs::draw), |it| {
-            format!("What helps what in {it}")
+            format!("Conjunct dependencies in {it}")
         }),
         GraphOf::Matrix => of_matrices(&runs, args.format),
     }?;
     if runs.iter().all(|run| run.proof.is_some() && is_bare(args.of, run)) {
         writeln!(
             io::stderr(),
-            "there is nothing to draw: no invariant was tried by induction over steps (`helps` wants one of several conjuncts)"
+            "there is nothing to draw: no proof of an invariant by induction was attempted (`--of helps` \
+             also needs an invariant with several conjuncts)"
         )?;
     }
     let status = runs.iter().map(exit).fold(ExitStatus::Proved, ExitStatus::and);
     Ok(Output { text, status })
 }
 
-/// Whether nothing of a run can be drawn so.
+/// Whether a run has no graph of this kind.
 fn is_bare(of: GraphOf, run: &Run) -> bool {
     match of {
         GraphOf::Proof => graphs::proof(run).is_none(),
@@ -55,7 +56,7 @@ fn names(run: &Run) -> (String, &str) {
     (run.front.file.display().to_string(), &run.front.ast.name.text)
 }
 
-/// What is drawn: its name, what there is of it in a run, and how it is drawn.
+/// A kind of graph: its name, the function that extracts it from a run, and its layout function.
 type Kind = (&'static str, fn(&Run) -> Vec<graphs::Graph>, fn(String, &graphs::Graph) -> Drawing);
 
 fn of_graphs(

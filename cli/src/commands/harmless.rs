@@ -1,10 +1,12 @@
-//! Characters of a source or a file's name that a terminal would obey, or that turn the direction of a line.
+//! Sanitizes terminal output: sources and file names may contain control characters or bidirectional
+//! overrides.
 //!
-//! Invariant: colours stay, and so does every other character.
+//! Invariant: color escape sequences and all other characters are preserved.
 
 use std::borrow::Cow;
 
-/// A text that can be shown: what would move a cursor, ring a bell or hide something becomes a visible sign.
+/// Replaces each control or bidirectional formatting character with U+FFFD, except newlines, tabs and color
+/// sequences.
 pub(super) fn harmless(text: &str) -> Cow<'_, str> {
     if !text.contains(is_harmful) {
         return Cow::Borrowed(text);
@@ -31,7 +33,7 @@ fn is_harmful(letter: char) -> bool {
     turns || letter.is_control() && !matches!(letter, '\n' | '\t')
 }
 
-/// How long the code of a colour is with which a text begins, if it does.
+/// Returns the length of the color (SGR) escape sequence at the start of `text`, if there is one.
 fn colour_length(text: &str) -> Option<usize> {
     let codes = text.strip_prefix("\x1b[")?;
     let rest = codes.trim_start_matches(|letter: char| letter.is_ascii_digit() || letter == ';');

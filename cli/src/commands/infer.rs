@@ -1,7 +1,7 @@
-//! `paxprove infer`: finds the conjuncts that make a claim inductive, and puts them into the module if that is wanted.
+//! `paxprove infer`: infers conjuncts that make an invariant inductive, and with `--write` adds them to the
+//! module.
 //!
-//! Invariant: a module is written only after the prover proved what is written, and never without a copy of what was
-//! there.
+//! Invariant: a module is overwritten only after its new text is proved and a backup is made.
 
 use std::fs;
 use std::io::ErrorKind;
@@ -29,12 +29,12 @@ use crate::progress::Watcher;
 use crate::prover::worker;
 use crate::user::User;
 
-/// Seconds that a search may need to come to an end.
+/// Extra seconds for the search to stop after its time limit.
 const GRACE: u32 = 2;
-/// Megabytes that the program itself may take.
+/// The memory limit of paxprove itself, in megabytes.
 const MEMORY: u32 = 4096;
 
-/// Searches, and reports.
+/// Runs invariant inference and reports the result.
 pub fn run(args: &Infer, style: Style, user: &User) -> Result<Output> {
     let (include, invariants, config) = (args.include.clone(), args.invariants.clone(), args.config.clone());
     let wanted = Wanted { include, invariants, config, ..Wanted::default() };
@@ -47,12 +47,12 @@ pub fn run(args: &Infer, style: Style, user: &User) -> Result<Output> {
     }
     user.may_interrupt()?;
     let options = Options { jobs: args.jobs, search: 0, ..Options::default() };
-    // The search itself watches the time; what does not heed it is left alone soon after.
+    // The search enforces its own time limit; work that overruns it is abandoned soon after.
     user.limit(&Options { timeout: args.seconds.saturating_add(GRACE), memory: MEMORY, ..options.clone() });
     let session = Session::new(options, worker()?, None);
     let mut watcher = Watcher::new(user);
     let tell = |event: Event<'_>| match event {
-        // The search says by itself what it is at.
+        // The search reports its own phases.
         Event::Phase(_) => {}
         Event::Expected(_) | Event::Started(_) | Event::Done(..) | Event::Asked(_) => watcher.see(event),
     };
@@ -74,7 +74,8 @@ pub fn run(args: &Infer, style: Style, user: &User) -> Result<Output> {
     }
     let mut front = checked.front;
     let mut answer = infer::infer(&front, &solving, search, &|what| watcher.turn_to(what))?;
-    // Other constants may violate what the configured ones satisfy: then a narrower family is tried.
+    // The invariant may hold for the configured constants but not for others, so retry with stronger
+    // assumptions about the constants.
     for strength in [Strength::Bounds, Strength::Values] {
         if matches!(answer.found, Found::Violation(_)) && driver::assume_configured(&mut front, strength) {
             let narrower = infer::infer(&front, &solving, search, &|what| watcher.turn_to(what));
@@ -111,11 +112,11 @@ fn report_model(args: &Infer, run: &Run, style: Style) -> Result<Output> {
     Ok(Output { text, status: exit(run) })
 }
 
-/// More conjuncts than these are a page of their own.
+/// The maximum number of conjuncts that a suggestion lists.
 const MAX_SHOWN: usize = 4;
 
-/// What `prove` has to offer where a claim fails only because an induction needs more: a sentence with the conjuncts that it
-/// needs, if a short search finds some.
+/// Returns the note that `prove` adds when a theorem has a counterexample to induction and a short search
+/// finds conjuncts that make its invariant inductive.
 pub fn offer(run: &Run, session: &Session, stop: &Stop, seconds: u32) -> Option<String> {
     let (proof, decomposition) = (run.proof.as_ref()?, run.front.decomposition.as_ref()?);
     let is_open = |verdict: &TheoremVerdict| matches!(verdict.standing, Standing::Failed(_));
@@ -132,7 +133,7 @@ pub fn offer(run: &Run, session: &Session, stop: &Stop, seconds: u32) -> Option<
     let Found::Invariant(found) = &answer.found else { return None };
     let theorems = decomposition.tree.theorems.iter().zip(&proof.verdicts.theorems);
     let mut own = theorems.filter(|(plan, _)| found.change.theorems.contains(&plan.name)).peekable();
-    // The search is about one specification, and what failed may be about another.
+    // The search covers one specification, and the unproved theorem may be about another.
     if own.peek().is_some() && !own.any(|(_, verdict)| is_open(verdict)) {
         return None;
     }
@@ -141,26 +142,27 @@ pub fn offer(run: &Run, session: &Session, stop: &Stop, seconds: u32) -> Option<
         found.change.assumed.as_ref().map(|said| format!(", given `ASSUME {said}`")).unwrap_or_default();
     if conjuncts.is_empty() {
         return Some(format!(
-            "what is claimed is proved once the module says where its variables lie{assumed}; `paxprove infer --write` \
-             puts that into it"
+            "the invariant is proved once a type invariant is added{assumed}; `paxprove infer --write` \
+             adds it to the module"
         ));
     }
     let (these, it) =
         if conjuncts.len() == 1 { ("this conjunct", "it") } else { ("these conjuncts", "them") };
     let shown = if conjuncts.len() > MAX_SHOWN {
-        format!("{} more conjuncts it is proved, which `paxprove infer` shows", conjuncts.len())
+        format!("{} more conjuncts, which `paxprove infer` shows", conjuncts.len())
     } else {
-        format!("{these} it is proved: {}", listed(&conjuncts))
+        format!("{these}: {}", listed(&conjuncts))
     };
     Some(format!(
-        "what is claimed is not inductive by itself; with {shown}{assumed}; `paxprove infer --write` puts {it} into the module"
+        "the invariant is not inductive by itself; it is proved with {shown}{assumed}; \
+         `paxprove infer --write` adds {it} to the module"
     ))
 }
 
-/// Writes a module anew, with the line ends that it had, and gives the copy of what was there.
+/// Overwrites a module, preserving its line endings, and returns the path of the backup.
 fn replace(file: &Path, text: &str) -> Result<PathBuf> {
     if file == Path::new("-") {
-        bail!("standard input cannot be written: give `--write` a file");
+        bail!("`--write` needs a file, not standard input");
     }
     let old = fs::read(file).with_context(|| format!("cannot read `{}`", file.display()))?;
     let copy = copy(file, &old)?;
@@ -170,7 +172,7 @@ fn replace(file: &Path, text: &str) -> Result<PathBuf> {
     Ok(copy)
 }
 
-/// A copy beside the file, under the first name that nobody has.
+/// Writes a backup under the first unused name of `FILE.orig`, `FILE.orig2`, and so on.
 fn copy(file: &Path, old: &[u8]) -> Result<PathBuf> {
     let names = std::iter::once(String::new()).chain((2..).map(|number: u32| number.to_string()));
     for number in names {
@@ -185,5 +187,5 @@ fn copy(file: &Path, old: &[u8]) -> Result<PathBuf> {
             Err(error) => return Err(error).with_context(|| format!("cannot write `{}`", path.display())),
         }
     }
-    bail!("there is no name left for a copy of `{}`", file.display())
+    bail!("cannot find an unused name for a backup of `{}`", file.display())
 }

@@ -1,4 +1,4 @@
-//! `paxprove list`: the obligations of modules, and how each is closed, without solving any.
+//! `paxprove list`: lists the obligations of modules and how each is discharged, without running the solver.
 
 use std::fmt::Write as _;
 

@@ -1,4 +1,4 @@
-//! `paxprove lsp`: answers an editor on standard input and output.
+//! `paxprove lsp`: runs the language server on standard input and output.
 
 use anyhow::{Context, Result};
 use engine::exit::ExitStatus;
@@ -10,13 +10,13 @@ use super::Output;
 use crate::args::Lsp;
 use crate::prover::worker;
 
-/// Answers until the editor has had enough.
+/// Serves requests until the editor shuts the server down.
 pub fn run(args: &Lsp) -> Result<Output> {
     let options = Options { jobs: args.jobs, search: args.search, ..Options::default() };
     let session = Session::new(options, worker()?, args.caching.open()?);
     let (connection, threads) = Connection::stdio();
     server::serve(&connection, session, args.include.clone())?;
-    // The threads end when nobody sends any more.
+    // The I/O threads exit once the connection is dropped.
     drop(connection);
     threads.join().context("cannot read or write messages")?;
     Ok(Output { text: String::new(), status: ExitStatus::Proved })

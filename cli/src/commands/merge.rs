@@ -1,4 +1,4 @@
-//! `paxprove merge`: puts together what several machines have proved.
+//! `paxprove merge`: combines the shards of a proof that ran on several machines.
 
 use std::fmt::Write as _;
 use std::io::{self, Write as _};
@@ -18,7 +18,7 @@ use crate::args::Merge;
 use crate::prover::session;
 use crate::user::User;
 
-/// Reads the runs, builds the proof again with their answers, and reports on it.
+/// Reads the saved runs, replays the proof with their solver results, and reports on it.
 pub fn run(args: &Merge, style: Style, user: &User) -> Result<Output> {
     let read = |path: &std::path::PathBuf| Ok((path.clone(), Saved::read(path)?));
     let runs = args.runs.iter().map(read).collect::<Result<Vec<_>>>()?;
@@ -39,11 +39,11 @@ pub fn run(args: &Merge, style: Style, user: &User) -> Result<Output> {
     Ok(output)
 }
 
-/// Which shards are missing, and what is in them.
+/// Renders the error that lists the missing shards and their obligations.
 fn missing(runs: &[Run], shards: &Shards) -> String {
     let gone: Vec<String> =
         (1..=shards.count).filter(|index| !shards.taken.contains(index)).map(|it| it.to_string()).collect();
-    let mut text = format!("error: missing of {} shards: {}\n", shards.count, gone.join(", "));
+    let mut text = format!("error: missing shards (of {}): {}\n", shards.count, gone.join(", "));
     for run in runs {
         let Some(decomposition) = &run.front.decomposition else { continue };
         let obligations = shards.others(&decomposition.tree);

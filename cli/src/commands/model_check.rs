@@ -1,9 +1,9 @@
 //! `paxprove model-check`: explores the reachable states of one finite model.
 //!
-//! With a TLC configuration that is the configured model (`configured`). Without one, the sorts of the module
-//! suggest a small instance (`sorted`).
+//! With a TLC configuration, it checks the configured model (`configured`). Without one, it derives a small
+//! finite instance from the module's sorts (`typed`).
 //!
-//! Invariant: the exit code is 0 only if everything that was asked for was checked.
+//! Invariant: the exit code is 0 only if every requested property was checked.
 
 mod configured;
 mod instance;
@@ -62,9 +62,10 @@ struct Checked {
     unsettled_assumptions: Vec<String>,
     /// Whether a violation counts only if it is fully confirmed, since infinite sets were read as finite.
     needs_confirmation: bool,
-    /// How far the solver went, if one searched.
+    /// The extent of the bounded model check, if `--unroll` was given.
     unrolled: Option<Unrolled>,
-    /// The ITF values of the states of the traces, where sorts tell tuples from sequences and records from functions.
+    /// The ITF values of the states in the traces. Sorts distinguish tuples from sequences and records from
+    /// functions.
     sorted_itf: BTreeMap<Vec<checker::Value>, Vec<serde_json::Value>>,
 }
 
@@ -83,7 +84,7 @@ struct Request<'a> {
     user: &'a User,
 }
 
-/// Searches, and reports.
+/// Runs the model checker and reports the result.
 pub fn run(args: &ModelCheck, style: Style, user: &User) -> Result<Output> {
     let started = Instant::now();
     allow_huge_pages(false);

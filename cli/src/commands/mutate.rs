@@ -1,4 +1,4 @@
-//! `paxprove mutate`: which changes of a spec its theorems survive.
+//! `paxprove mutate`: mutation testing, which finds the changes to a spec that its theorems do not detect.
 
 use std::fmt::Write as _;
 use std::path::PathBuf;
@@ -24,9 +24,9 @@ use crate::progress::{Counter, Form};
 use crate::prover::session;
 use crate::user::User;
 
-/// Judges the mutants of each file.
+/// Checks the mutants of each file.
 pub fn run(args: &Mutate, style: Style, user: &User) -> Result<Output> {
-    let selection = Selection::new(&args.only).context("`--only` is not a glob")?;
+    let selection = Selection::new(&args.only).context("invalid glob in `--only`")?;
     let session = session(user, options(args), None)?;
     session.warm_up();
     let solving = session.solving(&user.stop, &unwatched);
@@ -82,7 +82,7 @@ pub fn run(args: &Mutate, style: Style, user: &User) -> Result<Output> {
     Ok(Output { text, status })
 }
 
-/// The options that are those of `prove`.
+/// Extracts the options that `mutate` shares with `prove`.
 fn options(args: &Mutate) -> Options {
     Options {
         jobs: args.jobs,
@@ -96,7 +96,7 @@ fn options(args: &Mutate) -> Options {
     }
 }
 
-/// What is known from before, and where to write what is found.
+/// Reads the earlier outcomes for `--resume`, and opens the log for new outcomes.
 fn files(args: &Mutate, notes: &mut String) -> Result<(Known, Option<Log>)> {
     if args.list {
         return Ok((Known::default(), None));
@@ -104,7 +104,7 @@ fn files(args: &Mutate, notes: &mut String) -> Result<(Known, Option<Log>)> {
     if let Some(path) = &args.resume {
         let known = Known::read(path)?;
         for line in &known.damaged {
-            let _ = writeln!(notes, "{}:{line}: not a line of a run, passed over", path.display());
+            let _ = writeln!(notes, "{}:{line}: skipped a malformed line", path.display());
         }
         let log = Log::append(path, &known)?;
         return Ok((known, Some(log)));
@@ -113,7 +113,7 @@ fn files(args: &Mutate, notes: &mut String) -> Result<(Known, Option<Log>)> {
     Ok((Known::default(), log))
 }
 
-/// What there is to say of a spec that is not proved, so that its mutants say nothing.
+/// Renders the report for a spec that is not proved, whose mutants would therefore be uninformative.
 fn unproved(subject: &Subject, args: &Mutate, style: Style) -> String {
     let run = &subject.run;
     let mut out = String::new();
@@ -125,14 +125,14 @@ fn unproved(subject: &Subject, args: &Mutate, style: Style) -> String {
     if run.proof.is_some() {
         let _ = writeln!(
             out,
-            "mutants say nothing of a spec that is not proved itself, here with `--rlimit {}`",
+            "mutation testing needs a proved spec, and this one is not proved with `--rlimit {}`",
             args.rlimit
         );
     }
     out
 }
 
-/// What became of each of `mutants`, from what is known or by judging it.
+/// Returns the outcome of each mutant, checking those that have no earlier outcome.
 fn judge_all(
     subject: &Subject,
     mutants: &[&Mutant],
@@ -158,7 +158,7 @@ fn judge_all(
             log.as_mut().map(|log| log.add(sources, wanted[place], &keys[open[place]], done))
         {
             failure.lock().unwrap_or_else(PoisonError::into_inner).get_or_insert(error);
-            // What cannot be kept is not worth the time.
+            // Stop, because further outcomes could not be saved.
             judging.solving.stop.set(Reason::Asked);
         }
     };
@@ -173,7 +173,7 @@ fn judge_all(
     Ok(judged)
 }
 
-/// How a file contributes to the exit code.
+/// Returns the exit status for one file.
 fn outcome_status(outcome: &Outcome<'_>, args: &Mutate) -> ExitStatus {
     let has_disagreement = [false, true]
         .into_iter()

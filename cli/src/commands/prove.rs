@@ -157,7 +157,8 @@ pub fn prove_kept(wanted: &Wanted, options: &Options, caching: &Caching, user: &
 pub fn prove_so(session: &Session, wanted: &Wanted, how: &How, user: &User) -> Result<Vec<Run>> {
     let How { shards, is_rechecked, offers } = how;
     let until = if *is_rechecked { Until::Rechecks } else { Until::Obligations };
-    let selection = Selection::new(&wanted.only).context("`--only` is not a glob")?.in_shards(shards.clone());
+    let selection = Selection::new(&wanted.only).context("invalid glob in `--only`")?;
+    let selection = selection.in_shards(shards.clone());
     let mut watcher = Watcher::new(user);
     let tell = |event: Event<'_>| watcher.see(event);
     let mut runs = Vec::new();

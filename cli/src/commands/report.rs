@@ -1,4 +1,4 @@
-//! `paxprove report`: proves, and writes one page to read the proof in.
+//! `paxprove report`: proves modules and writes an HTML report.
 
 use std::fmt::Write as _;
 
@@ -15,7 +15,7 @@ use super::prove::{prove_kept, request};
 use crate::args::Report;
 use crate::user::User;
 
-/// Proves each file, and writes the page about all of them.
+/// Proves each file, and writes one page for all of them.
 pub fn run(args: &Report, user: &User) -> Result<Output> {
     let wanted = args.input.wanted(&args.solving.only);
     let runs = prove_kept(&wanted, &args.solving.options(), &args.caching, user)?;

@@ -1,4 +1,4 @@
-//! `paxprove schema`: the JSON schema of a report, derived from the types that are written.
+//! `paxprove schema`: prints the JSON schema of a report, derived from the serialized types.
 
 use anyhow::Result;
 use engine::exit::ExitStatus;
@@ -33,7 +33,8 @@ fn schema(of: SchemaOf) -> Schema {
 }
 
 fn titled<T: JsonSchema>(title: &str) -> Schema {
-    // What is written, not what would be read: a field that is always there is required, though it may be null.
+    // Describe serialization, not deserialization: a field that is always present is required, even if it may
+    // be null.
     let mut schema =
         SchemaSettings::draft2020_12().for_serialize().into_generator().into_root_schema_for::<T>();
     schema.insert("title".to_owned(), title.into());

@@ -1,4 +1,4 @@
-//! `paxprove show`: any stage of the way from text to solver, as text.
+//! `paxprove show`: prints an intermediate representation, from the syntax tree to SMT-LIB.
 
 use std::fmt::Write as _;
 
@@ -27,7 +27,7 @@ pub fn run(args: &Show, style: Style) -> Result<Output> {
     for file in &args.input.files {
         let wanted = &args.input.wanted(&[]);
         let fronts = match until {
-            // The main module is shown whether it claims anything or not.
+            // The main module is shown even if it has no theorems.
             Until::Typed => vec![driver::read_main(file, wanted, until)?],
             Until::Obligations | Until::Rechecks | Until::Trails => {
                 driver::read_selected(file, wanted, &selection, until)?
@@ -47,7 +47,7 @@ pub fn run(args: &Show, style: Style) -> Result<Output> {
     Ok(Output { text, status })
 }
 
-/// The stage as text; none if errors come before it.
+/// Renders the stage. Returns `None` if errors prevent reaching it.
 fn show(front: &Front, stage: Stage, selection: &Selection) -> Option<String> {
     match stage {
         Stage::Ast => (!front.has_errors() || front.typed.is_some()).then(|| lang::print::module(&front.ast)),

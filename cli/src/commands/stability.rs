@@ -1,4 +1,4 @@
-//! `paxprove stability`: how much the proofs of modules depend on seeds, names and orders.
+//! `paxprove stability`: measures how much proofs depend on the solver's seed, on names and on orderings.
 
 use std::fmt::Write as _;
 
@@ -21,12 +21,12 @@ use crate::progress::Watcher;
 use crate::prover::session;
 use crate::user::User;
 
-/// So many stable conditions are listed after the unstable ones.
+/// The number of stable conditions listed after the unstable ones.
 const N_STABLE: usize = 5;
 
-/// Proves each file, and tries what the solver proved again and again.
+/// Proves each file, then solves each proved condition again with different seeds and shuffles.
 pub fn run(args: &Args, style: Style, user: &User) -> Result<Output> {
-    let selection = Selection::new(&args.solving.only).context("`--only` is not a glob")?;
+    let selection = Selection::new(&args.solving.only).context("invalid glob in `--only`")?;
     let session = session(user, args.solving.options(), None)?;
     session.warm_up();
     let mut watcher = Watcher::new(user);
@@ -50,14 +50,14 @@ pub fn run(args: &Args, style: Style, user: &User) -> Result<Output> {
     Ok(Output { text, status })
 }
 
-/// A module with its trials; none if the run was stopped.
+/// A module with its trials, which are `None` if the run was stopped.
 struct Tried {
     run: Run,
     trials: Option<Vec<Stability>>,
     status: ExitStatus,
 }
 
-/// Stable only if all that was tried was proved in each trial, and the module itself is proved.
+/// The status is success only if the module is proved and every trial proved its condition.
 fn status(run: &Run, trials: Option<&[Stability]>) -> ExitStatus {
     let always = trials.is_some_and(|trials| trials.iter().all(|trial| trial.n_proved == trial.n_trials));
     exit(run).and(if always { ExitStatus::Proved } else { ExitStatus::Undecided })
@@ -91,7 +91,7 @@ fn text(module: &Tried, style: Style) -> String {
                 if trial.is_stable() { "" } else { "  UNSTABLE" },
             );
             if let Some(what) = &trial.steadied_by {
-                let _ = writeln!(out, "{:>53}steadied by {what}", "");
+                let _ = writeln!(out, "{:>53}stabilized by {what}", "");
             }
         }
         if trials.len() > n_shown {
@@ -113,28 +113,28 @@ fn text(module: &Tried, style: Style) -> String {
 /// The report of `stability --format json`.
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct Report<'a> {
-    /// Changes whenever a reader of an older report would misread a new one.
+    /// Incremented on each incompatible change to this format.
     schema_version: u32,
-    /// How many seeds, and as many shuffles, each condition was tried with.
+    /// The number of seeds, and also of shuffles, tried for each condition.
     seeds: u32,
-    /// What the run ends with.
+    /// The exit code of the run.
     exit_code: u8,
     modules: Vec<Module<'a>>,
 }
 
-/// What came of a file.
+/// The result for one file.
 #[derive(Serialize, JsonSchema)]
 struct Module<'a> {
     /// The file as the user named it.
     file: String,
-    /// What this file comes to.
+    /// The exit code for this file alone.
     exit_code: u8,
-    /// Whether all trials were made.
+    /// Whether all trials were completed.
     complete: bool,
     conditions: Vec<Condition<'a>>,
 }
 
-/// A condition that was tried again.
+/// The trials of one verification condition.
 #[derive(Serialize, JsonSchema)]
 struct Condition<'a> {
     id: &'a str,
@@ -144,9 +144,9 @@ struct Condition<'a> {
     rlimit_min: u64,
     rlimit_median: u64,
     rlimit_max: u64,
-    /// The largest cost by the middle one.
+    /// The maximum cost divided by the median.
     ratio: f64,
-    /// What makes all trials alike, if that was found.
+    /// The change that makes the trials stable, if one was found.
     steadied_by: Option<&'a str>,
 }
 

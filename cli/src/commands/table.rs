@@ -1,4 +1,4 @@
-//! `paxprove table`: the figures of each module, as published tables give them, beside published ones.
+//! `paxprove table`: prints proof statistics for each module next to those of published proofs.
 
 use std::fmt::Write as _;
 use std::path::Path;
@@ -36,9 +36,10 @@ const ROWS: [&str; 11] = [
     "seconds",
 ];
 
-/// Figures for comparison, by the name of a module's file, with what proved it: of TLAPS those of Chand, Liu, Stoller:
-/// Formal Verification of Multi-Paxos for Distributed Consensus, Fig. 7; of Coq those of Honoré: Verification of
-/// distributed systems with atomic distributed objects, which counts lines only, and rounds them.
+/// Published statistics, by file name and prover. The TLAPS figures are from Chand, Liu and Stoller, "Formal
+/// Verification of Multi-Paxos for Distributed Consensus", Fig. 7. The Coq figures are from Honoré,
+/// "Verification of distributed systems with atomic distributed objects", which gives only rounded line
+/// counts.
 const PUBLISHED: [(&str, &str, &[u32]); 9] = [
     ("paxos", "TLAPS", &[115, 423, 7, 3, 4, 1, 8, 0, 1, 239, 24]),
     ("multipaxos", "TLAPS", &[133, 1106, 11, 17, 11, 5, 27, 4, 1, 918, 128]),
@@ -47,7 +48,7 @@ const PUBLISHED: [(&str, &str, &[u32]); 9] = [
     ("adob", "Coq", &[720, 8100]),
     ("benign", "Coq", &[700, 6800]),
     ("genjolteon", "Coq", &[900, 4000]),
-    // Of these the proof alone is counted, or both together.
+    // For these, the source counts only the proof, or specification and proof together.
     ("adore", "Coq", &[0, 10_800]),
     ("sraft", "Coq", &[0, 2500]),
 ];
@@ -76,7 +77,7 @@ pub fn run(args: &Table, style: Style, user: &User) -> Result<Output> {
     Ok(Output { text, status })
 }
 
-/// A published column; what was not counted, or is not known, is left open.
+/// Formats a published column, with `-` for missing figures.
 fn published(figures: &[u32]) -> Vec<String> {
     let is_counted = |position: usize| position > 0 || figures.first() != Some(&0);
     let figure = |position: usize| figures.get(position).filter(|_| is_counted(position)).map(u32::to_string);
@@ -106,7 +107,7 @@ fn figures(run: &Run, proof: &Proof, decomposition: &Decomposition) -> Vec<Strin
         set_inductions.count(),
     ];
     let mut figures: Vec<String> = counts.iter().map(usize::to_string).collect();
-    // The solver refutes the negation of each goal; a proof by contradiction is not told from another.
+    // The solver refutes the negation of every goal, so proofs by contradiction cannot be counted.
     figures.push("-".to_owned());
     figures.push(needed(proof).len().to_string());
     figures.push(format!("{:.2}", run.front.times.total().as_secs_f64()));

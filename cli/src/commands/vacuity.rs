@@ -1,4 +1,4 @@
-//! `paxprove vacuity`: proves modules, and looks for what makes the proofs hollow.
+//! `paxprove vacuity`: proves modules and checks whether their proofs are vacuous.
 
 use anyhow::{Context, Result};
 use engine::attempt::Solving;
@@ -16,14 +16,14 @@ use crate::progress::Watcher;
 use crate::prover::session;
 use crate::user::User;
 
-/// Looks at each file and reports on all of them.
+/// Checks each file and reports on all of them.
 pub fn run(args: &Vacuity, style: Style, user: &User) -> Result<Output> {
-    let selection = Selection::new(&args.solving.only).context("`--only` is not a glob")?;
+    let selection = Selection::new(&args.solving.only).context("invalid glob in `--only`")?;
     let session = session(user, args.solving.options(), None)?;
     session.warm_up();
     let mut watcher = Watcher::new(user);
     let tell = |event: Event<'_>| watcher.see(event);
-    // Whether what is not proved is false is for `prove` to find out.
+    // Counterexample search is left to `prove`.
     let solving = Solving { search: None, ..session.solving(&user.stop, &tell) };
     let mut looked = Vec::new();
     for file in &args.input.files {

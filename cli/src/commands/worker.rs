@@ -1,4 +1,5 @@
-//! `paxprove solve-worker`: what solver processes run. Conditions come in on standard input.
+//! `paxprove solve-worker`: the entry point of a solver process, which reads verification conditions from
+//! standard input.
 
 use std::io;
 

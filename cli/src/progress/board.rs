@@ -1,6 +1,6 @@
-//! How far a run is: what waits, what runs and since when, what is done, and what took longest.
+//! The status of a run: its waiting, running and finished verification conditions, and the slowest one.
 //!
-//! Invariant: time is handed in, so that what is told depends on nothing else.
+//! Invariant: the caller supplies the current time, so the output is deterministic.
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
@@ -8,18 +8,18 @@ use std::time::{Duration, Instant};
 
 use engine::words::counted;
 
-/// How much of what waits is named.
+/// The maximum number of waiting conditions that a status report lists.
 const N_NAMED: usize = 10;
 
-/// How far a run is.
+/// The status of a run.
 #[derive(Clone, Debug)]
 pub struct Board {
     start: Instant,
-    /// What it is at, apart from conditions.
+    /// A description of the current phase.
     phase: String,
-    /// Conditions that nobody has begun, with how many there are of each name.
+    /// The conditions not yet started, with a count for each name.
     waiting: BTreeMap<String, usize>,
-    /// What runs, in the order in which it began.
+    /// The running conditions with their start times, oldest first.
     running: Vec<(String, Instant)>,
     n_expected: usize,
     n_done: usize,
@@ -28,7 +28,7 @@ pub struct Board {
 }
 
 impl Board {
-    /// Nothing is known yet.
+    /// Creates an empty board.
     pub fn new(start: Instant) -> Self {
         Self {
             start,
@@ -42,7 +42,7 @@ impl Board {
         }
     }
 
-    /// These are to be done, too.
+    /// Adds conditions to the queue.
     pub fn expect(&mut self, names: &[&str]) {
         self.n_expected += names.len();
         for name in names {
@@ -50,20 +50,20 @@ impl Board {
         }
     }
 
-    /// Something else begins.
+    /// Starts a new phase.
     pub fn turn_to(&mut self, what: &str) {
         what.clone_into(&mut self.phase);
-        // What was stopped before it was done runs no longer.
+        // Conditions that were canceled never report that they are done.
         self.running.clear();
     }
 
-    /// One begins.
+    /// Records that a condition has started.
     pub fn started(&mut self, name: &str, now: Instant) {
         self.take(name);
         self.running.push((name.to_owned(), now));
     }
 
-    /// One is done, and took so long, or was known from before.
+    /// Records that a condition was solved in `time`, or found in the cache.
     pub fn done(&mut self, name: &str, time: Duration, is_cached: bool) {
         match self.running.iter().position(|(running, _)| running == name) {
             Some(place) => drop(self.running.remove(place)),
@@ -85,12 +85,12 @@ impl Board {
         }
     }
 
-    /// How many are done, and of how many.
+    /// Returns the numbers of finished and of expected conditions.
     pub fn counts(&self) -> (usize, usize) {
         (self.n_done, self.n_expected)
     }
 
-    /// What runs and for how long, the longest first.
+    /// Returns the running conditions with their elapsed times, longest first.
     pub fn running(&self, now: Instant) -> Vec<(&str, Duration)> {
         let since = |start: Instant| now.saturating_duration_since(start);
         self.running.iter().map(|(name, start)| (name.as_str(), since(*start))).collect()
@@ -101,14 +101,14 @@ impl Board {
         now.saturating_duration_since(self.start)
     }
 
-    /// All in one line.
+    /// Renders the status as one line.
     pub fn line(&self, now: Instant) -> String {
         let mut line = format!("{} after {}", self.count(), seconds(self.elapsed(now)));
         match self.running(now).as_slice() {
             [] if self.phase.is_empty() => {}
             [] => drop(write!(line, "; {}", self.phase)),
             [(name, time), others @ ..] => {
-                let _ = write!(line, "; {name} runs for {}", seconds(*time));
+                let _ = write!(line, "; {name} running for {}", seconds(*time));
                 if !others.is_empty() {
                     let _ = write!(line, ", and {} more", others.len());
                 }
@@ -117,19 +117,19 @@ impl Board {
         line
     }
 
-    /// What a bar shows beside and below itself.
+    /// Renders the text next to and below the progress bar.
     pub fn message(&self, now: Instant) -> String {
         let mut message = format!("{} {}", seconds(self.elapsed(now)), self.phase);
         for (name, time) in self.running(now) {
             let _ = write!(message, "\n{:>9}  {name}", seconds(time));
         }
         if let Some((name, time)) = &self.slowest {
-            let _ = write!(message, "\n{:>9}  {name} took longest", seconds(*time));
+            let _ = write!(message, "\n{:>9}  {name} (slowest)", seconds(*time));
         }
         message
     }
 
-    /// All there is to tell, in several lines.
+    /// Renders the full status report, in several lines.
     pub fn dump(&self, now: Instant) -> String {
         let n_waiting: usize = self.waiting.values().sum();
         let mut out = format!("paxprove: {} after {}", self.count(), seconds(self.elapsed(now)));
@@ -138,10 +138,10 @@ impl Board {
         }
         out.push('\n');
         for (name, time) in self.running(now) {
-            let _ = writeln!(out, "  runs for {:>8}  {name}", seconds(time));
+            let _ = writeln!(out, "  running   {:>8}  {name}", seconds(time));
         }
         if let Some((name, time)) = &self.slowest {
-            let _ = writeln!(out, "  took      {:>8}  {name}, the longest so far", seconds(*time));
+            let _ = writeln!(out, "  took      {:>8}  {name} (slowest so far)", seconds(*time));
         }
         let _ = writeln!(out, "  {} waiting", counted(n_waiting, "condition"));
         for name in self.waiting.keys().take(N_NAMED) {
@@ -154,9 +154,8 @@ impl Board {
     }
 
     fn count(&self) -> String {
-        let kept =
-            if self.n_cached == 0 { String::new() } else { format!(", {} known from before", self.n_cached) };
-        format!("{} of {} done{kept}", self.n_done, counted(self.n_expected, "condition"))
+        let cached = if self.n_cached == 0 { String::new() } else { format!(" ({} cached)", self.n_cached) };
+        format!("{} of {} done{cached}", self.n_done, counted(self.n_expected, "condition"))
     }
 }
 
@@ -183,16 +182,16 @@ mod tests {
         board.done("D", Duration::from_secs(9), true);
         assert_eq!(
             board.line(at(42)),
-            "2 of 5 conditions done, 1 known from before after 4.2 s; B runs for 3.0 s, and 1 more"
+            "2 of 5 conditions done (1 cached) after 4.2 s; B running for 3.0 s, and 1 more"
         );
-        let expected = "paxprove: 2 of 5 conditions done, 1 known from before after 4.2 s; proving a.pax\n\
-                        \x20 runs for    3.0 s  B\n\
-                        \x20 runs for    2.2 s  C\n\
-                        \x20 took         0.9 s  A, the longest so far\n\
+        let expected = "paxprove: 2 of 5 conditions done (1 cached) after 4.2 s; proving a.pax\n\
+                        \x20 running      3.0 s  B\n\
+                        \x20 running      2.2 s  C\n\
+                        \x20 took         0.9 s  A (slowest so far)\n\
                         \x20 1 condition waiting\n\
                         \x20   E\n";
         assert_eq!(board.dump(at(42)), expected);
-        let shown = "4.2 s proving a.pax\n    3.0 s  B\n    2.2 s  C\n    0.9 s  A took longest";
+        let shown = "4.2 s proving a.pax\n    3.0 s  B\n    2.2 s  C\n    0.9 s  A (slowest)";
         assert_eq!(board.message(at(42)), shown);
     }
 
@@ -202,7 +201,7 @@ mod tests {
         let mut board = Board::new(now);
         let names: Vec<String> = (10..25).map(|number| format!("T.{number}")).collect();
         board.expect(&names.iter().map(String::as_str).collect::<Vec<_>>());
-        // The same again, as where a proof is tried in another way.
+        // The same name is queued again when a proof is retried with another strategy.
         board.expect(&["T.10"]);
         board.started("T.10", now);
         let dump = board.dump(now);

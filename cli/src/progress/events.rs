@@ -1,4 +1,4 @@
-//! Progress for programs: one JSON object a line. These types are its schema.
+//! The events of `--progress json`, one JSON object per line. These types define its schema.
 
 use std::time::Duration;
 
@@ -12,63 +12,63 @@ use solver::discharge::{NotProved, Outcome};
 #[derive(Serialize, JsonSchema)]
 #[serde(tag = "event", rename_all = "kebab-case")]
 pub(crate) enum Event<'a> {
-    /// Something begins that may take long.
+    /// A phase starts that may take a long time.
     Phase {
-        /// What, in words.
+        /// A description of the phase.
         what: &'a str,
     },
-    /// So many more conditions are to be solved.
+    /// More verification conditions were queued.
     Expect {
-        /// How many.
+        /// The number of new conditions.
         conditions: usize,
     },
-    /// A condition begins.
+    /// The solver starts on a condition.
     Start {
-        /// Whose.
+        /// The id of the obligation.
         obligation: &'a str,
     },
-    /// A condition that began is not done yet; told now and then.
+    /// A condition is still running; emitted periodically.
     Running {
-        /// Whose.
+        /// The id of the obligation.
         obligation: &'a str,
-        /// Milliseconds since it began.
+        /// Milliseconds since it started.
         ms: f64,
     },
     /// A condition is done.
     Done {
-        /// Whose.
+        /// The id of the obligation.
         obligation: &'a str,
-        /// What the solver says of it.
+        /// The solver's result.
         #[schemars(extend("enum" = OUTCOMES))]
         outcome: &'static str,
-        /// Z3's resource units of all stages.
+        /// Z3 resource units used by all stages.
         rlimit: u64,
-        /// Milliseconds of all stages.
+        /// Milliseconds used by all stages.
         ms: f64,
-        /// Whether this was known from before.
+        /// Whether the result came from the cache.
         cached: bool,
     },
-    /// A second solver has been asked.
+    /// A cross-check with the second solver has finished.
     Asked {
-        /// About which obligation.
+        /// The id of the obligation.
         obligation: &'a str,
     },
-    /// So many things of another kind are done.
+    /// Progress on items other than conditions, such as mutants.
     Count {
-        /// How many.
+        /// The number of finished items.
         done: u64,
-        /// Of how many.
+        /// The total number of items.
         all: u64,
-        /// The last of them, in words.
+        /// A description of the last finished item.
         what: &'a str,
     },
 }
 
-/// What the solver may say of a condition.
+/// The values of the `outcome` field.
 const OUTCOMES: &[&str] = &["proved", "possible-counterexample", "undecided", "failed"];
 
 impl<'a> Event<'a> {
-    /// A condition is done.
+    /// Creates the event for a finished condition.
     pub(crate) fn done(obligation: &'a str, done: &Done<'_>) -> Self {
         let Done { outcome, rlimit, time, is_cached } = done;
         let outcome = match outcome {
@@ -80,12 +80,12 @@ impl<'a> Event<'a> {
         Self::Done { obligation, outcome, rlimit: *rlimit, ms: millis(*time), cached: *is_cached }
     }
 
-    /// A condition runs.
+    /// Creates the event for a running condition.
     pub(crate) fn running(obligation: &'a str, time: Duration) -> Self {
         Self::Running { obligation, ms: millis(time) }
     }
 
-    /// The event as a line.
+    /// Serializes the event as one line.
     pub(crate) fn line(&self) -> String {
         serde_json::to_string(self).unwrap_or_default() + "\n"
     }

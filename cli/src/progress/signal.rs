@@ -1,15 +1,14 @@
-//! The signal that asks a run how far it is: `SIGUSR1`.
+//! `SIGUSR1`, which requests a status report from a running command.
 
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
 use signal_hook::consts::SIGUSR1;
 
-/// A flag that is set whenever the signal arrives, which then does nothing else. Where signals cannot be watched,
-/// nobody is asked.
+/// Registers a handler that only sets the returned flag. If registration fails, the flag is never set.
 pub fn noticed() -> Arc<AtomicBool> {
     let flag = Arc::default();
-    // What is missing then is an answer to a question, no more.
+    // A failure only disables status reports.
     let _ = signal_hook::flag::register(SIGUSR1, Arc::clone(&flag));
     flag
 }

@@ -1,4 +1,4 @@
-//! The model that a TLC configuration describes, as `--size`, `--constant` and `--check` change it.
+//! Checks the model of a TLC configuration, with overrides from `--size`, `--constant` and `--check`.
 
 use std::collections::BTreeMap;
 
@@ -125,7 +125,7 @@ fn compile(
     Ok(Ok(Model::new(module, task, &settings)))
 }
 
-/// A name from the command line, in a file of its own so that errors can show it.
+/// Gives a name from the command line its own source file, so that diagnostics can show it.
 fn located(loaded: &mut Loaded, option: &str, name: &str) -> Name {
     let span = lang::source::Span {
         file: loaded.sources.add(option, name),
@@ -135,7 +135,7 @@ fn located(loaded: &mut Loaded, option: &str, name: &str) -> Name {
     Name { text: name.to_owned(), span }
 }
 
-/// `--constant NAME=TEXT`: a value as a configuration writes it, or else a TLA+ expression.
+/// Parses `--constant NAME=TEXT`: a value in configuration syntax, or else a TLA+ expression.
 fn constant_binding(loaded: &mut Loaded, name: &str, text: &str) -> Result<Binding> {
     let line = format!("CONSTANT {name} = {text}");
     let mut parsed = config::parse(loaded.sources.add("--constant", line.as_str()), &line);
@@ -145,10 +145,10 @@ fn constant_binding(loaded: &mut Loaded, name: &str, text: &str) -> Result<Bindi
     let module = format!("---- MODULE Constant ----\nValue == {text}\n====\n");
     let parsed = lang::parse::parse(loaded.sources.add("--constant", module.as_str()), &module);
     let (None, Ok([mut unit])) = (parsed.diagnostics.first(), <[_; 1]>::try_from(parsed.value.units)) else {
-        bail!("`--constant {name}={text}`: this is not one value or expression");
+        bail!("`--constant {name}={text}`: expected a single value or expression");
     };
     let UnitKind::Operator(def) = &mut unit.kind else {
-        bail!("`--constant {name}={text}`: this is not an expression")
+        bail!("`--constant {name}={text}`: expected an expression")
     };
     // No identifier has a space, so this name is fresh.
     def.name.text = format!("value of {name}");
@@ -184,7 +184,8 @@ fn size_binding(loaded: &mut Loaded, config: &Config, name: &str, size: &str) ->
             Some(items.iter().filter_map(atom).collect())
         }
         Some(Ok(_)) => bail!(
-            "`--size {name}`: it is not a number or a set of model values, numbers or strings; use `--constant`"
+            "`--size {name}`: the constant is not a number or a set of model values, numbers or strings; \
+             use `--constant`"
         ),
         Some(Err(_)) | None => Some(Vec::new()),
     };

@@ -1,4 +1,4 @@
-//! The instance that the command line asks for.
+//! Builds a finite instance of a typed module from `--size`, `--constant`, `--integers` and `--choose`.
 
 use std::time::{Duration, Instant};
 
@@ -15,11 +15,10 @@ use lang::typed::{ConstantId, Fact, FactKind, Module};
 
 use crate::args::InstanceArgs;
 
-/// How long it is asked which assumption has no instance.
+/// The time limit for identifying an unsatisfiable assumption.
 const TIME_TO_BLAME: Duration = Duration::from_secs(2);
 
-/// The first instance that satisfies the module's assumptions and what the command line says, if it is found before the
-/// time is over.
+/// Finds the first instance that satisfies the module's assumptions and the options, within `time`.
 pub(super) fn instance(module: &Module, args: &InstanceArgs, time: Duration) -> Result<Found> {
     let mut sizes = Sizes::usual(module, args.integers.clone());
     for (name, size) in &args.size {
@@ -31,7 +30,8 @@ pub(super) fn instance(module: &Module, args: &InstanceArgs, time: Duration) -> 
             .with_context(|| format!("`--size {name}={size}`: a size is a number from 1 to 64"))?;
         sizes.members[sort] = size;
     }
-    // The names of elements depend on which of them are constants, so that an instance is needed to read them.
+    // The names of model values depend on which of them are constants, so parsing them needs a provisional
+    // instance.
     for (name, text) in &args.constant {
         let constant = constant_named(module, name)?;
         let names = element_names(module, &sizes);
@@ -50,7 +50,7 @@ pub(super) fn instance(module: &Module, args: &InstanceArgs, time: Duration) -> 
     Ok(found)
 }
 
-/// Why there is no instance: an assumption that none satisfies, if one alone is to blame.
+/// Builds the error for a missing instance. It names an assumption if that one alone is unsatisfiable.
 fn without_instance(module: &Module, sizes: &Sizes, time: Option<Duration>) -> anyhow::Error {
     let deadline = Instant::now() + TIME_TO_BLAME;
     let is_over = || Instant::now() >= deadline;
@@ -62,24 +62,25 @@ fn without_instance(module: &Module, sizes: &Sizes, time: Option<Duration>) -> a
     let blame = assumed.find(is_to_blame).map_or_else(
         || "the module's assumptions".to_owned(),
         |fact| {
-            // What has no name of its own is told as it is written.
+            // An unnamed assumption is shown as its formula.
             let is_unnamed = fact.name.contains('@');
             let said =
                 if is_unnamed { print_typed::expr(module, &fact.statement) } else { fact.name.clone() };
-            format!("`{said}`, which the module assumes")
+            format!("the assumption `{said}`")
         },
     );
-    let given = if sizes.given.is_empty() { "" } else { ", with the constants that are given" };
+    let given = if sizes.given.is_empty() { "" } else { " with the given constants" };
     match time {
         Some(time) => anyhow!(
-            "no instance was found within {} s that satisfies {blame}{given}; try `--constant`, or a smaller `--size`",
+            "no instance that satisfies {blame}{given} was found within {} s; try `--constant` or a \
+             smaller `--size`",
             time.as_secs()
         ),
-        None => anyhow!("no instance of these sizes satisfies {blame}{given}; try `--size`, `--constant`"),
+        None => anyhow!("no instance of these sizes satisfies {blame}{given}; try `--size` or `--constant`"),
     }
 }
 
-/// The sort with this name, or of the elements of the constant with this name.
+/// Finds the sort with this name, or else the element sort of the constant with this name.
 fn sort_named(module: &Module, name: &str) -> Result<SortId> {
     let mut sorts = module.sorts.uninterpreted.iter_enumerated();
     if let Some((sort, _)) = sorts.find(|(_, (own, _))| own == name) {
@@ -91,7 +92,7 @@ fn sort_named(module: &Module, name: &str) -> Result<SortId> {
     }
     let known: Vec<String> = module.sorts.uninterpreted.iter().map(|(name, _)| format!("`{name}`")).collect();
     if known.is_empty() {
-        bail!("`--size {name}`: the module has no sorts of elements");
+        bail!("`--size {name}`: the module has no constant sets of model values");
     }
     bail!("`--size {name}`: there is no such sort; the module has {}", known.join(", "))
 }
@@ -110,8 +111,8 @@ fn constant_named(module: &Module, name: &str) -> Result<ConstantId> {
     found.ok_or_else(|| anyhow!("`--constant {name}`: the module has no such constant"))
 }
 
-/// The names of elements, before any of them is the value of a constant. More than there are members of sets, since
-/// constants may lie outside.
+/// Names the model values before any is assigned to a constant. Each sort gets three extra values, because a
+/// constant may lie outside the constant sets.
 fn element_names(module: &Module, sizes: &Sizes) -> Elements {
     let any = Constant::Value(Value::Bool(false));
     let grown = sizes.members.iter().fold(IdVec::new(), |mut grown, size| {
@@ -136,7 +137,7 @@ fn element_names(module: &Module, sizes: &Sizes) -> Elements {
     Elements { all }
 }
 
-/// Elements by name.
+/// Model values by name.
 struct Elements {
     all: Vec<(String, Value)>,
 }
@@ -165,12 +166,12 @@ fn parse(text: &str) -> Result<Expr> {
     });
     match (bodies.next(), bodies.next()) {
         (Some(body), None) => Ok(body),
-        _ => bail!("this is not one expression"),
+        _ => bail!("expected a single expression"),
     }
 }
 
-/// The value of an expression made of numbers, names and brackets, which should be of this sort.
-#[expect(clippy::wildcard_enum_match_arm, reason = "few forms write values down")]
+/// Evaluates a literal expression, which must have the given sort.
+#[expect(clippy::wildcard_enum_match_arm, reason = "only a few kinds of expression are literals")]
 fn read(module: &Module, names: &Elements, expr: &Expr, sort: &Sort) -> Result<Value> {
     let mismatch = || anyhow!("expected {}", print_typed::sort(&module.sorts, sort));
     let one = |expr: &Expr, sort: &Sort| read(module, names, expr, sort);
@@ -191,7 +192,7 @@ fn read(module: &Module, names: &Elements, expr: &Expr, sort: &Sort) -> Result<V
                     names.all.iter().filter(|(_, value)| is_wanted(value)).map(|(name, _)| &**name).collect();
                 found
                     .map(|(_, value)| value.clone())
-                    .ok_or_else(|| anyhow!("there is no element `{text}`; elements are {}", known.join(", ")))
+                    .ok_or_else(|| anyhow!("unknown model value `{text}`; use one of {}", known.join(", ")))
             }
             (_, _) => Err(mismatch()),
         },
@@ -231,7 +232,7 @@ fn read(module: &Module, names: &Elements, expr: &Expr, sort: &Sort) -> Result<V
                         Value::set(chosen.map(|(_, item)| item.clone()))
                     })))
                 }
-                _ => bail!("`SUBSET` of this is too large"),
+                _ => bail!("the argument of `SUBSET` is too large"),
             },
             (_, _) => Err(mismatch()),
         },
@@ -251,7 +252,7 @@ fn read(module: &Module, names: &Elements, expr: &Expr, sort: &Sort) -> Result<V
             (_, _) => Err(mismatch()),
         },
         _ => bail!(
-            "only numbers, strings, elements, sets, tuples, `..`, `SUBSET` and `\\cup` can be given here"
+            "only numbers, strings, model values, sets, tuples, `..`, `SUBSET` and `\\cup` are allowed here"
         ),
     }
 }

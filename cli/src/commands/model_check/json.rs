@@ -13,7 +13,7 @@ use super::{Checked, Summary};
 /// The report of `model-check --format json`.
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct Report<'a> {
-    /// Changes whenever a reader of an older report would misread a new one.
+    /// Incremented on each incompatible change to this format.
     schema_version: u32,
     /// The file as the user named it.
     file: String,
@@ -37,7 +37,7 @@ pub(crate) struct Report<'a> {
     checked: Vec<&'a str>,
     /// Names of the predicates that could not be evaluated in some state.
     not_evaluated: Vec<&'a str>,
-    /// Lines where an infinite set was read as the integers of the instance.
+    /// Lines where an infinite set was replaced by the instance's integer range.
     bounded_at_lines: Vec<usize>,
     /// A trace to a deadlock, in the ITF format, if one was met.
     deadlock: Option<serde_json::Value>,
@@ -78,11 +78,11 @@ struct Violated<'a> {
     line: usize,
     /// Whether the reference interpreter confirmed each step.
     confirmed: bool,
-    /// The steps that lead there.
+    /// The steps of the trace to the violation.
     actions: Vec<String>,
 }
 
-/// The report.
+/// Renders the report.
 pub(super) fn render(summary: &Summary<'_>) -> serde_json::Result<String> {
     let Summary { checked, args, .. } = summary;
     let Checked { sources, model, report, .. } = checked;

@@ -1,4 +1,5 @@
-//! The search of a module with sorts: on an instance that they suggest, by a solver, or with a picture.
+//! Model checking of a typed module: explicit-state search on a finite instance, bounded model checking
+//! (`--unroll`), and pictures of traces (`--picture`).
 
 use std::fs;
 use std::time::Instant;
@@ -61,7 +62,7 @@ pub(super) fn check_instance(
     let (args, Found { mut instance, unsettled }) = (request.args, found);
     let behaviour = behaviour::of_module(module).ok_or_else(|| {
         anyhow!(
-            "`{}` has no specification: no theorem `Spec => []P`, no `Spec`, no `Init` and `Next`",
+            "`{}` has no specification: add a theorem `Spec => []P`, or define `Spec`, or `Init` and `Next`",
             module.name
         )
     })?;
@@ -133,9 +134,9 @@ pub(super) fn check_instance(
     if !symmetry.chosen.is_empty() {
         let sorts: Vec<&str> =
             symmetry.chosen.iter().map(|sort| module.sorts.uninterpreted[*sort].0.as_str()).collect();
-        checked
-            .notes
-            .push(format!("no symmetry of {}: a CHOOSE may tell their elements apart", sorts.join(", ")));
+        let sorts = sorts.join(", ");
+        let note = format!("no symmetry reduction for {sorts}: a CHOOSE may distinguish their elements");
+        checked.notes.push(note);
     }
     checked.unsettled_assumptions =
         unsettled.iter().map(|position| module.facts[*position].name.clone()).collect();
@@ -182,8 +183,8 @@ pub(super) fn draw(
     let artist = Artist::new(converter.names().module(), instance, converter.names(), args.draw.as_deref())?;
     let Some(trace) = trace else {
         bail!(
-            "there is no trace to draw into `{}`, since nothing is violated; `--check NAME` finds a trace to a state where \
-             that predicate is false",
+            "there is no trace to draw into `{}`, since nothing is violated; `--check NAME` finds a trace \
+             to a state where that predicate is false",
             file.display()
         );
     };

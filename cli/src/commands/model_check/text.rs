@@ -1,4 +1,4 @@
-//! The text report of a model check: the model, the trace, the findings, coverage, and the verdict.
+//! The text report of a model check: the model, the trace, diagnostics, coverage, and the verdict.
 
 use std::fmt::Write as _;
 use std::ops::RangeInclusive;
@@ -11,7 +11,7 @@ use report::text::{Style, diagnostics};
 
 use super::{Checked, Summary};
 
-/// Longer values of constants are cut.
+/// Values of constants are truncated to this length.
 const MAX_VALUE_CHARS: usize = 400;
 
 pub(super) fn render(summary: &Summary<'_>, style: Style) -> String {
@@ -52,7 +52,7 @@ fn header(out: &mut String, summary: &Summary<'_>) {
 fn findings(out: &mut String, checked: &Checked, style: Style) {
     let Checked { model, report, .. } = checked;
     let mut found = report.diagnostics(model);
-    // Without a configuration nobody has asked about deadlock, so it gets one line among the figures.
+    // Without a configuration, deadlock is not an error, and gets one line among the statistics.
     let is_configured = checked.configuration.is_some();
     found.retain(|finding| is_configured || finding.code.0 != "deadlock");
     let deadlock = report.deadlock.as_ref().filter(|_| is_configured || style.detail > 1);
@@ -173,7 +173,8 @@ fn stopped(limit: Limit, summary: &Summary<'_>) -> String {
     }
 }
 
-/// The solver found nothing. That proves nothing, since it leaves out what it cannot encode.
+/// Renders the verdict when bounded model checking finds no violation. That is not a proof, because the
+/// encoding omits values that it cannot represent.
 fn nothing_found(unrolled: &Unrolled, depths: &RangeInclusive<usize>) -> String {
     let searched = match (unrolled.searched, depths.start()) {
         (Some(depth), 0) => format!("in up to {}", counted(depth, "step")),

@@ -8,11 +8,11 @@ use eval::search::{Confirmation, Task, Trace, confirm};
 use eval::successors::{Stepper, Transition, formulas};
 use refute::{Behaviours, Bound, Ending, On, Run, Unrolled, unroll};
 
-/// What a solver says of a search.
+/// The result of bounded model checking.
 pub(super) struct Solved {
-    /// How far it went, and why no farther.
+    /// The depth reached, and the reason for stopping.
     pub(super) unrolled: Unrolled,
-    /// What `CHOOSE` takes in what was found.
+    /// The interpretation of `CHOOSE` in the trace found.
     pub(super) choices: Option<Choices>,
 }
 
@@ -67,13 +67,13 @@ pub(super) fn search(
     (report, Solved { unrolled, choices })
 }
 
-/// What a solver proposes, with what the evaluator says of its steps.
+/// A candidate from the solver, with the action labels that the evaluator gives its steps.
 struct Replayed {
     run: Run,
     trace: Trace,
 }
 
-/// The states with the steps between them; nothing if one of them is none of the behaviour's.
+/// Replays a candidate. Returns `None` if one of its steps does not satisfy the next-state relation.
 fn replayed(task: Task<'_>, run: &Run) -> Option<Replayed> {
     let stepper = Stepper::new(task.steps, &run.instance);
     let steps = run.states.windows(2).map(|pair| stepper.step_to(&pair[0], &pair[1]));
