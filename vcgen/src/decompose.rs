@@ -1,7 +1,9 @@
-//! `decompose`: from a typed module to a tree of obligations, the way a careful person would split a proof:
-//! by theorem, by action, by conjunct, by what the action adds to a set.
+//! Decomposition: turns a typed module into a tree of obligations. Proofs are split as they would be by hand:
+//! by theorem, by action, by conjunct of the invariant, and by the elements that an action adds to a set.
 //!
-//! Each chapter below is one kind of split; `goal` holds what they share.
+//! This file selects the proof rules for each theorem. The rules are in the submodules, for example
+//! `consecution` for invariants, `refinement` for refinements and `lemma` for formulas without temporal
+//! operators. All of them use `goal` to split formulas into cases, and `facts` to collect hypotheses.
 
 mod beside;
 mod by_cases;
@@ -63,35 +65,36 @@ pub use steps::{BY_STEPS, may_follow_steps};
 pub(crate) use unfolding::unfolding;
 pub use vacuity::as_written;
 
-/// What decomposition hands on.
+/// The result of decomposing a module.
 #[derive(Debug)]
 pub struct Decomposition {
-    /// The module as the obligations speak of it.
+    /// The prepared module, to which the formulas of the obligations refer.
     pub program: Program,
-    /// The obligations.
+    /// The obligations, arranged by theorem, action and conjunct.
     pub tree: ProofTree,
 }
 
-/// What is wanted beside the obligations.
+/// Optional outputs of decomposition.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Extras {
-    /// What rechecks the split.
+    /// Whether to generate rechecks: extra obligations that validate the decomposition itself.
     pub rechecks: bool,
-    /// How each obligation came about.
+    /// Whether to record the derivation (trail) of each obligation.
     pub trails: bool,
 }
 
-/// What was learnt when a module was to be proved before.
+/// Feedback from an earlier proof attempt, which adjusts the next decomposition of the same module.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Guidance {
-    /// Theorems before which invariants of a specification are looked for that nobody claimed, with the names of those that
-    /// are none.
+    /// The theorems for which auxiliary invariants are inferred, each with the names of the candidates that
+    /// have been eliminated.
     pub found: BTreeMap<About, BTreeSet<String>>,
-    /// Whether these are worth more than guesses, since some were given up for want of resources.
+    /// Whether candidate invariants get a larger budget, because some of them hit the resource limit.
     pub is_patient: bool,
-    /// Refinements in whose steps it may be used what the abstract module proves.
+    /// The refinement theorems whose steps may assume the invariants of the abstract module.
     pub joint: BTreeSet<usize>,
-    /// Theorems that are not proved: what needs them would have to wait for them, so nobody gets them.
+    /// The theorems that are not proved. They are withheld from later proofs, which would otherwise be
+    /// blocked.
     pub unproved: BTreeSet<usize>,
 }
 
@@ -100,22 +103,23 @@ pub fn decompose(module: &Module) -> Checked<Decomposition> {
     decompose_again(module, Extras::default(), &Guidance::default())
 }
 
-/// The same, with what rechecks the split.
+/// Like [`decompose`], but also generates the obligations that validate the decomposition.
 pub fn decompose_with_rechecks(module: &Module) -> Checked<Decomposition> {
     decompose_again(module, Extras { rechecks: true, trails: false }, &Guidance::default())
 }
 
-/// The same, with what rechecks the split and with how each obligation came about.
+/// Like [`decompose_with_rechecks`], but also records the derivation of each obligation.
 pub fn decompose_with_trails(module: &Module) -> Checked<Decomposition> {
     decompose_again(module, Extras { rechecks: true, trails: true }, &Guidance::default())
 }
 
-/// The same, with what was learnt before.
+/// Like [`decompose`], with a choice of optional outputs and with feedback from an earlier attempt.
 pub fn decompose_again(module: &Module, extras: Extras, guidance: &Guidance) -> Checked<Decomposition> {
     decompose_within(module, Budget::default(), extras, guidance)
 }
 
-/// The same, as long as the budget is not stopped: then what comes of it is of no use.
+/// Like [`decompose_with_guidance`], under a work budget. If the budget is stopped, the result is incomplete
+/// and must be discarded.
 pub fn decompose_within(
     module: &Module,
     budget: Budget,
@@ -131,7 +135,8 @@ fn decompose_all(
     extras: Extras,
     guidance: &Guidance,
 ) -> Checked<Decomposition> {
-    // Implicit assumptions stand last among the facts, and are known first.
+    // Implicit assumptions come last in `facts`, but enter the library first so that every theorem can use
+    // them.
     let is_written = |fact: &Fact| module.assumed_sorts.iter().all(|own| own.statement != fact.name);
     let n_written = module.facts.iter().rposition(is_written).map_or(0, |last| last + 1);
     let mut program = Program::with_budget(module, budget);
@@ -224,7 +229,7 @@ fn theorem(
                 };
                 if !is_heeded {
                     let remark =
-                        format!("`{}` after the `BY` of `{}` has no effect yet", strategy.name, fact.name);
+                        format!("the hint `{}` in the `BY` clause of `{}` is ignored", strategy.name, fact.name);
                     out.tree.notes.push(remark);
                 }
             }
@@ -233,9 +238,9 @@ fn theorem(
         Proof::None | Proof::Omitted(_) => None,
         Proof::Structured(_) => {
             let how = if fact.steps.is_empty() {
-                "is skipped: it is proved afresh"
+                "is not used: the theorem is attempted automatically"
             } else {
-                "is followed: no proof was found at once"
+                "is used, because no automatic proof was found"
             };
             out.tree.notes.push(format!("the structured proof of `{}` {how}", fact.name));
             None
@@ -299,7 +304,7 @@ fn theorem(
             well_definedness::add_to_implied(program, out, claim, implied, induction);
         }
     }
-    // Steps are read where the other ways have failed.
+    // A structured proof is read only after the automatic proof was unsuccessful, so it is tried first here.
     if let ([claim], Some(usual)) = (claims.as_slice(), alternatives.last()) {
         let by_steps = steps::by_steps(program, out, library, (index, node), claim, usual);
         alternatives.splice(0..0, by_steps);
@@ -316,7 +321,8 @@ fn theorem(
         if !omitted && !is_composed && !is_restated {
             well_definedness::record_cone(program, out, index, claim);
         }
-        // What is taken for granted may rest on all that the theorem says of behaviours.
+        // A theorem with an omitted proof may depend on the whole specification, including its fairness
+        // conditions.
         let of = |specification: &Specification| {
             if omitted { specification.whole.clone() } else { specification.key.clone() }
         };
@@ -331,7 +337,8 @@ fn theorem(
             Claim::Formula(_) if fact.root || is_cited(program, index) || !is_law(program, index) => {
                 library.add_formula(program, index);
             }
-            // A law of an extended module, of no use to what is about other sorts, which does not cite it.
+            // A generic lemma of an extended module is about an unrelated sort, so it is left out unless it
+            // is cited.
             Claim::Refinement { conclusion: None, .. } | Claim::Formula(_) | Claim::Several(_) => {}
         }
     }
@@ -340,7 +347,8 @@ fn theorem(
     plan
 }
 
-/// The last alternative of a claim about behaviours, after which there is no other.
+/// Builds the final alternative for a temporal property: induction for an invariant, composition or
+/// simulation for a refinement.
 fn decisive(
     program: &Program,
     out: &mut Output,
@@ -360,7 +368,8 @@ fn decisive(
             if let Some(known) = known {
                 return Some(inheritance::composed(out, node, span, known));
             }
-            // The invariants of the abstract specification may show that the steps are defined.
+            // The invariants of the abstract specification may be needed to show that the steps are well
+            // defined.
             let mut needs_image = || {
                 let variables = claim.variables(program);
                 !library.has_invariants_of(specification)
@@ -380,7 +389,7 @@ fn decisive(
     }
 }
 
-/// The alternative that proves several claims, each with the invariants among those before it at hand.
+/// Builds one alternative that proves several properties in order. Each may assume the invariants before it.
 fn all_of(
     program: &Program,
     out: &mut Output,
@@ -395,7 +404,7 @@ fn all_of(
     let mut names: Vec<String> = Vec::new();
     for (position, claim) in claims.iter().enumerate() {
         let number = (position + 1).to_string();
-        let own = out.child(node, &number, "one of several claims", fact.span);
+        let own = out.child(node, &number, "one of several properties", fact.span);
         let Some(proof) = decisive(program, out, library, (index, own), claim, guidance) else { continue };
         if let Claim::Invariant { specification, invariant } = claim {
             let name = format!("{}.{number}", fact.name);
@@ -414,8 +423,8 @@ fn all_of(
     all
 }
 
-/// Whether a fact is a law about all sets and elements, whatever they are: it speaks of nothing that is
-/// declared, and of a sort that nothing else is of.
+/// Whether a fact is a generic lemma: it mentions no constant, variable or operator, and quantifies over an
+/// uninterpreted sort.
 fn is_law(program: &Program, index: usize) -> bool {
     let mut is_open = false;
     let mentions = expr::any(&program.module.facts[index].statement, &mut |node| {
@@ -441,7 +450,7 @@ fn is_of_unknown(sort: &Sort) -> bool {
     }
 }
 
-/// Whether a proof of the root module cites a fact.
+/// Whether a proof cites a fact, either in a `BY` clause of the root module or in a structured proof.
 fn is_cited(program: &Program, index: usize) -> bool {
     program.module.facts.iter().any(|fact| match &fact.proof {
         Proof::By(hints) => fact.root && hints.facts.contains(&index),

@@ -1,13 +1,14 @@
-//! Values beside all others, `None == CHOOSE v : v \notin Value`, that variables hold together with these others.
+//! The implicit assumption that an unbounded choice, such as `None == CHOOSE v : v \notin Value`, has the
+//! same sort as the other values of the variables that hold it.
 //!
-//! In TLA+ such a value may be anything. A variable that holds it or a number has no sort, and what is claimed of the
-//! variable would be refused. Model checkers take the value for one that is equal to itself only, so that specifications
-//! are full of it. Where a theorem would be refused for it, the value is assumed to be of the kind of the others, and
-//! reports list that like any assumption that the module does not make.
+//! In TLA+ such a choice may be any value. A variable that holds either it or a number has no sort, so
+//! theorems about the variable would be rejected. The idiom is common, because TLC users override the
+//! definition with a model value. If a theorem would be rejected for this reason, the sort of the choice is
+//! assumed, and reported like any other implicit assumption.
 //!
-//! Sound: it is an assumption, which theorems rest on by name. It must not contradict itself, so it is made only where
-//! something of the kind is left beside the sets: `CHOOSE v : v \notin BOOLEAN` is no truth value. That the value is in none
-//! of the sets is known only as far as a solver finds something that is not.
+//! Sound: the theorems that depend on the assumption are reported with it. To keep it consistent, it is made
+//! only if the sort can have values outside the excluded sets: `CHOOSE v : v \notin BOOLEAN` is not a
+//! Boolean. That the choice lies outside those sets is used only if the solver finds a witness.
 
 use std::collections::BTreeSet;
 
@@ -18,10 +19,10 @@ use crate::print;
 use crate::program::Program;
 use crate::well_definedness::{is_plain, sets_beside};
 
-/// The choices among all values there are that a theorem may come to.
+/// Collects the unbounded choices that a formula mentions, directly or through definitions.
 #[derive(Default)]
 struct Choices {
-    /// The choices, with the name of the definition that is nothing else.
+    /// Each choice, with the name of the definition whose whole body it is, if there is one.
     found: Vec<(Option<String>, Expr)>,
     seen: BTreeSet<OperatorId>,
 }
@@ -43,8 +44,8 @@ impl Choices {
     }
 }
 
-/// Adds to a module that such values are of the kind of the others, for all theorems that speak of them; whether there
-/// are any of which that can be said.
+/// Adds to a module the implicit assumptions about the sorts of unbounded choices, each with the theorems
+/// that may depend on it. Returns whether any theorem mentions such a choice.
 pub(super) fn assume_alike(program: &Program, module: &mut Module) -> bool {
     let mut found: Vec<AssumedSort> = Vec::new();
     let mut is_any = false;
@@ -79,7 +80,8 @@ pub(super) fn assume_alike(program: &Program, module: &mut Module) -> bool {
     is_any
 }
 
-/// Whether a value is chosen beside some sets that may be of the kind of their members, which can be said in TLA+.
+/// Whether the sort of a choice `CHOOSE v : v \notin S` may be assumed: the sort can have values outside `S`,
+/// and membership in it can be expressed in TLA+.
 pub(crate) fn may_be_alike(module: &Module, choice: &Expr) -> bool {
     let ExprKind::Choose(binder, body) = &choice.kind else { return false };
     let sets = sets_beside(binder, body).unwrap_or_default();
@@ -87,7 +89,7 @@ pub(crate) fn may_be_alike(module: &Module, choice: &Expr) -> bool {
         && said(module, "v", &choice.sort, &mut Vec::new()).is_some()
 }
 
-/// The sets that a set is the union of.
+/// Flattens a union into its operands, through definitions.
 fn parts(module: &Module, set: &Expr) -> Vec<Expr> {
     match &set.kind {
         ExprKind::Union(left, right) => {
@@ -100,8 +102,9 @@ fn parts(module: &Module, set: &Expr) -> Vec<Expr> {
     }
 }
 
-/// Whether there may be something of a sort that is in none of these sets: they are constants, or lists and ranges, beside
-/// which numbers and strings are left; or records of which a field may be something else.
+/// Whether a sort can have a value outside all the given sets. For a scalar sort, each set must be a
+/// constant, an enumeration, a range or `Nat`. For a record sort, some field must be able to have such a
+/// value.
 fn leaves_some(module: &Module, sort: &Sort, sets: &[Expr]) -> bool {
     let is_part = |set: &Expr| match &set.kind {
         ExprKind::Constant(_) | ExprKind::SetEnum(_) | ExprKind::Range(..) => true,
@@ -117,7 +120,7 @@ fn leaves_some(module: &Module, sort: &Sort, sets: &[Expr]) -> bool {
             });
             fields.any(|(shape, position, field)| {
                 let sort = &record.fields[field].sort;
-                // What several sets of records say of a field together is known of plain values only.
+                // Several record sets of the same shape are combined only for fields of scalar sorts.
                 let is_own =
                     |set: &&Expr| matches!(&set.kind, ExprKind::RecordSet(_, own, _) if *own == shape);
                 let is_plain = matches!(sort, Sort::Int | Sort::Str | Sort::Uninterpreted(_));
@@ -138,8 +141,8 @@ fn leaves_some(module: &Module, sort: &Sort, sets: &[Expr]) -> bool {
     }
 }
 
-/// What it means for a value to be of a sort, as the user would write it; an empty text where nothing has to be said, and
-/// none where nothing can be said, of records that hold records of their own sort.
+/// Renders, in TLA+, the statement that a value belongs to a sort. The result is empty if the statement is
+/// trivial, and `None` if it cannot be expressed because a record sort is recursive.
 fn said(module: &Module, value: &str, sort: &Sort, outer: &mut Vec<RecordId>) -> Option<String> {
     let joined = |parts: Vec<String>| -> String {
         let parts: Vec<String> = parts.into_iter().filter(|part| !part.is_empty()).collect();
@@ -203,7 +206,7 @@ fn said(module: &Module, value: &str, sort: &Sort, outer: &mut Vec<RecordId>) ->
     })
 }
 
-/// The set of all values of a sort, if TLA+ has a name for it. `outer` are the record sorts that are being described.
+/// Renders the set of all values of a sort, if TLA+ can express it. `outer` has the enclosing record sorts.
 fn whole_set(module: &Module, sort: &Sort, outer: &[RecordId]) -> Option<String> {
     match sort {
         Sort::Bool => Some("BOOLEAN".to_owned()),

@@ -1,8 +1,9 @@
-//! Goals that a step leaves in cases: `IF x = p THEN v ELSE f[x]` is what a changed function is at `x`.
+//! Closes goals by case analysis on conditionals, such as `IF x = p THEN v ELSE f[x]` from a function update.
 //!
-//! Where the condition holds, the goal is about the new value alone; where it does not, it is what the conjunct says of the
-//! state before. Sound, since a condition holds or does not: it stands outside of all quantifiers, so that it is about the
-//! names of the goal itself.
+//! Where the condition holds, the goal is about the new value only. Where it does not, the goal is the same
+//! conjunct in the pre-state.
+//!
+//! Sound by the excluded middle: the condition occurs outside all binders, so it has no bound variable free.
 
 use lang::typed::{Expr, ExprKind, Form};
 
@@ -11,10 +12,10 @@ use crate::expr;
 use crate::program::Program;
 use crate::rewrite::{Known, rewrite};
 
-/// So many conditions are looked at one after the other: most actions change a function at one place or two.
+/// The maximum depth of the case analysis. Most actions update a function at one or two arguments.
 const MAX_CONDITIONS: u32 = 4;
 
-/// Whether the goal follows in each case from what is known of the state before, `now`, by rewriting.
+/// Whether rewriting derives the goal, in every case, from the pre-state conjunct `now`.
 pub(super) fn closes(program: &Program, known: &Known, now: &Expr, goal: &Expr) -> bool {
     let mut known = known.clone();
     known.assume(&rewrite(program, &known, now));
@@ -34,7 +35,7 @@ fn in_each_case(program: &Program, known: &Known, now: &Expr, goal: &Expr, n_lef
     })
 }
 
-/// The condition of the first conditional that stands outside of all quantifiers and descriptions.
+/// Returns the condition of the first conditional that is outside all binders.
 fn condition(part: &Expr) -> Option<Expr> {
     if !part.has(Form::If) {
         return None;

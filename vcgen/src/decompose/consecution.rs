@@ -1,9 +1,9 @@
-//! Induction over steps: the initial states satisfy each conjunct, and each branch of the next-state
-//! action preserves it.
+//! The inductive invariance rule: the initial states satisfy each conjunct (initiation), and each branch of
+//! the next-state action preserves it (consecution).
 //!
-//! Hypotheses of a step are the invariant's conjuncts in the state before, the guards of the branch, earlier
-//! facts, continuity lemmas, and the conjuncts that come earlier in the invariant in the state after: those
-//! have obligations of their own for the same branch, on which the verdict then rests.
+//! The hypotheses of a step are the conjuncts of the invariant in the pre-state, the guards of the branch,
+//! earlier facts, continuity lemmas, and the preceding conjuncts in the post-state. A proof that uses a
+//! post-state conjunct depends on the obligations of that conjunct for the same branch.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -23,7 +23,7 @@ use crate::obligation::{
 use crate::program::Program;
 use crate::rewrite::typing;
 
-/// The alternative that proves an invariant, given by its conjuncts, by induction over steps.
+/// Builds the alternative that proves an invariant, given as conjuncts, by initiation and consecution.
 pub(crate) fn induction(
     program: &Program,
     out: &mut Output,
@@ -99,7 +99,7 @@ pub(crate) fn induction(
             let facts = library.state_facts(program, Some(&step), &own_at_hand, |_| tier::FACTS);
             let mut context = StepContext::across(&ground, &step, (guards, typing), facts, branch_node);
             let kind = ObligationKind::Consecution { branch: branch.name.clone() };
-            // An invariant proved earlier holds in the next state too.
+            // An invariant of an earlier theorem also holds in the post-state.
             let mut at_hand_next = context.add_invariants_after(tier::ALL);
             let mut used_facts = BTreeSet::new();
             for (leaf, conjunct) in leaves.iter().zip(&mut conjuncts) {
@@ -130,7 +130,8 @@ pub(crate) fn induction(
     Alternative { conjuncts, ..Alternative::of("induction", node, obligations) }
 }
 
-/// Goes through the branches of the initial predicate, each with what is known in it and its node.
+/// Calls `visit` with the context and the node of each branch of the initial predicate, and adds the vacuity
+/// check of that branch.
 pub(super) fn initial(
     program: &Program,
     out: &mut Output,
@@ -164,17 +165,17 @@ pub(super) fn initial(
     }
 }
 
-/// The name of the branch in which nothing of the subscript changes.
+/// The name of the stuttering branch, which leaves the subscript unchanged.
 pub(super) const STUTTER: &str = "stutter";
 
-/// The branches of `[action]_subscript`.
+/// Returns the branches of `[action]_subscript`, including stuttering.
 pub(super) fn steps(program: &Program, action: &Expr, subscript: &Expr) -> Vec<Branch> {
     let mut all = branches(program, action);
     all.extend(stutter(program, subscript));
     all
 }
 
-/// `UNCHANGED vars`: variables that `vars` does not mention may change in any way.
+/// Returns the branches of `UNCHANGED vars`. Variables that `vars` does not mention may change arbitrarily.
 fn stutter(program: &Program, subscript: &Expr) -> Vec<Branch> {
     let unchanged = expr::formula(ExprKind::Unchanged(subscript.clone()), subscript.span);
     let mut branches = branches(program, &unchanged);

@@ -1,27 +1,28 @@
 //! Selects the constant sets that [`super::finiteness`] may assume to be finite.
 //!
-//! `Cardinality(Q) * 2 > Cardinality(Server)` says nothing about an infinite set. A constant set is selected if a theorem
-//! about states counts or sums over members of its sort, or an assumption mentions its cardinality, unless the module itself
-//! states or claims whether it is finite.
+//! `Cardinality(Q) * 2 > Cardinality(Server)` says nothing about an infinite set. A constant set is selected
+//! if a theorem about states counts or sums over members of its sort, or an assumption mentions its
+//! cardinality. It is not selected if the module itself states whether it is finite, in an assumption or a
+//! theorem.
 
 use std::collections::BTreeSet;
 
 use lang::sort::Sort;
 use lang::typed::{ConstantId, Expr, ExprKind, FactKind, Form, Module, OperatorId, Symbol, is_about_states};
 
-/// What a formula says of sizes, through definitions.
+/// The uses of cardinality and finiteness in a formula and in the definitions that it mentions.
 #[derive(Default)]
 struct Counted {
     /// The sorts of the sets whose elements are counted.
     sorts: Vec<Sort>,
-    /// The constants in these sets.
+    /// The constants that are passed directly to `Cardinality`.
     measured: BTreeSet<ConstantId>,
-    /// The constants of which it is said, or asked, whether they are finite.
+    /// The constants that occur in an argument of `IsFiniteSet`.
     named: BTreeSet<ConstantId>,
-    /// Whether it binds names, without which nobody can say that a set has no end.
+    /// Whether the formula binds variables. Without them it cannot force a set to be infinite.
     binds: bool,
     seen: BTreeSet<OperatorId>,
-    /// The definitions that were looked through for constants.
+    /// The definitions that have been searched for constants.
     opened: BTreeSet<OperatorId>,
 }
 
@@ -37,7 +38,7 @@ impl Counted {
             }
             ExprKind::IsFinite(set) => self.name(module, set),
             ExprKind::Apply(operator, args, _) => {
-                // A sum over a set takes its members one by one.
+                // A recursive operator, such as a sum, may iterate over the members of a set argument.
                 if module.operators[*operator].recursive {
                     for arg in args {
                         self.count(arg);
@@ -72,7 +73,7 @@ impl Counted {
     }
 }
 
-/// The constant sets that assumptions put into others, each with the other one.
+/// Collects the pairs `(A, B)` of constants for which a formula has a conjunct `A \subseteq B`.
 fn parts(module: &Module, formula: &Expr, into: &mut Vec<(ConstantId, ConstantId)>) {
     match &formula.kind {
         ExprKind::And(items) => items.iter().for_each(|item| parts(module, item, into)),
@@ -88,7 +89,7 @@ fn parts(module: &Module, formula: &Expr, into: &mut Vec<(ConstantId, ConstantId
     }
 }
 
-/// The constant sets of which theorems or assumptions count the members, and of which nothing says whether they are finite.
+/// Returns the constant sets whose members are counted and whose finiteness the module leaves open.
 pub(super) fn counted(module: &Module) -> Vec<ConstantId> {
     let mut named = BTreeSet::new();
     let mut within = Vec::new();
@@ -98,7 +99,8 @@ pub(super) fn counted(module: &Module) -> Vec<ConstantId> {
         let is_theorem = fact.kind == FactKind::Theorem;
         let mut counted = Counted::default();
         counted.read(module, &fact.statement);
-        // `\A a \in S : \E b \in S : Less(a, b)` would contradict that `S` is finite.
+        // An assumption such as `\A a \in S : \E b \in S : Less(a, b)` could contradict the finiteness of
+        // `S`.
         if !is_theorem && counted.binds {
             counted.name(module, &fact.statement);
         }
@@ -110,7 +112,8 @@ pub(super) fn counted(module: &Module) -> Vec<ConstantId> {
             sorts.append(&mut counted.sorts);
         }
     }
-    // Of numbers an assumption may say that there is no end to them, unless one counts them.
+    // An assumption may force a set of numbers to be infinite, so such a set is selected only if an
+    // assumption mentions its cardinality.
     let is_plain =
         |sort: &Sort| matches!(sort, Sort::Set(of) if matches!(**of, Sort::Uninterpreted(_) | Sort::Str));
     let is_counted = |(id, own): &(ConstantId, &Symbol)| {
@@ -118,7 +121,7 @@ pub(super) fn counted(module: &Module) -> Vec<ConstantId> {
     };
     let needed = module.constants.iter_enumerated().filter(is_counted);
     let mut needed: Vec<ConstantId> = needed.map(|(id, _)| id).collect();
-    // What is a part of something finite is finite, too.
+    // A subset of a finite set is finite, and needs no assumption of its own.
     let mut position = 0;
     while let Some(own) = needed.get(position) {
         let is_known = |whole| named.contains(whole) || needed.contains(whole);

@@ -1,9 +1,13 @@
-//! Next values that are made in very many steps: a `LET` whose steps each change a function if something holds, an
-//! `EXCEPT` of a hundred places, a `CASE` of a thousand arms. Written out, each step doubles what comes before it.
+//! Proves that a conjunct is preserved by a next value with many nested updates, without expanding that
+//! value.
 //!
-//! Of such a value a conjunct is shown step by step: it holds of `IF c THEN a ELSE b` if it holds of `a` and of `b`, and
-//! `[g EXCEPT ![i] = v]` is in `[D -> R]` if `g` is and `v` is in `R`. Sound: less is known in each case than could be, and
-//! what is not shown so is split as ever.
+//! Examples are a chain of `LET` definitions that each update a function conditionally, an `EXCEPT` with a
+//! hundred clauses, and a `CASE` with a thousand arms. Each update may double the size of the expansion.
+//!
+//! The proof is by recursion on the value. A conjunct holds for `IF c THEN a ELSE b` if it holds for `a` and
+//! for `b`, and `[g EXCEPT ![i] = v]` is in `[D -> R]` if `g` is and `v` is in `R`.
+//!
+//! Sound: these rules only ignore the conditions. If they do not suffice, the conjunct is split as usual.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -16,11 +20,11 @@ use crate::program::Program;
 use crate::rewrite::{Known, rewrite};
 use crate::stack::with_room;
 
-/// With fewer steps a value is written out.
+/// The number of nested updates from which this method is used. Smaller values are expanded.
 const MANY: usize = 20;
 
-/// Whether a conjunct, as written and as it is known before the step, holds of the next value of the one variable that
-/// it reads and that changes, if that value is made in many steps.
+/// Whether a branch preserves a conjunct by these rules. The conjunct is given in source form and in
+/// rewritten form. It must read exactly one changed variable, whose next value has many nested updates.
 pub(super) fn keep(program: &Program, branch: &Branch, known: &Known, (raw, before): (&Expr, &Expr)) -> bool {
     let mut read = BTreeSet::new();
     expr::reads(program, raw, Time::Now, &mut read);
@@ -53,16 +57,16 @@ pub(super) fn keep(program: &Program, branch: &Branch, known: &Known, (raw, befo
     with_room(|| values.hold_of(value))
 }
 
-/// The steps in which a value is made.
+/// Counts the nested conditionals and updates in a value.
 struct Steps<'a> {
     program: &'a Program,
     seen: BTreeSet<usize>,
-    /// What operators are that steps have been made of, so that the same step is one expression.
+    /// A cache of unfolded applications, so that equal applications share one expression.
     unfolded: BTreeMap<Key, Expr>,
 }
 
 impl Steps<'_> {
-    /// What an application stands for, if its operator may be unfolded.
+    /// Unfolds an application of an operator that is not recursive.
     fn unfold(&mut self, applied: &Expr) -> Option<Expr> {
         let ExprKind::Apply(operator, args, Time::Now) = &applied.kind else { return None };
         if self.program.is_recursive(*operator) {
@@ -91,22 +95,22 @@ impl Steps<'_> {
     }
 }
 
-/// The values that a variable may get.
+/// Checks a conjunct against the possible next values of one variable.
 struct Values<'a> {
     program: &'a Program,
     known: Known,
     variable: VariableId,
     raw: &'a Expr,
-    /// Where the conjunct says that the variable is a function from the one set to the other.
+    /// `D` and `R`, if the conjunct is `variable \in [D -> R]`.
     range: Option<(&'a Expr, &'a Expr)>,
     steps: Steps<'a>,
-    /// Of which expressions the conjunct was found to hold, or not, and which lie in the range.
+    /// Memoized results by expression address: whether the conjunct holds, and whether a value is in `R`.
     whole: BTreeMap<usize, bool>,
     single: BTreeMap<usize, bool>,
 }
 
 impl Values<'_> {
-    /// Whether the conjunct holds of a value.
+    /// Whether the conjunct holds when the variable has this value.
     fn hold_of(&mut self, value: &Expr) -> bool {
         if let Some(known) = self.whole.get(&value.address()) {
             return *known;
@@ -128,7 +132,7 @@ impl Values<'_> {
         holds
     }
 
-    /// Whether the new value of a function at some place lies where all its values do.
+    /// Whether a value that is stored in the function is in its range `R`.
     fn lies_in_range(&mut self, value: &Expr) -> bool {
         let Some((domain, range)) = self.range else { return false };
         if let Some(known) = self.single.get(&value.address()) {
@@ -161,7 +165,7 @@ impl Values<'_> {
         expr::is_bool(&rewrite(self.program, &self.known, formula), true)
     }
 
-    /// What the conjunct says if the variable has this value; nothing if an operator hides where it stands.
+    /// Substitutes a value for the variable; `None` if the variable is read inside an operator application.
     fn stated_of(&self, part: &Expr, value: &Expr) -> Option<Expr> {
         if is_now(part, self.variable) {
             return Some(value.clone());

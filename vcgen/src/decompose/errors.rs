@@ -1,33 +1,33 @@
-//! What decomposition refuses, at its place.
+//! The errors of decomposition and their diagnostics.
 
 use lang::diag::{Code, Diagnostic};
 use lang::source::Span;
 
-/// A theorem that has no decomposition.
+/// A theorem or a definition that cannot be decomposed.
 #[derive(Clone, Debug)]
 pub(crate) enum DecomposeError {
-    /// Neither `Spec => []P` nor a formula without temporal operators.
+    /// The theorem is neither `Spec => []P`, nor a refinement, nor a formula without temporal operators.
     UnsupportedTheorem {
-        /// The part that does not fit.
+        /// The unsupported subformula.
         at: Span,
     },
-    /// Fairness as a conclusion.
+    /// The conclusion of the theorem contains a fairness condition.
     UnsupportedFairness {
-        /// The conjunct.
+        /// The fairness conjunct.
         at: Span,
     },
-    /// A recursive operator without a measure: nothing is known of its values.
+    /// No termination measure was found for a recursive operator, so its definition cannot be used.
     NoMeasure {
-        /// Its name.
+        /// The name of the operator.
         operator: String,
-        /// The operator.
+        /// The location of the operator.
         at: Span,
-        /// A call, and why it stands in the way.
+        /// The location of the offending call, and an explanation.
         because: (Span, &'static str),
     },
-    /// A specification that is not `Init /\ [][Next]_vars`, with or without fairness.
+    /// The specification does not have the form `Init /\ [][Next]_vars`, with or without fairness.
     UnsupportedSpecification {
-        /// The conjunct that does not fit.
+        /// The unsupported conjunct.
         at: Span,
     },
 }
@@ -37,33 +37,33 @@ impl From<DecomposeError> for Diagnostic {
         match error {
             DecomposeError::UnsupportedTheorem { at } => Diagnostic::error(
                 Code("unsupported-theorem"),
-                "this theorem has no proof rule",
+                "no proof rule applies to this theorem",
                 at,
-                "neither an invariant nor a formula about states and steps",
+                "neither an invariant nor a state or action formula",
             )
             .help("state it as `Spec => []P`, or as a formula without temporal operators"),
             DecomposeError::UnsupportedFairness { at } => Diagnostic::error(
                 Code("unsupported-theorem"),
-                "this theorem has no proof rule",
+                "no proof rule applies to this theorem",
                 at,
-                "fairness, which no proof rule concludes",
+                "fairness conditions cannot be proved",
             )
-            .help("leave fairness out of the specification that is implied"),
+            .help("remove the fairness conditions from the conclusion"),
             DecomposeError::NoMeasure { operator, at, because: (call, why) } => Diagnostic::error(
                 Code("no-measure"),
-                format!("nothing shows that `{operator}` comes to an end, so nothing is known of its values"),
+                format!("cannot show that `{operator}` terminates, so its definition is not used in proofs"),
                 at,
-                "recursive",
+                "defined recursively here",
             )
             .warning()
             .because(call, why)
             .note(
-                "tried: a number that gets smaller or larger, two numbers in turn, a set that loses elements, a sequence that gets shorter",
+                "measures tried: a decreasing or increasing integer, a lexicographic pair of integers, a shrinking set, a shrinking sequence",
             )
-            .help("let each call decrease a natural number, or take an element from a finite set"),
+            .help("make each call decrease a natural number, or remove an element from a finite set"),
             DecomposeError::UnsupportedSpecification { at } => Diagnostic::error(
                 Code("unsupported-specification"),
-                "this conjunct of the specification has no proof rule",
+                "no proof rule applies to this conjunct of the specification",
                 at,
                 "neither an initial predicate, nor `[][Next]_vars`, nor fairness",
             )

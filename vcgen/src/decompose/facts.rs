@@ -1,7 +1,7 @@
-//! What may be used: assumptions, earlier lemmas, earlier invariants, definitions.
+//! The library of hypotheses for a proof: assumptions, earlier lemmas, earlier invariants and definitions.
 //!
-//! A lemma `P => Q` whose premises are all among the hypotheses at hand is used as `Q`: modus ponens, done
-//! here so that the solver need not.
+//! If all conjuncts of `P` are among the available hypotheses, a lemma `P => Q` is added as `Q`. Applying
+//! modus ponens here saves the solver from doing it.
 
 use std::cell::OnceCell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -17,18 +17,19 @@ use crate::obligation::{Hypothesis, Role, Source};
 use crate::program::Program;
 use crate::rewrite::{rewrite, rewrite_closed};
 
-/// What the hypotheses are called that a specification itself says of every state.
+/// The label prefix of hypotheses that come from a conjunct `[]P` of the specification.
 pub(crate) const ALWAYS: &str = "always";
-/// Facts about steps of more parts than this are left out where a step is looked at: they say of all actions, one after the
-/// other, what the step at hand says of itself. Sound: less is known.
+/// The maximum size of an action lemma that is used as a hypothesis of a step. A larger one typically lists
+/// all actions, and adds nothing to the current branch. Omitting a hypothesis is sound.
 const MAX_OF_STEP: u32 = 1_000;
-/// Of more theorems about one specification than twice as many, a later one knows the first, which tell the types as a
-/// rule, and the last, which it builds on. Sound: less is known. With all of them the work would grow with their square.
+/// Limits the earlier invariants that a proof sees to the first and the last `MAX_KNOWN` of its
+/// specification. The first are usually type invariants, and the last are those that it builds on. Omitting
+/// hypotheses is sound, and keeps the total work from growing quadratically.
 const MAX_KNOWN: usize = 64;
-/// What the hypotheses are called that state invariants which nobody claimed.
+/// The label prefix of hypotheses that are inferred auxiliary invariants.
 pub const FOUND: &str = "found";
 
-/// Facts that come before the theorem at hand.
+/// The facts that precede the current theorem.
 #[derive(Debug, Default)]
 pub(crate) struct Library {
     formulas: Vec<Formula>,
@@ -39,19 +40,19 @@ pub(crate) struct Library {
 #[derive(Debug)]
 struct Formula {
     fact: usize,
-    /// Leaves of the premise, if the fact is an implication; else nothing.
+    /// The leaves of the premise if the fact is an implication; otherwise empty.
     premise: Vec<Leaf>,
-    /// Keys of all conjuncts of these.
+    /// The keys of all conjuncts of those leaves.
     premise_keys: Vec<Key>,
-    /// Whether it reads no state.
+    /// Whether the fact reads no variable.
     is_constant: bool,
-    /// Whether it speaks of a step.
+    /// Whether the fact mentions the next state.
     is_of_step: bool,
-    /// What follows, not rewritten.
+    /// The conclusion, not rewritten.
     conclusion: Expr,
-    /// What follows, rewritten with nothing known, and the keys of its conjuncts, once they were asked for.
+    /// The rewritten conclusion and the keys of its conjuncts, computed on first use.
     concluded: OnceCell<(Expr, Vec<Key>)>,
-    /// The whole, rewritten.
+    /// The whole fact, rewritten.
     whole: Expr,
     assumed: bool,
 }
@@ -59,15 +60,15 @@ struct Formula {
 #[derive(Debug)]
 struct Invariant {
     name: String,
-    /// What it rests on: of a theorem of the module itself, just that.
+    /// The dependencies of the invariant. For a theorem of this module, only that theorem.
     sources: Vec<Source>,
     specification: Key,
-    /// As it is claimed, if it is.
+    /// The invariant as its theorem states it; `None` if it is inferred.
     claimed: Option<Expr>,
     leaves: Vec<Leaf>,
 }
 
-/// One specification implies another.
+/// A known refinement: one specification implies another.
 #[derive(Debug)]
 struct Refinement {
     from: Key,
@@ -75,15 +76,15 @@ struct Refinement {
     sources: Vec<Source>,
 }
 
-/// Hypotheses at hand, by the keys of their conjuncts, with what each rests on.
+/// Maps the key of each available conjunct to its dependencies.
 pub(crate) type AtHand = BTreeMap<Key, Vec<Source>>;
 
 impl Library {
-    /// Adds a fact about states or steps.
+    /// Adds a fact without temporal operators.
     pub(crate) fn add_formula(&mut self, program: &Program, index: usize) {
         let fact = &program.module.facts[index];
         let mut statement = fact.statement.clone();
-        // What an instance states has a name.
+        // A fact of an instantiated module is wrapped in an operator, so unfold it.
         while let ExprKind::Apply(operator, args, time) = &statement.kind
             && !program.is_opaque(*operator)
         {
@@ -115,7 +116,7 @@ impl Library {
         });
     }
 
-    /// Adds what a specification itself says of every state.
+    /// Adds the state constraints `[]P` of a specification as invariants, unless they are already present.
     pub(crate) fn add_premises(&mut self, program: &Program, specification: &Specification) {
         let Some(first) = specification.always.first() else { return };
         let is_own = |known: &Invariant| known.sources.is_empty() && known.specification == specification.key;
@@ -125,7 +126,7 @@ impl Library {
         }
     }
 
-    /// Adds invariants by their conjuncts.
+    /// Adds inferred auxiliary invariants, given as conjuncts.
     pub(crate) fn add_found(&mut self, leaves: Vec<Leaf>, source: Source, specification: &Key) {
         let (name, sources) = (FOUND.to_owned(), vec![source]);
         self.invariants.push(Invariant {
@@ -137,12 +138,12 @@ impl Library {
         });
     }
 
-    /// How much is known of specifications, so that what is added after it can be forgotten.
+    /// Returns a checkpoint in the list of invariants, for [`Self::roll_back`].
     pub(crate) fn mark(&self) -> usize {
         self.invariants.len()
     }
 
-    /// Forgets the invariants that were added after a mark.
+    /// Removes the invariants that were added after a checkpoint.
     pub(crate) fn forget(&mut self, mark: usize) {
         self.invariants.truncate(mark);
     }
@@ -159,7 +160,7 @@ impl Library {
         self.inherit_invariant(program, name, vec![Source::Fact(index)], &specification.key, invariant);
     }
 
-    /// Adds what a specification keeps true, by whatever it rests on.
+    /// Adds an invariant of a specification, with explicit dependencies.
     pub(crate) fn inherit_invariant(
         &mut self,
         program: &Program,
@@ -179,24 +180,24 @@ impl Library {
         });
     }
 
-    /// Adds that one specification implies another.
+    /// Records that one specification implies another.
     pub(crate) fn add_refinement(&mut self, from: Key, to: Key, sources: Vec<Source>) {
         self.refinements.push(Refinement { from, to, sources });
     }
 
-    /// What it rests on that one specification implies another, if that is known.
+    /// Returns the dependencies of a refinement, if it is known.
     pub(crate) fn refinement(&self, from: &Key, to: &Key) -> Option<&[Source]> {
         let known = self.refinements.iter().find(|known| known.from == *from && known.to == *to);
         known.map(|known| known.sources.as_slice())
     }
 
-    /// Whether an invariant of the specification is known already.
+    /// Whether any invariant of the specification is known.
     pub(crate) fn has_invariants_of(&self, specification: &Specification) -> bool {
         self.known_of(specification).next().is_some()
     }
 
-    /// Whether an invariant may follow from those of the specification that are known already: its conjuncts read no
-    /// variable of which nothing is known.
+    /// Whether an invariant might follow from the known invariants of the specification: every variable that
+    /// it reads must occur in them or in their consequences.
     pub(crate) fn may_imply(
         &self,
         program: &Program,
@@ -205,7 +206,7 @@ impl Library {
     ) -> bool {
         let known = self.invariants_of(specification, 0);
         let facts = self.state_facts(program, None, &at_hand(program, &known), |_| 0);
-        // A fact whose premises are not at hand says nothing yet.
+        // Ignore facts whose premises were not discharged.
         let facts = facts.iter().filter(|fact| fact.sources.len() > 1);
         let mut spoken_of = BTreeSet::new();
         for hypothesis in known.iter().chain(facts) {
@@ -223,19 +224,19 @@ impl Library {
         all.into_iter().enumerate().filter(move |(at, _)| !is_left_out(*at)).map(|(_, known)| known)
     }
 
-    /// The invariants of a specification that were added after a mark.
+    /// Returns the invariants of a specification that were added after a checkpoint.
     fn since(&self, mark: usize, specification: &Specification) -> impl Iterator<Item = &Invariant> {
         let (key, whole) = (specification.key.clone(), specification.whole.clone());
         let is_own = move |known: &&Invariant| known.specification == key || known.specification == whole;
         self.invariants[mark..].iter().filter(is_own)
     }
 
-    /// Invariants of the specification, as hypotheses about the present state.
+    /// Returns the invariants of the specification as hypotheses about the current state.
     pub(crate) fn invariants_of(&self, specification: &Specification, tier: u8) -> Vec<Hypothesis> {
         self.known_of(specification).flat_map(|known| known.hypotheses(tier)).collect()
     }
 
-    /// Those that were added after a mark, as hypotheses and as they stand in the text.
+    /// Returns the invariants that were added after a checkpoint, as hypotheses and in source form.
     pub(crate) fn added_since(
         &self,
         mark: usize,
@@ -247,8 +248,7 @@ impl Library {
         (added().flat_map(|known| known.hypotheses(tier)).collect(), written.collect())
     }
 
-    /// For each conjunct of an invariant that was added, in order, the facts that have it, or a part of it, as a
-    /// premise.
+    /// For each conjunct of an invariant theorem, returns the facts whose premises share a conjunct with it.
     pub(crate) fn supports(&self, invariant: usize) -> Vec<Vec<usize>> {
         let known = self.invariants.iter().filter(|known| known.sources == [Source::Fact(invariant)]);
         let of_leaf = |leaf: &Leaf| {
@@ -260,13 +260,13 @@ impl Library {
         known.flat_map(|known| &known.leaves).map(of_leaf).collect()
     }
 
-    /// The same invariants as they stand in the text.
+    /// Returns the conjuncts of the known invariants in source form.
     pub(crate) fn raw_invariants_of(&self, specification: &Specification) -> impl Iterator<Item = Expr> {
         let known = self.known_of(specification);
         known.flat_map(|known| &known.leaves).map(|leaf| leaf.raw.clone())
     }
 
-    /// Those that are claimed, as they are, with what they rest on.
+    /// Returns the known invariants that are not inferred, unsplit, with their dependencies.
     pub(crate) fn claimed_of(
         &self,
         specification: &Specification,
@@ -275,7 +275,7 @@ impl Library {
             .filter_map(|known| Some((known.claimed.as_ref()?, known.sources.as_slice())))
     }
 
-    /// The same invariants as written, by their labels.
+    /// Returns the conjuncts of the known invariants in source form, with their labels.
     pub(crate) fn written_invariants_of(&self, specification: &Specification) -> Vec<(String, Expr)> {
         let known = self.known_of(specification);
         known
@@ -285,7 +285,7 @@ impl Library {
             .collect()
     }
 
-    /// Facts that mention no state: assumptions, and lemmas about constants.
+    /// Returns the facts that read no variable: assumptions, and lemmas about constants.
     pub(crate) fn constant_facts(&self, program: &Program, lemmas: impl Fn(usize) -> u8) -> Vec<Hypothesis> {
         let tier = |formula: &Formula| if formula.assumed { 0 } else { lemmas(formula.fact) };
         self.formulas
@@ -295,8 +295,8 @@ impl Library {
             .collect()
     }
 
-    /// Facts about states, with their premises discharged where they are at hand, as they stand otherwise.
-    /// Facts about steps are read across the step, if there is one.
+    /// Returns the facts that read variables, with their premises discharged where these are available. If
+    /// there is a step, its next values are substituted into the action lemmas.
     pub(crate) fn state_facts(
         &self,
         program: &Program,
@@ -304,7 +304,7 @@ impl Library {
         at_hand: &AtHand,
         tier: impl Fn(usize) -> u8,
     ) -> Vec<Hypothesis> {
-        // What follows from what is at hand is at hand for later facts.
+        // The conclusion of a discharged fact is available to later facts.
         let mut at_hand = at_hand.clone();
         let mut out = Vec::new();
         let is_useful = |formula: &&Formula| {
@@ -326,7 +326,8 @@ impl Library {
         out
     }
 
-    /// Facts about the next state whose premises are at hand there, but for those already `used`.
+    /// Returns the primed conclusions of the state lemmas whose premises are available in the next state.
+    /// Skips the facts in `used`, and adds the others to it.
     pub(crate) fn next_state_facts(
         &self,
         step: &Step<'_>,
@@ -352,12 +353,12 @@ impl Library {
         out
     }
 
-    /// The positions of all facts about constants, states and steps.
+    /// Returns the indices of all facts without temporal operators.
     pub(crate) fn facts(&self) -> impl Iterator<Item = usize> {
         self.formulas.iter().map(|formula| formula.fact)
     }
 
-    /// The facts that are assumed, for the check that they do not contradict each other.
+    /// Returns the assumptions, axioms and omitted theorems, for vacuity checks.
     pub(crate) fn assumed(&self, program: &Program) -> Vec<Hypothesis> {
         self.formulas
             .iter()
@@ -368,7 +369,7 @@ impl Library {
 }
 
 impl Invariant {
-    /// Its conjuncts, as hypotheses about the present state.
+    /// Returns the conjuncts as hypotheses about the current state.
     fn hypotheses(&self, tier: u8) -> impl Iterator<Item = Hypothesis> {
         self.leaves.iter().map(move |leaf| Hypothesis {
             role: Role::Known,
@@ -389,7 +390,7 @@ impl Formula {
         })
     }
 
-    /// Enters what the fact concludes into a table of what is at hand, its premises being so.
+    /// Marks the conclusion as available. `sources` are the dependencies of the discharged premises.
     fn conclude(&self, program: &Program, sources: &[Source], into: &mut AtHand) {
         let sources: Vec<Source> =
             std::iter::once(Source::Fact(self.fact)).chain(sources.iter().cloned()).collect();
@@ -425,7 +426,7 @@ fn discharge(premise: &[Key], at_hand: &AtHand) -> Option<Vec<Source>> {
     Some(sources.into_iter().collect())
 }
 
-/// Whether an expression reads no state.
+/// Whether an expression reads no variable.
 pub(crate) fn is_constant(program: &Program, formula: &Expr) -> bool {
     let mut read = BTreeSet::new();
     expr::reads(program, formula, Time::Now, &mut read);
@@ -433,8 +434,8 @@ pub(crate) fn is_constant(program: &Program, formula: &Expr) -> bool {
     read.is_empty()
 }
 
-/// Enters hypotheses into a table of what is at hand, whole and by their leaves, as premises of facts are told:
-/// `\A x : P => Q /\ R` says what `\A x : P => Q` says.
+/// Indexes hypotheses by their conjuncts and by their leaves. The premises of facts are split into leaves
+/// too, so `\A x : P => Q /\ R` discharges the premise `\A x : P => Q`.
 pub(crate) fn at_hand(program: &Program, hypotheses: &[Hypothesis]) -> AtHand {
     let mut out = AtHand::new();
     for hypothesis in hypotheses {
@@ -447,9 +448,10 @@ pub(crate) fn at_hand(program: &Program, hypotheses: &[Hypothesis]) -> AtHand {
     out
 }
 
-/// Definitions of the opaque operators that formulas mention, and of those that these mention.
+/// Returns the definitions of the opaque operators that a goal and some formulas mention, transitively.
 ///
-/// Those that the goal mentions come in `goal_tier`, those that other formulas mention in the tier beside these.
+/// An operator in the goal gets `goal_tier`. An operator in another formula gets the tier paired with that
+/// formula.
 pub(crate) fn definitions<'f>(
     program: &Program,
     step: Option<&Step<'_>>,
@@ -458,7 +460,7 @@ pub(crate) fn definitions<'f>(
 ) -> Vec<Hypothesis> {
     let mut found: BTreeMap<(OperatorId, Time), u8> = BTreeMap::new();
     mentioned(goal, goal_tier, &mut found);
-    // What definitions mention comes no earlier than what formulas mention as a rule.
+    // An operator that occurs only inside a definition gets no earlier tier than those of the formulas.
     let mut tier = goal_tier;
     for (formula, own) in formulas {
         mentioned(formula, own, &mut found);
@@ -511,7 +513,8 @@ pub(crate) fn definitions<'f>(
     out.into_values().filter(|hypothesis| !expr::is_bool(&hypothesis.formula, true)).collect()
 }
 
-/// The equations of a recursive operator, with what they rest on; `TRUE` if nothing is known of it.
+/// Returns the equations of a recursive operator, which depend on its termination; `TRUE` if it has no
+/// measure.
 fn recursive_definition(
     program: &Program,
     step: Option<&Step<'_>>,
@@ -551,7 +554,7 @@ fn recursive_definition(
     }
 }
 
-/// The label of a definition: `definition:` and the symbol that it defines.
+/// Returns the hypothesis label of a definition: `definition:` followed by the defined symbol.
 pub(crate) fn definition_label(program: &Program, operator: OperatorId, time: Time) -> String {
     let prime = if time == Time::Next { "'" } else { "" };
     let name = &program.module.operators[operator].name;

@@ -1,10 +1,12 @@
-//! Invariants that nobody claimed: state predicates that the module defines, and where variables lie.
+//! Candidates for auxiliary invariants, and the obligations that prove them (Houdini-style invariant
+//! inference).
 //!
-//! A claim is often not inductive, while a predicate that is stands a few lines above it. Here all that may help is
-//! a candidate, conjunct by conjunct. Whoever asks solvers drops those that fail, until what is left is inductive,
-//! and then it is proved like any invariant: all of it together, so that what uses a conjunct rests on all of them.
+//! An invariant is often not inductive, although the module defines a stronger predicate that is. The
+//! candidates are the conjuncts of the module's state predicates, and inferred type invariants. The engine
+//! eliminates the candidates that are not proved until the rest is inductive. The remaining candidates are
+//! proved together, so a proof that uses one of them depends on all of them.
 //!
-//! Invariant: the candidates and their names depend on the module alone, so that what was dropped stays dropped when
+//! The candidates and their names depend only on the module, so an eliminated candidate stays eliminated when
 //! the module is decomposed again.
 
 use std::collections::BTreeSet;
@@ -37,44 +39,48 @@ use crate::print;
 use crate::program::Program;
 use crate::rewrite::rewrite_closed;
 
-/// What those are called that follow from what is refined.
+/// The name prefix of candidates that are invariants of an abstract specification.
 const IMAGE: &str = "image";
 
-/// What may be invariants, as far as anybody knows.
+/// The candidate invariants of a module.
 #[derive(Clone, Debug)]
 pub struct Candidates {
-    /// The module with all names that they bind.
+    /// The module, extended with the bound variables that the candidates introduce.
     pub module: Module,
-    /// Those of each specification that open theorems are about.
+    /// The candidates for each specification that has a theorem that is not proved.
     pub of_each: Vec<Candidate>,
 }
 
-/// What may be invariants of one specification.
+/// The candidate invariants of one specification.
 #[derive(Clone, Debug)]
 pub struct Candidate {
-    /// The first theorem that may use them, and the position of the specification among those that it is about.
+    /// The first theorem that may use the candidates, and the specification within it.
     pub about: About,
-    /// What holds of initial states.
+    /// The conjuncts of the initial predicate.
     pub init: Vec<Expr>,
-    /// `[Next]_vars`: each holds of every step.
+    /// The action and the subscript of each `[][Next]_vars`.
     pub next: Vec<(Expr, Expr)>,
-    /// Whether some states are left out though steps come to them.
+    /// Whether the specification also has a state constraint `[]P`, which excludes some states that steps
+    /// reach.
     pub is_partial: bool,
-    /// Their names, and what they say.
+    /// The name and the formula of each candidate.
     pub said: Vec<(String, Expr)>,
-    /// The names of those that the theorem itself claims.
+    /// The names of the candidates that are conjuncts of the theorem's own invariant.
     pub claimed: BTreeSet<String>,
-    /// What theorems before this one claim of the same specification, with the positions of these.
+    /// The invariants that earlier theorems state for the same specification, each with its theorem's index.
     pub earlier: Vec<(usize, Expr)>,
 }
 
-/// A theorem, as a position in `typed::Module::facts`, and the position of a specification among those that it is about.
+/// Identifies a specification: the index of a theorem in `typed::Module::facts`, and the position of the
+/// specification among those that the theorem mentions.
 pub type About = (usize, usize);
 
-/// Says for which of these theorems, which are not proved, invariants may be found: the first about each
-/// specification of which the module has more to say.
+/// Collects the candidate invariants for the `unproved` theorems.
+///
+/// Each specification is considered once, at its first such theorem, and only if it has candidates other than
+/// the conjuncts of that theorem.
 pub fn worth_a_search(decomposition: &Decomposition, unproved: &BTreeSet<usize>) -> Candidates {
-    // Names that are made here are nobody else's.
+    // Work on a copy, so that fresh variables do not leak into the decomposition.
     let program = &decomposition.program.clone();
     let mut seen = BTreeSet::new();
     let mut of_each = Vec::new();
@@ -118,7 +124,7 @@ pub fn worth_a_search(decomposition: &Decomposition, unproved: &BTreeSet<usize>)
     Candidates { module, of_each }
 }
 
-/// The specifications that claims are about, each once.
+/// Returns the distinct specifications of some properties.
 pub(super) fn specifications(claims: &[Claim]) -> Vec<&Specification> {
     let mut found: Vec<&Specification> = Vec::new();
     for claim in claims {
@@ -137,7 +143,7 @@ pub(super) fn specifications(claims: &[Claim]) -> Vec<&Specification> {
     found
 }
 
-/// Proves the candidates that were not dropped, and makes them known of the specification.
+/// Adds the obligations of the remaining candidates, and records them in the library as invariants.
 pub(super) fn add(
     program: &Program,
     out: &mut Output,
@@ -151,7 +157,7 @@ pub(super) fn add(
     add_images(program, out, library, place, specification, dropped);
 }
 
-/// What is inductive, all of it together.
+/// Adds the obligations that the conjunction of the remaining candidates is inductive.
 fn add_inductive(
     program: &Program,
     out: &mut Output,
@@ -168,11 +174,12 @@ fn add_inductive(
     let own = out.fresh_child(
         node,
         "found",
-        "invariants that the module defines",
+        "auxiliary invariants",
         program.module.facts[index].span,
     );
     let texts = kept.iter().map(|leaf| print::formula(program, &leaf.raw)).collect();
-    // What follows from guesses does so here only, and whether they hold is found out before all else is tried.
+    // Proofs that guards are well defined may assume the candidates, so they are not shared with other
+    // proofs. Earlier ones are not reused either, because the candidates are checked before everything else.
     let defined_guards = std::mem::take(&mut out.defined_guards);
     let proof = induction(program, out, library, index, own, specification, &kept);
     out.defined_guards = defined_guards;
@@ -184,7 +191,7 @@ fn add_inductive(
     out.tree.found.push(FoundInvariants { about, conjuncts: proof.conjuncts, texts, whole });
 }
 
-/// What has to be true if the specification refines others, as far as it follows from what is known of it.
+/// Adds the obligations that the invariants of abstract specifications follow from the known invariants.
 fn add_images(
     program: &Program,
     out: &mut Output,
@@ -196,7 +203,7 @@ fn add_images(
     let mut kept = images(program, specification);
     kept.retain(|leaf| !dropped.contains(&leaf.name));
     let Some(span) = kept.first().map(|leaf| leaf.span) else { return };
-    let title = "invariants of what is refined";
+    let title = "invariants of the abstract specification";
     let own = out.fresh_child(node, IMAGE, title, program.module.facts[about.0].span);
     let known = library.invariants_of(specification, tier::FACTS);
     let before = library.raw_invariants_of(specification).collect();
@@ -221,7 +228,7 @@ fn add_images(
     out.tree.found.push(FoundInvariants { about, conjuncts, texts, whole });
 }
 
-/// An obligation that rests on all of these.
+/// Adds a trivially true obligation that depends on all the given ones.
 fn all_of(out: &mut Output, node: NodeId, obligations: &[ObligationIdx], span: Span) -> ObligationIdx {
     let draft = Draft {
         kind: ObligationKind::Implication,
@@ -233,10 +240,11 @@ fn all_of(out: &mut Output, node: NodeId, obligations: &[ObligationIdx], span: S
         action: None,
         claim: None,
     };
-    out.obligation(node, "all", "all of them together", draft)
+    out.obligation(node, "all", "conjunction of all conjuncts", draft)
 }
 
-/// What may be an invariant of the specification, each conjunct once: what somebody wrote comes first.
+/// Returns the distinct candidate conjuncts for a specification. Those from the source precede the inferred
+/// type invariants.
 fn candidates(program: &Program, specification: &Specification) -> Vec<Leaf> {
     let module = &program.module;
     let initial = |id: OperatorId| {
@@ -283,8 +291,8 @@ fn candidates(program: &Program, specification: &Specification) -> Vec<Leaf> {
     all
 }
 
-/// What abstract modules claim of the specifications that this one is claimed to refine: if it does, that is true of it,
-/// too.
+/// Returns the invariants of the abstract specifications that this one is stated to refine. If the refinement
+/// holds, they are invariants of this specification, too.
 fn images(program: &Program, specification: &Specification) -> Vec<Leaf> {
     let claims = |formulas: Vec<Expr>| formulas.into_iter().filter_map(|own| claim(program, &own).ok());
     let of_module = program.module.facts.iter().filter(|fact| fact.kind == FactKind::Theorem);
@@ -312,8 +320,8 @@ fn images(program: &Program, specification: &Specification) -> Vec<Leaf> {
     numbered.map(|(position, leaf)| Leaf { name: format!("{IMAGE}.{}", position + 1), ..leaf }).collect()
 }
 
-/// The same without sizes, of which solvers know little, if that can be said: a set that has one element at most has
-/// elements that are the same.
+/// Eliminates `Cardinality` and `IsFiniteSet`, which solvers handle poorly. `Cardinality(S) <= 1` becomes
+/// `\A x, y \in S : x = y`; any other use gives `None`.
 fn uncounted(program: &Program, formula: Expr) -> Option<Expr> {
     use ExprKind as K;
     let span = formula.span;
@@ -330,7 +338,7 @@ fn uncounted(program: &Program, formula: Expr) -> Option<Expr> {
     (!counts).then_some(formula)
 }
 
-/// Whether an operator is a state predicate without parameters that somebody wrote.
+/// Whether an operator is a user-written state predicate without parameters.
 fn is_predicate(program: &Program, id: OperatorId, operator: &Operator) -> bool {
     let is_own = !operator.name.contains(['.', '!', '[']) && program.twin_of(id).is_none();
     is_own
@@ -342,7 +350,7 @@ fn is_predicate(program: &Program, id: OperatorId, operator: &Operator) -> bool 
         && !is_temporal(program, &operator.body)
 }
 
-/// What a lemma about a step says of the state before: `J` of `J /\ [Next]_v => J'`.
+/// Returns the state predicates among the premises of an action lemma: `J` in `J /\ [Next]_v => J'`.
 fn preserved(program: &Program, formula: &Expr) -> Vec<Expr> {
     let ExprKind::Implies(premise, conclusion) = &formula.kind else { return Vec::new() };
     if !expr::mentions_next(program, conclusion) {
@@ -352,7 +360,8 @@ fn preserved(program: &Program, formula: &Expr) -> Vec<Expr> {
     premises.filter(|premise| !expr::mentions_next(program, premise)).collect()
 }
 
-/// What the initial predicate says of the domains of functions and of where numbers lie, by variable.
+/// Derives candidate type invariants from the initial predicate, by variable: domains of functions,
+/// membership in `Nat`, and membership in constant sets.
 fn typing(program: &Program, specification: &Specification) -> Vec<(String, Expr)> {
     let Some(span) = specification.init.first().map(|state| state.span) else { return Vec::new() };
     let init = expr::prime(program, &expr::and(specification.init.iter().cloned(), span));
@@ -386,7 +395,7 @@ fn typing(program: &Program, specification: &Specification) -> Vec<(String, Expr
     found
 }
 
-/// What of a value may stay true as long as its parts are changed one by one.
+/// Collects the properties of an initial value that updates of its components are likely to preserve.
 fn shape(program: &Program, own: &Expr, value: &Expr, into: &mut Vec<Expr>) {
     let span = own.span;
     match &value.kind {
@@ -411,7 +420,7 @@ fn shape(program: &Program, own: &Expr, value: &Expr, into: &mut Vec<Expr>) {
         }
         ExprKind::Sequence(_) => into.push(expr::formula(ExprKind::IsSequence(own.clone()), span)),
         ExprKind::Record(_, _, values) => {
-            // Of records of several shapes a field is known only where the shape is.
+            // If a record sort has several shapes, a field is defined only for some of them.
             let Sort::Record(id) = &value.sort else { return };
             if program.module.sorts.records[*id].shapes.len() > 1 {
                 return;

@@ -1,10 +1,14 @@
-//! Goals: from a formula to leaves, and from a leaf to the cases that remain after its quantifiers and
-//! premises have been taken off.
+//! Splits a formula into leaves, and a leaf into cases.
 //!
-//! Taking off is sound because each step is one of: `\A x \in S : P` is proved for a name that occurs
-//! nowhere else, with `x \in S` as a premise; `P => Q` is proved by proving `Q` with `P` as a premise; a
-//! conjunction by each conjunct; `\A x \in S \cup {e} : P` by `P` for an old `x \in S` and `P(e)`; and
-//! `\A i \in 1..n + 1 : P`, for an `n` that is known not to be negative, likewise.
+//! A *leaf* is one conjunct together with its enclosing universal quantifiers and premises. A *case* is a
+//! goal that remains after these have been turned into fresh constants and hypotheses.
+//!
+//! Each step of the split is a sound introduction rule:
+//! - `\A x \in S : P` is proved for a fresh constant `x`, assuming `x \in S`.
+//! - `P => Q` is proved by proving `Q`, assuming `P`.
+//! - A conjunction is proved conjunct by conjunct.
+//! - `\A x \in S \cup {e} : P(x)` is proved for an old element `x \in S`, and for the new element `e`.
+//! - `\A i \in 1..n + 1 : P(i)` is split in the same way if `n` is known to be nonnegative.
 
 use std::collections::BTreeMap;
 
@@ -21,21 +25,21 @@ use crate::rewrite::integers::{Linear, grown};
 use crate::rewrite::{Known, rewrite, rewrite_closed};
 use crate::trail::{Move, Rule};
 
-/// A range that a step makes longer by at most so much is split into old numbers and new ones.
+/// A range is split into old and new numbers if a step extends it by at most this many.
 const MAX_GROWTH: i128 = 2;
 
-/// One conjunct of a formula, closed: its quantifiers and premises are its own.
+/// One conjunct of a formula, wrapped in its enclosing quantifiers and premises.
 #[derive(Clone, Debug)]
 pub(crate) struct Leaf {
-    /// Its name: that of the innermost operator and its position there, `MsgInv1b.3`.
+    /// The name of the innermost enclosing operator and the position in it, such as `MsgInv1b.3`.
     pub(crate) name: String,
     /// The formula, not rewritten.
     pub(crate) raw: Expr,
     /// The rewritten formula.
     pub(crate) formula: Expr,
-    /// The conjunct's own text.
+    /// The location of the conjunct itself.
     pub(crate) span: Span,
-    /// How the one became the other, if anybody wants to know.
+    /// The rewriting steps that were applied to the formula; empty unless trails are requested.
     pub(crate) trail: Vec<Move>,
 }
 
@@ -108,7 +112,8 @@ fn descend(program: &Program, formula: &Expr, place: &Place, around: &mut Vec<Wr
             let body = program.unfold(*operator, args, Time::Now);
             let first = out.len();
             descend(program, &body, &Place { operator: name, positions: Vec::new() }, around, out);
-            // What is one formula is known by the conjunct that it is in, rather than by the last operator there.
+            // A nested operator that yields a single leaf does not rename it: the leaf is named after its
+            // position in the enclosing conjunction.
             if let ([own], false, false) = (&mut out[first..], around.is_empty(), place.operator.is_empty()) {
                 own.name = place.name();
                 own.span = formula.span;
@@ -126,41 +131,41 @@ fn descend(program: &Program, formula: &Expr, place: &Place, around: &mut Vec<Wr
     }
 }
 
-/// What is left of a leaf in one case.
+/// One case of a leaf: a goal under premises.
 #[derive(Clone, Debug)]
 pub(crate) struct Case {
-    /// `old`, `new`, positions of conjuncts.
+    /// The path segments that name the case, such as `old`, `new`, or the position of a conjunct.
     pub(crate) segments: Vec<String>,
     /// Premises, rewritten.
     pub(crate) premises: Vec<Expr>,
     /// The goal, rewritten.
     pub(crate) goal: Expr,
-    /// What is known: the caller's knowledge and the premises.
+    /// The context for rewriting: that of the caller, extended with the premises.
     pub(crate) known: Known,
-    /// Whether that is closed, and how.
+    /// The reason why the case is closed without the solver, if it is.
     pub(crate) closed: Option<End>,
-    /// How the goal became this, if anybody wants to know.
+    /// The derivation of the goal; empty unless trails are requested.
     pub(crate) trail: Vec<Move>,
 }
 
-/// What closes a case for which a rewritten goal is left.
+/// The reason why a case is closed, other than by rewriting its goal to `TRUE`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum End {
-    /// It is about old elements only, and the leaf's own hypothesis says it.
+    /// The goal is an instance of the same conjunct in the pre-state.
     Hypothesis,
-    /// In each case of its conditions it is true, or what that hypothesis says.
+    /// In every case of its conditionals, the goal is true or is such an instance.
     Cases,
-    /// What is assumed contradicts itself.
+    /// The premises are contradictory.
     Contradiction,
 }
 
 impl Case {
-    /// What the case states of the names that it introduced.
+    /// Returns `premises => goal`, in which the fresh constants are free.
     pub(crate) fn statement(&self) -> Expr {
         expr::implies(&expr::and(self.premises.iter().cloned(), self.goal.span), &self.goal)
     }
 
-    /// The premises as hypotheses.
+    /// Returns the premises as hypotheses.
     pub(crate) fn premise_hypotheses(&self) -> Vec<Hypothesis> {
         let numbered = self.premises.iter().enumerate();
         numbered
@@ -169,10 +174,10 @@ impl Case {
     }
 }
 
-/// Takes the quantifiers and premises off a goal.
+/// Splits a goal into cases by introducing its quantifiers and premises.
 ///
-/// `now` is the same formula in the state before the step, if there is one: where both run in parallel and
-/// end in the same goal, the hypothesis closes the case.
+/// `now` is the same formula in the pre-state, if it is a hypothesis. It is instantiated in parallel with the
+/// goal, and closes each case in which the two become equal.
 pub(crate) fn cases(program: &Program, known: &Known, now: Option<&Expr>, goal: &Expr) -> Vec<Case> {
     let start = || State {
         segments: Vec::new(),
@@ -186,14 +191,14 @@ pub(crate) fn cases(program: &Program, known: &Known, now: Option<&Expr>, goal: 
     let mut out = Vec::new();
     program.budget().renew();
     take_off(program, start(), goal, &mut out);
-    // Too many cases are none: nobody will try them.
+    // If the split exceeds the budget, keep the goal whole. It is reported as too large and is not attempted.
     if program.budget().refuses(goal) { vec![start().case(goal.clone(), None)] } else { out }
 }
 
 #[derive(Clone)]
 struct State {
     segments: Vec<String>,
-    /// How many quantifiers were split around.
+    /// The number of enclosing quantifiers that were split into cases.
     n_splits: usize,
     premises: Vec<Expr>,
     premises_now: Vec<Expr>,
@@ -203,7 +208,7 @@ struct State {
 }
 
 impl State {
-    /// What is left when the goal is this.
+    /// Finishes the case with the given goal.
     fn case(self, goal: Expr, closed: Option<End>) -> Case {
         let Self { segments, premises, known, trail, .. } = self;
         Case { segments, premises, goal, known, closed, trail }
@@ -214,14 +219,14 @@ impl State {
         self.premises.extend(opened(program, premise));
     }
 
-    /// Rewrites a part of the goal.
+    /// Rewrites a subformula of the goal, and records the steps in the trail.
     fn rewritten(&mut self, program: &Program, part: &Expr) -> Expr {
         let (rewritten, moves) = program.recorded(|| rewrite(program, &self.known, part));
         self.trail.extend(moves);
         rewritten
     }
 
-    /// What closes the case, if this is left of its goal.
+    /// Returns the reason that closes a case with this rewritten goal, if there is one.
     fn end(&self, program: &Program, goal: &Expr) -> Option<End> {
         if expr::is_bool(goal, true) {
             return self.known.contradictory().then_some(End::Contradiction);
@@ -239,7 +244,7 @@ impl State {
         }
     }
 
-    /// Writes down what the goal becomes, if anybody wants to know.
+    /// Records a transformation of the goal, if trails are requested.
     fn write(&mut self, program: &Program, rule: Rule, goals: impl FnOnce() -> [Expr; 2]) {
         if program.has_trails() {
             let [before, after] = goals();
@@ -248,8 +253,8 @@ impl State {
     }
 }
 
-/// A premise in parts: conjuncts one by one, and existentials with a new name for what exists, also where an
-/// opaque predicate hides them (which then is a part of its own).
+/// Splits a premise into conjuncts and Skolemizes its existential quantifiers. An opaque predicate that hides
+/// an existential is both kept and unfolded.
 pub(crate) fn opened(program: &Program, premise: &Expr) -> Vec<Expr> {
     let mut out = Vec::new();
     open(program, premise, &mut out);
@@ -400,7 +405,7 @@ fn bind(
     };
     let Some(domain) = &binder.domain else {
         let name = program.rigid(binder.local);
-        // The hypothesis may speak of a set where the goal speaks of everything.
+        // The hypothesis may have a bounded quantifier where the goal has an unbounded one.
         let domain_now = own.as_ref().and_then(|(own, _, _)| own.domain.as_ref());
         state.premises_now.extend(domain_now.map(|domain| expr::is_in(&name, domain)));
         return go(state, (Rule::Let, None), &name, true, out);
@@ -445,7 +450,7 @@ fn bind(
             state.premises_now.push(expr::is_in(&element, domain_now));
         }
         let member = state.rewritten(program, &expr::is_in(&name, &domain));
-        // The membership as it stands is known too: rewriting looks it up in this form.
+        // Also assume the membership in its original form, which is the form that rewriting looks up.
         state.known.assume(&expr::is_in(&name, &domain));
         state.assume(program, &member);
         return go(state, (Rule::Let, Some(&domain)), &name, true, out);
@@ -481,7 +486,7 @@ fn bind(
     }
 }
 
-/// A range with a conditional upper bound: the condition, and the range in either case.
+/// Matches a range with a conditional upper bound, and returns the condition and the range in each case.
 fn conditional_range(set: &Expr) -> Option<(&Expr, [Expr; 2])> {
     let ExprKind::Range(low, high) = &set.kind else { return None };
     let ExprKind::If(condition, then, otherwise) = &high.kind else { return None };
@@ -490,9 +495,9 @@ fn conditional_range(set: &Expr) -> Option<(&Expr, [Expr; 2])> {
     Some((condition, [up_to(then), up_to(otherwise)]))
 }
 
-/// A range that has grown at its end: the range before the step, and the numbers that are new.
+/// Splits a range whose upper bound has grown into the old range and the set of new numbers.
 ///
-/// `a..n + 1` is `a..n` and `n + 1` if `a <= n + 1`.
+/// `a..n + 1` equals `a..n \cup {n + 1}` if `a <= n + 1`.
 fn range_parts(program: &Program, known: &Known, before: &Expr, after: &Expr) -> Option<Vec<Expr>> {
     let (ExprKind::Range(low, old), ExprKind::Range(own, high)) = (&before.kind, &after.kind) else {
         return None;
@@ -512,7 +517,7 @@ fn range_parts(program: &Program, known: &Known, before: &Expr, after: &Expr) ->
     expr::is_bool(&reached, true).then(|| vec![before.clone(), new])
 }
 
-/// Keys of the conjuncts of a rewritten formula.
+/// Returns the keys of the conjuncts of a rewritten formula.
 pub(crate) fn conjunct_keys(formula: &Expr) -> Vec<Key> {
     expr::conjuncts(formula).iter().map(key).collect()
 }

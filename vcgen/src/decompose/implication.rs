@@ -1,6 +1,7 @@
-//! A formula from what is known, leaf by leaf: facts, premises, definitions.
+//! Generates the obligations that a formula follows from facts, premises and definitions, without induction.
 //!
-//! What only repeats something that is known is closed here. So is nothing else: what is left is for the solver.
+//! A conjunct is closed here only if it repeats a hypothesis, rewrites to `TRUE`, has contradictory premises,
+//! or is an instance of a recursive definition. The rest is left to the solver.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -21,8 +22,8 @@ use crate::program::Program;
 use crate::rewrite::{Known, rewrite};
 use crate::trail::{Move, Rule};
 
-/// The obligations of a formula, one for each case of each leaf.
-#[expect(clippy::too_many_arguments, reason = "context first, then what is to be proved, then from what")]
+/// Adds one obligation for each case of each leaf of a formula, using the hints of the theorem at `index`.
+#[expect(clippy::too_many_arguments, reason = "the context, the goal and its premises are all needed")]
 pub(crate) fn by_leaves(
     program: &Program,
     out: &mut Output,
@@ -41,8 +42,8 @@ pub(crate) fn by_leaves(
     by_leaves_citing(program, out, library, index, node, formula, (premises, hints), kind, before)
 }
 
-/// The same with other hints than those of the theorem.
-#[expect(clippy::too_many_arguments, reason = "context first, then what is to be proved, then from what")]
+/// Like [`implication_obligations`], with explicit hints in place of those of the theorem.
+#[expect(clippy::too_many_arguments, reason = "the context, the goal and its premises are all needed")]
 pub(crate) fn by_leaves_citing(
     program: &Program,
     out: &mut Output,
@@ -64,7 +65,7 @@ pub(crate) fn by_leaves_citing(
     let mut obligations = Vec::new();
     let premises_at_hand = at_hand(program, premises);
     for leaf in leaves(program, formula) {
-        // A case of an induction is no claim of its own.
+        // A counterexample must falsify the theorem itself, not just one case of its induction.
         let goal = if *kind == ObligationKind::Induction {
             program.module.facts[index].statement.clone()
         } else {
@@ -76,7 +77,7 @@ pub(crate) fn by_leaves_citing(
             stated.extend(library.constant_facts(program, |_| tier::FACTS));
         }
         if let Some(held) = held(&leaf, &stated) {
-            // What stands in the text is rechecked as it stands there.
+            // The recheck uses the source form of each hypothesis that has one.
             let is_given = |own: &&Hypothesis| {
                 premises.iter().any(|premise| premise.label == own.label)
                     && (before.is_empty() || own.sources.is_empty())
@@ -183,8 +184,8 @@ pub(crate) fn by_leaves_citing(
     obligations
 }
 
-/// The cases of a goal that hides a universal in an opaque predicate: of names that occur nowhere else, so that
-/// what is said of them is said without a bound name. Where premises speak of the predicate it stays as it is.
+/// Unfolds a goal that is an opaque predicate defined by a universal formula, and splits it further, so that
+/// its bound variables become fresh constants. The goal is kept if a premise mentions the same predicate.
 fn opened_goal(program: &Program, case: Case) -> Vec<Case> {
     let ExprKind::Apply(operator, args, Time::Now) = &case.goal.kind else { return vec![case] };
     let speaks = |premise: &Expr| {
@@ -209,8 +210,8 @@ fn opened_goal(program: &Program, case: Case) -> Vec<Case> {
     inner.into_iter().map(whole).flat_map(|case| opened_goal(program, case)).collect()
 }
 
-/// Says beside each premise that is an opaque predicate what it is defined to be, where that is a choice between
-/// formulas of which some say that something exists: then the solver need not find out for which names to ask.
+/// Adds the definition of each premise that is an opaque predicate defined by a disjunction with an
+/// existential disjunct. This saves the solver from having to instantiate the definition.
 fn open_premises(program: &Program, case: &mut Case) {
     let meaning = |premise: &Expr| {
         let ExprKind::Apply(operator, args, Time::Now) = &premise.kind else { return None };
@@ -237,7 +238,7 @@ fn hides_universal(formula: &Expr) -> bool {
     }
 }
 
-/// The premises that say together what a leaf says, each of its conjuncts for itself.
+/// Returns the premises that contain the conjuncts of a leaf; `None` unless every conjunct occurs in one.
 fn held(leaf: &Leaf, premises: &[Hypothesis]) -> Option<Vec<Hypothesis>> {
     let mut used = BTreeSet::new();
     for wanted in conjunct_keys(&leaf.formula) {
@@ -247,7 +248,7 @@ fn held(leaf: &Leaf, premises: &[Hypothesis]) -> Option<Vec<Hypothesis>> {
     Some(used.into_iter().map(|position| premises[position].clone()).collect())
 }
 
-/// The obligation of a leaf that repeats what is known.
+/// Adds the closed obligation of a leaf that repeats its hypotheses.
 fn repeated(
     program: &Program,
     out: &mut Output,

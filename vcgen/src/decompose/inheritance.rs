@@ -1,17 +1,17 @@
-//! What is proved of an abstract specification holds of those that refine it.
+//! Transfers the theorems of an abstract specification to the specifications that refine it.
 //!
-//! If `Spec => V!Spec`, and the module of `V` has the theorem `Spec => []P`, then `Spec => []V!P`: the theorem is
-//! true of whatever its constants and variables stand for, as long as what its module assumes is (Lamport,
-//! *Specifying Systems*, 2002, chapter 17, on what a module means). So the assumptions become obligations here, and
-//! the theorem counts as proved if it is in its own module. Likewise, `Spec => V!Spec` and `V!Spec => V!C!Spec` give
-//! `Spec => V!C!Spec`, and so on along a chain. A theorem about `V!Spec` itself needs no refinement: each
-//! specification implies itself.
+//! If `Spec => V!Spec`, and the module of `V` has the theorem `Spec => []P`, then `Spec => []V!P`. A theorem
+//! holds under any substitution for its constants and variables that satisfies the assumptions of its module
+//! (Lamport, *Specifying Systems*, 2002, chapter 17). So those assumptions become obligations here, and the
+//! theorem must be proved in its own module. Refinements compose in the same way: `Spec => V!Spec` and
+//! `V!Spec => V!C!Spec` give `Spec => V!C!Spec`. A theorem about `V!Spec` itself needs no refinement, because
+//! every specification implies itself.
 //!
-//! NOTE(image): while `Spec => V!Spec` is being proved, `V!P` may be used of the state before each step. Let the steps up to
-//! that state be steps of `V!Spec` or change nothing that it sees, which is what the induction over steps has shown so
-//! far. Followed by states that all are like the last one, they are a behaviour that starts as `V!Spec` wants it and takes
-//! only its steps; and `P` holds of all such behaviours, since what is proved of `Spec` is read without its fairness. So `V!P`
-//! holds before the step. Of the state after it nothing is known yet, nor of initial states.
+//! NOTE(image): the proof of `Spec => V!Spec` may assume `V!P` in the pre-state of each step. By the
+//! induction hypothesis, all earlier steps are steps of `V!Spec` or leave its variables unchanged. Extended
+//! by infinite stuttering, they form a behavior that satisfies the safety part of `V!Spec`. Invariants are
+//! proved without fairness, so `V!P` holds in that behavior, and thus in the pre-state. It may not be assumed
+//! in the post-state or in an initial state.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -29,10 +29,10 @@ use crate::obligation::{Alternative, Closed, Hypothesis, Means, NodeId, Obligati
 use crate::program::Program;
 use crate::well_definedness::{Analysis, Condition, Demand};
 
-/// The name of the alternative that [`composed`] returns.
+/// The name of the alternative that [`by_composition`] returns.
 pub(super) const COMPOSED: &str = "composed";
 
-/// The alternative that a refinement follows from others that are known.
+/// Builds the alternative for a refinement that follows from known refinements by transitivity.
 pub(crate) fn composed(out: &mut Output, node: NodeId, span: Span, known: &[Source]) -> Alternative {
     let draft = Draft {
         kind: ObligationKind::Implication,
@@ -48,8 +48,8 @@ pub(crate) fn composed(out: &mut Output, node: NodeId, span: Span, known: &[Sour
     Alternative::of(COMPOSED, node, vec![obligation])
 }
 
-/// Adds what follows from the refinement that is the `index`-th fact: invariants and refinements that are theorems
-/// of the abstract module, and of those that it refines itself.
+/// Adds the consequences of the refinement theorem at `index`: the invariants and refinements that are
+/// theorems of the abstract module, and of the modules that it refines in turn.
 pub(crate) fn inherit(
     program: &Program,
     out: &mut Output,
@@ -61,8 +61,8 @@ pub(crate) fn inherit(
     inherit_by(program, out, library, index, node, (from, to, vec![Source::Fact(index)]), true);
 }
 
-/// Adds what an instance's module proves of this specification, if it is that of an instance: it implies itself,
-/// which rests on nothing.
+/// Adds the theorems that an instantiated module has about this very specification, which trivially refines
+/// itself.
 pub(crate) fn inherit_own(
     program: &Program,
     out: &mut Output,
@@ -81,8 +81,8 @@ pub(crate) fn inherit_own(
     }
 }
 
-/// What the theorems of the abstract module say of the state before a step of what refines it: hypotheses, and the same
-/// as written. See [NOTE(image)](self).
+/// Returns the abstract invariants that a refinement proof may assume in the pre-state, as hypotheses and in
+/// source form. See [NOTE(image)](self).
 pub(super) fn of_image(
     program: &Program,
     out: &mut Output,
@@ -102,9 +102,9 @@ pub(super) fn of_image(
     (hypotheses, written)
 }
 
-/// Those of some theorems that claim a refinement of which the abstract module proves something: it may help.
+/// Selects those of `theorems` that state a refinement whose abstract specification has an invariant theorem.
 pub fn with_images(decomposition: &Decomposition, theorems: &BTreeSet<usize>) -> BTreeSet<usize> {
-    // Names that are made here are nobody else's.
+    // Work on a copy, so that fresh variables do not leak into the decomposition.
     let program = &decomposition.program.clone();
     let inherited = program.module.inherited.iter().filter(|own| own.kind == FactKind::Theorem);
     let inherited =
@@ -130,8 +130,8 @@ pub fn with_images(decomposition: &Decomposition, theorems: &BTreeSet<usize>) ->
     theorems.iter().copied().filter(is_wanted).collect()
 }
 
-/// Adds what follows from it that one specification implies another, by whatever that rests on; and that it does, if it is
-/// proved.
+/// Adds the invariants that follow, transitively, from one specification implying another, with the given
+/// dependencies. If `is_proved` is set, the refinements themselves are recorded, too.
 fn inherit_by(
     program: &Program,
     out: &mut Output,
@@ -172,7 +172,8 @@ fn inherit_by(
                 sources.iter().chain(&own).chain(&assumed).cloned().collect::<Vec<Source>>()
             };
             match &claimed {
-                // A term that cannot lie in its sort here had another sort in its own module.
+                // Skip an invariant with a term that cannot belong to its sort here: it had another sort in
+                // its own module.
                 Claim::Invariant { invariant, .. }
                     if analysis
                         .conditions(invariant, Demand::Defined)
@@ -188,7 +189,7 @@ fn inherit_by(
     }
 }
 
-/// The obligations that what an instance assumes holds here.
+/// Adds the obligations that the assumptions of an instantiated module hold under its substitution.
 fn assumed(
     program: &Program,
     out: &mut Output,

@@ -1,6 +1,7 @@
-//! `Spec => Inv` without `[]`: a claim about initial states alone, which hardly anybody means.
+//! The warning for `Spec => Inv` without `[]`, which constrains only the initial states and is rarely
+//! intended.
 //!
-//! Invariant: what is said here changes no obligation.
+//! The warning does not affect any obligation.
 
 use lang::diag::{Code, Diagnostic};
 use lang::typed::{Expr, ExprKind, Fact, FactKind, Quantifier};
@@ -10,7 +11,7 @@ use super::facts::is_constant;
 use crate::expr;
 use crate::program::Program;
 
-/// A warning, if a theorem of the module says nothing of the states after the first.
+/// Returns a warning if a theorem of the root module concludes a state predicate from a temporal premise.
 pub(super) fn warning(program: &Program, fact: &Fact) -> Option<Diagnostic> {
     let is_theorem = match fact.kind {
         FactKind::Theorem => fact.root,
@@ -28,13 +29,14 @@ pub(super) fn warning(program: &Program, fact: &Fact) -> Option<Diagnostic> {
     if !has_box(program, premise) || !is_open(conclusion) {
         return None;
     }
-    let message = format!("`{}` speaks of initial states only", fact.name);
+    let message = format!("`{}` constrains only the initial states", fact.name);
     let warning = Diagnostic::error(Code("initial-claim"), message, conclusion.span, "no `[]` before this")
-        .help("write `[]` before it to claim it of all states that are reached");
+        .help("write `[]` before it to state it for all reachable states");
     Some(warning.warning())
 }
 
-/// Whether a formula speaks of all steps or states. `ENABLED` is temporal, too, and does not.
+/// Whether a formula contains `[]`, directly or through definitions. The test for temporal formulas is not
+/// enough, because it also accepts `ENABLED`.
 fn has_box(program: &Program, formula: &Expr) -> bool {
     expr::any(formula, &mut |node| match &node.kind {
         ExprKind::Always(_) => true,

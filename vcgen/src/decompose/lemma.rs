@@ -1,5 +1,7 @@
-//! What is proved without induction over steps: lemmas, and invariants that follow from earlier ones.
-//! A lemma about all naturals is tried by induction, too.
+//! Proof rules that need no induction over behaviors: for lemmas, and for invariants implied by earlier ones.
+//!
+//! A lemma that quantifies over natural numbers, finite sets or sequences is also attempted by induction on
+//! them.
 
 mod inner;
 mod sequences;
@@ -18,7 +20,7 @@ use crate::obligation::{Alternative, Hypothesis, NodeId, ObligationIdx, Obligati
 use crate::program::Program;
 use crate::rewrite::rewrite_closed;
 
-/// The alternative that derives an invariant from earlier invariants of the same specification.
+/// Builds the alternative that derives an invariant from earlier invariants of the same specification.
 pub(crate) fn implied(
     program: &Program,
     out: &mut Output,
@@ -37,7 +39,8 @@ pub(crate) fn implied(
     Alternative::of("implied", own, obligations)
 }
 
-/// The alternatives for a formula about states or steps.
+/// Adds the alternatives for a lemma without temporal operators: a direct proof, then the applicable
+/// inductions.
 pub(crate) fn alternatives(
     program: &Program,
     out: &mut Output,
@@ -59,7 +62,7 @@ pub(crate) fn alternatives(
     let finite = over_finite_sets(program, formula);
     let sequential = over_sequences(program, formula);
     let is_plain = natural.is_some() || finite.is_some() || sequential.is_some();
-    // What a recursive operator applies itself to need not be one less, nor have one element less.
+    // A recursive call may decrease its argument by more than one, so strong induction is tried as well.
     let is_recursive = program.recursive().next().is_some() && mentions_recursion(program, formula);
     let (natural, finite) = if is_recursive && !is_plain {
         (inner::natural(program, formula), inner::finite(program, formula))
@@ -107,7 +110,7 @@ pub(crate) fn alternatives(
         let obligations = sequence_induction(program, out, library, index, own, &binder, &body);
         into.push(Alternative::of("sequence induction", own, obligations));
         for (name, end) in ENDS {
-            let own = out.child(node, name, "induction over sequences, with all else fixed", fact.span);
+            let own = out.child(node, name, "induction over sequences, other variables fixed", fact.span);
             let (premises, goal) = by_end(program, &binder, &body, end);
             let obligations = by_leaves(
                 program,
@@ -125,8 +128,8 @@ pub(crate) fn alternatives(
     }
 }
 
-/// `\A S \in D : IsFiniteSet(S) /\ R(S) => P(S)`, the first binder taken: the binder, and
-/// `S \in D => (R(S) => P(S))`.
+/// Matches `\A S \in D : IsFiniteSet(S) /\ R(S) => P(S)` on its first binder. Returns the binder and the
+/// induction predicate `S \in D => (R(S) => P(S))`.
 fn over_finite_sets(program: &Program, formula: &Expr) -> Option<(Binder, Expr)> {
     let ExprKind::Quantifier(Quantifier::Forall, binders, body) = &formula.kind else { return None };
     let (first, rest) = binders.split_first()?;
@@ -149,8 +152,7 @@ fn over_finite_sets(program: &Program, formula: &Expr) -> Option<(Binder, Expr)>
     Some((first.clone(), claim))
 }
 
-/// `P({})`, and `P(S \cup {x})` from `P(S)` for a finite `S` without `x`: every finite set is reached from
-/// the empty one by adding elements.
+/// Induction on finite sets: proves `P({})`, and `P(S \cup {x})` from `P(S)` for a finite `S` without `x`.
 fn set_induction(
     program: &Program,
     out: &mut Output,
@@ -192,8 +194,8 @@ fn set_induction(
     obligations
 }
 
-/// `P(S)` from `P(T)` for all `T` that lack an element of `S`: parts of finite sets are finite, and none has
-/// parts without end.
+/// Strong induction on finite sets: proves `P(S)` from `P(T)` for all proper subsets `T` of `S`. Strict
+/// inclusion is well founded on finite sets.
 fn strong_set_induction(
     program: &Program,
     out: &mut Output,
@@ -237,8 +239,8 @@ fn strong_set_induction(
     )
 }
 
-/// `\A x : P => (\A y \in S : Q => R)` as `\A x, y : P /\ y \in S /\ Q => R`, so that what is claimed, `R`, says
-/// when it is of use. No name is bound twice, so none is captured.
+/// Converts `\A x : P => (\A y \in S : Q => R)` to the prenex form `\A x, y : P /\ y \in S /\ Q => R`, so
+/// that `R` can provide the triggers. Bound variables are distinct, so none is captured.
 fn flat(claim: &Expr) -> Expr {
     let (mut binders, mut premises) = (Vec::new(), Vec::new());
     let mut inner = claim.clone();
@@ -272,7 +274,7 @@ fn element(set: &Expr) -> Sort {
     }
 }
 
-/// Whether a formula mentions a recursive operator, through what is not opaque.
+/// Whether a formula mentions a recursive operator after its transparent definitions are unfolded.
 fn mentions_recursion(program: &Program, formula: &Expr) -> bool {
     expr::any(
         &rewrite_closed(program, formula),
@@ -280,7 +282,7 @@ fn mentions_recursion(program: &Program, formula: &Expr) -> bool {
     )
 }
 
-/// `\A n \in Nat : P(n)`, the first binder taken.
+/// Matches `\A n \in Nat : P(n)` on its first binder. Returns the binder and `P(n)`.
 fn over_naturals(program: &Program, formula: &Expr) -> Option<(Binder, Expr)> {
     let ExprKind::Quantifier(Quantifier::Forall, binders, body) = &formula.kind else { return None };
     let (first, rest) = binders.split_first()?;
@@ -291,7 +293,7 @@ fn over_naturals(program: &Program, formula: &Expr) -> Option<(Binder, Expr)> {
     Some((first.clone(), expr::quantifier(Quantifier::Forall, rest.to_vec(), body.clone())))
 }
 
-/// `P(0)`, and `P(n + 1)` from `P(n)` for a natural `n`: the induction axiom of the naturals.
+/// Induction on the natural numbers: proves `P(0)`, and `P(n + 1)` from `P(n)`.
 fn natural_induction(
     program: &Program,
     out: &mut Output,
@@ -330,7 +332,7 @@ fn natural_induction(
     obligations
 }
 
-/// `P(n)` from `P(m)` for all naturals `m < n`: the naturals are well-founded.
+/// Strong induction on the natural numbers: proves `P(n)` from `P(m)` for all `m < n`.
 fn strong_natural_induction(
     program: &Program,
     out: &mut Output,

@@ -1,4 +1,4 @@
-//! The tree under construction.
+//! The builder that collects the nodes and obligations of the proof tree.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -16,26 +16,26 @@ use crate::obligation::{
 use crate::program::Program;
 use crate::trail::{Move, Trail};
 
-/// Collects nodes and obligations. Paths are unique.
+/// Builds the proof tree, and gives every node a unique path.
 #[derive(Default)]
 pub(crate) struct Output {
     pub(crate) tree: ProofTree,
-    /// What rechecks the tree, if that is wanted.
+    /// The formulas that were split into cases; `None` unless rechecks are requested.
     pub(crate) wholes: Option<Vec<Whole>>,
-    /// What is left of the work that the next obligation may be.
+    /// The work budget, which limits the size of each obligation.
     pub(crate) budget: Arc<Budget>,
     /// The variable types of each specification.
     pub(super) specifications: Specifications,
-    /// The branches whose guards are proved to be defined.
+    /// The branches whose guards are proved to be well defined.
     pub(super) defined_guards: Vec<DefinedGuards>,
-    /// The cones within which all steps are proved to be defined.
+    /// The cones of influence within which all steps are proved to be well defined.
     pub(super) defined_cones: Vec<DefinedCone>,
-    /// What all obligations rest on that are added now.
+    /// Dependencies that are attached to every obligation added while this is set.
     pub(crate) ground: Vec<Source>,
     paths: BTreeMap<String, usize>,
 }
 
-/// An obligation that has not got its place yet.
+/// An obligation that has not been inserted into the tree, and so has no id.
 pub(crate) struct Draft {
     pub(crate) kind: ObligationKind,
     pub(crate) hypotheses: Vec<Hypothesis>,
@@ -48,7 +48,7 @@ pub(crate) struct Draft {
 }
 
 impl Output {
-    /// Why an obligation is too large to be split or written out, if it is.
+    /// Returns the limit that an obligation exceeds, if it is too large to split or to encode.
     fn too_large(&self, index: ObligationIdx) -> Option<TooLarge> {
         let obligation = &self.tree.obligations[index];
         if let Some(refused) = self.budget.refused(&obligation.goal) {
@@ -57,14 +57,15 @@ impl Output {
         (obligation.n_parts() > MAX_PARTS).then(|| self.budget.too_large())
     }
 
-    /// Records what was split into cases, if that is wanted.
+    /// Records a formula that was split into cases, if rechecks are requested.
     pub(crate) fn record(&mut self, whole: impl FnOnce() -> Whole) {
         if let Some(wholes) = &mut self.wholes {
             wholes.push(whole());
         }
     }
 
-    /// Tells how an obligation came about, if anybody wants to know: from what was written, by these moves.
+    /// Records the trail of an obligation, if trails are requested: the source formula and the moves applied
+    /// to it.
     pub(crate) fn tell(
         &mut self,
         program: &Program,
@@ -78,7 +79,7 @@ impl Output {
         }
     }
 
-    /// Lets at least so much be spent on the obligations among these sources.
+    /// Raises the budget of the obligations among `sources` to at least the given level.
     pub(crate) fn raise(&mut self, sources: &[Source], worth: Worth) {
         for source in sources {
             if let Source::Obligation(idx) = source {
@@ -88,12 +89,13 @@ impl Output {
         }
     }
 
-    /// A node without a parent.
+    /// Adds a node without a parent.
     pub(crate) fn root(&mut self, name: &str, span: Span) -> NodeId {
         self.add(None, name.to_owned(), name, span)
     }
 
-    /// The child of that name, made if there is none; dots in the name make nodes in between.
+    /// Returns the child with the given name, creating it if necessary. A dotted name creates intermediate
+    /// nodes.
     pub(crate) fn child(&mut self, parent: NodeId, segment: &str, title: &str, span: Span) -> NodeId {
         let mut node = parent;
         for part in segment.split('.') {
@@ -106,7 +108,7 @@ impl Output {
         node
     }
 
-    /// A new child, whose name gets a number if there is one of that name already.
+    /// Adds a new child. If the name is taken, a suffix such as `#2` is appended.
     pub(crate) fn fresh_child(&mut self, parent: NodeId, segment: &str, title: &str, span: Span) -> NodeId {
         let path = format!("{}.{segment}", self.tree.nodes[parent].path);
         self.add(Some(parent), path, title, span)

@@ -1,10 +1,11 @@
-//! Where variables lie: a set around all that initial states and steps give them, read off the text, such as
-//! `msgs \subseteq [type : {"ack"}, from : Node]`.
+//! Infers candidate type invariants, such as `msgs \subseteq [type : {"ack"}, from : Node]`, by abstract
+//! interpretation of the initial predicate and the next-state action.
 //!
-//! Values are followed through the module, round by round, until nothing new comes up. Whatever is not understood may be
-//! anything, and then nothing is said of what is made of it.
+//! The abstract value of each variable is joined over all branches until a fixed point is reached. An
+//! unsupported expression evaluates to the top element, and no candidate is produced for a variable whose
+//! abstract value contains it.
 //!
-//! Invariant: what is found is a guess like any other candidate, and counts only once it is proved.
+//! The analysis need not be sound: its results are only candidates, and are proved before they are used.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -20,34 +21,35 @@ use crate::alpha::Alike;
 use crate::expr;
 use crate::program::Program;
 
-/// After so many rounds, what still grows may be anything.
+/// The number of iterations after which a variable that still changes is widened to the top element.
 const MAX_ROUNDS: usize = 8;
-/// Values that are made of each other are not followed further down.
+/// The maximum depth to which nested expressions are evaluated.
 const MAX_DEPTH: usize = 8;
-/// A union of more sets, or a list of more elements, says little.
+/// The maximum numbers of sets and of listed elements in a union. A larger union is widened to the top
+/// element.
 const MAX_SETS: usize = 4;
 const MAX_LISTED: usize = 24;
 
-/// What values there may be.
+/// An abstract value: an approximation of the set of values that an expression may have.
 #[derive(Clone, Debug, PartialEq)]
 enum Place {
-    /// None so far.
+    /// The bottom element: no value has been seen.
     Nothing,
     Anything,
     Naturals,
     Integers,
-    /// What is in one of these sets, or listed.
+    /// The union of some constant sets and some listed elements.
     Of {
         sets: Vec<Alike>,
         listed: Vec<Alike>,
     },
-    /// Sets of such values.
+    /// Sets whose elements have the given abstract value.
     Sets(Box<Place>),
-    /// Functions with this domain.
+    /// Functions with the given domain and range.
     Functions(Alike, Box<Place>),
     Sequences(Box<Place>),
     Tuples(Vec<Place>),
-    /// Records, by shape.
+    /// Records, with the abstract values of the fields for each shape (set of field names).
     Records(RecordId, BTreeMap<usize, Vec<Place>>),
 }
 
@@ -102,7 +104,7 @@ impl Place {
         }
     }
 
-    /// Whether all of it are certainly numbers from 0 on.
+    /// Whether all values are certainly natural numbers.
     fn is_natural(&self) -> bool {
         let is_number = |value: &Alike| matches!(value.0.kind, ExprKind::Int(number) if number >= 0);
         let is_set = |set: &Alike| match &set.0.kind {
@@ -127,11 +129,11 @@ fn merged(mut own: Vec<Alike>, new: Vec<Alike>) -> Vec<Alike> {
     own
 }
 
-/// Follows values through one branch of an action.
+/// Evaluates the expressions of one branch of an action to abstract values.
 struct Reader<'p> {
     program: &'p Program,
     variables: &'p BTreeMap<VariableId, Place>,
-    /// Where parameters and bound names lie.
+    /// The abstract values of the parameters and bound variables.
     names: BTreeMap<LocalId, Place>,
 }
 
@@ -151,7 +153,7 @@ impl Reader<'_> {
         work(self)
     }
 
-    /// Where an expression's value lies.
+    /// Computes the abstract value of an expression.
     fn value(&mut self, e: &Expr, depth: usize) -> Place {
         use ExprKind as K;
         if depth > MAX_DEPTH {
@@ -169,7 +171,8 @@ impl Reader<'_> {
                 if !self.program.is_recursive(*operator) && !matches!(e.sort, Sort::Set(_)) =>
             {
                 let inner = self.value(&self.program.unfold(*operator, args, *time), next);
-                // What the module has a name for may be anything else: `None == CHOOSE v : v \notin Value`.
+                // A constant definition that cannot be analyzed, such as `None == CHOOSE v : v \notin Value`,
+                // is listed by name.
                 let is_open = matches!(inner, Place::Anything | Place::Nothing);
                 if is_open && self.is_rigid(e) { Place::listed(e) } else { inner }
             }
@@ -245,7 +248,7 @@ impl Reader<'_> {
         }
     }
 
-    /// Where the elements of a set lie.
+    /// Computes the abstract value of the elements of a set.
     fn elements(&mut self, set: &Expr, depth: usize) -> Place {
         use ExprKind as K;
         if depth > MAX_DEPTH {
@@ -290,7 +293,8 @@ impl Reader<'_> {
                 _ => Place::Anything,
             },
             K::Apply(operator, args, time) if !self.program.is_recursive(*operator) => {
-                // What has parts is looked into; else the module's own name says more.
+                // Keep a structured result. Otherwise the name of a constant set is more informative than its
+                // definition.
                 let inner = self.elements(&self.program.unfold(*operator, args, *time), next);
                 match inner {
                     Place::Of { .. } if self.is_rigid(set) => Place::in_set(set),
@@ -316,7 +320,7 @@ impl Reader<'_> {
         }
     }
 
-    /// A choice lies where its binder or its condition says.
+    /// Computes the abstract value of a `CHOOSE` from its domain, or from a conjunct `x \in S` of its body.
     fn chosen(&mut self, binder: &Binder, body: &Expr, depth: usize) -> Place {
         let is_own = |element: &Expr| matches!(element.kind, ExprKind::Local(id) if id == binder.local);
         let said = expr::conjuncts(body).into_iter().find_map(|part| match &part.kind {
@@ -325,7 +329,7 @@ impl Reader<'_> {
         });
         match binder.domain.as_ref().or(said.as_ref()) {
             Some(set) => self.elements(set, depth),
-            // A `CASE` whose arms all fail, say: nobody means that.
+            // Typically the value of a `CASE` without a true guard, which is not meant to be reached.
             None => Place::Nothing,
         }
     }
@@ -335,7 +339,7 @@ impl Reader<'_> {
         shape.iter().position(|own| *own == field)
     }
 
-    /// Where a field lies, of records that have it.
+    /// Joins the abstract values of a field over all record shapes that have it.
     fn fields(&self, record: RecordId, shapes: &BTreeMap<usize, Vec<Place>>, field: usize) -> Place {
         let own = shapes
             .iter()
@@ -343,7 +347,7 @@ impl Reader<'_> {
         own.fold(Place::Nothing, Place::join)
     }
 
-    /// The set of all values of a place.
+    /// Converts an abstract value to a TLA+ set expression; `None` if it contains the top element.
     fn set(&self, place: &Place, element: &Sort, span: Span) -> Option<Expr> {
         let make = |kind| Expr::new(kind, Sort::Set(Arc::new(element.clone())), span);
         match (place, element) {
@@ -386,7 +390,7 @@ fn builtin(set: BuiltinSet, element: &Sort, span: Span) -> Expr {
     Expr::new(ExprKind::Builtin(set), Sort::Set(Arc::new(element.clone())), span)
 }
 
-/// Where a branch puts each variable, as far as it says so.
+/// Computes the abstract value of each variable after a branch.
 fn after(
     program: &Program,
     known: &BTreeMap<VariableId, Place>,
@@ -406,7 +410,7 @@ fn after(
     for id in program.module.variables.ids() {
         let place = match branch.next.get(&id) {
             Some(value) => reader.value(value, 0),
-            // `x' \in S` is a guard.
+            // `x' \in S` is represented as a guard, not as a next value.
             None => branch
                 .guards
                 .iter()
@@ -425,7 +429,7 @@ fn after(
     found
 }
 
-/// For each variable a formula that says in which set it lies, if its values could be followed.
+/// Returns a candidate `x \in S` or `x \subseteq S` for each variable `x` whose values could be bounded.
 pub(super) fn places(program: &Program, specification: &Specification) -> Vec<(VariableId, Expr)> {
     let Some(span) = specification.init.first().map(|state| state.span) else { return Vec::new() };
     let init = expr::prime(program, &expr::and(specification.init.iter().cloned(), span));

@@ -1,10 +1,14 @@
-//! Probes: questions that a module should answer with no. Does a conjunct of the invariant follow from the
-//! others; do the premises under which something is said contradict what is known; is an alternative within an
-//! action never taken? Like vacuity checks, these obligations must NOT be provable; unlike them, they are asked
-//! only on request, and an answer of yes is a remark about the text and makes no proof worthless.
+//! Probes: optional checks that find redundant or unreachable parts of a specification. They ask:
 //!
-//! What is known is the assumptions, the invariant's other conjuncts, and definitions; lemmas are left out, as
-//! they follow from the rest.
+//! - Does a conjunct of the invariant follow from the other conjuncts?
+//! - Is a conjunct vacuous, because its quantifier domains and premises cannot be satisfied?
+//! - Is a disjunct in the guard of an action never enabled?
+//!
+//! As with vacuity checks, the obligation of a probe should NOT be provable. Unlike them, probes run only on
+//! request, and a provable one yields a remark and does not invalidate any proof.
+//!
+//! The hypotheses are the assumptions, the other conjuncts of the invariant, and definitions. Lemmas are left
+//! out, because they follow from these.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -23,62 +27,63 @@ use crate::obligation::{Closed, Hypothesis, Means, NodeId, Obligation, Obligatio
 use crate::program::Program;
 use crate::rewrite::{Known, rewrite, rewrite_closed};
 
-/// A question that should be answered with no.
+/// One check, whose obligation should not be provable.
 #[derive(Clone, Debug)]
 pub struct Probe {
-    /// What is asked.
+    /// The kind of check.
     pub subject: Subject,
-    /// The theorem that it is about.
+    /// The name of the theorem that is checked.
     pub theorem: String,
-    /// The conjunct or branch that it is about.
+    /// The name of the conjunct or branch that is checked.
     pub part: String,
-    /// The obligation that must not be provable.
+    /// The obligation. If it is provable, the conjunct or disjunct has no effect.
     pub obligation: Obligation,
-    /// The text that would be idle.
+    /// The location of the conjunct or disjunct.
     pub span: Span,
-    /// A formula about a step, or the state before it, whose truth shows that the answer is no.
+    /// A state or action formula. A state or step that satisfies it shows that the obligation is not
+    /// provable.
     pub witness: Option<Expr>,
-    /// The question about states in the module's own words, where it is one.
+    /// The same check as an entailment between source-level state predicates, if it has that form.
     pub question: Option<Question>,
 }
 
-/// Whether the goal follows from what is known of a state, and the assumptions.
+/// An entailment: whether a goal follows from some state predicates and the module's assumptions.
 #[derive(Clone, Debug)]
 pub struct Question {
-    /// What is known.
+    /// The state predicates that are assumed.
     pub known: Vec<Expr>,
-    /// What would follow.
+    /// The goal.
     pub goal: Expr,
 }
 
-/// What a probe asks.
+/// The kind of a probe.
 #[derive(Clone, Debug)]
 pub enum Subject {
     /// Whether a conjunct follows from the others.
     Redundant,
-    /// Whether what a formula is said under can never be true.
+    /// Whether the quantifier domains and premises that enclose a conjunct are unsatisfiable.
     Surroundings {
-        /// The quantifiers and premises around it, the outermost first.
+        /// The enclosing quantifiers and premises, outermost first.
         parts: Vec<Surrounding>,
-        /// All conjuncts that are said under just these.
+        /// The names of all conjuncts that have exactly these enclosing quantifiers and premises.
         of: Vec<String>,
     },
-    /// Whether an alternative in the condition of an action is never taken.
+    /// Whether a disjunct in the guard of an action is never enabled.
     Alternative,
 }
 
-/// A quantifier or a premise around a formula.
+/// A universal quantifier or a premise that encloses a conjunct.
 #[derive(Clone, Debug)]
 pub struct Surrounding {
-    /// Whether it is a quantifier, whose set would be empty; otherwise it is a premise.
+    /// True for a quantifier, whose domain may be empty; false for a premise.
     pub is_domain: bool,
-    /// Its text.
+    /// The location of the domain or premise.
     pub span: Span,
     /// The labels of the hypotheses that state it.
     pub labels: Vec<String>,
 }
 
-/// All probes of the root module's theorems, in order.
+/// Generates the probes for all theorems of the root module, in order.
 pub fn probes(program: &Program) -> Vec<Probe> {
     let mut found =
         Found { program, out: Output::default(), library: Library::default(), probes: Vec::new() };
@@ -123,8 +128,7 @@ struct Found<'p> {
 }
 
 impl Found<'_> {
-    /// The conjuncts of an invariant: whether each follows from the others, and whether what is around each can
-    /// be true.
+    /// Adds the probes for each conjunct of an invariant: whether it is redundant, and whether it is vacuous.
     fn of_invariant(&mut self, index: usize, specification: &Specification, leaves: &[Leaf]) {
         let assumed = self.library.assumed(self.program);
         let others = |is_left_out: &dyn Fn(&Leaf) -> bool| -> Vec<Hypothesis> {
@@ -133,7 +137,8 @@ impl Found<'_> {
         };
         for leaf in leaves {
             let is_true = expr::is_bool(&leaf.formula, true);
-            // A conjunct without others can follow from nothing but the assumptions: then it is what is wanted.
+            // A sole conjunct can only follow from the assumptions, and then it is still the intended
+            // property.
             if is_said_by_sorts(leaf) || (leaves.len() == 1 && !is_true) {
                 continue;
             }
@@ -157,8 +162,10 @@ impl Found<'_> {
         });
     }
 
-    /// For each leaf, whether the quantifiers and premises around it can be true, given what is said `about` the
-    /// same state, but for leaves that have the same ones; `known` says that as hypotheses, told their names.
+    /// Adds a vacuity probe for each group of leaves with the same enclosing quantifiers and premises.
+    ///
+    /// The probe may assume the `state_predicates` that are not in the group. Given the names of the leaves
+    /// in the group, `known` returns these predicates as hypotheses.
     fn surroundings(
         &mut self,
         index: usize,
@@ -194,7 +201,8 @@ impl Found<'_> {
         }
     }
 
-    /// What is around a formula, and as hypotheses, with names for what is quantified.
+    /// Returns the quantifiers and premises that enclose a formula, and the hypotheses that state them, with
+    /// fresh constants for the bound variables.
     fn opened_around(&self, formula: &Expr) -> (Vec<Surrounding>, Vec<Hypothesis>) {
         let mut known = Known::default();
         let mut surroundings = Vec::new();
@@ -239,7 +247,7 @@ impl Found<'_> {
         (surroundings, hypotheses)
     }
 
-    /// The alternatives within the conditions of each branch, given all that is invariant.
+    /// Adds a probe for each disjunct in the guards of each branch, assuming all invariants.
     fn of_actions(&mut self, index: usize, specification: &Specification, leaves: &[Leaf]) {
         let mut known = self.library.assumed(self.program);
         known.extend(leaves.iter().map(as_hypothesis));
@@ -321,7 +329,7 @@ impl Found<'_> {
         self.out.tree.obligations[obligation].clone()
     }
 
-    /// The node of a theorem.
+    /// Returns the root node of a theorem, creating it if necessary.
     fn root(&mut self, index: usize) -> NodeId {
         let fact = &self.program.module.facts[index];
         let nodes = &self.out.tree.nodes;
@@ -343,7 +351,8 @@ impl Found<'_> {
     }
 }
 
-/// Whether a conjunct states the sort of something, which sorts say already, and which a TLA+ user has to state.
+/// Whether a conjunct is a membership or inclusion that follows from sorts alone. It is not reported as
+/// redundant, because untyped TLA+ needs it.
 fn is_said_by_sorts(leaf: &Leaf) -> bool {
     expr::is_bool(&leaf.formula, true) && matches!(leaf.raw.kind, ExprKind::In(..) | ExprKind::SubsetEq(..))
 }
@@ -352,7 +361,7 @@ fn as_hypothesis(leaf: &Leaf) -> Hypothesis {
     Hypothesis::near(leaf.name.clone(), leaf.formula.clone())
 }
 
-/// A formula with `FALSE` in the place of what its quantifiers and premises are around.
+/// Replaces the conclusion of a formula, below its universal quantifiers and premises, with `FALSE`.
 fn around(formula: &Expr) -> Expr {
     let kind = match &formula.kind {
         ExprKind::Quantifier(Quantifier::Forall, binders, body) => {
@@ -364,7 +373,8 @@ fn around(formula: &Expr) -> Expr {
     expr::formula(kind, formula.span)
 }
 
-/// That something is as the quantifiers and premises around a formula say: `\E` for `\A`, and `/\` for `=>`.
+/// Builds the formula that the enclosing quantifiers and premises are satisfiable: `\A` becomes `\E`, `=>`
+/// becomes `/\`, and the conclusion is dropped.
 fn satisfied(formula: &Expr) -> Expr {
     match &formula.kind {
         ExprKind::Quantifier(Quantifier::Forall, binders, body) => {
@@ -377,7 +387,7 @@ fn satisfied(formula: &Expr) -> Expr {
     }
 }
 
-/// Adds the conditions of a guard to a branch, one by one, with names for what exists.
+/// Adds the conjuncts of a guard to a branch. Existential variables become parameters of the branch.
 fn flatten(program: &Program, guard: &Expr, into: &mut Branch) {
     match &guard.kind {
         ExprKind::And(items) => items.iter().for_each(|item| flatten(program, item, into)),

@@ -1,12 +1,10 @@
-//! Recursive operators: obligations that each recursive call comes nearer to an end, and the equations that
-//! may then be used.
+//! Termination obligations for recursive operators, and the defining equations that depend on them.
 //!
-//! `f[x \in S] == e` and `Op(x) == e` say that `f` and `Op` solve an equation, if anything does. What
-//! `f[x] = f[x] + 1` says of `f` nothing does, so its equation must not be used: everything would follow from
-//! it. Here a *measure* is chosen for each recursive operator, and the obligation of each call `Op(y)` in
-//! `Op(x)`, under the conditions that lead to it, is that `y` is smaller than `x` and where the equation is
-//! to hold. Then the equation has one solution there, by recursion over a well-founded order; it rests on
-//! these obligations.
+//! `f[x \in S] == e` and `Op(x) == e` define a solution of an equation only if one exists. `f[x] = f[x] + 1`
+//! has none, and assuming it would prove everything. So a *measure* (ranking function) is chosen for each
+//! recursive operator. For each call `Op(y)` in the body of `Op(x)`, an obligation states that, under the
+//! path condition of the call, `y` has a smaller measure than `x` and satisfies the guard of the equation. By
+//! well-founded recursion, the equation then has a unique solution wherever its guard holds.
 
 mod calls;
 pub(crate) mod descent;
@@ -32,14 +30,15 @@ use crate::obligation::{Closed, Means, ObligationKind, Source};
 use crate::program::{Equation, Program, Recursion};
 use crate::rewrite::{Known, rewrite_closed};
 
-/// A recursive definition taken apart.
+/// The components of a recursive definition.
 struct Definition {
     operator: OperatorId,
-    /// The names that calls give values to: the parameters, or the argument of a function.
+    /// The variables that a recursive call binds: the parameters of an operator, or the argument of a
+    /// function.
     arguments: Vec<LocalId>,
-    /// For a function, the set that its argument ranges over.
+    /// The domain, if a function is defined.
     domain: Option<Expr>,
-    /// What the value is.
+    /// The rewritten body.
     body: Expr,
     /// The recursive calls in the body.
     calls: Vec<Call>,
@@ -64,8 +63,8 @@ pub(crate) fn terminations(program: &mut Program, out: &mut Output, diagnostics:
     }
 }
 
-/// The assumptions that say nothing of the operator. Those that do say it of what the operator is, while the
-/// obligations have to hold whatever it is: only then does its equation have a solution.
+/// Collects the assumptions that do not mention the operator. The termination obligations must hold for every
+/// interpretation of the operator, or else its equation need not have a solution.
 fn assumptions(program: &Program, operator: OperatorId) -> Library {
     let mut library = Library::default();
     for (index, fact) in program.module.facts.iter().enumerate() {
@@ -140,7 +139,7 @@ fn termination(
             let mut all = case.premise_hypotheses();
             all.extend(assumptions.constant_facts(program, |_| tier::FACTS));
             let formulas = all.iter().map(|hypothesis| (&hypothesis.formula, tier::FACTS));
-            // The operator's own equations are not recorded yet, so they are not among these.
+            // The operator's own equations are not recorded yet, so the proof cannot be circular.
             let definitions = definitions(program, None, (&case.goal, tier::NEAR), formulas);
             all.extend(definitions);
             let is_closed = expr::is_bool(&case.goal, true) || case.known.contradictory();
@@ -176,7 +175,8 @@ fn termination(
     })
 }
 
-/// A function whose body mentions its values only, or an operator that applies itself.
+/// Analyzes a definition as a recursive function that is only applied to arguments, or else as a recursive
+/// operator with parameters.
 fn take_apart(
     program: &Program,
     operator: OperatorId,
@@ -199,18 +199,18 @@ fn take_apart(
     let span = program.module.operators[operator].span;
     let found = with_dropped(program, &body, written, operator, None).unwrap_or_default();
     if params.is_empty() {
-        return Err((span, "it is used as a whole, not only its values at arguments"));
+        return Err((span, "the definition refers to itself without applying itself to an argument"));
     }
     Ok(Definition { operator, arguments: params, domain: None, body, calls: found })
 }
 
-/// The body of a function, with this name for its argument.
+/// Returns the body of a function constructor, with `name` substituted for its bound variable.
 fn value_at(program: &Program, function: &Expr, name: LocalId) -> Expr {
     let ExprKind::Function(own, value) = &function.kind else { return function.clone() };
     expr::substitute_one(program, value, own.local, &program.named(name))
 }
 
-/// Where the equation is to hold: nowhere else is the operator known.
+/// Returns the guard of the defining equation. Outside it, the operator is uninterpreted.
 fn guard(program: &Program, definition: &Definition, measure: &Measure) -> Expr {
     let span = definition.body.span;
     match &definition.domain {
@@ -222,7 +222,7 @@ fn guard(program: &Program, definition: &Definition, measure: &Measure) -> Expr 
     }
 }
 
-/// For which parameters a function is known.
+/// Returns the condition on the operator's parameters under which a recursive function is defined.
 fn premise(program: &Program, definition: &Definition, measure: &Measure) -> Expr {
     let params = &program.module.operators[definition.operator].params;
     expr::and(measure.premise(params).cloned(), definition.body.span)
@@ -232,8 +232,8 @@ fn argument(program: &Program, local: LocalId, span: lang::source::Span) -> Expr
     expr::local(local, program.sort_of(local), span)
 }
 
-/// In the body of `Op(x)`, with `x` where the equation holds: under the conditions that lead to the call
-/// `Op(y)`, `y` is smaller than `x`, and where the equation holds.
+/// Builds the termination goal for a call `Op(y)` in `Op(x)`: if `x` satisfies the guard and the path
+/// condition holds, then `y` satisfies the guard and has a smaller measure.
 fn decreases(program: &Program, definition: &Definition, measure: &Measure, call: &Call) -> Expr {
     let map = definition.arguments.iter().copied().zip(call.args.iter().cloned()).collect();
     let at_call = |part: &Expr| expr::substitute(program, part, &map);
@@ -281,7 +281,7 @@ fn equations(program: &Program, definition: &Definition, measure: &Measure) -> V
     vec![of_domain, of_values]
 }
 
-/// Whether an expression is a whole number.
+/// Whether an expression is an integer.
 fn is_integer(expr: &Expr) -> bool {
     expr.sort == Sort::Int
 }

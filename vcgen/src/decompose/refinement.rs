@@ -1,18 +1,18 @@
-//! Refinement, `Spec => M!Spec`: the initial states are initial states of the abstract specification, and each
-//! step is one of its steps or changes nothing that it sees.
+//! The refinement rule for `Spec => M!Spec`: every initial state satisfies the abstract initial predicate,
+//! and every step is an abstract step or leaves the abstract state unchanged.
 //!
-//! `[]` distributes over conjunction and over quantifiers whose names stand for constants, so that what is to
-//! be shown of each step is `[A]_v` for each `[][A]_v` of the conclusion (Abadi and Lamport, *The existence of
-//! refinement mappings*, 1991, for mappings that the user gives). In a step that may be assumed to
-//! satisfy all that is proved of every state, before it and after it.
+//! `[]` distributes over conjunction and over quantifiers with constant domains, so each step must satisfy
+//! `[A]_v` for each `[][A]_v` in the conclusion. The user supplies the mapping (Abadi and Lamport, *The
+//! existence of refinement mappings*, 1991). Established invariants may be assumed before and after the step.
 //!
-//! NOTE(changes): `[A]_v` is `v' # v => A`. So a step that simulates is looked at where it changes `v`: that it
-//! does is a premise. Where a set has changed there is an element that is in it before and not after, or after
-//! and not before: this one has a name, which often is what the abstract step does.
+//! NOTE(changes): `[A]_v` is equivalent to `v' # v => A`, so the proof of `A` may assume that `v` changes. If
+//! a set changes, some element is added or removed. That element gets a Skolem constant, which is often the
+//! argument of the abstract action.
 //!
-//! Where rewriting finds that `v` does not change, nothing is left to show. Else there are *ways*: each takes
-//! one alternative of `A`, names terms for its parameters (`witness`), and shows its conjuncts one by one. The
-//! last way leaves both choices to the solver. Each way alone proves `[A]_v`, so that it does no harm to guess.
+//! If rewriting shows that `v` is unchanged, the step is closed. Otherwise several *strategies* are tried in
+//! order. Each picks one disjunct of `A`, guesses witnesses for its parameters (see `witness`), and proves
+//! its conjuncts one by one. The last strategy leaves both choices to the solver. Each strategy proves
+//! `[A]_v` by itself, so a wrong guess costs only time.
 
 mod witness;
 
@@ -40,11 +40,11 @@ use crate::rewrite::{Known, rewrite};
 use crate::well_definedness::{Condition, terminations};
 use witness::Choice;
 
-/// How many choices of an alternative of the abstract action and of its parameters become ways.
+/// The maximum number of guesses (a disjunct of the abstract action with witnesses) that become strategies.
 const MAX_CHOICES: usize = 3;
 
-/// The alternative that proves a refinement: `init` of every initial state, and each of `simulated` of every
-/// step, before which the abstract specification's invariants of the `image` hold.
+/// Builds the alternative that proves a refinement: `init` for every initial state, and each of `simulated`
+/// for every step. `image` has the abstract invariants that may be assumed in the pre-state.
 pub(crate) fn simulation(
     program: &Program,
     out: &mut Output,
@@ -127,11 +127,11 @@ pub(crate) fn simulation(
     Alternative { parts, ..Alternative::of("simulation", node, obligations) }
 }
 
-/// A branch of the specification that is to simulate an abstract action.
+/// The proof that one branch of the specification simulates one abstract action.
 struct Simulation<'a> {
     program: &'a Program,
     library: &'a Library,
-    /// The theorem.
+    /// The index of the theorem.
     index: usize,
     ground: &'a Ground,
     branch: &'a Branch,
@@ -139,7 +139,7 @@ struct Simulation<'a> {
     conditions: &'a StepConditions<'a>,
 }
 
-/// A premise of a simulation, as written.
+/// A premise of a simulation, in source form.
 #[derive(Clone)]
 struct Premise {
     label: String,
@@ -190,7 +190,7 @@ impl Simulation<'_> {
         ways
     }
 
-    /// The alternatives of the abstract action, by name.
+    /// Returns the named disjuncts of the abstract action.
     fn alternatives(&self) -> Vec<Branch> {
         let mut alternatives = branches(self.program, &self.simulated.action);
         if let ([only], ExprKind::Apply(operator, _, _)) =
@@ -201,7 +201,7 @@ impl Simulation<'_> {
         alternatives
     }
 
-    /// That the names in the abstract action, which stand for constants, lie where they do.
+    /// Returns the premises `x \in S` for the constant quantifiers that enclose the abstract action.
     fn parameters(&self) -> Vec<Premise> {
         let bounded = self.simulated.binders.iter().filter_map(|binder| {
             let name = self.program.named(binder.local);
@@ -213,7 +213,8 @@ impl Simulation<'_> {
         bounded.map(|(name, formula)| Premise { label: format!("parameter:{name}"), formula }).collect()
     }
 
-    /// See [NOTE(changes)](self): the premises that some of these change, and what has changed in sets.
+    /// Returns the premises that one of the given components changes, and a Skolem constant for an added or
+    /// removed element of each set among them. See [NOTE(changes)](self).
     fn changes(&self, changed: &[&Expr]) -> (Vec<Premise>, Vec<Expr>) {
         let program = self.program;
         let span = self.simulated.subscript.span;
@@ -230,7 +231,7 @@ impl Simulation<'_> {
             let both = expr::equal(&expr::is_in(&name, &after), &expr::is_in(&name, component));
             let differs = expr::not(&both);
             elements.push(name);
-            // If it is the only one, it has changed.
+            // If only one component can change, then it does change.
             let formula = if changed.len() == 1 { differs } else { expr::or([is_same, differs], span) };
             premises.push(Premise { label: format!("changed.{}", premises.len() + 1), formula });
         }
@@ -241,8 +242,8 @@ impl Simulation<'_> {
         (premises, elements)
     }
 
-    /// What is known in the branch with these premises; guards and premises as hypotheses; labels of what states
-    /// domains.
+    /// Builds the rewriting context of the branch under additional premises. Returns that context, the guards
+    /// and premises as hypotheses, and the labels of the typing conjuncts.
     fn prepared(&self, premises: &[Premise]) -> (Known, Vec<Hypothesis>, Vec<String>) {
         let program = self.program;
         let (mut known, mut guards, typing) = prepare(program, self.branch, &self.ground.own);
@@ -261,7 +262,7 @@ impl Simulation<'_> {
         (known, guards, typing)
     }
 
-    /// The best choices, best first.
+    /// Returns the most promising guesses, best first.
     fn choices(&self, alternatives: &[Branch], sight: &Sight<'_>, elements: &[Expr]) -> Vec<Choice> {
         let program = self.program;
         let hinted: Vec<&str> = match &program.module.facts[self.index].proof {
@@ -293,7 +294,7 @@ impl Simulation<'_> {
         context
     }
 
-    /// What a way claims, which is the same for all ways: `[A]_v`.
+    /// Returns the property that every strategy proves: `[A]_v`.
     fn claim(&self) -> Arc<Claim> {
         let Simulated { binders, action, subscript } = self.simulated;
         let boxed = ExprKind::ActionBox(action.clone(), subscript.clone());
@@ -305,7 +306,7 @@ impl Simulation<'_> {
         })
     }
 
-    /// The way in which nothing of the subscript changes.
+    /// Builds the strategy that proves the subscript unchanged.
     fn stutter(&self, out: &mut Output, node: NodeId, components: &[Expr], sight: &Sight<'_>) -> Way {
         let context = self.context(sight, node);
         let own = out.child(node, "unchanged", "nothing changes there", self.simulated.subscript.span);
@@ -319,7 +320,7 @@ impl Simulation<'_> {
         Way { name: "unchanged".to_owned(), obligations }
     }
 
-    /// The way of one choice: its conjuncts one by one.
+    /// Builds the strategy for one guess, which proves the conjuncts of its disjunct one by one.
     fn simulate(
         &self,
         out: &mut Output,
@@ -343,19 +344,20 @@ impl Simulation<'_> {
         Way { name: choice.display(self.program), obligations }
     }
 
-    /// The well-definedness conditions of an alternative of the abstract action, in terms of its parameters.
+    /// Returns the well-definedness conditions of a disjunct of the abstract action, in terms of its
+    /// parameters.
     fn conditions_of(&self, alternative: &Branch) -> Vec<Condition> {
         let action = expr::and(witness::conjuncts(self.program, alternative), alternative.span);
         self.conditions.of_abstract_action(&self.simulated.binders, &alternative.params, &action)
     }
 
-    /// The way that leaves all to the solver: one of the alternatives, for some values of its parameters.
+    /// Builds the fallback strategy, in which the solver must find both the disjunct and its witnesses.
     fn any(&self, out: &mut Output, node: NodeId, alternatives: &[Branch], context: &StepContext<'_>) -> Way {
         let mut ends = BTreeSet::new();
         let exists = |alternative: &Branch| {
             let unbounded = |local: &LocalId| Binder { local: *local, domain: None };
             let binders = alternative.params.iter().map(unbounded).collect();
-            // Only the alternative that is taken must be defined, and only for the parameters that are chosen.
+            // Only the disjunct that is taken must be well defined, and only for the chosen witnesses.
             let conditions = self.conditions_of(alternative);
             ends.extend(terminations(self.program, &conditions));
             let defined = self.conditions.open(conditions, context.step).formula();
@@ -369,7 +371,7 @@ impl Simulation<'_> {
         Way { name: "any".to_owned(), obligations }
     }
 
-    /// The obligations of a formula about the step.
+    /// Adds the obligations of an action formula.
     fn state(
         &self,
         out: &mut Output,
@@ -390,7 +392,7 @@ impl Simulation<'_> {
             name,
             raw: formula,
             time: Time::Now,
-            // What rewriting closes is not split first.
+            // A formula that rewriting closes as a whole is not split into cases.
             forward: if is_closed { rewritten } else { forward },
             now: None,
             kind: &kind,
@@ -402,7 +404,7 @@ impl Simulation<'_> {
     }
 }
 
-/// A step with what is known in it.
+/// A step together with its guards, typing conjuncts and additional premises.
 struct Sight<'a> {
     step: &'a Step<'a>,
     guards: Vec<Hypothesis>,
@@ -410,7 +412,7 @@ struct Sight<'a> {
     premises: &'a [Premise],
 }
 
-/// What a subscript consists of: it is unchanged if all of these are.
+/// Flattens a subscript into its components. The subscript is unchanged if all of them are.
 fn components(program: &Program, subscript: &Expr) -> Vec<Expr> {
     match &subscript.kind {
         ExprKind::Tuple(items) | ExprKind::Sequence(items) => {

@@ -1,10 +1,11 @@
-//! Specifications as premises: `Init /\ [][Next]_vars`, in whatever form it is written.
+//! Parses the premise of a theorem into the normal form `Init /\ [][Next]_vars /\ []P`.
 //!
-//! Invariant: whatever satisfies the formula satisfies what is read of it. Each form is weakened, if at all:
-//! - `\E n \in S : F(n)` implies `\E n \in S : Init(n)`, `[][\E n : Next(n)]_v` and `[]\E n : P(n)`;
-//! - `\A n \in S : F(n)` implies `\A n \in S : Init(n)`, and the same of all states and steps if `S` is constant;
-//! - `P => F`, of a constant `P`, implies the same of all states and steps, and else of initial states;
-//! - fairness and what else is said of some state to come is left out.
+//! Sound: the premise implies its normal form. Each construct is preserved or weakened:
+//! - `\E n \in S : F(n)` implies `\E n \in S : Init(n)`, `[][\E n : Next(n)]_v` and `[]\E n : P(n)`.
+//! - `\A n \in S : F(n)` implies `\A n \in S : Init(n)`. If `S` is constant, the quantifier also distributes
+//!   over the steps and the state constraints.
+//! - `P => F` implies `P => Init`. If `P` is constant, it also guards the steps and the state constraints.
+//! - Fairness and other liveness conditions are dropped.
 
 use lang::sort::Sort;
 use lang::typed::{Binder, Expr, ExprKind, Quantifier, Time};
@@ -15,47 +16,48 @@ use crate::alpha::{Key, key};
 use crate::expr;
 use crate::program::Program;
 
-/// What is known of the behaviours that a theorem is about.
+/// The safety part of the specification that a theorem is about.
 #[derive(Clone)]
 pub(crate) struct Specification {
-    /// What holds of the initial state.
+    /// The conjuncts of the initial predicate.
     pub(crate) init: Vec<Expr>,
-    /// `[Next]_vars`: each holds of every step.
+    /// The action and the subscript of each `[][Next]_vars`.
     pub(crate) next: Vec<(Expr, Expr)>,
-    /// What holds of every state.
+    /// The state constraints: `P` for each conjunct `[]P`.
     pub(crate) always: Vec<Expr>,
-    /// What may matter to invariants, and is not used.
+    /// The conjuncts that are dropped although they might affect invariants.
     pub(crate) unused: Vec<Expr>,
-    /// The key of what is known: what is proved of it holds of whatever else has that key.
+    /// Identifies the normal form. A result that is proved from it holds for every specification with this
+    /// key.
     pub(crate) key: Key,
-    /// The key of the formula itself, with what was left out. What is only taken for granted of the specification
-    /// is known of this one alone.
+    /// Identifies the whole formula, including the dropped conjuncts. A theorem with an omitted proof may
+    /// depend on those, so it is recorded under this key.
     pub(crate) whole: Key,
 }
 
-/// The parts of a formula that is a premise.
+/// The conjuncts of a premise, classified by form.
 #[derive(Default)]
 struct Parts {
     init: Vec<Expr>,
     next: Vec<(Expr, Expr)>,
     always: Vec<Expr>,
     unused: Vec<Expr>,
-    /// What says nothing of initial states, steps or all states.
+    /// The liveness conditions, which constrain no finite prefix of a behavior.
     liveness: Vec<Expr>,
 }
 
 impl Specification {
-    /// Reads a premise.
+    /// Parses the premise of a theorem.
     pub(crate) fn read(program: &Program, formula: &Expr) -> Self {
         let Parts { mut init, mut next, mut always, unused, liveness } = parts(program, formula);
-        // What holds of constants at first holds always.
+        // A constant formula that holds initially holds in every state.
         always.extend(init.extract_if(.., |state| is_constant(program, state)));
         if next.is_empty() && !always.is_empty() {
-            // Any step is allowed from one such state to another.
+            // Without a next-state action, any step between states that satisfy the constraints is allowed.
             let nothing = Expr::new(ExprKind::Tuple(Vec::new()), Sort::Tuple([].into()), formula.span);
             next.push((expr::bool(true, formula.span), nothing));
         }
-        // What holds of every state holds of the first.
+        // State constraints also hold in the initial state.
         init.extend(always.iter().cloned());
         let steps = next.iter().map(|(action, subscript)| {
             expr::formula(ExprKind::ActionBox(action.clone(), subscript.clone()), action.span)
@@ -69,7 +71,7 @@ impl Specification {
         Self { init, next, always, unused, key, whole }
     }
 
-    /// Says of a name that the specification mentions, and that stands for a constant, where it lies.
+    /// Records the domain of a parameter of the specification: `n \in S` for `\A n \in S : Spec(n) => ...`.
     pub(crate) fn add_parameter(&mut self, program: &Program, binder: &Binder) {
         if let Some(domain) = &binder.domain {
             let lies = expr::is_in(&program.named(binder.local), domain);
@@ -99,7 +101,7 @@ fn parts(program: &Program, formula: &Expr) -> Parts {
         ExprKind::Implies(premise, conclusion) if !is_temporal(program, premise) => {
             parts = self::parts(program, conclusion).under(program, premise);
         }
-        // That something will not always hold says so of some state to come.
+        // These are treated as liveness. So is `~[]F`, which is equivalent to `<>~F`.
         ExprKind::Temporal(..) => parts.liveness.push(formula),
         ExprKind::Not(inner) if matches!(unfold_temporal(program, inner).kind, ExprKind::Always(_)) => {
             parts.liveness.push(formula);
@@ -118,7 +120,8 @@ impl Parts {
         self.liveness.extend(other.liveness);
     }
 
-    /// Adds what is said of the first state, or of the first step alone, which does not help.
+    /// Adds a formula without temporal operators. A state predicate constrains the initial state; an action
+    /// constrains only the first step, and is not used.
     fn add_first(&mut self, program: &Program, formula: &Expr) {
         let is_of_state = |formula: &Expr| !expr::mentions_next(program, formula);
         match &formula.kind {
@@ -153,7 +156,7 @@ impl Parts {
         }
     }
 
-    /// The same of a formula with these names bound in front.
+    /// Distributes a quantifier over the classified conjuncts of its body.
     fn quantified(self, program: &Program, quantifier: Quantifier, binders: &[Binder]) -> Self {
         let is_free = |formula: &Expr| binders.iter().any(|own| expr::mentions_free(formula, own.local));
         let bind = |binders: &[Binder], body: Expr| match quantifier {
@@ -162,7 +165,7 @@ impl Parts {
         };
         let is_fixed = |own: &Binder| own.domain.as_ref().is_none_or(|domain| is_constant(program, domain));
         let without_domain = |own: &Binder| Binder { local: own.local, domain: None };
-        // Where the names lie is said of the first state.
+        // A state-dependent domain is evaluated in the initial state, so it cannot bound the variables later.
         let later: Option<Vec<Binder>> = match quantifier {
             _ if binders.iter().all(is_fixed) => Some(binders.to_vec()),
             Quantifier::Exists => Some(binders.iter().map(without_domain).collect()),
@@ -189,7 +192,7 @@ impl Parts {
         out
     }
 
-    /// The same of what holds only if a premise does.
+    /// Distributes the premise of an implication over the classified conjuncts of its conclusion.
     fn under(self, program: &Program, premise: &Expr) -> Self {
         let mut out = Self {
             init: self.init.iter().map(|state| expr::implies(premise, state)).collect(),

@@ -1,9 +1,8 @@
-//! Which quantifiers are split into cases: those over a set to which a step adds elements, into old elements and new
-//! ones.
+//! Limits the splitting of quantifiers over a growing set into cases for old and new elements.
 //!
-//! Each split doubles the cases of what is below it, so that many quantifiers would make more cases than anybody can
-//! look at. After a few of them only those are split that the goal speaks of, and after some more none: then the
-//! element is any of the whole set, which is one case that says the same.
+//! Each split doubles the number of cases below it. So after a few nested splits, a quantifier is split only
+//! if the goal mentions its variable, and after a few more, none is. An unsplit quantifier yields one
+//! equivalent case, for an arbitrary element of the whole set.
 
 use lang::typed::{Binder, Expr, ExprKind, LocalId};
 
@@ -11,24 +10,25 @@ use crate::alpha::alike;
 use crate::expr;
 use crate::rewrite::Known;
 
-/// So many quantifiers around a goal are split, whatever it speaks of.
+/// The number of nested quantifiers that are always split.
 const MAX_SPLITS: usize = 3;
-/// So many are if the goal speaks of them.
+/// The number of nested quantifiers that are split if the goal mentions their variables.
 const MAX_USED_SPLITS: usize = 4;
 
-/// Whether a quantifier below so many that were split is split, too.
+/// Whether to split a quantifier that is nested in `n_splits` split quantifiers.
 pub(super) fn is_split(n_splits: usize, local: LocalId, rest: &[Binder], body: &Expr) -> bool {
     n_splits < MAX_SPLITS || (n_splits < MAX_USED_SPLITS && is_used(local, rest, body))
 }
 
-/// Whether the goal below a quantifier speaks of the name that it binds.
+/// Whether the variable of a quantifier occurs in its body or in the domains of the remaining binders.
 fn is_used(local: LocalId, rest: &[Binder], body: &Expr) -> bool {
     let domains = rest.iter().filter_map(|binder| binder.domain.as_ref());
     domains.chain([body]).any(|part| expr::mentions_free(part, local))
 }
 
-/// What the hypothesis of the same name is used at, where the goal is about any element `name`: that element; or, if
-/// nothing speaks of it, any that is known to be in the set before the step.
+/// Chooses the term at which the pre-state conjunct is instantiated when the goal is about the fresh constant
+/// `name`. This is `name` itself, unless the variable is unused: then any known member of the old set will
+/// do.
 pub(super) fn element_before(
     known: &Known,
     name: &Expr,

@@ -1,9 +1,9 @@
-//! What all obligations of one branch of an action share: what is known before the step and after it, and how a
-//! formula about the step, or about the state after it, becomes obligations.
+//! The context that all obligations of one branch of an action share, and the generation of obligations in
+//! it.
 //!
-//! Hypotheses of a step are what is known in the state before, the guards of the branch, earlier facts,
-//! continuity lemmas, and what is known already of the state after: that has obligations of its own, on which
-//! the verdict then rests.
+//! The hypotheses of a step are the invariants in the pre-state, the guards of the branch, earlier facts,
+//! continuity lemmas, and formulas that are already established for the post-state. A proof that uses one of
+//! the last two depends on its obligations.
 
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -28,20 +28,23 @@ use crate::program::Program;
 use crate::rewrite::{Known, rewrite, typing};
 use crate::trail::{Move, Rule};
 
-/// Tiers of hypotheses: what a stage sees first, and what it sees when that did not suffice.
+/// Tiers of hypotheses, by decreasing relevance. The solver is first given the lowest tiers only.
 pub(crate) mod tier {
-    /// The obligation's own premises, the same conjunct, continuity, definitions of what the goal mentions.
+    /// The premises of the obligation, the same conjunct in the pre-state, continuity lemmas, and the
+    /// definitions of the operators in the goal.
     pub(crate) const NEAR: u8 = 0;
-    /// Facts and definitions; in a step, the invariants, and what holds after the step.
+    /// Facts and definitions. In a step, also the invariants in the pre-state.
     pub(crate) const FACTS: u8 = 1;
-    /// In an implication, the invariants.
+    /// In an implication, the invariants. In a consecution step, the invariants in the post-state.
     pub(crate) const ALL: u8 = 2;
-    /// Definitions of what only facts mention: where they speak of what is not at hand, they are of little use.
+    /// The definitions of operators that only facts mention, which are rarely useful.
     pub(crate) const REMOTE: u8 = 3;
 }
 
-/// What is known throughout a branch: what the invariant says of domains of functions, and the guards.
-/// Returns the guards as hypotheses, and the labels of the conjuncts that speak of domains.
+/// Builds the rewriting context of a branch from its guards and from the typing conjuncts of the invariants,
+/// which state the domains of functions.
+///
+/// Returns that context, the guards as hypotheses, and the labels of the typing conjuncts.
 pub(super) fn prepare(
     program: &Program,
     branch: &Branch,
@@ -74,60 +77,60 @@ pub(super) fn prepare(
     (known, guards, typing)
 }
 
-/// What all branches of a theorem's steps share: what is known before any of them.
+/// The hypotheses that all branches of a theorem share.
 pub(super) struct Ground {
-    /// What is known of the state before, as hypotheses.
+    /// The hypotheses about the pre-state.
     pub(super) own: Vec<Hypothesis>,
-    /// Those of them that are proved of all states, and so hold after the step, too. An invariant that is being proved is
-    /// none of them, whatever it is called.
+    /// The pre-state hypotheses that are established invariants, and so also hold in the post-state. This
+    /// never includes the invariant that is being proved, even if it has the same label.
     pub(super) throughout: Vec<Hypothesis>,
-    /// The same in the module's own words.
+    /// The pre-state hypotheses in source form, for the counterexample search.
     pub(super) before: Arc<[Expr]>,
-    /// The same as written, by their labels; empty if nothing is to be rechecked.
+    /// The pre-state hypotheses in source form by label, for rechecks. May be empty if none are requested.
     pub(super) written: BTreeMap<String, Expr>,
-    /// What is known of constants.
+    /// The facts about constants.
     pub(super) constants: Vec<Hypothesis>,
 }
 
-/// What all obligations of one branch share.
+/// The context that all obligations of one branch share.
 pub(super) struct StepContext<'a> {
     pub(super) step: &'a Step<'a>,
     pub(super) guards: Vec<Hypothesis>,
-    /// Premises of this proof that are no part of the branch, as written, by their labels.
+    /// Additional premises that are not guards of the branch, in source form, with their labels.
     pub(super) premises: Vec<(String, Expr)>,
     pub(super) ground: &'a Ground,
     pub(super) facts: Vec<Hypothesis>,
-    /// What holds after the step.
+    /// The hypotheses about the post-state.
     next: Vec<Hypothesis>,
-    /// Labels of the hypotheses that state domains: rewriting uses them everywhere.
+    /// The labels of the typing conjuncts, which rewriting may use in every obligation.
     typing: Vec<String>,
     node: NodeId,
-    /// The branch, if there is a state before.
+    /// The branch of the action; `None` for the initial predicate.
     taken: Option<Arc<Branch>>,
     continuity: RefCell<BTreeMap<(OperatorId, bool), Hypothesis>>,
 }
 
-/// A formula on its way to obligations.
+/// A formula to be proved in a step, before it is split into obligations.
 pub(super) struct Stated<'a> {
-    /// Its name below its node.
+    /// The name of the formula below its parent node.
     pub(super) name: &'a str,
-    /// As written.
+    /// The formula in source form.
     pub(super) raw: &'a Expr,
-    /// In which state it is to hold; a formula about the step itself is read now.
+    /// The state in which it must hold. An action formula has `Time::Now`.
     pub(super) time: Time,
-    /// In terms of the state before, not rewritten.
+    /// The formula with the next values substituted, not rewritten.
     pub(super) forward: Expr,
-    /// The same formula in the state before, where it is known to hold there by the hypothesis of its name.
+    /// The same formula in the pre-state, if it is the hypothesis labeled `name`.
     pub(super) now: Option<&'a Expr>,
     pub(super) kind: &'a ObligationKind,
     pub(super) claim: Arc<Claim>,
     pub(super) span: Span,
-    /// How `raw` became `forward`, if anybody wants to know.
+    /// The derivation of `forward` from `raw`; empty unless trails are requested.
     pub(super) trail: Vec<Move>,
 }
 
 impl<'a> StepContext<'a> {
-    /// A step across a branch, whose obligations stand below `node`.
+    /// Creates the context of a branch of an action, whose obligations go below `node`.
     pub(super) fn across(
         ground: &'a Ground,
         step: &'a Step<'a>,
@@ -149,7 +152,8 @@ impl<'a> StepContext<'a> {
         }
     }
 
-    /// A branch of the initial predicate, read as a step that comes from nowhere.
+    /// Creates the context of a branch of the initial predicate, which is treated as a step without a
+    /// pre-state.
     pub(super) fn initial(
         ground: &'a Ground,
         step: &'a Step<'a>,
@@ -159,7 +163,7 @@ impl<'a> StepContext<'a> {
         Self { taken: None, ..Self::across(ground, step, (guards, typing), Vec::new(), node) }
     }
 
-    /// The same of a branch with other guards, without facts.
+    /// Creates a context like this one for a step with different guards, and without facts.
     pub(super) fn on<'s>(
         &self,
         step: &'s Step<'s>,
@@ -175,12 +179,12 @@ impl<'a> StepContext<'a> {
         }
     }
 
-    /// Whether there is a state before.
+    /// Whether there is a pre-state, which is false for the initial predicate.
     fn is_inductive(&self) -> bool {
         self.taken.is_some()
     }
 
-    /// Makes what is proved of all states available for the state after. Returns what is at hand there.
+    /// Adds the established invariants as post-state hypotheses, and returns the conjuncts available there.
     pub(super) fn add_invariants_after(&mut self, tier: u8) -> AtHand {
         let mut at_hand_next = AtHand::new();
         for known in &self.ground.throughout {
@@ -192,7 +196,7 @@ impl<'a> StepContext<'a> {
         at_hand_next
     }
 
-    /// Makes facts available for the state after whose premises are at hand there, but for those already `used`.
+    /// Adds post-state hypotheses for the facts whose premises are available there, except those in `used`.
     pub(super) fn add_facts_after(
         &mut self,
         library: &Library,
@@ -202,7 +206,7 @@ impl<'a> StepContext<'a> {
         self.next.extend(library.next_state_facts(self.step, at_hand, used, tier::FACTS));
     }
 
-    /// Makes a conjunct available for the next state.
+    /// Adds a conjunct as a post-state hypothesis, unless it is trivial there or unchanged by the step.
     pub(super) fn add_next(&mut self, label: &str, formula: &Expr, sources: &[Source], tier: u8) {
         let program = self.step.program;
         let forward = self.step.forward(&expr::prime(program, formula));
@@ -224,7 +228,7 @@ impl<'a> StepContext<'a> {
         groups.into_iter().flatten().cloned().collect()
     }
 
-    /// The obligations of one conjunct of an invariant.
+    /// Adds the obligations that one conjunct of an invariant holds in the post-state.
     pub(super) fn leaf(
         &self,
         out: &mut Output,
@@ -268,8 +272,8 @@ impl<'a> StepContext<'a> {
         self.split(out, node, &stated)
     }
 
-    /// The one obligation of a conjunct that is closed as a whole, from hypotheses with these labels, by the last of these
-    /// moves.
+    /// Adds the single obligation of a conjunct that is closed without splitting. `used` has the labels of
+    /// the hypotheses that close it, and `last` is the final move of its trail.
     fn closed(
         &self,
         out: &mut Output,
@@ -288,7 +292,7 @@ impl<'a> StepContext<'a> {
         vec![closed]
     }
 
-    /// The obligations of a formula, one for each case.
+    /// Splits a formula into cases, and adds one obligation for each.
     pub(super) fn split(&self, out: &mut Output, node: NodeId, stated: &Stated<'_>) -> Vec<ObligationIdx> {
         let found = cases(self.step.program, self.step.known, stated.now, &stated.forward);
         let mut made: Cases = Vec::new();
@@ -305,7 +309,7 @@ impl<'a> StepContext<'a> {
             let segments: Vec<&str> =
                 std::iter::once(stated.name).chain(case.segments.iter().map(String::as_str)).collect();
             let closed = self.closed_by_rewriting(&case, stated.name);
-            // Which operators go on to hold is a guess where a step need not preserve anything.
+            // A simulation step need not preserve any predicate, so its continuity lemmas get a small budget.
             let worth = match stated.kind {
                 ObligationKind::Simulation { .. } => Worth::Guess,
                 _ => Worth::Decisive,
@@ -323,7 +327,8 @@ impl<'a> StepContext<'a> {
         obligations
     }
 
-    /// How a conjunct became a formula in terms of the state before, if anybody wants to know.
+    /// Returns the trail from a conjunct to its primed form with next values substituted, if trails are
+    /// requested.
     pub(super) fn trail_of(&self, leaf: &Leaf, primed: &Expr, forward: &Expr) -> Vec<Move> {
         if !self.step.program.has_trails() {
             return Vec::new();
@@ -353,8 +358,8 @@ impl<'a> StepContext<'a> {
         }
     }
 
-    /// Lets a formula be rechecked: as written, from its cases, itself in the state before, and what rewriting
-    /// knew.
+    /// Records a formula for rechecking: its source form must follow from its cases, the same formula in the
+    /// pre-state, and the typing conjuncts.
     fn recheck(&self, out: &mut Output, node: NodeId, stated: &Stated<'_>, cases: Cases) {
         out.record(|| Whole {
             node,
@@ -370,14 +375,15 @@ impl<'a> StepContext<'a> {
         });
     }
 
-    /// What holds in the state before, as written: what rewriting knew and the conjunct itself, and the rest.
+    /// Returns the pre-state hypotheses in source form, in two groups: those that decomposition may have used
+    /// (the premises, the typing conjuncts and the conjunct labeled `same`), and the rest.
     fn before(&self, same: Option<&str>) -> [Vec<(String, Expr)>; 2] {
         let is_used = |(label, _): &(String, Expr)| same == Some(label) || self.typing.contains(label);
         let (used, rest): (Vec<_>, Vec<_>) = self.ground.written.clone().into_iter().partition(is_used);
         [self.premises.iter().cloned().chain(used).collect(), rest]
     }
 
-    /// What the domains that rewriting knows rest on.
+    /// Returns the dependencies of the typing conjuncts that rewriting uses.
     fn rests_on(&self) -> Vec<Source> {
         let all = self.ground.own.iter().chain(&self.ground.constants);
         let typing = all.filter(|hypothesis| self.typing.contains(&hypothesis.label));
@@ -402,8 +408,10 @@ impl<'a> StepContext<'a> {
         Some(Closed { means, used })
     }
 
-    /// The hypotheses of a case, nearest first. Continuity lemmas are those that the case and these of its guards
-    /// are about, worth so much: a lemma's own proof looks at no guards, so that it never rests on itself.
+    /// Collects the hypotheses of a case, most relevant first.
+    ///
+    /// A continuity lemma is added, with the given budget, for each primed opaque operator in the case or in
+    /// `guards`. The proof of such a lemma passes no guards here, so that it never depends on itself.
     fn hypotheses(
         &self,
         out: &mut Output,
@@ -442,8 +450,10 @@ impl<'a> StepContext<'a> {
         all
     }
 
-    /// The continuity lemma of an operator across this branch, with its own obligation, made when first
-    /// wanted. `keeps`: once true, stays true; otherwise: once false, stays false.
+    /// Returns the continuity lemma of an operator for this branch, and adds its obligations on first use.
+    ///
+    /// If `stays_true` is set, the lemma is `P => P'`. Otherwise it is `P' => P`, which is called
+    /// persistence.
     fn continuity(
         &self,
         out: &mut Output,
@@ -457,8 +467,8 @@ impl<'a> StepContext<'a> {
         }
         let step = self.step;
         let After::Opaque { body, premises, is_template } = step.after(operator) else { return None };
-        // Of what only gains conjuncts, or disjuncts, its definition says all: the one does not go on to hold as a
-        // rule, nor does the other go on not to.
+        // If the step only adds conjuncts to the operator, it is unlikely to stay true; if it only adds
+        // disjuncts, it is unlikely to stay false. Its definition suffices in both cases.
         let is_fragile = match body.kind {
             ExprKind::And(_) => keeps,
             ExprKind::Or(_) => !keeps,
@@ -551,7 +561,7 @@ impl<'a> StepContext<'a> {
     }
 }
 
-/// Opaque operators read in the next state, with the polarity in which they stand.
+/// Collects the primed opaque operators in a formula, each with its polarity.
 fn next_atoms(formula: &Expr, positive: bool, out: &mut BTreeSet<(OperatorId, bool)>) {
     match &formula.kind {
         ExprKind::Apply(operator, _, Time::Next) => {

@@ -1,8 +1,9 @@
-//! A theorem along the steps of its written proof: each step is offered to those that see it, and is proved if a proof
-//! uses it.
+//! Proves a theorem by following its structured (TLAPS-style) proof. Each proof step is offered as a
+//! hypothesis within its scope, and is proved only if it is used.
 //!
-//! Sound whatever the steps say: each is a cut, whose hypothesis names the obligations that prove it, from the same
-//! assumptions as its user has, or fewer. So a step that is wrong, or is not understood, costs a proof at most.
+//! Sound for any proof text: each step is a cut. Its hypothesis depends on obligations that prove it from a
+//! subset of the assumptions that hold where it is used. So a wrong or unsupported step can only make the
+//! theorem not proved.
 
 mod context;
 mod generic;
@@ -25,12 +26,12 @@ use crate::expr;
 use crate::obligation::{Alternative, NodeId, ObligationIdx, Worth};
 use crate::program::Program;
 
-/// How the alternative is called.
+/// The name of the alternative that follows a structured proof.
 pub const BY_STEPS: &str = "steps";
 
-/// Whether a theorem has a proof whose steps can be of use: it is a lemma, or claims an invariant.
+/// Whether a theorem has a written proof that can be followed. It must be a lemma or state an invariant.
 pub fn may_follow_steps(program: &Program, theorem: &Fact) -> bool {
-    // `BY ONLY` has had all the facts that it may have.
+    // `BY ONLY` has already been tried with all the facts that it allows.
     let is_written = match &theorem.proof {
         Proof::By(hints) => !hints.only,
         Proof::Structured(_) => true,
@@ -40,7 +41,8 @@ pub fn may_follow_steps(program: &Program, theorem: &Fact) -> bool {
         && matches!(claim(program, &theorem.statement), Ok(Claim::Formula(_) | Claim::Invariant { .. }))
 }
 
-/// The alternative that follows the proof of a theorem, if its steps were read. `usual` is the last one that does not.
+/// Builds the alternative that follows the proof of a theorem, if its steps have been loaded. `automatic` is
+/// the last alternative that does not use them.
 pub(crate) fn by_steps(
     program: &Program,
     out: &mut Output,
@@ -53,7 +55,7 @@ pub(crate) fn by_steps(
     if steps.is_empty() {
         return None;
     }
-    let own = out.child(node, BY_STEPS, "along the proof that is written", *span);
+    let own = out.child(node, BY_STEPS, "by its structured proof", *span);
     let mut reader = Reader { program, out, library, index, generic: Generic::of(program) };
     let obligations = match claim {
         Claim::Formula(_) => {
@@ -69,7 +71,7 @@ pub(crate) fn by_steps(
     Some(Alternative::of(BY_STEPS, own, obligations))
 }
 
-/// Makes the obligations of the steps of one theorem.
+/// Translates the proof steps of one theorem into obligations.
 struct Reader<'a> {
     program: &'a Program,
     out: &'a mut Output,
@@ -79,7 +81,7 @@ struct Reader<'a> {
 }
 
 impl<'a> Reader<'a> {
-    /// The obligations that prove a goal, after these steps.
+    /// Adds the obligations that prove a goal by a list of proof steps.
     fn proof(
         &mut self,
         mut context: Context<'a>,
@@ -121,7 +123,7 @@ impl<'a> Reader<'a> {
         self.leaf(&context, &goal, &Cited::default(), node)
     }
 
-    /// Adds what a step claims to what is known on the way to a goal.
+    /// Adds the obligations of an assertion step, and adds its formula to the context.
     fn assert(
         &mut self,
         context: &mut Context<'a>,
@@ -132,15 +134,18 @@ impl<'a> Reader<'a> {
         let (name, mut inner) = (label(step), context.clone());
         let Some(said) = context.read(&step.formula) else { return };
         let Some(claimed) = inner.open(&step.formula, n_assumed, name) else { return };
-        // Where it claims the goal, its case is done with.
+        // A step that concludes the current goal settles its case, so later steps may assume that the case is
+        // false.
         let known =
             if goal.is_some_and(|goal| alike(&claimed, goal)) { excluded(&said, n_assumed) } else { said };
         let proof = self.case(context, inner, &claimed, step, node);
         context.know(name, &known, &proof);
     }
 
-    /// The same as [`Self::step`], of one that assumes more than is known `outside`. If that is an action, the goal is split
-    /// as in an induction first: a proof of the usual size has a few cases that need their steps, and hundreds of steps.
+    /// Like [`Self::prove_step`], for a step that adds assumptions to the context `outside`.
+    ///
+    /// If it assumes an action, the goal is first attempted branch by branch, as for consecution. A typical
+    /// proof has hundreds of steps, but only a few of its cases need them.
     fn case(
         &mut self,
         outside: &Context<'_>,
@@ -160,14 +165,14 @@ impl<'a> Reader<'a> {
         }
         around.retain(|part| !is_action(part));
         let formula = expr::implies(&expr::and(around.into_iter().chain(own), goal.span), goal);
-        let node = self.out.fresh_child(node, &segment(step), "a step of its proof, by action", step.span);
+        let node = self.out.fresh_child(node, &segment(step), "proof step, split by action", step.span);
         let n_before = self.out.tree.obligations.len();
         let Some(split) = by_action(program, self.out, self.library, node, &formula) else { return written };
         self.as_guesses(n_before, Worth::Tentative);
         vec![self.either([("split", split.obligations), ("written", written)], goal, node)]
     }
 
-    /// The obligations that prove a goal by the proof of a step.
+    /// Adds the obligations that prove a goal by the proof of one step.
     fn step(
         &mut self,
         mut context: Context<'a>,
@@ -175,19 +180,19 @@ impl<'a> Reader<'a> {
         step: &Step<Expr>,
         node: NodeId,
     ) -> Vec<ObligationIdx> {
-        let node = self.out.fresh_child(node, &segment(step), "a step of its proof", step.span);
+        let node = self.out.fresh_child(node, &segment(step), "proof step", step.span);
         if !step.steps.is_empty() {
             return self.proof(context, goal, &step.steps, node);
         }
         if let Some(principle) = induction::cited(self.program, &step.cited, &context.cited(&step.cited)) {
-            let own = self.out.child(node, "induction", "what the induction needs", step.span);
+            let own = self.out.child(node, "induction", "premise of the induction rule", step.span);
             let proof = self.leaf(&context, &principle.premise, &step.cited, own);
             context.know(None, &principle.conclusion, &proof);
         }
         self.leaf(&context, &goal, &step.cited, node)
     }
 
-    /// What implies a goal `\E x \in S : P(x)`, for `e \in T`: `e \in S /\ P(e)`.
+    /// Applies `WITNESS e \in T` to a goal `\E x \in S : P(x)`, which gives `e \in S /\ P(e)`.
     fn with_witness(&self, said: &Expr, goal: &Expr) -> Option<Expr> {
         let ExprKind::In(witness, _) = &said.kind else { return None };
         let (placed, rest) = context::instance(self.program, goal, Quantifier::Exists, witness)?;
@@ -195,17 +200,18 @@ impl<'a> Reader<'a> {
     }
 }
 
-/// What stands for a step in the ids of obligations: `2-3` for `<2>3`.
+/// Returns the segment that names a step in obligation ids: `2-3` for `<2>3`.
 fn segment(step: &Step<Expr>) -> String {
     step.name.trim_matches(['<', '>']).replace('>', "-")
 }
 
-/// The name by which later steps have to cite one; what has none is used anyway.
+/// Returns the name by which a step must be cited. An unnamed step is used without being cited.
 fn label(step: &Step<Expr>) -> Option<&str> {
     step.is_named().then_some(&step.name)
 }
 
-/// Of `ASSUME NEW x, P PROVE G`, where `G` is the goal: that there is no such `x`. If there is one, the goal is proved.
+/// Turns `ASSUME NEW x, P PROVE G`, where `G` is the current goal, into `\A x : P => FALSE`. Later steps may
+/// assume this, because otherwise the goal is already proved.
 fn excluded(sequent: &Expr, n_assumed: usize) -> Expr {
     match (&sequent.kind, n_assumed.checked_sub(1)) {
         (_, None) => expr::bool(false, sequent.span),

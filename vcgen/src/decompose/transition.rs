@@ -1,8 +1,8 @@
-//! Lemmas about a step, `J /\ Next => P`: split by action, like the step of an invariant.
+//! Proves an action lemma, `J /\ Next => P`, by splitting the action into branches as for consecution.
 //!
-//! The action among the premises is equivalent to the disjunction of its branches, so the lemma follows if each
-//! branch implies the conclusion. What is said of the state before is known there, as far as it is a premise; a
-//! conjunct `C'` of the conclusion whose `C` is a premise is proved like a conjunct of an invariant.
+//! The action in the premise is equivalent to the disjunction of its branches, so the lemma holds if each
+//! branch implies the conclusion. The state predicates in the premise are hypotheses about the pre-state. A
+//! conjunct `C'` of the conclusion, where `C` is a premise, is proved like a conjunct of an invariant.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -22,16 +22,16 @@ use crate::obligation::{
 };
 use crate::program::Program;
 
-/// A lemma with its parts told apart.
+/// An action lemma, split into premises and conclusion.
 struct Transition {
-    /// What is said of the state before.
+    /// The premises that are state predicates.
     before: Vec<Expr>,
-    /// What is said of the step.
+    /// The premises that are actions.
     actions: Vec<Expr>,
     conclusion: Expr,
 }
 
-/// The alternative that proves a lemma by action; nothing if no action is among its premises.
+/// Builds the alternative that proves a lemma branch by branch; `None` if no premise is an action.
 pub(crate) fn by_action(
     program: &Program,
     out: &mut Output,
@@ -88,7 +88,7 @@ pub(crate) fn by_action(
     Some(Alternative::of("by action", node, obligations))
 }
 
-/// Takes quantifiers and premises off, with names that occur nowhere else.
+/// Splits a lemma into premises and conclusion, with fresh constants for its universal variables.
 fn transition(program: &Program, formula: &Expr) -> Option<Transition> {
     let (mut before, mut actions) = (Vec::new(), Vec::new());
     let mut rest = formula.clone();
@@ -126,13 +126,13 @@ fn ways(program: &Program, actions: &[Expr]) -> Vec<Branch> {
     }
 }
 
-/// What is to be shown of each step.
+/// A conjunct of the conclusion, which is proved for each branch.
 enum Aim {
-    /// A premise goes on to hold.
+    /// `C'`, where `C` is a premise.
     Kept(Leaf),
-    /// Something else holds after the step.
+    /// `C'`, where `C` is any other state predicate.
     After(Leaf),
-    /// Something is true of the step.
+    /// An action formula, with its name.
     OfStep(Expr, String),
 }
 
@@ -154,7 +154,7 @@ fn goals(program: &Program, conclusion: &Expr, known: &[Leaf]) -> Vec<Aim> {
 }
 
 impl Aim {
-    /// What holds after the step, if that is what is to be shown.
+    /// Returns the state predicate that must hold in the post-state; `None` for an action formula.
     fn state(&self) -> Option<&Leaf> {
         match self {
             Self::Kept(leaf) | Self::After(leaf) => Some(leaf),
@@ -206,7 +206,7 @@ impl Aim {
     }
 }
 
-/// `C`, for `C'`: the formula read in the state before, if it speaks of the state after alone.
+/// Returns `C` for `C'`; `None` if the formula also reads the pre-state.
 pub(super) fn before(program: &Program, formula: &Expr) -> Option<Expr> {
     let mut now = BTreeSet::new();
     expr::reads(program, formula, Time::Now, &mut now);
@@ -216,7 +216,7 @@ pub(super) fn before(program: &Program, formula: &Expr) -> Option<Expr> {
     Some(read_before(formula))
 }
 
-/// Whether a node speaks of both states without a prime on it.
+/// Whether a node is an action without an explicit prime, such as `UNCHANGED x`.
 fn is_of_both(program: &Program, node: &Expr) -> bool {
     match &node.kind {
         ExprKind::Unchanged(_) | ExprKind::ActionBox(..) => true,

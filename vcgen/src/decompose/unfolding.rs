@@ -1,7 +1,11 @@
-//! Claims that say of a recursive operator what its definition says: `Sum[n] = IF n = 0 THEN 0 ELSE n + Sum[n - 1]`.
+//! Recognizes goals that restate a recursive definition, such as
+//! `Sum[n] = IF n = 0 THEN 0 ELSE n + Sum[n - 1]`.
 //!
-//! Whoever writes for a proof system states one for each such definition, and a solver is at a loss where both sides of an
-//! equation hold the same quantifiers. Sound: the claim is an instance of the operator's equation, whose guard is known.
+//! TLAPS proofs typically have such a lemma for each recursive definition, and solvers struggle when both
+//! sides of an equation contain the same quantifiers.
+//!
+//! Sound: the goal is an instance of the operator's equation, and the caller establishes the guard of that
+//! instance.
 
 use std::collections::BTreeMap;
 
@@ -15,15 +19,15 @@ use crate::rewrite::{Known, rewrite};
 
 /// An instance of the equation of a recursive operator.
 pub(crate) struct Unfolding {
-    /// Where it holds.
+    /// The condition under which the instance holds.
     pub(crate) guard: Expr,
-    /// The equation of which it is one.
+    /// The general equation.
     pub(crate) equation: Expr,
-    /// What it rests on.
+    /// The termination obligations on which the equation depends.
     pub(crate) sources: Vec<Source>,
 }
 
-/// The instance that a formula is where this is known, if it is one.
+/// Matches a formula against the equation of a recursive operator, up to rewriting in the context `known`.
 pub(crate) fn unfolding(program: &Program, known: &Known, formula: &Expr) -> Option<Unfolding> {
     let (ExprKind::Equal(left, right) | ExprKind::Iff(left, right)) = &formula.kind else { return None };
     let (left, right) = (rewrite(program, known, left), rewrite(program, known, right));

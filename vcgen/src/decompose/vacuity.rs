@@ -1,10 +1,10 @@
-//! Vacuity: premises that contradict each other prove everything, so each set of premises is tried for a
-//! contradiction. These obligations must NOT be provable.
+//! Vacuity checks. Contradictory premises prove everything, so each set of premises gets an obligation with
+//! the goal `FALSE`, which must NOT be provable.
 //!
-//! NOTE(instances): an axiom about all sets goes wrong, where it does, at the empty set and at the infinite
-//! ones: no maximum, no minimum, no number of elements. No term of the module need mention these, so the axiom
-//! is stated at `{}` and at the whole of what the sets are parts of, too. Instances of an assumption follow
-//! from it: what contradicts them contradicts the assumption.
+//! NOTE(instances): an inconsistent axiom about all sets is usually false for the empty set or for an
+//! infinite set, which has no maximum, minimum or cardinality. The module need not mention either, so the
+//! axiom is also instantiated at `{}` and, if it ranges over subsets of `T`, at `T`. This is sound because
+//! the instances follow from the assumption.
 
 use std::collections::BTreeMap;
 
@@ -21,7 +21,7 @@ use crate::obligation::{Hypothesis, Instance, NodeId, ObligationKind, Source, Va
 use crate::program::Program;
 use crate::rewrite::rewrite_closed;
 
-/// The assumptions, axioms and omitted theorems of the module together.
+/// Adds the vacuity check for the assumptions, axioms and omitted theorems of the module together.
 pub(crate) fn assumptions(program: &Program, out: &mut Output, library: &Library) {
     let mut hypotheses = library.assumed(program);
     let Some(first) = hypotheses.first() else { return };
@@ -40,7 +40,7 @@ pub(crate) fn assumptions(program: &Program, out: &mut Output, library: &Library
     out.tree.vacuity.push(VacuityCheck { subject, obligation, span, instances, branch: None });
 }
 
-/// A branch of the next-state action together with the invariant.
+/// Adds the vacuity check for a branch of the next-state action together with the invariant.
 pub(crate) fn action(
     program: &Program,
     out: &mut Output,
@@ -56,13 +56,13 @@ pub(crate) fn action(
     of_branch(program, out, (node, &format!("vacuity.{}", branch.name)), subject, hypotheses, branch);
 }
 
-/// Whether a branch is what is done where no condition holds: `ELSE`, `OTHER`, or no arm of a `CASE`. People write
-/// these for what cannot happen.
+/// Whether a branch is a fallback: `ELSE`, `OTHER`, or the case in which no arm of a `CASE` applies. Such a
+/// branch is often unreachable on purpose.
 fn is_left_over(branch: &str) -> bool {
     branch.split(['.', '#']).rfind(|segment| matches!(*segment, "then" | "else")) == Some("else")
 }
 
-/// The initial predicate.
+/// Adds the vacuity check for a branch of the initial predicate.
 pub(crate) fn initial(
     program: &Program,
     out: &mut Output,
@@ -90,7 +90,7 @@ fn of_branch(
     out.tree.vacuity.push(VacuityCheck { subject, obligation, span, instances: Vec::new(), branch });
 }
 
-/// Adds the definitions of what hypotheses mention: a contradiction may lie behind an opaque operator.
+/// Adds the definitions of the opaque operators in the hypotheses, since they may hide a contradiction.
 fn define(program: &Program, hypotheses: &mut Vec<Hypothesis>, span: Span) {
     let formulas = hypotheses.iter().map(|hypothesis| (&hypothesis.formula, 0));
     let defined = definitions(program, None, (&expr::bool(false, span), 0), formulas);
@@ -99,7 +99,7 @@ fn define(program: &Program, hypotheses: &mut Vec<Hypothesis>, span: Span) {
     hypotheses.extend(new);
 }
 
-/// An obligation whose goal is `FALSE`.
+/// Adds an obligation whose goal is `FALSE`.
 pub(crate) fn must_fail(
     out: &mut Output,
     node: NodeId,
@@ -121,13 +121,13 @@ pub(crate) fn must_fail(
     out.obligation(node, segments, "vacuity", draft)
 }
 
-/// The conditions and next values of a branch one by one, with nothing substituted: what the user wrote, for
-/// telling which of these contradict each other.
+/// Returns the guards and next-value equations of a branch as separate hypotheses, without substituting next
+/// values, so that a contradiction can be reported in terms of the source.
 pub fn as_written(program: &Program, branch: &Branch) -> Vec<Hypothesis> {
     let guards = branch.guards.iter().flat_map(|guard| {
         let span = guard.span;
         let parts = opened(program, &rewrite_closed(program, guard));
-        // What was rewritten to nothing but FALSE still stands where it was written.
+        // A guard that is rewritten to `FALSE` keeps its source location.
         parts
             .into_iter()
             .map(move |part| Expr::new(part.kind.clone(), part.sort.clone(), within(part.span, span)))
@@ -143,14 +143,15 @@ pub fn as_written(program: &Program, branch: &Branch) -> Vec<Hypothesis> {
         .collect()
 }
 
-/// `part` if it lies within `whole`, else `whole`: a span that rewriting took from a definition says less.
+/// Returns `part` if it lies within `whole`, and otherwise `whole`: a span inside an unfolded definition is
+/// less informative.
 fn within(part: Span, whole: Span) -> Span {
     let is_within = part.file == whole.file && part.start >= whole.start && part.end <= whole.end;
     if is_within { part } else { whole }
 }
 
-/// The conjuncts `\A S \in D : P(S)` of an assumption, `S` being a set, at `S = {}` and where `S` is the whole
-/// of what its members come from: the instances, and what they state, rewritten.
+/// Instantiates each conjunct `\A S \in D : P(S)` of an assumption, where `S` is a set, at the empty set and
+/// at the base set of `D`. Returns each instance with its rewritten formula.
 fn at_extremes(program: &Program, hypothesis: &Hypothesis) -> Vec<(Instance, Expr)> {
     let Some(Source::Fact(fact)) = hypothesis.sources.first() else { return Vec::new() };
     let mut universals = Vec::new();
@@ -172,8 +173,8 @@ fn at_extremes(program: &Program, hypothesis: &Hypothesis) -> Vec<(Instance, Exp
     found
 }
 
-/// The universally quantified conjuncts of a formula, through definitions; quantifiers that follow each other
-/// are one.
+/// Collects the universally quantified conjuncts of a formula, through definitions. Directly nested
+/// quantifiers are merged.
 fn collect_universals(program: &Program, formula: &Expr, into: &mut Vec<(Vec<Binder>, Expr)>) {
     match &formula.kind {
         ExprKind::And(items) => items.iter().for_each(|item| collect_universals(program, item, into)),
@@ -193,7 +194,8 @@ fn collect_universals(program: &Program, formula: &Expr, into: &mut Vec<(Vec<Bin
     }
 }
 
-/// `\A x \in D : P` with what `extreme` gives for those of the names that are sets; nothing if it gives none.
+/// Instantiates the variables of `\A x \in D : P` for which `extreme` returns a value; `None` if there are
+/// none.
 fn instance(
     program: &Program,
     binders: &[Binder],
@@ -226,19 +228,19 @@ fn instance(
     Some((Instance { label: String::new(), values, body }, stated))
 }
 
-/// The empty set, for a set.
+/// Returns the empty set, if the variable is a set.
 fn empty(program: &Program, binder: &Binder, sort: &Sort) -> Option<Expr> {
     let span = program.local(binder.local).span;
     matches!(sort, Sort::Set(_)).then(|| Expr::new(ExprKind::SetEnum(Vec::new()), sort.clone(), span))
 }
 
-/// `T` for a part of `T`, if that is one and the same set for all values of other bound names.
+/// Returns `T` if the variable ranges over subsets of `T`, and `T` mentions no other bound variable.
 fn whole(program: &Program, binder: &Binder, _sort: &Sort) -> Option<Expr> {
     let whole = superset(program, binder.domain.as_ref()?)?;
     expr::free_locals(&whole).is_empty().then_some(whole)
 }
 
-/// `T`, if all members of a set are parts of `T` by how it is written: `SUBSET T`, or less.
+/// Returns `T` if a domain is syntactically `SUBSET T` or a subset of it.
 fn superset(program: &Program, domain: &Expr) -> Option<Expr> {
     match &domain.kind {
         ExprKind::Powerset(all) => Some(all.clone()),

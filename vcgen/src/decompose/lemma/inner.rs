@@ -1,7 +1,8 @@
-//! Induction over a name that is not the first: `TypeOK => \A v \in Value, n \in Nat : P`.
+//! Selects an induction variable that is not bound first, such as `n` in
+//! `TypeOK => \A v \in Value, n \in Nat : P`.
 //!
-//! Sound: no name is bound twice, so that `\A` may go outside of premises and of other names; its set stays where it was,
-//! as a premise.
+//! Sound: bound variables are distinct, so the quantifier can be moved outside the premises and the other
+//! quantifiers. Its domain stays in place as a premise.
 
 use lang::typed::{Binder, BuiltinSet, Expr, ExprKind as K, Quantifier};
 
@@ -10,15 +11,15 @@ use crate::expr;
 use crate::program::Program;
 use crate::rewrite::rewrite_closed;
 
-/// The first name that ranges over the naturals, and what is claimed of it.
+/// Returns the first variable that ranges over `Nat`, and the induction predicate for it.
 pub(super) fn natural(program: &Program, claim: &Expr) -> Option<(Binder, Expr)> {
     let is_nat = |set: &Expr| matches!(rewrite_closed(program, set).kind, K::Builtin(BuiltinSet::Nat));
     let own = prefix(claim).0.into_iter().find(|binder| binder.domain.as_ref().is_some_and(is_nat))?;
     Some((own.clone(), freed(program, claim, &own)))
 }
 
-/// The last name that a premise calls finite, or that ranges over the parts of such a set, and what is claimed of it:
-/// that is true of infinite sets anyway.
+/// Returns the last variable that a premise states to be finite, or that ranges over the subsets of such a
+/// set, and the induction predicate for it. The predicate holds trivially for infinite sets.
 pub(super) fn finite(program: &Program, claim: &Expr) -> Option<(Binder, Expr)> {
     let (binders, premises) = prefix(claim);
     let is_finite =
@@ -30,7 +31,7 @@ pub(super) fn finite(program: &Program, claim: &Expr) -> Option<(Binder, Expr)> 
     Some((own.clone(), freed(program, claim, &own)))
 }
 
-/// The names and premises before a conclusion.
+/// Returns the universal binders and the premises that precede the conclusion of a formula.
 fn prefix(mut claim: &Expr) -> (Vec<Binder>, Vec<Expr>) {
     let (mut binders, mut premises) = (Vec::new(), Vec::new());
     loop {
@@ -48,7 +49,7 @@ fn prefix(mut claim: &Expr) -> (Vec<Binder>, Vec<Expr>) {
     }
 }
 
-/// A claim in which one of these names is free.
+/// Removes one binder from a formula, leaving its variable free and its domain as a premise.
 fn freed(program: &Program, claim: &Expr, own: &Binder) -> Expr {
     match &claim.kind {
         K::Quantifier(Quantifier::Forall, binders, body) => {

@@ -19,10 +19,11 @@ pub(super) enum End {
     Last,
 }
 
-/// Both ends, by what is left without them.
+/// Both ends, each with the name of the sequence that remains when it is removed.
 pub(super) const ENDS: [(&str, End); 2] = [("tail", End::First), ("front", End::Last)];
 
-/// `\A s \in Seq(S) : P(s)`, the first binder over sequences taken: binders of one list do not see each other.
+/// Matches `\A s \in Seq(S) : P(s)` on its first binder over sequences. That binder can be moved to the
+/// front, because the domains in one binder list cannot mention its variables.
 pub(super) fn over_sequences(program: &Program, formula: &Expr) -> Option<(Binder, Expr)> {
     let ExprKind::Quantifier(Quantifier::Forall, binders, body) = &formula.kind else { return None };
     let is_over_sequences = |binder: &Binder| {
@@ -35,8 +36,8 @@ pub(super) fn over_sequences(program: &Program, formula: &Expr) -> Option<(Binde
     Some((own, expr::quantifier(Quantifier::Forall, others, body.clone())))
 }
 
-/// `P(s)` from `P(t)` for all `t \in Seq(S)` that are shorter: lengths are naturals, and these are well-founded. For
-/// the sequences that are shorter by one element at either end the premise is also there by itself.
+/// Strong induction on the length of a sequence: proves `P(s)` from `P(t)` for all shorter `t \in Seq(S)`.
+/// The instances for `s` without its first and without its last element are added as separate hypotheses.
 pub(super) fn sequence_induction(
     program: &Program,
     out: &mut Output,
@@ -85,8 +86,9 @@ pub(super) fn sequence_induction(
     )
 }
 
-/// Premises and goal of the plainest induction: other names stand for the same all along, and the claim holds of the
-/// sequence without one end. No premise binds a name then, so that a solver has few sequences to compare.
+/// Returns the premises and the goal of a structural induction that removes one end of the sequence and keeps
+/// the other variables fixed. The induction hypothesis does not quantify over sequences, so the solver has
+/// few of them to compare.
 pub(super) fn by_end(program: &Program, binder: &Binder, body: &Expr, end: End) -> (Vec<Hypothesis>, Expr) {
     let (others, mut claim) = match &body.kind {
         ExprKind::Quantifier(Quantifier::Forall, others, claim) => (&others[..], claim.clone()),
@@ -94,7 +96,7 @@ pub(super) fn by_end(program: &Program, binder: &Binder, body: &Expr, end: End) 
     };
     let sequence = program.rigid(binder.local);
     let mut placed: Vec<Expr> = binder.domain.iter().map(|set| expr::is_in(&sequence, set)).collect();
-    // What ranges over a part of the sequence changes with it.
+    // A variable whose domain depends on the sequence cannot be fixed.
     let is_fixed = |own: &Binder| own.domain.iter().all(|set| !expr::mentions_free(set, binder.local));
     let (fixed, changing): (Vec<Binder>, Vec<Binder>) = others.iter().cloned().partition(is_fixed);
     for own in fixed {
@@ -118,7 +120,7 @@ fn has_some(sequence: &Expr) -> Expr {
     expr::formula(ExprKind::Compare(Comparison::LessEqual, one, length), sequence.span)
 }
 
-/// A sequence without the item at one end.
+/// Builds the sequence without its first or its last element.
 fn without(program: &Program, sequence: &Expr, end: End) -> Expr {
     let (Sort::Function(_, item), span) = (&sequence.sort, sequence.span) else {
         unreachable!("sequences are functions")

@@ -1,8 +1,8 @@
-//! The recursive calls in a body, each with what leads to it.
+//! Finds the recursive calls in a body, each with its path condition.
 //!
-//! A value does not depend on a call in `THEN` where the condition is false, on one in a conjunct where an
-//! earlier conjunct is false, or on one below a binder outside the binder's set. So only where all of this
-//! holds has the call to be smaller.
+//! The value of the body does not depend on a call in a `THEN` branch whose condition is false, in a conjunct
+//! after a false one, or under a binder for values outside its domain. So a call must decrease the measure
+//! only under its path condition.
 
 use lang::source::Span;
 use lang::typed::{Binder, Expr, ExprKind, LocalId, OperatorId, Quantifier};
@@ -15,25 +15,25 @@ use crate::rewrite::rewrite_closed;
 /// One recursive call.
 #[derive(Clone, Debug)]
 pub(super) struct Call {
-    /// Its arguments, or the one argument of a function.
+    /// The arguments of the operator, or the single argument of a function.
     pub(super) args: Vec<Expr>,
-    /// What leads to it, from the outside in.
+    /// The enclosing binders and conditions, outermost first.
     path: Vec<Turn>,
-    /// Where it stands.
+    /// The location of the call.
     pub(super) span: Span,
 }
 
-/// One thing that leads to a call.
+/// One element of the path to a call.
 #[derive(Clone, Debug)]
 enum Turn {
-    /// A name is bound around it.
+    /// An enclosing binder.
     Bound(Binder),
-    /// This holds.
+    /// A condition that holds when the call is evaluated.
     Holds(Expr),
 }
 
 impl Call {
-    /// A claim about the call, under all that leads to it.
+    /// Wraps a formula in the binders and conditions on the path to the call.
     pub(super) fn around(&self, claim: Expr) -> Expr {
         self.path.iter().rev().fold(claim, |inner, turn| match turn {
             Turn::Bound(binder) => expr::quantifier(Quantifier::Forall, vec![binder.clone()], inner),
@@ -41,7 +41,7 @@ impl Call {
         })
     }
 
-    /// The conditions that lead to the call.
+    /// Returns the conditions on the path to the call.
     pub(super) fn conditions(&self) -> impl Iterator<Item = &Expr> {
         self.path.iter().filter_map(|turn| match turn {
             Turn::Holds(condition) => Some(condition),
@@ -50,11 +50,11 @@ impl Call {
     }
 }
 
-/// The calls in a rewritten body, followed by the written calls that rewriting may have dropped: `F(n) - F(n)` is 0 only
-/// if `F(n)` is defined.
+/// Returns the calls in a rewritten body, followed by the source calls that rewriting may have dropped:
+/// `F(n) - F(n)` is 0 only if `F(n)` is defined.
 ///
-/// Calls are compared by arguments and path, not by span: rewriting copies a call when it expands a quantifier or applies a
-/// function constructor, and may drop only some of the copies.
+/// Calls are compared by arguments and path, not just by span: rewriting copies a call when it expands a
+/// quantifier or applies a function constructor, and may drop only some of the copies.
 pub(super) fn with_dropped(
     program: &Program,
     body: &Expr,
@@ -81,8 +81,8 @@ fn is_same_call(program: &Program, one: &Call, other: &Call) -> bool {
     alike(&avoids_values(one), &avoids_values(other))
 }
 
-/// The calls of an operator in its body. For a function, given by its operator's own parameters, `None` if
-/// it is mentioned otherwise than applied to an argument.
+/// Collects the calls of an operator in its body. For a recursive function, `function` has the parameters of
+/// its operator, and the result is `None` if the function occurs other than applied to an argument.
 fn calls(
     body: &Expr,
     operator: OperatorId,
@@ -98,7 +98,8 @@ fn calls(
 struct Walk<'a> {
     operator: OperatorId,
     function: Option<&'a [LocalId]>,
-    /// Whether the body is not rewritten, so that it still applies function constructors and tests membership in filters.
+    /// Whether the body is not rewritten, so that it still applies function constructors and tests membership
+    /// in filters.
     is_written: bool,
     path: Vec<Turn>,
     found: Vec<Call>,
@@ -117,7 +118,8 @@ impl Walk<'_> {
         self.path.truncate(depth);
     }
 
-    /// Items each of which counts only where those before it are true (or, for `\/`, false).
+    /// Visits the operands of `/\` or `\/` with short-circuit semantics: each assumes that the earlier ones
+    /// are true, or false for `\/`.
     fn in_turn(&mut self, items: &[Expr], conjunction: bool) {
         let depth = self.path.len();
         for item in items {
@@ -179,7 +181,7 @@ impl Walk<'_> {
         self.under(binders.iter().cloned().map(Turn::Bound).collect(), body);
     }
 
-    /// Whether an expression is the function itself, with its own parameters.
+    /// Whether an expression is the recursive function itself: its operator, applied to its own parameters.
     fn is_itself(&self, expr: &Expr) -> bool {
         let (Some(params), ExprKind::Apply(operator, args, _)) = (self.function, &expr.kind) else {
             return false;

@@ -1,7 +1,8 @@
-//! The calls that a call of a recursive operator may lead to, as a relation between their arguments and its own.
+//! An invariant of a recursion: a relation between the arguments of the initial call and those of any nested
+//! call.
 //!
-//! Sound: each part holds of the first call, and is kept from caller to callee, by the obligations that the recursion
-//! ends or by the form of the argument.
+//! Sound: each conjunct holds for the initial call and is preserved from caller to callee, either by the
+//! termination obligations or by the syntactic form of the argument.
 
 use lang::sort::Sort;
 use lang::typed::{Binder, Expr, ExprKind as K, LocalId, Quantifier};
@@ -12,12 +13,12 @@ use crate::alpha::alike;
 use crate::expr::{self, domain};
 use crate::program::Program;
 
-/// What is known of the arguments of later calls.
+/// The relation between the arguments of the initial call and those of a nested call.
 #[derive(Clone, Debug)]
 pub(crate) struct Descent {
-    /// For each argument its name, and if calls change it a name for what it was at first.
+    /// For each argument, its variable and, if calls change it, a variable for its initial value.
     pub(crate) arguments: Vec<(LocalId, Option<LocalId>)>,
-    /// What holds of these names.
+    /// The relation between these variables.
     pub(crate) relation: Expr,
 }
 
@@ -40,8 +41,8 @@ pub(super) fn descent(program: &Program, definition: &Definition, measure: &Meas
     Descent { arguments, relation: expr::and(known, definition.body.span) }
 }
 
-/// What a function keeps of the first one, where calls give it these values: updates keep the domain, and parts of a
-/// sequence have no other items.
+/// Returns the properties of a function argument that all recursive calls preserve: an `EXCEPT` keeps the
+/// domain, a sequence stays a sequence, and a subsequence has no new elements.
 fn kept(program: &Program, [own, first]: [&Expr; 2], values: &[&Expr]) -> Vec<Expr> {
     let (Some(now), Some(before)) = (domain(own), domain(first)) else { return Vec::new() };
     let all = |is_so: &dyn Fn(&K) -> bool| values.iter().all(|value| is_in_each_case(value, own, is_so));
@@ -62,7 +63,8 @@ fn kept(program: &Program, [own, first]: [&Expr; 2], values: &[&Expr]) -> Vec<Ex
     known
 }
 
-/// What calls make of an argument whatever it was: a function with a fixed domain, or a value of a fixed function.
+/// Describes an argument that every call replaces by a function with a fixed domain, or by a value of a fixed
+/// function: it has one of these forms or its initial value.
 fn given_anew(program: &Program, [own, first]: [&Expr; 2], values: &[&Expr]) -> Option<Expr> {
     let is_fixed = |part: &Expr| expr::free_locals(part).is_empty();
     let ways = values.iter().map(|value| match &value.kind {
@@ -75,7 +77,7 @@ fn given_anew(program: &Program, [own, first]: [&Expr; 2], values: &[&Expr]) -> 
     Some(expr::or(ways.chain([Some(expr::equal(own, first))]).collect::<Option<Vec<_>>>()?, own.span))
 }
 
-/// A name for the arguments of a function, and its value there.
+/// Returns a fresh binder over the domain of a function, and the value of the function at that variable.
 fn each_value(program: &Program, function: &Expr) -> Option<(Binder, Expr)> {
     let Sort::Function(from, to) = &function.sort else { return None };
     let local = program.fresh("i", (**from).clone(), function.span);
@@ -88,7 +90,8 @@ fn is_value_of(program: &Program, item: &Expr, function: &Expr) -> Option<Expr> 
     Some(expr::quantifier(Quantifier::Exists, vec![argument], expr::equal(item, &value)))
 }
 
-/// Whether a value is of some form, or is `own`, in each case in which it has one: a choice among nothing has none.
+/// Whether every branch of a conditional value has the expected form or is the unchanged `argument`. A
+/// `CHOOSE` with the body `FALSE` is undefined, and is ignored.
 fn is_in_each_case(value: &Expr, own: &Expr, is_so: &dyn Fn(&K) -> bool) -> bool {
     match &value.kind {
         K::If(_, then, otherwise) => [then, otherwise].iter().all(|case| is_in_each_case(case, own, is_so)),
@@ -97,7 +100,7 @@ fn is_in_each_case(value: &Expr, own: &Expr, is_so: &dyn Fn(&K) -> bool) -> bool
     }
 }
 
-/// Whether something is a sequence by its form.
+/// Whether an expression is syntactically a sequence.
 pub(crate) fn is_sequence(kind: &K) -> bool {
     match kind {
         K::Sequence(_) => true,

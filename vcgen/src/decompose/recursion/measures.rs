@@ -1,14 +1,14 @@
-//! Measures: what gets smaller with each recursive call, and cannot get smaller for ever.
+//! Termination measures (ranking functions) for recursive definitions. The supported measures are:
 //!
-//! - A whole number `m` that is not negative at the caller, and smaller at the callee. `m` is `n - b` for an
-//!   argument `n` that goes down, with the bound `b` that the domain or the conditions before the calls give;
-//!   or `b - n` for one that goes up.
-//! - Two such numbers in turn: the first one decreases, or it stays and the second one does.
+//! - An integer that is nonnegative in the caller and smaller in the callee. It is `n - b` for a decreasing
+//!   argument `n`, or `b - n` for an increasing one. The bound `b` comes from the domain or the path
+//!   conditions.
+//! - A lexicographic pair of such integers.
 //! - A finite set that loses elements.
-//! - A sequence that gets shorter: its length is such a number.
+//! - The length of a sequence.
 //!
-//! Each is a well-founded order. Which one is tried is a guess from how calls are written; the obligations
-//! decide whether it was right.
+//! Each order is well founded. The measure is guessed from the syntax of the calls, and the termination
+//! obligations check the guess.
 
 use std::collections::BTreeSet;
 
@@ -23,38 +23,39 @@ use crate::expr;
 use crate::program::Program;
 use crate::rewrite::rewrite_closed;
 
-/// A measure, over the names that calls give values to.
+/// A measure over the arguments of a recursive definition.
 #[derive(Clone, Debug)]
 pub(super) struct Measure {
     order: Order,
-    /// Where an operator's equation is to hold.
+    /// The conditions under which the equation of an operator holds.
     pub(super) guards: Vec<Expr>,
 }
 
 #[derive(Clone, Debug)]
 enum Order {
-    /// Whole numbers, the first one that changes decreases.
+    /// Integers in lexicographic order.
     Numbers(Vec<Expr>),
-    /// A set loses elements; for a function, what says that the set is finite.
+    /// A set ordered by strict inclusion. For a function, also the formula that states finiteness.
     Set(Expr, Option<Expr>),
 }
 
 impl Measure {
-    /// The guards that a callee has to satisfy. A part of a finite set is finite: that need not be proved.
+    /// Returns the guards that must be proved for the callee. A set measure has none, because a subset of a
+    /// finite set is finite.
     pub(super) fn guards_to_keep(&self) -> impl Iterator<Item = &Expr> {
         let needed = matches!(self.order, Order::Numbers(_));
         self.guards.iter().filter(move |_| needed)
     }
 
-    /// What a function over the parts of a set needs of its operator's parameters: that the set is finite. Nothing says so of
-    /// all parameters, so that the function is known for those of which it is true.
+    /// Returns the finiteness condition of a function over subsets, if it depends on the operator's
+    /// parameters. It cannot be proved for all parameter values, so it becomes a premise of the equation.
     pub(super) fn premise(&self, params: &[LocalId]) -> Option<&Expr> {
         let Order::Set(_, Some(finite)) = &self.order else { return None };
         let free = expr::free_locals(finite);
         (!free.is_empty() && free.iter().all(|local| params.contains(local))).then_some(finite)
     }
 
-    /// The positions of those arguments that it speaks of.
+    /// Returns the positions of the arguments that the measure mentions.
     pub(super) fn positions(&self, arguments: &[LocalId]) -> Vec<usize> {
         let parts: Vec<&Expr> = match &self.order {
             Order::Numbers(numbers) => numbers.iter().collect(),
@@ -64,7 +65,8 @@ impl Measure {
         (0..arguments.len()).filter(|position| free.contains(&arguments[*position])).collect()
     }
 
-    /// That the measure is no greater than `at_first`.
+    /// Builds the formula that the measure is at most its initial value. `at_first` substitutes the initial
+    /// arguments.
     pub(super) fn at_most(&self, at_first: &dyn Fn(&Expr) -> Expr) -> Option<Expr> {
         Some(match &self.order {
             Order::Numbers(numbers) => {
@@ -75,7 +77,7 @@ impl Measure {
         })
     }
 
-    /// That the measure decreases from the caller to the callee.
+    /// Builds the formula that the measure decreases from the caller to the callee.
     pub(super) fn decrease(&self, program: &Program, call: &Call, at_call: &dyn Fn(&Expr) -> Expr) -> Expr {
         let span = call.span;
         match &self.order {
@@ -125,7 +127,7 @@ fn minus(left: &Expr, right: &Expr) -> Expr {
     Expr::new(kind, Sort::Int, left.span)
 }
 
-/// How an argument changes from call to call.
+/// How an argument changes in one recursive call.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Change {
     Same,
@@ -134,15 +136,15 @@ enum Change {
     Other,
 }
 
-/// A number or a set that calls give a value to: an argument, or a component of one.
+/// A candidate for a measure: an argument, or a component of a tuple argument.
 struct Slot {
     own: Expr,
     changes: Vec<Change>,
-    /// What the domain says of it, for functions.
+    /// The set that it ranges over, if a function is defined.
     domain: Option<Expr>,
 }
 
-/// The most promising measure; else what stands in the way.
+/// Guesses the most promising measure, or returns the location of the offending call and an explanation.
 pub(super) fn measure(program: &Program, definition: &Definition) -> Result<Measure, (Span, &'static str)> {
     if definition.calls.is_empty() {
         return Ok(Measure { order: Order::Numbers(Vec::new()), guards: Vec::new() });
@@ -202,7 +204,7 @@ pub(super) fn measure(program: &Program, definition: &Definition) -> Result<Meas
         |call: &usize| slots.iter().all(|slot| matches!(slot.changes[*call], Change::Same | Change::Up));
     let call = (0..definition.calls.len()).find(guilty).unwrap_or(0);
     let at = definition.calls.get(call).map_or(definition.body.span, |call| call.span);
-    Err((at, "no argument of this call visibly gets smaller"))
+    Err((at, "no argument of this call is seen to decrease"))
 }
 
 fn slots(program: &Program, definition: &Definition) -> Vec<Slot> {
@@ -278,13 +280,13 @@ fn change(own: &Expr, value: &Expr) -> Change {
     }
 }
 
-/// What the conditions before a call say of a number, and how far it is bound by them.
+/// The bounds on an integer that the path condition of a call mentions.
 struct Bounds {
-    /// It is at least one of these.
+    /// Lower bounds.
     low: Vec<Expr>,
-    /// It is at most one of these.
+    /// Upper bounds.
     high: Vec<Expr>,
-    /// It is none of these.
+    /// Excluded values, as in `n # 0`.
     other: Vec<Expr>,
 }
 
@@ -321,7 +323,7 @@ fn bound(own: &Expr, condition: &Expr, positive: bool, into: &mut Bounds) {
     }
 }
 
-/// The bounds of the members of a set of numbers.
+/// Collects the bounds on the members of a set of integers.
 fn range(set: &Expr, into: &mut Bounds) {
     match &set.kind {
         ExprKind::Builtin(BuiltinSet::Nat) => into.low.push(int(0, set.span)),
@@ -342,7 +344,8 @@ fn literal(expr: &Expr) -> Option<i128> {
     }
 }
 
-/// One bound for all calls: the least number among them, or else an expression that all of them have.
+/// Finds one bound for all calls: the least or greatest literal, or else an expression that bounds every call
+/// and that no call changes.
 fn common(program: &Program, definition: &Definition, of_calls: &[Vec<Expr>], least: bool) -> Option<Expr> {
     let literals: Vec<i128> = of_calls.iter().flatten().filter_map(literal).collect();
     let every = |has: &dyn Fn(&Expr) -> bool| of_calls.iter().all(|bounds| bounds.iter().any(has));
@@ -355,7 +358,7 @@ fn common(program: &Program, definition: &Definition, of_calls: &[Vec<Expr>], le
     first.iter().find(|bound| steady(bound) && every(&|other| alike(other, bound))).cloned()
 }
 
-/// Whether an expression has the same value at all calls as it has at the caller.
+/// Whether an expression has the same value in every callee as in the caller.
 fn is_steady(program: &Program, definition: &Definition, bound: &Expr) -> bool {
     let free = expr::free_locals(bound);
     let params = &program.module.operators[definition.operator].params;
@@ -370,7 +373,8 @@ fn is_steady(program: &Program, definition: &Definition, bound: &Expr) -> bool {
         )
 }
 
-/// `n - b`, with the bound that the domain or conditions give; else `n - b` where it is not negative.
+/// Builds the measure `n - b`. If neither the domain nor the path conditions give a lower bound `b`, the
+/// equation is guarded by `n - b >= 0`, where `b` is an excluded value or 0.
 fn falling(program: &Program, definition: &Definition, slot: &Slot) -> Measure {
     let found: Vec<Bounds> = definition.calls.iter().map(|call| bounds(program, &slot.own, call)).collect();
     let lows: Vec<Vec<Expr>> = found.iter().map(|bounds| bounds.low.clone()).collect();
@@ -387,7 +391,7 @@ fn falling(program: &Program, definition: &Definition, slot: &Slot) -> Measure {
     number(minus(&slot.own, &base), guarded)
 }
 
-/// `b - n`, with the bound that the domain or the conditions give.
+/// Builds the measure `b - n`, with an upper bound `b` from the domain or the path conditions.
 fn rising(program: &Program, definition: &Definition, slot: &Slot) -> Option<Measure> {
     let found: Vec<Bounds> = definition.calls.iter().map(|call| bounds(program, &slot.own, call)).collect();
     let highs: Vec<Vec<Expr>> = found.iter().map(|bounds| bounds.high.clone()).collect();
@@ -413,7 +417,7 @@ fn is_indexed(sort: &Sort) -> bool {
     matches!(sort, Sort::Function(from, _) if **from == Sort::Int)
 }
 
-/// The length of a sequence; an operator's equation is to hold for sequences.
+/// Builds the measure `Len(s)`. The equation of an operator is guarded by `s` being a sequence.
 fn shortening(program: &Program, definition: &Definition, slot: &Slot) -> Measure {
     let length = Expr::new(ExprKind::Len(slot.own.clone()), Sort::Int, slot.own.span);
     let is_sequence = expr::formula(ExprKind::IsSequence(slot.own.clone()), slot.own.span);
@@ -433,7 +437,7 @@ fn shrinking(definition: &Definition, slot: &Slot) -> Measure {
     if definition.domain.is_none() {
         return Measure { order: Order::Set(slot.own.clone(), None), guards: vec![finite(&slot.own)] };
     }
-    // Parts of a finite set are finite.
+    // Subsets of a finite set are finite.
     let whole = match slot.domain.as_ref().map(|domain| &domain.kind) {
         Some(ExprKind::Powerset(of)) => of,
         _ => &slot.own,

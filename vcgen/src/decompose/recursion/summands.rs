@@ -1,5 +1,6 @@
-//! Recursive definitions that add something up over a finite set, whatever the order in which it is taken apart:
-//! `Sum(S) == IF S = {} THEN b ELSE LET x == CHOOSE x \in S : TRUE IN e(x) + Sum(S \ {x})`, and functions like it.
+//! Recognizes recursive operators and functions that compute a sum over a finite set, independently of the
+//! order of its elements:
+//! `Sum(S) == IF S = {} THEN b ELSE LET x == CHOOSE x \in S : TRUE IN e(x) + Sum(S \ {x})`.
 
 use std::collections::BTreeMap;
 
@@ -11,51 +12,52 @@ use crate::expr;
 use crate::program::Program;
 use crate::rewrite::rewrite_closed;
 
-/// What a recursive operator adds up.
+/// A recursive definition that is recognized as a sum.
 #[derive(Clone, Debug)]
 pub(crate) struct Adds {
-    /// The names of the operator's arguments.
+    /// The parameters of the operator.
     params: Vec<LocalId>,
-    /// Whether the rest is to be read in the state that an application speaks of.
+    /// Whether the expressions are unprimed, so that they must be primed for a primed application.
     is_timeless: bool,
-    /// The parameter that is the set; of a function, none.
+    /// The position of the set parameter; `None` for a function.
     position: Option<usize>,
-    /// For a function, the set whose parts it is defined for, or whose finite parts.
+    /// The domain, if a function is defined.
     within: Option<Within>,
-    /// The name of an element in the summand.
+    /// The variable that stands for an element in the summand.
     element: LocalId,
-    /// What is added for each element.
+    /// The term that is added for each element.
     summand: Expr,
-    /// What the sum begins with.
+    /// The value for the empty set.
     base: Expr,
 }
 
-/// Parts of which set a function is defined for.
+/// The domain of a summing function: all subsets, or the finite subsets, of a base set.
 #[derive(Clone, Debug)]
 pub(crate) struct Within {
     pub(crate) whole: Expr,
-    /// Of all parts and not only of finite ones: then the recursion ends only if the set is finite.
+    /// Whether the domain has all subsets. In that case the recursion terminates only if the base set is
+    /// finite.
     pub(crate) has_all: bool,
 }
 
-/// A sum over a closed set.
+/// An application of a summing definition to a particular set.
 #[derive(Clone, Debug)]
 pub(crate) struct Sum {
-    /// The sum as it is written.
+    /// The application itself.
     pub(crate) value: Expr,
-    /// What it is over.
+    /// The set that is summed over.
     pub(crate) set: Expr,
-    /// For a function, a set that `set` has to be a part of.
+    /// For a function, the domain to which `set` must belong.
     pub(crate) within: Option<Within>,
-    /// The name of an element in the summand.
+    /// The variable that stands for an element in the summand.
     pub(crate) element: LocalId,
-    /// What is added for each element.
+    /// The term that is added for each element.
     pub(crate) summand: Expr,
-    /// What the sum begins with.
+    /// The value for the empty set.
     pub(crate) base: Expr,
 }
 
-/// What a recursive operator adds up, if it does.
+/// Recognizes the definition of a recursive operator as a sum.
 pub(crate) fn adds(program: &Program, operator: OperatorId) -> Option<Adds> {
     let definition = &program.module.operators[operator];
     if let ExprKind::Function(Binder { local, domain: Some(domain) }, body) = &definition.body.kind {
@@ -85,7 +87,7 @@ pub(crate) fn adds(program: &Program, operator: OperatorId) -> Option<Adds> {
     Some(Adds { is_timeless: true, ..adds })
 }
 
-/// What an operator adds up after a step, as its equation there says, in which variables have their next values.
+/// Recognizes a sum in the post-state equation of an operator, in which next values are substituted.
 pub(crate) fn adds_after(program: &Program, operator: OperatorId, equation: &Expr) -> Option<Adds> {
     let mut stated = equation.clone();
     loop {
@@ -108,7 +110,7 @@ fn is_set(program: &Program, local: LocalId) -> bool {
     matches!(program.sort_of(local), Sort::Set(_))
 }
 
-/// What an operator adds up over one of its arguments.
+/// Recognizes a sum over one of the set parameters of an operator.
 fn over_argument(
     program: &Program,
     operator: OperatorId,
@@ -136,7 +138,7 @@ fn over_argument(
     None
 }
 
-/// Whether an expression is the operator applied to its own parameters, but for one.
+/// Whether an expression applies the operator to its own parameters, except at the position `but`.
 fn is_own(e: &Expr, operator: OperatorId, time: Time, params: &[LocalId], but: Option<usize>) -> bool {
     let ExprKind::Apply(id, args, at) = &e.kind else { return false };
     let same = |(position, (arg, param)): (usize, (&Expr, &LocalId))| {
@@ -145,7 +147,7 @@ fn is_own(e: &Expr, operator: OperatorId, time: Time, params: &[LocalId], but: O
     *id == operator && *at == time && args.iter().zip(params).enumerate().all(same)
 }
 
-/// The expression with the bodies of all operators that are not recursive.
+/// Unfolds all operators in an expression that are not recursive.
 fn opened(program: &Program, e: &Expr) -> Expr {
     let e = expr::map_children(e, &mut |child| opened(program, child));
     match &e.kind {
@@ -156,7 +158,7 @@ fn opened(program: &Program, e: &Expr) -> Expr {
     }
 }
 
-/// `S` if a set is `SUBSET S` or `{T \in SUBSET S : IsFiniteSet(T)}`: with each finite set all parts of it.
+/// Matches `SUBSET S` or `{T \in SUBSET S : IsFiniteSet(T)}`. Both domains are closed under subsets.
 fn parts_of(domain: &Expr) -> Option<Within> {
     match &domain.kind {
         ExprKind::Powerset(whole) => Some(Within { whole: whole.clone(), has_all: true }),
@@ -169,8 +171,8 @@ fn parts_of(domain: &Expr) -> Option<Within> {
     }
 }
 
-/// The summand and what the sum begins with, for a body of the right form; `own` is the argument of a recursive
-/// call.
+/// Matches the body of a sum, and returns the element variable, the summand and the base value.
+/// `call_argument` returns the set argument if an expression is a recursive call.
 fn taken_apart(
     program: &Program,
     body: &Expr,
@@ -206,7 +208,7 @@ fn taken_apart(
     (!mentions(&summand) && !mentions(base)).then(|| (element, summand, base.clone()))
 }
 
-/// `S = {}`, also as rewriting puts it: `\A x \in S : FALSE`.
+/// Matches `S = {}` and its rewritten form `\A x \in S : FALSE`.
 fn is_empty(condition: &Expr, set: LocalId) -> bool {
     let is_own = |e: &Expr| matches!(e.kind, ExprKind::Local(id) if id == set);
     if let ExprKind::Quantifier(Quantifier::Forall, binders, body) = &condition.kind {
@@ -218,7 +220,7 @@ fn is_empty(condition: &Expr, set: LocalId) -> bool {
     (is_own(left) && is_none(right)) || (is_none(left) && is_own(right))
 }
 
-/// `CHOOSE x \in S : TRUE`, or `CHOOSE x : x \in S`: some element if there is any.
+/// Matches the choice of an arbitrary element: `CHOOSE x \in S : TRUE` or `CHOOSE x : x \in S`.
 fn takes_any(taken: &Expr, set: LocalId) -> bool {
     let ExprKind::Choose(binder, condition) = &taken.kind else { return false };
     let is_own = |e: &Expr| matches!(e.kind, ExprKind::Local(id) if id == set);
@@ -249,7 +251,7 @@ fn replaced(e: &Expr, what: &Expr, by: &Expr) -> Expr {
 }
 
 impl Adds {
-    /// The sum that an application of the operator (or of the function that it is) is.
+    /// Instantiates the sum for an application of the operator, or of the function that it defines.
     pub(crate) fn at(&self, program: &Program, value: &Expr) -> Option<Sum> {
         let (applied, argument) = match &value.kind {
             ExprKind::Index(function, argument) => (function, Some(argument)),

@@ -1,10 +1,11 @@
-//! Which alternative of an abstract action a step takes, and with which arguments: guesses, which obligations
-//! then prove.
+//! Guesses which disjunct of an abstract action a step simulates, and the witnesses for its parameters. The
+//! guesses are checked by obligations.
 //!
-//! A parameter is matched where the abstract action has it in a place of a next value in which the step has a
-//! term: `[f EXCEPT ![p] = q]` and `[f EXCEPT ![a] = m.bal]` give `a` for `p` and `m.bal` for `q`. Other terms
-//! of its sort come after: those that the user names, what has changed in a set, the parameters of the step, the
-//! terms that it speaks of. Rewriting tells how far each choice holds, and which is none.
+//! Witnesses are found by matching abstract next values against concrete ones: `[f EXCEPT ![p] = q]` and
+//! `[f EXCEPT ![a] = m.bal]` give `a` for `p` and `m.bal` for `q`. Terms from the user's `Witness` hints are
+//! tried before the matched ones. Other terms of the right sort come last: changed elements of sets, the
+//! parameters of the step, and its subterms. Rewriting ranks the guesses and discards those that it shows to
+//! be false.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::mem::discriminant;
@@ -20,45 +21,46 @@ use crate::program::Program;
 use crate::rewrite::rewrite;
 use crate::well_definedness::Condition;
 
-/// Candidates for each parameter.
+/// The maximum number of candidate terms for each parameter.
 const MAX_CANDIDATES: usize = 4;
-/// Choices for one alternative that rewriting looks at, and that are handed on.
+/// The maximum numbers of guesses for one disjunct that are ranked by rewriting, and that are returned.
 const MAX_TRIED: usize = 32;
 const MAX_KEPT: usize = 2;
 
-/// One alternative of an abstract action, with arguments.
+/// A guess: one disjunct of an abstract action, with witnesses for its parameters.
 pub(super) struct Choice {
-    /// The alternative's name.
+    /// The name of the disjunct.
     pub(super) alternative: String,
-    /// What its parameters stand for; one that has no candidate is left to the solver.
+    /// The witness for each parameter. A parameter without one is left to the solver.
     arguments: Vec<(LocalId, Option<Expr>)>,
-    /// What is to be shown.
+    /// The instantiated conjuncts to prove.
     pub(super) conjuncts: Vec<Expr>,
-    /// How many of these rewriting leaves open: equations of next values first, then all. An equation that it
-    /// does not close is a sign that the step does something else.
+    /// The numbers of conjuncts that rewriting leaves open: those about next values, and all of them. An open
+    /// next-value equation suggests that the step simulates a different disjunct.
     n_open: (usize, usize),
-    /// Whether a parameter is what has changed in a set.
+    /// Whether some witness is an element that the step adds to or removes from a set.
     takes_changed: bool,
-    /// The alternative's text.
+    /// The location of the disjunct.
     pub(super) span: Span,
 }
 
 impl Choice {
-    /// The likelier a choice is, the less: what has changed in a set is told by the equations of next values
-    /// first, then by the element.
+    /// Returns a sort key that is lower for better guesses. It prefers fewer open next-value equations, then
+    /// a witness that is a changed element, then fewer open conjuncts.
     pub(super) fn rank(&self) -> impl Ord + use<> {
         let (n_equations, n_conjuncts) = self.n_open;
         (n_equations, !self.takes_changed, n_conjuncts)
     }
 
-    /// A condition of the alternative for these arguments, and for all values of the parameters that have none.
+    /// Instantiates a well-definedness condition with the witnesses. Parameters without one are quantified
+    /// universally.
     pub(super) fn instantiate(&self, program: &Program, condition: &Condition) -> Condition {
         let map = self.arguments.iter().filter_map(|(param, value)| Some((*param, value.clone()?))).collect();
         let open = self.arguments.iter().filter(|(_, value)| value.is_none()).map(|(param, _)| *param);
         condition.instantiate(program, &map, Time::Now).for_all(&open.collect::<Vec<_>>())
     }
 
-    /// `V!VoteFor(a = a, b = m.bal)`.
+    /// Formats the guess, for example as `V!VoteFor(a = a, b = m.bal)`.
     pub(super) fn display(&self, program: &Program) -> String {
         let arguments: Vec<String> = self
             .arguments
@@ -75,20 +77,21 @@ impl Choice {
     }
 }
 
-/// Terms that may stand for a parameter.
+/// The candidate terms for witnesses.
 pub(super) struct Terms {
-    /// Those that the user names.
+    /// The terms that the user's `Witness` hints name.
     hinted: Vec<Expr>,
-    /// What has changed in sets.
+    /// The elements that are added to or removed from sets.
     changed: BTreeSet<Key>,
-    /// All others, the likeliest first.
+    /// All terms of the step, most promising first.
     others: Vec<Expr>,
-    /// The names that a term may mention: others mean nothing outside of what binds them.
+    /// The variables that a witness may mention. Any other would escape its binder.
     scope: BTreeSet<LocalId>,
 }
 
 impl Terms {
-    /// The terms of a step: `changed` is what has changed in sets, `hints` are terms as the user wrote them.
+    /// Collects the candidate terms of a step. `changed` has the changed elements of sets, and `hints` has
+    /// the source text of the hinted terms.
     pub(super) fn of(
         program: &Program,
         step: &Step<'_>,
@@ -123,7 +126,7 @@ fn named(program: &Program, local: LocalId) -> Expr {
     program.named(local)
 }
 
-/// The terms in an expression that denote elements rather than say something of them, outermost first.
+/// Collects the subterms of an expression that may serve as witnesses, outermost first.
 fn terms_in(expr: &Expr, into: &mut Vec<Expr>) {
     match &expr.kind {
         ExprKind::Local(_)
@@ -140,7 +143,7 @@ fn terms_in(expr: &Expr, into: &mut Vec<Expr>) {
     expr.for_each_child(&mut |child| terms_in(child, into));
 }
 
-/// The conjuncts of an alternative of an action, in the order of the text.
+/// Returns the conjuncts of a disjunct of an action, in source order.
 pub(super) fn conjuncts(program: &Program, alternative: &Branch) -> Vec<Expr> {
     let equations = alternative.equations.iter().map(|(variable, value)| {
         let symbol = &program.module.variables[*variable];
@@ -152,7 +155,7 @@ pub(super) fn conjuncts(program: &Program, alternative: &Branch) -> Vec<Expr> {
     all
 }
 
-/// The best choices of arguments for an alternative of the abstract action, best first.
+/// Returns the best guesses for one disjunct of the abstract action, best first.
 pub(super) fn choices(
     program: &Program,
     step: &Step<'_>,
@@ -184,8 +187,7 @@ pub(super) fn choices(
     found
 }
 
-/// One candidate for each parameter, the likeliest combinations first: those in which few are far down their
-/// lists.
+/// Enumerates combinations of one candidate for each parameter, by beam search on the sum of their ranks.
 fn combinations(candidates: &[Vec<Option<Expr>>]) -> Vec<Vec<Option<Expr>>> {
     let mut ranked: Vec<(usize, Vec<Option<Expr>>)> = vec![(0, Vec::new())];
     for own in candidates {
@@ -204,7 +206,7 @@ fn combinations(candidates: &[Vec<Option<Expr>>]) -> Vec<Vec<Option<Expr>>> {
     ranked.into_iter().map(|(_, chosen)| chosen).collect()
 }
 
-/// A choice, unless rewriting finds that a conjunct of it is false.
+/// Builds the guess for some witnesses; `None` if rewriting shows one of its conjuncts to be false.
 fn choice(
     program: &Program,
     step: &Step<'_>,
@@ -230,7 +232,7 @@ fn choice(
             stated.push(own);
         }
     }
-    // What is said of parameters without a candidate is said together: of some values.
+    // The conjuncts that mention parameters without a witness are proved together, under one existential.
     if !left.is_empty() {
         let binders = open.iter().map(|param| Binder { local: *param, domain: None }).collect();
         stated.push(expr::quantifier(Quantifier::Exists, binders, expr::and(left, alternative.span)));
@@ -258,7 +260,8 @@ fn choice(
     })
 }
 
-/// Terms of the step that stand where the abstract action has a parameter, for equations between next values.
+/// Matches the equations for abstract next values against the step, and returns the matched terms by
+/// parameter.
 fn matched(
     program: &Program,
     step: &Step<'_>,
@@ -285,7 +288,7 @@ fn matched(
     found
 }
 
-/// Holds one node of the pattern that has a parameter as a child against all nodes of the value like it.
+/// Matches a pattern node that has a parameter as a child against every node of the same form in the value.
 fn match_part(pattern: &Expr, value: &Expr, params: &[LocalId], found: &mut BTreeMap<LocalId, Vec<Expr>>) {
     let own = children(pattern);
     let is_param = |child: &Expr| matches!(child.kind, ExprKind::Local(local) if params.contains(&local));

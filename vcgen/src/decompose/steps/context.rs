@@ -1,6 +1,7 @@
-//! What a step of a structured proof sees: names, assumptions, and the steps before it.
+//! The context of a step in a structured proof: the declared variables, the assumptions, and the earlier
+//! steps.
 //!
-//! Invariant: each name stands for one that occurs nowhere else, and of which only what is listed here is known.
+//! Each declared variable is mapped to a fresh constant, which only the formulas in the context constrain.
 
 use std::collections::BTreeMap;
 
@@ -13,25 +14,25 @@ use crate::expr;
 use crate::obligation::{Hypothesis, ObligationIdx, Source};
 use crate::program::Program;
 
-/// What a step sees.
+/// The variables, assumptions and earlier steps that are in scope at a proof step.
 #[derive(Clone)]
 pub(super) struct Context<'p> {
     program: &'p Program,
     names: BTreeMap<LocalId, Expr>,
     known: Vec<Known>,
-    /// What all steps cite from here on.
+    /// The facts and definitions that `USE` makes available to all later steps.
     standing: Cited,
 }
 
-/// An assumption or a step.
+/// An assumption or an earlier step.
 #[derive(Clone)]
 struct Known {
-    /// The name by which it has to be cited, if it has one.
+    /// The name by which it must be cited, if it has one.
     name: Option<String>,
     written: Expr,
-    /// Its leaves, rewritten.
+    /// The conjunction of its rewritten leaves.
     formula: Expr,
-    /// The obligations that prove it; none for an assumption.
+    /// The obligations that prove it; empty for an assumption.
     sources: Vec<Source>,
 }
 
@@ -40,7 +41,8 @@ impl<'p> Context<'p> {
         Self { program, names: BTreeMap::new(), known: Vec::new(), standing: Cited::default() }
     }
 
-    /// What a formula of a step says here; nothing if one of its names was bound by a step that is left out.
+    /// Substitutes the fresh constants into the formula of a step; `None` if a skipped step declares one of
+    /// its variables.
     pub(super) fn read(&self, written: &Expr) -> Option<Expr> {
         let is_known = expr::free_locals(written).iter().all(|name| self.names.contains_key(name));
         is_known.then(|| self.said(written))
@@ -50,7 +52,7 @@ impl<'p> Context<'p> {
         expr::substitute(self.program, written, &self.names)
     }
 
-    /// Assumes so many quantifiers and premises of a formula, and gives what is left to prove.
+    /// Assumes the first `n_assumed` quantifiers and premises of a formula, and returns the remaining goal.
     pub(super) fn open(&mut self, written: &Expr, n_assumed: usize, name: Option<&str>) -> Option<Expr> {
         let mut rest = written;
         for _ in 0..n_assumed {
@@ -65,7 +67,8 @@ impl<'p> Context<'p> {
         Some(self.said(rest))
     }
 
-    /// Gives new names to what these obligations prove to exist. Where they lie need not be cited.
+    /// Applies `PICK`: Skolemizes an existential formula that `proof` establishes. The domains of its
+    /// variables are available without being cited.
     pub(super) fn pick(&mut self, name: Option<&str>, written: &Expr, proof: &[ObligationIdx]) {
         if let ExprKind::Quantifier(Quantifier::Exists, binders, body) = &written.kind {
             let placed = self.bind(binders);
@@ -74,7 +77,7 @@ impl<'p> Context<'p> {
         }
     }
 
-    /// Assumes the premise of a goal, and gives its conclusion.
+    /// Applies `HAVE`: assumes the premise of a goal, and returns its conclusion.
     pub(super) fn have(&mut self, goal: &Expr) -> Expr {
         let goal = unfolded(self.program, goal);
         let ExprKind::Implies(premise, conclusion) = &goal.kind else { return goal };
@@ -82,7 +85,8 @@ impl<'p> Context<'p> {
         conclusion.clone()
     }
 
-    /// Lets the names of a `TAKE` stand for those that a goal binds, and gives what is claimed of them.
+    /// Applies `TAKE`: instantiates the universal quantifiers of a goal with fresh constants, and returns its
+    /// body.
     pub(super) fn take(&mut self, written: &Expr, goal: &Expr) -> Expr {
         let mut goal = goal.clone();
         for binder in written.binders() {
@@ -97,7 +101,8 @@ impl<'p> Context<'p> {
         goal
     }
 
-    /// Gives new names to those of a quantifier, and tells that they are in their sets.
+    /// Maps the variables of a quantifier to fresh constants, and returns the formula that these are in their
+    /// domains.
     fn bind(&mut self, binders: &[Binder]) -> Expr {
         let mut placed = Vec::new();
         for binder in binders {
@@ -112,12 +117,12 @@ impl<'p> Context<'p> {
         self.add(name, formula, Vec::new());
     }
 
-    /// Adds what these obligations prove.
+    /// Adds a formula that the given obligations prove.
     pub(super) fn know(&mut self, name: Option<&str>, formula: &Expr, proof: &[ObligationIdx]) {
         self.add(name, formula, proof.iter().copied().map(Source::Obligation).collect());
     }
 
-    /// Adds what rests on these.
+    /// Adds a formula with the given dependencies.
     pub(super) fn add(&mut self, name: Option<&str>, written: &Expr, sources: Vec<Source>) {
         let formula = rewritten(self.program, written);
         self.known.push(Known { name: name.map(str::to_owned), written: written.clone(), formula, sources });
@@ -127,7 +132,7 @@ impl<'p> Context<'p> {
         self.standing = self.with_standing(cited);
     }
 
-    /// What a step cites, and what all do.
+    /// Combines the citations of a step with those of earlier `USE` steps.
     pub(super) fn with_standing(&self, cited: &Cited) -> Cited {
         let Cited { facts, defs } = &self.standing;
         Cited { facts: [&facts[..], &cited.facts].concat(), defs: [&defs[..], &cited.defs].concat() }
@@ -140,8 +145,8 @@ impl<'p> Context<'p> {
             .is_none_or(|name| cited.facts.contains(name) || self.standing.facts.contains(name))
     }
 
-    /// What is cited and no more, read in another way. Rewriting knows none of it, so that a term stays the same wherever
-    /// it stands.
+    /// Returns only the cited formulas as hypotheses, each transformed by `read`. None of them is assumed
+    /// during rewriting, so a term has the same form wherever it occurs.
     pub(super) fn as_read(&self, cited: &Cited, read: &dyn Fn(&Expr) -> Expr) -> Vec<Hypothesis> {
         let known = self.known.iter().enumerate().filter(|(_, known)| self.is_cited(known, cited));
         let as_read = |(position, known): (usize, &Known)| Hypothesis {
@@ -151,19 +156,20 @@ impl<'p> Context<'p> {
         known.map(as_read).filter(|known| !expr::is_bool(&known.formula, true)).collect()
     }
 
-    /// What is cited, the last first.
+    /// Returns the cited formulas, most recent first.
     pub(super) fn cited(&self, cited: &Cited) -> Vec<Expr> {
         let known = self.known.iter().rev().filter(|known| self.is_cited(known, cited));
         known.map(|known| known.written.clone()).collect()
     }
 
-    /// The conjuncts of all that is assumed.
+    /// Returns the conjuncts of all assumptions.
     pub(super) fn assumed(&self) -> Vec<Expr> {
         let assumed = self.known.iter().filter(|known| known.sources.is_empty());
         assumed.flat_map(|known| expr::conjuncts(&known.written)).collect()
     }
 
-    /// Adds what is known of any state for the next one, too. All of it has to hold in each state that is reached.
+    /// Adds the primed form of each state predicate in the context. The caller must ensure that all of them
+    /// are invariants.
     pub(super) fn know_after(&mut self) {
         for known in self.known.clone() {
             if !expr::mentions_next(self.program, &known.written) {
@@ -172,14 +178,15 @@ impl<'p> Context<'p> {
         }
     }
 
-    /// A goal below the assumptions that are cited, so that rewriting knows them, and all else as hypotheses. A goal that
-    /// only repeats what is known stays as it is, which shows that.
+    /// Returns the goal with the cited assumptions as its premises, so that rewriting can use them, and the
+    /// other formulas as hypotheses. A goal that repeats known formulas gets no premises, so that it is
+    /// recognized.
     pub(super) fn sequent(&self, goal: &Expr, cited: &Cited) -> (Expr, Vec<Hypothesis>) {
         let said: Vec<_> = self.known.iter().flat_map(|known| conjunct_keys(&known.formula)).collect();
         let mut wanted = leaves(self.program, goal).into_iter().flat_map(|leaf| conjunct_keys(&leaf.formula));
         let is_repeated = wanted.all(|key| said.contains(&key));
         let (mut premises, mut hypotheses) = (Vec::new(), Vec::new());
-        // What rewriting makes true says nothing, unless it is read with masks.
+        // A formula that rewrites to `TRUE` is useful only when its definitions are masked.
         for (position, known) in
             self.known.iter().enumerate().filter(|(_, own)| !expr::is_bool(&own.formula, true))
         {
@@ -202,12 +209,14 @@ impl Known {
     }
 }
 
-/// A formula by its leaves, so that a goal which repeats one is seen to.
+/// Returns the conjunction of the rewritten leaves of a formula, so that a goal that repeats one is
+/// recognized.
 fn rewritten(program: &Program, formula: &Expr) -> Expr {
     expr::and(leaves(program, formula).into_iter().map(|leaf| leaf.formula), formula.span)
 }
 
-/// Of a formula that begins with such a quantifier: that a value is in the set of its first name, and what is said of it.
+/// Instantiates the first variable of a formula `\A x \in S : P(x)` or `\E x \in S : P(x)` with a value `e`,
+/// and returns `e \in S` and `P(e)`; `None` if the quantifier or the sort does not match.
 pub(super) fn instance(
     program: &Program,
     formula: &Expr,
@@ -225,7 +234,7 @@ pub(super) fn instance(
     Some((placed, expr::substitute_one(program, &rest, first.local, value)))
 }
 
-/// A formula with the operators at its head unfolded.
+/// Unfolds the operators at the head of a formula.
 fn unfolded(program: &Program, formula: &Expr) -> Expr {
     match &formula.kind {
         ExprKind::Apply(operator, args, time) if !program.is_recursive(*operator) => {

@@ -1,7 +1,11 @@
-//! Lemmas about all sets, functions or sequences, at the sorts of the step that cites them.
+//! Instantiates polymorphic lemmas about sets, functions or sequences at the sorts of the step that cites
+//! them.
 //!
-//! Such a lemma is proved of a sort of which nothing is known: no constant or variable has it, no assumption speaks of it,
-//! and nothing is chosen of it beside a set. Sound: any set that is not empty may be that sort, so any other sort may.
+//! Such a lemma is proved for a generic sort: an uninterpreted sort that occurs in no constant, variable,
+//! assumption or unbounded `CHOOSE`.
+//!
+//! Sound: any nonempty set is a valid interpretation of that sort, so any other sort may be substituted for
+//! it.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -12,10 +16,10 @@ use lang::typed::{Binder, Expr, ExprKind as K, FactKind, LocalId, Operator, Oper
 use crate::expr;
 use crate::program::Program;
 
-/// At so many sorts a lemma is offered to one step.
+/// The maximum number of sorts at which a lemma is instantiated for one step.
 const MAX_SORTS: usize = 3;
 
-/// A sort of which nothing is known.
+/// An uninterpreted sort that the module does not constrain, and that can serve as a type variable.
 #[derive(Clone, Copy)]
 pub(super) struct Generic<'p> {
     program: &'p Program,
@@ -23,7 +27,7 @@ pub(super) struct Generic<'p> {
 }
 
 impl<'p> Generic<'p> {
-    /// That of a module, if it has one.
+    /// Finds the generic sort of a module, if it has one.
     pub(super) fn of(program: &'p Program) -> Option<Self> {
         program
             .module
@@ -52,12 +56,12 @@ impl<'p> Generic<'p> {
             && !assumed.any(|fact| self.is_reached(&fact.statement, &mut BTreeSet::new()))
     }
 
-    /// Whether it is a part of a sort; it is in no record.
+    /// Whether the generic sort occurs in a sort. It never occurs in a record.
     fn is_in(self, sort: &Sort) -> bool {
         self.replaced(sort, &Sort::Bool) != *sort
     }
 
-    /// Whether a formula speaks of it, itself or through definitions.
+    /// Whether the generic sort occurs in a formula, directly or through definitions.
     fn is_reached(self, formula: &Expr, seen: &mut BTreeSet<OperatorId>) -> bool {
         expr::any(formula, &mut |node| {
             self.is_in(&node.sort)
@@ -76,7 +80,7 @@ impl<'p> Generic<'p> {
         }
     }
 
-    /// What would have to stand for it so that one sort is another.
+    /// Finds the substitution for the generic sort that makes `pattern` equal to `sort`.
     fn matched(self, pattern: &Sort, sort: &Sort) -> Option<Sort> {
         let found = match (pattern, sort) {
             (Sort::Uninterpreted(own), _) if *own == self.sort => Some(sort.clone()),
@@ -89,7 +93,8 @@ impl<'p> Generic<'p> {
         found.filter(|by| self.replaced(pattern, by) == *sort)
     }
 
-    /// A lemma at the other sorts at which these formulas have something like the names that it binds.
+    /// Instantiates a lemma at the sorts for which a subterm of `formulas` matches the deepest generic sort
+    /// among its bound variables.
     pub(super) fn instances(self, lemma: &Expr, formulas: &[Expr]) -> Vec<Expr> {
         let mut patterns = Vec::new();
         expr::any(lemma, &mut |node| {
@@ -105,12 +110,13 @@ impl<'p> Generic<'p> {
                 false
             });
         }
-        // Truth values are compared by another operator.
+        // Booleans are excluded, because their equality is a different operator.
         sorts.retain(|sort| *sort != Sort::Bool && *sort != Sort::Uninterpreted(self.sort));
         sorts.iter().take(MAX_SORTS).filter_map(|by| self.at(lemma, by, &BTreeMap::new())).collect()
     }
 
-    /// An expression with another sort in its place; `names` are the new ones for those that are bound around it.
+    /// Substitutes a sort for the generic sort in an expression. `names` maps the enclosing bound variables
+    /// to their copies.
     fn at(self, e: &Expr, by: &Sort, names: &BTreeMap<LocalId, LocalId>) -> Option<Expr> {
         let program = self.program;
         let operator = match &e.kind {
@@ -145,7 +151,7 @@ impl<'p> Generic<'p> {
         is_whole.then(|| Expr::new(kind, self.replaced(&e.sort, by), e.span))
     }
 
-    /// The same definition at these sorts, if the module uses it at them.
+    /// Finds the instance of the same definition at the substituted sorts, if the module has one.
     fn operator_at(self, operator: OperatorId, by: &Sort) -> Option<OperatorId> {
         let operators = &self.program.module.operators;
         let sorts = |own: &Operator| -> Vec<Sort> {
@@ -158,7 +164,7 @@ impl<'p> Generic<'p> {
         let own = &operators[operator];
         let wanted: Vec<Sort> = sorts(own).iter().map(|sort| self.replaced(sort, by)).collect();
         if wanted == sorts(own) {
-            // What it says of the sort inside would be about the old one.
+            // The signature is unchanged, but a use of the generic sort in the body would not be substituted.
             return (!self.is_reached(&own.body, &mut BTreeSet::new())).then_some(operator);
         }
         let definition = own.definition?;

@@ -1,7 +1,10 @@
-//! Inductions that a step asks for, by citing a theorem of the standard library about all predicates.
+//! The induction rules that a proof step invokes by citing a theorem such as `NatInduction` or
+//! `FS_Induction`.
 //!
-//! Sound whichever predicate is taken: the premise of each principle implies its conclusion, since the naturals, and the
-//! finite sets by inclusion, are well-founded. What the predicate is, is guessed from the steps that are cited.
+//! The induction predicate is guessed from the other cited steps.
+//!
+//! Sound for any predicate: the premise of each rule implies its conclusion, because the natural numbers, and
+//! the finite sets under inclusion, are well founded.
 
 use lang::sort::Sort;
 use lang::steps::Cited;
@@ -10,13 +13,14 @@ use lang::typed::{Arithmetic, Binder, BuiltinSet, Expr, ExprKind as K, LocalId, 
 use crate::expr;
 use crate::program::Program;
 
-/// An induction for one predicate.
+/// An induction rule, instantiated for one predicate.
 pub(super) struct Principle {
     pub(super) premise: Expr,
     pub(super) conclusion: Expr,
 }
 
-/// The names under which the standard library has inductions: whether over numbers, and whether from all that is smaller.
+/// The induction theorems of the standard library. The flags say whether the induction is over natural
+/// numbers (otherwise finite sets), and whether it is strong.
 const NAMES: [(&str, (bool, bool)); 4] = [
     ("NatInduction", (true, false)),
     ("GeneralNatInduction", (true, true)),
@@ -24,7 +28,8 @@ const NAMES: [(&str, (bool, bool)); 4] = [
     ("FS_WFInduction", (false, true)),
 ];
 
-/// The induction that a step cites, for the predicate of which one of these steps is the inductive one.
+/// Instantiates the induction rule that a step cites, with the predicate of the first of `steps` that has the
+/// form of an inductive step.
 pub(super) fn cited(program: &Program, cited: &Cited, steps: &[Expr]) -> Option<Principle> {
     let (_, (is_of_numbers, is_strong)) =
         NAMES.into_iter().find(|(name, _)| cited.facts.iter().any(|own| own == name))?;
@@ -37,7 +42,7 @@ pub(super) fn cited(program: &Program, cited: &Cited, steps: &[Expr]) -> Option<
     }
 }
 
-/// A formula with one name free.
+/// An induction predicate: a formula and its induction variable.
 struct Predicate<'p> {
     program: &'p Program,
     binder: Binder,
@@ -45,7 +50,8 @@ struct Predicate<'p> {
 }
 
 impl<'p> Predicate<'p> {
-    /// Of `\A n : ... /\ P(n) => Q(n)`: `P`, or for a strong induction `Q`.
+    /// Extracts the predicate from an inductive step `\A n : ... /\ P(n) => Q(n)`: `P`, or `Q` for strong
+    /// induction.
     fn of(
         program: &'p Program,
         step: &Expr,
@@ -81,7 +87,7 @@ impl<'p> Predicate<'p> {
         expr::substitute_one(self.program, &self.body, self.binder.local, value)
     }
 
-    /// `\A x \in set : said(x)`, for a new name of the sort of the predicate's.
+    /// Builds `\A x \in set : body(x)`, for a fresh `x` of the sort of the induction variable.
     fn for_all(&self, set: Option<&Expr>, said: impl FnOnce(&Expr) -> Expr) -> Expr {
         let local = self.program.fresh_like(self.binder.local);
         expr::for_all(&[Binder { local, domain: set.cloned() }], said(&self.program.named(local)))
@@ -106,7 +112,8 @@ impl<'p> Predicate<'p> {
         Principle { premise, conclusion: self.for_all(Some(&naturals), |n| self.at(n)) }
     }
 
-    /// Over all finite sets, or over the finite parts of one set, if the step speaks of its parts only.
+    /// Builds the rule for all finite sets, or for the finite subsets of `S` if the variable ranges over
+    /// `SUBSET S`.
     fn over_finite_sets(&self, is_strong: bool) -> Option<Principle> {
         let (span, sort) = (self.body.span, self.program.sort_of(self.binder.local));
         let Sort::Set(element) = &sort else { return None };

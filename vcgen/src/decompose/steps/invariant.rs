@@ -1,9 +1,9 @@
-//! An invariant along its written proof, which as a rule has a step `Inv /\ [Next]_v => Inv'`, or cites such a lemma, and
-//! ends with a word about temporal logic.
+//! Proves an invariant by following its structured proof. Such a proof typically states or cites
+//! `Inv /\ [Next]_v => Inv'`, and ends with a step of temporal reasoning.
 //!
-//! Sound: this is the usual induction, with its obligations about initial states and about values. In the place of those
-//! about each action and conjunct stands one formula about all steps, in which invariants that are proved above hold on both
-//! sides.
+//! Sound: this is the usual inductive invariance rule, with the same initiation and well-definedness
+//! obligations. The consecution obligations for each branch and conjunct are replaced by one formula about
+//! all steps, which may assume earlier invariants in both states.
 
 use std::collections::BTreeSet;
 
@@ -17,7 +17,8 @@ use crate::expr;
 use crate::obligation::{Alternative, NodeId, ObligationIdx, ObligationKind, Source};
 
 impl Reader<'_> {
-    /// The obligations that prove an invariant by these steps, and by what is not about steps of its `usual` induction.
+    /// Returns the obligations that prove an invariant: consecution by the proof steps, and all others from
+    /// the `automatic` induction.
     pub(super) fn invariant(
         &mut self,
         specification: &Specification,
@@ -64,7 +65,8 @@ impl Reader<'_> {
         let is_of_step = |idx: &&ObligationIdx| matches!(all[**idx].kind, ObligationKind::Consecution { .. });
         let replaced: BTreeSet<ObligationIdx> =
             usual.conjuncts.iter().flat_map(|own| &own.obligations).filter(is_of_step).copied().collect();
-        // That guards have values may have been shown for a theorem above.
+        // Keep the dependencies of the replaced obligations: an earlier theorem may have proved the guards
+        // well defined.
         let ground: BTreeSet<Source> = replaced.iter().flat_map(|idx| all[*idx].rests_on.clone()).collect();
         for own in &of_steps {
             all[*own].rests_on.extend(ground.iter().cloned());

@@ -1,4 +1,4 @@
-//! A step that has no steps of its own: proved from what it cites, or else from all that is known.
+//! Proves a proof step that has no substeps: first from its citations, and otherwise from the whole context.
 
 use lang::steps::Cited;
 use lang::typed::{Expr, Fact, Hints};
@@ -16,7 +16,7 @@ use crate::program::{Program, written_name};
 use crate::rewrite::rewrite_closed;
 
 impl Reader<'_> {
-    /// The obligations that prove a goal at once: as its proof is written, and if that fails, from all that is known.
+    /// Adds the obligations that prove a goal directly, from its citations or else from all available facts.
     pub(super) fn leaf(
         &mut self,
         context: &Context<'_>,
@@ -29,13 +29,16 @@ impl Reader<'_> {
         let (formula, mut hypotheses) = context.sequent(goal, &cited);
         hypotheses.extend(self.facts(context, goal, &cited, &Expr::clone));
         let hints = hints(self.program, &cited, goal);
-        let own = self.out.child(node, "all", "from all that is known", goal.span);
+        let own = self.out.child(node, "all", "from all available facts", goal.span);
         let from_all = self.obligations(self.library, &formula, (&hypotheses, Some(&hints)), own);
         vec![self.either([("cited", as_written), ("all", from_all)], goal, node)]
     }
 
-    /// An obligation that stands for a goal with two proofs: that both fail is absurd if one does not. It uses the first,
-    /// and the second once that is withdrawn.
+    /// Adds an obligation that is proved if either of two proofs succeeds.
+    ///
+    /// Its goal is `FALSE`, read as "both proofs are unsuccessful", and each proof supplies `FALSE` as a
+    /// hypothesis that depends on the obligations of that proof. The first hypothesis is in a nearer tier, so
+    /// the second is used only after the first has been withdrawn.
     pub(super) fn either(
         &mut self,
         ways: [(&str, Vec<ObligationIdx>); 2],
@@ -57,12 +60,12 @@ impl Reader<'_> {
             action: None,
             claim: None,
         };
-        let either = self.out.obligation(node, "either", "in one of two ways", draft);
+        let either = self.out.obligation(node, "either", "by either of two proofs", draft);
         self.out.tree.obligations[either].worth = Worth::Guess;
         either
     }
 
-    /// The obligations that prove a goal from the facts that are cited, with the definitions that are.
+    /// Adds the obligations that prove a goal from the cited facts, with only the cited definitions unfolded.
     pub(super) fn as_written(
         &mut self,
         context: &Context<'_>,
@@ -74,11 +77,12 @@ impl Reader<'_> {
         let read = |formula: &Expr| masked(program, formula, &cited.defs);
         let (formula, mut hypotheses) = (read(goal), context.as_read(cited, &read));
         hypotheses.extend(self.facts(context, goal, cited, &read));
-        let own = self.out.child(node, "cited", "from what is cited", goal.span);
+        let own = self.out.child(node, "cited", "from the cited facts", goal.span);
         self.obligations(&Library::default(), &formula, (&hypotheses, None), own)
     }
 
-    /// The facts that are cited, as they are `read`: also at the sorts of the goal, and of the next state if it speaks of that.
+    /// Returns the cited facts as hypotheses, each transformed by `read`. Includes their instances at the
+    /// sorts of the goal, and their primed forms if the goal is an action.
     fn facts(
         &self,
         context: &Context<'_>,
@@ -134,8 +138,8 @@ impl Reader<'_> {
         obligations
     }
 
-    /// Spends no more than this on the obligations that were added last, and seeks no counterexample to them: that a step is
-    /// false says nothing of its theorem, which has other ways.
+    /// Caps the budget of the obligations from index `n_before` on, and disables the counterexample search
+    /// for them: a false proof step does not refute its theorem.
     pub(super) fn as_guesses(&mut self, n_before: usize, worth: Worth) {
         let obligations = &mut self.out.tree.obligations;
         for idx in obligations.ids().skip(n_before).collect::<Vec<_>>() {
@@ -145,7 +149,8 @@ impl Reader<'_> {
     }
 }
 
-/// The facts and definitions of the module that have these names; of a definition, those inside it, too.
+/// Resolves cited names to the facts and definitions of the module. Citing a definition includes its local
+/// ones.
 fn hints(program: &Program, cited: &Cited, goal: &Expr) -> Hints {
     let module = &program.module;
     let facts = (0..module.facts.len()).filter(|fact| cited.facts.contains(&module.facts[*fact].name));

@@ -1,14 +1,16 @@
-//! Formulas as a proof that is written for them reads them: a definition counts where it is cited, and is a name elsewhere.
+//! Hides definitions as TLAPS does: a definition is unfolded only in the proof steps that cite it.
 //!
-//! What a lemma says of `Sum(f)` then meets `Sum(g)` as it stands, and nothing is in the way that its author did not ask for.
-//! Sound: a mask is another name of its operator, of which nothing is known.
+//! Elsewhere the operator is replaced by its *mask*, an uninterpreted alias. A lemma about `Sum(f)` then
+//! matches `Sum(g)` syntactically, and the solver sees only the definitions that the author asked for.
+//!
+//! Sound: a mask denotes the same operator, and only its definition is withheld.
 
 use lang::typed::{Expr, ExprKind};
 
 use crate::expr;
 use crate::program::{Program, written_name};
 
-/// A formula with these definitions written out, and with masks for the others that proofs cite somewhere.
+/// Unfolds the cited definitions in a formula, and masks the others that are cited somewhere in the module.
 pub(super) fn masked(program: &Program, formula: &Expr, cited: &[String]) -> Expr {
     let within = expr::map_children(formula, &mut |child| masked(program, child, cited));
     let ExprKind::Apply(operator, args, time) = &within.kind else { return within };
