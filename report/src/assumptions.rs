@@ -44,14 +44,14 @@ fn theorems<'a>(run: &'a Run, assumption: &'a typed::AssumedSort) -> impl Iterat
     listed.filter(|fact| fact.kind == typed::FactKind::Theorem)
 }
 
-/// The same for the HTML page.
+/// The implicit assumptions of a run, for the HTML report.
 pub fn on_page(run: &Run) -> impl Iterator<Item = Assumed> + '_ {
     assumed_sorts(run).into_iter().map(|assumption| Assumed {
         kind: "implicit assumption".to_owned(),
         name: assumption.name.to_owned(),
         text: assumption.statement.to_owned(),
         place: format!("needed by {}", assumption.theorems.join(", ")),
-        remark: Some("write it as an ASSUME, if it is meant".to_owned()),
+        remark: Some("write it as an ASSUME if it is intended".to_owned()),
     })
 }
 

@@ -1,4 +1,5 @@
-//! What came of writing a baseline, or of comparing with one, for people and for programs.
+//! The reports of `paxprove baseline`: the result of writing a baseline or of comparing a run with one, as
+//! text and JSON.
 
 use std::fmt::Write as _;
 use std::path::{Path, PathBuf};
@@ -16,41 +17,41 @@ use crate::Request;
 use crate::findings::findings;
 use crate::text::{Style, conclusion, diagnostics};
 
-/// So many notes of one kind are shown, unless all are wanted.
+/// Maximum number of notes of one kind shown by default.
 const N_NOTES: usize = 5;
 
-/// Changes whenever a reader of an older report would misread a new one.
+/// The version of the JSON format. It changes whenever an existing reader would misread a new report.
 const SCHEMA_VERSION: u32 = 1;
 
-/// A module with what came of it.
+/// A module with the result of comparing it with its baseline.
 #[derive(Debug)]
 pub struct Checked {
-    /// The file.
+    /// The path of the module.
     pub file: PathBuf,
-    /// Its run; none if there was nothing to compare it with.
+    /// The run; `None` if there is no baseline to compare it with.
     pub run: Option<Run>,
-    /// What came of the comparison.
+    /// The result of the comparison.
     pub outcome: Outcome,
 }
 
-/// What came of a comparison.
+/// The result of comparing a run with a baseline.
 #[derive(Debug)]
 pub enum Outcome {
-    /// There is one.
+    /// The run was compared.
     Compared {
-        /// How that ends.
+        /// The exit status.
         status: ExitStatus,
-        /// What differs.
+        /// The differences.
         comparison: Comparison,
     },
-    /// There is no baseline, or none that can be read.
+    /// The baseline is missing or unreadable.
     NoBaseline {
-        /// Why not.
+        /// The error message.
         problem: String,
     },
-    /// There is none, since the run did not come to its end.
+    /// The run stopped early, so it was not compared.
     Stopped {
-        /// How that ends.
+        /// The exit status.
         status: ExitStatus,
     },
 }
@@ -62,7 +63,7 @@ impl Checked {
         Self { file: file.to_owned(), run: None, outcome }
     }
 
-    /// How that ends.
+    /// The exit status for this module.
     pub fn status(&self) -> ExitStatus {
         match &self.outcome {
             Outcome::Compared { status, comparison: _ } | Outcome::Stopped { status } => *status,
@@ -71,7 +72,7 @@ impl Checked {
     }
 }
 
-/// What came of writing the baseline of a module.
+/// Renders the result of writing a module's baseline.
 pub fn written_text(
     run: &Run,
     path: &Path,
@@ -86,7 +87,7 @@ pub fn written_text(
                 baseline.entries().filter_map(|entry| entry.closed.cost()?.median).collect();
             let _ = writeln!(
                 out,
-                "WRITTEN: {}: {}, {} of them conditions with medians of {} in sum",
+                "WRITTEN: {}: {}, {} of them solver queries with median costs totaling {}",
                 path.display(),
                 counted(baseline.entries().count(), "obligation"),
                 costs.len(),
@@ -96,14 +97,14 @@ pub fn written_text(
         None if exit(run) == ExitStatus::Proved => {
             let _ = writeln!(
                 out,
-                "NOT WRITTEN: {}: not all trials with other seeds came to an end; more `--timeout` may help",
+                "NOT WRITTEN: {}: some trials with other seeds did not finish; try a larger `--timeout`",
                 path.display()
             );
         }
         None => {
             let _ = writeln!(
                 out,
-                "NOT WRITTEN: {}: only what is fully proved can be recorded; see `paxprove {}`",
+                "NOT WRITTEN: {}: only a fully proved module can be recorded; see `paxprove {}`",
                 path.display(),
                 run.front.file.display()
             );
@@ -112,7 +113,7 @@ pub fn written_text(
     out
 }
 
-/// What `prove` says of the module, in short, with what is wrong.
+/// Renders the diagnostics and the verdict line of `prove`.
 fn proof_text(run: &Run, request: &Request, style: Style) -> String {
     let mut out = diagnostics(&run.front.sources, &run.front.diagnostics, style);
     if style.detail > 0 {
@@ -122,14 +123,14 @@ fn proof_text(run: &Run, request: &Request, style: Style) -> String {
     out
 }
 
-/// What came of a module, with all that changed if that is wanted.
+/// Renders the comparison for one module; with every difference if `is_whole`.
 pub fn text(module: &Checked, is_whole: bool, request: &Request, style: Style) -> String {
     let mut out = module.run.as_ref().map(|run| proof_text(run, request, style)).unwrap_or_default();
     match &module.outcome {
         Outcome::NoBaseline { problem } => {
             let _ = writeln!(out, "{}: error: {problem}\nNOT COMPARED", module.file.display());
         }
-        Outcome::Stopped { status: _ } => out.push_str("NOT COMPARED: the run did not come to its end\n"),
+        Outcome::Stopped { status: _ } => out.push_str("NOT COMPARED: the run did not finish\n"),
         Outcome::Compared { status: _, comparison } => {
             if style.detail > 0 {
                 let is_whole = is_whole || style.detail > 1;
@@ -141,7 +142,8 @@ pub fn text(module: &Checked, is_whole: bool, request: &Request, style: Style) -
             let _ = writeln!(out, "{}", summary(comparison));
             if comparison.exit() == ExitStatus::Regressed && !is_whole && style.detail > 0 {
                 out.push_str(
-                    "if this is meant, accept it with `paxprove baseline write`, and let somebody read the difference\n",
+                    "if this is intended, accept it with `paxprove baseline write` and have the diff \
+                     reviewed\n",
                 );
             }
         }
@@ -149,7 +151,7 @@ pub fn text(module: &Checked, is_whole: bool, request: &Request, style: Style) -
     out
 }
 
-/// Findings, of notes of one kind no more than `n_notes`.
+/// Writes the findings, with at most `n_notes` notes of each kind.
 fn told(out: &mut String, findings: &[Finding], n_notes: usize) {
     let mut n_of_kind = 0;
     let mut last = None;
@@ -181,35 +183,35 @@ fn told(out: &mut String, findings: &[Finding], n_notes: usize) {
     }
 }
 
-/// The word for a kind, before a name.
+/// The label that precedes the subject of a finding.
 fn kind_text(kind: Kind) -> &'static str {
     match kind {
         Kind::Inconsistent => "cost of",
-        Kind::Gone => "gone:",
+        Kind::Gone => "missing:",
         Kind::Costlier | Kind::Total => "costlier:",
         Kind::NoMedian => "unknown cost of",
         Kind::Solver => "solver",
         Kind::Rule => "theorem",
         Kind::Edited => "edited:",
-        Kind::Resplit => "split anew:",
+        Kind::Resplit => "split differently:",
         Kind::Closed => "obligation",
         Kind::Added => "new:",
         Kind::Dropped => "dropped:",
     }
 }
 
-/// The costs that changed.
+/// Writes a table of the costs that changed.
 fn table(out: &mut String, changes: &[Change]) {
     if changes.is_empty() {
         return;
     }
-    let _ = writeln!(out, "{:>10}  {:>10}  {:>7}  condition", "recorded", "now", "ratio");
+    let _ = writeln!(out, "{:>10}  {:>10}  {:>7}  obligation", "recorded", "now", "ratio");
     for Change { subject, before, after, ratio } in changes {
         let _ = writeln!(out, "{before:>10}  {after:>10}  {ratio:>7.2}  {subject}");
     }
 }
 
-/// The last line.
+/// The verdict line.
 fn summary(comparison: &Comparison) -> String {
     let Comparison { n_same, n_changed, total, changes, findings: _ } = comparison;
     let status = comparison.exit();
@@ -220,16 +222,16 @@ fn summary(comparison: &Comparison) -> String {
     } else {
         "NOT COMPARED IN FULL"
     };
-    let mut out = format!("{word}: {} with the same text", counted(*n_same, "condition"));
-    let _ = write!(out, ", {n_changed} with another");
+    let mut out = format!("{word}: {} unchanged", counted(*n_same, "verification condition"));
+    let _ = write!(out, ", {n_changed} changed");
     if let Some(worst) = changes.first() {
-        let _ = write!(out, ", which costs up to {:.2} times as much", worst.ratio);
+        let _ = write!(out, ", costing up to {:.2} times as much", worst.ratio);
     }
     match total {
         Some((before, after)) => {
-            let _ = write!(out, "; {after} units in sum, {before} recorded");
+            let _ = write!(out, "; {after} resource units in total, {before} recorded");
         }
-        None => out.push_str("; costs are those of another solver"),
+        None => out.push_str("; the recorded costs are from a different solver"),
     }
     out
 }
@@ -245,14 +247,14 @@ struct Report<'a> {
 struct Module<'a> {
     file: String,
     exit_code: u8,
-    /// What `prove` ends with; none if it was not asked.
+    /// The exit code of the proof; null if it was not run.
     proof_exit_code: Option<u8>,
     /// Why nothing was compared.
     problem: Option<&'a str>,
     comparison: Option<&'a Comparison>,
 }
 
-/// All modules for programs.
+/// Renders the JSON report.
 pub fn json(modules: &[Checked], status: ExitStatus) -> Result<String> {
     let modules = modules.iter().map(module).collect();
     let report = Report { schema_version: SCHEMA_VERSION, exit_code: status.code(), modules };
@@ -263,7 +265,7 @@ fn module(module: &Checked) -> Module<'_> {
     let (problem, comparison) = match &module.outcome {
         Outcome::Compared { status: _, comparison } => (None, Some(comparison)),
         Outcome::NoBaseline { problem } => (Some(problem.as_str()), None),
-        Outcome::Stopped { status: _ } => (Some("the run did not come to its end"), None),
+        Outcome::Stopped { status: _ } => (Some("the run did not finish"), None),
     };
     Module {
         file: module.file.display().to_string(),

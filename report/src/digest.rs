@@ -1,9 +1,9 @@
-//! What of the findings is shown in full where people read: one for each cause, what tells most first; the others in a
-//! line each.
+//! Selects the findings that the human-readable report shows in full: one per cause, in order of priority.
+//! The others get one line each.
 //!
-//! Findings about obligations have one cause if they are about the same action or the same conjunct: of an invariant
-//! that ten actions break, or an action that breaks ten conjuncts, one counterexample is to be read first. Theorems that
-//! cannot be proved have one cause if the same place is to blame.
+//! Findings about obligations share a cause if they concern the same action or the same conjunct: when ten
+//! actions falsify one conjunct, or one action falsifies ten, the user should read one counterexample first.
+//! Findings about theorems share a cause if they point to the same span.
 
 use std::collections::BTreeSet;
 
@@ -14,18 +14,18 @@ use lang::source::Span;
 use super::Request;
 use super::findings::{Finding, Weight, details};
 
-/// The findings of a run beyond its own diagnostics.
+/// The findings of the model check and the proofs, split by how they are shown.
 #[derive(Debug, Default)]
 pub struct Digest {
-    /// Those that are shown in full.
+    /// The findings shown in full.
     pub full: Vec<Diagnostic>,
-    /// What the others say.
+    /// The messages of the remaining findings.
     pub rest: Vec<String>,
-    /// Where to start, if there is a choice.
+    /// The subject of the most important finding, if there are several.
     pub start: Option<String>,
 }
 
-/// The findings of a run; all in full, if `is_whole`.
+/// Selects the findings to show in full; all of them if `is_whole`.
 pub fn digest(run: &Run, request: &Request, is_whole: bool) -> Digest {
     let mut findings = details(run, request);
     findings.sort_by_key(|finding| finding.weight);
@@ -52,7 +52,8 @@ pub fn digest(run: &Run, request: &Request, is_whole: bool) -> Digest {
     digest
 }
 
-/// The action and the conjunct that a finding about an obligation is about, or what one about a theorem blames.
+/// The causes of a finding: the action and conjunct of an obligation, or otherwise the spans of its secondary
+/// labels.
 fn causes(run: &Run, finding: &Finding) -> Vec<Span> {
     let (Some(idx), Some(decomposition)) = (finding.obligation, &run.front.decomposition) else {
         return finding.diagnostic.secondary.iter().map(|label| label.span).collect();

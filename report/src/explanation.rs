@@ -1,5 +1,6 @@
-//! One obligation explained: where it comes from, what it says, what was done to it, what closed it, and what it
-//! would be without each hypothesis. These structs are the schema of the JSON; [`text`] shows them to people.
+//! The data behind `paxprove explain ID FILE`: an obligation's origin, statement, derivation and result, and
+//! the effect of dropping each hypothesis. These structs define the JSON output; [`text`] renders them as
+//! text.
 
 pub mod find;
 pub mod needs;
@@ -30,112 +31,112 @@ use crate::{Request, fact_of, origins, verdict_words};
 use needs::{Found, Without};
 use steps::Step;
 
-/// Changes whenever a reader of an older explanation would misread a new one.
+/// The version of the JSON format. It changes whenever an existing reader would misread a new explanation.
 pub const SCHEMA_VERSION: u32 = 1;
 
-/// All there is to tell of an obligation.
+/// The explanation of one obligation.
 #[derive(Clone, Debug, Serialize)]
 pub struct Explanation {
     /// The version of this schema.
     pub schema_version: u32,
-    /// Its id.
+    /// The id of the obligation.
     pub id: String,
-    /// The file.
+    /// The path of the source file.
     pub file: String,
-    /// What kind of thing it is.
+    /// The kind of obligation, such as "initiation".
     pub kind: String,
-    /// The word for its verdict.
+    /// The name of the verdict.
     pub verdict: &'static str,
-    /// What the verdict says.
+    /// The meaning of the verdict, as a sentence.
     pub says: String,
-    /// The nodes from its theorem down to it.
+    /// The proof tree nodes from the theorem down to the obligation.
     pub path: Vec<Split>,
-    /// What the user claims, of which it is a part.
+    /// The statement, as the user wrote it, that the obligation was split from.
     pub claim: Option<Written>,
-    /// What it may be proved from, the most relevant first.
+    /// The available hypotheses, most relevant first.
     pub hypotheses: Vec<Assumed>,
-    /// What is to be proved.
+    /// The formula to prove.
     pub goal: String,
-    /// How it came about.
+    /// The derivation of the goal from the formula as written.
     pub came_about: Option<CameAbout>,
-    /// What came of it.
+    /// The result of the proof attempt.
     pub closing: Closing,
-    /// What becomes of it without each hypothesis that its proof uses.
+    /// The result of dropping each hypothesis that the proof uses.
     pub without: Vec<Needed>,
-    /// What is known if it is not proved: reasons, counterexamples.
+    /// Reasons and counterexamples, if the obligation is not proved.
     pub notes: Vec<String>,
-    /// The command that tries it alone.
+    /// The command that reruns only this obligation.
     pub reproduce: String,
-    /// The command that writes down what the solver is asked.
+    /// The command that writes the solver queries to files.
     pub dump: String,
-    /// The theorem that needs it, and the alternative of it.
+    /// The theorem that needs the obligation, and the name of the alternative that contains it.
     pub needed_by: Option<[String; 2]>,
-    /// Obligations that have it among the sources of a hypothesis.
+    /// The obligations that may use this one as a hypothesis.
     pub offered_to: Vec<Offer>,
 }
 
 /// A node of the proof tree.
 #[derive(Clone, Debug, Serialize)]
 pub struct Split {
-    /// The last part of its path.
+    /// The last segment of the node's path.
     pub name: String,
-    /// What it is.
+    /// A short title.
     pub title: String,
     /// File and line.
     pub place: String,
-    /// The user's line.
+    /// The text of the source line.
     pub line: String,
     /// Why the proof was split there.
     pub why: &'static str,
 }
 
-/// A claim as written.
+/// A statement to prove, before any rewriting.
 #[derive(Clone, Debug, Serialize)]
 pub struct Written {
-    /// What is known of the state before, or of the only state.
+    /// The hypotheses about the state before the step, or about the only state.
     pub before: Vec<String>,
-    /// The branch, if there is a step: its name, and its guards and next values.
+    /// The action, if there is a step: its name, then its guards and next-state equations.
     pub step: Option<(String, Vec<String>)>,
-    /// What is to hold.
+    /// The formula to prove.
     pub goal: String,
-    /// Whether that is in the state after the step.
+    /// Whether the goal is about the state after the step.
     pub is_after: bool,
 }
 
 /// A hypothesis.
 #[derive(Clone, Debug, Serialize)]
 pub struct Assumed {
-    /// Its label.
+    /// The label of the hypothesis.
     pub label: String,
-    /// What it says.
+    /// The formula, in TLA+ syntax.
     pub formula: String,
-    /// Where it comes from.
+    /// A description of its origin.
     pub origin: String,
-    /// Ids of the obligations on which it rests.
+    /// The ids of the obligations that it depends on.
     pub rests_on: Vec<String>,
-    /// The first tier of hypotheses that holds it.
+    /// The first tier of hypotheses that includes it.
     pub tier: u8,
     /// Whether the proof uses it.
     pub is_used: bool,
 }
 
-/// How an obligation came about.
+/// The derivation of an obligation's goal from the formula as written.
 #[derive(Clone, Debug, Serialize)]
 pub struct CameAbout {
     /// The formula as written.
     pub written: String,
-    /// What was done to it.
+    /// The rewriting and splitting steps, in order.
     pub steps: Vec<Step>,
 }
 
-/// What came of an obligation.
+/// The result and cost of the attempt to prove an obligation.
 #[derive(Clone, Debug, Serialize)]
 pub struct Closing {
-    /// What closed it, if it is proved.
+    /// The proof method, if the obligation is proved.
     pub means: Option<&'static str>,
-    /// The same in a sentence.
+    /// The result, as a sentence.
     pub how: &'static str,
-    /// The stage that ended it and how many there are; none if the solver was not asked.
+    /// The last stage that ran and the number of stages; `None` if the solver was not called.
     pub stage: Option<[usize; 2]>,
     /// The tier of hypotheses of that stage.
     pub tier: Option<u8>,
@@ -143,33 +144,34 @@ pub struct Closing {
     pub rlimit: u64,
     /// Wall time.
     pub time_s: f64,
-    /// Labels of the hypotheses that suffice.
+    /// The labels of the hypotheses in the unsat core.
     pub core: Vec<String>,
-    /// Whether the core has the goal: if not, the hypotheses contradict each other.
+    /// Whether the unsat core includes the goal. If not, the hypotheses are contradictory.
     pub uses_goal: bool,
 }
 
-/// What becomes of an obligation without a hypothesis.
+/// The result of retrying an obligation without one hypothesis.
 #[derive(Clone, Debug, Serialize)]
 pub struct Needed {
-    /// Its label.
+    /// The label of the dropped hypothesis.
     pub label: String,
     /// `still-proved`, `undecided`, or `fails`.
     pub found: &'static str,
-    /// The states in which the claim fails.
+    /// The lines of the counterexample, if there is one.
     pub states: Vec<String>,
 }
 
-/// An obligation that has another one among the sources of a hypothesis.
+/// An obligation that may use the explained one as a hypothesis.
 #[derive(Clone, Debug, Serialize)]
 pub struct Offer {
-    /// Its id.
+    /// The id of that obligation.
     pub id: String,
     /// The label of the hypothesis.
     pub label: String,
 }
 
-/// Explains an obligation of a run, given what came of it and what it needs; none without a decomposition.
+/// Explains an obligation, given its proof attempt and the results of dropping hypotheses. Returns `None` if
+/// the run has no decomposition or no proof.
 pub fn explain(
     run: &Run,
     obligation_idx: ObligationIdx,
@@ -213,7 +215,7 @@ pub fn explain(
     })
 }
 
-/// All formulas of an obligation that are shown, in the order in which names are spelt.
+/// All formulas that the explanation shows, in the order in which bound variables are assigned display names.
 fn formulas<'a>(obligation: &'a Obligation, trail: Option<&'a Trail>) -> Vec<&'a Expr> {
     let own = std::iter::once(&obligation.goal);
     let hypotheses = obligation.hypotheses.iter().map(|hypothesis| &hypothesis.formula);
@@ -225,7 +227,7 @@ fn formulas<'a>(obligation: &'a Obligation, trail: Option<&'a Trail>) -> Vec<&'a
     all
 }
 
-/// The word for the verdict, and what it says.
+/// The name of the verdict, and its meaning as a sentence.
 fn says(
     obligation: &Obligation,
     attempt: &Attempt,
@@ -236,7 +238,7 @@ fn says(
         return match &attempt.finding {
             Finding::Proved { .. } => ("contradictory", failure),
             Finding::PossibleCounterexample { .. } | Finding::Unknown(_) | Finding::Failed(_) => {
-                ("no contradiction found", "as it should be, within the budget".to_owned())
+                ("no contradiction found", "the expected result, within the budget".to_owned())
             }
         };
     }
@@ -279,7 +281,7 @@ fn place(sources: &SourceMap, span: Span) -> (String, String) {
     (format!("{}:{line}", file.name), text.to_owned())
 }
 
-/// What the user claims. Nothing is rewritten, and names are spelt as in the text.
+/// Prints a statement without rewriting, with the names used in the source.
 fn written(decomposition: &Decomposition, claim: &Claim) -> Written {
     let program = &decomposition.program;
     let branch = claim.branch.as_deref();
@@ -369,31 +371,31 @@ fn closing(
     }
 }
 
-/// What closed an obligation, in a sentence.
+/// Describes in a sentence how an obligation was proved, or that it was not.
 fn how(means: Option<Means>, attempt: &Attempt, trail: Option<&Trail>) -> &'static str {
     let last = trail.and_then(|trail| trail.moves.last()).map(|own| own.rule);
     match means {
-        None if attempt.n_stages == 0 => "nothing did: the solver was not asked",
-        None => "nothing did: the solver was asked, and gave no proof",
-        Some(Means::Z3) => "Z3: the hypotheses and the negated goal contradict each other",
+        None if attempt.n_stages == 0 => "not proved: the solver was not called",
+        None => "not proved: the solver found no proof",
+        Some(Means::Z3) => "Z3: the hypotheses and the negated goal are unsatisfiable",
         Some(Means::Frame) if last == Some(Rule::Hypothesis) => {
-            "frame: for this formula, what the action changes makes no difference: it is known already"
+            "frame: the action's changes do not affect the goal, which holds before the step"
         }
-        Some(Means::Frame) => "frame: the action changes nothing that it reads",
+        Some(Means::Frame) => "frame: the action changes no variable that the goal reads",
         Some(Means::Increment) => {
-            "increment: it is about elements that were there before, of which it is known already"
+            "increment: the goal is about existing elements, for which it holds before the step"
         }
         Some(Means::Rewriting) if last == Some(Rule::Contradiction) => {
-            "rewriting: what is assumed contradicts itself, so that this case does not arise"
+            "rewriting: the hypotheses of this case are contradictory, so it cannot occur"
         }
         Some(Means::Rewriting) if last == Some(Rule::Cases) => {
-            "rewriting: what is left follows from what is known of the state before the step"
+            "rewriting: the simplified goal follows from the hypotheses about the state before the step"
         }
-        Some(Means::Rewriting) => "rewriting: what is left is true",
+        Some(Means::Rewriting) => "rewriting: the goal simplifies to TRUE",
     }
 }
 
-/// What was found without a hypothesis, in words.
+/// Describes the result of dropping one hypothesis.
 fn told(
     run: &Run,
     decomposition: &Decomposition,
@@ -419,7 +421,7 @@ fn told(
     Needed { label: label.clone(), found: word, states }
 }
 
-/// What the report says of the obligation: its findings, without the text that they point to.
+/// The notes of the obligation's diagnostic, followed by any internal errors.
 fn notes(run: &Run, obligation: &Obligation, request: &Request) -> Vec<String> {
     let own = format!("`{}` is ", obligation.id);
     let is_own = |finding: &&Diagnostic| finding.message.starts_with(&own);
@@ -449,7 +451,7 @@ fn offered_to(decomposition: &Decomposition, obligation_idx: ObligationIdx) -> V
     offers.collect()
 }
 
-/// The labels of hypotheses by the keys of their conjuncts.
+/// Maps the key of each conjunct of a hypothesis to the label of that hypothesis.
 fn labels(obligation: &Obligation) -> BTreeMap<vcgen::alpha::Key, String> {
     let mut labels = BTreeMap::new();
     for hypothesis in &obligation.hypotheses {

@@ -1,6 +1,8 @@
-//! Annotations for the workflows of GitHub: a workflow command for each finding, at its place, and nothing for what is
-//! proved. The runner reads `::error file=F,line=L,...::MESSAGE`, one command a line, with what would end a property
-//! or a line written as `%25` and the like. Of each kind it shows ten for a step, so what tells most comes first.
+//! Annotations for GitHub Actions: one workflow command per finding.
+//!
+//! The runner reads `::error file=F,line=L,...::MESSAGE`, one command per line, with delimiters
+//! percent-encoded. It shows only ten annotations of each severity per step, so findings are sorted by
+//! priority.
 
 use std::fmt::Write as _;
 
@@ -13,12 +15,12 @@ use super::findings::{Finding, ranked, remarks};
 use super::place::{Columns, place};
 use super::{Request, status};
 
-/// The annotations of all runs.
+/// Renders the annotations of all runs.
 pub fn render(runs: &[Run], request: &Request) -> String {
     let mut out = String::new();
     for run in runs {
         let file = data(&run.front.file.display().to_string());
-        // What is proved and yet ends badly, as a selection of nothing does, has no place in the text.
+        // Some unsuccessful runs, such as those that select nothing, have no source location to annotate.
         let is_bad = status(run, request) != ExitStatus::Proved;
         for remark in run.proof.iter().flat_map(remarks).filter(|_| is_bad) {
             let _ = writeln!(out, "::error title=paxprove::{file}: {}", data(&remark));
@@ -30,7 +32,7 @@ pub fn render(runs: &[Run], request: &Request) -> String {
     out
 }
 
-/// A finding as a workflow command.
+/// Formats a finding as a workflow command.
 fn annotation(sources: &SourceMap, finding: &Finding) -> String {
     let Diagnostic { severity, code, message, primary, secondary: _, notes, help } = &finding.diagnostic;
     let place = place(sources, primary.span, Columns::Characters);
@@ -41,7 +43,7 @@ fn annotation(sources: &SourceMap, finding: &Finding) -> String {
         Severity::Note => "notice",
     };
     let mut out = format!("::{command} file={},line={line}", property(place.file));
-    // The runner drops columns where they belong to different lines.
+    // The runner drops the columns of a range that spans several lines.
     if line == end_line {
         let _ = write!(out, ",col={},endLine={end_line},endColumn={}", place.start.1, place.end.1);
     } else {
@@ -57,12 +59,12 @@ fn annotation(sources: &SourceMap, finding: &Finding) -> String {
     out
 }
 
-/// A message as the runner reads it back.
+/// Escapes the message of a workflow command.
 fn data(text: &str) -> String {
     text.replace('%', "%25").replace('\r', "%0D").replace('\n', "%0A")
 }
 
-/// The value of a property as the runner reads it back.
+/// Escapes a property value of a workflow command.
 fn property(text: &str) -> String {
     data(text).replace(':', "%3A").replace(',', "%2C")
 }

@@ -1,5 +1,5 @@
-//! The summary of a job for the workflows of GitHub: a table in Markdown, a row for each module, and a line for each
-//! finding, since GitHub shows only some of them beside the text.
+//! The job summary for GitHub Actions: a Markdown table with a row per module, then all findings, since
+//! GitHub shows only some of them as annotations.
 
 use std::fmt::Write as _;
 
@@ -11,7 +11,7 @@ use super::text::{conclusion, seconds, units};
 use super::totals::Totals;
 use super::{Request, status};
 
-/// The summary of all runs.
+/// Renders the summary of all runs.
 pub fn render(runs: &[Run], request: &Request) -> String {
     let mut out = "### paxprove\n\n".to_owned();
     out.push_str("| Module | Verdict | Obligations | Proved by | Cost | Time | Costliest |\n");
@@ -22,12 +22,12 @@ pub fn render(runs: &[Run], request: &Request) -> String {
     }
     let found = ranked(runs, request);
     if !found.is_empty() {
-        out.push_str("\nFindings, what tells most first:\n\n");
+        out.push_str("\nFindings, most important first:\n\n");
     }
     for (run, finding) in found {
         let _ = writeln!(out, "- {}", code(&line(&run.front.sources, &finding.diagnostic)));
     }
-    // The next step's summary stands in the same file.
+    // The next step's summary is appended to the same file.
     out.push('\n');
     out
 }
@@ -53,13 +53,13 @@ fn cells(run: &Run, request: &Request) -> [String; 7] {
     [module, verdict, obligations, totals.means(), units(totals.rlimit), time, costliest]
 }
 
-/// Text as it is, whatever is in it.
+/// Formats text as a Markdown code span.
 fn code(text: &str) -> String {
-    // Nothing is lost of a name: it has no line and no backtick.
+    // Names are unaffected: they contain no newline or backtick.
     format!("`{}`", text.replace('`', "'").replace(['\r', '\n'], " "))
 }
 
-/// Text that ends no cell.
+/// Escapes text for a table cell.
 fn escaped(text: &str) -> String {
     text.replace('|', "\\|").replace(['\r', '\n'], " ")
 }

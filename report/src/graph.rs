@@ -1,6 +1,7 @@
-//! Drawings of what a [`picture`](super::picture) holds, and of states: as SVG, in pages and alone, as DOT, and as JSON.
+//! Draws the graphs and matrices of a [`picture`](super::picture), and states, as SVG (inline or standalone),
+//! DOT and JSON.
 //!
-//! Invariant: all that comes from a module is escaped, in each of these forms.
+//! Invariant: all text that comes from a module is escaped, in each of these formats.
 
 pub mod arcs;
 mod boxes;
@@ -19,31 +20,31 @@ use super::palette;
 use super::picture::graphs::{Edge, Graph, NodeKind};
 use super::picture::matrix::Matrix;
 
-/// How all drawings look; a page includes it, too.
+/// The style sheet of all drawings; the HTML report includes it too.
 pub const STYLE: &str = include_str!("graph/graph.css");
-/// The height of a line, and the width of a character of the font that labels are set in.
+/// The line height and the character width of labels, in pixels.
 const LINE: f64 = 24.0;
 const CHARACTER: f64 = 7.25;
-/// Longer names are cut.
+/// Names with more characters than this are truncated.
 const MAX_NAME: usize = 40;
 /// A graph with more nodes is drawn in one column.
 const MAX_LAYERED: usize = 60;
 
-/// A drawing without its frame.
+/// The content of an SVG drawing, without the `<svg>` element.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Drawing {
-    /// What it shows.
+    /// The title.
     pub title: String,
-    /// Its size.
+    /// The width in pixels.
     pub width: f64,
-    /// Its size.
+    /// The height in pixels.
     pub height: f64,
-    /// Its elements.
+    /// The SVG elements.
     pub body: String,
 }
 
 impl Drawing {
-    /// The drawing as an element of a page, which has styles and colours.
+    /// The drawing as an `<svg>` element for a page that supplies the styles and colors.
     pub fn inline(&self) -> String {
         format!(
             "<svg class=\"graph\" viewBox=\"0 0 {0:.0} {1:.0}\" width=\"{0:.0}\" height=\"{1:.0}\" role=\"group\" \
@@ -56,7 +57,7 @@ impl Drawing {
     }
 }
 
-/// Drawings one below the other, as a file of its own.
+/// Stacks drawings vertically in a standalone SVG file.
 pub fn svg(drawings: &[Drawing]) -> String {
     let (mut height, mut body) = (0.0, String::new());
     for drawing in drawings {
@@ -77,7 +78,7 @@ pub fn svg(drawings: &[Drawing]) -> String {
     )
 }
 
-/// A graph, its nodes in layers if there are not too many.
+/// Draws a graph in layers, or as an arc diagram if it has too many nodes.
 pub fn layered(title: String, graph: &Graph) -> Drawing {
     if graph.nodes.len() > MAX_LAYERED { arcs::draw(title, graph) } else { layers::draw(title, graph) }
 }
@@ -99,7 +100,7 @@ struct Module<'a, T> {
     content: T,
 }
 
-/// What a drawing shows, for programs: the file, the module, and the content of each run.
+/// Renders the data behind a drawing as JSON, given the file, module name and content of each run.
 pub fn json<T: Serialize>(of: &str, modules: Vec<(&str, &str, T)>) -> serde_json::Result<String> {
     let modules = modules.into_iter().map(|(file, name, content)| Module { file, name, content });
     let report = Report {
@@ -126,7 +127,7 @@ pub struct Matrices<'a> {
     pub matrices: &'a [Matrix],
 }
 
-/// What an edge says, in words.
+/// The tooltip of an edge.
 fn told(graph: &Graph, edge: &Edge) -> String {
     let (from, to) = (&graph.nodes[edge.from].name, &graph.nodes[edge.to].name);
     let counts: Vec<String> = [(edge.by_solver, "by Z3"), (edge.by_rewriting, "by decomposition")]
@@ -134,10 +135,10 @@ fn told(graph: &Graph, edge: &Edge) -> String {
         .filter(|(n, _)| *n > 0)
         .map(|(n, by)| format!("{n} {by}"))
         .collect();
-    format!("{from} helps {to}: obligations proved with it {}", counts.join(", "))
+    format!("{from} is used by {to}; obligations proved: {}", counts.join(", "))
 }
 
-/// What a node's surroundings are, in words.
+/// The tooltip of a node: its status and its neighbors.
 fn surroundings(graph: &Graph, node: usize) -> String {
     let (helpers, helped) = graph.neighbours(node);
     let names = |nodes: &[usize]| match nodes {
@@ -146,10 +147,10 @@ fn surroundings(graph: &Graph, node: usize) -> String {
     };
     let standing = graph.nodes[node].standing.map(|word| format!(", {word}")).unwrap_or_default();
     let name = &graph.nodes[node].name;
-    format!("{name}{standing}; helped by {}; helps {}", names(&helpers), names(&helped))
+    format!("{name}{standing}; depends on {}; used by {}", names(&helpers), names(&helped))
 }
 
-/// The beginning of a node's element.
+/// The opening tag and tooltip of a node's SVG group.
 fn open_node(graph: &Graph, node: usize) -> String {
     let words = escaped(&surroundings(graph, node));
     let kind = kind_class(graph.nodes[node].kind);
@@ -164,7 +165,7 @@ fn open_node(graph: &Graph, node: usize) -> String {
     )
 }
 
-/// An edge along a path.
+/// The SVG group of an edge, given the paths of its line and its arrowhead.
 fn edge_path(graph: &Graph, edge: &Edge, path: &str, head: &str) -> String {
     let weight = match edge.by_solver + edge.by_rewriting {
         0..=1 => 1,
@@ -190,7 +191,7 @@ fn kind_class(kind: NodeKind) -> &'static str {
     }
 }
 
-/// A name, cut if it is too long.
+/// Truncates a name that is too long.
 fn short(name: &str) -> String {
     if name.chars().count() <= MAX_NAME {
         return name.to_owned();
@@ -198,18 +199,18 @@ fn short(name: &str) -> String {
     name.chars().take(MAX_NAME - 1).chain(['\u{2026}']).collect()
 }
 
-/// The width of a label, more or less.
+/// The approximate width of a label.
 fn width_of(label: &str) -> f64 {
     let n = u16::try_from(label.chars().count()).unwrap_or(u16::MAX);
     f64::from(n) * CHARACTER
 }
 
-/// A position in a column.
+/// Converts an index to a coordinate.
 fn nth(position: usize) -> f64 {
     f64::from(u32::try_from(position).unwrap_or(u32::MAX))
 }
 
-/// Text as it may stand in an element or an attribute.
+/// Escapes text for an XML element or attribute.
 pub fn escaped(text: &str) -> String {
     let mut out = String::with_capacity(text.len());
     for c in text.chars() {
@@ -219,7 +220,7 @@ pub fn escaped(text: &str) -> String {
             '>' => out.push_str("&gt;"),
             '"' => out.push_str("&quot;"),
             '\'' => out.push_str("&#39;"),
-            // XML has no way to say these.
+            // XML cannot represent these control characters.
             c if c.is_control() && !matches!(c, '\n' | '\t') => out.push('\u{fffd}'),
             c => out.push(c),
         }

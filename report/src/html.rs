@@ -1,8 +1,8 @@
-//! The report as one page that needs nothing else: no network, no fonts, and little JavaScript. What it shows is a
-//! [`picture`](super::picture) of each run; the templates are in `html/`.
+//! The HTML report: one self-contained page, with no network access, no web fonts and little JavaScript. It
+//! renders the [`picture`](super::picture) of each run with the templates in `html/`.
 //!
-//! Invariants: whatever comes from a module is escaped by the templates, and the page's policy allows its own script
-//! only. Each obligation that was tried has an element whose id is the obligation's.
+//! Invariants: the templates escape all text that comes from a module, and the page's content security policy
+//! allows only its own script. Each attempted obligation has an element with the obligation's id.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
@@ -34,13 +34,13 @@ const TEMPLATES: [(&str, &str); 5] = [
     ("graphs.html", include_str!("html/graphs.html")),
     ("tree.html", include_str!("html/tree.html")),
 ];
-/// Of a page with more obligations that a solver was asked about, these are written out by the script.
+/// If more obligations of a module than this went to the solver, the script renders their details on demand.
 const MAX_INLINE: usize = 1_500;
 
-/// What a page shows of a run.
+/// The template data for one run.
 #[derive(Serialize)]
 struct Module {
-    /// What anchors begin with: nothing, if the page has one module.
+    /// The prefix of the module's anchors; empty if the page has only one module.
     prefix: String,
     picture: Picture,
     matrices: Vec<Grid>,
@@ -49,7 +49,7 @@ struct Module {
     is_inline: bool,
 }
 
-/// A matrix with what only a page knows.
+/// A matrix with its links and CSS classes.
 #[derive(Serialize)]
 struct Grid {
     matrix: Matrix,
@@ -57,7 +57,7 @@ struct Grid {
     legend: Vec<(Mark, &'static str, &'static str, &'static str)>,
 }
 
-/// A cell: where its obligations stand.
+/// A matrix cell, with links to its obligations in the proof tree.
 #[derive(Serialize)]
 struct Square {
     anchor: String,
@@ -67,7 +67,7 @@ struct Square {
     class: String,
 }
 
-/// A graph, drawn and as a table.
+/// A graph as SVG and as a table.
 #[derive(Serialize)]
 struct Drawn {
     subject: String,
@@ -76,7 +76,7 @@ struct Drawn {
     undrawn: Vec<String>,
 }
 
-/// A node of a graph with its neighbours.
+/// A node of a graph with its neighbors.
 #[derive(Serialize)]
 struct Neighbours {
     name: String,
@@ -84,7 +84,7 @@ struct Neighbours {
     helped: Vec<String>,
 }
 
-/// The page about all runs.
+/// Renders the page for all runs.
 pub fn render(runs: &[Run], request: &Request) -> Result<String> {
     let pictures: Vec<Picture> = runs.iter().map(|run| picture(run, request)).collect();
     let prefixes = prefixes(&pictures);
@@ -111,7 +111,7 @@ pub fn render(runs: &[Run], request: &Request) -> Result<String> {
             words => Value::from_serialize(&words),
         })
     });
-    page.context("the page cannot be made")
+    page.context("cannot render the HTML report")
 }
 
 fn module(picture: Picture, prefix: String) -> Module {
@@ -121,16 +121,16 @@ fn module(picture: Picture, prefix: String) -> Module {
         number(branch, &mut leaves, &mut n_solver);
     }
     let matrices = picture.matrices.iter().map(|matrix| of_matrix(matrix, &prefix, &leaves)).collect();
-    let title = |graph: &Graph| format!("What helps what in {}", graph.subject);
+    let title = |graph: &Graph| format!("Conjunct dependencies of {}", graph.subject);
     let helps = picture.helps.iter().map(|it| drawn(it, &arcs::draw(title(it), it), true)).collect();
     let proof = picture.proof.as_ref().map(|it| {
-        let title = format!("What the theorems of {} rest on", it.subject);
+        let title = format!("Theorem dependencies of {}", it.subject);
         drawn(it, &graph::layered(title, it), false)
     });
     Module { prefix, matrices, helps, proof, is_inline: n_solver <= MAX_INLINE, picture }
 }
 
-/// What anchors of each module begin with, so that they are unique on the page.
+/// An anchor prefix for each module, so that anchors are unique on the page.
 fn prefixes(pictures: &[Picture]) -> Vec<String> {
     let mut taken: BTreeSet<String> = BTreeSet::new();
     let prefix = |(position, picture): (usize, &Picture)| {
@@ -143,7 +143,7 @@ fn prefixes(pictures: &[Picture]) -> Vec<String> {
     pictures.iter().enumerate().map(prefix).collect()
 }
 
-/// The position of each obligation among the leaves of the page, by its id.
+/// Numbers the leaves in page order, and counts those that decomposition did not close.
 fn number<'a>(branch: &'a Branch, leaves: &mut BTreeMap<&'a str, usize>, n_solver: &mut usize) {
     if let Some(leaf) = &branch.leaf {
         leaves.insert(&leaf.id, leaves.len());
@@ -217,7 +217,7 @@ fn environment() -> Result<Environment<'static>> {
     }
     environment.add_filter("closed", |mark: &str| mark_of(mark).is_some_and(is_closed));
     for (name, source) in TEMPLATES {
-        environment.add_template(name, source).with_context(|| format!("the template `{name}`"))?;
+        environment.add_template(name, source).with_context(|| format!("cannot load the template `{name}`"))?;
     }
     Ok(environment)
 }
@@ -227,22 +227,22 @@ fn mark_of(name: &str) -> Option<Mark> {
     Mark::ALL.into_iter().find(|mark| class_of(*mark) == name)
 }
 
-/// The name of a mark in the templates and in classes: as it is serialized.
+/// The serialized name of a mark, which templates and CSS classes use.
 fn class_of(mark: Mark) -> String {
     serde_json::to_value(mark).ok().and_then(|it| it.as_str().map(str::to_owned)).unwrap_or_default()
 }
 
-/// Whether a mark says that decomposition closed the obligation, so that there is little to see.
+/// Whether decomposition closed the obligation, so that it has few details to show.
 fn is_closed(mark: Mark) -> bool {
     matches!(mark, Mark::Frame | Mark::Increment | Mark::Rewriting)
 }
 
-/// An id of the page: ids have no spaces.
+/// Converts an id to an HTML id, which may not contain whitespace.
 fn anchor(id: &str) -> String {
     id.chars().map(|c| if c.is_whitespace() || c.is_control() { '_' } else { c }).collect()
 }
 
-/// What leads to an anchor: what is not plain is written as its bytes.
+/// The percent-encoded URL fragment for an anchor.
 fn fragment(anchor: &str) -> String {
     let mut out = String::from("#");
     for byte in anchor.bytes() {
@@ -255,7 +255,7 @@ fn fragment(anchor: &str) -> String {
     out
 }
 
-/// Text with its words in backticks as code, escaped.
+/// Escapes text and turns spans in backticks into `<code>` elements.
 fn ticks(text: &str) -> String {
     let parts: Vec<&str> = text.split('`').collect();
     let last = parts.len() - 1;
@@ -264,7 +264,7 @@ fn ticks(text: &str) -> String {
         let part = escaped(part);
         match position {
             _ if position % 2 == 0 => out.push_str(&part),
-            // A tick that nothing closes is a tick.
+            // An unmatched backtick is literal.
             _ if position == last => drop(write!(out, "`{part}")),
             _ => drop(write!(out, "<code>{part}</code>")),
         }
@@ -272,12 +272,12 @@ fn ticks(text: &str) -> String {
     out
 }
 
-/// A formula, escaped, whose arrows are not to be broken.
+/// Escapes a formula and prevents line breaks inside `|->`.
 fn tla(text: &str) -> String {
     escaped(text).replace("|-&gt;", "<span class=\"nb\">|-&gt;</span>")
 }
 
-/// Positions, runs of them as `3-7`.
+/// Formats indices, abbreviating consecutive ones as `3-7`.
 fn ranges(positions: impl Iterator<Item = usize>) -> String {
     let positions: BTreeSet<usize> = positions.collect();
     let mut runs: Vec<(usize, usize)> = Vec::new();

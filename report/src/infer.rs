@@ -1,4 +1,5 @@
-//! The report of `paxprove infer`: the conjuncts that make a claim inductive, why each is needed, and where they go.
+//! The report of `paxprove infer`: the conjuncts that make an invariant inductive, why each is needed, and
+//! where to insert them.
 
 use std::fmt::Write as _;
 
@@ -16,18 +17,18 @@ use serde::Serialize;
 use crate::states::{call, changed, constants};
 use crate::text::Style;
 
-/// An answer with the file that it is about.
+/// The result of invariant inference, with the file that it concerns.
 #[derive(Clone, Copy, Debug)]
 pub struct Told<'a> {
-    /// The file as the user named it.
+    /// The path as given on the command line.
     pub file: &'a str,
-    /// What was found.
+    /// The result of inference.
     pub answer: &'a Answer,
-    /// Whether the change is in the file, with the name of the copy of what stood there before.
+    /// The path of the backup copy, if the change was written to the file.
     pub written: Option<&'a str>,
 }
 
-/// How a search ends.
+/// The exit status for a result of inference.
 pub fn status(answer: &Answer) -> ExitStatus {
     match answer.found {
         Found::Nothing(_) | Found::Invariant(_) if left_out(answer).is_empty() => configured_run(answer)
@@ -54,7 +55,7 @@ fn passed_check(answer: &Answer) -> Option<String> {
     answer.model.as_ref().filter(|it| it.may_exclude_counterexample()).map(|it| it.check.summary())
 }
 
-/// The report for people.
+/// Renders the human-readable report.
 pub fn human(told: Told<'_>, style: Style) -> String {
     let mut out = String::new();
     if style.detail > 0 {
@@ -104,28 +105,28 @@ fn invariant(out: &mut String, answer: &Answer, found: &Invariant, written: Opti
     out.push('\n');
     reasons(out, &answer.module, &found.conjuncts);
     let _ = match written {
-        Some(copy) => writeln!(out, "this stands in the module now; `{copy}` is what it was before"),
-        None => writeln!(out, "`--write` puts this into the module"),
+        Some(copy) => writeln!(out, "added this to the module; the original is saved as `{copy}`"),
+        None => writeln!(out, "`--write` adds this to the module"),
     };
 }
 
-/// Why each conjunct is needed.
+/// Lists the conjuncts, each with the reason why it is needed.
 fn reasons(out: &mut String, module: &Module, conjuncts: &[Conjunct]) {
     for (position, conjunct) in conjuncts.iter().enumerate() {
         let _ = writeln!(out, "{}. {}", position + 1, conjunct.text);
         if let Some(need) = &conjunct.need {
-            out.push_str("   else ");
+            out.push_str("   without it, ");
             breach(out, module, need);
         }
         out.push('\n');
     }
 }
 
-/// What goes wrong, and in which state.
+/// Writes a counterexample to induction: the formula that becomes false, and the state.
 fn breach(out: &mut String, module: &Module, need: &Need) {
     let (names, broken) = (Names::new(module, &need.instance), broken(&need.broken));
     let _ = match &need.label {
-        Some(label) => writeln!(out, "{} could break {broken} in a state such as", call(&names, label)),
+        Some(label) => writeln!(out, "{} could falsify {broken} from a state such as", call(&names, label)),
         None => writeln!(out, "{broken} could be false in a state such as"),
     };
     for line in names.state(&need.before) {
@@ -143,13 +144,13 @@ fn broken(broken: &Broken) -> String {
 fn violation(out: &mut String, module: &Module, found: &Violation) {
     let names = Names::new(module, &found.instance);
     let steps = counted(found.trace.labels.len(), "step");
-    let _ = writeln!(out, "`{}` is false after {steps}, so that no invariant implies it:\n", found.claim);
+    let _ = writeln!(out, "invariant `{}` is violated after {steps}:\n", found.claim);
     let constants = constants(module, &found.instance, &names);
     for line in &constants {
         let _ = writeln!(out, "  {line}");
     }
     if !constants.is_empty() {
-        let _ = writeln!(out, "  (if they cannot be so, an ASSUME has to say it)");
+        let _ = writeln!(out, "  (if these values are not intended, exclude them with an ASSUME)");
     }
     for line in behaviour(module, &names, &found.trace) {
         let _ = writeln!(out, "{line}");
@@ -157,7 +158,7 @@ fn violation(out: &mut String, module: &Module, found: &Violation) {
     out.push('\n');
 }
 
-/// A behaviour as a protocol: each step with what it changes.
+/// Formats a trace: the initial state, then each step with its changes.
 fn behaviour(module: &Module, names: &Names<'_>, trace: &Trace) -> Vec<String> {
     let Some(first) = trace.states.first() else { return Vec::new() };
     let mut lines = vec!["0. Init".to_owned()];
@@ -173,61 +174,62 @@ fn behaviour(module: &Module, names: &Names<'_>, trace: &Trace) -> Vec<String> {
 
 fn partial(out: &mut String, answer: &Answer, found: &Partial) {
     let states = counted(found.n_states, "reachable state");
-    let all = if found.is_all { ", and a small instance has none" } else { "" };
-    let _ = writeln!(out, "walks through {states} met no violation of {}{all}\n", claimed(answer));
+    let all = if found.is_all { ", and a small finite instance has none" } else { "" };
+    let _ = writeln!(out, "random walks through {states} found no violation of {}{all}\n", claimed(answer));
     if let Some(need) = &found.breach {
-        out.push_str("an induction needs more, since ");
+        out.push_str("not inductive: ");
         breach(out, &answer.module, need);
         out.push('\n');
     }
     if found.breach.is_none() && found.open.is_empty() && found.dead.is_empty() {
         let _ = writeln!(
             out,
-            "`paxprove prove` says which conditions fail, and looks for a counterexample to each\n"
+            "`paxprove prove` lists the obligations that are not proved and searches for counterexamples\n"
         );
     }
     if let Some(name) = &found.endless {
         let _ = writeln!(
             out,
-            "no conjuncts were looked for, since `{name}` holds a function on an infinite set; a constant set would do\n"
+            "inference was skipped because `{name}` is a function with an infinite domain; use a constant \
+             set as its domain\n"
         );
     } else if found.is_too_large {
         let _ = writeln!(
             out,
-            "a step of the module is too large for the search; fewer elements may help (`--size`)\n"
+            "an action is too large for the search; try a smaller instance (`--size`)\n"
         );
     } else if let Some(claim) = &found.unsupported {
-        let _ = writeln!(out, "nothing was found that keeps this true in every step: {claim}\n");
+        let _ = writeln!(out, "found no conjuncts that make this inductive: {claim}\n");
     }
     if found.open.is_empty() && found.dead.is_empty() {
         if !found.candidates.is_empty() {
-            let _ = writeln!(out, "candidates so far, which hold in these states, but do not suffice yet:\n");
+            let _ = writeln!(out, "candidates so far, which hold in these states but are not sufficient:\n");
             reasons(out, &answer.module, &found.candidates);
         }
         if !found.unkept.is_empty() {
             let numbers: Vec<String> = found.unkept.iter().map(|at| (at + 1).to_string()).collect();
-            let _ = writeln!(out, "what keeps {} true in every step is not known\n", listed_plain(&numbers));
+            let _ = writeln!(out, "found no conjuncts that make {} inductive\n", listed_plain(&numbers));
         }
         return;
     }
     if found.candidates.is_empty() {
-        let _ = writeln!(out, "on small instances the claims need no more conjuncts\n");
+        let _ = writeln!(out, "the invariants are already inductive on small finite instances\n");
     } else {
-        let _ = writeln!(out, "candidates, which suffice on a small instance, but are not proved:\n");
+        let _ = writeln!(out, "candidates, which suffice on a small finite instance but are not proved:\n");
     }
     reasons(out, &answer.module, &found.candidates);
     if found.open.is_empty() && !found.dead.is_empty() {
         let dead = listed(&found.dead);
         let _ = writeln!(
             out,
-            "all of them are proved, but {dead} can never happen, and a proof of that counts for nothing\n"
+            "all obligations are proved, but the proof is vacuous: {dead} can never happen\n"
         );
     } else {
-        let _ = writeln!(out, "not proved of them: {}\n", listed(&found.open));
+        let _ = writeln!(out, "obligations not proved: {}\n", listed(&found.open));
     }
 }
 
-/// The module's own theorems that are not proved although the claims are.
+/// The root module's theorems that remain unproved although the invariants are proved.
 fn left_out(answer: &Answer) -> Vec<String> {
     let run = match &answer.found {
         Found::Nothing(run) => run,
@@ -241,7 +243,7 @@ fn left_out(answer: &Answer) -> Vec<String> {
     left.map(|(plan, _)| plan.name.clone()).collect()
 }
 
-/// The last line.
+/// The verdict line.
 fn conclusion(answer: &Answer) -> String {
     let left = left_out(answer);
     let run = configured_run(answer);
@@ -257,7 +259,7 @@ fn conclusion(answer: &Answer) -> String {
                 .map(|it| it.message.as_str())
                 .next();
             format!(
-                "PARTIAL: the claims are proved ({how}), but {}; `prove` says more",
+                "PARTIAL: the invariants are proved ({how}), but {}; run `prove` for details",
                 first.unwrap_or("not the whole configuration")
             )
         }
@@ -265,10 +267,10 @@ fn conclusion(answer: &Answer) -> String {
             let suffix = outcome.map(crate::model::proved_suffix).unwrap_or_default();
             format!("PROVED: {how}{}{suffix}", if suffix.starts_with(' ') { "," } else { "" })
         }
-        _ => format!("PARTIAL: the claims are proved ({how}), but not {}; `prove` says more", listed(&left)),
+        _ => format!("PARTIAL: the invariants are proved ({how}), but not {}; run `prove` for details", listed(&left)),
     };
     match &answer.found {
-        Found::Nothing(_) => proved("nothing has to be added"),
+        Found::Nothing(_) => proved("no more conjuncts are needed"),
         Found::Invariant(found) => {
             let assumed =
                 found.change.assumed.as_ref().map(|said| format!(" and `ASSUME {said}`")).unwrap_or_default();
@@ -287,8 +289,8 @@ fn conclusion(answer: &Answer) -> String {
         Found::Partial(found) => {
             let why = match found.stopped {
                 Some(engine::stop::Reason::Time) => "; more time may help (`--seconds`)",
-                Some(engine::stop::Reason::Asked) => "; it was interrupted",
-                Some(engine::stop::Reason::Memory) => "; there was no more memory",
+                Some(engine::stop::Reason::Asked) => "; interrupted",
+                Some(engine::stop::Reason::Memory) => "; out of memory",
                 None => "",
             };
             format!("NOT FOUND: no invariant was proved{why}")
@@ -296,7 +298,7 @@ fn conclusion(answer: &Answer) -> String {
     }
 }
 
-/// One line for each conjunct.
+/// Renders the short format: one line per conjunct.
 pub fn short(told: Told<'_>) -> String {
     let file = told.file;
     let (word, conjuncts) = match &told.answer.found {
@@ -311,35 +313,35 @@ pub fn short(told: Told<'_>) -> String {
 /// The report of `infer --format json`.
 #[derive(Serialize, JsonSchema)]
 pub struct Report<'a> {
-    /// Changes whenever a reader of an older report would misread a new one.
+    /// The version of this format. It changes whenever an existing reader would misread a new report.
     schema_version: u32,
-    /// The file as the user named it.
+    /// The path as given on the command line.
     file: &'a str,
     module: &'a str,
-    /// What the run ends with.
+    /// The exit code of the process.
     exit_code: u8,
     #[schemars(extend("enum" = RESULTS))]
     result: &'static str,
-    /// What the module claims of all states.
+    /// The invariants to prove.
     claims: &'a [String],
-    /// Other theorems of the module, of which a proof of the claims says nothing.
+    /// The module's other theorems that remain unproved.
     left_out: Vec<String>,
     /// Conjuncts that were found; they are proved only if `result` is `proved`.
     conjuncts: Vec<OneConjunct<'a>>,
-    /// The change to the module, if it is proved.
+    /// The change to the module, if the invariants are proved with it.
     change: Option<Change<'a>>,
-    /// Names of obligations that are not proved.
+    /// The ids of the obligations that are not proved.
     open: &'a [String],
-    /// The behaviour that violates a claim, a line for each step and each change.
+    /// The trace that violates an invariant, one line per step and per change.
     behaviour: Vec<String>,
-    /// What is false after that behaviour.
+    /// The invariant that the trace violates.
     violated: Option<&'a str>,
     /// The model of the module's TLC configuration.
     #[serde(skip_serializing_if = "Option::is_none")]
     model: Option<crate::model::Model<'a>>,
 }
 
-/// What a search may come to.
+/// The values of the `result` field.
 const RESULTS: [&str; 4] = ["nothing-needed", "proved", "violated", "not-found"];
 
 #[derive(Serialize, JsonSchema)]
@@ -351,24 +353,24 @@ struct OneConjunct<'a> {
 /// A step that the conjunct excludes.
 #[derive(Serialize, JsonSchema)]
 struct Reason<'a> {
-    /// What would be false without it: a claim, or another of the conjuncts.
+    /// The invariant or other conjunct that could become false without this conjunct.
     breaks: &'a str,
-    /// The action; none if the state is bad by itself.
+    /// The action; null if the state itself falsifies the formula.
     action: Option<String>,
-    /// A state that only this conjunct excludes, a line for each variable.
+    /// A state that only this conjunct excludes, one line per variable.
     state: Vec<String>,
 }
 
 #[derive(Serialize, JsonSchema)]
 struct Change<'a> {
-    /// The line, counted from 1, before which the text belongs.
+    /// The line, counted from 1, before which to insert the text.
     before_line: usize,
     text: &'a str,
-    /// The name of the invariant in it.
+    /// The name of the invariant that the text defines.
     invariant: &'a str,
 }
 
-/// The report for programs.
+/// Renders the JSON report.
 pub fn json(told: Told<'_>) -> serde_json::Result<String> {
     let Told { file, answer, .. } = told;
     let module = &answer.module;
@@ -425,7 +427,7 @@ pub fn json(told: Told<'_>) -> serde_json::Result<String> {
     Ok(serde_json::to_string_pretty(&report)? + "\n")
 }
 
-/// The report for programs where the configured model ends the run before any search.
+/// Renders the JSON report of a run that ends after the model check, before inference starts.
 pub fn json_of_model(file: &str, run: &Run) -> serde_json::Result<String> {
     let violated = run.model.as_ref().filter(|it| it.is_violated());
     let summary = violated.map(|it| it.check.summary());

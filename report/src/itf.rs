@@ -1,7 +1,8 @@
-//! Traces in the ITF format, which viewers of traces read: <https://apalache-mc.org/docs/adr/015adr-trace.html>.
+//! Writes traces in Apalache's Informal Trace Format (ITF), which trace viewers read:
+//! <https://apalache-mc.org/docs/adr/015adr-trace.html>.
 //!
-//! Numbers are `#bigint`, sets `#set`, functions `#map`, tuples `#tup`, sequences lists, records objects, and
-//! elements of uninterpreted sorts are strings. A function whose domain is `1..n` is a sequence.
+//! Integers are `#bigint`, sets `#set`, functions `#map`, tuples `#tup`, sequences lists, records objects,
+//! and model values strings. A function whose domain is `1..n` is a sequence.
 
 use eval::show::Names;
 use eval::value::{State, Value};
@@ -10,7 +11,7 @@ use serde_json::{Map, Value as Json, json};
 
 use crate::states::is_sequence;
 
-/// A trace: its states, and what happened before each of them.
+/// Encodes a trace from its states and the label of the action that leads to each.
 pub fn trace(module: &Module, names: &Names<'_>, states: &[State], labels: &[String]) -> Json {
     let variables: Vec<&str> = module.variables.iter().map(|variable| variable.name.as_str()).collect();
     let state = |(index, state): (usize, &State)| {
@@ -29,14 +30,14 @@ pub fn trace(module: &Module, names: &Names<'_>, states: &[State], labels: &[Str
         "#meta": {
             "format": "ITF",
             "format-description": "https://apalache-mc.org/docs/adr/015adr-trace.html",
-            "description": format!("a behaviour of module {}, by paxprove", module.name),
+            "description": format!("a behavior of module {}, by paxprove", module.name),
         },
         "vars": variables,
         "states": states.iter().enumerate().map(state).collect::<Vec<Json>>(),
     })
 }
 
-/// A value.
+/// Encodes a value.
 pub fn value(module: &Module, names: &Names<'_>, value: &Value) -> Json {
     let one = |item: &Value| self::value(module, names, item);
     let all = |items: &[Value]| items.iter().map(one).collect::<Vec<Json>>();
@@ -46,7 +47,7 @@ pub fn value(module: &Module, names: &Names<'_>, value: &Value) -> Json {
         Value::Str(text) => json!(&**text),
         Value::Element(..) => json!(names.value(value)),
         Value::Set(items) => json!({ "#set": all(items) }),
-        // The format has no infinite sets: what it has for them is their text.
+        // ITF cannot represent infinite sets, so they are written as text.
         Value::Whole(_) | Value::Families(_) | Value::Sparse(_) => {
             json!({ "#unserializable": names.value(value) })
         }

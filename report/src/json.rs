@@ -1,4 +1,4 @@
-//! The report for programs. These structs are the schema: inner types may change without it.
+//! The JSON report. These structs define its schema, so that internal types can change without affecting it.
 //!
 //! Invariant: `verified` is true only if `complete` is, and then only if every theorem is proved.
 
@@ -21,121 +21,122 @@ use super::{Request, status_of_all, words};
 
 mod collect;
 
-/// Changes whenever a reader of an older report would misread a new one.
+/// The version of the JSON format. It changes whenever an existing reader would misread a new report.
 pub const SCHEMA_VERSION: u32 = 1;
 
-/// The report of all files.
+/// The results for all input files.
 #[derive(Serialize, JsonSchema)]
 pub struct Report<'a> {
     #[serde(flatten)]
     summary: Summary<'a>,
-    /// One for each file.
+    /// One entry per input file.
     modules: Vec<Module<'a>>,
     peak_memory_kb: Memory,
 }
 
-/// What was asked for, and how it ended.
+/// The settings and the overall result of a run.
 #[derive(Serialize, JsonSchema)]
 pub struct Summary<'a> {
-    /// Changes whenever a reader of an older report would misread a new one.
+    /// The version of this format. It changes whenever an existing reader would misread a new report.
     schema_version: u32,
     tool: Identity,
     solver: Identity,
     selected: Selected<'a>,
     limits: Limits,
-    /// Whether nothing was left out.
+    /// Whether the selection is not empty and leaves out no obligation.
     complete: bool,
-    /// Whether everything was looked at, and every theorem is proved.
+    /// Whether the run is complete and every theorem is proved.
     verified: bool,
-    /// What the verdicts come to.
+    /// The exit code of the process.
     exit_code: u8,
 }
 
-/// A program.
+/// The name and version of a program.
 #[derive(Serialize, JsonSchema)]
 struct Identity {
     name: &'static str,
     version: String,
 }
 
-/// What was to be proved.
+/// The files and obligations selected for proof.
 #[derive(Serialize, JsonSchema)]
 struct Selected<'a> {
-    /// Files as the user named them.
+    /// The paths as given on the command line.
     files: Vec<String>,
-    /// What `--only` says.
+    /// The globs given with `--only`.
     only: &'a [String],
 }
 
-/// What bounds the solver.
+/// The solver's limits.
 #[derive(Serialize, JsonSchema)]
 struct Limits {
-    /// The largest budget of a stage in Z3's resource units, if not what lowering chose.
+    /// The maximum budget of a stage, in Z3's resource units; null for the default.
     rlimit: Option<u32>,
     timeout_s: u32,
     memory_mb: u32,
     seed: u32,
 }
 
-/// Peaks of memory, in kilobytes, where the system tells.
+/// Peak memory use in kilobytes, if the operating system reports it.
 #[derive(Clone, Copy, Serialize, JsonSchema)]
 pub struct Memory {
-    /// Of the program.
+    /// The peak of the main process.
     process: Option<u64>,
-    /// Of its largest solver process that has ended.
+    /// The largest peak of any solver process that has exited.
     worker: Option<u64>,
 }
 
-/// What came of a file.
+/// The results for one file.
 #[derive(Serialize, JsonSchema)]
 pub struct Module<'a> {
     #[serde(flatten)]
     pub(crate) head: ModuleHead<'a>,
     pub(crate) diagnostics: Vec<Message<'a>>,
-    /// In the order of the text.
+    /// The theorems, in source order.
     pub theorems: Vec<Theorem<'a>>,
-    /// All that were tried, in the order of the proof tree.
+    /// The obligations that were attempted, in the order of the proof tree.
     pub obligations: Vec<Obligation<'a>>,
-    /// Checks whether premises contradict each other.
+    /// The checks for contradictory hypotheses.
     pub vacuity: Vec<Vacuity<'a>>,
     #[serde(flatten)]
     pub(crate) rest: ModuleRest<'a>,
 }
 
-/// How a file ended.
+/// The overall result for one file.
 #[derive(Serialize, JsonSchema)]
 pub struct ModuleHead<'a> {
-    /// The file as the user named it.
+    /// The path as given on the command line.
     pub file: String,
-    /// The module in it.
+    /// The name of the module.
     pub name: &'a str,
-    /// Whether nothing was left out.
+    /// Whether the selection is not empty and leaves out no obligation.
     complete: bool,
-    /// Whether everything was looked at, and every theorem is proved.
+    /// Whether the run is complete and every theorem is proved.
     verified: bool,
-    /// What the verdicts of this file come to.
+    /// The exit code for this file alone.
     exit_code: u8,
-    /// What is wrong with the run as a whole.
+    /// Problems of the run as a whole, which have no source location.
     remarks: Vec<String>,
 }
 
-/// What else there is to tell of a file.
+/// Further results for one file.
 #[derive(Serialize, JsonSchema)]
 pub struct ModuleRest<'a> {
     /// The model of the module's TLC configuration.
     #[serde(skip_serializing_if = "Option::is_none")]
     model: Option<super::model::Model<'a>>,
-    /// What is assumed of constants and variables because of their use alone.
+    /// The implicit assumptions about constants and variables, inferred from their use.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     assumed_sorts: Vec<AssumedSort<'a>>,
-    /// The assumptions that theorems need and that were not added: under `--strict`, or as they may contradict the module.
+    /// The assumptions that theorems need but that were not added, because of `--strict` or because they may
+    /// contradict the module.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     #[schemars(default)]
     missing_assumptions: Vec<AssumedSort<'a>>,
-    /// Modules whose theorems are used, each proved by a run of its own.
+    /// The modules whose theorems are imported; each is proved in a separate run.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     others: Vec<Other<'a>>,
-    /// What came of `--recheck`.
+    /// The result of `--recheck`.
     #[serde(skip_serializing_if = "Option::is_none")]
     recheck: Option<Recheck<'a>>,
     /// The result of `--kernel`.
@@ -144,26 +145,26 @@ pub struct ModuleRest<'a> {
     wall_ms: Wall,
 }
 
-/// What came of `--recheck`.
+/// The result of `--recheck`.
 #[derive(Serialize, JsonSchema)]
 struct Recheck<'a> {
-    /// How many obligations decomposition closed by itself.
+    /// The number of obligations that were closed without the solver.
     closed: usize,
-    /// How many of these the solver confirms.
+    /// The number of these that the solver confirms.
     confirmed: usize,
     rlimit: u64,
     time_ms: f64,
     conjuncts: Vec<Rechecked<'a>>,
 }
 
-/// A conjunct as written, put to the solver.
+/// The result of sending a conjunct to the solver as written.
 #[derive(Serialize, JsonSchema)]
 struct Rechecked<'a> {
     id: &'a str,
     #[schemars(extend("enum" = words::OPINIONS))]
     opinion: &'static str,
     detail: Option<String>,
-    /// Obligations of it that decomposition closed by itself.
+    /// The conjunct's obligations that were closed without the solver.
     closed: Vec<&'a str>,
     rlimit: u64,
     time_ms: f64,
@@ -174,115 +175,115 @@ struct Rechecked<'a> {
 pub struct Message<'a> {
     #[schemars(extend("enum" = words::SEVERITIES))]
     severity: &'static str,
-    /// `paxprove explain` has a page on it.
+    /// The diagnostic code, which `paxprove explain` documents.
     code: &'a str,
     file: &'a str,
-    /// From 1.
+    /// The line, counted from 1.
     line: usize,
-    /// From 1, in characters.
+    /// The column in characters, counted from 1.
     column: usize,
     text: &'a str,
     notes: &'a [String],
-    /// One thing to try.
+    /// A suggested fix.
     help: Option<&'a str>,
 }
 
-/// What came of a theorem.
+/// The result for a theorem.
 #[derive(Serialize, JsonSchema)]
 pub struct Theorem<'a> {
     name: &'a str,
     #[schemars(extend("enum" = words::STANDINGS))]
     verdict: &'static str,
-    /// The rule that was taken.
+    /// The proof rule that was applied.
     by: Option<&'a str>,
-    /// What each branch is to the specification that is refined.
+    /// For a refinement, the abstract step that each action simulates.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     simulates: Vec<Simulates<'a>>,
-    /// How many it needs.
+    /// The number of obligations that the theorem needs.
     obligations: usize,
-    /// Names of what it rests on and that is not proved.
+    /// The names of the unproved facts that the theorem depends on.
     blocked_on: &'a [String],
     /// Names of the facts that its proofs use directly.
     uses: Vec<&'a str>,
     hints: usize,
-    /// From 1.
+    /// The line, counted from 1.
     line: usize,
 }
 
-/// What a branch is to the specification that is refined.
+/// An action and the abstract step that it simulates.
 #[derive(Serialize, JsonSchema)]
 struct Simulates<'a> {
     branch: &'a str,
     step: &'a str,
 }
 
-/// A module whose theorems are used.
+/// A module whose theorems are imported.
 #[derive(Serialize, JsonSchema)]
 struct Other<'a> {
     module: &'a str,
-    /// Its theorems that are proved.
+    /// The module's proved theorems.
     proved: Vec<&'a str>,
-    /// How many it needs.
+    /// The number of obligations that the module needs.
     obligations: usize,
     rlimit: u64,
 }
 
-/// What came of an obligation.
+/// The result for an obligation.
 #[derive(Serialize, JsonSchema)]
 pub struct Obligation<'a> {
-    /// A path in the proof tree; `--only` takes it.
+    /// The obligation's path in the proof tree, as accepted by `--only`.
     id: &'a str,
     #[schemars(extend("enum" = words::KINDS))]
     kind: &'static str,
     #[schemars(extend("enum" = words::VERDICTS))]
     verdict: &'static str,
-    /// Why it is undecided.
+    /// Why the obligation is undecided.
     #[schemars(extend("enum" = words::or_none(words::REASONS)))]
     reason: Option<&'static str>,
     detail: Option<String>,
-    /// What proves it, taken by itself.
+    /// The method that proves the obligation, regardless of whether its dependencies are proved.
     #[schemars(extend("enum" = words::or_none(words::MEANS)))]
     means: Option<&'static str>,
     /// Whether its theorem needs it.
     needed: bool,
-    /// Z3's resource units of all stages.
+    /// Z3's resource units, summed over all stages.
     rlimit: u64,
     time_ms: f64,
-    /// How many stages ran.
+    /// The number of stages that ran.
     stage: usize,
-    /// Labels of hypotheses that suffice.
+    /// The labels of the hypotheses in the unsat core.
     core: &'a [String],
     counterexample: Option<Counterexample>,
 }
 
-/// States in which an obligation fails.
+/// A counterexample to an obligation.
 #[derive(Serialize, JsonSchema)]
 struct Counterexample {
     /// Whether the evaluator confirmed it.
     confirmed: bool,
-    /// Whether it shows that the theorem is false, and not only that a proof of it fails.
+    /// Whether it shows that the theorem is false, rather than only this obligation.
     refutes_theorem: bool,
-    /// The instance, one constant or choice a line.
+    /// The finite instance, one constant or `CHOOSE` value per line.
     constants: Vec<String>,
     /// The action that is taken, with its arguments.
     action: Option<String>,
-    /// Each variable's value in the state before.
+    /// The value of each variable in the state before the step.
     before: IndexMap<String, String>,
-    /// What the step changes.
+    /// The changes that the step makes.
     changed: Vec<String>,
-    /// What the step looks like to the specification that it does not refine.
+    /// For a refinement, the step as seen through the refinement mapping.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     image: Vec<String>,
-    /// What is false, and what makes it so, line by line.
+    /// The false formula, broken down line by line into subformulas and values.
     why: Vec<String>,
-    /// What is known of the state before.
+    /// The hypotheses that hold in the state before the step.
     known: Vec<String>,
     reach: Option<Reach>,
     /// The states as a trace in the ITF format.
     itf: serde_json::Value,
 }
 
-/// Whether any behaviour comes to such a state.
+/// The result of searching for a trace from an initial state to a violation.
 #[derive(Serialize, JsonSchema)]
 struct Reach {
     #[schemars(extend("enum" = words::REACHES))]
@@ -293,21 +294,21 @@ struct Reach {
     behaviour: Vec<String>,
 }
 
-/// What came of a check whether premises contradict each other.
+/// The result of a check for contradictory hypotheses.
 #[derive(Serialize, JsonSchema)]
 pub struct Vacuity<'a> {
     id: &'a str,
-    /// What it looks at, in words.
+    /// A description of the hypotheses that are checked.
     subject: String,
     #[schemars(extend("enum" = words::VACUITY))]
     verdict: &'static str,
-    /// Labels of premises that contradict each other.
+    /// The labels of the contradictory hypotheses.
     core: &'a [String],
     rlimit: u64,
     time_ms: f64,
 }
 
-/// Milliseconds by stage of the program.
+/// Wall time in milliseconds, by phase.
 #[derive(Serialize, JsonSchema)]
 struct Wall {
     parse: f64,
@@ -321,7 +322,7 @@ struct Wall {
     total: f64,
 }
 
-/// The report of all runs.
+/// Renders the report of all runs.
 pub fn render(runs: &[Run], request: &Request, memory: PeakMemory) -> serde_json::Result<String> {
     with_modules(runs, request, |modules| {
         let summary = summary(runs, request, &modules);
@@ -330,13 +331,14 @@ pub fn render(runs: &[Run], request: &Request, memory: PeakMemory) -> serde_json
     })
 }
 
-/// Hands the modules of a report to whoever writes them.
+/// Builds the per-file results and passes them to `write`. They borrow from findings that live only during
+/// the call.
 pub fn with_modules<T>(runs: &[Run], request: &Request, write: impl FnOnce(Vec<Module<'_>>) -> T) -> T {
     let found: Vec<Vec<Diagnostic>> = runs.iter().map(|run| findings(run, request)).collect();
     write(runs.iter().zip(&found).map(|(run, found)| collect::module(run, found, request)).collect())
 }
 
-/// What was asked for, and how it ended.
+/// Builds the settings and overall result of the report.
 pub fn summary<'a>(runs: &[Run], request: &'a Request, modules: &[Module<'_>]) -> Summary<'a> {
     let status = status_of_all(runs, request);
     Summary {
@@ -365,7 +367,7 @@ impl From<PeakMemory> for Memory {
     }
 }
 
-/// A diagnostic, with its place.
+/// Converts a diagnostic, resolving its span to a line and column.
 pub fn message<'a>(sources: &'a SourceMap, diagnostic: &'a Diagnostic) -> Message<'a> {
     let (line, column) = sources.line_col(diagnostic.primary.span);
     Message {
@@ -380,7 +382,7 @@ pub fn message<'a>(sources: &'a SourceMap, diagnostic: &'a Diagnostic) -> Messag
     }
 }
 
-/// The word for how a theorem stands.
+/// The JSON name of a theorem's status.
 pub fn standing_word(standing: &Standing) -> &'static str {
     match standing {
         Standing::Proved => "proved",

@@ -1,7 +1,7 @@
-//! The report for programs that read line by line: the parts of the report in `json`, one a line, in the order of the
-//! tree; the last line is the summary.
+//! The JSON Lines report: the objects of the JSON report, one per line in the order of the proof tree, then
+//! the summary.
 //!
-//! Invariant: a line is a part of `json` as it stands there, with its `type` and its `module`.
+//! Invariant: each line is an object of the JSON report, unchanged except for the added `type` and `module`.
 
 use engine::driver::Run;
 use engine::resources::PeakMemory;
@@ -18,21 +18,21 @@ use super::json::{
 #[derive(Serialize, JsonSchema)]
 #[serde(tag = "type", rename_all = "kebab-case")]
 pub enum Line<'a> {
-    /// Something that is wrong with a module.
+    /// A diagnostic of a module.
     Diagnostic(Of<'a, &'a Message<'a>>),
-    /// What came of a theorem.
+    /// The result for a theorem.
     Theorem(Of<'a, &'a Theorem<'a>>),
-    /// What came of an obligation.
+    /// The result for an obligation.
     Obligation(Of<'a, &'a Obligation<'a>>),
-    /// What came of a check whether premises contradict each other.
+    /// The result of a check for contradictory hypotheses.
     Vacuity(Of<'a, &'a Vacuity<'a>>),
-    /// What came of a file; it stands after its parts.
+    /// The result for a file; it follows the lines of that file's parts.
     Module(Whole<'a>),
-    /// What came of all: the last line.
+    /// The overall result; always the last line.
     Summary(Last<'a>),
 }
 
-/// A part of a module.
+/// An item tagged with the name of its module.
 #[derive(Serialize, JsonSchema)]
 #[schemars(inline)]
 pub struct Of<'a, T> {
@@ -42,7 +42,7 @@ pub struct Of<'a, T> {
     part: T,
 }
 
-/// A module without its parts.
+/// A module's results without its diagnostics, theorems, obligations and vacuity checks.
 #[derive(Serialize, JsonSchema)]
 #[schemars(inline)]
 pub struct Whole<'a> {
@@ -52,7 +52,7 @@ pub struct Whole<'a> {
     rest: &'a ModuleRest<'a>,
 }
 
-/// All modules.
+/// The overall result for all modules.
 #[derive(Serialize, JsonSchema)]
 #[schemars(inline)]
 pub struct Last<'a> {
@@ -61,7 +61,7 @@ pub struct Last<'a> {
     peak_memory_kb: Memory,
 }
 
-/// The report of all runs.
+/// Renders the report of all runs.
 pub fn render(runs: &[Run], request: &Request, memory: PeakMemory) -> serde_json::Result<String> {
     with_modules(runs, request, |modules| {
         let mut out = String::new();

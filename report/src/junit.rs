@@ -1,7 +1,7 @@
-//! Results as the XML of JUnit, which build servers read: a suite for each module, a case for each obligation and for
-//! each vacuity check, and one for what else is wrong.
+//! The JUnit XML report, for CI servers: a suite per module, and a test case for each obligation, each
+//! vacuity check and each other error.
 //!
-//! Invariant: the report has a failure or an error exactly if the run does not end with 0.
+//! Invariant: the report has a failure or an error if and only if the exit code is not 0.
 
 use std::time::Duration;
 
@@ -21,12 +21,12 @@ use super::place::{Columns, place};
 use super::text::conclusion;
 use super::{Request, status, verdict_words};
 
-/// The report of all runs.
+/// Renders the report of all runs.
 pub fn render(runs: &[Run], request: &Request) -> Result<String> {
     let mut report = quick_junit::Report::new("paxprove");
     report.add_test_suites(runs.iter().map(|run| suite(run, request)));
     let text = report.to_string().context("cannot write the results as XML")?;
-    // How many are skipped is told of each suite; the schema that build servers use does not know it of all.
+    // The schema that CI servers use allows `skipped` on each suite, but not on the root element.
     Ok(text.replacen(&format!(" skipped=\"{}\"", n_skipped(&report)), "", 1))
 }
 
@@ -67,7 +67,7 @@ fn suite(run: &Run, request: &Request) -> TestSuite {
     suite
 }
 
-/// A case for each obligation that was tried.
+/// A test case for each obligation that was attempted.
 fn obligations(
     run: &Run,
     proof: &Proof,
@@ -85,7 +85,7 @@ fn obligations(
         let (word, detail) = verdict_words(verdict);
         let status = match (verdict, needed.contains(obligation_idx)) {
             (ObligationVerdict::Proved(_), _) => TestCaseStatus::success(),
-            // An alternative that did not do, or a helper that nothing uses, is no failure of the theorem.
+            // An unproved alternative or an unused helper lemma does not affect the theorem.
             (_, false) => {
                 let mut skipped = TestCaseStatus::skipped();
                 skipped.set_message(format!("{word}, and not needed"));
@@ -107,7 +107,7 @@ fn obligations(
     cases
 }
 
-/// A case for each vacuity check that was selected.
+/// A test case for each selected vacuity check.
 fn vacuity(run: &Run, proof: &Proof, decomposition: &Decomposition, findings: &[Finding]) -> Vec<TestCase> {
     let mut cases = Vec::new();
     for (check, verdict) in decomposition.tree.vacuity.iter().zip(&proof.verdicts.vacuity) {
@@ -126,7 +126,7 @@ fn vacuity(run: &Run, proof: &Proof, decomposition: &Decomposition, findings: &[
     cases
 }
 
-/// A case for each other thing that is wrong, and one for the module as it stands.
+/// A test case for each remaining error, and a passing one if the module parses and type checks.
 fn rest(run: &Run, findings: &[Finding]) -> Vec<TestCase> {
     let mut cases = Vec::new();
     let is_error = |finding: &&Finding| finding.diagnostic.severity == Severity::Error;
@@ -159,7 +159,7 @@ fn bad(kind: NonSuccessKind, word: &str, message: &str) -> TestCaseStatus {
     status
 }
 
-/// A status with all that its finding says, where it is not a success.
+/// Adds a finding's message, notes and help to an unsuccessful status.
 fn told(run: &Run, mut status: TestCaseStatus, finding: Option<&Finding>) -> TestCaseStatus {
     let Some(Finding { diagnostic, .. }) = finding else { return status };
     let Diagnostic { severity: _, code, message, primary, secondary: _, notes, help } = diagnostic;
@@ -178,7 +178,7 @@ fn about(findings: &[Finding], obligation_idx: ObligationIdx) -> Option<&Finding
     findings.iter().find(|finding| finding.obligation == Some(obligation_idx))
 }
 
-/// The theorem that an obligation was tried for: the one that its id begins with, or else one that uses it.
+/// The theorem that an obligation belongs to: the one whose name prefixes its id, or else one that uses it.
 fn theorem_of<'a>(proof: &Proof, decomposition: &'a Decomposition, obligation_idx: ObligationIdx) -> &'a str {
     let tree = &decomposition.tree;
     let id = &tree.obligations[obligation_idx].id;

@@ -1,4 +1,5 @@
-//! From runs to what is shown. Each form has a file of its own; what they share is here and in [`findings`].
+//! Renders the results of runs. Each output format has its own module; shared helpers are here and in
+//! [`findings`].
 
 pub mod assumptions;
 pub mod baseline;
@@ -45,29 +46,29 @@ use vcgen::obligation::{Alternative, ObligationIdx, ProofTree, TheoremPlan};
 
 use crate::text::Style;
 
-/// What was asked for, as far as reports repeat it.
+/// The command-line settings that reports depend on or repeat.
 #[derive(Clone, Debug, Default)]
 pub struct Request {
-    /// Where extended modules are looked for, beside the folder of the file.
+    /// Directories searched for extended modules, besides the directory of the file.
     pub include: Vec<PathBuf>,
-    /// State predicates that were claimed to be invariants.
+    /// State predicates to prove as invariants (`--invariant`).
     pub invariants: Vec<String>,
     /// The configuration that `--config` names.
     pub config: Option<PathBuf>,
-    /// Globs of what was to be proved; everything, if there is none.
+    /// Globs that select the obligations to prove; empty selects all.
     pub only: Vec<String>,
-    /// How to solve.
+    /// Solver options.
     pub options: Options,
     /// Whether counterexamples are shown with all variables.
     pub is_whole: bool,
-    /// Whether files were only looked at, and nothing was to be proved.
+    /// Whether files were only parsed and type checked, without proving anything.
     pub is_check: bool,
-    /// The operator whose value pages draw of states, instead of the variables.
+    /// The operator whose value the HTML report draws for each state, instead of the variables.
     pub draw: Option<String>,
 }
 
 impl Request {
-    /// The command that tries one obligation of a file again in the same way.
+    /// The command line that reruns one obligation with the same options.
     pub fn reproduce(&self, file: &Path, obligation: &str) -> String {
         let mut command = format!(
             "paxprove {} --only {}",
@@ -106,7 +107,7 @@ impl Request {
     }
 }
 
-/// A word as a shell takes it literally.
+/// Quotes a word for a POSIX shell, if necessary.
 fn quoted(word: &str) -> String {
     let is_plain = |c: char| c.is_ascii_alphanumeric() || "._-/@+:,".contains(c);
     if !word.is_empty() && word.chars().all(is_plain) {
@@ -116,30 +117,30 @@ fn quoted(word: &str) -> String {
     }
 }
 
-/// The form of a report.
+/// An output format.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Form {
-    /// For people.
+    /// Human-readable text.
     Human,
     /// One line for each finding: `file:line:col: error[code]: message`.
     Short,
-    /// For programs.
+    /// A JSON document.
     Json,
-    /// For programs that read line by line: one JSON object a line.
+    /// JSON Lines: one object per line.
     Jsonl,
-    /// Annotations for the workflows of GitHub.
+    /// Annotations for GitHub Actions.
     Github,
-    /// A summary for the workflows of GitHub: a table in Markdown.
+    /// A job summary for GitHub Actions, in Markdown.
     GithubSummary,
     /// Findings in SARIF 2.1.0, for code scanning and editors.
     Sarif,
-    /// Results in the XML of JUnit, for build servers.
+    /// JUnit XML, for CI servers.
     Junit,
-    /// A page to read the proof in.
+    /// An HTML page for browsing the proof.
     Html,
 }
 
-/// A report in any form.
+/// Renders a report in the given format.
 pub fn render(form: Form, runs: &[Run], request: &Request, style: Style) -> Result<String> {
     let text = match form {
         Form::Human => {
@@ -157,7 +158,7 @@ pub fn render(form: Form, runs: &[Run], request: &Request, style: Style) -> Resu
     Ok(text)
 }
 
-/// How a file ends, as far as was asked for.
+/// The exit status for one file. If it was only checked, only front-end errors count.
 pub fn status(run: &Run, request: &Request) -> ExitStatus {
     match (request.is_check, run.front.has_errors()) {
         (false, _) => exit(run),
@@ -166,12 +167,12 @@ pub fn status(run: &Run, request: &Request) -> ExitStatus {
     }
 }
 
-/// How all files together end.
+/// The combined exit status for all files.
 pub fn status_of_all(runs: &[Run], request: &Request) -> ExitStatus {
     runs.iter().map(|run| status(run, request)).fold(ExitStatus::Proved, ExitStatus::and)
 }
 
-/// The position of the fact that an obligation is a part of the proof of, if it stands in one of its alternatives.
+/// The index among the module's facts of the theorem whose proof contains an obligation.
 pub fn fact_of(tree: &ProofTree, obligation_idx: ObligationIdx) -> Option<usize> {
     let has = |plan: &&TheoremPlan| {
         plan.alternatives.iter().flat_map(Alternative::all).any(|own| own == obligation_idx)
@@ -179,17 +180,17 @@ pub fn fact_of(tree: &ProofTree, obligation_idx: ObligationIdx) -> Option<usize>
     tree.theorems.iter().find(has).map(|plan| plan.fact)
 }
 
-/// The word for a verdict, and what there is to say about it.
+/// The JSON name of a verdict, and its detail text.
 pub fn verdict_words(verdict: &ObligationVerdict) -> (&'static str, Option<String>) {
     match verdict {
         ObligationVerdict::Proved(_) => ("proved", None),
-        ObligationVerdict::Blocked { on } => ("blocked", Some(format!("rests on {}", listed(on)))),
+        ObligationVerdict::Blocked { on } => ("blocked", Some(format!("depends on {}", listed(on)))),
         ObligationVerdict::Refuted(_) => ("refuted", None),
         ObligationVerdict::PossibleCounterexample(Possible::Model(_)) => {
-            ("possible-counterexample", Some("the solver's word only, not confirmed".to_owned()))
+            ("possible-counterexample", Some("reported by the solver, not confirmed".to_owned()))
         }
         ObligationVerdict::PossibleCounterexample(Possible::States(..)) => {
-            ("possible-counterexample", Some("not all of it could be evaluated".to_owned()))
+            ("possible-counterexample", Some("could not be fully evaluated".to_owned()))
         }
         ObligationVerdict::Undecided(reason) => ("undecided", Some(reason_text(reason))),
         ObligationVerdict::Failed(error) => ("failed", Some(error.to_string())),

@@ -1,7 +1,7 @@
-//! What became of the mutants of a spec, for people and for programs. No times.
+//! The report of `paxprove mutate`, as text and JSON. It contains no times.
 //!
-//! Invariant: a mutant counts for the score only if its fate says something about the spec: not if its theorems follow
-//! from those of the spec anyway, nor if it merely says less of what the spec is for.
+//! Invariant: a mutant counts toward the score only if its outcome is informative. Mutants whose theorems
+//! follow from those of the original spec, such as those that only weaken a property, do not count.
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
@@ -15,39 +15,39 @@ use studies::mutate::{Effect, Mutant, Role};
 
 use crate::json::SCHEMA_VERSION;
 
-/// A spec with the mutants that were selected, each with what became of it, if it was judged.
+/// A spec with its selected mutants and their outcomes.
 pub struct Outcome<'a> {
-    /// The spec.
+    /// The original spec.
     pub subject: &'a Subject,
-    /// The mutants, in the order of the text.
+    /// The mutants in source order, each with its outcome if it was run.
     pub mutants: Vec<(&'a Mutant, Option<Judged>)>,
 }
 
-/// How many mutants met which fate.
+/// The number of mutants with each outcome.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, JsonSchema)]
 pub struct Tally {
-    /// Refuted.
+    /// Mutants with a confirmed counterexample.
     pub refuted: usize,
-    /// Undecided.
+    /// Mutants with a theorem that is neither proved nor refuted.
     pub undecided: usize,
-    /// Vacuous.
+    /// Mutants whose theorems hold vacuously.
     pub vacuous: usize,
-    /// Surviving.
+    /// Mutants whose theorems are all still proved.
     pub survives: usize,
 }
 
 impl Tally {
-    /// How many were killed.
+    /// The number of killed mutants.
     pub fn killed(&self) -> usize {
         self.refuted + self.undecided + self.vacuous
     }
 
-    /// How many there are.
+    /// The number of mutants.
     pub fn all(&self) -> usize {
         self.killed() + self.survives
     }
 
-    /// The share that was killed, in tenths of a percent, rounded down; none of nothing.
+    /// The mutation score in tenths of a percent, rounded down; `None` if there are no mutants.
     pub fn score(&self) -> Option<usize> {
         (self.killed() * 1000).checked_div(self.all())
     }
@@ -64,7 +64,7 @@ impl Tally {
 }
 
 impl Outcome<'_> {
-    /// The mutants that count, by role.
+    /// Tallies the mutants that count toward the score, by role.
     pub fn by_role(&self) -> BTreeMap<Role, Tally> {
         let mut tallies: BTreeMap<Role, Tally> = BTreeMap::new();
         for (mutant, judged) in &self.mutants {
@@ -77,7 +77,7 @@ impl Outcome<'_> {
         tallies
     }
 
-    /// All mutants that count.
+    /// Tallies all mutants that count toward the score.
     pub fn total(&self) -> Tally {
         let mut total = Tally::default();
         for tally in self.by_role().values() {
@@ -89,7 +89,7 @@ impl Outcome<'_> {
         total
     }
 
-    /// The mutants that do not count, because their theorems follow from those of the spec.
+    /// Tallies the implied mutants: those whose theorems follow from the spec's, and which do not count.
     pub fn implied(&self) -> Tally {
         let mut tally = Tally::default();
         for (mutant, judged) in &self.mutants {
@@ -100,7 +100,7 @@ impl Outcome<'_> {
         tally
     }
 
-    /// The mutants with this fate, those that count or those that do not.
+    /// The mutants with a given outcome, either the implied ones or the others.
     pub fn with(&self, fate: Fate, is_implied: bool) -> impl Iterator<Item = (&Mutant, &Judged)> {
         self.mutants.iter().filter_map(move |(mutant, judged)| {
             let judged = judged.as_ref()?;
@@ -108,7 +108,7 @@ impl Outcome<'_> {
         })
     }
 
-    /// How many were not judged.
+    /// The number of mutants that were not run.
     pub fn n_open(&self) -> usize {
         self.mutants.iter().filter(|(_, judged)| judged.is_none()).count()
     }
@@ -123,7 +123,7 @@ impl Outcome<'_> {
     }
 }
 
-/// A list of mutants, judged or not.
+/// Lists the mutants without their outcomes.
 pub fn list(outcome: &Outcome<'_>) -> String {
     let mut out = String::new();
     for (mutant, _) in &outcome.mutants {
@@ -131,7 +131,7 @@ pub fn list(outcome: &Outcome<'_>) -> String {
     }
     let _ = writeln!(
         out,
-        "{}: {}; {} more make no spec, {} change nothing or the same as another one",
+        "{}: {}; skipped {} invalid, {} duplicate",
         outcome.subject.run.front.file.display(),
         counted(outcome.mutants.len(), "mutant"),
         outcome.subject.n_no_spec,
@@ -140,7 +140,7 @@ pub fn list(outcome: &Outcome<'_>) -> String {
     out
 }
 
-/// The report for people; with more `detail`, what was killed too.
+/// Renders the human-readable report. With `detail` above 1, it also lists the killed mutants.
 pub fn human(outcome: &Outcome<'_>, detail: u8) -> String {
     let mut out = String::new();
     if detail > 0 {
@@ -154,9 +154,9 @@ pub fn human(outcome: &Outcome<'_>, detail: u8) -> String {
             }
             out.push('\n');
         }
-        group(&mut out, outcome, "survivors: not needed for the theorems", false);
+        group(&mut out, outcome, "survivors: the theorems are still proved after these changes", false);
         if detail > 1 {
-            group(&mut out, outcome, "survivors that prove nothing: their theorems follow anyway", true);
+            group(&mut out, outcome, "implied survivors (not counted): their theorems follow from the original ones", true);
         }
         table(&mut out, outcome);
     }
@@ -164,7 +164,7 @@ pub fn human(outcome: &Outcome<'_>, detail: u8) -> String {
     out
 }
 
-/// One line for each survivor that counts, and the conclusion.
+/// Renders the short format: one line per survivor that counts, then the summary.
 pub fn short(outcome: &Outcome<'_>) -> String {
     let mut out = String::new();
     disagreements(&mut out, outcome);
@@ -213,7 +213,7 @@ fn table(out: &mut String, outcome: &Outcome<'_>) {
     for role in Role::ALL {
         rows.extend(by_role.get(&role).map(|tally| row(role.word(), tally)));
     }
-    rows.push(row("all that count", &outcome.total()));
+    rows.push(row("all counted", &outcome.total()));
     let implied = outcome.implied();
     if implied.all() > 0 {
         let mut implied_row = row("implied", &implied);
@@ -236,15 +236,15 @@ fn percent(tally: &Tally) -> String {
     tally.score().map_or_else(|| "-".to_owned(), |score| format!("{}.{} %", score / 10, score % 10))
 }
 
-/// The last line.
+/// The summary line.
 pub fn conclusion(outcome: &Outcome<'_>) -> String {
     let total = outcome.total();
     let open = match outcome.n_open() {
         0 => String::new(),
-        n_open => format!("; {n_open} not judged"),
+        n_open => format!("; {n_open} not run"),
     };
     format!(
-        "{}: {} of {} killed, {}; {} implied, {} no spec, {} the same{open}",
+        "{}: {} of {} killed, {}; {} implied, {} invalid, {} duplicate{open}",
         outcome.subject.run.front.file.display(),
         total.killed(),
         counted(total.all(), "mutant"),
@@ -258,9 +258,9 @@ pub fn conclusion(outcome: &Outcome<'_>) -> String {
 /// The report of `mutate --format json`.
 #[derive(Serialize, JsonSchema)]
 pub struct Report<'a> {
-    /// Changes whenever a reader of an older report would misread a new one.
+    /// The version of this format. It changes whenever an existing reader would misread a new report.
     schema_version: u32,
-    /// What the run ends with.
+    /// The exit code of the process.
     exit_code: u8,
     files: Vec<File<'a>>,
 }
@@ -268,22 +268,22 @@ pub struct Report<'a> {
 /// A spec with its mutants.
 #[derive(Serialize, JsonSchema)]
 struct File<'a> {
-    /// The file as the user named it.
+    /// The path as given on the command line.
     name: String,
     /// Whether the spec itself is proved.
     proved: bool,
     mutants: Vec<Entry<'a>>,
     by_role: BTreeMap<&'static str, Tally>,
     total: Tally,
-    /// Those whose theorems follow from the spec's; they do not count.
+    /// Mutants whose theorems follow from the spec's; they do not count toward the score.
     implied: Tally,
-    /// How many of those that count are killed, in percent.
+    /// The percentage of counted mutants that were killed.
     score: Option<f64>,
-    /// How many are no spec.
+    /// The number of mutants that are not valid specs.
     no_spec: usize,
-    /// How many are the spec itself again.
+    /// The number of mutants that are identical to the spec or to another mutant.
     same: usize,
-    /// How many were not judged.
+    /// The number of mutants that were not run.
     not_judged: usize,
 }
 
@@ -297,21 +297,21 @@ struct Entry<'a> {
     /// Whether its theorems follow from the spec's.
     implied: bool,
     file: &'a str,
-    /// From 1.
+    /// The line, counted from 1.
     line: usize,
-    /// From 1, in characters.
+    /// The column in characters, counted from 1.
     column: usize,
-    /// The text that is changed.
+    /// The original text.
     before: &'a str,
-    /// What stands there instead, if anything.
+    /// The replacement text, if any.
     after: Option<&'a str>,
-    /// What became of it, if it was judged.
+    /// The outcome, if the mutant was run.
     fate: Option<Fate>,
-    /// Where that was seen.
+    /// The evidence for the outcome.
     because: Option<&'a str>,
 }
 
-/// The report for programs.
+/// Renders the JSON report.
 pub fn json(outcomes: &[Outcome<'_>], exit_code: u8) -> serde_json::Result<String> {
     let files = outcomes.iter().map(file).collect();
     let mut text =

@@ -1,12 +1,12 @@
-//! Words for what stands in a proof tree: where a hypothesis comes from, what a node is, and why the proof was split
-//! there. All reports that tell of one obligation use these.
+//! Describes the parts of a proof tree: the origin of a hypothesis, the title of a node, and the reason for
+//! splitting the proof there. Shared by all reports that show individual obligations.
 
 use lang::typed::FactKind;
 use vcgen::decompose::Decomposition;
 use vcgen::lower::hypothesis_of;
 use vcgen::obligation::{Hypothesis, Node, NodeId, Obligation, ObligationKind, ProofTree, Source};
 
-/// Where a hypothesis comes from, in a few words.
+/// Describes the origin of a hypothesis in a few words.
 pub fn origin(decomposition: &Decomposition, obligation: &Obligation, hypothesis: &Hypothesis) -> String {
     let label = hypothesis_of(&hypothesis.label);
     let facts = &decomposition.program.module.facts;
@@ -36,12 +36,12 @@ pub fn origin(decomposition: &Decomposition, obligation: &Obligation, hypothesis
         return format!("continuity lemma: `{operator}`, once {once}, stays {stays}");
     }
     if !hypothesis.sources.is_empty() {
-        return "earlier conjunct, proved of the state after the step".to_owned();
+        return "earlier conjunct, proved for the state after the step".to_owned();
     }
     own(obligation, label).to_owned()
 }
 
-/// Where a hypothesis comes from that rests on nothing.
+/// Describes the origin of a hypothesis that has no sources, from its label.
 fn own(obligation: &Obligation, label: &str) -> &'static str {
     let is_initial = obligation.kind == ObligationKind::Initiation;
     match label.split(['.', ':']).next().unwrap_or(label) {
@@ -49,54 +49,54 @@ fn own(obligation: &Obligation, label: &str) -> &'static str {
         "guard" if is_initial => "condition of the initial predicate",
         "guard" => "guard of the action",
         "parameter" => "parameter of the abstract action",
-        "changed" | "changes" => "the step changes something that the abstract specification sees",
+        "changed" | "changes" => "the step changes the abstract state",
         "induction" if obligation.kind == ObligationKind::Induction => "induction hypothesis",
-        "natural" if obligation.kind == ObligationKind::Induction => "what the induction is over",
-        "finite" if obligation.kind == ObligationKind::Induction => "the set of the induction is finite",
-        "new element" => "the element that is added is new",
+        "natural" if obligation.kind == ObligationKind::Induction => "the induction variable is a natural number",
+        "finite" if obligation.kind == ObligationKind::Induction => "the induction variable is a finite set",
+        "new element" => "the added element is new",
         _ => "conjunct of the invariant, before the step",
     }
 }
 
-/// The operator of a continuity lemma, by its label, and whether it goes on to be true (rather than false).
+/// Parses the label of a continuity lemma into its operator and whether that stays true (rather than false).
 fn continuity(label: &str) -> Option<(&str, bool)> {
     let kept = label.strip_prefix("continuity:").map(|rest| (rest, true));
     let (rest, is_kept) = kept.or_else(|| label.strip_prefix("persistence:").map(|rest| (rest, false)))?;
     Some((rest.split('@').next().unwrap_or(rest), is_kept))
 }
 
-/// How a theorem is proved, by the name of the alternative.
+/// Describes a proof rule, given the name of the alternative.
 pub fn alternative(name: &str) -> &'static str {
     match name {
         "induction" => {
-            "an invariant is proved by induction: it holds of initial states, and every step keeps it"
+            "an invariant is proved by induction: it holds initially, and every step preserves it"
         }
-        "implied" => "it is tried whether the invariant follows from earlier ones",
+        "implied" => "the invariant is derived from earlier invariants, if possible",
         "simulation" => {
-            "a refinement is proved step by step: initial states are initial states of the abstract specification, \
-             and every step is one of its steps"
+            "a refinement is proved by simulation: initial states map to abstract initial states, and every \
+             step maps to an abstract step"
         }
-        "natural induction" | "strong induction" => "what is claimed of all naturals is proved by induction",
+        "natural induction" | "strong induction" => "a statement about all natural numbers is proved by induction",
         "set induction" | "strong set induction" => {
-            "what is claimed of all finite sets is proved by induction"
+            "a statement about all finite sets is proved by induction"
         }
-        "composed" => "refinements one after the other are a refinement",
-        _ => "it is proved directly, from what is known",
+        "composed" => "refinement is transitive",
+        _ => "the theorem is proved directly from the available facts",
     }
 }
 
-/// A node of the tree in words.
+/// The description of a proof tree node.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct NodeWords {
-    /// The last part of its path.
+    /// The last segment of the node's path.
     pub name: String,
-    /// What it is.
+    /// A short title.
     pub title: String,
     /// Why the proof was split there.
     pub why: &'static str,
 }
 
-/// The nodes from the theorem down to a node, in words.
+/// Describes the nodes on the path from the root down to a node.
 pub fn path(tree: &ProofTree, node: NodeId) -> Vec<(NodeId, NodeWords)> {
     let mut up = vec![node];
     while let Some(parent) = up.last().and_then(|last| tree.nodes[*last].parent) {
@@ -105,7 +105,7 @@ pub fn path(tree: &ProofTree, node: NodeId) -> Vec<(NodeId, NodeWords)> {
     up.into_iter().rev().map(|id| (id, node_words(tree, id))).collect()
 }
 
-/// What a node is, and why the proof was split there.
+/// Describes a node and why the proof was split there.
 pub fn node_words(tree: &ProofTree, node: NodeId) -> NodeWords {
     let own = &tree.nodes[node];
     let parent = own.parent.map(|parent| &tree.nodes[parent]);
@@ -113,59 +113,59 @@ pub fn node_words(tree: &ProofTree, node: NodeId) -> NodeWords {
     let name = own.path.strip_prefix(above).unwrap_or(&own.path).trim_start_matches('.').to_owned();
     let (title, why) = match own.title.as_str() {
         _ if parent.is_none() => root(tree, node, &name),
-        "initiation" => ("initial states".to_owned(), "an invariant has to hold of every initial state"),
+        "initiation" => ("initial states".to_owned(), "an invariant must hold in every initial state"),
         "consecution" => {
-            ("steps".to_owned(), "an invariant has to be kept by every step from a state that satisfies it")
+            ("steps".to_owned(), "every step must preserve the invariant")
         }
         "simulation" => (
             "steps".to_owned(),
-            "every step has to be one of the abstract specification, or change nothing it sees",
+            "every step must simulate an abstract step or leave the abstract state unchanged",
         ),
         "action" | "initial branch" => branch(&name),
         "abstract action" => {
-            ("abstract action".to_owned(), "the abstract specification says several things of each step")
+            ("abstract action".to_owned(), "the abstract specification has several step formulas")
         }
         "simulates" => {
-            (format!("as a step `{name}`"), "the step is to be this step of the abstract specification")
+            (format!("simulates `{name}`"), "the step must simulate this abstract action")
         }
         "nothing changes there" => {
-            ("unchanged".to_owned(), "the step changes nothing that the abstract one sees")
+            ("unchanged".to_owned(), "the step leaves the abstract state unchanged")
         }
         "follows from earlier invariants" => {
-            (own.title.clone(), "what earlier invariants imply needs no induction of its own")
+            (own.title.clone(), "a consequence of earlier invariants needs no induction")
         }
         "without induction" => (own.title.clone(), "most lemmas need no induction"),
         "induction over the naturals" => {
-            (own.title.clone(), "it is shown of 0, and of n + 1 if it holds of n")
+            (own.title.clone(), "it is proved for 0, and for n + 1 assuming it for n")
         }
         "induction over finite sets" => {
-            (own.title.clone(), "it is shown of {}, and of one element more if it holds of a set")
+            (own.title.clone(), "it is proved for {}, and for S \\cup {x} assuming it for S")
         }
         "strong induction over the naturals" | "strong induction over finite sets" => {
-            (own.title.clone(), "it is shown of each if it holds of all smaller ones")
+            (own.title.clone(), "it is proved for each value, assuming it for all smaller ones")
         }
         "each recursive call comes nearer to an end" => {
-            ("termination".to_owned(), "a recursive definition has values only if its calls come to an end")
+            ("termination".to_owned(), "a recursive definition is well defined only if it terminates")
         }
-        "recursive call" => (format!("recursive call {name}"), "each recursive call is looked at by itself"),
+        "recursive call" => (format!("recursive call {name}"), "each recursive call is checked separately"),
         "what an instance assumes" => {
             (own.title.clone(), "theorems of the instance hold where its assumptions do")
         }
-        "vacuity" => ("vacuity".to_owned(), "premises that contradict each other would prove anything"),
+        "vacuity" => ("vacuity".to_owned(), "contradictory hypotheses would prove anything"),
         _ => segment(own, &name),
     };
     NodeWords { name, title, why }
 }
 
-/// What has no node above it.
+/// The title and reason of a root node.
 fn root(tree: &ProofTree, node: NodeId, name: &str) -> (String, &'static str) {
     if tree.theorems.iter().any(|plan| plan.node == node) {
-        return ("theorem".to_owned(), "what is to be proved");
+        return ("theorem".to_owned(), "the statement to prove");
     }
     if name == "assumptions" {
-        return (name.to_owned(), "what is assumed must not contradict itself");
+        return (name.to_owned(), "the assumptions must be consistent");
     }
-    ("recursive definition".to_owned(), "it has to be shown that it has values")
+    ("recursive definition".to_owned(), "the definition must be shown to be well defined")
 }
 
 fn branch(name: &str) -> (String, &'static str) {
@@ -175,47 +175,47 @@ fn branch(name: &str) -> (String, &'static str) {
             ("the condition of its `IF` does not hold".to_owned(), "an `IF` of the action has two branches")
         }
         "stutter" => {
-            ("stuttering step".to_owned(), "`[Next]_vars` allows steps that leave `vars` as they are")
+            ("stuttering step".to_owned(), "`[Next]_vars` allows steps that leave `vars` unchanged")
         }
         _ => (
             format!("action `{name}`"),
-            "the next-state action is a disjunction: each branch is looked at by itself",
+            "the next-state action is a disjunction: each disjunct is checked separately",
         ),
     }
 }
 
-/// A case, or a conjunct, by its name.
+/// The title and reason of a case or conjunct, from its name.
 fn segment(node: &Node, name: &str) -> (String, &'static str) {
     let digits = |text: &str| text.chars().all(|c| c.is_ascii_digit() || c == '#');
     match name {
         "old" => (
-            "an element that was there before".to_owned(),
-            "the step adds elements to a set; of those it had, the conjunct is known already",
+            "an existing element".to_owned(),
+            "the step adds elements to a set; the conjunct held for the existing ones before the step",
         ),
-        "then" => ("where the condition holds".to_owned(), "what it speaks of depends on a condition"),
+        "then" => ("where the condition holds".to_owned(), "the formula depends on a condition"),
         "else" => {
-            ("where the condition does not hold".to_owned(), "what it speaks of depends on a condition")
+            ("where the condition does not hold".to_owned(), "the formula depends on a condition")
         }
         "continuity" => (
             "continuity".to_owned(),
-            "what is true of the state before is of use after the step if it stays true",
+            "a predicate that is true before the step can be used after it if it stays true",
         ),
         "persistence" => (
             "persistence".to_owned(),
-            "what is false in the state before is of use after the step if it stays false",
+            "a predicate that is false before the step can be used after it if it stays false",
         ),
-        "any" => ("any abstract step".to_owned(), "which abstract step it is is left to the solver"),
-        "base" => (node.title.clone(), "an induction begins somewhere"),
-        "step" => (node.title.clone(), "an induction goes on from there"),
-        "composed" => (node.title.clone(), "refinements one after the other are a refinement"),
+        "any" => ("any abstract step".to_owned(), "the solver chooses the abstract step"),
+        "base" => (node.title.clone(), "the base case of the induction"),
+        "step" => (node.title.clone(), "the inductive step"),
+        "composed" => (node.title.clone(), "refinement is transitive"),
         _ if name.strip_prefix("new").is_some_and(digits) => (
-            "the element that is added".to_owned(),
-            "the step adds elements to a set; of each new one the conjunct has to be shown",
+            "the added element".to_owned(),
+            "the step adds elements to a set; the conjunct must be proved for each new one",
         ),
         _ if name.strip_prefix("part").is_some_and(digits) => {
-            (format!("an element of part {} of the set", &name[4..]), "the set is made of parts")
+            (format!("an element of part {} of the set", &name[4..]), "each part of the set is checked separately")
         }
         _ if digits(name) => (format!("conjunct {name}"), "a conjunction is proved conjunct by conjunct"),
-        _ => (format!("`{name}`"), "the conjuncts are those of a definition: each is proved by itself"),
+        _ => (format!("`{name}`"), "each conjunct of a definition is proved separately"),
     }
 }

@@ -1,11 +1,11 @@
-//! The colours of pages and drawings, light and dark, with what is written on what.
+//! The light and dark color palettes of the HTML report and of SVG drawings.
 //!
-//! Invariant: text has a contrast of 4.5 to its ground, and lines that carry meaning of 3, in both modes; no colour
-//! is the only carrier of anything.
+//! Invariant: in both modes, text has a WCAG contrast ratio of at least 4.5 against its background, and
+//! meaningful lines at least 3. Color is never the only carrier of information.
 
 use std::fmt::Write as _;
 
-/// Names of custom properties with their values, light and dark.
+/// CSS custom properties: name, light value, dark value.
 pub const COLOURS: [(&str, &str, &str); 36] = [
     ("paper", "#fcfbf8", "#16181b"),
     ("panel", "#f4f2ec", "#1e2125"),
@@ -25,7 +25,7 @@ pub const COLOURS: [(&str, &str, &str); 36] = [
     ("on-open", "#3d2500", "#ffeecb"),
     ("cell-bad", "#a01b16", "#ff9d94"),
     ("on-bad", "#ffffff", "#2d0906"),
-    // Costs: nothing, then ever costlier.
+    // Cost classes, from no solver call to the most expensive.
     ("c0", "#efece4", "#24272b"),
     ("c1", "#dfebf0", "#1c2e37"),
     ("c2", "#c9dfe8", "#1f3a46"),
@@ -54,7 +54,7 @@ fn properties(is_dark: bool) -> String {
     out
 }
 
-/// The colours of a page, whose root may say which mode it wants.
+/// The palette as CSS for a page, whose root element can force a mode with `data-theme`.
 pub fn of_page() -> String {
     let (light, dark) = (properties(false), properties(true));
     format!(
@@ -65,7 +65,7 @@ pub fn of_page() -> String {
     )
 }
 
-/// The colours of a drawing that stands alone.
+/// The palette as CSS for a standalone SVG file.
 pub fn of_drawing() -> String {
     let (light, dark) = (properties(false), properties(true));
     format!("svg{{{light}}}\n@media (prefers-color-scheme:dark){{svg{{{dark}}}}}\n")
@@ -75,7 +75,7 @@ pub fn of_drawing() -> String {
 mod tests {
     use super::*;
 
-    /// What is written, or drawn, on what, and the contrast that this needs.
+    /// Foreground, background, and the minimum contrast ratio between them.
     const PAIRS: [(&str, &str, f64); 38] = [
         ("ink", "paper", 7.0),
         ("ink", "panel", 7.0),
@@ -117,7 +117,7 @@ mod tests {
         ("accent", "c0", 3.0),
     ];
 
-    /// The luminance of a colour, as WCAG defines it.
+    /// The relative luminance of a color, as WCAG defines it.
     fn luminance(colour: &str) -> f64 {
         let channel = |at: usize| {
             let value = f64::from(u8::from_str_radix(&colour[at..at + 2], 16).unwrap()) / 255.0;

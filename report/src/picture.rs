@@ -1,8 +1,8 @@
-//! What there is to see of a run, as data: figures, theorems, matrices, graphs, the proof tree, counterexamples.
-//! Pages and drawings are made of this, and of nothing else.
+//! The view model of a run: statistics, theorems, matrices, graphs, the proof tree and counterexamples. The
+//! HTML report and all drawings of proofs are rendered from this data alone.
 //!
-//! Invariants: every obligation that was tried stands in the tree once; every obligation of an invariant that was
-//! tried stands in one cell of that invariant's matrix. No mark stands for "proved" but those of what closed it.
+//! Invariants: every attempted obligation occurs once in the tree, and every attempted obligation of an
+//! invariant occurs in one cell of that invariant's matrix. Only the marks of proof methods mean "proved".
 
 pub mod graphs;
 pub mod mark;
@@ -25,49 +25,49 @@ use story::Story;
 use texts::{Text, Texts};
 use tree::Branch;
 
-/// What there is to see of a run.
+/// The view model of one run.
 #[derive(Clone, Debug, Serialize)]
 pub struct Picture {
-    /// The file, as the user named it.
+    /// The path as given on the command line.
     pub file: String,
-    /// The module.
+    /// The name of the module.
     pub module: String,
-    /// What became of the whole.
+    /// The overall result.
     pub conclusion: Conclusion,
-    /// Figures; none if nothing was tried.
+    /// Summary statistics; `None` if no proof was attempted.
     pub figures: Option<Figures>,
-    /// The theorems, in the order of the module.
+    /// The theorems, in source order.
     pub theorems: Vec<Theorem>,
-    /// What is wrong, and what the user should know.
+    /// Errors, warnings and notes.
     pub stories: Vec<Story>,
-    /// A matrix for each invariant that was proved by induction over steps, or where that was tried.
+    /// A matrix for each invariant whose proof by induction was attempted.
     pub matrices: Vec<Matrix>,
-    /// The actions that these speak of, each with its definition.
+    /// The actions in the matrices, with their definitions.
     pub actions: Vec<Action>,
-    /// For each of these invariants, which of its conjuncts help which.
+    /// For each of these invariants, the dependencies among its conjuncts.
     pub helps: Vec<Graph>,
-    /// Which theorem rests on what.
+    /// The dependencies of theorems on other facts.
     pub proof: Option<Graph>,
-    /// The costliest obligations, the costliest first.
+    /// The most expensive obligations, in descending order of cost.
     pub costliest: Vec<Costly>,
-    /// The proof tree, as far as it was tried.
+    /// The attempted part of the proof tree.
     pub tree: Vec<Branch>,
-    /// What is taken for granted.
+    /// Assumptions, axioms, and theorems that are omitted or imported.
     pub assumed: Vec<Assumed>,
-    /// Formulas and lines of the module that the tree refers to, by their positions.
+    /// The formulas and source excerpts that the tree refers to by index.
     pub texts: Vec<Text>,
 }
 
-/// What became of the whole.
+/// The overall result of a run.
 #[derive(Clone, Debug, Serialize)]
 pub struct Conclusion {
-    /// The sentence of the text report.
+    /// The verdict line of the text report.
     pub sentence: String,
-    /// `good`, `bad` or `open`.
+    /// The CSS class of the verdict: `good`, `bad` or `open`.
     pub mood: &'static str,
 }
 
-/// Looks at a run.
+/// Builds the view model of a run.
 pub fn picture(run: &Run, request: &Request) -> Picture {
     let status = exit(run);
     let mut texts = Texts::default();
@@ -91,7 +91,7 @@ pub fn picture(run: &Run, request: &Request) -> Picture {
     }
 }
 
-/// Only what is proved as a whole is good.
+/// The CSS class of the overall result; `good` only if the whole module is proved.
 fn mood(run: &Run, status: ExitStatus) -> &'static str {
     let is_verified = run.proof.as_ref().is_some_and(|proof| proof.verdicts.is_verified());
     match status {

@@ -1,9 +1,8 @@
-//! Where a finding stands, in the units that a form of report wants: lines and columns from 1, of the first and of one
-//! past the last character.
+//! Converts spans to lines and columns. Both count from 1, and the end is exclusive.
 
 use lang::source::{SourceMap, Span};
 
-/// What columns count.
+/// The unit in which columns are counted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Columns {
     /// Unicode characters.
@@ -12,7 +11,7 @@ pub enum Columns {
     Utf16,
 }
 
-/// A stretch of a file.
+/// A range in a source file.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Place<'a> {
     /// The file, as messages name it.
@@ -23,7 +22,7 @@ pub struct Place<'a> {
     pub end: (usize, usize),
 }
 
-/// Where a span stands.
+/// Converts a span to lines and columns.
 pub fn place(sources: &SourceMap, span: Span, columns: Columns) -> Place<'_> {
     let file = &sources.files[span.file];
     let at = |byte: u32| position(&file.text, byte as usize, columns);

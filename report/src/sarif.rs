@@ -1,8 +1,8 @@
-//! Findings in SARIF 2.1.0, which code scanning services and editors read: a result for each thing that is wrong, and
-//! none for what is proved. A rule is a code, and its page is the rule's help.
+//! The SARIF 2.1.0 report, for code scanning services and editors: one result per finding. Each diagnostic
+//! code is a rule, whose help text is the code's page in `docs/errors/`.
 //!
-//! Invariants: columns count code units of UTF-16, as the log says; a fingerprint is made of the module, the code and
-//! what the finding is about, so that it stays the same where lines move.
+//! Invariants: columns count UTF-16 code units, as the log declares. A fingerprint consists of the module,
+//! the code and the finding's subject, so it is stable when lines move.
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
@@ -27,15 +27,15 @@ use log::{
     PhysicalLocation, Region, Rule, Run, SarifResult, ThreadFlow, ThreadFlowLocation, Tool,
 };
 
-/// Where the schema of the format is.
+/// The URL of the SARIF schema.
 const SCHEMA: &str = "https://json.schemastore.org/sarif-2.1.0.json";
-/// The fingerprint: changes its number whenever it is made in another way.
+/// The key of our fingerprint. Its version must change whenever the fingerprint is computed differently.
 const FINGERPRINT: &str = "paxproveFinding/v1";
-/// The fingerprint that GitHub's code scanning goes by. What has none gets one of rule and line, so that of several
-/// findings at one conjunct only one would be shown.
+/// The key of the fingerprint that GitHub code scanning uses. Without it, GitHub derives one from the rule
+/// and line, and shows only one of several findings at the same conjunct.
 const LINE_HASH: &str = "primaryLocationLineHash";
 
-/// The log of all runs.
+/// Renders the log of all runs.
 pub fn render(runs: &[driver::Run], request: &Request) -> serde_json::Result<String> {
     let findings: Vec<Vec<Finding>> = runs.iter().map(|run| findings::all(run, request)).collect();
     let rules = rules();
@@ -59,11 +59,11 @@ pub fn render(runs: &[driver::Run], request: &Request) -> serde_json::Result<Str
     Ok(serde_json::to_string_pretty(&log)? + "\n")
 }
 
-/// All codes, in their order, with their pages.
+/// A rule for each diagnostic code, in order.
 fn rules() -> Vec<Rule<'static>> {
     let rule = |id: &'static str| {
         let page = stdlib::error_page(id)?;
-        // A page begins with its title; what follows up to an empty line says what the code means.
+        // A page begins with its title; the next paragraph describes the code.
         let mut paragraphs = page.split("\n\n").map(str::trim).filter(|paragraph| !paragraph.is_empty());
         let lines = paragraphs.nth(1).unwrap_or(id);
         // Each line is a sentence.
@@ -91,7 +91,7 @@ fn invocation(runs: &[driver::Run], request: &Request) -> Invocation {
         | ExitStatus::Vacuous
         | ExitStatus::Undecided
         | ExitStatus::Refuted => true,
-        // Nothing was tried, or nothing is to be believed.
+        // No proof was attempted, or the results are unreliable.
         ExitStatus::Usage | ExitStatus::Internal => false,
     };
     Invocation {
@@ -133,7 +133,7 @@ fn result<'a>(
     }
 }
 
-/// All that a diagnostic says, as one text.
+/// Joins a diagnostic's message, label, notes and help into one text.
 fn text(diagnostic: &Diagnostic) -> String {
     let label = (!diagnostic.primary.message.is_empty()).then(|| diagnostic.primary.message.clone());
     let parts = std::iter::once(diagnostic.message.clone()).chain(label);
@@ -141,7 +141,7 @@ fn text(diagnostic: &Diagnostic) -> String {
     parts.chain(diagnostic.help.iter().map(|help| format!("help: {help}"))).collect::<Vec<_>>().join("\n")
 }
 
-/// What stays the same of a finding where lines move. Findings that have all of it in common are numbered.
+/// An identifier for a finding that is stable when lines move. Duplicates are numbered.
 fn fingerprint(run: &driver::Run, finding: &Finding, seen: &mut BTreeMap<String, usize>) -> String {
     let module = &run.front.ast.name.text;
     let mut fingerprint = format!("{module}/{}/{}", finding.diagnostic.code.0, finding.subject);
@@ -165,7 +165,7 @@ fn location(sources: &SourceMap, span: Span) -> Location {
     Location { id: None, physical_location: PhysicalLocation { artifact_location, region }, message: None }
 }
 
-/// The name of a file as a reference: relative if it is relative.
+/// Converts a path to a URI reference, which is relative if the path is.
 fn uri(file: &str) -> String {
     let mut uri = if Path::new(file).is_absolute() { "file://".to_owned() } else { String::new() };
     for byte in file.bytes() {
@@ -179,7 +179,7 @@ fn uri(file: &str) -> String {
     uri
 }
 
-/// A counterexample as a flow: the state before with its values, the step with what it changes, what is false then.
+/// Converts a counterexample to a code flow: the state, the step with its changes, and the false formula.
 fn code_flow(run: &driver::Run, finding: &Finding) -> Option<CodeFlow> {
     let (proof, decomposition) = (run.proof.as_ref()?, run.front.decomposition.as_ref()?);
     let obligation_idx = finding.obligation?;

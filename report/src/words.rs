@@ -1,15 +1,15 @@
-//! The words that reports for programs use where there is a fixed list of them, as their schema tells them.
+//! The enumerated values of the machine-readable reports, as their JSON schemas list them.
 //!
-//! Invariant: a report never has a word that is not listed; tests hold reports against the schema.
+//! Invariant: reports contain only listed values; tests validate reports against the schema.
 
 use serde_json::{Value, json};
 
-/// How grave a finding is.
+/// Severities of a diagnostic.
 pub const SEVERITIES: &[&str] = &["error", "warning", "note"];
-/// How a theorem stands.
+/// Statuses of a theorem.
 pub const STANDINGS: &[&str] =
     &["proved", "partial", "refuted", "failed", "no-proof", "blocked", "assumed", "vacuous", "not-selected"];
-/// What an obligation says.
+/// Kinds of obligation.
 pub const KINDS: &[&str] = &[
     "initiation",
     "consecution",
@@ -20,31 +20,31 @@ pub const KINDS: &[&str] = &[
     "termination",
     "vacuity",
 ];
-/// What is said of an obligation.
+/// Verdicts of an obligation.
 pub const VERDICTS: &[&str] =
     &["proved", "blocked", "refuted", "possible-counterexample", "undecided", "failed"];
-/// Why an obligation is undecided.
+/// Reasons why an obligation is undecided.
 pub const REASONS: &[&str] =
     &["resource-limit", "timeout", "memory", "gave-up", "interrupted", "solver-died"];
-/// What proved an obligation.
+/// Methods by which an obligation is proved.
 pub const MEANS: &[&str] = &["frame", "increment", "rewriting", "Z3"];
-/// What is said of a vacuity check.
+/// Verdicts of a vacuity check.
 pub const VACUITY: &[&str] = &["no-contradiction-found", "contradictory", "not-checked", "not-selected"];
-/// What the solver says of what decomposition closed.
+/// Results of rechecking obligations that decomposition closed.
 pub const OPINIONS: &[&str] = &["confirmed", "confirmed-of-old", "not-confirmed", "disagreement", "failed"];
-/// Whether a behaviour comes to a state.
+/// Results of the reachability search for a counterexample.
 pub const REACHES: &[&str] = &["violated", "reached", "never", "not-met", "unknown"];
 
-/// What came of a question about what is hollow.
+/// Results of a check of `paxprove vacuity`.
 pub const ANSWERS: &[&str] = &["witnessed", "fine", "none-found", "found", "found-already", "not-settled"];
-/// What a second solver says.
+/// Results of a cross-check with a second solver.
 pub const SECONDS: &[&str] = &["agreed", "gave-up", "disagreed", "stopped"];
-/// How a search of states ends.
+/// Ways in which a state-space search ends.
 pub const ENDS: &[&str] = &["exhausted", "walked", "limited", "violated", "failed"];
-/// What ended a search before all was looked at.
+/// Limits that can stop a state-space search early.
 pub const LIMITS: &[&str] = &["states", "depth", "time", "memory", "interrupted"];
 
-/// One of these words, or nothing, as a list in a schema.
+/// The given values and `null`, as the `enum` list of a schema.
 pub fn or_none(words: &[&str]) -> Value {
     words.iter().map(|word| json!(word)).chain([Value::Null]).collect()
 }

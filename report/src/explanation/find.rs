@@ -1,22 +1,22 @@
-//! Which obligation is meant: by its id, the beginning or the end of one, or a glob.
+//! Looks up an obligation by its id, a prefix or suffix of the id, or a glob.
 
 use glob::Pattern;
 use vcgen::obligation::{ObligationIdx, ProofTree};
 
-/// How many ids are listed where there are several, or none.
+/// Maximum number of ids listed for an ambiguous query.
 const MAX_LISTED: usize = 20;
 
-/// Why no obligation is meant.
+/// Why a query does not identify one obligation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum NotFound {
-    /// Several are: the first of them, and how many there are.
+    /// The query is ambiguous: the first matching ids, and the number of matches.
     Several(Vec<String>, usize),
-    /// None is; these ids begin most alike.
+    /// Nothing matches; these ids share the longest prefix with the query.
     Nothing(Vec<String>),
 }
 
-/// The obligation that is meant. What is read more strictly comes first: an id, a whole beginning of a path, a whole
-/// end of one, a glob, any beginning.
+/// Finds the obligation that a query names. The first of these interpretations that matches anything wins:
+/// the exact id, leading path segments, trailing path segments, a glob, any prefix.
 pub fn find(tree: &ProofTree, meant: &str) -> Result<ObligationIdx, NotFound> {
     let ids: Vec<&str> = tree.obligations.iter().map(|obligation| obligation.id.as_str()).collect();
     let found = matching(&ids, meant);
@@ -30,7 +30,7 @@ pub fn find(tree: &ProofTree, meant: &str) -> Result<ObligationIdx, NotFound> {
     }
 }
 
-/// The positions of the ids that are meant.
+/// The indices of the ids that match a query.
 fn matching(ids: &[&str], meant: &str) -> Vec<usize> {
     let pattern = Pattern::new(meant).ok();
     let readings: [&dyn Fn(&str) -> bool; 5] = [
@@ -46,7 +46,7 @@ fn matching(ids: &[&str], meant: &str) -> Vec<usize> {
     readings.into_iter().map(all).find(|found| !found.is_empty()).unwrap_or_default()
 }
 
-/// The ids that have the longest beginning in common with what was meant.
+/// The ids that share the longest prefix with a query, ignoring case.
 fn near(ids: &[&str], meant: &str) -> Vec<String> {
     let common = |id: &str| {
         id.chars().zip(meant.chars()).take_while(|(own, other)| own.eq_ignore_ascii_case(other)).count()

@@ -1,8 +1,8 @@
-//! What becomes of an obligation without each of the hypotheses that its proof uses.
+//! Tests which hypotheses a proof needs, by retrying the obligation without each one.
 //!
-//! Invariant: budgets are resource units and conflicts, with time as a backstop only; and a counterexample is
-//! told only if the evaluator confirmed all of it: the assumptions, what else is known, the step, and that the
-//! claim is false.
+//! Invariants: budgets are resource units and SAT conflicts, with time only as a backstop. A counterexample
+//! is reported only if the evaluator confirmed all of it: the assumptions, the remaining hypotheses, the
+//! step, and that the goal is false.
 
 use std::collections::BTreeSet;
 use std::sync::atomic::{AtomicUsize, Ordering};
@@ -23,38 +23,38 @@ use vcgen::lower::hypothesis_of;
 use vcgen::obligation::{Means, Obligation, ObligationIdx};
 use vcgen::rewrite::rewrite_closed;
 
-/// The largest budget of a stage: so many times what the proof took, within bounds.
+/// A retry's budget is this multiple of the original proof's cost, clamped to the two bounds below.
 const TIMES: u64 = 4;
 const LEAST: u64 = 100_000;
 const MOST: u64 = 1_000_000;
-/// How far a counterexample is sought.
+/// Limits of the counterexample search.
 const CONFLICTS: u64 = 3_000;
 const N_SIZES: usize = 4;
 const BACKSTOP: Duration = Duration::from_secs(20);
-/// Stack of a thread that searches: formulas are deep.
+/// Stack size of a search thread; formulas can be deeply nested.
 const STACK_BYTES: usize = 256 << 20;
 
-/// What becomes of an obligation without one hypothesis.
+/// The result of retrying an obligation without one hypothesis.
 #[derive(Clone, Debug)]
 pub struct Without {
-    /// Its label.
+    /// The label of the dropped hypothesis.
     pub label: String,
-    /// What was found.
+    /// The outcome of the retry.
     pub found: Found,
 }
 
-/// What was found.
+/// The outcome of a retry without one hypothesis.
 #[derive(Clone, Debug)]
 pub enum Found {
-    /// The solver proves it from the others.
+    /// The solver proves the goal from the other hypotheses.
     StillProved,
-    /// The claim fails in these states, which the evaluator confirmed.
+    /// The goal is false in these states, as the evaluator confirmed.
     Fails(Box<Counterexample>),
-    /// Neither was found.
+    /// Neither a proof nor a counterexample was found.
     Undecided,
 }
 
-/// Tries a proved obligation again without each hypothesis that its proof used.
+/// Retries a proved obligation without each hypothesis that its proof used.
 pub fn needs(
     decomposition: &Decomposition,
     obligation_idx: ObligationIdx,
@@ -89,7 +89,8 @@ pub fn needs(
     Ok(found.collect())
 }
 
-/// What is put to the solver: the obligation, or, if rewriting left nothing of it, what it is a case of, as written.
+/// The obligation to send to the solver. If decomposition closed it, this is instead the conjunct, as
+/// written, of which it is a case.
 fn question(
     decomposition: &Decomposition,
     obligation_idx: ObligationIdx,
@@ -107,7 +108,7 @@ fn question(
     }
 }
 
-/// For each label, whether the solver proves the question without it.
+/// For each label, whether the solver proves the obligation without that hypothesis.
 fn proved_without(
     decomposition: &Decomposition,
     question: &Obligation,
@@ -127,8 +128,8 @@ fn proved_without(
     jobs.iter().zip(results).map(is_proved).collect()
 }
 
-/// For each label of a conjunct that is known before the step, a counterexample to the claim without it, if one was
-/// found.
+/// For each label, searches for a counterexample without that hypothesis. Only conjuncts assumed before the
+/// step can be dropped this way.
 fn refuted(
     decomposition: &Decomposition,
     obligation: &Obligation,
@@ -179,7 +180,7 @@ fn refuted(
         for _ in 0..solving.n_workers.min(questions.len()) {
             let thread = thread::Builder::new().stack_size(STACK_BYTES).spawn_scoped(scope, work);
             if thread.is_err() {
-                // The threads that there are do its share.
+                // The threads already running take over its work.
                 break;
             }
         }

@@ -1,4 +1,4 @@
-//! The moves of a trail as steps that a reader can follow: in words, and with the formulas before and after.
+//! Turns the moves of a trail into readable derivation steps: a rule, with the formulas before and after.
 
 use std::collections::BTreeMap;
 
@@ -10,24 +10,24 @@ use vcgen::obligation::Obligation;
 use vcgen::spelling::Spelling;
 use vcgen::trail::{Move, Rule, Trail};
 
-/// One step.
+/// One step of a derivation.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct Step {
-    /// By which rule, in words.
+    /// A description of the rule.
     pub rule: String,
-    /// What it was: the whole goal, or the part of it that changes.
+    /// The formula before the step: the whole goal, or the subterm that changes.
     pub before: String,
-    /// What it became.
+    /// The formula after the step.
     pub after: String,
-    /// Whether both are equal wherever they stand; else it is the goal that became another.
+    /// Whether the step rewrites a subterm to an equal one, rather than replacing the goal.
     pub is_equation: bool,
-    /// Whether it goes without saying.
+    /// Whether the step is too obvious to show by default.
     pub is_trivial: bool,
-    /// What had to be found out for it.
+    /// The rewrites that justify this step.
     pub since: Vec<Step>,
 }
 
-/// The steps of a trail, each told once.
+/// The steps of a trail, without repeated rewrites or steps that change nothing.
 pub(super) fn steps(
     decomposition: &Decomposition,
     obligation: &Obligation,
@@ -63,7 +63,7 @@ impl Teller<'_> {
         let rule = match own.rule {
             Rule::Known => match self.known(own) {
                 Some(label) => format!("{words}: `{label}`"),
-                None => format!("{words} from what stands around it"),
+                None => format!("{words} from the context"),
             },
             Rule::Hypothesis | Rule::Cases => {
                 let used = self.obligation.closed.as_ref().and_then(|closed| closed.used.last());
@@ -105,7 +105,7 @@ impl Teller<'_> {
         }
     }
 
-    /// The hypothesis that says what is known.
+    /// The label of the hypothesis that justifies replacing a formula with its truth value.
     fn known(&self, own: &Move) -> Option<&String> {
         let said = if expr::is_bool(&own.after, false) { expr::not(&own.before) } else { own.before.clone() };
         self.labels.get(&key(&said))

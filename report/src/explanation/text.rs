@@ -1,4 +1,4 @@
-//! One obligation, explained to people.
+//! Renders the explanation of an obligation as text.
 
 use std::fmt::Write as _;
 
@@ -8,14 +8,14 @@ use crate::explanation::steps::Step;
 use crate::explanation::{Assumed, CameAbout, Closing, Explanation, Needed, Written};
 use crate::text::{Style, seconds, units};
 
-/// Longer formulas are cut, unless all is wanted.
+/// Formulas with more characters than this are truncated, except with `-v`.
 const MAX_TEXT: usize = 240;
-/// So many equations in a row are shown, unless all is wanted.
+/// Maximum number of consecutive rewrites shown, except with `-v`.
 const MAX_EQUATIONS: usize = 10;
-/// So many obligations that may use it are listed, unless all is wanted.
+/// Maximum number of dependent obligations, or of hypotheses as written, listed without `-v`.
 const MAX_OFFERS: usize = 6;
 
-/// The explanation as text; with all formulas and all hypotheses if the style asks for more than usual.
+/// Renders an explanation. Verbose styles show all hypotheses and do not truncate formulas.
 pub fn render(explanation: &Explanation, style: Style) -> String {
     let mut page = Page { out: String::new(), is_whole: style.detail > 1, is_cut: false };
     let Explanation { id, kind, verdict, says, .. } = explanation;
@@ -33,7 +33,7 @@ pub fn render(explanation: &Explanation, style: Style) -> String {
     }
     if page.is_cut {
         page.line(0, "");
-        page.line(0, "(`-v` shows all of it)");
+        page.line(0, "(`-v` shows everything)");
     }
     page.out
 }
@@ -41,7 +41,7 @@ pub fn render(explanation: &Explanation, style: Style) -> String {
 struct Page {
     out: String,
     is_whole: bool,
-    /// Whether something was left out that more detail would show.
+    /// Whether anything was omitted that `-v` would show.
     is_cut: bool,
 }
 
@@ -64,7 +64,7 @@ impl Page {
     }
 
     fn path(&mut self, explanation: &Explanation) {
-        self.heading("WHERE IT COMES FROM");
+        self.heading("ORIGIN");
         for split in &explanation.path {
             self.line(2, &format!("{}: {}", split.name, split.title));
             let line = self.formula(&split.line);
@@ -75,9 +75,9 @@ impl Page {
 
     fn claim(&mut self, claim: Option<&Written>) {
         let Some(Written { before, step, goal, is_after }) = claim else { return };
-        self.heading("WHAT IS CLAIMED, AS WRITTEN");
+        self.heading("STATEMENT AS WRITTEN");
         if !before.is_empty() {
-            self.line(2, if step.is_some() { "known before the step" } else { "known" });
+            self.line(2, if step.is_some() { "assume before the step" } else { "assume" });
             let shown = if self.is_whole { before.len() } else { before.len().min(MAX_OFFERS) };
             for known in &before[..shown] {
                 let known = self.formula(known);
@@ -92,7 +92,7 @@ impl Page {
                 self.line(6, &part);
             }
         }
-        self.line(2, if *is_after { "to hold after the step" } else { "to hold" });
+        self.line(2, if *is_after { "prove after the step" } else { "prove" });
         let goal = self.formula(goal);
         self.line(6, &goal);
     }
@@ -105,7 +105,7 @@ impl Page {
     }
 
     fn hypotheses(&mut self, explanation: &Explanation) {
-        self.heading("GOAL AND HYPOTHESES, AS THEY STAND (* used by the proof)");
+        self.heading("GOAL AND HYPOTHESES (* used by the proof)");
         let goal = self.formula(&explanation.goal);
         self.line(2, "goal");
         self.line(6, &goal);
@@ -117,15 +117,15 @@ impl Page {
             let formula = self.formula(formula);
             self.line(6, &formula);
             if self.is_whole && !rests_on.is_empty() {
-                self.line(6, &format!("rests on {}", rests_on.join(", ")));
+                self.line(6, &format!("depends on {}", rests_on.join(", ")));
             }
         }
-        self.left_out(2, explanation.hypotheses.len() - shown.len(), "more of later tiers, not used");
+        self.left_out(2, explanation.hypotheses.len() - shown.len(), "more in later tiers, not used");
     }
 
     fn came_about(&mut self, explanation: &Explanation) {
         let Some(CameAbout { written, steps }) = &explanation.came_about else { return };
-        self.heading("WHAT WAS DONE TO IT (before ~> after)");
+        self.heading("DERIVATION (before ~> after)");
         self.line(2, "as written");
         let written = self.formula(written);
         self.line(6, &written);
@@ -143,13 +143,13 @@ impl Page {
             }
         }
         let end = match explanation.closing.means {
-            Some("Z3") | None => "that is the goal, which the solver is asked about",
+            Some("Z3") | None => "this goal is sent to the solver",
             Some(_) => "nothing is left to prove",
         };
         self.line(2, end);
     }
 
-    /// Equations of parts, without those that go without saying.
+    /// Writes a sequence of subterm rewrites, omitting trivial ones.
     fn equations(&mut self, steps: &[Step]) {
         let told: Vec<&Step> = steps.iter().filter(|step| self.is_whole || !step.is_trivial).collect();
         let shown = if self.is_whole { told.len() } else { told.len().min(MAX_EQUATIONS) };
@@ -157,11 +157,11 @@ impl Page {
             self.equation(2, step);
         }
         let n_trivial = steps.len() - told.len();
-        self.left_out(2, told.len() - shown, "more equations");
+        self.left_out(2, told.len() - shown, "more rewrites");
         self.left_out(
             2,
             n_trivial,
-            if n_trivial == 1 { "that goes without saying" } else { "that go without saying" },
+            if n_trivial == 1 { "trivial rewrite" } else { "trivial rewrites" },
         );
     }
 
@@ -181,7 +181,7 @@ impl Page {
         }
     }
 
-    /// A step from one goal to another: what it was stands above.
+    /// Writes a step that replaces the whole goal. The previous goal is already printed above it.
     fn step(&mut self, step: &Step) {
         self.line(2, &step.rule);
         for since in &step.since {
@@ -194,7 +194,7 @@ impl Page {
 
     fn closing(&mut self, closing: &Closing) {
         let Closing { means, how, stage, tier, rlimit, time_s, core, uses_goal } = closing;
-        self.heading("WHAT CLOSED IT");
+        self.heading("RESULT");
         self.line(2, how);
         if let Some([stage, n_stages]) = stage {
             let tier = tier.map(|tier| format!(", with hypotheses up to tier {tier}")).unwrap_or_default();
@@ -204,9 +204,9 @@ impl Page {
         }
         if means.is_some() {
             let core = if core.is_empty() { "none".to_owned() } else { engine::words::listed(core) };
-            self.line(2, &format!("hypotheses that suffice: {core}"));
+            self.line(2, &format!("hypotheses used: {core}"));
             if *means == Some("Z3") && !uses_goal {
-                self.line(2, "the goal is not among what was used: the hypotheses contradict each other");
+                self.line(2, "the proof does not use the goal: the hypotheses are contradictory");
             }
         }
     }
@@ -215,7 +215,7 @@ impl Page {
         if notes.is_empty() {
             return;
         }
-        self.heading("WHAT IS KNOWN OF IT");
+        self.heading("NOTES");
         for line in notes.iter().flat_map(|note| note.lines()) {
             self.line(2, line);
         }
@@ -225,11 +225,11 @@ impl Page {
         if without.is_empty() {
             return;
         }
-        self.heading("WITHOUT EACH HYPOTHESIS THAT IT USES");
+        self.heading("EFFECT OF DROPPING EACH HYPOTHESIS");
         for Needed { label, found, states } in without {
             let what = match *found {
                 "still-proved" => "still proved, the others suffice",
-                "fails" => "the claim fails, confirmed by the evaluator",
+                "fails" => "refuted, confirmed by the evaluator",
                 _ => "undecided with a small budget",
             };
             self.line(2, &format!("without `{label}`: {what}"));
@@ -241,18 +241,18 @@ impl Page {
     }
 
     fn rest(&mut self, explanation: &Explanation) {
-        self.heading("WHAT RESTS ON IT");
+        self.heading("USED BY");
         match &explanation.needed_by {
             Some([theorem, alternative]) => {
                 self.line(2, &format!("`{theorem}` needs it ({alternative})"));
             }
-            None => self.line(2, "no theorem needs it by itself"),
+            None => self.line(2, "no theorem needs it directly"),
         }
         let offers = &explanation.offered_to;
         if !offers.is_empty() {
             self.line(
                 2,
-                &format!("it is offered as a hypothesis to {}", counted(offers.len(), "obligation")),
+                &format!("it is available as a hypothesis to {}", counted(offers.len(), "obligation")),
             );
             let shown = if self.is_whole { offers.len() } else { offers.len().min(MAX_OFFERS) };
             for offer in &offers[..shown] {
@@ -260,7 +260,7 @@ impl Page {
             }
             self.left_out(6, offers.len() - shown, "more");
         }
-        self.heading("TO TRY IT ALONE");
+        self.heading("TO REPRODUCE");
         self.line(2, &explanation.reproduce);
         self.line(2, &explanation.dump);
     }

@@ -1,18 +1,19 @@
-//! A graph in one column, its edges as arcs: to the right of the names down to later ones, to the left up to
-//! earlier ones. Circles are no trouble, and a hundred nodes can still be read.
+//! Draws a graph as an arc diagram: nodes in one column, downward edges on the right and upward edges on the
+//! left. This layout copes with cycles and stays readable with a hundred nodes.
 
 use std::fmt::Write as _;
 
 use super::{Drawing, LINE, edge_path, escaped, nth, open_node, short, width_of};
 use crate::picture::graphs::{Edge, Graph, NodeKind};
 
-/// How far the longest arc reaches out at most.
+/// The maximum horizontal extent of an arc.
 const REACH: f64 = 120.0;
 
-/// Draws a graph. Edges that stand for rewriting only are left out: rewriting uses what states domains everywhere.
+/// Draws a graph. Edges that only rewriting uses are omitted, because rewriting uses type invariants almost
+/// everywhere.
 pub fn draw(title: String, graph: &Graph) -> Drawing {
     let is_drawn = |edge: &&Edge| edge.by_solver > 0;
-    // Conjuncts are shown whether anything helps them or not.
+    // Conjuncts are shown even if they have no edges.
     let shown: Vec<usize> = (0..graph.nodes.len())
         .filter(|node| {
             let mut drawn = graph.edges.iter().filter(is_drawn);
@@ -36,7 +37,7 @@ pub fn draw(title: String, graph: &Graph) -> Drawing {
     let mut body = String::new();
     for edge in graph.edges.iter().filter(is_drawn) {
         let (side, x) = if edge.from < edge.to { (1.0, right) } else { (-1.0, left) };
-        // What leaves a node and what comes to it stand a little apart.
+        // Offset outgoing and incoming arcs so that they do not overlap.
         let (from, to) = (y(edge.from) + 3.5 * side, y(edge.to) - 3.5 * side);
         let (control, tip) = (x + side * out(edge) * 4.0 / 3.0, x + side * 2.0);
         let path = format!(
@@ -68,7 +69,7 @@ pub fn draw(title: String, graph: &Graph) -> Drawing {
     Drawing { title, width: right + farthest(true) + 14.0, height: 16.0 + LINE * nth(shown.len()), body }
 }
 
-/// The shape that says what a node is.
+/// The symbol for a node's kind.
 fn sign(graph: &Graph, node: usize, x: f64, y: f64) -> String {
     match graph.nodes[node].kind {
         NodeKind::Conjunct => format!("<circle class=\"g-sign\" cx=\"{x:.1}\" cy=\"{y:.1}\" r=\"3.5\"/>"),

@@ -1,4 +1,4 @@
-//! Parts of a drawing that are put beside each other, below each other, and into frames.
+//! Box layout for SVG: text, frames, rows, columns and tables.
 
 use std::fmt::Write as _;
 
@@ -6,22 +6,22 @@ use super::{CHARACTER, escaped, width_of};
 
 /// The height of a line of text.
 const TEXT: f64 = 18.0;
-/// Between a frame and what is in it.
+/// The padding inside a frame.
 const PAD: f64 = 6.0;
 
 /// A part of a drawing, whose upper left corner is at (0, 0).
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(super) struct Piece {
-    /// Its size.
+    /// The width in pixels.
     pub(super) width: f64,
-    /// Its size.
+    /// The height in pixels.
     pub(super) height: f64,
-    /// Its elements.
+    /// The SVG elements.
     pub(super) body: String,
 }
 
 impl Piece {
-    /// Text in lines of up to so many characters; a longer word has a longer line.
+    /// Text wrapped at `limit` characters; longer words are not split.
     pub(super) fn text(text: &str, limit: usize) -> Self {
         let mut piece = Self::default();
         for line in lines(text, limit) {
@@ -40,12 +40,12 @@ impl Piece {
         Self { width, height, body: frame + &self.moved(PAD, PAD / 2.0) }
     }
 
-    /// The piece further to the right and down, as an element.
+    /// The piece as an SVG group, translated by (`x`, `y`).
     pub(super) fn moved(&self, x: f64, y: f64) -> String {
         format!("<g transform=\"translate({x:.0} {y:.0})\">{}</g>", self.body)
     }
 
-    /// Puts another piece at a place in this one.
+    /// Adds another piece at (`x`, `y`), growing this one to contain it.
     pub(super) fn put(&mut self, other: &Self, x: f64, y: f64) {
         self.body.push_str(&other.moved(x, y));
         self.width = self.width.max(x + other.width);
@@ -53,7 +53,7 @@ impl Piece {
     }
 }
 
-/// Pieces below each other.
+/// Stacks pieces vertically.
 pub(super) fn column(pieces: &[Piece], gap: f64) -> Piece {
     let mut whole = Piece::default();
     for piece in pieces {
@@ -63,7 +63,7 @@ pub(super) fn column(pieces: &[Piece], gap: f64) -> Piece {
     whole
 }
 
-/// Pieces beside each other, in as many rows as a width asks for.
+/// Places pieces side by side, wrapping at the width `limit`.
 pub(super) fn rows(pieces: &[Piece], gap: f64, limit: f64) -> Piece {
     let (mut whole, mut x, mut y) = (Piece::default(), 0.0, 0.0);
     for piece in pieces {
@@ -76,14 +76,14 @@ pub(super) fn rows(pieces: &[Piece], gap: f64, limit: f64) -> Piece {
     whole
 }
 
-/// Names with what they stand for, as a table.
+/// A two-column table of names and pieces.
 pub(super) fn table(entries: &[(String, Piece)], limit: usize) -> Piece {
     let names: Vec<Piece> = entries.iter().map(|(name, _)| Piece::text(name, limit)).collect();
     let indent = names.iter().map(|name| name.width).fold(0.0, f64::max) + 2.0 * CHARACTER;
     let mut whole = Piece::default();
     for (name, (_, piece)) in names.iter().zip(entries) {
         let y = whole.height;
-        // What is in a frame begins lower than text does.
+        // Align the name with framed content, which starts lower than plain text.
         whole.put(name, 0.0, y + if piece.height > TEXT { PAD / 2.0 } else { 0.0 });
         whole.put(piece, indent, y);
         whole.height += 2.0;
@@ -91,7 +91,7 @@ pub(super) fn table(entries: &[(String, Piece)], limit: usize) -> Piece {
     whole
 }
 
-/// Text in lines of up to so many characters, which end after commas where they can.
+/// Wraps text at `limit` characters, preferably after commas.
 fn lines(text: &str, limit: usize) -> Vec<String> {
     let n = |text: &str| text.trim_end().chars().count();
     let parts = text.split_inclusive(", ").flat_map(|part| {
@@ -108,7 +108,7 @@ fn lines(text: &str, limit: usize) -> Vec<String> {
     lines
 }
 
-/// The middle of the first line of a framed piece, where an edge ends.
+/// The vertical center of a framed piece's first line, where edges attach.
 pub(super) fn middle() -> f64 {
     PAD / 2.0 + TEXT / 2.0
 }

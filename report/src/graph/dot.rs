@@ -1,4 +1,4 @@
-//! Graphs and matrices in the language of Graphviz.
+//! Renders graphs and matrices in Graphviz's DOT language.
 
 use std::fmt::Write as _;
 
@@ -6,7 +6,7 @@ use super::{escaped, told};
 use crate::picture::graphs::{Graph, NodeKind};
 use crate::picture::matrix::Matrix;
 
-/// A graph; edges lead from what helps to what is helped.
+/// Renders a graph; edges lead from a node to the nodes that use it.
 pub fn graph(title: &str, graph: &Graph) -> String {
     let mut out = format!("digraph {} {{\n", quoted(title));
     out.push_str("  rankdir=BT;\n  node [shape=box, fontname=\"monospace\", fontsize=11];\n");
@@ -30,7 +30,7 @@ pub fn graph(title: &str, graph: &Graph) -> String {
     out
 }
 
-/// A matrix, as one node whose label is a table.
+/// Renders a matrix as one node whose label is a table.
 pub fn matrix(title: &str, matrix: &Matrix) -> String {
     let mut rows = String::from("<tr><td></td>");
     for column in &matrix.columns {
@@ -57,7 +57,7 @@ pub fn matrix(title: &str, matrix: &Matrix) -> String {
     )
 }
 
-/// A string of the language.
+/// Quotes text as a DOT string.
 fn quoted(text: &str) -> String {
     let escaped = text.replace('\\', "\\\\").replace('"', "\\\"").replace('\n', "\\n");
     format!("\"{escaped}\"")

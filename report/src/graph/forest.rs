@@ -1,15 +1,15 @@
-//! Relations that are trees: pairs of a parent and a child, or of an ancestor and what is below it.
+//! Recognizes relations that are forests: sets of parent-child or ancestor-descendant pairs.
 
-#![allow(clippy::wildcard_enum_match_arm, reason = "few forms of values stand for nodes or pairs")]
+#![allow(clippy::wildcard_enum_match_arm, reason = "only a few kinds of value can be nodes or pairs")]
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use eval::value::Value;
 
-/// Relations between more nodes are shown as sets.
+/// Relations with more nodes than this are shown as sets.
 const MAX_NODES: usize = 200;
 
-/// Trees: what has no parent, and what is directly below what.
+/// A forest, as its roots and each node's children.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Forest<'v> {
     /// The roots, in order.
@@ -19,8 +19,8 @@ pub(super) struct Forest<'v> {
 }
 
 impl<'v> Forest<'v> {
-    /// The trees that a set of pairs stands for; none if a node has two parents or is below itself, or if the pairs
-    /// are of numbers, which are seldom a tree.
+    /// The forest that a set of pairs represents. Returns `None` if a node has two parents or lies on a
+    /// cycle, or if the pairs are of numbers, which rarely mean a tree.
     pub(super) fn of(pairs: &'v [Value]) -> Option<Self> {
         let pair = |value: &'v Value| match value {
             Value::Tuple(sides) => match &**sides {
@@ -36,7 +36,7 @@ impl<'v> Forest<'v> {
         }
         let above =
             |node: &'v Value| pairs.iter().filter(move |(_, below)| *below == node).map(|pair| pair.0);
-        // Of ancestors, the parent is the one that has none of the others below it.
+        // The parent is the ancestor that is not an ancestor of any of the others.
         let mut forest = Self::default();
         for node in &nodes {
             let is_parent = |it: &&Value| !above(node).any(|other| pairs.contains(&(*it, other)));
@@ -50,7 +50,7 @@ impl<'v> Forest<'v> {
         (forest.n_below_roots() == nodes.len()).then_some(forest)
     }
 
-    /// How many nodes there are from the roots on; fewer than there are if some stand in a circle.
+    /// The number of nodes reachable from the roots, which excludes nodes on a cycle.
     fn n_below_roots(&self) -> usize {
         let mut open = self.roots.clone();
         let mut n = 0;
@@ -62,7 +62,7 @@ impl<'v> Forest<'v> {
     }
 }
 
-/// Whether a node is of the same sort as the others, as far as a value tells.
+/// Whether a node has the same sort as the others, as far as its value shows.
 fn is_like(node: &Value, nodes: &BTreeSet<&Value>) -> bool {
     let kind = |value: &Value| match value {
         Value::Element(sort, _) => (std::mem::discriminant(value), Some(*sort)),
@@ -106,9 +106,9 @@ mod tests {
     fn what_is_no_tree_is_none() {
         assert_eq!(shown(&[]), None);
         assert_eq!(shown(&[("a", "c"), ("b", "c")]), None, "two parents");
-        assert_eq!(shown(&[("a", "b"), ("b", "a")]), None, "a circle");
-        assert_eq!(shown(&[("r", "x"), ("a", "b"), ("b", "a")]), None, "a circle beside a tree");
-        assert_eq!(shown(&[("a", "a")]), None, "below itself");
+        assert_eq!(shown(&[("a", "b"), ("b", "a")]), None, "a cycle");
+        assert_eq!(shown(&[("r", "x"), ("a", "b"), ("b", "a")]), None, "a cycle beside a tree");
+        assert_eq!(shown(&[("a", "a")]), None, "a self-loop");
         let numbers = [Value::Tuple([Value::Int(0), Value::Int(1)].into())];
         assert_eq!(Forest::of(&numbers), None);
     }

@@ -1,4 +1,4 @@
-//! A matrix as a drawing.
+//! Draws the proof matrix of an invariant as SVG.
 
 use std::fmt::Write as _;
 
@@ -70,7 +70,7 @@ fn square(body: &mut String, (x, y): (f64, f64), colour: &str, sign: &str, words
     );
 }
 
-/// What colours and signs mean; the width that this takes.
+/// Draws the legend of colors and symbols, and returns its width.
 fn legend(body: &mut String, matrix: &Matrix, left: f64, top: f64) -> f64 {
     let mut x = left;
     for class in 0..=COSTS.len() + 1 {
@@ -97,7 +97,7 @@ fn legend(body: &mut String, matrix: &Matrix, left: f64, top: f64) -> f64 {
     x.max(left + width_of(&signs) + 16.0)
 }
 
-/// A class of costs in words.
+/// The label of a cost class.
 pub fn cost_words(class: usize) -> String {
     let short = |units: u64| match units {
         0..1_000_000 => format!("{}k", units / 1_000),

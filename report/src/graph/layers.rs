@@ -1,4 +1,4 @@
-//! A graph in layers: what rests on something stands above it. The layout is that of `layout-rs`.
+//! Draws a graph in layers with `layout-rs`, each node above the nodes that it depends on.
 
 use std::fmt::Write as _;
 
@@ -12,9 +12,9 @@ use layout::topo::layout::VisualGraph;
 use super::{Drawing, LINE, edge_path, escaped, nth, open_node, short, width_of};
 use crate::picture::graphs::Graph;
 
-/// Space around everything.
+/// The margin around the drawing.
 const MARGIN: f64 = 12.0;
-/// The distance from one layer to the next, as a part of what the layout has.
+/// The factor by which the layout is compressed vertically.
 const SQUEEZE: f64 = 0.8;
 
 /// Draws a graph.
@@ -42,15 +42,15 @@ pub fn draw(title: String, graph: &Graph) -> Drawing {
     placed.drawing(title, graph)
 }
 
-/// An edge, the points of its path, and whether its head is at the end.
+/// An edge's index, the points of its path, and whether its arrowhead is at the end.
 type Placing = (usize, Vec<(Point, Point)>, bool);
 
-/// Where things were put.
+/// A backend for `layout-rs` that records positions instead of drawing.
 #[derive(Default)]
 struct Placed {
     /// Corner and size of each box, in the order in which they were drawn.
     boxes: Vec<(Point, Point)>,
-    /// Which node each box is.
+    /// The node index of each box.
     nodes: Vec<usize>,
     /// The path of each edge.
     arrows: Vec<Placing>,
@@ -129,8 +129,8 @@ impl Placed {
     }
 }
 
-/// A path as the layout gives it (the first point with the way out of it, then each with the way into it), and the
-/// head of the arrow.
+/// Converts a Bézier path of the layout to the SVG paths of the line and the arrowhead. The first pair is the
+/// start point and its control point; each later pair is a control point and an end point.
 fn line(
     path: &[(Point, Point)],
     is_head_last: bool,

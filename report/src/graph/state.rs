@@ -1,9 +1,9 @@
-//! A state as a drawing: logs as rows of cells, relations that are trees as trees, functions as tables.
+//! Draws a state: sequences as rows of cells, tree-shaped relations as trees, and functions as tables.
 //!
-//! The form of a value says how it is drawn, and no name does: a module shapes its pictures with an operator, whose
-//! value is drawn instead of the variables.
+//! The shape of a value, never its name, determines how it is drawn. To customize a drawing, the user defines
+//! an operator whose value is drawn instead of the variables.
 
-#![allow(clippy::wildcard_enum_match_arm, reason = "whatever has no form of its own is drawn as text")]
+#![allow(clippy::wildcard_enum_match_arm, reason = "all other values are drawn as text")]
 
 use std::fmt::Write as _;
 
@@ -19,12 +19,12 @@ use super::boxes::{Piece, column, middle, rows, table};
 use super::forest::Forest;
 use crate::states::is_sequence;
 
-/// How wide a drawing gets, if no single part is wider.
+/// The maximum width of a drawing, unless a single part is wider.
 const WIDTH: f64 = 1_000.0;
-/// How many characters a line of text has, in a panel and above all.
+/// Characters per line in a panel, and in the caption above the panels.
 const LINE: usize = 48;
 const WIDE_LINE: usize = 130;
-/// Around a drawing.
+/// The margin around a drawing.
 const MARGIN: f64 = 16.0;
 
 /// Why a state cannot be drawn.
@@ -33,12 +33,12 @@ pub enum Undrawn {
     /// The module has no such operator.
     #[error("no operator without parameters is named `{0}`")]
     Unknown(String),
-    /// It has no value in a state.
+    /// The operator cannot be evaluated in a state.
     #[error("`{0}` cannot be evaluated: {1}")]
     Stuck(String, eval::evaluate::Why, Span),
 }
 
-/// Draws the states of a module on an instance.
+/// Draws the states of a module in a finite instance.
 pub struct Artist<'m> {
     module: &'m Module,
     names: &'m Names<'m>,
@@ -47,7 +47,7 @@ pub struct Artist<'m> {
 }
 
 impl<'m> Artist<'m> {
-    /// Draws what an operator makes of a state; the variables, if none is named.
+    /// Prepares to draw the value of the named operator, or the variables if there is none.
     pub fn new(
         module: &'m Module,
         instance: &'m Instance,
@@ -58,12 +58,13 @@ impl<'m> Artist<'m> {
         Ok(Self { module, names, evaluator: Evaluator::new(module, instance, Bounds::Bounded), operator })
     }
 
-    /// Whether a drawing says more than text: of a log, of a tree, or if somebody chose what is drawn.
+    /// Whether a drawing is more informative than text: the state contains a sequence or a tree, or the user
+    /// chose an operator to draw.
     pub fn is_worth_it(&self, state: &State) -> bool {
         self.operator.is_some() || state.iter().any(is_pictorial)
     }
 
-    /// A state below what is said of it, with frames around what is not as in the state before.
+    /// Draws a state below its caption, highlighting the parts that differ from `before`.
     pub fn draw(
         &self,
         (title, text): (&str, &str),
@@ -92,7 +93,7 @@ impl<'m> Artist<'m> {
         })
     }
 
-    /// What there is to see: the variables, or the fields of the operator's record, or its value.
+    /// The parts to draw: the variables, or the fields of the operator's record, or the operator's value.
     fn parts(&self, state: &State) -> Result<Vec<(String, Value)>, Undrawn> {
         let Some(operator) = self.operator else {
             let variables = self.module.variables.iter().zip(state.iter());
@@ -149,7 +150,7 @@ impl<'m> Artist<'m> {
         }
     }
 
-    /// An entry of a log, or a node: words, if it is a tuple of plain values.
+    /// Draws a sequence entry or tree node in a box; a tuple of scalars becomes space-separated words.
     fn cell(&self, value: &Value) -> Piece {
         let word = |value: &Value| match value {
             Value::Str(text) => text.to_string(),
@@ -164,7 +165,7 @@ impl<'m> Artist<'m> {
         piece.framed("g-box")
     }
 
-    /// A node with what is below it to its right: a branch without forks is a row, as a log is.
+    /// Draws a subtree from left to right, so that a path without forks looks like a sequence.
     fn tree(&self, forest: &Forest<'_>, node: &Value) -> Piece {
         let label = self.cell(node);
         let (x, middle) = (label.width + 22.0, middle());
@@ -185,14 +186,15 @@ impl<'m> Artist<'m> {
     }
 }
 
-/// The operator without parameters that has a name.
+/// Looks up an operator without parameters by name.
 pub fn operator<'m>(module: &'m Module, name: &str) -> Result<&'m Operator, Undrawn> {
     let mut operators = module.operators.iter();
     let found = operators.find(|operator| operator.name == name && operator.params.is_empty());
     found.ok_or_else(|| Undrawn::Unknown(name.to_owned()))
 }
 
-/// Whether a function is a sequence of entries; one of functions is a table, such as that of the logs of replicas 1 to 3.
+/// Whether to draw a function as a row of cells. A sequence of functions, such as the logs of replicas
+/// `1..3`, is drawn as a table instead.
 fn is_log(entries: &[(Value, Value)]) -> bool {
     let has_functions = entries.iter().any(|(_, value)| matches!(value, Value::Function(_)));
     !entries.is_empty() && is_sequence(entries) && !has_functions
@@ -203,7 +205,7 @@ fn is_composite(value: &Value) -> bool {
     matches!(value, Value::Set(_) | Value::Function(_) | Value::Tuple(_) | Value::Record(..))
 }
 
-/// Whether there is a log or a tree in it, which is better seen than read.
+/// Whether a value contains a sequence or a tree, which is clearer as a drawing than as text.
 fn is_pictorial(value: &Value) -> bool {
     match value {
         Value::Function(entries) => is_log(entries) || entries.iter().any(|(_, value)| is_pictorial(value)),

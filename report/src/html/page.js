@@ -12,7 +12,7 @@
   root.classList.remove("plain");
   $(".tools").hidden = false;
 
-  // Light, dark, or as the system has it.
+  // Theme: light, dark, or the system's setting.
   const themes = ["auto", "light", "dark"];
   const button = $("#theme");
   const remembered = (value) => {
@@ -43,7 +43,7 @@
   }
   const markOf = (leaf) => Array.from(leaf.classList).find((it) => it.startsWith("m-")).slice(2);
 
-  // What an obligation says: a list item has the positions of its formulas only.
+  // Obligation details are built on demand: a list item holds only the indices of its formulas.
   const positions = (runs) => runs.split(" ").filter(Boolean).flatMap((run) => {
     const [first, last] = run.split("-").map(Number);
     return Array.from({ length: (last ?? first) - first + 1 }, (_, n) => first + n);
@@ -66,7 +66,7 @@
     return others;
   };
   const othersOf = (leaf, n) =>
-    fillOthers(leaf, make("details", { class: "others" }, make("summary", {}, `${n} more at hand`)));
+    fillOthers(leaf, make("details", { class: "others" }, make("summary", {}, `${n} more available`)));
   const ticked = (text) => text.split("`").map((part, n) => (n % 2 ? make("code", {}, part) : part));
   const bodyOf = (leaf) => {
     const [goal, used, others, source, action] = leaf.dataset.s.split(";");
@@ -83,8 +83,8 @@
       body.append(make("p", { class: "source" }, make("small", {}, name), code(leaf, place)));
     }
     if (used) body.append(hypotheses(leaf, used.split(" ").map(Number)));
-    body.append(make("p", { class: "goal" }, make("b", { "aria-label": "is to be proved" }, "⊢"), " ", code(leaf, goal)));
-    const also = [rests && `rewritten with ${rests}`, background && `the proof also names ${background}`];
+    body.append(make("p", { class: "goal" }, make("b", { "aria-label": "goal" }, "⊢"), " ", code(leaf, goal)));
+    const also = [rests && `rewritten with ${rests}`, background && `the proof also uses ${background}`];
     if (rests || background) body.append(make("p", { class: "also" }, also.filter(Boolean).join("; ")));
     const n = positions(others).length;
     if (n) body.append(othersOf(leaf, n));
@@ -122,7 +122,7 @@
   });
   for (const others of $$(".o .others")) fillOthers(others.closest(".o"), others);
 
-  // The hash opens the way to what it names.
+  // Expand the ancestors of the element that the URL fragment names.
   const reveal = () => {
     let id = location.hash.slice(1);
     try {
@@ -145,7 +145,7 @@
     if (link && !event.defaultPrevented && link.getAttribute("href") === location.hash) reveal();
   });
 
-  // A matrix is one stop of the tab key; arrows move within it.
+  // A matrix is a single tab stop; arrow keys move within it.
   const grid = (figure) => {
     const leaves = $$(".o", figure.closest(".module"));
     const rows = $$("tbody tr", figure).map((row) => $$("td", row).map((cell) => $("a", cell)));
@@ -233,7 +233,7 @@
   };
   $$(".matrix").forEach(grid);
 
-  // In a graph, a name shows what it is linked to; arrows move from name to name.
+  // In a graph, hovering over or focusing a node highlights its neighbors; arrow keys move between nodes.
   const graph = (svg) => {
     const nodes = $$(".g-node", svg);
     const edges = $$(".g-edge", svg);
@@ -284,7 +284,7 @@
   };
   $$("svg.graph").forEach(graph);
 
-  // The filter: each of its words has to be in an obligation's id, or be what became of it.
+  // The filter: each word must occur in an obligation's id or in the label of its result.
   const filter = $("#filter");
   const found = $("#found");
   const leaves = $$(".o");

@@ -1,4 +1,4 @@
-//! From a run to the structs of the report for programs.
+//! Converts a run to the structs of the JSON report.
 
 use engine::attempt::Finding;
 use engine::driver::needed;
@@ -23,7 +23,7 @@ use crate::findings::{counterexample, remarks};
 use crate::text::simulated;
 use crate::{Request, status, verdict_words};
 
-/// What came of a file.
+/// Collects the results for one file.
 pub(super) fn module<'a>(run: &'a Run, found: &'a [Diagnostic], request: &Request) -> Module<'a> {
     let sources = &run.front.sources;
     let proof = run.proof.as_ref();

@@ -1,8 +1,8 @@
-//! Graphs of what rests on what, read off the cores: which conjuncts of an invariant help which, and which theorem
-//! rests on which facts.
+//! Dependency graphs derived from unsat cores: among the conjuncts of an invariant, and from theorems to the
+//! facts that they use.
 //!
-//! A core names hypotheses that suffice, not those that are needed. Continuity lemmas are not shown: what they
-//! use is used by whoever uses them.
+//! A core is sufficient but not necessarily minimal. Continuity lemmas get no nodes: their dependencies are
+//! attributed to the obligations that use them.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -19,31 +19,31 @@ use vcgen::obligation::{Means, ObligationIdx, Source};
 use super::texts::lines_under;
 use crate::json::standing_word;
 
-/// What rests on what.
+/// A dependency graph.
 #[derive(Clone, Debug, Serialize)]
 pub struct Graph {
-    /// What it is about: a theorem, or a module.
+    /// The name of the theorem or module.
     pub subject: String,
-    /// Its nodes, in the order of the module.
+    /// The nodes, in source order.
     pub nodes: Vec<Node>,
-    /// Its edges, in the order of the nodes that they begin at.
+    /// The edges, sorted by the node that they start from.
     pub edges: Vec<Edge>,
 }
 
-/// A claim.
+/// A fact or a conjunct.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Node {
-    /// Its name.
+    /// The name of the fact or conjunct.
     pub name: String,
-    /// What it is.
+    /// The kind of node.
     pub kind: NodeKind,
-    /// How it stands, in a word; none for conjuncts.
+    /// The status of a theorem; `None` for other nodes.
     pub standing: Option<&'static str>,
-    /// Its text.
+    /// The source text.
     pub text: String,
 }
 
-/// What a node stands for.
+/// The kind of a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum NodeKind {
@@ -57,20 +57,20 @@ pub enum NodeKind {
     Conjunct,
 }
 
-/// That one claim helps another.
+/// An edge from a node to another node whose proof uses it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Edge {
-    /// What helps: a position among the nodes.
+    /// The index of the node that is used.
     pub from: usize,
-    /// What it helps.
+    /// The index of the node whose proof uses it.
     pub to: usize,
-    /// How many obligations of `to` were proved with it by the solver.
+    /// The number of obligations of `to` that the solver proved using `from`.
     pub by_solver: usize,
-    /// How many were closed with it by decomposition.
+    /// The number of obligations of `to` that decomposition closed using `from`.
     pub by_rewriting: usize,
 }
 
-/// Which node, before it has a position.
+/// Identifies a node before indices are assigned.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 enum Key {
     Fact(usize),
@@ -78,11 +78,11 @@ enum Key {
     Conjunct(usize),
 }
 
-/// How many obligations, by whom.
+/// For each edge, the number of obligations proved by the solver and by decomposition.
 type Counts = BTreeMap<(Key, Key), (usize, usize)>;
 
 impl Graph {
-    /// The nodes that help a node, and those that it helps.
+    /// The nodes that a node uses, and the nodes that use it.
     pub fn neighbours(&self, node: usize) -> (Vec<usize>, Vec<usize>) {
         let helpers = self.edges.iter().filter(|edge| edge.to == node).map(|edge| edge.from);
         let helped = self.edges.iter().filter(|edge| edge.from == node).map(|edge| edge.to);
@@ -100,7 +100,7 @@ impl Graph {
     }
 }
 
-/// For each invariant of several conjuncts, what helps these, and what they help.
+/// For each invariant with several conjuncts, the graph of the conjuncts' dependencies and users.
 pub fn helps(run: &Run) -> Vec<Graph> {
     let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) else {
         return Vec::new();
@@ -161,7 +161,7 @@ fn of_invariant(
     Some(Graph::of(plan.name.clone(), nodes, &counts))
 }
 
-/// What the proof of an obligation uses, and what the helpers use that it uses.
+/// The items that an obligation's proof uses, directly or through helper lemmas.
 fn through_helpers(
     decomposition: &Decomposition,
     uses: &Uses<'_>,
@@ -182,7 +182,7 @@ fn through_helpers(
     seen
 }
 
-/// Counts an obligation of `to` for all that its proof uses, but for `to` itself.
+/// Counts an obligation on the edge to `to` from each other node that its proof uses.
 fn count(
     counts: &mut Counts,
     proof: &Proof,
@@ -203,7 +203,7 @@ fn count(
     }
 }
 
-/// Which theorem rests on which facts: what the cores of its obligations name.
+/// The graph of the facts that each theorem uses, according to the cores of its obligations.
 pub fn proof(run: &Run) -> Option<Graph> {
     let (proof, decomposition) = (run.proof.as_ref()?, run.front.decomposition.as_ref()?);
     let tree = &decomposition.tree;
@@ -235,7 +235,7 @@ pub fn proof(run: &Run) -> Option<Graph> {
     Some(Graph::of(module.name.clone(), nodes, &counts))
 }
 
-/// The facts that the proof of an obligation names.
+/// The facts that the proof of an obligation uses.
 fn facts(decomposition: &Decomposition, proof: &Proof, obligation_idx: ObligationIdx) -> BTreeSet<Key> {
     let Some(Finding::Proved { core, .. }) = proof.attempts.get(&obligation_idx).map(|it| &it.finding) else {
         return BTreeSet::new();
@@ -252,7 +252,7 @@ fn facts(decomposition: &Decomposition, proof: &Proof, obligation_idx: Obligatio
     keys.collect()
 }
 
-/// The facts that edges begin or end at.
+/// The facts that are an endpoint of some edge.
 fn linked_facts(counts: &Counts) -> BTreeSet<usize> {
     let keys = counts.keys().flat_map(|(from, to)| [*from, *to]);
     let facts = keys.filter_map(|key| match key {

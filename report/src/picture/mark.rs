@@ -1,6 +1,7 @@
-//! What became of an obligation in one word and one sign, and of several together.
+//! Marks: the result of an obligation as a label and a one-character symbol.
 //!
-//! Invariant: several together are as bad as the worst of them, and closed by the costliest means among theirs.
+//! Invariant: marks are ordered so that the maximum summarizes a group: its worst result or, if all are
+//! proved, its most expensive proof method.
 
 use std::collections::BTreeMap;
 
@@ -9,31 +10,31 @@ use engine::verdict::{ObligationVerdict, VacuityVerdict};
 use serde::Serialize;
 use vcgen::obligation::{Means, ObligationIdx, ProofTree};
 
-/// What became of an obligation; a later one is costlier, or worse.
+/// The result of an obligation. Later variants are more expensive or worse.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Mark {
-    /// The action changes nothing that it reads.
+    /// Proved because the action changes no variable that the goal reads.
     Frame,
-    /// It is about old elements of a growing set.
+    /// Proved because the goal is about the existing elements of a growing set.
     Increment,
-    /// Rewriting made it true.
+    /// Proved by rewriting.
     Rewriting,
-    /// The solver proved it.
+    /// Proved by the solver.
     Z3,
-    /// A check that found no contradiction, as it should be.
+    /// A vacuity check that found no contradiction.
     Consistent,
-    /// A check that was not made.
+    /// A vacuity check that was not run.
     NotChecked,
-    /// Its proof uses something that is not proved.
+    /// The proof depends on an unproved fact.
     Blocked,
     /// Neither a proof nor a counterexample was found.
     Undecided,
-    /// The question could not be put to the solver.
+    /// The solver could not be queried.
     Failed,
-    /// A counterexample that nobody confirmed.
+    /// An unconfirmed counterexample.
     PossibleCounterexample,
-    /// A check that found a contradiction.
+    /// A vacuity check that found a contradiction.
     Contradictory,
     /// A confirmed counterexample.
     Refuted,
@@ -56,7 +57,7 @@ impl Mark {
         Self::Refuted,
     ];
 
-    /// One character.
+    /// The one-character symbol.
     pub fn sign(self) -> &'static str {
         match self {
             Self::Frame => "F",
@@ -72,7 +73,7 @@ impl Mark {
         }
     }
 
-    /// One word, as in other reports.
+    /// The label shown to users.
     pub fn word(self) -> &'static str {
         match self {
             Self::Frame => "frame",
@@ -83,32 +84,32 @@ impl Mark {
             Self::NotChecked => "not checked",
             Self::Blocked => "blocked",
             Self::Undecided => "undecided",
-            Self::Failed => "failed",
+            Self::Failed => "solver error",
             Self::PossibleCounterexample => "possible counterexample",
             Self::Contradictory => "contradictory",
             Self::Refuted => "refuted",
         }
     }
 
-    /// What the word means, in a few more.
+    /// The description shown in legends.
     pub fn meaning(self) -> &'static str {
         match self {
             Self::Frame => "the action changes nothing that the conjunct reads",
-            Self::Increment => "about old elements of a growing set, of which the hypothesis speaks",
-            Self::Rewriting => "rewriting made it true",
-            Self::Z3 => "the solver proved it",
-            Self::Consistent => "a check that looked for a contradiction, and found none",
-            Self::NotChecked => "a check that was not made",
-            Self::Blocked => "its proof uses something that is not proved",
+            Self::Increment => "about existing elements of a growing set, which the induction hypothesis covers",
+            Self::Rewriting => "proved by rewriting",
+            Self::Z3 => "proved by the solver",
+            Self::Consistent => "a vacuity check that found no contradiction",
+            Self::NotChecked => "a vacuity check that was not run",
+            Self::Blocked => "its proof depends on an unproved fact",
             Self::Undecided => "neither a proof nor a counterexample was found",
-            Self::Failed => "the question could not be put to the solver",
-            Self::PossibleCounterexample => "a counterexample that nobody has confirmed",
-            Self::Contradictory => "a check that found premises which contradict each other",
+            Self::Failed => "the solver could not be queried",
+            Self::PossibleCounterexample => "an unconfirmed counterexample",
+            Self::Contradictory => "a vacuity check that found contradictory hypotheses",
             Self::Refuted => "a counterexample was confirmed",
         }
     }
 
-    /// `good`, `open` or `bad`.
+    /// The CSS class: `good`, `open` or `bad`.
     pub fn mood(self) -> &'static str {
         match self {
             Self::Frame | Self::Increment | Self::Rewriting | Self::Z3 | Self::Consistent => "good",
@@ -133,14 +134,14 @@ impl From<Means> for Mark {
     }
 }
 
-/// The mark of each obligation that was tried.
+/// The mark of each attempted obligation.
 pub type Marks = BTreeMap<ObligationIdx, Mark>;
 
-/// The marks of a run.
+/// Computes the marks of a run.
 pub fn marks(tree: &ProofTree, proof: &Proof) -> Marks {
     let verdicts = proof.verdicts.obligations.iter();
     let mut marks: Marks = verdicts.map(|(idx, verdict)| (*idx, of_verdict(verdict))).collect();
-    // Of a check, to be proved is the bad end.
+    // A vacuity check that is proved has found a contradiction, so its mark comes from the check's verdict.
     for (check, verdict) in tree.vacuity.iter().zip(&proof.verdicts.vacuity) {
         if let Some(mark) = marks.get_mut(&check.obligation) {
             *mark = of_check(verdict);

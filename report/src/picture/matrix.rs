@@ -1,8 +1,8 @@
-//! The matrix of an invariant: its conjuncts down, initial states and actions across, and in each cell what became
-//! of the obligations there, and at what cost.
+//! The proof matrix of an invariant: a row per conjunct, a column for the initial states and for each action,
+//! and in each cell the result and cost of those obligations.
 //!
-//! Invariant: each obligation of the theorem that is about initial states or steps and that was tried is in
-//! exactly one cell. Those that belong to no conjunct, such as continuity lemmas, have rows of their own.
+//! Invariant: each attempted initiation, consecution or continuity obligation of the theorem is in exactly
+//! one cell. Those that belong to no conjunct, such as continuity lemmas, get additional rows.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -17,17 +17,17 @@ use super::mark::{Mark, Marks, marks};
 use super::texts::lines_under;
 use crate::text::branch;
 
-/// The upper ends of the classes of cost, in resource units; above the last there is one more.
+/// The exclusive upper bounds of the cost classes, in resource units. One more class lies above the last.
 pub const COSTS: [u64; 7] = [3_000, 10_000, 30_000, 100_000, 300_000, 1_000_000, 3_000_000];
 
 /// The matrix of an invariant.
 #[derive(Clone, Debug, Serialize)]
 pub struct Matrix {
-    /// The theorem.
+    /// The name of the theorem.
     pub theorem: String,
-    /// What stands above the columns: initial states, then the branches of the action.
+    /// The column headings: the initial states, then the actions.
     pub columns: Vec<String>,
-    /// The rows: conjuncts, then what helps them.
+    /// The rows: conjuncts, then helper lemmas.
     pub rows: Vec<Row>,
     /// The marks that occur.
     pub marks: BTreeSet<Mark>,
@@ -36,34 +36,34 @@ pub struct Matrix {
 /// A row of a matrix.
 #[derive(Clone, Debug, Serialize)]
 pub struct Row {
-    /// The conjunct, or what its obligations are about.
+    /// The name of the conjunct or helper lemma.
     pub name: String,
     /// The text of the conjunct.
     pub text: Option<String>,
-    /// Whether it is no conjunct, but helps some.
+    /// Whether the row is a helper lemma rather than a conjunct.
     pub is_helper: bool,
-    /// A cell for each column, where there is something.
+    /// A cell for each column; `None` where there is no obligation.
     pub cells: Vec<Option<Cell>>,
 }
 
-/// What became of the obligations of one conjunct and one action.
+/// The result of the obligations for one conjunct and one action.
 #[derive(Clone, Debug, Serialize)]
 pub struct Cell {
-    /// What became of them together.
+    /// The mark that summarizes the obligations.
     pub mark: Mark,
     /// Resource units.
     pub rlimit: u64,
     /// Milliseconds.
     pub time_ms: f64,
-    /// The class of the cost: 0 without a solver, then by [`COSTS`].
+    /// The cost class: 0 if the solver was not called, otherwise according to [`COSTS`].
     pub class: usize,
-    /// Whether the theorem needs any of them.
+    /// Whether the theorem needs any of the obligations.
     pub is_needed: bool,
-    /// Ids, in the order of the tree.
+    /// The ids of the obligations, in the order of the proof tree.
     pub obligations: Vec<String>,
 }
 
-/// The class of a cost.
+/// The cost class of a number of resource units.
 pub fn class(rlimit: u64) -> usize {
     if rlimit == 0 { 0 } else { 1 + COSTS.iter().take_while(|end| **end <= rlimit).count() }
 }
@@ -128,7 +128,7 @@ fn matrix(
     Some(Matrix { theorem: plan.name.clone(), columns: columns.into_iter().collect(), rows, marks })
 }
 
-/// The obligations of a theorem that are about initial states or steps and that were tried.
+/// The attempted obligations of a theorem that belong in its matrix.
 fn obligations(tree: &ProofTree, proof: &Proof, plan: &TheoremPlan) -> Vec<ObligationIdx> {
     let is_own = |idx: &ObligationIdx| {
         let obligation = &tree.obligations[*idx];
@@ -147,7 +147,7 @@ fn obligations(tree: &ProofTree, proof: &Proof, plan: &TheoremPlan) -> Vec<Oblig
     proof.attempts.keys().copied().filter(is_own).collect()
 }
 
-/// What a row is called whose obligations belong to no conjunct.
+/// The row name for obligations that belong to no conjunct.
 fn helper(kind: &ObligationKind) -> String {
     match kind {
         ObligationKind::Continuity { operator, .. } => format!("{operator}, continuity"),
@@ -171,7 +171,7 @@ fn cell(
     let attempts: Vec<&Attempt> = obligations.iter().filter_map(|idx| proof.attempts.get(idx)).collect();
     let rlimit = attempts.iter().map(|attempt| attempt.rlimit).sum();
     let needed = obligations.iter().any(|idx| verdict.needed.contains(idx));
-    // Helpers that nothing needs may have failed: that is no harm to what is needed.
+    // An unproved helper lemma that nothing needs must not spoil the mark of a needed cell.
     let weighty = obligations.iter().filter(|idx| !needed || verdict.needed.contains(idx));
     Some(Cell {
         mark: weighty.filter_map(|idx| marks.get(idx)).max().copied()?,

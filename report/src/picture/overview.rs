@@ -1,4 +1,5 @@
-//! Figures of a run, its theorems, the costliest obligations, and what is taken for granted.
+//! The summary sections of the HTML report: statistics, theorems, actions, the most expensive obligations,
+//! and assumptions.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -20,32 +21,32 @@ use super::mark::{Mark, marks};
 use super::texts::{declaration, lines_under};
 use super::tree::{Standings, mood};
 use crate::assumptions::on_page;
-use crate::json::{millis, standing_word};
-use crate::text::{branch, simulated};
+use crate::json::millis;
+use crate::text::{branch, simulated, status_label};
 
-/// How many obligations are listed as the costliest.
+/// Number of obligations listed as the most expensive.
 const N_COSTLIEST: usize = 12;
 
-/// Figures of a run.
+/// Summary statistics of a run.
 #[derive(Clone, Debug, Serialize)]
 pub struct Figures {
-    /// Theorems.
+    /// The number of theorems.
     pub n_theorems: usize,
-    /// Theorems that are proved.
+    /// The number of proved theorems.
     pub n_theorems_proved: usize,
-    /// Obligations that the theorems need.
+    /// The number of obligations that the theorems need.
     pub n_obligations: usize,
-    /// How many of them have which mark.
+    /// The number of needed obligations with each mark.
     pub tally: BTreeMap<Mark, usize>,
-    /// Resource units of these.
+    /// Resource units spent on the needed obligations.
     pub rlimit: u64,
     /// Milliseconds of wall time of the whole run.
     pub time_ms: f64,
-    /// Checks for contradictions that were made.
+    /// The number of selected vacuity checks.
     pub n_checks: usize,
-    /// Those of them that found one.
+    /// The number of vacuity checks that found a contradiction.
     pub n_contradictory: usize,
-    /// Hints that the module's proofs have.
+    /// The number of hints in the module's proofs.
     pub n_hints: usize,
     /// Lines of proof text in the module.
     pub n_proof_lines: usize,
@@ -58,70 +59,70 @@ pub struct Figures {
 /// A theorem.
 #[derive(Clone, Debug, Serialize)]
 pub struct Theorem {
-    /// Its name.
+    /// The name of the theorem.
     pub name: String,
     /// The path of its node in the tree.
     pub path: String,
-    /// How it stands.
+    /// The status of the theorem.
     pub standing: Standings,
-    /// Its statement.
+    /// The source text of the statement.
     pub text: String,
-    /// Where it stands.
+    /// The line number.
     pub line: usize,
-    /// How it was proved, or nearly.
+    /// The proof rule that succeeded or came closest.
     pub by: Option<String>,
-    /// How many obligations it needs.
+    /// The number of obligations that the theorem needs.
     pub n_obligations: usize,
-    /// Resource units of these.
+    /// Resource units spent on those obligations.
     pub rlimit: u64,
-    /// What its proofs use directly.
+    /// The facts that the proof uses directly.
     pub uses: Vec<String>,
-    /// What it waits for.
+    /// The unproved facts that the theorem depends on.
     pub blocked_on: Vec<String>,
-    /// What each branch is to the specification that is refined.
+    /// For a refinement, each action with the abstract step that it simulates.
     pub simulates: Vec<(String, String)>,
 }
 
-/// An action, in the module's words.
+/// An action with its source text.
 #[derive(Clone, Debug, Serialize)]
 pub struct Action {
-    /// The name by which obligations know it.
+    /// The name used in obligation ids.
     pub name: String,
-    /// Its definition.
+    /// The source text of the definition.
     pub text: String,
 }
 
-/// A costly obligation.
+/// One of the most expensive obligations.
 #[derive(Clone, Debug, Serialize)]
 pub struct Costly {
-    /// Its id.
+    /// The id of the obligation.
     pub id: String,
-    /// What became of it.
+    /// The result.
     pub mark: Mark,
     /// Resource units.
     pub rlimit: u64,
     /// Milliseconds.
     pub time_ms: f64,
-    /// Its cost as a part of the costliest one's, in percent.
+    /// The cost as a percentage of the highest cost.
     pub percent: f64,
 }
 
-/// Something that is taken for granted.
+/// A fact that this run uses without proving it.
 #[derive(Clone, Debug, Serialize)]
 pub struct Assumed {
-    /// `assumption`, `axiom`, `theorem without proof`, or where it is proved.
+    /// The kind of fact, such as `assumption`, `axiom` or `theorem without proof`.
     pub kind: String,
-    /// Its name.
+    /// The name of the fact.
     pub name: String,
-    /// What it says.
+    /// The statement.
     pub text: String,
-    /// Where it stands.
+    /// The source location or, for an implicit assumption, the theorems that need it.
     pub place: String,
-    /// What is to be said about it.
+    /// An explanatory remark.
     pub remark: Option<String>,
 }
 
-/// The figures of a run.
+/// Computes the summary statistics of a run.
 pub fn figures(run: &Run) -> Option<Figures> {
     let (proof, decomposition) = (run.proof.as_ref()?, run.front.decomposition.as_ref()?);
     let tree = &decomposition.tree;
@@ -166,7 +167,7 @@ pub fn theorems(run: &Run) -> Vec<Theorem> {
             name: plan.name.clone(),
             path: tree.nodes[plan.node].path.clone(),
             standing: Standings {
-                word: standing_word(&verdict.standing).to_owned(),
+                word: status_label(&verdict.standing).to_owned(),
                 mood: mood(&verdict.standing),
             },
             text: run.front.sources.text(statement).to_owned(),
@@ -192,7 +193,7 @@ pub fn theorems(run: &Run) -> Vec<Theorem> {
     tree.theorems.iter().zip(&proof.verdicts.theorems).map(one).collect()
 }
 
-/// The actions that steps were split into, in the order of the obligations about them.
+/// The actions that the next-state relation was split into, in the order of their obligations.
 pub fn actions(run: &Run) -> Vec<Action> {
     let Some(decomposition) = &run.front.decomposition else { return Vec::new() };
     let mut found: IndexMap<String, Span> = IndexMap::new();
@@ -208,7 +209,7 @@ pub fn actions(run: &Run) -> Vec<Action> {
     found.into_iter().filter_map(action).collect()
 }
 
-/// The costliest obligations that the theorems need.
+/// The most expensive obligations that the theorems need.
 pub fn costliest(run: &Run) -> Vec<Costly> {
     let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) else {
         return Vec::new();
@@ -233,13 +234,13 @@ pub fn costliest(run: &Run) -> Vec<Costly> {
     costliest.iter().filter_map(one).collect()
 }
 
-/// A part in percent, to a tenth.
+/// A ratio as a percentage with one decimal place.
 fn percent(part: u64, whole: u64) -> f64 {
     let per_mille = part.saturating_mul(1000) / whole.max(1);
     f64::from(u32::try_from(per_mille).unwrap_or(1000)) / 10.0
 }
 
-/// What is taken for granted, or proved elsewhere.
+/// Lists the assumptions, axioms, implicit assumptions, omitted theorems and imported theorems.
 pub fn assumed(run: &Run) -> Vec<Assumed> {
     let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) else {
         return Vec::new();
@@ -266,7 +267,7 @@ pub fn assumed(run: &Run) -> Vec<Assumed> {
         name: plan.name.clone(),
         text: sources.text(module.facts[plan.fact].statement.span).to_owned(),
         place: place(plan.span),
-        remark: Some("its proof is OMITTED, so that nothing that rests on it counts as proved".to_owned()),
+        remark: Some("its proof is OMITTED, so theorems that depend on it do not count as proved".to_owned()),
     });
     let used = elsewhere::used(decomposition, &proof.attempts).into_iter();
     let inherited = used.map(|position| {

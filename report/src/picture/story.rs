@@ -1,4 +1,4 @@
-//! What is wrong with a module or its proofs, each at its place in the text, with the counterexample that shows it.
+//! Findings prepared for the HTML report, with source excerpts and counterexamples.
 
 use engine::driver::Run;
 use eval::show::Names;
@@ -12,31 +12,31 @@ use crate::counterexample::{Reading, Told};
 use crate::findings::{details, remarks, severity_word, states};
 use crate::graph::state::Artist;
 
-/// Longer stretches of a module are cut.
+/// Source excerpts with more lines than this are truncated.
 const MAX_LINES: usize = 12;
 
-/// Something that is wrong, or that the user should know.
+/// An error, warning or note.
 #[derive(Clone, Debug, Serialize)]
 pub struct Story {
     /// `error`, `warning` or `note`.
     pub severity: &'static str,
-    /// Its code; none for remarks about the whole.
+    /// The diagnostic code; `None` for remarks about the whole run.
     pub code: Option<&'static str>,
-    /// What is wrong.
+    /// The message.
     pub message: String,
-    /// The obligation that is not proved.
+    /// The id of the obligation that the finding is about.
     pub obligation: Option<String>,
-    /// The guilty text first, then why.
+    /// Source excerpts: the primary label first, then the secondary ones.
     pub places: Vec<Place>,
-    /// Facts.
+    /// Additional notes.
     pub notes: Vec<String>,
-    /// One thing to try.
+    /// A suggested fix.
     pub help: Option<String>,
-    /// The states that show it.
+    /// The counterexample, if there is one.
     pub counterexample: Option<Counterexample>,
 }
 
-/// A place in the module.
+/// A labeled source excerpt.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Place {
     /// The file.
@@ -45,58 +45,58 @@ pub struct Place {
     pub line: usize,
     /// The column, from 1.
     pub column: usize,
-    /// What is to be said of it.
+    /// The text of the label.
     pub message: String,
     /// The lines.
     pub lines: Vec<Line>,
 }
 
-/// A line of a module, with the part that is meant.
+/// A source line, split around its highlighted part.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Line {
-    /// Its number.
+    /// The line number.
     pub number: usize,
-    /// What stands before the part.
+    /// The text before the highlight.
     pub before: String,
-    /// The part.
+    /// The highlighted text.
     pub marked: String,
-    /// What stands after it.
+    /// The text after the highlight.
     pub after: String,
 }
 
-/// States in which an obligation fails.
+/// A counterexample to an obligation.
 #[derive(Clone, Debug, Serialize)]
 pub struct Counterexample {
     /// Whether the evaluator confirmed it.
     pub is_confirmed: bool,
-    /// What the constants are.
+    /// The values of the constants.
     pub instance: Vec<String>,
-    /// The variables before, or in the only state: name, value, and whether it matters.
+    /// The state before the step, or the only state: each variable's name, value, and whether it is relevant.
     pub before: Vec<(String, String, bool)>,
     /// The action with its arguments, if there is a step.
     pub action: Option<String>,
-    /// What the step changed.
+    /// The changes that the step makes.
     pub changed: Vec<String>,
-    /// What a specification that is not refined sees of the step.
+    /// For a refinement, the step as seen through the refinement mapping.
     pub image: Vec<String>,
-    /// What is false, and why, each line with its depth.
+    /// The breakdown of the false formula: lines with their nesting depth.
     pub why: Vec<(usize, String)>,
-    /// What was known before.
+    /// The hypotheses that hold in the state before the step.
     pub known: Vec<String>,
-    /// Whether any behaviour comes to such a state.
+    /// The result of the reachability search, as a sentence.
     pub reach: Option<String>,
-    /// The steps of a behaviour that does.
+    /// The steps of a trace from an initial state to a violation, if one was found.
     pub behaviour: Vec<String>,
-    /// The states as drawings, with what each is: before the step, and after it.
+    /// SVG drawings of the states, each with its caption.
     pub drawings: Vec<(&'static str, String)>,
 }
 
-/// What is wrong with a run, errors of the module first, then what tells most.
+/// The findings of a run: front-end diagnostics, then the others by priority, then remarks and notes.
 pub fn stories(run: &Run, request: &Request) -> Vec<Story> {
     let sources = &run.front.sources;
     let own = run.front.diagnostics.iter().map(|diagnostic| story(sources, diagnostic));
     let mut stories: Vec<Story> = own.collect();
-    // A page folds away what would fill it.
+    // Include all details; the page collapses the long ones.
     let whole = Request { is_whole: true, ..request.clone() };
     let mut found = details(run, &whole);
     found.sort_by_key(|finding| finding.weight);
@@ -185,7 +185,7 @@ fn lines(sources: &SourceMap, span: Span) -> Vec<Line> {
         at += line.len();
     }
     if lines.is_empty() {
-        // The end of a text that ends with a line.
+        // The span is at the end of a file that ends with a newline.
         let empty = String::new;
         lines.push(Line { number: first, before: empty(), marked: empty(), after: empty() });
     }
@@ -211,8 +211,8 @@ fn counterexample(told: Told) -> Counterexample {
     }
 }
 
-/// The states in which an obligation fails; none where they are as well read, or where what is to be drawn has no
-/// value in them.
+/// Draws the states of a counterexample. Skips a state if text shows it equally well, or if the operator to
+/// draw cannot be evaluated in it.
 fn drawings(run: &Run, obligation: ObligationIdx, request: &Request) -> Vec<(&'static str, String)> {
     let verdict = run.proof.as_ref().and_then(|proof| proof.verdicts.obligations.get(&obligation));
     let (Some(module), Some(found)) = (&run.front.typed, verdict.and_then(states)) else { return Vec::new() };
@@ -229,7 +229,7 @@ fn drawings(run: &Run, obligation: ObligationIdx, request: &Request) -> Vec<(&'s
     drawn.collect()
 }
 
-/// A line without the spaces that it begins with, two for each level.
+/// Splits a line into its nesting depth, at two spaces per level, and its text.
 fn depth(line: &str) -> (usize, String) {
     let rest = line.trim_start_matches(' ');
     ((line.len() - rest.len()) / 2, rest.to_owned())

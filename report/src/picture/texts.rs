@@ -1,4 +1,4 @@
-//! Texts that many obligations share, each kept once.
+//! Interns the formulas and source excerpts that many obligations share.
 
 use engine::driver::Front;
 use indexmap::IndexSet;
@@ -6,51 +6,51 @@ use lang::ast::Unit;
 use lang::source::{SourceMap, Span};
 use serde::Serialize;
 
-/// Longer stretches of a module are cut.
+/// Source excerpts with more lines than this are truncated.
 const MAX_LINES: usize = 8;
 
-/// A formula or a line of the module.
+/// A formula or a source excerpt.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Text {
-    /// What it is.
+    /// The kind of text.
     pub kind: TextKind,
-    /// The label of a hypothesis, or a place: `paxos.pax:12`.
+    /// The label of a hypothesis, or a source location such as `paxos.pax:12`.
     pub name: String,
     /// The text.
     pub text: String,
-    /// What a hypothesis rests on.
+    /// For a hypothesis, the facts and obligations that it depends on.
     pub from: Vec<From>,
 }
 
-/// What a text is.
+/// The kind of an interned text.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum TextKind {
-    /// What is to be proved.
+    /// A goal.
     Goal,
-    /// What may be assumed.
+    /// A hypothesis.
     Hypothesis,
-    /// Lines of a module.
+    /// A source excerpt.
     Source,
 }
 
-/// Something that a hypothesis rests on.
+/// A fact or obligation that a hypothesis depends on.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct From {
-    /// Its name; an obligation's id.
+    /// The name of the fact, or the id of the obligation.
     pub name: String,
     /// Whether it is an obligation.
     pub is_obligation: bool,
 }
 
-/// Texts by their positions, equal ones once.
+/// An interner for texts.
 #[derive(Clone, Debug, Default)]
 pub struct Texts {
     entries: IndexSet<Text>,
 }
 
 impl Texts {
-    /// The position of a text.
+    /// Interns a text and returns its index.
     pub fn position(&mut self, kind: TextKind, name: &str, text: &str, from: Vec<From>) -> usize {
         let text = Text { kind, name: name.to_owned(), text: text.to_owned(), from };
         self.entries.insert_full(text).0
@@ -62,7 +62,7 @@ impl Texts {
     }
 }
 
-/// The whole lines of a module that a span touches, without the spaces that all of them begin with.
+/// The source lines that a span touches, without their common indentation.
 pub fn lines_under(sources: &SourceMap, span: Span) -> String {
     let text = &sources.files[span.file].text;
     let start = text[..span.start as usize].rfind('\n').map_or(0, |newline| newline + 1);
@@ -78,7 +78,7 @@ pub fn lines_under(sources: &SourceMap, span: Span) -> String {
     lines.join("\n")
 }
 
-/// The whole declaration that a name stands in.
+/// The span of the declaration that contains a name.
 pub fn declaration(front: &Front, name: Span) -> Option<Span> {
     let modules = std::iter::once(&front.ast).chain(&front.library);
     let holds = |unit: &&Unit| {

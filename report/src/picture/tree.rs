@@ -1,6 +1,6 @@
-//! The proof tree as far as it was tried: theorem, alternative, branch, conjunct, obligation.
+//! The attempted part of the proof tree: theorem, alternative, action, conjunct, obligation.
 //!
-//! Invariant: each obligation that was tried is a leaf of one node; what was not tried is counted.
+//! Invariant: each attempted obligation is the leaf of exactly one node; the others are only counted.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -18,53 +18,54 @@ use vcgen::print::SharedPrinter;
 
 use super::mark::{Mark, Marks, marks};
 use super::texts::{From, TextKind, Texts, lines_under};
-use crate::json::{millis, standing_word};
+use crate::json::millis;
+use crate::text::status_label;
 use crate::verdict_words;
 
 /// A node of the tree.
 #[derive(Clone, Debug, Serialize)]
 pub struct Branch {
-    /// Its path.
+    /// The full path of the node.
     pub path: String,
-    /// Its path beyond that of the node above.
+    /// The path relative to the parent.
     pub name: String,
-    /// What it stands for, in a few words.
+    /// A short description.
     pub title: String,
-    /// What became of it, if it is a theorem or an alternative.
+    /// The status, if the node is a theorem or an alternative.
     pub standing: Option<Standings>,
-    /// How many obligations below have which mark.
+    /// The number of obligations in the subtree with each mark.
     pub tally: BTreeMap<Mark, usize>,
-    /// Resource units of all below.
+    /// Resource units spent on the subtree.
     pub rlimit: u64,
-    /// How many obligations below were not tried.
+    /// The number of obligations in the subtree that were not attempted.
     pub untried: usize,
-    /// The nodes below.
+    /// The child nodes.
     pub children: Vec<Branch>,
-    /// The obligation.
+    /// The node's obligation, if it has one that was attempted.
     pub leaf: Option<Leaf>,
 }
 
-/// What became of a theorem or of an alternative.
+/// The status of a theorem or an alternative.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Standings {
-    /// In a word or two.
+    /// The label shown to users.
     pub word: String,
-    /// `good`, `open`, `bad`, or `idle` for what is not needed.
+    /// The CSS class: `good`, `open`, `bad`, or `idle` if it is not needed or not selected.
     pub mood: &'static str,
 }
 
-/// An obligation that was tried.
+/// An attempted obligation.
 #[derive(Clone, Debug, Serialize)]
 pub struct Leaf {
-    /// Its id.
+    /// The id of the obligation.
     pub id: String,
-    /// What kind.
+    /// The kind of obligation.
     pub kind: &'static str,
-    /// What is to be shown, in words.
+    /// A short description.
     pub title: String,
-    /// What became of it.
+    /// The result.
     pub mark: Mark,
-    /// What there is to say about that.
+    /// Details of the result.
     pub detail: Option<String>,
     /// Whether its theorem needs it.
     pub is_needed: bool,
@@ -72,25 +73,26 @@ pub struct Leaf {
     pub rlimit: u64,
     /// Milliseconds.
     pub time_ms: f64,
-    /// How many stages ran.
+    /// The number of stages that ran.
     pub stage: usize,
-    /// The conjunct, lemma or formula as the user wrote it: a position in the texts.
+    /// The source of the conjunct, lemma or formula. This and the following fields are indices into
+    /// [`Texts`].
     pub source: usize,
-    /// The action.
+    /// The source of the action.
     pub action: Option<usize>,
-    /// What is to be proved.
+    /// The goal.
     pub goal: usize,
-    /// The hypotheses that its proof names.
+    /// The hypotheses in the unsat core.
     pub used: Vec<usize>,
-    /// The hypotheses that were at hand besides, if a solver was asked.
+    /// The other available hypotheses, if the solver was called.
     pub others: Vec<usize>,
-    /// What else its proof names: definitions and background facts that lowering adds.
+    /// The other labels in the unsat core: definitions and background facts that lowering adds.
     pub background: Vec<String>,
-    /// Names of what goal and hypotheses were rewritten with.
+    /// The names of the facts that were used to rewrite the goal and the hypotheses.
     pub rests_on: Vec<String>,
 }
 
-/// The tree of a run, a branch for each theorem and for what belongs to none.
+/// Builds the tree of a run: a root for each theorem, and for obligations that belong to none.
 pub fn tree(run: &Run, texts: &mut Texts) -> Vec<Branch> {
     let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) else {
         return Vec::new();
@@ -111,13 +113,13 @@ pub fn tree(run: &Run, texts: &mut Texts) -> Vec<Branch> {
 }
 
 impl Branch {
-    /// Whether nothing of it was tried, and there is nothing to say about it either.
+    /// Whether the subtree has no attempted obligation and no status worth showing.
     fn is_idle(&self) -> bool {
         self.tally.is_empty() && self.standing.as_ref().is_none_or(|it| it.mood == "idle")
     }
 }
 
-/// What became of theorems and of their alternatives.
+/// The status of each theorem and each alternative, by node.
 fn standings(proof: &Proof, decomposition: &Decomposition) -> BTreeMap<NodeId, Standings> {
     let mut all = BTreeMap::new();
     for (plan, verdict) in decomposition.tree.theorems.iter().zip(&proof.verdicts.theorems) {
@@ -132,12 +134,12 @@ fn standings(proof: &Proof, decomposition: &Decomposition) -> BTreeMap<NodeId, S
             all.insert(alternative.node, Standings { word: word.to_owned(), mood });
         }
         let mood = mood(&verdict.standing);
-        all.insert(plan.node, Standings { word: standing_word(&verdict.standing).to_owned(), mood });
+        all.insert(plan.node, Standings { word: status_label(&verdict.standing).to_owned(), mood });
     }
     all
 }
 
-/// `good`, `open`, `bad`, or `idle`.
+/// The CSS class of a status: `good`, `open`, `bad`, or `idle`.
 pub fn mood(standing: &Standing) -> &'static str {
     match standing {
         Standing::Proved => "good",
@@ -209,7 +211,8 @@ impl Grower<'_> {
         };
         let labels: Vec<&str> = core.iter().map(|label| hypothesis_of(label)).collect();
         let is_used = |hypothesis: &Hypothesis| labels.contains(&hypothesis.label.as_str());
-        // What decomposition closed was put to nobody, so that other hypotheses played no part.
+        // If decomposition closed the obligation, the solver never saw it and unused hypotheses are
+        // irrelevant.
         let is_put = obligation.closed.is_none();
         let statement = self.printer.statement(&obligation, |hypothesis| is_put || is_used(hypothesis));
         let (mut used, mut others) = (Vec::new(), Vec::new());
@@ -249,7 +252,7 @@ impl Grower<'_> {
         })
     }
 
-    /// What a source is called; definitions are no news.
+    /// The name of a hypothesis's source; `None` for definitions, which are not worth listing.
     fn from(&self, source: &Source) -> Option<From> {
         let module = &self.decomposition.program.module;
         let (name, is_obligation) = match source {
@@ -261,7 +264,7 @@ impl Grower<'_> {
         Some(From { name, is_obligation })
     }
 
-    /// The lines of the module under a span.
+    /// Interns the source lines under a span.
     fn place(&mut self, span: Span) -> usize {
         let sources = &self.run.front.sources;
         let place = format!("{}:{}", sources.files[span.file].name, sources.line_col(span).0);
@@ -270,7 +273,7 @@ impl Grower<'_> {
 }
 
 impl Branch {
-    /// A node of which only one child was tried takes that child's place.
+    /// Merges a node with its child if only one child was attempted.
     fn shortened(mut self) -> Self {
         if self.leaf.is_some() || self.standing.is_some() || self.children.len() != 1 {
             return self;

@@ -1,5 +1,5 @@
-//! The part of SARIF 2.1.0 that reports use, as types: <https://docs.oasis-open.org/sarif/sarif/v2.1.0/>. What each
-//! property means stands there; nothing here is left out where the standard requires it.
+//! Types for the subset of SARIF 2.1.0 that reports use, including every required property. The standard
+//! documents the properties: <https://docs.oasis-open.org/sarif/sarif/v2.1.0/>.
 
 use std::collections::BTreeMap;
 
@@ -14,7 +14,7 @@ pub(super) struct Log<'a> {
     pub(super) runs: Vec<Run<'a>>,
 }
 
-/// What one invocation of a tool found.
+/// The results of one invocation of a tool.
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]
 pub(super) struct Run<'a> {
