@@ -16,7 +16,7 @@ fn main() {
     find_z3::main();
     match stages() {
         Ok(hash) => println!("cargo::rustc-env=PAXPROVE_STAGES={hash}"),
-        Err(error) => println!("cargo::error=the sources of the stages cannot be read: {error}"),
+        Err(error) => println!("cannot read the sources of the pipeline stages: {error}"),
     }
 }
 

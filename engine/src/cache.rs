@@ -8,8 +8,8 @@
 //!
 //! NOTE(final failures): a speculative obligation that fails costs time in every run, and so does a vacuity
 //! check that finds no contradiction. Their failures are cached if they are deterministic
-//! ([`Entry::lasting`]). At worst such an entry hides a proof that the speculative obligation would have
-//! enabled; it never proves anything.
+//! ([`Entry::into_cacheable`]). At worst such an entry hides a proof that the speculative obligation would
+//! have enabled; it never proves anything.
 
 pub mod archive;
 pub mod asking;
@@ -215,24 +215,24 @@ impl Cache {
         let mut text = String::new();
         if let Some(first) = damaged.first() {
             let n = damaged.len();
-            let _ = writeln!(text, "warning: ignored what is damaged in the cache ({n}), such as {first}");
+            let _ = writeln!(text, "warning: ignored corrupt cache entries ({n}), such as {first}");
         }
         if let Some(problem) = unwritable {
-            let _ = writeln!(text, "warning: answers could not be kept: {problem}");
+            let _ = writeln!(text, "warning: cannot write to the cache: {problem}");
         }
         if let Some(problem) = self.shared.as_ref().and_then(Shared::trouble) {
             let _ = writeln!(text, "warning: {problem}");
         }
         if has_counts {
             let (n_kept, n_solved) = self.counts();
-            let _ = writeln!(text, "answers: {n_kept} from before, {n_solved} solved");
+            let _ = writeln!(text, "solver results: {n_kept} cached, {n_solved} solved");
         }
         if has_counts && self.shared.is_some() {
             let [n_confirmed, n_given] =
                 [&self.n_confirmed, &self.n_given].map(|it| it.load(Ordering::Relaxed));
-            let taken = counted(locked(&self.taken).len(), "answer");
+            let taken = counted(locked(&self.taken).len(), "result");
             let _ =
-                writeln!(text, "shared cache: {taken} taken, {n_confirmed} solved again, {n_given} given");
+                writeln!(text, "shared cache: {taken} fetched, {n_confirmed} verified, {n_given} uploaded");
         }
         text
     }
@@ -386,7 +386,7 @@ impl Cache {
                     *known = Some(Known { discharged, origin: Origin::SharedNow });
                 }
                 Err(problem) => {
-                    locked(&self.troubles).damaged.push(format!("shared answer {key}: {problem}"));
+                    locked(&self.troubles).damaged.push(format!("shared cache entry {key}: {problem}"));
                 }
             }
         }
@@ -451,10 +451,10 @@ impl Cache {
             }
             return;
         }
-        let word = |is_proved: bool| if is_proved { "it is proved" } else { "it is not proved" };
+        let word = |is_proved: bool| if is_proved { "proved" } else { "not proved" };
         let cache = if is_shared { "the shared cache" } else { "the cache" };
         let problem = format!(
-            "`{}`: {cache} says that {}, the solver that {}",
+            "`{}`: {cache} reports it as {}, but the solver reports it as {}",
             job.id,
             word(is_proved),
             word(is_proved_again)

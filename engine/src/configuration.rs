@@ -43,7 +43,7 @@ pub fn module_path(argument: &Path) -> PathBuf {
     candidates.find(|path| path.is_file()).unwrap_or_else(|| argument.to_owned())
 }
 
-/// Sets [`Loaded::configuration`] for the module in `file`; `explicit` is the argument of `--config`.
+/// Sets [`LoadedModule::configuration`] for the module in `file`; `explicit` is the argument of `--config`.
 pub fn attach(loaded: &mut Loaded, file: &Path, explicit: Option<&Path>) {
     let path = match explicit {
         Some(path) if !path.exists() && append(path, "cfg").is_file() => Some(append(path, "cfg")),
@@ -100,13 +100,13 @@ fn other_configurations(loaded: &Loaded, file: &Path) -> Option<Diagnostic> {
     let help = match (orphans.first(), owned.first()) {
         (Some(first), _) => format!("choose one with `--config {}`", first.display()),
         (None, Some(first)) if !has_theorem(&loaded.root) => {
-            format!("each has a module of its own: try `paxprove {}`", first.display())
+            format!("each belongs to another module: try `paxprove {}`", first.display())
         }
         (None, _) => return None,
     };
     let paths = if orphans.is_empty() { owned } else { orphans };
     let names: Vec<String> = paths.iter().map(|path| path.display().to_string()).collect();
-    let message = format!("no configuration is used; its folder has {}", listed(&names));
+    let message = format!("no configuration is used, but the module's directory contains {}", listed(&names));
     let note = Diagnostic::error(Code("other-configurations"), message, loaded.root.name.span, "").help(help);
     Some(Diagnostic { severity: Severity::Note, ..note })
 }

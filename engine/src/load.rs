@@ -79,7 +79,7 @@ pub fn find_module(argument: &Path) -> Result<PathBuf> {
     let file = configuration::module_path(argument);
     ensure!(
         !configuration::has_extension(&file, "cfg") || !file.is_file(),
-        "`{0}` is a configuration, and no module has its name: try `paxprove MODULE.tla --config {0}`",
+        "`{0}` is a configuration without a module of the same name: try `paxprove MODULE.tla --config {0}`",
         file.display()
     );
     Ok(file)
@@ -331,11 +331,11 @@ fn elsewhere(
     if official::is_official(name, &sources.files[read.value].text)
         && let Some(file) = standard(sources)
     {
-        let message = format!("the built-in `{name}` is taken, of which this file is the official stand-in");
+        let message = format!("using the built-in `{name}`, because this file is only the official stub of that module");
         let at = Span { file: read.value, start: 0, end: 0 };
         read = Checked {
             value: file,
-            diagnostics: vec![taken(message, at, "remove the file, which nobody needs")],
+            diagnostics: vec![taken(message, at, "remove the file, since it is not needed")],
         };
     }
     let file = read.value;
@@ -345,8 +345,8 @@ fn elsewhere(
     let standard = stdlib::module(name);
     module.standard = standard == Some(&*sources.files[file].text);
     if standard.is_some() && !module.standard {
-        let message = format!("this `{name}` is taken, and not the standard module of that name");
-        diagnostics.push(taken(message, module.name.span, "give it another name, unless it is meant so"));
+        let message = format!("this `{name}` shadows the standard module of the same name");
+        diagnostics.push(taken(message, module.name.span, "rename the module, unless this is intended"));
     }
     Some(Checked { value: module, diagnostics })
 }
@@ -368,8 +368,8 @@ fn taken(message: String, at: Span, help: &str) -> Diagnostic {
 /// A warning that a module's name differs from its file name, so that other modules cannot find it.
 fn unlike(module: &ast::Name, stem: &str) -> Diagnostic {
     let name = &module.text;
-    let message = format!("the module `{name}` stands in a file that is called `{stem}`");
-    Diagnostic::error(Code("module-name"), message, module.span, "other modules look for a file of this name")
-        .help(format!("call the file `{name}.tla`"))
+    let message = format!("the module `{name}` does not match its file name `{stem}`");
+    Diagnostic::error(Code("module-name"), message, module.span, "other modules look for a file with this name")
+        .help(format!("rename the file to `{name}.tla`"))
         .warning()
 }

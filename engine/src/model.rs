@@ -113,7 +113,7 @@ impl ModelCheck {
         };
         match &self.end {
             CheckEnd::Complete => format!("every configured invariant holds in all {states} of the model"),
-            CheckEnd::Stopped => format!("the model check was cut short after {states}, without a violation"),
+            CheckEnd::Stopped => format!("the model check stopped after {states}, without a violation"),
             CheckEnd::Violated(message) => message.clone(),
             CheckEnd::EvaluationError(message) => format!("the model cannot be evaluated: {message}"),
             CheckEnd::NotChecked(reason) => format!("the model was not checked: {reason}"),
@@ -122,7 +122,7 @@ impl ModelCheck {
     }
 }
 
-/// Adds the properties of a module's configuration to it as theorems, and sets [`Loaded::model`].
+/// Adds the properties of a module's configuration to it as theorems, and sets [`LoadedModule::model`].
 /// `invariants` are those of `--invariant`, which replace the properties of the configuration.
 pub fn prepare(loaded: &mut Loaded, invariants: &[String]) {
     let mut config = loaded.configuration.as_ref().map(|it| it.config.clone()).unwrap_or_default();

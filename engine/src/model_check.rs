@@ -113,7 +113,7 @@ fn evaluate_all(
         let Ok([mut unit]) = <[ast::Unit; 1]>::try_from(parsed.value.units) else {
             return Err(vec![Diagnostic::error(
                 Code("not-evaluated"),
-                "this is not one expression",
+                "expected a single expression",
                 span,
                 "",
             )]);

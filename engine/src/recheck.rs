@@ -99,7 +99,7 @@ impl Opinion {
         match self {
             Self::Confirmed => ("confirmed", None),
             Self::ConfirmedRest => ("confirmed-of-old", None),
-            Self::RestsOn(claim) => ("not-confirmed", Some(format!("it rests on `{claim}`"))),
+            Self::RestsOn(claim) => ("not-confirmed", Some(format!("it depends on `{claim}`"))),
             Self::NotConfirmed(reason) => ("not-confirmed", Some(reason_text(reason))),
             Self::Disagreement(model) => ("disagreement", Some(model.clone())),
             Self::Failed(error) => ("failed", Some(error.to_string())),
@@ -126,7 +126,7 @@ pub fn recheck(run: &mut Run, solving: &Solving<'_>) -> Result<()> {
         match &whole.opinion {
             Opinion::Confirmed | Opinion::ConfirmedRest | Opinion::RestsOn(_) | Opinion::NotConfirmed(_) => {}
             Opinion::Disagreement(model) => proof.verdicts.internal.push(format!(
-                "`{}` does not follow from its cases, though decomposition says so:\n{model}",
+                "decomposition split `{}` into cases that do not imply it:\n{model}",
                 whole.id
             )),
             Opinion::Failed(error) => proof.verdicts.internal.push(format!("`{}`: {error}", whole.id)),
@@ -258,8 +258,8 @@ fn of_result(
                 .map_or(Opinion::Confirmed, Opinion::RestsOn)
         }
         Outcome::NotProved(NotProved::Satisfiable(_)) if !says_all(obligation) => {
-            let why = "there is a model, but of sizes, lengths, and functions outside of their domains the solver \
-                       is told some laws only";
+            let why = "the solver found a model, but it may be spurious: cardinalities, lengths, and \
+                functions outside their domains are only partly axiomatized";
             Opinion::NotConfirmed(UnknownReason::Incomplete(why.to_owned()))
         }
         Outcome::NotProved(NotProved::Satisfiable(model)) => {

@@ -115,8 +115,8 @@ impl Asked {
             let loaded = load_main(file, &wanted)?;
             ensure!(
                 *hash == texts(&loaded.sources),
-                "`{}`, or a module that it extends, is not what these runs are about: prove it again, or check out \
-                 the texts that they were made from",
+                "`{}` or a module that it extends has changed since these runs were saved: prove it again, \
+                 or check out the sources that the runs used",
                 file.display()
             );
         }
@@ -149,10 +149,10 @@ impl Saved {
         let text = fs::read(path).with_context(|| format!("cannot read `{}`", path.display()))?;
         let read = || -> Result<Self, String> {
             serde_json::from_slice(entry::opened(RUN, &text)?)
-                .map_err(|error| format!("it makes no sense: {error}"))
+                .map_err(|error| format!("its contents are malformed: {error}"))
         };
         read().map_err(|problem| {
-            anyhow::anyhow!("`{}` is no run that `paxprove prove --save` wrote: {problem}", path.display())
+            anyhow::anyhow!("`{}` is not a run saved by `paxprove prove --save`: {problem}", path.display())
         })
     }
 }
@@ -170,7 +170,7 @@ pub struct Together {
 
 /// Merges saved runs. Returns an error unless they are distinct shards of the same proof.
 pub fn together(runs: Vec<(PathBuf, Saved)>) -> Result<Together> {
-    let Some((first_path, first)) = runs.first().cloned() else { bail!("there is no run") };
+    let Some((first_path, first)) = runs.first().cloned() else { bail!("there are no runs to merge") };
     let count = first.shard.count();
     let mut taken = BTreeSet::new();
     let mut answers: BTreeMap<Key, Entry> = BTreeMap::new();
@@ -180,12 +180,12 @@ pub fn together(runs: Vec<(PathBuf, Saved)>) -> Result<Together> {
         }
         ensure!(
             run.shard.count() == count,
-            "`{}` is a shard of {count}, `{}` one of {}",
+            "the runs have different numbers of shards: `{}` has {count}, `{}` has {}",
             first_path.display(),
             path.display(),
             run.shard.count()
         );
-        ensure!(taken.insert(run.shard.index()), "shard {} is there twice: `{}`", run.shard, path.display());
+        ensure!(taken.insert(run.shard.index()), "shard {} is given twice: `{}`", run.shard, path.display());
         for entry in run.answers {
             // If shards share a query, prefer a proof to an unknown result, which may be due to a timeout.
             let known = answers.get(&entry.key).is_some_and(|known| known.is_proved() || !entry.is_proved());
@@ -205,7 +205,7 @@ fn difference(one: &Asked, other: &Asked) -> Option<&'static str> {
         ("the program's version", one.tool != other.tool),
         ("the solver", one.solver != other.solver),
         ("their files", one.files.iter().map(|(file, _)| file).ne(other.files.iter().map(|(file, _)| file))),
-        ("the texts of their files", one.files != other.files),
+        ("the contents of their files", one.files != other.files),
         ("`-I`", one.include != other.include),
         ("`--config`", one.config != other.config),
         ("`--only`", one.only != other.only),
@@ -253,11 +253,11 @@ mod tests {
         assert_eq!(together(vec![one.clone(), two.clone()]).unwrap().shards, None);
         let missing = together(vec![two.clone()]).unwrap().shards;
         assert_eq!(missing, Some(Shards { count: 2, taken: BTreeSet::from([2]) }));
-        assert_eq!(problem(Vec::new()), "there is no run");
-        assert_eq!(problem(vec![one.clone(), one.clone()]), "shard 1/2 is there twice: `1/2`");
+        assert_eq!(problem(Vec::new()), "there are no runs to merge");
+        assert_eq!(problem(vec![one.clone(), one.clone()]), "shard 1/2 is given twice: `1/2`");
         assert_eq!(
             problem(vec![one.clone(), run("2/3", 0, Vec::new())]),
-            "`1/2` is a shard of 2, `2/3` one of 3"
+            "the runs have different numbers of shards: `1/2` has 2, `2/3` has 3"
         );
         assert_eq!(
             problem(vec![one.clone(), run("2/2", 1, Vec::new())]),
@@ -268,7 +268,7 @@ mod tests {
         assert_eq!(problem(vec![one.clone(), strict]), "`1/2` and `2/2` differ in `--strict`");
         let mut other = two;
         other.1.asked.files[0].1 = "4".to_owned();
-        assert_eq!(problem(vec![one, other]), "`1/2` and `2/2` differ in the texts of their files");
+        assert_eq!(problem(vec![one, other]), "`1/2` and `2/2` differ in the contents of their files");
     }
 
     #[test]

@@ -44,7 +44,7 @@ impl FromStr for Shard {
         if (1..=count).contains(&index) {
             Ok(Self { index, count })
         } else {
-            Err(format!("shards are counted from 1, and there is no shard {index} of {count}"))
+            Err(format!("there is no shard {index} of {count}: shards are numbered from 1"))
         }
     }
 }

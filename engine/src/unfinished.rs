@@ -42,8 +42,8 @@ impl fmt::Display for Unfinished {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self { n_tried, untried } = self;
         let named = &untried[..untried.len().min(N_NAMED)];
-        let all = counted(n_tried + untried.len(), "condition");
-        write!(f, "stopped: {n_tried} of {all} were tried; not tried: {}", listed(named))?;
+        let all = counted(n_tried + untried.len(), "obligation");
+        write!(f, "stopped: {n_tried} of {all} were attempted; not attempted: {}", listed(named))?;
         match untried.len() - named.len() {
             0 => Ok(()),
             n_more => write!(f, " and {n_more} more"),
@@ -59,7 +59,7 @@ mod tests {
     fn the_first_that_were_not_tried_are_named() {
         let untried = |n: usize| (1..=n).map(|number| format!("T.{number}")).collect();
         let two = Unfinished { n_tried: 1, untried: untried(2) };
-        assert_eq!(two.to_string(), "stopped: 1 of 3 conditions were tried; not tried: `T.1`, `T.2`");
+        assert_eq!(two.to_string(), "stopped: 1 of 3 obligations were attempted; not attempted: `T.1`, `T.2`");
         let many = Unfinished { n_tried: 0, untried: untried(12) };
         assert!(many.to_string().ends_with("`T.10` and 2 more"), "{many}");
     }

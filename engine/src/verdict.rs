@@ -354,7 +354,7 @@ impl Judge<'_> {
         }
         if label != GOAL && !OWN_LABELS.iter().any(|own| label.starts_with(own)) {
             self.internal.insert(format!(
-                "the proof of `{}` uses `{label}`, which is none of its hypotheses",
+                "the proof of `{}` uses `{label}`, which is not one of its hypotheses",
                 obligation.id
             ));
         }
@@ -491,7 +491,7 @@ impl Judge<'_> {
                     return VacuityVerdict::NotSelected;
                 }
                 let Some(attempt) = self.attempts.get(&check.obligation) else {
-                    return VacuityVerdict::NotChecked("it was not tried".to_owned());
+                    return VacuityVerdict::NotChecked("it was not attempted".to_owned());
                 };
                 match &attempt.finding {
                     Finding::Proved { core, .. } => VacuityVerdict::Contradictory { core: core.clone() },

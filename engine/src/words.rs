@@ -6,10 +6,10 @@ use vcgen::obligation::ObligationKind;
 /// Describes why the solver returned unknown, and whether a larger budget may help.
 pub fn reason_text(reason: &UnknownReason) -> String {
     match reason {
-        UnknownReason::ResourceLimit => "resource limit reached, more may help (`--rlimit`)".to_owned(),
-        UnknownReason::Timeout => "time limit reached, more may help (`--timeout`)".to_owned(),
-        UnknownReason::Memory => "memory limit reached, more may help (`--memory`)".to_owned(),
-        UnknownReason::Incomplete(why) => format!("gave up, more will not help ({why})"),
+        UnknownReason::ResourceLimit => "resource limit reached; try a higher `--rlimit`".to_owned(),
+        UnknownReason::Timeout => "time limit reached; try a higher `--timeout`".to_owned(),
+        UnknownReason::Memory => "memory limit reached; try a higher `--memory`".to_owned(),
+        UnknownReason::Incomplete(why) => format!("the solver gave up, and a larger budget will not help ({why})"),
         UnknownReason::Interrupted => "interrupted".to_owned(),
         UnknownReason::SolverDied(how) => format!("the solver died ({how})"),
     }

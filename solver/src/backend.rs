@@ -95,10 +95,10 @@ impl std::fmt::Display for UnknownReason {
 #[derive(Clone, Debug, PartialEq, Eq, Error, Serialize, Deserialize)]
 pub enum SolverError {
     /// The verification condition violates an invariant of `Vc`.
-    #[error("the condition is ill-formed: {0}")]
+    #[error("the verification condition is ill-formed: {0}")]
     IllFormed(String),
     /// The library at run time is not the one that was built against.
-    #[error("Z3 {expected} is wanted, but the library at run time is {found}")]
+    #[error("expected Z3 {expected}, but the library loaded at run time is {found}")]
     WrongVersion {
         /// The pinned version.
         expected: String,
@@ -114,7 +114,7 @@ pub enum SolverError {
         problem: String,
     },
     /// The result is not cached, and solving is disabled (`--cache enforce`).
-    #[error("no answer was kept, and none is to be sought (`--cache enforce`)")]
+    #[error("the result is not cached, and `--cache enforce` disables the solver")]
     NotKept,
     /// The solver failed for a reason unrelated to the validity of the verification condition.
     #[error("the solver failed: {0}")]

@@ -78,7 +78,7 @@ impl FromStr for Key {
         // Accept only the canonical spelling, because a key is also a file name.
         let hash = blake3::Hash::from_hex(text).map_err(|error| format!("not a key: {error}"))?;
         let key = Self(*hash.as_bytes());
-        if key.to_string() == text { Ok(key) } else { Err("not a key: digits are lower case".to_owned()) }
+        if key.to_string() == text { Ok(key) } else { Err("not a key: hexadecimal digits must be lower case".to_owned()) }
     }
 }
 

@@ -98,7 +98,7 @@ impl Cvc5 {
             Ok(match end {
                 Termination::Stopped => Reply::Stopped,
                 Termination::TimedOut => Reply::GaveUp("time limit".to_owned()),
-                Termination::Lost(error) => Reply::GaveUp(format!("it got lost: {error}")),
+                Termination::Lost(error) => Reply::GaveUp(format!("cannot wait for the process: {error}")),
                 Termination::Ended { is_success } => parse_reply(&output_text, &error_text, is_success),
             })
         })
@@ -151,7 +151,7 @@ fn parse_reply(output_text: &str, error_text: &str, is_success: bool) -> Reply {
         ("sat", true) => Reply::Sat,
         ("unknown", true) => Reply::GaveUp("incomplete".to_owned()),
         ("timeout", _) => Reply::GaveUp("time limit".to_owned()),
-        (_, true) => Reply::GaveUp(format!("its answer makes no sense: {}", everything())),
-        (_, false) => Reply::GaveUp(format!("it failed: {}", everything())),
+        (_, true) => Reply::GaveUp(format!("unexpected output: {}", everything())),
+        (_, false) => Reply::GaveUp(format!("the process failed: {}", everything())),
     }
 }

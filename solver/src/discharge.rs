@@ -212,7 +212,7 @@ fn interpret_answer(vc: &Vc, stage: &Stage, answer: Answer) -> (Outcome, bool) {
         Answer::Unsat { core } => match core.iter().find(|label| !is_asserted(vc, stage, label)) {
             None => (Outcome::Proved { core }, true),
             Some(stranger) => {
-                let problem = format!("its core names `{stranger}`, which is not a hypothesis of the stage");
+                let problem = format!("its unsat core contains `{stranger}`, which is not a hypothesis of the stage");
                 (Outcome::NotProved(NotProved::Failed(SolverError::Internal(problem))), true)
             }
         },

@@ -55,7 +55,7 @@ impl Ctx<'_> {
         if found == sort {
             Ok(())
         } else {
-            Err(format!("{sort:?} is expected, but a term has sort {found:?}"))
+            Err(format!("expected sort {sort:?}, but a term has sort {found:?}"))
         }
     }
 
@@ -119,7 +119,7 @@ impl Ctx<'_> {
         let declared = &self.vc.symbols[symbol];
         if declared.args.len() != args.len() {
             let (wants, has) = (declared.args.len(), args.len());
-            return Err(format!("`{}` wants {wants} arguments, but has {has}", declared.name));
+            return Err(format!("`{}` takes {wants} arguments, but is given {has}", declared.name));
         }
         for (arg, sort) in args.iter().zip(&declared.args) {
             self.expect(arg, *sort, scope)
@@ -130,7 +130,7 @@ impl Ctx<'_> {
 
     fn quantifier(&self, quant: &Quant, scope: &mut Scope) -> Result<(), String> {
         if quant.vars.is_empty() {
-            return Err("a quantifier binds nothing".to_owned());
+            return Err("a quantifier binds no variable".to_owned());
         }
         for (position, (var, sort)) in quant.vars.iter().enumerate() {
             if quant.vars[..position].iter().any(|(other, _)| other == var) {

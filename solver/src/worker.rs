@@ -80,7 +80,7 @@ pub fn serve(mut input: impl Read, mut output: impl Write + Send + 'static) -> i
 
 fn answer(bytes: &[u8]) -> Result<Check, SolverError> {
     let request = postcard::from_bytes(bytes)
-        .map_err(|error| SolverError::Internal(format!("the worker cannot read the question: {error}")))?;
+        .map_err(|error| SolverError::Internal(format!("the worker cannot decode the request: {error}")))?;
     let (Request::Condition(_, _, limits) | Request::Script(_, limits)) = request;
     bound_address_space(limits.memory_mb)?;
     match request {
@@ -104,7 +104,7 @@ fn bound_address_space(memory_mb: u32) -> Result<(), SolverError> {
         return Ok(());
     }
     setrlimit(Resource::As, Rlimit { current: Some(allowed), maximum })
-        .map_err(|error| SolverError::Internal(format!("the worker cannot bound its memory: {error}")))
+        .map_err(|error| SolverError::Internal(format!("the worker cannot limit its memory: {error}")))
 }
 
 /// On other systems, only the solver's own memory accounting applies.
@@ -206,7 +206,7 @@ impl Subprocess {
     fn send(&mut self, request: &Request<'_>, limits: Limits) -> Result<Check, SolverError> {
         let start = Instant::now();
         let bytes = postcard::to_stdvec(request)
-            .map_err(|error| SolverError::Internal(format!("the question cannot be written: {error}")))?;
+            .map_err(|error| SolverError::Internal(format!("cannot encode the request: {error}")))?;
         let wanted = fingerprint(&bytes);
         let stop = Arc::clone(&self.stop);
         let running = self.running()?;
@@ -235,7 +235,7 @@ impl Subprocess {
             Err(NoReply::Closed) => UnknownReason::SolverDied(self.retire()),
             Err(NoReply::Malformed(what)) => {
                 self.retire();
-                UnknownReason::SolverDied(format!("its reply makes no sense: {what}"))
+                UnknownReason::SolverDied(format!("its reply is malformed: {what}"))
             }
         };
         Ok(Check { answer: Answer::Unknown(reason), rlimit: 0, time: start.elapsed() })
@@ -304,7 +304,7 @@ fn await_reply(
     let (reply, rest) =
         postcard::take_from_bytes::<Reply>(&bytes).map_err(|error| NoReply::Malformed(error.to_string()))?;
     if !rest.is_empty() || reply.fingerprint != wanted {
-        return Err(NoReply::Malformed("it answers another question".to_owned()));
+        return Err(NoReply::Malformed("it belongs to a different request".to_owned()));
     }
     Ok(reply.result)
 }
@@ -340,7 +340,7 @@ fn read_frame(input: &mut impl Read) -> io::Result<Option<Vec<u8>>> {
         return Ok(None);
     };
     if length > MAX_FRAME {
-        return Err(invalid("too long a frame"));
+        return Err(invalid("a frame is too long"));
     }
     let mut bytes = Vec::new();
     input.by_ref().take(u64::from(length)).read_to_end(&mut bytes)?;

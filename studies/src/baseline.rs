@@ -230,7 +230,7 @@ pub fn add_medians(
 /// The placeholder for an unknown cost, which sorts after all real costs.
 const NONE: u64 = u64::MAX;
 
-/// The cost of a trial, or `NONE` if it timed out or failed.
+/// The cost of a trial, or `UNKNOWN_COST` if it timed out or failed.
 fn cost_of(trial: &Discharged) -> u64 {
     match &trial.outcome {
         Outcome::Proved { .. } | Outcome::NotProved(NotProved::Satisfiable(_)) => trial.rlimit_total,

@@ -78,8 +78,8 @@ pub fn find_cvc5(wanted: Option<PathBuf>) -> PathBuf {
 /// The version that cvc5 reports. If it does not run, the error explains how to install it.
 pub fn version(cvc5: &Cvc5) -> Result<String> {
     cvc5.version().context(
-        "cvc5 is needed for a second opinion: install it (Debian: `apt-get install cvc5`), or say where it is \
-         with `--cvc5 PATH` or `PAXPROVE_CVC5`",
+        "cross-checking needs cvc5: install it (Debian: `apt-get install cvc5`), or give its path with \
+         `--cvc5 PATH` or `PAXPROVE_CVC5`",
     )
 }
 
@@ -113,7 +113,7 @@ pub fn certify(run: &Run, cvc5: &Cvc5, solving: &Solving<'_>) -> Result<Vec<Cert
 
 fn ask(question: &Question, cvc5: &Cvc5, solving: &Solving<'_>) -> Result<Certified> {
     let start = Instant::now();
-    let mut second = Second::GaveUp("there is nothing to ask".to_owned());
+    let mut second = Second::GaveUp("there is no query".to_owned());
     for vc in &question.conditions {
         if solving.stop.is_set() {
             second = Second::Stopped;
@@ -124,7 +124,7 @@ fn ask(question: &Question, cvc5: &Cvc5, solving: &Solving<'_>) -> Result<Certif
         second = match cvc5.ask(&smtlib::print(vc, &everything), solving.stop.flag())? {
             Reply::Unsat => Second::Agreed,
             Reply::Sat if question.is_decisive => Second::Disagreement,
-            Reply::Sat => Second::GaveUp("a model of what is told of sizes and lengths".to_owned()),
+            Reply::Sat => Second::GaveUp("a possibly spurious model: cardinalities and lengths are only partly axiomatized".to_owned()),
             Reply::GaveUp(reason) => Second::GaveUp(reason),
             Reply::Stopped => Second::Stopped,
         };

@@ -52,7 +52,7 @@ struct Place {
     path: Vec<usize>,
 }
 
-/// What a mutated definition is a part of.
+/// The role of a mutated definition in the spec.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum Role {
@@ -62,13 +62,13 @@ pub enum Role {
     Initial,
     /// An action.
     Action,
-    /// Both of the system and of what is said about it, or of two parts of the system.
+    /// Shared by the system and its properties, or by two parts of the system.
     Common,
-    /// What a theorem says that others rest on, or that is proved by induction.
+    /// The statement of a theorem that other theorems depend on, or that is proved by induction.
     Invariant,
     /// A lemma as a whole.
     Lemma,
-    /// What a theorem says that merely follows, and that nothing rests on: what the spec is for.
+    /// The statement of a final theorem, which follows from others and on which no theorem depends.
     Property,
 }
 
@@ -98,7 +98,7 @@ impl Role {
     }
 }
 
-/// What a change does to the assumption, the initial predicate, the action or the statement that it is made in.
+/// The effect of a mutation on the assumption, initial predicate, action or statement that contains it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum Effect {
@@ -111,7 +111,7 @@ pub enum Effect {
 }
 
 impl Mutant {
-    /// Whether the mutant's theorems follow from those of the spec, because it allows fewer behaviours or
+    /// Whether the mutant's theorems follow from those of the spec, because it allows fewer behaviors or
     /// states a weaker property. Such a mutant should survive for any spec, so it does not count.
     pub fn is_implied(&self) -> bool {
         match self.role {

@@ -57,7 +57,7 @@ impl Stability {
 
     /// The highest cost divided by the median.
     pub fn ratio(&self) -> f64 {
-        #[expect(clippy::cast_precision_loss, reason = "a ratio of costs, for people")]
+        #[expect(clippy::cast_precision_loss, reason = "an approximate ratio suffices")]
         let ratio = self.range().1 as f64 / self.median().max(1) as f64;
         ratio
     }
@@ -181,19 +181,19 @@ fn summary(id: String, trials: &[Discharged]) -> Stability {
 
 /// Searches for a change that makes a condition stable: keeping only its unsat core, using all hypotheses in
 /// a single stage, or dropping one hypothesis. Returns `None` if interrupted.
-#[expect(clippy::option_option, reason = "stopped, or looked and found nothing")]
+#[expect(clippy::option_option, reason = "distinguishes an interrupt from an unsuccessful search")]
 fn steadier(condition: &Proved, n_seeds: u32, solving: &Solving<'_>) -> Option<Option<String>> {
     let Proved { obligation: _, job, core } = condition;
     let in_core = |label: &str| core.contains(label);
     let mut variants =
-        vec![("the hypotheses of the usual proof alone".to_owned(), job.vc.restricted(in_core))];
+        vec![("only the hypotheses in the unsat core".to_owned(), job.vc.restricted(in_core))];
     let mut whole = job.vc.clone();
     let last = whole.stages.iter().rfind(|stage| !stage.mbqi).cloned();
     if whole.stages.len() > 2
         && let Some(last) = last
     {
         whole.stages = vec![last];
-        variants.push(("all hypotheses at once, in one stage".to_owned(), whole));
+        variants.push(("all hypotheses in a single stage".to_owned(), whole));
     }
     let outside: BTreeSet<&str> = job
         .vc
@@ -204,7 +204,7 @@ fn steadier(condition: &Proved, n_seeds: u32, solving: &Solving<'_>) -> Option<O
         .collect();
     for left_out in outside.into_iter().take(MAX_LEFT_OUT) {
         let less = job.vc.restricted(|label| hypothesis_of(label) != left_out);
-        variants.push((format!("leaving out `{left_out}`"), less));
+        variants.push((format!("omitting `{left_out}`"), less));
     }
     for (what, vc) in variants {
         let results = trials(&[&job.id], &[vc], n_seeds, solving)?;

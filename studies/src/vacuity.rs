@@ -68,9 +68,9 @@ impl Kind {
             Self::Assumptions => "contradictory assumptions",
             Self::Initial => "no initial state",
             Self::Action => "dead actions",
-            Self::Disjunct => "dead alternatives in actions",
+            Self::Disjunct => "dead disjuncts in actions",
             Self::Antecedent => "dead antecedents",
-            Self::Domain => "quantifiers over nothing",
+            Self::Domain => "empty quantifier domains",
             Self::Redundant => "redundant conjuncts",
             Self::Use => "unused hypotheses",
         }

@@ -55,7 +55,7 @@ pub fn import(folder: &Folder, path: &Path) -> Result<Carried> {
     let mut lines = BufReader::new(File::open(path).with_context(readable)?).split(b'\n');
     let head = lines.next().transpose().with_context(readable)?.unwrap_or_default();
     let Some(n_all) = number(&head) else {
-        bail!("`{}` is no file that `paxprove cache export` wrote", path.display());
+        bail!("`{}` is not an archive written by `paxprove cache export`", path.display());
     };
     let mut carried = Carried::default();
     let mut n_seen = 0;
@@ -65,7 +65,7 @@ pub fn import(folder: &Folder, path: &Path) -> Result<Carried> {
         let entry = match Entry::of_any(&text) {
             Ok(entry) => entry,
             Err(problem) => {
-                carried.damaged.push(format!("{}, answer {n_seen}: {problem}", path.display()));
+                carried.damaged.push(format!("{}, entry {n_seen}: {problem}", path.display()));
                 continue;
             }
         };
@@ -75,11 +75,11 @@ pub fn import(folder: &Folder, path: &Path) -> Result<Carried> {
             carried.n_known += 1;
             continue;
         }
-        folder.keep(&entry).with_context(|| format!("cannot write below `{}`", folder.path().display()))?;
+        folder.keep(&entry).with_context(|| format!("cannot write to `{}`", folder.path().display()))?;
         carried.n_answers += 1;
     }
     if n_seen != n_all {
-        carried.damaged.push(format!("{} is cut short: {n_seen} of {n_all} answers", path.display()));
+        carried.damaged.push(format!("{} is truncated: it has {n_seen} of {n_all} entries", path.display()));
     }
     Ok(carried)
 }

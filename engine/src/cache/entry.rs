@@ -110,7 +110,7 @@ impl Entry {
             Answer::Proved { core } => {
                 let label = |position: usize| vc.hypotheses.get(position).map(|own| own.label.clone());
                 let core: Option<Vec<String>> = core.into_iter().map(label).collect();
-                Outcome::Proved { core: core.ok_or("its core is not of this condition")? }
+                Outcome::Proved { core: core.ok_or("its unsat core does not match the query")? }
             }
             Answer::Satisfiable(model) => Outcome::NotProved(NotProved::Satisfiable(model)),
             Answer::Unknown(reason) => Outcome::NotProved(NotProved::Unknown(reason)),
@@ -160,17 +160,17 @@ impl Entry {
     pub fn of_text(text: &[u8], key: Key) -> Result<Self, String> {
         let entry = Self::of_any(text)?;
         if entry.key != key {
-            return Err("it is about another question".to_owned());
+            return Err("it belongs to a different query".to_owned());
         }
         if entry.by != Author::own() {
-            return Err("it is the answer of another solver".to_owned());
+            return Err("it comes from a different solver build".to_owned());
         }
         Ok(entry)
     }
 
     /// Parses an entry with any key and from any solver.
     pub fn of_any(text: &[u8]) -> Result<Self, String> {
-        serde_json::from_slice(opened(ANSWER, text)?).map_err(|error| format!("it makes no sense: {error}"))
+        serde_json::from_slice(opened(ANSWER, text)?).map_err(|error| format!("its contents are malformed: {error}"))
     }
 }
 
@@ -198,7 +198,7 @@ pub fn hint_text(labels: &[String]) -> serde_json::Result<Vec<u8>> {
 
 /// Parses the labels of an unsat core.
 pub fn hint_of_text(text: &[u8]) -> Result<Vec<String>, String> {
-    serde_json::from_slice(opened(HINT, text)?).map_err(|error| format!("it makes no sense: {error}"))
+    serde_json::from_slice(opened(HINT, text)?).map_err(|error| format!("its contents are malformed: {error}"))
 }
 
 /// Prefixes `body` with a header line that holds its kind and its checksum.
@@ -208,12 +208,12 @@ pub fn sealed(kind: &str, body: &[u8]) -> Vec<u8> {
     text
 }
 
-/// Verifies the header line written by [`sealed`], and returns the body.
+/// Verifies the header line written by [`add_checksum`], and returns the body.
 pub fn opened<'a>(kind: &str, text: &'a [u8]) -> Result<&'a [u8], String> {
-    let end = text.iter().position(|byte| *byte == b'\n').ok_or("it is cut short")?;
+    let end = text.iter().position(|byte| *byte == b'\n').ok_or("it is truncated")?;
     let (head, body) = (&text[..end], &text[end + 1..]);
     let sum = head.strip_prefix(kind.as_bytes()).and_then(|rest| rest.strip_prefix(b" "));
-    let sum = sum.ok_or("it does not begin as it should")?;
+    let sum = sum.ok_or("its header is invalid")?;
     if sum == blake3::hash(body).to_hex().as_bytes() {
         Ok(body)
     } else {
@@ -262,7 +262,7 @@ mod tests {
         assert!(Entry::of_text(&text, Key::of(&Vc::default(), 1)).is_err());
         let by = Author { solver: "another".to_owned(), ..Author::own() };
         let foreign = Entry { by, ..entry.clone() }.text().unwrap();
-        assert_eq!(Entry::of_text(&foreign, entry.key), Err("it is the answer of another solver".to_owned()));
+        assert_eq!(Entry::of_text(&foreign, entry.key), Err("it comes from a different solver build".to_owned()));
         assert!(hint_of_text(&text).is_err());
     }
 

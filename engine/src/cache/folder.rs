@@ -137,7 +137,7 @@ impl Folder {
             let entry = read(&found.path).and_then(|text| Entry::of_any(&text.unwrap_or_default()));
             let entry = entry.and_then(|entry| {
                 let is_own = self.answer_path(entry.key) == found.path;
-                if is_own { Ok(entry) } else { Err("it is about another question".to_owned()) }
+                if is_own { Ok(entry) } else { Err("it belongs to a different query".to_owned()) }
             });
             entry.map_err(|problem| format!("{}: {problem}", found.path.display()))
         })

@@ -92,11 +92,11 @@ impl Memo {
     /// Parses the results of a memo, and checks that it has the given name.
     pub fn of_text(text: &[u8], name: &str) -> Result<BTreeMap<String, Discharged>, String> {
         let contents: Contents = serde_json::from_slice(opened(MEMO, text)?)
-            .map_err(|error| format!("it makes no sense: {error}"))?;
+            .map_err(|error| format!("its contents are malformed: {error}"))?;
         if contents.name == name {
             Ok(contents.answers)
         } else {
-            Err("it is about another module".to_owned())
+            Err("it belongs to a different module".to_owned())
         }
     }
 }

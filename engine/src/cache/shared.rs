@@ -1,9 +1,9 @@
 //! A cache shared between users and machines, in S3-compatible storage or in a folder: one object per entry,
 //! with the same layout as the local cache.
 //!
-//! Invariants: any failure here costs only cache hits, a warning, and at most the time that [`Patience`]
+//! Invariants: any failure here costs only cache hits, a warning, and at most the time that [`Timeouts`]
 //! allows; after a few failures no more requests are made. Fetched data is untrusted: it is accepted only if
-//! its checksum, key and solver all match, and it remains subject to the spot checks in `spot`.
+//! its checksum, key and solver all match, and it remains subject to the spot checks in `spot_check`.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -102,7 +102,7 @@ impl Shared {
         patience: Patience,
     ) -> Result<Self> {
         let runtime = Builder::new_current_thread().enable_all().build();
-        let runtime = Some(runtime.context("cannot prepare for requests to a shared cache")?);
+        let runtime = Some(runtime.context("cannot start the client for the shared cache")?);
         Ok(Self { url: url.to_owned(), mode, store, runtime, patience, state: Mutex::default() })
     }
 
@@ -154,7 +154,7 @@ impl Shared {
     pub fn trouble(&self) -> Option<String> {
         let State { n_failures, first_failure, is_left, .. } = &*locked(&self.state);
         let first = first_failure.as_ref()?;
-        let left = if *is_left { ", and was left alone" } else { "" };
+        let left = if *is_left { " and is disabled for this run" } else { "" };
         Some(format!("the shared cache `{}` failed ({n_failures}){left}: {first}", self.url))
     }
 
@@ -239,7 +239,7 @@ impl Drop for Shared {
 }
 
 fn no_answer(time: Duration) -> String {
-    format!("no answer within {} s", time.as_secs_f64())
+    format!("no response within {} s", time.as_secs_f64())
 }
 
 /// Fetches an object. Returns `None` if it does not exist, and an inner error if it is too large to be an
@@ -280,8 +280,8 @@ fn place(url: &str) -> Result<Place> {
         return Ok(Place::Folder(path.to_owned()));
     }
     bail!(
-        "`{url}` is no place for a shared cache: write `s3://BUCKET/PREFIX`, `file:///FOLDER`, or a folder's whole \
-         path"
+        "`{url}` is not a valid location for a shared cache: use `s3://BUCKET/PREFIX`, `file:///FOLDER`, or \
+         an absolute path"
     )
 }
 
@@ -376,7 +376,7 @@ mod tests {
             let put = store.put(&location, text.into());
             shared.runtime.as_ref().unwrap().block_on(put).unwrap();
         }
-        let problems = ["it is cut short", "it is about another question", "it is too large"];
+        let problems = ["it is truncated", "it belongs to a different query", "it is too large"];
         let found = shared.answers(&keys(3));
         for (seed, problem) in (0..).zip(problems) {
             let key = entry(seed).key;
@@ -395,7 +395,7 @@ mod tests {
         let trouble = shared.trouble().unwrap();
         assert_eq!(
             trouble,
-            "the shared cache `memory` failed (3), and was left alone: no answer within 0.05 s"
+            "the shared cache `memory` failed (3) and is disabled for this run: no response within 0.05 s"
         );
     }
 
@@ -408,7 +408,7 @@ mod tests {
         let trouble = shared.trouble().unwrap();
         assert_eq!(
             trouble,
-            "the shared cache `memory` failed (1), and was left alone: no answer within 0.5 s"
+            "the shared cache `memory` failed (1) and is disabled for this run: no response within 0.5 s"
         );
     }
 
@@ -419,7 +419,7 @@ mod tests {
         let url = path.display().to_string();
         let reader = Shared::open(&url, SharedMode::Read).unwrap();
         assert!(reader.answers(&keys(3)).is_empty());
-        assert!(reader.trouble().is_some_and(|it| it.contains("was left alone")), "{:?}", reader.trouble());
+        assert!(reader.trouble().is_some_and(|it| it.contains("is disabled")), "{:?}", reader.trouble());
         let writer = Shared::open(&url, SharedMode::Rw).unwrap();
         assert_eq!((writer.keep(&[entry(0)]), writer.trouble()), (1, None));
         let reader = Shared::open(&format!("file://{url}"), SharedMode::Read).unwrap();

@@ -19,8 +19,8 @@ impl Shared {
     /// Always fails, explaining how to enable the feature.
     pub fn open(_url: &str, _mode: SharedMode) -> Result<Self> {
         bail!(
-            "this program was built without shared caches: build it with `cargo build --release --features \
-             shared-cache`, or leave `--shared-cache` and `PAXPROVE_SHARED_CACHE` out"
+            "this build does not support shared caches: rebuild with `cargo build --release --features \
+             shared-cache`, or omit `--shared-cache` and unset `PAXPROVE_SHARED_CACHE`"
         )
     }
 

@@ -43,7 +43,7 @@ pub fn disagreements(decomposition: &Decomposition, verdicts: &Verdicts, evidenc
             let goal = claim.formula(program);
             if is_false_there(&evaluator, counterexample, &claim.before, step.as_ref(), &goal) {
                 let ids = ids.iter().map(|id| format!("`{id}`")).collect::<Vec<_>>().join(", ");
-                found.push(format!("{ids}: proved, but the evaluator finds it false in a state"));
+                found.push(format!("{ids}: proved, but the evaluator found a state that falsifies it"));
             }
         }
     }

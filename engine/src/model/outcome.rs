@@ -293,7 +293,7 @@ impl ModelOutcome {
         };
         let message = format!("`{}` {found}, but is violated {place}", plan.name);
         let warning =
-            Diagnostic::error(Code("outside-model"), message, plan.span, "true only of a part of the family");
+            Diagnostic::error(Code("outside-model"), message, plan.span, "holds only for part of the model family");
         let values =
             (!self.values.is_empty()).then(|| format!("the configuration has {}", listed(&self.values)));
         values
@@ -368,7 +368,7 @@ fn false_assumption(module: &Module, model: &ConfiguredModel, assumed: &AssumedS
         Code("false-assumption"),
         message,
         constant.map_or(model.span(), |it| it.span),
-        "its uses give it this sort",
+        "its uses imply this sort",
     );
     let value = model
         .family()
@@ -377,7 +377,7 @@ fn false_assumption(module: &Module, model: &ConfiguredModel, assumed: &AssumedS
     value
         .into_iter()
         .fold(error, Diagnostic::note)
-        .help("give it a value of the same kind as those that it is compared with")
+        .help("give it a value of the same sort as the values that it is compared with")
 }
 
 /// Marks as blocked the theorems that depend on a rejected assumption, directly or through other theorems.

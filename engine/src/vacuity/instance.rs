@@ -7,7 +7,7 @@
 //! establishes the contradiction.
 #![allow(
     clippy::wildcard_enum_match_arm,
-    reason = "few forms are of interest, and any other is none of these"
+    reason = "only a few expression kinds matter here"
 )]
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -44,7 +44,7 @@ impl std::fmt::Display for Shown {
             write!(f, "{}{name} = {value}", if position == 0 { "with " } else { ", " })?;
         }
         let separator = if self.values.is_empty() { "" } else { ": " };
-        let verdict = if self.is_false { "is false" } else { "is demanded" };
+        let verdict = if self.is_false { "is false" } else { "must hold" };
         write!(f, "{separator}`{}` {verdict}", self.claim)
     }
 }

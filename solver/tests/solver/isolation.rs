@@ -90,7 +90,7 @@ fn rubbish_is_no_answer() {
         "printf 'pxw1\\002\\000\\000\\000ab'",
     ] {
         let how = died(&mut shell(script));
-        assert!(how.contains("makes no sense"), "{script}: {how}");
+        assert!(how.contains("is malformed"), "{script}: {how}");
     }
 }
 

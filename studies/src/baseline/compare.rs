@@ -17,8 +17,8 @@ use serde::Serialize;
 use super::matching::{Matching, Resplit, match_up};
 use super::{Baseline, By, Entry};
 
-/// Two costs count as equal if they differ by at most one part in `SAME`. Differences of 3 in 10,000 have
-/// been measured between processors.
+/// Two costs count as equal if they differ by at most one part in `TOLERANCE_DIVISOR`. Differences of 3 in
+/// 10,000 have been measured between processors.
 const SAME: u64 = 100;
 
 /// The thresholds above which cost increases are reported.
@@ -153,7 +153,7 @@ pub fn wanted(old: &Baseline, new: &Baseline) -> Vec<String> {
     conditions.map(|entry| entry.id.clone()).filter(|id| !same.contains(id.as_str())).collect()
 }
 
-/// Compares a run with the recorded baseline. The medians of the [`wanted`] conditions must have been
+/// Compares a run with the recorded baseline. The medians of [`ids_needing_medians`] must have been
 /// measured, where possible.
 pub fn compare(old: &Baseline, new: &Baseline, thresholds: &Thresholds) -> Comparison {
     let matching = match_up(old, new);
@@ -165,7 +165,8 @@ pub fn compare(old: &Baseline, new: &Baseline, thresholds: &Thresholds) -> Compa
     };
     if !judge.has_costs {
         let detail = format!(
-            "recorded with {}, encoding {}; this is {}, encoding {}: costs are not compared",
+            "the baseline was recorded with {}, encoding {}, but this run uses {}, encoding {}: costs are \
+             not compared",
             old.solver, old.encoding, new.solver, new.encoding
         );
         judge.tell(Level::Note, Kind::Solver, "", detail);
@@ -202,20 +203,20 @@ impl Judge<'_> {
     fn obligations(&mut self, matching: &Matching<'_>) {
         for (path, n_obligations) in &matching.gone {
             let detail =
-                format!("nothing of it is proved any more; {n_obligations} obligations were recorded");
+                format!("no longer part of the proof; the baseline has {n_obligations} obligations for it");
             self.tell(Level::Error, Kind::Gone, path, detail);
         }
         for (theorem, before, now) in &matching.rules {
-            self.tell(Level::Note, Kind::Rule, theorem, format!("proved by {before} before, by {now} now"));
+            self.tell(Level::Note, Kind::Rule, theorem, format!("the proof rule changed from {before} to {now}"));
         }
         for name in &matching.edited {
-            self.tell(Level::Note, Kind::Edited, name, "it is another formula now".to_owned());
+            self.tell(Level::Note, Kind::Edited, name, "the formula changed".to_owned());
         }
         for entry in &matching.added {
             self.tell(Level::Note, Kind::Added, &entry.id, closed_text(entry));
         }
         for entry in &matching.dropped {
-            self.tell(Level::Note, Kind::Dropped, &entry.id, "it is not needed any more".to_owned());
+            self.tell(Level::Note, Kind::Dropped, &entry.id, "no longer needed".to_owned());
         }
     }
 
@@ -233,8 +234,8 @@ impl Judge<'_> {
             self.count(before.median.unwrap_or(0), before.median);
             if before.usual.abs_diff(after.usual).saturating_mul(SAME) > before.usual {
                 let detail = format!(
-                    "the same question to the same solver costs {}, and {} were recorded: costs should be the same \
-                     in every run",
+                    "the query and the solver are unchanged, but the cost is {} and the baseline has {}: \
+                     costs should be deterministic",
                     after.usual, before.usual
                 );
                 self.tell(Level::Error, Kind::Inconsistent, &new.id, detail);
@@ -252,7 +253,7 @@ impl Judge<'_> {
             [] => "nothing".to_owned(),
             _ => entries.iter().map(|entry| format!("`{}`", entry.id)).collect::<Vec<_>>().join(", "),
         };
-        let detail = format!("its cases are others: {} instead of {}", ids(after), ids(before));
+        let detail = format!("split into different cases: {} instead of {}", ids(after), ids(before));
         self.tell(Level::Note, Kind::Resplit, name, detail);
         let before: u64 = before.iter().filter_map(|entry| median(entry)).sum();
         let after = after.iter().map(|entry| entry.closed.cost().map_or(Some(0), |cost| cost.median)).sum();
@@ -271,7 +272,7 @@ impl Judge<'_> {
             return;
         }
         let Some(after) = after else {
-            let detail = "most of its trials with other seeds were ended by the clock: give more `--timeout`";
+            let detail = "most trials with other seeds timed out: try a higher `--timeout`";
             return self.tell(Level::Error, Kind::NoMedian, subject, detail.to_owned());
         };
         if before == 0 {
@@ -301,7 +302,7 @@ impl Judge<'_> {
             let ratio = ratio(before, after);
             if ratio > max_total && after.saturating_sub(before) > floor {
                 let detail = format!(
-                    "all costs together: {before} before, {after} now, {ratio:.2} times (limit {max_total})"
+                    "total cost: {before} before, {after} now, {ratio:.2} times as much (limit {max_total})"
                 );
                 self.tell(Level::Error, Kind::Total, "", detail);
             }
@@ -320,14 +321,14 @@ fn median(entry: &Entry) -> Option<u64> {
 
 fn closed_text(entry: &Entry) -> String {
     match &entry.closed {
-        By::Z3(cost) => format!("closed by z3 at {}", cost.median.unwrap_or(cost.usual)),
+        By::Z3(cost) => format!("closed by z3 at cost {}", cost.median.unwrap_or(cost.usual)),
         By::Nothing => "not proved".to_owned(),
         By::Frame | By::Increment | By::Rewriting => format!("closed by {}", entry.closed.word()),
     }
 }
 
 fn ratio(before: u64, after: u64) -> f64 {
-    #[expect(clippy::cast_precision_loss, reason = "a ratio of costs, for people")]
+    #[expect(clippy::cast_precision_loss, reason = "an approximate ratio suffices")]
     let ratio = after as f64 / before.max(1) as f64;
     ratio
 }

@@ -54,7 +54,7 @@ pub fn read(path: &Path) -> Result<Baseline> {
         Ok(bytes) => bytes,
         Err(error) if error.kind() == io::ErrorKind::NotFound => {
             return Err(anyhow!(
-                "there is no baseline `{}`: `paxprove baseline write` makes one",
+                "there is no baseline `{}`: create it with `paxprove baseline write`",
                 path.display()
             ));
         }
@@ -63,7 +63,7 @@ pub fn read(path: &Path) -> Result<Baseline> {
         }
     };
     let text = String::from_utf8(bytes)
-        .map_err(|_| anyhow!("`{}` is not UTF-8 text, so it is no baseline", path.display()))?;
+        .map_err(|_| anyhow!("`{}` is not a baseline: it is not UTF-8 text", path.display()))?;
     parse(&text).with_context(|| format!("cannot use the baseline `{}`", path.display()))
 }
 
@@ -125,8 +125,8 @@ pub fn parse(text: &str) -> Result<Baseline, Malformed> {
     let mut lines = Vec::new();
     for (number, line) in numbered {
         if CONFLICT.iter().any(|marker| line.starts_with(marker)) {
-            let problem = "a conflict of a merge is not resolved: take either side, then write it anew with \
-                           `paxprove baseline write`";
+            let problem = "unresolved merge conflict: take either side, then regenerate the file with \
+                `paxprove baseline write`";
             return Err(at(number, problem));
         }
         if !line.is_empty() && !line.starts_with('#') {
@@ -137,7 +137,7 @@ pub fn parse(text: &str) -> Result<Baseline, Malformed> {
     let mut lines = lines.into_iter().peekable();
     version(lines.next())?;
     if !is_whole {
-        return Err(at(last, &format!("`{END}` does not follow: the file was cut short")));
+        return Err(at(last, &format!("`{END}` is missing: the file is truncated")));
     }
     let mut baseline = Baseline {
         solver: String::new(),
@@ -150,11 +150,11 @@ pub fn parse(text: &str) -> Result<Baseline, Malformed> {
         let is_it = |(_, line): &(usize, &str)| line.split(' ').next() == Some(name);
         lines.next_if(is_it).map(|(number, line)| (number, line[name.len()..].trim()))
     };
-    let missing = |name: &str| at(1, &format!("`{name}` does not follow"));
+    let missing = |name: &str| at(1, &format!("`{name}` is missing"));
     field("solver").ok_or_else(|| missing("solver"))?.1.clone_into(&mut baseline.solver);
     field("encoding").ok_or_else(|| missing("encoding"))?.1.clone_into(&mut baseline.encoding);
     if let Some((number, rlimit)) = field("rlimit") {
-        baseline.rlimit = Some(u32::try_from(digits(number, rlimit)?).map_err(|_| at(number, "too large"))?);
+        baseline.rlimit = Some(u32::try_from(digits(number, rlimit)?).map_err(|_| at(number, "the number is too large"))?);
     }
     baseline.configuration = field("configuration").map(|(_, name)| name.to_owned());
     let mut place = String::new();
@@ -162,7 +162,7 @@ pub fn parse(text: &str) -> Result<Baseline, Malformed> {
     for (number, line) in lines {
         if let Some(heading) = parse_heading(number, line)? {
             if baseline.theorems.iter().any(|theorem| theorem.name == heading.name) {
-                return Err(at(number, &format!("`{}` is there twice", heading.name)));
+                return Err(at(number, &format!("`{}` occurs twice", heading.name)));
             }
             baseline.theorems.push(heading);
             place.clear();
@@ -174,27 +174,28 @@ pub fn parse(text: &str) -> Result<Baseline, Malformed> {
         if let Some(entry) = line.strip_prefix("  ") {
             let entry = parse_entry(number, entry, &place)?;
             if !ids.insert(entry.id.clone()) {
-                return Err(at(number, &format!("`{}` is there twice", entry.id)));
+                return Err(at(number, &format!("`{}` occurs twice", entry.id)));
             }
             theorem.entries.push(entry);
         } else if let Some(named) = line.strip_prefix(' ') {
             place = if named == NOWHERE { String::new() } else { named.to_owned() };
         } else {
-            return Err(at(number, &format!("cannot read `{line}`")));
+            return Err(at(number, &format!("cannot parse `{line}`")));
         }
     }
     Ok(baseline)
 }
 
 fn version(first: Option<(usize, &str)>) -> Result<(), Malformed> {
-    let not_one = |number| at(number, &format!("expected `{MAGIC} {VERSION}`: this is no baseline"));
+    let not_one = |number| at(number, &format!("expected `{MAGIC} {VERSION}`: this is not a baseline"));
     let (number, line) = first.ok_or_else(|| not_one(1))?;
     let version = line.strip_prefix(MAGIC).and_then(|rest| rest.trim().parse::<u32>().ok());
     match version.ok_or_else(|| not_one(number))? {
         VERSION => Ok(()),
         newer if newer > VERSION => {
             let problem = format!(
-                "format {newer} is newer than this program, which knows {VERSION}: use a newer `paxprove`"
+                "format {newer} is newer than this program, which supports format {VERSION}: use a newer \
+                 `paxprove`"
             );
             Err(at(number, &problem))
         }
@@ -219,7 +220,7 @@ fn parse_entry(number: usize, line: &str, place: &str) -> Result<Entry, Malforme
     let (id, rest) = line.split_at(line.char_indices().find(is_end).map_or(line.len(), |(at, _)| at));
     let words: Vec<&str> = rest.split_whitespace().collect();
     let [digest, word, costs @ ..] = words.as_slice() else {
-        return Err(at(number, "expected an obligation, a digest, and what closed it"));
+        return Err(at(number, "expected an obligation, a digest and a proof method"));
     };
     let about = match *digest {
         "-" => None,
@@ -239,12 +240,12 @@ fn parse_entry(number: usize, line: &str, place: &str) -> Result<Entry, Malforme
         }
         ("z3", _) => return Err(at(number, "expected key, cost and median after `z3`")),
         ("frame" | "increment" | "rewriting", _) => {
-            return Err(at(number, &format!("nothing is expected after `{word}`")));
+            return Err(at(number, &format!("unexpected text after `{word}`")));
         }
         _ => {
             return Err(at(
                 number,
-                &format!("`{word}` closes nothing: expected frame, increment, rewriting or z3"),
+                &format!("unknown proof method `{word}`: expected frame, increment, rewriting or z3"),
             ));
         }
     };
@@ -320,25 +321,25 @@ mod tests {
         let text = print(&baseline());
         for (from, to, line, part) in [
             ("paxprove-baseline 1", "paxprove-baseline 2", 1, "newer than this program"),
-            ("paxprove-baseline 1", "paxprove-baseline 0", 1, "this is no baseline"),
-            ("paxprove-baseline 1", "---- MODULE m ----", 1, "this is no baseline"),
-            ("solver Z3", "resolver Z3", 1, "`solver` does not follow"),
-            ("encoding ef01\n", "", 1, "`encoding` does not follow"),
+            ("paxprove-baseline 1", "paxprove-baseline 0", 1, "this is not a baseline"),
+            ("paxprove-baseline 1", "---- MODULE m ----", 1, "this is not a baseline"),
+            ("solver Z3", "resolver Z3", 1, "`solver` is missing"),
+            ("encoding ef01\n", "", 1, "`encoding` is missing"),
             ("rlimit 7", "rlimit +7", 6, "`+7` is not a number"),
             ("rlimit 7", "rlimit 99999999999", 6, "too large"),
             ("theorem T by set induction", "theorem T", 9, "expected `theorem NAME by RULE`"),
             ("theorem T by set induction\n", "", 9, "expected `theorem NAME by RULE` first"),
-            ("helper U", "helper T", 20, "`T` is there twice"),
-            ("T.1 ", "T.2 ", 18, "`T.2` is there twice"),
-            ("frame", "frame 3", 13, "nothing is expected after `frame`"),
-            ("frame", "framed", 13, "`framed` closes nothing"),
+            ("helper U", "helper T", 20, "`T` occurs twice"),
+            ("T.1 ", "T.2 ", 18, "`T.2` occurs twice"),
+            ("frame", "frame 3", 13, "unexpected text after `frame`"),
+            ("frame", "framed", 13, "unknown proof method `framed`"),
             ("0123abcd increment", "0123abcg increment", 16, "is not 8 hexadecimal digits"),
             ("0123456789abcdef", "0123456789ABCDEF", 10, "is not 16 hexadecimal digits"),
             ("       12 ", " ", 10, "expected key, cost and median"),
             ("       12 ", " -12 ", 10, "`-12` is not a number"),
-            (" A.then\n", "A.then\n", 15, "cannot read `A.then`"),
-            ("\nhelper U", "\n<<<<<<< HEAD\nhelper U", 20, "a conflict of a merge"),
-            ("\nhelper U", "\n=======\nhelper U", 20, "a conflict of a merge"),
+            (" A.then\n", "A.then\n", 15, "cannot parse `A.then`"),
+            ("\nhelper U", "\n<<<<<<< HEAD\nhelper U", 20, "unresolved merge conflict"),
+            ("\nhelper U", "\n=======\nhelper U", 20, "unresolved merge conflict"),
         ] {
             let changed = text.replacen(from, to, 1);
             assert_ne!(changed, text, "{from}");

@@ -25,8 +25,8 @@ use super::{Effect, Mutant, Role};
 /// The sorts of expressions and bound variables, by span.
 pub type Sorts = BTreeMap<Span, Sort>;
 
-/// Generates the candidate mutants of all modules; the root module comes first. `ends` holds the indices of
-/// the root's theorems that are final properties rather than lemmas or inductive invariants.
+/// Generates the candidate mutants of all modules; the root module comes first. `final_properties` holds the
+/// indices of the root's theorems that are final properties rather than lemmas or inductive invariants.
 pub fn candidates(modules: &[&Module], sorts: &Sorts, ends: &[usize]) -> Vec<Mutant> {
     let reach = Reach::new(modules.to_vec());
     let mut found = Vec::new();

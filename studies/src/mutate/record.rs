@@ -19,20 +19,20 @@ use serde::{Deserialize, Serialize};
 use super::Mutant;
 use super::run::{Fate, Judged, Judging};
 
-/// A line.
+/// One line of a mutation log.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Line {
-    /// Everything that the answer depends on, hashed.
+    /// A hash of everything that the outcome depends on.
     key: String,
     /// The mutant's name.
     mutant: String,
-    /// Where it is: `file:line:column`.
+    /// The location, as `file:line:column`.
     place: String,
-    /// What is changed, in words.
+    /// A description of the change.
     change: String,
-    /// What became of it.
+    /// The outcome.
     fate: Fate,
-    /// Where that was seen.
+    /// The obligation, premises or message that shows the outcome.
     because: String,
 }
 
@@ -93,7 +93,7 @@ impl Log {
     pub fn create(path: &Path) -> Result<Self> {
         let file = OpenOptions::new().write(true).create_new(true).open(path);
         let file = file.with_context(|| {
-            format!("cannot create `{}`; to go on with a file that exists, use `--resume`", path.display())
+            format!("cannot create `{}`; to continue an existing log, use `--resume`", path.display())
         })?;
         Ok(Self { file })
     }
@@ -121,7 +121,7 @@ impl Log {
         };
         let mut text = serde_json::to_string(&line)?;
         text.push('\n');
-        self.file.write_all(text.as_bytes()).context("cannot write what became of a mutant")
+        self.file.write_all(text.as_bytes()).context("cannot write the outcome of a mutant to the log")
     }
 }
 

@@ -49,7 +49,7 @@ pub struct Judging<'a> {
     pub is_exhaustive: bool,
 }
 
-/// What became of a mutant.
+/// The outcome of a mutant.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum Fate {
@@ -59,11 +59,11 @@ pub enum Fate {
     Undecided,
     /// A counterexample was confirmed.
     Refuted,
-    /// The theorems hold because some premises contradict each other, or an action can never happen.
+    /// The theorems hold because some premises are contradictory, or an action is never enabled.
     Vacuous,
-    /// It is no spec that anything could be proved of: the change has no meaning where it was made.
+    /// The mutant is not a well-formed spec: the change is meaningless at its location.
     NoSpec,
-    /// Two of our own checks disagree, or a theorem that follows from the spec's was refuted.
+    /// Two internal checks disagree, or a theorem that follows from those of the spec was refuted.
     Disagreement,
 }
 

@@ -55,25 +55,25 @@ fn explained(check: &VacuityCheck, contradiction: &Contradiction) -> Diagnostic 
             Some(set) => (
                 Code("contradiction"),
                 format!("{} can hold only if `{set}` is empty", listed(&names)),
-                format!("repair the assumption, or write `ASSUME {set} = {{}}` if that is intended"),
+                format!("fix the assumption, or write `ASSUME {set} = {{}}` if that is intended"),
             ),
-            None => (Code("contradiction"), contradictory(&names), "weaken or repair one of them".to_owned()),
+            None => (Code("contradiction"), contradictory(&names), "weaken or fix one of them".to_owned()),
         },
         _ if !are_involved(Role::Condition) && !names.is_empty() => {
             let message = format!("no state satisfies the invariant: {}", contradictory(&names));
-            (Code("contradiction"), message, "weaken or repair one of them".to_owned())
+            (Code("contradiction"), message, "weaken or fix one of them".to_owned())
         }
         VacuitySubject::Initial { theorem } => {
             let message =
-                format!("`{theorem}` is about no behaviour, as no state is initial: {}", conditions(&names));
-            (Code("no-initial-state"), message, "repair one of the conditions".to_owned())
+                format!("the specification of `{theorem}` has no initial state: {}", conditions(&names));
+            (Code("no-initial-state"), message, "fix one of the conditions".to_owned())
         }
         VacuitySubject::Action { theorem: _, branch } => {
-            let message = format!("`{branch}` can never happen: {}", conditions(&names));
+            let message = format!("`{branch}` is never enabled: {}", conditions(&names));
             let help = if are_involved(Role::Conjunct) {
-                "ask whether the condition or the invariant is the mistake".to_owned()
+                "check whether the condition or the invariant is wrong".to_owned()
             } else {
-                "repair one of the conditions, or remove the action".to_owned()
+                "fix one of the conditions, or remove the action".to_owned()
             };
             (Code("dead-action"), message, help)
         }
@@ -91,7 +91,7 @@ fn explained(check: &VacuityCheck, contradiction: &Contradiction) -> Diagnostic 
         finding = finding.because(part.span, label_of_other(part));
     }
     if !contradiction.is_minimal {
-        finding = finding.note("fewer of these may do: there was no time to try");
+        finding = finding.note("this set may not be minimal: minimization did not finish");
     }
     if contradiction.emptied_set.is_some() {
         finding =
@@ -109,10 +109,10 @@ fn case_help(contradiction: &Contradiction) -> Option<String> {
         instance.values.iter().find(|(_, value)| wanted.contains(&value.as_str())).map(|(name, _)| name)
     };
     if let Some(name) = of_set(&["{}"]) {
-        return Some(format!("demand that `{name}` is not empty: `{name} # {{}} => ...`"));
+        return Some(format!("require `{name}` to be nonempty: `{name} # {{}} => ...`"));
     }
     let name = of_set(&["Nat", "Int"])?;
-    Some(format!("demand that `{name}` is finite, or has a bound: `IsFiniteSet({name}) => ...`"))
+    Some(format!("require `{name}` to be finite or bounded: `IsFiniteSet({name}) => ...`"))
 }
 
 fn contradictory(names: &[String]) -> String {
@@ -151,7 +151,7 @@ fn label(part: &Part) -> String {
 fn label_of_other(part: &Part) -> String {
     match (part.role, &part.name) {
         (Role::Condition, _) | (_, None) => "and this condition".to_owned(),
-        (Role::Conjunct | Role::Fact, Some(name)) => format!("together with this, of `{name}`"),
+        (Role::Conjunct | Role::Fact, Some(name)) => format!("together with this part of `{name}`"),
     }
 }
 
@@ -160,13 +160,13 @@ fn unexplained(decomposition: &Decomposition, check: &VacuityCheck, core: &[Stri
     let message = format!("`{id}`: {} contradict each other", subject_text(&check.subject));
     Diagnostic::error(Code("contradiction"), message, check.span, "anything follows from these")
         .note(format!("the contradiction follows from {}", listed(core)))
-        .help("weaken or repair one of them")
+        .help("weaken or fix one of them")
 }
 
 fn unchecked(decomposition: &Decomposition, check: &VacuityCheck, why: &str) -> Diagnostic {
     let id = &decomposition.tree.obligations[check.obligation].id;
     let message =
-        format!("`{id}`: nobody knows whether {} contradict each other", subject_text(&check.subject));
+        format!("`{id}`: could not check whether {} contradict each other", subject_text(&check.subject));
     Diagnostic::error(Code("vacuity-unchecked"), message, check.span, why)
 }
 

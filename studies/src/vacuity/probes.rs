@@ -93,7 +93,7 @@ fn kind(probe: &Probe) -> Kind {
     }
 }
 
-/// Builds the finding for a probe that was proved. It is `FoundAlready` if `rows` already report it.
+/// Builds the finding for a probe that was proved. It is `AlreadyReported` if `rows` already report it.
 fn told(program: &Program, probe: &Probe, solving: &Solving<'_>, rows: &[Row]) -> Option<(Kind, Answer)> {
     let (kind, finding) = match &probe.subject {
         Subject::Redundant => (Kind::Redundant, redundant(program, probe, solving)),
@@ -124,10 +124,10 @@ fn redundant(program: &Program, probe: &Probe, solving: &Solving<'_>) -> Diagnos
     } else {
         format!("conjunct `{part}` follows from {}", listed(&names))
     };
-    let finding = Diagnostic::error(Code("redundant-conjunct"), message, probe.span, "this adds nothing");
+    let finding = Diagnostic::error(Code("redundant-conjunct"), message, probe.span, "this is redundant");
     because(finding, probe, &reasons)
         .warning()
-        .help("leave it out, or state it as a lemma that follows from the invariant")
+        .help("remove it, or state it as a lemma that follows from the invariant")
 }
 
 fn alternative(program: &Program, probe: &Probe, solving: &Solving<'_>) -> Diagnostic {
@@ -138,9 +138,9 @@ fn alternative(program: &Program, probe: &Probe, solving: &Solving<'_>) -> Diagn
     } else {
         format!("it contradicts {}", listed(&names))
     };
-    let message = format!("an alternative in the condition of `{}` is never taken: {why}", probe.part);
+    let message = format!("a disjunct in the guard of `{}` is never true: {why}", probe.part);
     let finding = Diagnostic::error(Code("dead-alternative"), message, probe.span, "this is never true here");
-    because(finding, probe, &reasons).warning().help("leave it out, or repair what it contradicts")
+    because(finding, probe, &reasons).warning().help("remove it, or fix the formula that it contradicts")
 }
 
 fn surrounding(
@@ -152,21 +152,21 @@ fn surrounding(
 ) -> Diagnostic {
     let reasons = reasons(program, obligation, solving, |hypothesis| !is_definition(hypothesis));
     let names = names(program, &probe.theorem, &reasons);
-    let why = if names.is_empty() { String::new() } else { format!(", says {}", listed(&names)) };
+    let why = if names.is_empty() { String::new() } else { format!(", because of {}", listed(&names)) };
     let said = conjunct_name(&probe.theorem, &probe.part);
     let (code, message, label, help) = if part.is_domain {
         (
             Code("empty-domain"),
-            format!("`{said}` speaks of the members of an empty set{why}"),
+            format!("`{said}` quantifies over an empty set{why}"),
             "this is always empty",
-            "repair the set, or leave the conjunct out: it says nothing",
+            "fix the set, or remove the conjunct: it is vacuously true",
         )
     } else {
         (
             Code("dead-antecedent"),
             format!("`{said}` has a premise that is never true{why}"),
             "this is never true here",
-            "repair the premise, or leave the conjunct out: it says nothing",
+            "fix the premise, or remove the conjunct: it is vacuously true",
         )
     };
     let finding = Diagnostic::error(code, message, part.span, label);

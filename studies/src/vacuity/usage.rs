@@ -47,7 +47,7 @@ pub fn rows(run: &Run) -> Vec<Row> {
     if !open.is_empty() {
         let names: Vec<String> = open.iter().map(|(plan, _)| plan.name.clone()).collect();
         let why =
-            format!("only proofs tell what is used, and these theorems are not proved: {}", listed(&names));
+            format!("usage is computed from proofs, and these theorems are not proved: {}", listed(&names));
         return vec![row(Kind::Use, "all hypotheses".to_owned(), Answer::Unsettled(why), None)];
     }
     // A vacuous theorem must be fixed first, whatever its proof uses.
@@ -77,15 +77,15 @@ fn facts(ast: &ast::Module, decomposition: &Decomposition, uses: &Uses<'_>) -> V
         let answer = if in_use.contains(&Item::Fact(fact_idx)) {
             Answer::Fine
         } else {
-            let message = format!("{word} `{}` is used by no proof", fact.name);
+            let message = format!("{word} `{}` is not used by any proof", fact.name);
             let help = match fact.kind {
-                FactKind::Assumption | FactKind::Axiom => "leave it out: the theorems hold without it",
+                FactKind::Assumption | FactKind::Axiom => "remove it: the theorems hold without it",
                 FactKind::Theorem => {
-                    "leave it out, or state it as a `THEOREM` if it is what you want to know"
+                    "remove it, or state it as a `THEOREM` if it is a goal in itself"
                 }
             };
             let finding =
-                Diagnostic::error(Code("unused-hypothesis"), message, fact.span, "nothing rests on this");
+                Diagnostic::error(Code("unused-hypothesis"), message, fact.span, "no proof depends on this");
             Answer::Found(Box::new(finding.warning().help(help)))
         };
         rows.push(row(Kind::Use, fact.name.clone(), answer, None));
@@ -133,16 +133,16 @@ fn conjuncts(decomposition: &Decomposition, uses: &Uses<'_>) -> Vec<Row> {
                 Answer::Fine
             } else {
                 let message = format!(
-                    "conjunct `{}` of `{}` is needed by no other theorem, nor by a conjunct that is",
+                    "conjunct `{}` of `{}` is not needed by any other theorem, directly or indirectly",
                     conjunct.name, plan.name
                 );
                 let finding = Diagnostic::error(
                     Code("unneeded-conjunct"),
                     message,
                     conjunct.span,
-                    "nothing else rests on this",
+                    "no other theorem depends on this",
                 );
-                let help = "leave it out of the invariant, unless it is what you want to know";
+                let help = "remove it from the invariant, unless it is a goal in itself";
                 Answer::Found(Box::new(finding.warning().help(help)))
             };
             rows.push(row(Kind::Use, format!("{}.{}", plan.name, conjunct.name), answer, None));

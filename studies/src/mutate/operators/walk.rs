@@ -68,7 +68,7 @@ impl<'a> Walk<'a> {
         }
     }
 
-    /// Like `down`, and adds `word` to the names of the mutants proposed there.
+    /// Like `descend`, and adds `word` to the names of the mutants proposed there.
     pub(super) fn down_to(
         &mut self,
         parent: &Expr,

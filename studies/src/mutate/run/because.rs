@@ -77,7 +77,7 @@ fn contradictory(proof: &Proof, tree: &ProofTree) -> String {
         };
         Some(match &check.subject {
             VacuitySubject::Assumptions => "the assumptions contradict each other".to_owned(),
-            VacuitySubject::Action { branch, .. } => format!("`{branch}` can never happen"),
+            VacuitySubject::Action { branch, .. } => format!("`{branch}` is never enabled"),
             VacuitySubject::Initial { .. } => "there is no initial state".to_owned(),
         })
     });
