@@ -1,31 +1,32 @@
-//! What a theorem says of behaviours: `Init /\ [][Next]_vars => []P`, read from its typed statement.
-#![allow(clippy::wildcard_enum_match_arm, reason = "few forms speak of behaviours")]
+//! Recognizes specifications and the theorems about them, such as `Init /\ [][Next]_vars => []P`, in typed
+//! formulas.
+#![allow(clippy::wildcard_enum_match_arm, reason = "few forms are temporal")]
 
 use std::collections::BTreeSet;
 
 use lang::ids::Id;
 use lang::typed::{Expr, ExprKind, Fact, FactKind, Module, OperatorId, Quantifier, Time};
 
-/// A specification: the initial predicate and the steps.
+/// The safety part of a specification: its initial predicate and next-state relation.
 #[derive(Clone, Debug)]
 pub struct Behaviour {
-    /// Conjuncts of the initial predicate.
+    /// The conjuncts of the initial predicate.
     pub init: Vec<Expr>,
-    /// `[Next]_vars`: all of these hold of each step.
+    /// The action and subscript of each conjunct `[][Next]_vars`. Every step satisfies all of them.
     pub next: Vec<(Expr, Expr)>,
 }
 
-/// `Spec => []P`.
+/// An invariance theorem, `Spec => []P`.
 #[derive(Clone, Debug)]
 pub struct Claim {
     /// The specification.
     pub behaviour: Behaviour,
-    /// What is claimed to hold in every state: all of these.
+    /// The predicates that must hold in every reachable state.
     pub invariants: Vec<Expr>,
 }
 
-/// What a theorem of the form `Spec => []P` claims; nothing for other forms. Fairness is left out: what holds
-/// of all behaviours holds of the fair ones.
+/// Recognizes a theorem of the form `Spec => []P`. Fairness is ignored, since an invariant of all behaviors
+/// also holds in the fair ones.
 pub fn claim(module: &Module, fact: &Fact) -> Option<Claim> {
     let statement = unfolded(module, &fact.statement);
     let ExprKind::Implies(premise, conclusion) = &statement.kind else { return None };
@@ -35,8 +36,8 @@ pub fn claim(module: &Module, fact: &Fact) -> Option<Claim> {
     Some(Claim { behaviour, invariants })
 }
 
-/// The specification that a module is about: that of its last theorem about behaviours, or else its operators
-/// `Spec`, or `Init` and `Next`, in this order.
+/// The main specification of a module: that of its last invariance or refinement theorem, or else `Spec`, or
+/// else `Init` and `Next`.
 pub fn of_module(module: &Module) -> Option<Behaviour> {
     let mut theorems = module.facts.iter().rev().filter(|fact| fact.root && fact.kind == FactKind::Theorem);
     let named = |name: &str| {
@@ -64,7 +65,7 @@ pub fn of_module(module: &Module) -> Option<Behaviour> {
     )
 }
 
-/// `Init /\ [][Next]_vars`, whatever stands for it; nothing if the formula has another form.
+/// Recognizes a formula of the form `Init /\ [][Next]_vars`, unfolding definitions as needed.
 pub fn behaviour(module: &Module, formula: &Expr) -> Option<Behaviour> {
     let mut found = Behaviour { init: Vec::new(), next: Vec::new() };
     read_behaviour(module, formula, &mut found)?;
@@ -91,7 +92,7 @@ fn read_behaviour(module: &Module, formula: &Expr, into: &mut Behaviour) -> Opti
     }
 }
 
-/// Whether a formula speaks of states to come only, as fairness does, whatever it is said of.
+/// Whether a formula is a liveness condition such as fairness, possibly quantified or conditional.
 fn is_liveness(module: &Module, formula: &Expr) -> bool {
     match &formula.kind {
         ExprKind::Temporal(name, _) => !matches!(*name, "ENABLED" | "<<A>>_v"),
@@ -122,23 +123,22 @@ fn read_invariants(module: &Module, formula: &Expr, into: &mut Vec<Expr>) -> Opt
     }
 }
 
-/// `Spec => M!Spec`.
+/// A refinement theorem, `Spec => M!Spec`.
 #[derive(Clone, Debug)]
 pub struct Refinement {
-    /// The specification.
+    /// The concrete specification.
     pub behaviour: Behaviour,
-    /// What is claimed of its behaviours.
+    /// The temporal formula that its behaviors must satisfy.
     pub conclusion: Expr,
 }
 
-/// The specification that a theorem is about: of `Spec => []P` and `Spec => M!Spec`, what `Spec` says.
+/// The specification `Spec` of a theorem `Spec => []P` or `Spec => M!Spec`.
 pub fn specification(module: &Module, fact: &Fact) -> Option<Behaviour> {
     let claimed = claim(module, fact).map(|claim| claim.behaviour);
     claimed.or_else(|| refinement(module, fact).map(|refinement| refinement.behaviour))
 }
 
-/// What a theorem claims of first states and of steps, that is `Spec => Init /\ [][Next]_vars`, for all values of
-/// names or not; nothing for other forms.
+/// Recognizes a theorem of the form `Spec => Init /\ [][Next]_vars`, possibly under `\A`.
 pub fn refinement(module: &Module, fact: &Fact) -> Option<Refinement> {
     let statement = unfolded(module, &fact.statement);
     match &statement.kind {
@@ -156,8 +156,7 @@ pub fn refinement(module: &Module, fact: &Fact) -> Option<Refinement> {
     }
 }
 
-/// The formula with operators that stand for temporal formulas replaced by their bodies at the head. Such
-/// operators with parameters are left as they are.
+/// Unfolds temporal operators without parameters at the head of a formula.
 fn unfolded(module: &Module, formula: &Expr) -> Expr {
     match &formula.kind {
         ExprKind::Apply(operator, args, Time::Now) if args.is_empty() && is_temporal(module, formula) => {
@@ -167,15 +166,15 @@ fn unfolded(module: &Module, formula: &Expr) -> Expr {
     }
 }
 
-/// Whether a formula speaks of behaviours.
+/// Whether a formula is temporal, rather than a state predicate or an action.
 pub fn is_temporal(module: &Module, formula: &Expr) -> bool {
     fn applied(module: &Module, operator: OperatorId, below: usize) -> bool {
-        // A body mentions only operators of smaller id, and itself: that order ends.
+        // This terminates because a body mentions only itself and operators with smaller ids.
         operator.index() < below && speaks(module, &module.operators[operator].body, operator.index())
     }
     fn speaks(module: &Module, expr: &Expr, below: usize) -> bool {
         match &expr.kind {
-            // These speak of a state, or of a step.
+            // These are a state predicate and an action.
             ExprKind::Temporal("ENABLED" | "<<A>>_v", _) => false,
             ExprKind::Always(_) | ExprKind::Temporal(..) => true,
             ExprKind::Apply(operator, args, _) => {
@@ -191,14 +190,14 @@ pub fn is_temporal(module: &Module, formula: &Expr) -> bool {
             ExprKind::If(condition, then, otherwise) => {
                 [condition, then, otherwise].into_iter().any(|part| speaks(module, part, below))
             }
-            // Nothing else has temporal parts.
+            // No other form has temporal operands.
             _ => false,
         }
     }
     speaks(module, formula, module.operators.len())
 }
 
-/// Whether an expression asks what is enabled, itself or through operators.
+/// Whether an expression contains `ENABLED`, directly or through operators.
 pub fn asks_what_is_enabled(module: &Module, expr: &Expr) -> bool {
     fn asks(module: &Module, expr: &Expr, seen: &mut BTreeSet<OperatorId>) -> bool {
         let mut found = match &expr.kind {

@@ -1,4 +1,4 @@
-//! What bound names and parameters stand for.
+//! Environments, which map bound variables and parameters to values.
 
 use std::sync::Arc;
 
@@ -6,37 +6,38 @@ use lang::typed::LocalId;
 
 use crate::value::Value;
 
-/// Values of bound names, the innermost first. Cheap to clone; growing a clone leaves the original as it was.
+/// A persistent list of bindings, innermost first. It is cheap to clone, and extending a clone does not
+/// affect the original.
 #[derive(Clone, Debug, Default)]
 pub struct Env(Option<Arc<Binding>>);
 
 #[derive(Debug)]
 struct Binding {
     local: LocalId,
-    /// None if what it stands for has no value.
+    /// `None` if the variable is bound to an undefined expression.
     value: Option<Value>,
     outer: Env,
 }
 
 impl Env {
-    /// The same with one more name, which hides an earlier value of the same name.
+    /// Extends the environment with a binding, which shadows any earlier one of the same variable.
     #[must_use]
     pub fn with(&self, local: LocalId, value: Value) -> Self {
         Self(Some(Arc::new(Binding { local, value: Some(value), outer: self.clone() })))
     }
 
-    /// The same with a name that stands for nothing that has a value.
+    /// Extends the environment with a variable whose value is undefined.
     #[must_use]
     pub fn without(&self, local: LocalId) -> Self {
         Self(Some(Arc::new(Binding { local, value: None, outer: self.clone() })))
     }
 
-    /// The value of a name.
+    /// The value of a variable, unless it is unbound or undefined.
     pub fn get(&self, local: LocalId) -> Option<&Value> {
         self.bindings().find(|(name, _)| *name == local).and_then(|(_, value)| value)
     }
 
-    /// Names with values, each once.
+    /// The bindings that are defined and not shadowed.
     pub fn names(&self) -> Vec<(LocalId, Value)> {
         let mut names: Vec<(LocalId, Option<&Value>)> = Vec::new();
         for (local, value) in self.bindings() {
@@ -47,7 +48,7 @@ impl Env {
         names.into_iter().filter_map(|(local, value)| Some((local, value?.clone()))).collect()
     }
 
-    /// Names and values as they were added, the last first.
+    /// The defined bindings, including shadowed ones, innermost first.
     pub fn iter(&self) -> impl Iterator<Item = (LocalId, &Value)> {
         self.bindings().filter_map(|(local, value)| Some((local, value?)))
     }

@@ -79,16 +79,16 @@ pub enum Why {
     Infinite,
     /// TLA+ leaves the value unspecified: a function applied outside its domain, a missing record field, or a
     /// `CHOOSE` without a witness.
-    #[error("TLA+ does not say what its value is")]
+    #[error("TLA+ leaves its value unspecified")]
     Unspecified,
     /// The value is defined, but computing it would take too many steps or too much memory.
-    #[error("it is too large to work out")]
+    #[error("it is too large to evaluate")]
     TooLarge,
     /// The expression reads a state that was not supplied.
-    #[error("it speaks of a state that is not given")]
+    #[error("it refers to a state that is not available")]
     NoState,
     /// The expression is a temporal formula.
-    #[error("it speaks of behaviours, not of states")]
+    #[error("it is a temporal formula")]
     Temporal,
 }
 

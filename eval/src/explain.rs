@@ -1,7 +1,7 @@
-//! Why a formula is true or false in a state or a step, as a small tree.
+//! Explains why a formula is true or false in a state or step, as a small tree.
 //!
-//! Invariant: each node says a truth value that the evaluator found, and its parts are enough to see it: the
-//! false conjunct of a false conjunction, a counterwitness of a false `\A`, both sides of an equation.
+//! Invariant: each node has the truth value that the evaluator computed, and its children justify that value:
+//! a false conjunct for a false conjunction, a counterexample for a false `\A`, both sides for an equation.
 
 use std::fmt::Write as _;
 
@@ -13,47 +13,47 @@ use crate::evaluate::{Evaluator, Moment, Stuck, Why};
 use crate::show::Names;
 use crate::value::Value;
 
-/// Why a formula has its truth value.
+/// A node of an explanation: a formula, its truth value, and the justification.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Reason {
-    /// What the formula is to the one around it.
+    /// The position of the formula within its parent.
     pub role: Role,
-    /// The formula.
+    /// The text of the formula.
     pub text: String,
-    /// Where it was written.
+    /// Its source location.
     pub span: Span,
-    /// Whether it is true, or why that cannot be told.
+    /// Its truth value, or the reason why it cannot be evaluated.
     pub truth: Result<bool, Why>,
-    /// Names that are bound from here on, with the values for which the formula is decided.
+    /// The variables bound at this node, with the values that decide the formula.
     pub bound: Vec<(String, String)>,
-    /// What the terms in it are worth.
+    /// The values of its terms.
     pub readings: Vec<Reading>,
-    /// Why.
+    /// The explanations of the subformulas that decide it.
     pub parts: Vec<Reason>,
 }
 
-/// What a formula is to the one around it.
+/// The position of a formula within its parent.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Role {
-    /// What was asked about.
+    /// The root: the formula being explained.
     Claim,
-    /// The conjunct of this number, counted from 1.
+    /// The conjunct with this one-based number.
     Conjunct(usize),
-    /// The disjunct of this number, counted from 1.
+    /// The disjunct with this one-based number.
     Disjunct(usize),
     /// The left side of an implication.
     Premise,
     /// The right side of an implication.
     Conclusion,
-    /// One of two sides of an equivalence.
+    /// One side of an equivalence.
     Side,
-    /// What `~` negates.
+    /// The operand of `~`.
     Negated,
-    /// What `IF` asks.
+    /// The condition of an `IF`.
     Condition,
-    /// What `IF` leads to.
+    /// The selected branch of an `IF`.
     Branch,
-    /// The body of a quantifier, for the names that are bound.
+    /// The body of a quantifier, for particular values of its variables.
     Instance,
     /// The definition of this operator.
     Definition(String),
@@ -62,20 +62,20 @@ pub enum Role {
 /// A term and its value.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Reading {
-    /// The term.
+    /// The text of the term.
     pub text: String,
-    /// Its value; nothing, if it has none that could be told.
+    /// Its value, unless it cannot be evaluated.
     pub value: Option<String>,
-    /// What it would be worth in the other state, if that differs.
+    /// Its value in the comparison state, if that differs.
     pub before: Option<String>,
 }
 
-/// How many disjuncts, or instances, are shown.
+/// The maximum number of disjuncts shown.
 const MAX_PARTS: usize = 8;
-/// How deep definitions are opened.
+/// The maximum depth of an explanation.
 const MAX_DEPTH: usize = 24;
 
-/// Explains formulas.
+/// Builds explanations of formulas.
 pub struct Explainer<'e, 'm> {
     module: &'m Module,
     evaluator: &'e Evaluator<'m>,
@@ -83,7 +83,7 @@ pub struct Explainer<'e, 'm> {
     other: Option<Moment<'e>>,
 }
 
-/// Where a formula is read: the values of names, and the states.
+/// The context of a subformula: the values of bound variables, and the states.
 #[derive(Clone)]
 struct Place<'s> {
     locals: Vec<(LocalId, Value)>,
@@ -93,24 +93,24 @@ struct Place<'s> {
 }
 
 impl<'e, 'm> Explainer<'e, 'm> {
-    /// An explainer that shows values with these names.
+    /// Creates an explainer that prints values with `names`.
     pub fn new(module: &'m Module, evaluator: &'e Evaluator<'m>, names: &'e Names<'m>) -> Self {
         Self { module, evaluator, names, other: None }
     }
 
-    /// Terms are also read there, to tell what has changed: of a formula about the state after a step, in the state
-    /// before; of a formula with primes, with the state before as that after, too.
+    /// Also evaluates terms in `other`, to show which have changed. For a predicate on the state after a
+    /// step, pass the state before it; for a formula with primes, pass a stuttering step.
     #[must_use]
     pub fn compared_with(self, other: Moment<'e>) -> Self {
         Self { other: Some(other), ..self }
     }
 
-    /// Why a formula has its truth value.
+    /// Explains the truth value of a formula.
     pub fn explain(&self, formula: &Expr, moment: Moment<'_>) -> Reason {
         self.explain_with(formula, &[], moment)
     }
 
-    /// The same, where names have values.
+    /// Explains the truth value of a formula whose free variables have the given values.
     pub fn explain_with(&self, formula: &Expr, names: &[(LocalId, Value)], moment: Moment<'_>) -> Reason {
         let place = Place { locals: names.to_vec(), moment, other: self.other, depth: 0 };
         self.reason(Role::Claim, formula, &place)
@@ -138,7 +138,7 @@ impl<'e, 'm> Explainer<'e, 'm> {
         match (&e.kind, truth) {
             (ExprKind::Not(a), _) => reason.parts.push(self.reason(Role::Negated, a, place)),
             (ExprKind::And(items), truth) => {
-                // What decides it: a false conjunct, one that is stuck, or all.
+                // Show the deciding conjunct: a false one, or else one that is stuck.
                 self.items(items, truth, false, Role::Conjunct, place, &mut reason.parts);
             }
             (ExprKind::Or(items), truth) => {
@@ -184,7 +184,7 @@ impl<'e, 'm> Explainer<'e, 'm> {
                             reason.bound.push((name, self.names.value(&value)));
                             locals.push((*param, value));
                         }
-                        // It would not be the same without the argument.
+                        // The body cannot be explained without the value of the argument.
                         Err(_) => return reason,
                     }
                 }
@@ -216,7 +216,7 @@ impl<'e, 'm> Explainer<'e, 'm> {
         reason
     }
 
-    /// The items that decide a conjunction or disjunction.
+    /// Explains the operands that decide a conjunction or disjunction.
     fn items(
         &self,
         items: &[Expr],
@@ -231,7 +231,7 @@ impl<'e, 'm> Explainer<'e, 'm> {
                 let mut items = items.iter().enumerate();
                 items.find(|(_, item)| self.truth(item, place) == Ok(deciding)).into_iter().collect()
             }
-            // All of them matter to a false disjunction; a true conjunction needs no reason.
+            // A false disjunction needs all its operands; a true conjunction needs no explanation.
             Ok(false) => items.iter().enumerate().take(MAX_PARTS).collect(),
             Ok(true) => Vec::new(),
             Err(_) => {
@@ -242,7 +242,7 @@ impl<'e, 'm> Explainer<'e, 'm> {
         parts.extend(chosen.into_iter().map(|(position, item)| self.reason(role(position + 1), item, place)));
     }
 
-    /// The values that decide a quantifier, and why they do.
+    /// Adds the witness or counterexample that decides a quantifier, with an explanation of the body.
     fn instance(&self, e: &Expr, binders: &[Binder], body: &Expr, place: &Place<'_>, reason: &mut Reason) {
         let Some(values) = self.evaluator.witness(e, &place.locals, place.moment) else { return };
         let mut locals = place.locals.clone();
@@ -254,13 +254,13 @@ impl<'e, 'm> Explainer<'e, 'm> {
         reason.parts.push(self.reason(Role::Instance, body, &inner));
     }
 
-    /// The member of the left set that is not in the right one, if there is one to be told.
+    /// An element of the left set that is not in the right one, if one can be found.
     fn stranger(&self, e: &Expr, place: &Place<'_>) -> Option<(String, String)> {
         let stranger = self.evaluator.stranger(e, &place.locals, place.moment)?;
         Some(("element".to_owned(), self.names.value(&stranger)))
     }
 
-    /// The variables that a tuple mentions and that have changed.
+    /// Adds the components of a tuple whose values changed in the step.
     fn changed(&self, e: &Expr, place: &Place<'_>, into: &mut Vec<Reading>) {
         if let ExprKind::Tuple(items) = &e.kind {
             for item in items {
@@ -280,7 +280,7 @@ impl<'e, 'm> Explainer<'e, 'm> {
         }
     }
 
-    /// A term and its value; nothing for what is a value as it is written.
+    /// Evaluates a term for display. Returns `None` for a literal.
     #[expect(clippy::wildcard_enum_match_arm, reason = "all other terms are worth showing")]
     fn reading(&self, e: &Expr, place: &Place<'_>) -> Option<Reading> {
         match &e.kind {
@@ -307,7 +307,7 @@ fn shifted_moment(moment: Moment<'_>, time: Time) -> Moment<'_> {
 }
 
 impl Reason {
-    /// The tree as indented lines, for tests and logs.
+    /// Renders the tree as indented lines, for tests and logs.
     pub fn lines(&self) -> Vec<String> {
         let mut lines = Vec::new();
         self.write(0, &mut lines);

@@ -1,8 +1,9 @@
-//! The image of a step under a refinement mapping that is no step of the abstract specification: what the
-//! abstract variables are before and after, and for each abstract action the first conjunct that is false.
+//! Explains a step that violates a refinement. Its *image* under the refinement mapping consists of the
+//! abstract variables before and after the step and, for each abstract action, the first conjunct that is not
+//! true.
 //!
-//! Invariant: what is said of a conjunct is what the evaluator says of it; which arguments of an action are shown
-//! is a choice among those that were tried: those of which most conjuncts are true.
+//! Invariant: every truth value comes from the evaluator. The arguments shown for an action are a heuristic
+//! choice: among those tried, the ones that satisfy the most conjuncts.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -11,52 +12,53 @@ use lang::typed::{Expr, ExprKind, LocalId, Module, Quantifier, Time};
 use crate::evaluate::{Evaluator, Moment};
 use crate::value::{Infinite, Value};
 
-/// Names and what they stand for.
+/// Bound variables with their values.
 pub type Bound = Vec<(LocalId, Value)>;
 
-/// A step of a specification, seen by an abstract one that has no such step.
+/// The abstract view of a concrete step that the abstract specification does not allow.
 #[derive(Clone, Debug)]
 pub struct Image {
-    /// Names that the conclusion quantifies over, with values for which it is false.
+    /// The variables that the conclusion quantifies over, with values that falsify it.
     pub parameters: Bound,
-    /// What `[A]_v` watches: the components of `v`, with their values before and after, where these are known.
+    /// The components of the subscript `v` in `[A]_v`, with their values before and after the step.
     pub components: Vec<Component>,
-    /// Why the step is none of the abstract actions, one by one.
+    /// For each abstract action, the reason why it does not match the step.
     pub refusals: Vec<Refusal>,
 }
 
-/// A component of what an abstract specification watches.
+/// A component of the abstract specification's subscript.
 #[derive(Clone, Debug)]
 pub struct Component {
     /// The expression.
     pub expr: Expr,
     /// Its value before the step.
     pub before: Option<Value>,
-    /// Its value after it.
+    /// Its value after the step.
     pub after: Option<Value>,
 }
 
-/// Why a step is not a step of an abstract action.
+/// The reason why an abstract action does not match a step.
 #[derive(Clone, Debug)]
 pub struct Refusal {
-    /// The action.
+    /// The name of the action.
     pub action: String,
-    /// Its parameters and the names that it binds, with the values of which most conjuncts are true.
+    /// Its parameters and existentially bound variables, with the values that satisfy the most conjuncts.
     pub arguments: Bound,
-    /// The position of the first conjunct that is not true, counted from 1.
+    /// The one-based position of the first conjunct that is not true.
     pub number: usize,
     /// That conjunct.
     pub conjunct: Expr,
-    /// All names that have values there.
+    /// All variables in scope at the conjunct, with their values.
     pub names: Bound,
 }
 
-/// How many combinations of arguments are tried for all actions together.
+/// The maximum number of argument combinations tried, over all actions.
 const MAX_TRIED: usize = 20_000;
-/// How deep definitions are opened.
+/// The maximum depth to which formulas are unfolded.
 const MAX_DEPTH: usize = 64;
 
-/// The image of a step that violates a conclusion about steps, if there is one.
+/// Computes the image of a step. Returns `None` unless a part `[A]_v` of `conclusion` is found to be false
+/// for it.
 pub fn image(
     module: &Module,
     evaluator: &Evaluator<'_>,
@@ -81,11 +83,11 @@ struct Search<'a, 'm> {
     module: &'a Module,
     evaluator: &'a Evaluator<'m>,
     step: Moment<'a>,
-    /// The numbers that are tried for names that range over infinitely many.
+    /// The integers tried for variables that range over `Nat` or `Int`.
     numbers: BTreeSet<i64>,
 }
 
-/// Where in an action the search is.
+/// The current position in the abstract next-state relation.
 #[derive(Clone)]
 struct At {
     action: Option<String>,
@@ -95,17 +97,17 @@ struct At {
 }
 
 struct Found {
-    /// Each with how many of its conjuncts are true.
+    /// The closest match of each action, with its number of true conjuncts.
     best: BTreeMap<String, (usize, Refusal)>,
-    /// Actions in the order in which they are met.
+    /// The actions in order of first occurrence.
     order: Vec<String>,
     n_tried: usize,
 }
 
 impl Search<'_, '_> {
-    /// A part `[A]_v` of the conclusion that is false of the step: names that were quantified over, all names with
-    /// values, `A` and `v`.
-    #[expect(clippy::wildcard_enum_match_arm, reason = "few formulas speak of steps")]
+    /// Finds a part `[A]_v` of the conclusion that the step falsifies. Returns the quantified variables, all
+    /// variables in scope, `A` and `v`.
+    #[expect(clippy::wildcard_enum_match_arm, reason = "few forms can contain `[A]_v`")]
     fn violated(
         &self,
         formula: &Expr,
@@ -148,7 +150,7 @@ impl Search<'_, '_> {
         }
     }
 
-    #[expect(clippy::wildcard_enum_match_arm, reason = "tuples have components, and names of tuples")]
+    #[expect(clippy::wildcard_enum_match_arm, reason = "only tuples and their names have components")]
     fn components(&self, subscript: &Expr, names: &Bound, into: &mut Vec<Component>) {
         match &subscript.kind {
             ExprKind::Tuple(items) | ExprKind::Sequence(items) => {
@@ -171,8 +173,8 @@ impl Search<'_, '_> {
         }
     }
 
-    /// Goes through the alternatives of an action, none of which the step is.
-    #[expect(clippy::wildcard_enum_match_arm, reason = "what has no alternatives is a conjunct")]
+    /// Visits each alternative of an action that does not match the step.
+    #[expect(clippy::wildcard_enum_match_arm, reason = "other forms have no alternatives")]
     fn action(&self, action: &Expr, at: &At, found: &mut Found) {
         if at.depth > MAX_DEPTH || found.n_tried >= MAX_TRIED {
             return;
@@ -211,14 +213,15 @@ impl Search<'_, '_> {
         }
     }
 
-    /// The first conjunct that is not true, kept if of no other arguments more are true.
+    /// Records the first conjunct that is not true, unless earlier arguments satisfied at least as many
+    /// conjuncts.
     fn refusal(&self, action: &Expr, at: &At, found: &mut Found) {
         found.n_tried += 1;
         let mut conjuncts = Vec::new();
         flatten(action, &mut conjuncts);
         let is_true =
             |conjunct: &&Expr| self.evaluator.formula_with(conjunct, &at.names, self.step) == Ok(true);
-        // Of an action that has alternatives further down, these are looked at where all before them is true.
+        // A conjunct that has alternatives of its own is reported as a whole.
         let Some(position) = conjuncts.iter().position(|conjunct| !is_true(&conjunct)) else { return };
         let n_true = conjuncts.iter().filter(is_true).count();
         let conjunct = conjuncts.swap_remove(position);
@@ -235,7 +238,7 @@ impl Search<'_, '_> {
         found.best.insert(name, (n_true, refusal));
     }
 
-    /// Names with the parameters of an operator among them; nothing if an argument has no value.
+    /// Extends `names` with the parameters of an operator. Returns `None` if an argument cannot be evaluated.
     fn with_arguments(&self, params: &[LocalId], args: &[Expr], names: &Bound) -> Option<Bound> {
         let mut all = names.clone();
         for (param, arg) in params.iter().zip(args) {
@@ -244,7 +247,7 @@ impl Search<'_, '_> {
         Some(all)
     }
 
-    /// The values that are tried for a name.
+    /// The values to try for a bound variable.
     fn range(&self, domain: Option<&Expr>, names: &Bound) -> Vec<Value> {
         let Some(domain) = domain else { return Vec::new() };
         match self.evaluator.value_with(domain, names, self.step) {
@@ -256,7 +259,7 @@ impl Search<'_, '_> {
     }
 }
 
-/// The conjuncts of a formula, those of its conjuncts included.
+/// Collects the conjuncts of nested conjunctions.
 fn flatten(formula: &Expr, into: &mut Vec<Expr>) {
     if let ExprKind::And(items) = &formula.kind {
         for item in items {
@@ -267,7 +270,7 @@ fn flatten(formula: &Expr, into: &mut Vec<Expr>) {
     }
 }
 
-/// The integers in a value.
+/// Collects the integers in a value.
 fn integers(value: &Value, into: &mut BTreeSet<i64>) {
     match value {
         Value::Int(number) => {
@@ -290,7 +293,7 @@ fn integers(value: &Value, into: &mut BTreeSet<i64>) {
     }
 }
 
-/// One value of each range, in all ways.
+/// The Cartesian product of the ranges.
 fn combinations(ranges: &[Vec<Value>]) -> impl Iterator<Item = Vec<Value>> + '_ {
     let n_all = ranges.iter().map(Vec::len).try_fold(1_usize, usize::checked_mul).unwrap_or(0);
     (0..n_all).map(move |position| {

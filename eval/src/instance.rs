@@ -1,7 +1,7 @@
-//! An instance: how many elements each sort has, what the constants are, and what is left to choice.
+//! Finite instances: the size of each sort, the values of the constants, and the results of `CHOOSE`.
 //!
-//! Whatever is fixed here is one of the cases that a theorem speaks of, since it speaks of all: the elements of
-//! an uninterpreted sort, the constants, and what `CHOOSE` takes where the definition leaves several.
+//! A theorem holds for all interpretations of the uninterpreted sorts, the constants and `CHOOSE`. Any
+//! instance that satisfies the assumptions is therefore a legitimate special case.
 
 mod candidates;
 mod drawn;
@@ -22,41 +22,41 @@ pub use enumerate::{Found, Sizes, instances, instances_until};
 /// A finite instance of a module.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Instance {
-    /// How many elements each uninterpreted sort has; at least one.
+    /// The number of elements of each uninterpreted sort, at least one.
     pub sizes: IdVec<SortId, u32>,
-    /// What each constant is.
+    /// The value of each constant.
     pub constants: IdVec<ConstantId, Constant>,
-    /// Which integers are tried where an expression ranges over `Nat` or `Int`. It bounds the work, not the meaning.
+    /// The integers tried where an expression ranges over `Nat` or `Int`. This limits the search; it does not
+    /// change the meaning of the expression.
     pub integers: RangeInclusive<i64>,
-    /// What `CHOOSE` takes.
+    /// The interpretation of `CHOOSE`.
     pub choices: Choices,
 }
 
-/// The meaning of a constant.
+/// The interpretation of a constant.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Constant {
     /// `CONSTANT c`.
     Value(Value),
-    /// `CONSTANT F(_, _)`: values at arguments, and the value at all others.
+    /// `CONSTANT F(_, _)`, as a table with a default.
     Operator {
-        /// Values at arguments.
+        /// The results for particular arguments.
         entries: BTreeMap<Vec<Value>, Value>,
-        /// The value elsewhere.
+        /// The result for all other arguments.
         otherwise: Value,
     },
 }
 
-/// What `CHOOSE x \in S : p` takes, as a function of the set of those `x \in S` with `p`: equal sets, equal
-/// choice, as TLA+ demands and no more.
+/// The value of `CHOOSE x \in S : p` as a function of the candidate set `{x \in S : p}`. TLA+ requires only
+/// that equal sets give equal choices.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Choices {
-    /// What is taken from these candidates, which are ascending. A value that is not among its candidates is
-    /// never taken.
+    /// Explicit choices, keyed by the sorted candidates. An entry whose value is not a candidate is ignored.
     pub table: BTreeMap<Vec<Value>, Value>,
-    /// How the other sets are chosen from: 0 takes the least candidate, other numbers take some candidate by a
-    /// hash of the candidates and this number.
+    /// Determines the choice from all other sets: 0 selects the least candidate, and any other seed selects
+    /// by a hash of the seed and the candidates.
     pub seed: u64,
-    /// The value of a `CHOOSE` that has nothing to choose from, by its sort. TLA+ says nothing about it, so that
-    /// any value of the sort is a case. A sort that is not here leaves it open: the evaluator is stuck there.
+    /// The value of a `CHOOSE` without a witness, by sort. TLA+ leaves it unspecified, so any value is
+    /// legitimate. For a sort without an entry, evaluation is stuck.
     pub of_nothing: BTreeMap<Sort, Value>,
 }

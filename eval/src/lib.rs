@@ -1,19 +1,18 @@
-//! `eval`: what typed expressions mean, worked out on small concrete states.
+//! Evaluates typed expressions in small concrete states, and searches state spaces.
 //!
-//! Written straight from the meaning of TLA+, on `lang`'s trees alone: nothing here knows how obligations are
-//! made or how they are encoded for a solver. So what it confirms of a counterexample is a second opinion.
+//! The crate follows the semantics of TLA+ directly, on the trees of `lang`. It knows nothing about how
+//! obligations are generated or encoded for a solver, so its confirmation of a counterexample is an
+//! independent check.
 //!
-//! ```text
-//! module + Instance ─Evaluator→ values, truth            (evaluate)
-//! theorem ─read→ Behaviour                               (behaviour)
-//! Behaviour + State ─compiled→ steps ─search→ traces     (search)
-//! theorem + Counterexample ─replay→ confirmed or not    (replay)
-//! step that refines nothing ─image→ what it looks like  (image)
-//! ```
+//! - [`evaluate`] computes values and truth values in a finite [`instance`].
+//! - [`specification`] extracts the specification from a theorem.
+//! - [`compiled`] and [`successors`] compute successor states, and [`search`] finds traces.
+//! - [`replay`] confirms or rejects a counterexample to a theorem.
+//! - [`explain`] and [`image`] show why a formula is false or a step violates a refinement.
 //!
-//! Invariant: an answer is right for the real TLA+ meaning of the expression, in which `Nat` has no end; what
-//! cannot be answered so is [`evaluate::Stuck`], never a guess. Only [`evaluate::Bounds::Bounded`] relaxes
-//! this, and says where it did.
+//! Invariant: every result is correct for the TLA+ semantics of the expression, in which `Nat` is infinite.
+//! If no such result can be computed, evaluation is [`evaluate::Stuck`]; it never guesses. Only
+//! [`evaluate::Bounds::Bounded`] relaxes this, and it records where it did.
 #![warn(clippy::disallowed_methods)]
 
 pub mod behaviour;

@@ -1,8 +1,8 @@
-//! Replay: whether two states really are a counterexample, by the module's own theorem.
+//! Replays a candidate counterexample against the theorem that it is supposed to refute.
 //!
-//! Soundness: the question is put afresh from the typed module, not taken from whoever found the states. It is
-//! confirmed only if the strict evaluator says that every assumption and everything known before is true, that
-//! the step is one of the specification's, and that what the theorem claims is false.
+//! Soundness: the formulas are taken from the typed module, not from the search that found the states. The
+//! candidate is confirmed only if the strict evaluator finds that all assumptions and hypotheses are true,
+//! that the step satisfies the specification, and that the theorem's conclusion is false.
 
 use lang::print_typed;
 use lang::typed::{Expr, ExprKind, Fact, FactKind, Module};
@@ -13,66 +13,67 @@ use crate::evaluate::{Bounds, Evaluator, Moment, Stuck};
 use crate::instance::Instance;
 use crate::value::State;
 
-/// States that may refute a theorem, on an instance.
+/// A candidate counterexample: an instance with up to two states.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Counterexample {
-    /// What sorts and constants are.
+    /// The interpretation of the sorts and constants.
     pub instance: Instance,
-    /// The state before the step, or the only state; none if the claim is about constants.
+    /// The state before the step, or the only state; `None` if the theorem is about constants only.
     pub before: Option<State>,
     /// The state after the step, if there is one.
     pub after: Option<State>,
 }
 
-/// What is to be refuted of a theorem.
+/// The part of a theorem's proof that a counterexample refutes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Subject {
     /// `Init => P`.
     Initiation,
-    /// `[Next]_vars` implies what the theorem says of steps, with invariants of the same specification known before.
+    /// `[Next]_vars` implies the theorem's step property, assuming earlier invariants of the same
+    /// specification.
     Simulation,
-    /// `P /\ [Next]_vars => P'`, with earlier invariants of the same specification known before.
+    /// `P /\ [Next]_vars => P'`, assuming earlier invariants of the same specification.
     Consecution,
-    /// The formula itself; of `Spec => []P`, that earlier invariants of the same specification imply `P`.
+    /// The formula itself or, for `Spec => []P`, that earlier invariants of the same specification imply `P`.
     Implication,
 }
 
-/// What part a formula plays in a counterexample.
+/// The role of a formula in a counterexample.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Part {
-    /// An assumption, or an axiom: to be true.
+    /// An assumption or axiom, which must be true.
     Assumption,
-    /// What is known of the state before: to be true.
+    /// A hypothesis about the first state, which must be true.
     Before,
-    /// The step: to be true.
+    /// The next-state relation, which must be true.
     Step,
-    /// What is claimed: to be false.
+    /// The conclusion, which must be false.
     Claim,
 }
 
-/// What came of a replay.
+/// The result of a replay.
 #[derive(Clone, Debug)]
 pub enum Replay {
-    /// It is a counterexample: these of the formulas that are claimed are false.
+    /// The candidate is a counterexample.
     Confirmed {
-        /// The false ones; those about the state after are written about the state before, not primed.
+        /// The false conclusions. Those about the state after the step are given without primes.
         falsified: Vec<Expr>,
     },
-    /// It is none: the formula has not got the truth value that its part needs.
+    /// The candidate is rejected: a formula does not have the required truth value.
     Denied {
-        /// The part.
+        /// The role of that formula.
         part: Part,
         /// The first such formula.
         formula: Expr,
     },
-    /// Nothing speaks against it, but these formulas could not be evaluated.
+    /// No formula rejects the candidate, but some could not be evaluated.
     Open {
-        /// What part each plays, and why it has no truth value.
+        /// The role of each such formula, and why it is stuck.
         stuck: Vec<(Part, Stuck)>,
     },
 }
 
-/// Replays a counterexample to what `subject` says of a theorem, the `fact`-th of the module.
+/// Replays a counterexample to the `subject` part of the theorem with index `fact`.
 pub fn replay(module: &Module, fact: usize, subject: Subject, counterexample: &Counterexample) -> Replay {
     let evaluator = Evaluator::new(module, &counterexample.instance, Bounds::Strict);
     let now = Moment { now: counterexample.before.as_ref(), next: None };
@@ -160,7 +161,7 @@ impl Judge<'_> {
         }
     }
 
-    /// The answer, given whether each formula that is claimed is true.
+    /// Computes the result from the truth value of each conclusion.
     fn conclude(mut self, claimed: Vec<(Expr, Result<bool, Stuck>)>) -> Replay {
         if let Some((part, formula)) = self.denied {
             return Replay::Denied { part, formula };
@@ -175,7 +176,7 @@ impl Judge<'_> {
                 Err(why) => stuck.push((Part::Claim, why)),
             }
         }
-        // One false conjunct suffices, whatever the others are.
+        // One false conjunct suffices, even if others are stuck.
         if falsified.is_empty() {
             self.stuck.append(&mut stuck);
         }
@@ -187,7 +188,7 @@ impl Judge<'_> {
     }
 }
 
-/// Whether a fact is taken for granted by everybody.
+/// Whether a fact is assumed without proof.
 fn is_assumed(fact: &Fact) -> bool {
     match fact.kind {
         FactKind::Assumption | FactKind::Axiom => true,
@@ -195,8 +196,8 @@ fn is_assumed(fact: &Fact) -> bool {
     }
 }
 
-/// What theorems before this one claim of the same specification. What they say is enabled is left out: there is no
-/// proof rule for it, so that nothing rests on it.
+/// The invariants that earlier theorems state for the same specification. Those with `ENABLED` are omitted:
+/// there is no proof rule for it, so no proof depends on them.
 pub fn earlier_invariants(module: &Module, fact: usize, of: &Behaviour) -> Vec<Expr> {
     let wanted = text(module, of);
     let earlier = module.facts[..fact].iter().filter(|earlier| !is_assumed(earlier));

@@ -1,13 +1,13 @@
-//! Explicit-state search: all states that a behaviour reaches on an instance, the nearest first.
+//! Explicit-state search of the states that a specification reaches in an instance.
 //!
-//! Invariant: a state that is reported was reached by steps of the behaviour; its trace is found again from the
-//! initial states, and [`confirm()`] asks the strict evaluator about each of its steps. What is said of all states
-//! holds only if the search was [`End::Exhausted`], and then of this instance, as far as infinite sets are read
-//! as its integers.
+//! Invariant: every reported state was reached by steps of the specification. Its trace is reconstructed from
+//! an initial state, and [`confirm_trace`] checks each step with the strict evaluator. A result covers all
+//! states only if the search ended with [`SearchEnd::Exhausted`], and then only for this instance, with
+//! infinite sets restricted to its integers.
 //!
-//! NOTE(real-states): with symmetry, one state stands for all states of its orbit. It is the one that was met
-//! first, as it was met, and its successors are its own; so chains of states are behaviours as they stand, and
-//! nothing has to be permuted back.
+//! NOTE(real-states): under symmetry reduction, one state represents its whole orbit. It is the first one
+//! visited, stored without permutation, and its successors are computed from it. Chains of stored states are
+//! therefore real traces, and nothing has to be permuted back.
 
 mod breadth;
 mod confirm;
@@ -41,80 +41,80 @@ pub use sample::{Sample, sample};
 pub use swarm::Swarm;
 pub use visited::Visited;
 
-/// What is expected to hold in every state.
+/// A state predicate that is expected to be an invariant.
 #[derive(Clone, Debug)]
 pub struct Predicate {
-    /// Its name: that of an operator, with the position of a conjunct.
+    /// Its name: that of an operator, followed by the position of the conjunct.
     pub name: String,
     /// The formula.
     pub formula: Expr,
-    /// Whether it speaks of a state; otherwise one look is enough.
+    /// Whether it depends on the state. If not, one evaluation suffices.
     pub reads_state: bool,
 }
 
-/// What is searched.
+/// The input of a search.
 #[derive(Clone, Copy)]
 pub struct Task<'a> {
-    /// The behaviour.
+    /// The specification.
     pub steps: &'a Steps<'a>,
     /// The instance.
     pub instance: &'a Instance,
-    /// What is checked of each state.
+    /// The predicates to check in each state.
     pub predicates: &'a [Predicate],
 }
 
-/// When to give up.
+/// The limits of a search.
 #[derive(Clone, Copy)]
 pub struct Limits<'a> {
-    /// So many states.
+    /// The maximum number of states.
     pub states: usize,
-    /// So many steps from an initial state.
+    /// The maximum number of steps from an initial state.
     pub depth: usize,
-    /// Asked now and then; ends the search.
+    /// Polled periodically; returning a limit ends the search.
     pub stop: &'a (dyn Fn() -> Option<Limit> + Sync),
 }
 
 /// How a search ended.
 #[derive(Clone, Debug)]
 pub enum End {
-    /// Every reachable state was seen.
+    /// Every reachable state was visited.
     Exhausted,
-    /// Some were not.
+    /// The search stopped at a limit.
     Limited(Limit),
-    /// A predicate is false in the last state.
+    /// A predicate is false in the last state of the trace.
     Violated {
-        /// Which, by its position in the task.
+        /// The index of the predicate in the task.
         predicate: usize,
-        /// How that state is reached.
+        /// The trace to the violating state.
         trace: Trace,
     },
-    /// The steps from the last state, or the initial states, could not be found.
+    /// The initial states, or the successors of a state, could not be computed.
     Failed {
-        /// Why.
+        /// The error.
         trouble: Trouble,
-        /// How that state is reached; without states if it is about the initial states.
+        /// The trace to that state; empty if the initial states could not be computed.
         trace: Trace,
     },
 }
 
-/// The beginning of a behaviour.
+/// A finite prefix of a behavior.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Trace {
-    /// The states; the first is an initial one.
+    /// The states, starting with an initial state.
     pub states: Vec<State>,
-    /// The step after each state but the last.
+    /// The label of each step.
     pub labels: Vec<Label>,
 }
 
 impl<'a> Task<'a> {
-    /// A task without predicates.
+    /// Creates a task without predicates.
     pub fn unchecked(steps: &'a Steps<'a>, instance: &'a Instance) -> Self {
         Self { steps, instance, predicates: &[] }
     }
 }
 
 impl Trace {
-    /// These states with the steps between them; nothing if there is no step from one to the next.
+    /// Builds a trace by labeling the steps between these states. Returns `None` if some pair is not a step.
     pub fn through(stepper: &Stepper<'_>, states: Vec<State>) -> Option<Self> {
         let label = |pair: &[State]| Some(stepper.steps().label(&stepper.step_to(&pair[0], &pair[1])?));
         let labels = states.windows(2).map(label).collect::<Option<_>>()?;
@@ -122,23 +122,23 @@ impl Trace {
     }
 }
 
-/// What came of a search.
+/// The result of a breadth-first search.
 #[derive(Clone, Debug)]
 pub struct Found {
     /// How it ended.
     pub end: End,
-    /// How many states were seen, up to symmetry.
+    /// The number of states visited, up to symmetry.
     pub states: usize,
-    /// How many steps were taken.
+    /// The number of transitions taken.
     pub transitions: u64,
-    /// How many steps from an initial state the farthest state is.
+    /// The greatest distance of a visited state from an initial state.
     pub depth: usize,
-    /// A state without steps, if one was met.
+    /// A trace to a deadlock, if one was found.
     pub deadlock: Option<Trace>,
-    /// Predicates that could not be evaluated in some state, with the reason.
+    /// The predicates that could not be evaluated in some state, by index, with the reason.
     pub unsettled: BTreeMap<usize, Stuck>,
-    /// Where infinite sets were read as the instance's integers.
+    /// The locations at which an infinite set was restricted to the instance's integers.
     pub bounded: BTreeSet<Span>,
-    /// How many permutations were used.
+    /// The number of permutations used for symmetry reduction.
     pub permutations: usize,
 }

@@ -1,6 +1,6 @@
-//! Values as TLA+ text.
+//! Prints values as TLA+ text.
 //!
-//! Invariant: different elements have different names, and none has the name of another constant.
+//! Invariant: distinct elements have distinct names, and no element has the name of an unrelated constant.
 
 use std::cmp::Ordering;
 use std::fmt::Write as _;
@@ -12,7 +12,7 @@ use lang::typed::{LocalId, Module};
 use crate::instance::{Constant, Instance};
 use crate::value::{Families, Infinite, Sparse, State, Value};
 
-/// The names of a module's elements on an instance.
+/// Prints values, using a name for each element of an instance.
 #[derive(Clone, Debug)]
 pub struct Names<'m> {
     module: &'m Module,
@@ -20,8 +20,8 @@ pub struct Names<'m> {
 }
 
 impl<'m> Names<'m> {
-    /// An element that is the value of a constant has the constant's name; others have the first letter of their
-    /// sort and a number.
+    /// Names the elements. The value of a constant gets the constant's name; any other element gets the first
+    /// letter of its sort and a number.
     pub fn new(module: &'m Module, instance: &Instance) -> Self {
         let mut taken: Vec<String> = module.constants.iter().map(|symbol| symbol.name.clone()).collect();
         taken.extend(module.variables.iter().map(|symbol| symbol.name.clone()));
@@ -59,7 +59,7 @@ impl<'m> Names<'m> {
         Self { module, elements }
     }
 
-    /// Elements with the given names.
+    /// Creates a printer with the given element names.
     pub fn given(module: &'m Module, elements: IdVec<SortId, Vec<String>>) -> Self {
         Self { module, elements }
     }
@@ -81,19 +81,19 @@ impl<'m> Names<'m> {
         name.cloned().unwrap_or_else(|| format!("element{}", element + 1))
     }
 
-    /// A value.
+    /// Prints a value.
     pub fn value(&self, value: &Value) -> String {
         let mut out = String::new();
         self.write(value, &mut out);
         out
     }
 
-    /// The name of a bound name.
+    /// The name of a bound variable.
     pub fn local(&self, local: LocalId) -> &str {
         &self.module.locals[local].name
     }
 
-    /// The variables of a state and their values, a line for each: `/\ x = 1`.
+    /// Prints a state, with one line per variable: `/\ x = 1`.
     pub fn state(&self, state: &State) -> Vec<String> {
         let variables = self.module.variables.iter().zip(&**state);
         variables.map(|(symbol, value)| format!("/\\ {} = {}", symbol.name, self.value(value))).collect()
@@ -103,7 +103,7 @@ impl<'m> Names<'m> {
         self.write_with(value, None, out);
     }
 
-    /// Writes a value, with a name in one place of it.
+    /// Writes a value. If `named` is given, its name replaces the part at its path.
     fn write_with(&self, value: &Value, named: Option<(&[usize], &str)>, out: &mut String) {
         if let Some(([], name)) = named {
             out.push_str(name);
@@ -191,7 +191,7 @@ impl<'m> Names<'m> {
         if exceptions.is_empty() { usual } else { format!("[{usual} EXCEPT {}]", exceptions.join(", ")) }
     }
 
-    /// `{<<0, 1>>} \cup {<<a, n>> : n \in Nat}`
+    /// Writes an infinite set, such as `{<<0, 1>>} \cup {<<a, n>> : n \in Nat}`.
     fn families(&self, set: &Families, out: &mut String) {
         if !set.others().is_empty() {
             out.push('{');
@@ -211,7 +211,7 @@ impl<'m> Names<'m> {
         }
     }
 
-    /// A name for numbers that nothing else in the module has.
+    /// A name for an integer variable that is not declared in the module.
     fn number(&self) -> &'static str {
         let is_taken = |name: &str| {
             self.module.constants.iter().any(|symbol| symbol.name == name)

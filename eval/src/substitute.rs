@@ -1,13 +1,13 @@
-//! Putting expressions in the place of bound names.
+//! Substitutes expressions for bound variables.
 //!
-//! Invariant: nothing is captured. Every binder of a module has an id of its own, and what is substituted comes
-//! from outside of the definition whose parameters it stands for, so that it never mentions what is bound there.
+//! Invariant: no variable is captured. Every binder in a module has a unique id, and an argument comes from
+//! outside the definition whose parameter it replaces, so it never mentions a variable bound there.
 
 use std::collections::BTreeMap;
 
 use lang::typed::{Binder, Expr, ExprKind, LocalId};
 
-/// The expression with these names replaced.
+/// Replaces the variables in `values` throughout an expression.
 pub fn substitute(expr: &Expr, values: &BTreeMap<LocalId, Expr>) -> Expr {
     use ExprKind as K;
     let one = |part: &Expr| substitute(part, values);

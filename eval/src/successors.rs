@@ -1,12 +1,13 @@
-//! An interpreter of actions: labels for steps, and the successors that [`crate::compiled`] code cannot compute.
+//! An interpreter of actions. It labels steps, and computes the successors that [`crate::compiled`] code
+//! cannot.
 //!
-//! An action is read as a way to find next states: `x' = e` and `x' \in S` give variables their values,
-//! disjunctions and `\E` are choices, and whatever else there is must hold. The order of conjuncts does not
-//! matter: a conjunct that reads `x'` waits until `x'` has a value.
+//! An action is executed to find next states: `x' = e` and `x' \in S` assign variables, disjunctions and `\E`
+//! branch, and everything else is a guard. The order of conjuncts does not matter, because a conjunct that
+//! reads `x'` is deferred until `x'` is assigned.
 //!
-//! Invariant: the states that are found are exactly those that the formula allows. Where a variable gets no value,
-//! the formula allows infinitely many, and that is an error ([`Trouble::NotAssigned`]), not a state. Only where
-//! names range over infinite sets ([`Stepper::bounded_at`]) the states are those for the instance's integers.
+//! Invariant: the states found are exactly those that the formula allows. An unassigned variable would allow
+//! infinitely many, so it is an error ([`SuccessorError::NotAssigned`]). As the only exception, variables
+//! that range over infinite sets are restricted to the instance's integers ([`Stepper::bounded_at`]).
 
 mod draw;
 mod enabled;
@@ -29,7 +30,7 @@ pub use walk::Stepper;
 pub(crate) use enabled::Enabling;
 pub use reads::{Reads, Variables};
 
-/// A behaviour, prepared for stepping through it.
+/// A specification, prepared for computing initial states and successors.
 #[derive(Debug)]
 pub struct Steps<'m> {
     module: &'m Module,
@@ -38,50 +39,50 @@ pub struct Steps<'m> {
     formulas: (Expr, Expr),
     init_span: Span,
     next_span: Span,
-    /// The named parts of the next-state action; the first is the whole.
+    /// The named subactions of the next-state relation. The first is the whole relation.
     pub actions: IdVec<ActionId, Action>,
 }
 
 /// A step to a next state.
 #[derive(Clone, Debug)]
 pub struct Transition {
-    /// The state after it.
+    /// The next state.
     pub state: State,
-    /// The innermost named part of the next-state action that allows it.
+    /// The innermost named subaction that allows the step.
     pub action: ActionId,
-    /// The names that were bound when that part was entered.
+    /// The variables in scope on entry to that subaction.
     at: Env,
-    /// The values that were taken for names bound by `\E`.
+    /// The values chosen for variables bound by `\E`.
     taken: Env,
 }
 
-/// How a step is shown: the action with its arguments, and what else was chosen.
+/// The description of a step: the action, its arguments, and other chosen values.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Label {
     /// The action's name.
     pub action: String,
     /// Its parameters with their values, in order.
     pub args: Vec<(String, Value)>,
-    /// Other names bound by `\E`, with the values that were taken, in order.
+    /// The other variables bound by `\E`, with their chosen values, in order.
     pub taken: Vec<(String, Value)>,
-    /// Where the action is defined.
+    /// The location of the action's definition.
     pub span: Span,
 }
 
-/// Why states cannot be found.
+/// An error in computing initial states or successors.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Trouble {
-    /// A part has no value.
+    /// A subexpression cannot be evaluated.
     #[error("{}", .0.why)]
     Stuck(Stuck),
-    /// A variable gets no value.
-    #[error("a variable gets no value")]
+    /// A variable is not assigned a value.
+    #[error("a variable is not assigned a value")]
     NotAssigned {
-        /// Which variable.
+        /// The unassigned variable.
         variable: VariableId,
         /// The action, or the initial predicate.
         within: Span,
-        /// What reads the variable before it has a value, if that is where the search ends.
+        /// The expression that reads the unassigned variable, if one was waiting for it.
         read_at: Option<Span>,
     },
 }
@@ -93,7 +94,7 @@ impl From<Stuck> for Trouble {
 }
 
 impl<'m> Steps<'m> {
-    /// Prepares a behaviour.
+    /// Builds the execution plans of a specification.
     pub fn new(module: &'m Module, behaviour: &Behaviour) -> Self {
         let reads = Reads::new(module);
         let (init, next) = formulas(module, behaviour);
@@ -123,21 +124,22 @@ impl<'m> Steps<'m> {
         &self.formulas
     }
 
-    /// How a step is shown.
+    /// Builds the label of a transition.
     pub fn label(&self, transition: &Transition) -> Label {
         let action = &self.actions[transition.action];
         let name = |local: LocalId| self.module.locals[local].name.clone();
         let with_values = |local: &LocalId| Some((name(*local), transition.at.get(*local)?.clone()));
         let args: Vec<(String, Value)> = action.params.iter().filter_map(with_values).collect();
         let taken = transition.taken.iter().map(|(local, value)| (name(local), value.clone()));
-        // What was taken for an argument is told already.
+        // Omit chosen values that already appear as arguments.
         let mut taken: Vec<(String, Value)> = taken.filter(|pair| !args.contains(pair)).collect();
         taken.reverse();
         Label { action: action.name.clone(), args, taken, span: action.span }
     }
 }
 
-/// A behaviour as two formulas: one about the first state, one about steps that change something.
+/// Converts a specification to an initial predicate and a next-state action. The action may omit stuttering
+/// steps.
 pub fn formulas(module: &Module, behaviour: &Behaviour) -> (Expr, Expr) {
     let init = conjunction(&behaviour.init, behaviour);
     let next: Vec<Expr> =
@@ -145,7 +147,7 @@ pub fn formulas(module: &Module, behaviour: &Behaviour) -> (Expr, Expr) {
     (init, conjunction(&next, behaviour))
 }
 
-/// `[A]_v`: `A`, if what `v` stands for is the whole state, since nothing then changes in a step that leaves `v`.
+/// Builds `[A]_v`, or just `A` if `v` covers all variables, since the other steps are then stuttering steps.
 fn step(module: &Module, action: &Expr, subscript: &Expr) -> Expr {
     let kept = plan::variables_of(module, subscript).unwrap_or_default();
     if module.variables.ids().all(|variable| kept.contains(&variable)) {

@@ -73,7 +73,7 @@ pub(crate) struct Known {
 pub(crate) type Table = IndexMap<(ConstantId, Vec<V>), V>;
 
 /// The context of symbolic evaluation, which translates expressions into a circuit.
-#[allow(clippy::struct_excessive_bools, reason = "each says how something else is read")]
+#[allow(clippy::struct_excessive_bools, reason = "the flags are independent")]
 pub(crate) struct Builder<'m> {
     pub(crate) module: &'m Module,
     pub(crate) size: Size,

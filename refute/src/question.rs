@@ -80,8 +80,8 @@ pub enum Why {
 impl std::fmt::Display for Why {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.write_str(match self {
-            Why::Budget => "the budget was used up",
-            Why::Unconfirmed => "what looked like a counterexample could not be confirmed",
+            Why::Budget => "the search budget ran out",
+            Why::Unconfirmed => "a candidate counterexample could not be confirmed",
         })
     }
 }

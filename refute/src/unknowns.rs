@@ -1,6 +1,6 @@
 //! Creates the unknown constants and variables from their type constraints (`x = e`, `x \in S`,
 //! `x \subseteq S`).
-#![allow(clippy::wildcard_enum_match_arm, reason = "few formulas tell where a name lies")]
+#![allow(clippy::wildcard_enum_match_arm, reason = "few formulas are type constraints")]
 
 use lang::typed::{ConstantId, Expr, ExprKind, Module, Time, VariableId};
 

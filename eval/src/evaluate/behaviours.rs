@@ -31,7 +31,7 @@ impl Evaluator<'_> {
 }
 
 impl Run<'_> {
-    #[expect(clippy::wildcard_enum_match_arm, reason = "few formulas speak of behaviours step by step")]
+    #[expect(clippy::wildcard_enum_match_arm, reason = "few temporal formulas apply to a single step")]
     fn seen(&mut self, e: &Expr, view: View) -> Result<bool, Stuck> {
         if !is_temporal(self.module, e) {
             return match view {

@@ -173,7 +173,7 @@ impl Run<'_> {
     }
 
     /// A member of `S` that falsifies `S \subseteq T` or `S \in SUBSET T`.
-    #[expect(clippy::wildcard_enum_match_arm, reason = "only these speak of members")]
+    #[expect(clippy::wildcard_enum_match_arm, reason = "only these forms test membership")]
     pub(super) fn stranger(&mut self, e: &Expr) -> Option<Value> {
         let (a, b) = match &e.kind {
             ExprKind::SubsetEq(a, b) => (a, self.eval(b).ok()?),

@@ -14,7 +14,7 @@ impl Run<'_> {
     /// Whether a formula is true.
     #[expect(
         clippy::wildcard_enum_match_arm,
-        reason = "what else is a formula has a value like any expression"
+        reason = "other formulas are evaluated as terms"
     )]
     pub(super) fn truth(&mut self, e: &Expr) -> Result<bool, Stuck> {
         match &e.kind {

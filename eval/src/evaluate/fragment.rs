@@ -330,7 +330,7 @@ impl<'a> Analysis<'a> {
         Some((Facts { rank, moves: inner.moves || all.moves, ..inner }, all))
     }
 
-    #[expect(clippy::wildcard_enum_match_arm, reason = "what is not listed is not generic")]
+    #[expect(clippy::wildcard_enum_match_arm, reason = "other forms are not generic")]
     fn kind(&mut self, e: &Expr, moves: bool) -> Option<Facts> {
         match &e.kind {
             ExprKind::Bool(_) | ExprKind::Str(_) => Some(Facts::CONSTANT),

@@ -1,7 +1,7 @@
-//! What a constant may be: values of a sort over a few elements, the most natural ones first.
+//! Enumerates candidate values for constants, most natural first.
 //!
-//! The order is a matter of taste, not of truth: whole sets before their parts, families of sets that treat all
-//! elements alike before others, large numbers before small ones.
+//! The order is a heuristic and does not affect soundness: full sets come before their subsets, symmetric
+//! sets of sets before asymmetric ones, and large numbers before small ones.
 
 use std::cell::RefCell;
 
@@ -11,39 +11,41 @@ use lang::typed::Module;
 
 use crate::value::{Infinite, Value};
 
-/// More candidates than these are not listed.
+/// The maximum number of candidates in a list.
 const MAX: usize = 4096;
-/// How long sequences are.
+/// The maximum length of a sequence.
 const MAX_LENGTH: usize = 4;
-/// How deep records lie in records of their own sort.
+/// The maximum nesting depth of a recursive record sort.
 const MAX_DEPTH: usize = 2;
 
-/// How many strings of its own, or negative numbers, a set has.
+/// The maximum number of fresh strings, or of negative numbers, in a set.
 const MAX_OWN: i64 = 4;
 
-/// What candidates are made of.
+/// The inputs for enumerating candidate values.
 pub(super) struct Material<'m> {
     pub(super) module: &'m Module,
-    /// How many elements sets of constants have at most; a sort may have more (see `Sizes::members`).
+    /// The maximum size of a constant set of each sort. The sort may have more elements (see
+    /// `Sizes::members`).
     pub(super) members: &'m IdVec<SortId, u32>,
-    /// How many elements each sort has.
+    /// The number of elements of each sort.
     pub(super) sizes: &'m IdVec<SortId, u32>,
     pub(super) integers: std::ops::RangeInclusive<i64>,
-    /// The strings in the module's text.
+    /// The string literals of the module.
     pub(super) strings: Vec<Value>,
-    /// The records that are being made: their fields may be of their own sort.
+    /// The record sorts under construction, to limit recursion.
     pub(super) outer: RefCell<Vec<RecordId>>,
 }
 
 impl Material<'_> {
-    /// Values of a sort. Not all of them, where there are too many.
+    /// Enumerates values of a sort, up to a limit.
     pub(super) fn values(&self, sort: &Sort) -> Vec<Value> {
         let mut values = match sort {
             Sort::Bool => vec![Value::Bool(true), Value::Bool(false)],
             Sort::Int => self.integers.clone().rev().take(MAX).map(Value::Int).collect(),
             Sort::Str => self.strings.clone(),
-            // Elements that no constant set has come first: what is declared by itself is meant to be apart. Then the last
-            // ones, so that the others keep their numbers.
+            // Elements outside every constant set come first, since a separately declared constant is usually
+            // a model value. The others follow in descending order, so that the unnamed ones keep their
+            // numbers.
             Sort::Uninterpreted(id) => {
                 let members = self.members[*id];
                 let elements = (members..self.sizes[*id]).chain((0..members).rev());
@@ -95,8 +97,8 @@ impl Material<'_> {
         values
     }
 
-    /// For a constant that stands beside strings, as processes do where a lock is `"free"` or one of them: strings that the
-    /// module does not have, and that are called after the constant.
+    /// Builds a fresh string, or a set of them, named after a constant. This suits constants that are
+    /// compared with strings, as when a lock is either `"free"` or a process.
     pub(super) fn own_strings(&self, name: &str, sort: &Sort) -> Option<Value> {
         let text = |text: String| Some(Value::Str(text.into())).filter(|own| !self.strings.contains(own));
         if *sort == Sort::Str {
@@ -107,7 +109,7 @@ impl Material<'_> {
         (*sort == Sort::Set(Sort::Str.into())).then(|| Value::set(members))
     }
 
-    /// The values that a set of this sort has if it has as many as it can.
+    /// The elements of the largest constant set of this sort.
     fn members(&self, sort: &Sort) -> Vec<Value> {
         match sort {
             Sort::Uninterpreted(id) => {
@@ -126,13 +128,14 @@ impl Material<'_> {
         }
     }
 
-    /// The whole set, then its parts, the larger first; for numbers also `Nat`, `Int`, and sets with negative ones.
+    /// Enumerates sets, largest first. For integers it includes `Nat`, `Int` and sets with negative numbers.
     fn sets(&self, element: &Sort) -> Vec<Value> {
         let mut sets = parts(&self.members(element), MAX);
         if matches!(element, Sort::Int) {
             sets.insert(1.min(sets.len()), Value::Whole(Infinite::Nat));
             sets.push(Value::Whole(Infinite::Int));
-            // Before the empty set, so that an assumption such as `S \cap Nat = {}` leaves more than that.
+            // These precede the empty set, so that an assumption such as `S \cap Nat = {}` gets a nonempty
+            // solution first.
             let n_members = (*self.integers.end()).clamp(1, MAX_OWN);
             let negative = (1..=n_members).rev().map(|n| Value::set((-n..0).map(Value::Int)));
             let mixed = Value::set((-1..n_members).map(Value::Int));
@@ -142,8 +145,8 @@ impl Material<'_> {
         sets
     }
 
-    /// Families of sets. First all sets of one size, the smallest size first; then all sets of a size or larger;
-    /// then those of several sizes; these treat all elements alike. Then the others, small families first.
+    /// Enumerates sets of sets. The symmetric ones come first: all sets of size `k`, then all sets of size at
+    /// least `k`, then other combinations of sizes. The asymmetric ones follow, smallest first.
     fn families(&self, inner: &Sort) -> Vec<Value> {
         let universe = self.members(inner);
         let n = universe.len();
@@ -176,10 +179,10 @@ impl Material<'_> {
     }
 }
 
-/// All subsets of a set, the larger first, not more than `max`.
+/// Enumerates subsets, largest first, up to `max`.
 fn parts(set: &[Value], max: usize) -> Vec<Value> {
     if set.len() > 12 {
-        // Too many: the whole, the parts without one, and nothing.
+        // There are too many, so take only the full set, those that lack one element, and the empty set.
         let without = |left: usize| {
             Value::set(set.iter().enumerate().filter(|(at, _)| *at != left).map(|(_, item)| item.clone()))
         };
@@ -188,7 +191,7 @@ fn parts(set: &[Value], max: usize) -> Vec<Value> {
     }
     let mut parts: Vec<Vec<Value>> = (0..1_usize << set.len())
         .map(|bits| {
-            // The first elements are in the first parts.
+            // Among subsets of equal size, those with the first elements come first.
             let chosen = set.iter().enumerate().filter(|(bit, _)| bits >> bit & 1 == 1);
             chosen.map(|(_, item)| item.clone()).collect()
         })
@@ -198,7 +201,7 @@ fn parts(set: &[Value], max: usize) -> Vec<Value> {
     parts.into_iter().map(Value::set).collect()
 }
 
-/// Functions from a domain to some values: the constant ones, then the others, as far as they are not too many.
+/// Enumerates functions from `domain` to `values`, constant functions first, up to a limit.
 fn functions(domain: &[Value], values: &[Value]) -> Vec<Value> {
     let constant = values
         .iter()
@@ -211,13 +214,13 @@ fn functions(domain: &[Value], values: &[Value]) -> Vec<Value> {
     unique.into_iter().take(MAX).collect()
 }
 
-/// Sequences of some values, the longest first.
+/// Enumerates sequences of the given values, longest first.
 fn sequences(longest: usize, values: &[Value]) -> impl Iterator<Item = Value> {
     let values = &values[..values.len().min(MAX_LENGTH + 1)];
     (0..=longest).rev().flat_map(move |length| product(&vec![values.to_vec(); length])).map(Value::sequence)
 }
 
-/// One value out of each column, in all ways, as far as they are not too many.
+/// The Cartesian product of the columns, up to a limit.
 pub(super) fn product(columns: &[Vec<Value>]) -> Vec<Vec<Value>> {
     let mut rows: Vec<Vec<Value>> = vec![Vec::new()];
     for column in columns {

@@ -1,5 +1,5 @@
-//! Instances at random. A mistake shows on some instances only: with four nodes, with one value, where `CHOOSE` takes
-//! another element. And it shows soonest on the smallest of these.
+//! Random instances. A bug may appear only in some instances, for example with four nodes, a single value, or
+//! a different `CHOOSE`, and it is found fastest in the smallest of them.
 
 use lang::sort::{Sort, SortId};
 use lang::typed::{Expr, ExprKind, Module};
@@ -8,17 +8,18 @@ use super::enumerate::all_expressions;
 use super::{Instance, Sizes, instances_until};
 use crate::dice::Dice;
 
-/// How many members constant sets have.
+/// The distribution of the sizes of constant sets.
 const MEMBERS: [u32; 6] = [1, 2, 2, 3, 3, 4];
-/// The greatest integer.
+/// The distribution of the largest integer.
 const HIGHEST: [i64; 5] = [1, 2, 2, 3, 4];
-/// Among how many of the most natural instances one is taken.
+/// The distribution of the number of most natural instances from which one is picked.
 const AMONG: [usize; 4] = [1, 1, 6, 60];
 
-/// How many names steps may use up.
+/// The number of elements of a sort that supplies fresh identifiers.
 pub const SUPPLY: u32 = 11;
 
-/// An instance that satisfies the module's assumptions, unless it `is_over` first; the same one for the same seed.
+/// Picks a random instance that satisfies the module's assumptions, unless `is_over` ends the search first.
+/// The result is determined by the seed.
 pub fn drawn(module: &Module, seed: u64, is_over: &dyn Fn() -> bool) -> Option<Instance> {
     let dice = Dice::new(seed);
     let most = *dice.pick(&MEMBERS)?;
@@ -33,7 +34,8 @@ pub fn drawn(module: &Module, seed: u64, is_over: &dyn Fn() -> bool) -> Option<I
     Some(instance)
 }
 
-/// An instance with enough names for long behaviours and `size` elements of all else, if steps seem to use up names.
+/// Builds an instance with enough fresh identifiers for long traces, and `size` elements of every other sort.
+/// Returns `None` if steps do not appear to consume identifiers.
 pub fn roomy(module: &Module, size: u32, is_over: &dyn Fn() -> bool) -> Option<Instance> {
     let mut sizes = Sizes::all(module, size, 0..=i64::from(size.max(3)) - 1);
     let supplies: Vec<SortId> =
@@ -45,8 +47,8 @@ pub fn roomy(module: &Module, size: u32, is_over: &dyn Fn() -> bool) -> Option<I
     Some(instances_until(module, &sizes, is_over).find(|found| found.unsettled.is_empty())?.instance)
 }
 
-/// Whether elements of a sort are wanted that a variable does not hold yet, and nothing ranges over sets of them, as over
-/// quorums.
+/// Whether a sort appears to supply fresh identifiers: the module asks for an element outside a set variable,
+/// and never binds a variable to a set of this sort, as it would for quorums.
 fn is_supply(module: &Module, sort: SortId) -> bool {
     let set = Sort::Set(Sort::Uninterpreted(sort).into());
     let is_used = |e: &Expr| e.sort == set && matches!(e.kind, ExprKind::Variable(..));

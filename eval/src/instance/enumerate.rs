@@ -1,10 +1,11 @@
-//! Instances that satisfy a module's assumptions, for given sizes.
+//! Enumerates the instances of given sizes that satisfy a module's assumptions, by backtracking.
 //!
-//! Constants get their values one by one, and an assumption is looked at as soon as all constants in it have one.
-//! An assumption `c = e` or `c \in e` gives `c` the value, or one of the values, of `e`, after the constants in `e`.
+//! Constants are assigned one at a time, and an assumption is checked as soon as all its constants have
+//! values. An assumption `c = e` or `c \in e` supplies the candidates for `c`, which is assigned after the
+//! constants in `e`.
 //!
-//! Invariant: an instance that is given out makes every assumption and axiom true, as far as they can be evaluated;
-//! [`Found::unsettled`] names the others.
+//! Invariant: a returned instance satisfies every assumption and axiom that can be evaluated;
+//! [`EnumeratedInstance::undecided`] lists the others.
 
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -19,31 +20,31 @@ use super::{Choices, Constant, Instance};
 use crate::evaluate::{Bounds, Evaluator, Moment};
 use crate::value::{Sparse, Value};
 
-/// How large instances are.
+/// The size parameters of an instance.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Sizes {
-    /// How many elements the largest constant set of a sort has. Where constants that are elements have to lie
-    /// outside of it, the sort has more elements.
+    /// The size of the largest constant set of each sort. The sort has more elements if scalar constants must
+    /// lie outside that set.
     pub members: IdVec<SortId, u32>,
     /// The instance's integers.
     pub integers: RangeInclusive<i64>,
-    /// Constants whose value is given.
+    /// Constants with fixed values.
     pub given: BTreeMap<ConstantId, Constant>,
 }
 
-/// An instance, and what could not be said of it.
+/// An instance, with the assumptions that could not be decided for it.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Found {
     /// The instance.
     pub instance: Instance,
-    /// The assumptions, by position among the module's facts, that could not be evaluated in the strict reading;
-    /// they are true, or could not be evaluated either, if infinite sets are read as the instance's integers.
+    /// The indices, among the module's facts, of the assumptions that the strict evaluator could not decide.
+    /// With infinite sets restricted to the instance's integers, they are true or still undecided.
     pub unsettled: Vec<usize>,
 }
 
 impl Sizes {
-    /// Sizes that make a first look worth its while: three elements where sets of sets are made of them (quorums),
-    /// two elsewhere.
+    /// The default sizes: three elements for a sort with a constant set of sets (quorums), and two for any
+    /// other.
     pub fn usual(module: &Module, integers: RangeInclusive<i64>) -> Self {
         let mut members = module.sorts.uninterpreted.iter().fold(IdVec::new(), |mut sizes, _| {
             sizes.push(2);
@@ -70,14 +71,15 @@ impl Sizes {
     }
 }
 
-/// The instances of these sizes that satisfy the module's assumptions, the most natural ones first: those where constants
-/// that are values of their own are no others, and where of each sort some constant set has all members, with as few more
-/// elements as can be; then the others.
+/// Enumerates the instances of these sizes that satisfy the module's assumptions, most natural first. In the
+/// most natural ones, model values are distinct, each sort has a constant set of full size, and there are as
+/// few extra elements as possible.
 pub fn instances<'m>(module: &'m Module, sizes: &'m Sizes) -> impl Iterator<Item = Found> + 'm {
     instances_until(module, sizes, &|| false)
 }
 
-/// The same, but once `is_over` there are no more: assumptions may leave few instances among very many.
+/// Like [`instances`], but ends once `is_over` returns true. The assumptions may admit only a few of very
+/// many candidates.
 pub fn instances_until<'m>(
     module: &'m Module,
     sizes: &'m Sizes,
@@ -105,13 +107,13 @@ pub fn instances_until<'m>(
 }
 
 impl Instance {
-    /// Whether the constants that a module takes to be values of their own are so.
+    /// Whether the constants that are presumed to be model values are distinct in this instance.
     pub fn keeps_apart(&self, module: &Module) -> bool {
         apart(module).into_iter().all(|pair| are_apart(&self.constants, pair))
     }
 }
 
-/// Whether an element is none of a set, or not another element.
+/// Whether the first constant is outside the second (a set), or differs from it (an element).
 fn are_apart(constants: &IdVec<ConstantId, Constant>, (one, other): (ConstantId, ConstantId)) -> bool {
     let (Constant::Value(one), Constant::Value(other)) = (&constants[one], &constants[other]) else {
         return true;
@@ -119,7 +121,7 @@ fn are_apart(constants: &IdVec<ConstantId, Constant>, (one, other): (ConstantId,
     if let Value::Set(items) = other { !items.contains(one) } else { one != other }
 }
 
-/// Whether of each sort that has constant sets one has all members.
+/// Whether each sort that has constant sets has one of full size.
 fn is_full(module: &Module, sizes: &Sizes, instance: &Instance) -> bool {
     module.sorts.uninterpreted.ids().all(|sort| {
         let sets: Vec<ConstantId> = sets_of(module, sort).collect();
@@ -137,8 +139,8 @@ fn is_whole(constant: &Constant, members: u32) -> bool {
     matches!(constant, Constant::Value(Value::Set(items)) if items.len() == members as usize)
 }
 
-/// How many elements beyond the members of sets each sort may need, the fewest first: up to one for each constant
-/// that is an element, and one if something is chosen that is in none of some sets, as `None` mostly is.
+/// Enumerates the numbers of elements that each sort may need outside its constant sets, fewest first: up to
+/// one per scalar constant, plus one if a value outside a set is chosen, as is usual for `None`.
 fn extra_elements(module: &Module) -> Vec<IdVec<SortId, u32>> {
     let beside = sorts_beside(module);
     let mut all = vec![IdVec::new()];
@@ -163,7 +165,7 @@ fn extra_elements(module: &Module) -> Vec<IdVec<SortId, u32>> {
     all
 }
 
-/// The sorts of which something is chosen that is in none of some sets: `CHOOSE v : v \notin Value`.
+/// The sorts for which the module chooses a value outside a set: `CHOOSE v : v \notin Value`.
 fn sorts_beside(module: &Module) -> BTreeSet<SortId> {
     let beside = all_expressions(module).filter_map(|expr| {
         let (ExprKind::Choose(binder, body), Sort::Uninterpreted(sort)) = (&expr.kind, &expr.sort) else {
@@ -177,33 +179,33 @@ fn sorts_beside(module: &Module) -> BTreeSet<SortId> {
     beside.collect()
 }
 
-/// A constant with what it may be.
+/// A level of the search: a constant with its remaining candidates.
 struct Level {
     constant: ConstantId,
     candidates: std::vec::IntoIter<Constant>,
 }
 
-/// A depth-first walk over the values of all constants.
+/// A depth-first search over the values of all constants.
 struct Instances<'m> {
     module: &'m Module,
     sizes: &'m Sizes,
-    /// The instance under construction; constants without a value have any.
+    /// The instance under construction. Unassigned constants hold placeholders.
     draft: Instance,
-    /// The constants in the order in which they get their values.
+    /// The constants in assignment order.
     order: Vec<ConstantId>,
-    /// For each constant, an expression that it equals, or that it is an element of.
+    /// For each constrained constant, an expression that it equals (`true`) or is an element of (`false`).
     defined: BTreeMap<ConstantId, (Expr, bool)>,
-    /// For each constant, the assumptions to look at once it has a value, by position.
+    /// For each constant, the indices of the assumptions to check once it is assigned.
     checks: BTreeMap<ConstantId, Vec<usize>>,
     strings: Vec<Value>,
     levels: Vec<Level>,
     is_started: bool,
-    /// Whether of each sort some constant set has all members.
+    /// Whether each sort must have a constant set of full size.
     full: bool,
-    /// Constants that are to be apart.
+    /// The pairs of constants that must be distinct.
     apart: Vec<(ConstantId, ConstantId)>,
     is_over: &'m dyn Fn() -> bool,
-    /// Assumptions without constants that are false: there is no instance.
+    /// Whether no instance remains, for example because an assumption without constants is false.
     is_impossible: bool,
 }
 
@@ -261,7 +263,7 @@ impl<'m> Instances<'m> {
         }
     }
 
-    /// What a constant may be, now that those before it have values.
+    /// The candidates for a constant, given the values of the earlier ones.
     fn candidates(&self, constant: ConstantId) -> Vec<Constant> {
         if let Some(given) = self.sizes.given.get(&constant) {
             return vec![given.clone()];
@@ -289,7 +291,7 @@ impl<'m> Instances<'m> {
     fn values_by_definition(&self, constant: ConstantId) -> Option<Vec<Value>> {
         let (definition, is_equal) = self.defined.get(&constant)?;
         let evaluator = Evaluator::new(self.module, &self.draft, Bounds::Strict).until(self.is_over);
-        // Of the functions on all numbers, those that have one value.
+        // Among the functions on an infinite set, try only the constant ones.
         if let (ExprKind::FunctionSet(from, to), false) = (&definition.kind, is_equal)
             && let [Ok(Value::Whole(all)), Ok(Value::Set(values))] =
                 [from, to].map(|set| evaluator.value(set, Moment::default()))
@@ -301,7 +303,7 @@ impl<'m> Instances<'m> {
             (true, value) => Some(vec![value]),
             (false, Value::Set(items)) => {
                 let mut items = items.to_vec();
-                // The instance's integers first, the largest before the others.
+                // The instance's integers come first, in descending order.
                 items.sort_by_key(|item| match item {
                     Value::Int(number) if self.sizes.integers.contains(number) => {
                         (false, number.saturating_neg())
@@ -324,7 +326,7 @@ impl<'m> Instances<'m> {
         }
     }
 
-    /// Whether the assumptions that this constant completes hold.
+    /// Whether the constraints that become checkable with this constant hold.
     fn holds(&self, constant: ConstantId) -> bool {
         if self.full
             && let Some(sort) = self.completes(constant)
@@ -342,7 +344,8 @@ impl<'m> Instances<'m> {
         let strict = Evaluator::new(self.module, &self.draft, Bounds::Strict).until(self.is_over);
         self.checks.get(&constant).into_iter().flatten().all(|position| {
             let statement = &self.module.facts[*position].statement;
-            // What is false strictly is false; what is not settled strictly should not be false as bounded.
+            // The strict result decides. If there is none, the assumption must at least not be false in
+            // bounded evaluation.
             match strict.formula(statement, Moment::default()) {
                 Ok(truth) => truth,
                 Err(_) => evaluator.formula(statement, Moment::default()) != Ok(false),
@@ -350,7 +353,7 @@ impl<'m> Instances<'m> {
         })
     }
 
-    /// The sort whose last constant set this is.
+    /// The sort for which this constant is the last constant set to be assigned.
     fn completes(&self, constant: ConstantId) -> Option<SortId> {
         let Sort::Set(element) = &self.module.constants[constant].sort else { return None };
         let Sort::Uninterpreted(sort) = **element else { return None };
@@ -402,7 +405,7 @@ impl Iterator for Instances<'_> {
                 continue;
             }
             match self.order.get(self.levels.len()).copied() {
-                // An assumption that was given up on may be false.
+                // An assumption whose evaluation was interrupted may be false.
                 None => {
                     return Some(self.found()).filter(|own| own.unsettled.is_empty() || !(self.is_over)());
                 }
@@ -415,7 +418,7 @@ impl Iterator for Instances<'_> {
     }
 }
 
-/// The assumptions and axioms about constants, with their positions.
+/// The assumptions and axioms, with their indices among the module's facts.
 fn assumptions(module: &Module) -> Vec<(usize, &Expr)> {
     let facts = module.facts.iter().enumerate();
     facts
@@ -424,7 +427,7 @@ fn assumptions(module: &Module) -> Vec<(usize, &Expr)> {
         .collect()
 }
 
-/// What conjuncts of an assumption say that a constant is, or is an element of.
+/// Collects the conjuncts of an assumption that have the form `c = e` or `c \in e` for a constant `c`.
 #[expect(clippy::wildcard_enum_match_arm, reason = "few forms define a constant")]
 fn definitions(module: &Module, formula: &Expr, into: &mut BTreeMap<ConstantId, (Expr, bool)>) {
     match &formula.kind {
@@ -448,8 +451,8 @@ fn definitions(module: &Module, formula: &Expr, into: &mut BTreeMap<ConstantId, 
     }
 }
 
-/// An order in which what defines a constant comes before it. Definitions that go in circles are dropped. Sets come
-/// before what may be in them, and in the order of their declaration.
+/// Orders the constants so that each follows those in its definition, dropping cyclic definitions. Sets
+/// precede their possible elements, and ties keep the order of declaration.
 fn order(
     module: &Module,
     given: &BTreeMap<ConstantId, Constant>,
@@ -471,7 +474,8 @@ fn order(
                     || constants_in(module, definition).iter().all(|needed| order.contains(needed))
             })
         };
-        // Those that are free go first, in their order; those with a definition once it can be read.
+        // Constants without a definition go first; the others follow as soon as their definition can be
+        // evaluated.
         let next = left
             .iter()
             .position(|constant| !defined.contains_key(constant) || given.contains_key(constant))
@@ -485,7 +489,7 @@ fn order(
     order
 }
 
-/// The constants that an expression, and what it mentions, reads.
+/// The constants that an expression mentions, directly or through operators.
 fn constants_in(module: &Module, expr: &Expr) -> BTreeSet<ConstantId> {
     let mut found = BTreeSet::new();
     let mut seen = BTreeSet::new();
@@ -515,7 +519,7 @@ pub(super) fn all_expressions(module: &Module) -> impl Iterator<Item = &Expr> {
     })
 }
 
-/// The sorts of the arguments of a constant operator; nothing for a constant without parameters.
+/// The argument sorts of a constant operator; `None` for a constant without parameters.
 fn applications(module: &Module, constant: ConstantId) -> Option<Vec<Sort>> {
     all_expressions(module).find_map(|expr| {
         let ExprKind::ConstantApply(id, args) = &expr.kind else { return None };
@@ -523,13 +527,13 @@ fn applications(module: &Module, constant: ConstantId) -> Option<Vec<Sort>> {
     })
 }
 
-/// The sort of what a constant operator gives.
+/// The result sort of a constant operator.
 fn result_of(module: &Module, constant: ConstantId) -> Option<Sort> {
     let is_applied = |expr: &&Expr| matches!(expr.kind, ExprKind::ConstantApply(id, _) if id == constant);
     all_expressions(module).find(is_applied).map(|expr| expr.sort.clone())
 }
 
-/// The strings in the text of a module, in order; at least one.
+/// The sorted string literals of a module, or just the empty string if it has none.
 fn strings(module: &Module) -> Vec<Value> {
     let found = all_expressions(module).filter_map(|expr| {
         if let ExprKind::Str(text) = &expr.kind { Some(Value::Str(text.clone())) } else { None }
@@ -543,8 +547,8 @@ fn strings(module: &Module) -> Vec<Value> {
     found
 }
 
-/// What a constant operator may be: for relations on two elements of a sort the orders and equality; the constant
-/// operators; then all others, if they are few.
+/// Enumerates interpretations of a constant operator: `=<`, `<` and `=` for a binary relation on one sort,
+/// then the constant operators, then all others if there are few.
 fn operators(material: &Material<'_>, args: &[Sort], result: &Sort) -> Vec<Constant> {
     let columns: Vec<Vec<Value>> = args
         .iter()

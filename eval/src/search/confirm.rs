@@ -1,8 +1,9 @@
-//! Traces are confirmed by the strict evaluator, state by state, from the module's own formulas.
+//! Confirms traces with the strict evaluator, step by step, against the module's formulas.
 //!
-//! Soundness: a trace is confirmed only if every assumption is true of the instance, the first state satisfies the
-//! initial predicate, each step is one of `[Next]_v`, and the predicate is false in the last state, all in the
-//! strict reading, in which `Nat` has no end. The evaluator knows nothing of plans and walks.
+//! Soundness: a trace is confirmed only if the instance satisfies every assumption, the first state satisfies
+//! the initial predicate, each step satisfies `[Next]_v`, and the predicate is false in the last state. All
+//! of this is evaluated strictly, with `Nat` infinite, and independently of the code that generated the
+//! states.
 
 use lang::typed::{Expr, ExprKind, FactKind};
 
@@ -11,23 +12,23 @@ use crate::behaviour::Behaviour;
 use crate::evaluate::{Bounds, Evaluator, Moment, Stuck};
 use crate::value::State;
 
-/// What the strict evaluator says of a trace.
+/// The result of checking a trace with the strict evaluator.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Confirmation {
-    /// It is a behaviour's beginning that violates the predicate.
+    /// The trace is a prefix of a behavior, and violates the predicate.
     Confirmed,
-    /// Nothing speaks against it, but this could not be evaluated.
+    /// No formula rejects the trace, but one could not be evaluated.
     Open(Stuck),
-    /// It is none: this is false (or true, if it is the predicate).
+    /// The trace is rejected: the formula at this span is false, or it is the predicate and true.
     Denied(lang::source::Span),
 }
 
-/// Asks about a trace that should violate a predicate.
+/// Checks that a trace satisfies the specification and violates a predicate.
 pub fn confirm(task: Task<'_>, behaviour: &Behaviour, trace: &Trace, predicate: &Predicate) -> Confirmation {
     confirm_until(task, behaviour, trace, predicate, &|| false)
 }
 
-/// The same; once `is_over`, what takes long stays open.
+/// Like [`confirm_trace`], but long evaluations remain undecided once `is_over` returns true.
 pub fn confirm_until(
     task: Task<'_>,
     behaviour: &Behaviour,
@@ -39,7 +40,7 @@ pub fn confirm_until(
     ask(&evaluator, behaviour, trace, Some(predicate))
 }
 
-/// Asks a strict evaluator about a trace, and about what should be false in its last state, if anything.
+/// Checks a trace with a strict evaluator and, if a predicate is given, that it is false in the last state.
 pub(super) fn ask(
     evaluator: &Evaluator<'_>,
     behaviour: &Behaviour,

@@ -1,10 +1,11 @@
-//! Which states have something that few others have, so that it is worth going on from them.
+//! Novelty heuristic: finds states with rare features, from which walks should continue.
 //!
-//! A state is taken for a set of facts: this message is sent, that process has this value. What is counted are pairs of
-//! facts, up to the names of elements (Lipovetzky and Geffner, *Width and serialization of classical planning problems*,
-//! 2012). Two votes for different values are such a pair: walks seldom come there, and mistakes lie a few steps beyond.
+//! A state is treated as a set of facts, such as "this message was sent" or "this process has this value".
+//! The heuristic counts pairs of facts, up to renaming of elements (Lipovetzky and Geffner, *Width and
+//! serialization of classical planning problems*, 2012). Two votes for different values are an example: walks
+//! rarely reach such a pair, and bugs often lie a few steps beyond it.
 //!
-//! Invariant: this only says where to look. Two pairs may be taken for one.
+//! Invariant: this only guides the search, so hash collisions between pairs are harmless.
 
 use std::hash::{BuildHasher, Hash};
 
@@ -15,16 +16,16 @@ use crate::dice::Dice;
 use crate::hash::FastHash;
 use crate::value::{State, Value};
 
-/// Of how many pairs the rarest is taken.
+/// The number of pairs sampled when picking a rare one.
 const AMONG: usize = 12;
-/// More pairs than these are not told apart.
+/// The number of hash buckets for pairs.
 const MAX_PAIRS: u64 = 1 << 20;
 
-/// The pairs of facts that steps have brought about.
+/// The pairs of facts that steps have made true.
 #[derive(Debug, Default)]
 pub(super) struct Novelty(IndexMap<u64, Met, FastHash>);
 
-/// How often a pair came about or was gone on from, and the nearest state that has it.
+/// The number of times that a pair was made true or picked, and the shallowest state that has it.
 #[derive(Clone, Copy, Debug)]
 struct Met {
     n_times: usize,
@@ -32,16 +33,16 @@ struct Met {
     depth: usize,
 }
 
-/// A member of a set, or a value, with where it lies in a state.
+/// A set element or a value, together with its path in the state.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 struct Fact {
-    /// A hash of all but the elements.
+    /// A hash of everything except the elements of uninterpreted sorts.
     form: u64,
     elements: Vec<(SortId, u32)>,
 }
 
 impl Novelty {
-    /// Counts what a step has brought about; the state after it has this position, and is so far from a first one.
+    /// Counts the pairs that a step makes true. `position` and `depth` describe the state after it.
     pub(super) fn note(&mut self, (before, after): (&State, &State), position: usize, depth: usize) {
         let (old, all) = (facts(before), facts(after));
         for new in all.iter().filter(|fact| !old.contains(fact)) {
@@ -55,7 +56,7 @@ impl Novelty {
         }
     }
 
-    /// The position of a state with a rare pair.
+    /// Picks the index of a state with a rare pair.
     pub(super) fn rare(&mut self, dice: &Dice) -> Option<usize> {
         let some = (0..AMONG.min(self.0.len())).map(|_| dice.below(self.0.len()));
         let rarest = some.min_by_key(|at| self.0[*at].n_times * self.0[*at].depth.pow(2))?;
@@ -68,7 +69,7 @@ fn hashed(parts: impl Hash) -> u64 {
     FastHash::default().hash_one(parts)
 }
 
-/// The forms of two facts, and which of their elements are the same.
+/// Hashes two facts: their forms, and which of their elements are equal.
 fn pair(one: &Fact, other: &Fact) -> u64 {
     let elements = || one.elements.iter().chain(&other.elements);
     let firsts = elements().map(|own| elements().position(|first| first == own));
@@ -84,7 +85,7 @@ fn facts(state: &State) -> Vec<Fact> {
 }
 
 impl Fact {
-    /// Adds the facts of the value that lies here.
+    /// Adds the facts of the value at this path.
     fn of(self, value: &Value, facts: &mut Vec<Self>) {
         if let Value::Set(items) = value {
             facts.extend(items.iter().map(|item| self.clone().with(item)));

@@ -1,4 +1,5 @@
-//! What a module claims of its states: the invariants of its theorems, conjunct by conjunct, and its lemmas.
+//! Extracts the predicates to check from a module's theorems: the conjuncts of invariants, and lemmas about
+//! states.
 
 use lang::typed::{Expr, ExprKind, FactKind, Module, Time};
 
@@ -6,7 +7,8 @@ use super::Predicate;
 use crate::behaviour::{self, Behaviour};
 use crate::successors::Reads;
 
-/// Every `P` of a theorem `Spec => []P` about this behaviour, conjunct by conjunct, and every theorem about states.
+/// Collects the conjuncts of `P` for every theorem `Spec => []P` about this specification, and every theorem
+/// without primes or temporal operators.
 pub fn default_predicates(module: &Module, behaviour: &Behaviour) -> Vec<Predicate> {
     let reads = Reads::new(module);
     let mut found: Vec<Predicate> = Vec::new();
@@ -33,7 +35,7 @@ pub fn default_predicates(module: &Module, behaviour: &Behaviour) -> Vec<Predica
     found
 }
 
-/// Whether two behaviours were read from the same text.
+/// Whether two specifications come from the same source locations.
 fn is_same(one: &Behaviour, other: &Behaviour) -> bool {
     let spans = |behaviour: &Behaviour| {
         let init = behaviour.init.iter().map(|formula| formula.span);
@@ -43,7 +45,7 @@ fn is_same(one: &Behaviour, other: &Behaviour) -> bool {
     spans(one) == spans(other)
 }
 
-/// The conjuncts of a formula, through the definitions of operators without parameters.
+/// Splits a formula into conjuncts, unfolding operators without parameters.
 pub fn conjuncts(module: &Module, name: &str, formula: &Expr) -> Vec<Predicate> {
     let mut found = Vec::new();
     let reads = Reads::new(module);

@@ -1,4 +1,4 @@
-//! Whether a behaviour reaches a state in a few steps.
+//! Bounded reachability of a single target state.
 
 use lang::typed::{Expr, Module};
 
@@ -12,39 +12,40 @@ use crate::instance::Instance;
 use crate::successors::{Steps, Trouble};
 use crate::value::{State, Value};
 
-/// Whether a state is reached.
+/// The result of a reachability search.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Reach {
-    /// It is, in so many steps; the strict evaluator confirmed each of them. In fewer it is not, as far as `Nat` is
-    /// read as the instance's integers.
+    /// The state is reachable, and the strict evaluator confirmed each step. No shorter trace exists with
+    /// `Nat` restricted to the instance's integers.
     Reached {
-        /// How many.
+        /// The length of the trace, in steps.
         steps: usize,
     },
-    /// It is not in so many steps, as far as `Nat` is read as the instance's integers.
+    /// The state is not reachable within the depth searched, with `Nat` restricted to the instance's
+    /// integers.
     NotWithin {
-        /// How many.
+        /// The depth searched.
         steps: usize,
-        /// How many states were seen, up to symmetry.
+        /// The number of states visited, up to symmetry.
         states: usize,
-        /// Whether no more states exist at all, so that it is not reached in any number of steps.
+        /// Whether the state space was exhausted, so that the state is unreachable at any depth.
         is_all: bool,
     },
-    /// The budget was used up, or states could not be found; so many steps were looked at.
+    /// The budget ran out, or an evaluation error ended the search.
     GaveUp {
-        /// How many.
+        /// The depth searched.
         steps: usize,
-        /// How many states were seen, up to symmetry.
+        /// The number of states visited, up to symmetry.
         states: usize,
-        /// Why, if states could not be found.
+        /// The evaluation error, if there was one.
         trouble: Option<Trouble>,
     },
 }
 
-/// Looks for a state among those that can be reached in `depth` steps, until `stop` says that it is enough; `stop`
-/// is told how many states were seen.
+/// Searches breadth-first for `state` within `depth` steps. `stop` receives the number of visited states and
+/// can end the search.
 ///
-/// A state is reached if one is that symmetry makes equal to it: permuting a behaviour gives a behaviour.
+/// Reaching a symmetric state suffices, because a permuted behavior is also a behavior.
 pub fn is_reachable(
     module: &Module,
     behaviour: &Behaviour,
@@ -91,7 +92,7 @@ pub fn is_reachable(
     let stuck = match ask(&Evaluator::new(module, instance, Bounds::Strict), behaviour, &trace, None) {
         Confirmation::Confirmed => return Reach::Reached { steps: n_steps },
         Confirmation::Open(stuck) => stuck,
-        // The step is one only if infinite sets end.
+        // The step is valid only with infinite sets restricted to the instance's integers.
         Confirmation::Denied(span) => Stuck { why: Why::Infinite, span },
     };
     Reach::GaveUp { steps: n_steps, states: visited.len(), trouble: Some(stuck.into()) }

@@ -1,4 +1,4 @@
-//! Whether a behaviour makes a step that a formula about steps forbids.
+//! Searches for a step that violates a refinement.
 
 use lang::typed::{Expr, Module};
 
@@ -13,8 +13,8 @@ use crate::instance::Instance;
 use crate::successors::{Stepper, Steps};
 use crate::value::State;
 
-/// The shortest behaviour found whose last step is none that the conclusion of a refinement allows, confirmed step
-/// by step by the strict evaluator; `stop` is told how many states were seen.
+/// Searches breadth-first for a trace whose last step violates a refinement, and confirms it with the strict
+/// evaluator. `stop` receives the number of visited states.
 pub fn violating_step(
     module: &Module,
     refinement: &Refinement,
@@ -48,8 +48,8 @@ pub fn violating_step(
     None
 }
 
-/// A walk whose first state or last step is none that the conclusion of a refinement allows, confirmed in the same way.
-/// The first `n_known` states were looked at before.
+/// Searches the walks of a swarm for an initial state or a step that violates a refinement, and confirms the
+/// trace with the strict evaluator. The first `n_known` states are skipped.
 pub fn violating_walk(
     refinement: &Refinement,
     swarm: &Swarm<'_>,

@@ -1,4 +1,4 @@
-//! A few states out of all that a behaviour reaches: near ones, then some that random walks come to.
+//! Samples reachable states, first by breadth-first search and then by random walks.
 
 use super::symmetry::Symmetry;
 use super::{Task, Visited};
@@ -7,19 +7,20 @@ use crate::dice::Dice;
 use crate::successors::Trouble;
 use crate::value::State;
 
-/// How many steps a walk takes.
+/// The number of steps in a walk.
 const WALK: usize = 40;
-/// After so many walks that met nothing new there are no more.
+/// Sampling ends after this many consecutive walks without a new state.
 const WALKS_IN_VAIN: usize = 20;
 
-/// States that are reached, each orbit once.
+/// A sample of reachable states, with at most one per orbit.
 #[derive(Clone, Debug, Default)]
 pub struct Sample {
-    /// The states, the nearest first.
+    /// The states in order of discovery.
     pub states: Vec<State>,
 }
 
-/// Collects about `n` states beside the initial ones, the same ones for the same seed. Once `is_over`, it stops early.
+/// Collects about `n` states besides the initial ones. The result is determined by the seed, unless `is_over`
+/// ends the search early.
 pub fn sample(
     task: Task<'_>,
     symmetry: &Symmetry,

@@ -1,9 +1,12 @@
-//! Many different states, quickly: random walks, each of which is reluctant to take some of the actions.
+//! Finds diverse states quickly with random walks that each avoid a random subset of the actions, as in swarm
+//! testing.
 //!
-//! A walk that takes all steps alike mostly times out and starts over, and hardly ever gets a protocol to its end. One
-//! that shuns some actions does, and so does one that goes on from where a rare action was taken.
+//! A uniform random walk keeps taking actions such as timeouts that restart the protocol, and rarely gets it
+//! to completion. Avoiding some actions helps, and so does continuing from a state that a rare action
+//! produced.
 //!
-//! Invariant: each state is a first one, or follows from its parent by a step; the same seed gives the same states.
+//! Invariant: each state is a start state or a successor of its parent. The states are determined by the
+//! seed.
 
 use indexmap::IndexMap;
 use lang::ids::Id;
@@ -17,54 +20,56 @@ use crate::hash::FastHash;
 use crate::successors::{ActionId, Stepper, Trouble};
 use crate::value::State;
 
-/// How many steps a walk takes at most, and how far it may get from a first state.
+/// The maximum number of steps in a walk, and the maximum distance from a start state.
 const WALK: usize = 40;
 const MAX_DEPTH: usize = 80;
-/// How many a curious one takes.
+/// The maximum number of steps in a novelty-guided walk.
 const SHORT_WALK: usize = 8;
-/// A walk takes a step of an action once in so many times that it is offered.
+/// The weights assigned at random to actions. A walk accepts a step of an action with weight `n` once in `n`
+/// times.
 const RELUCTANCE: [usize; 5] = [1, 1, 2, 8, 32];
-/// After so many steps that were offered, the least unwelcome one is taken.
+/// After this many rejected steps, the one with the lowest penalty is taken.
 const MAX_OFFERS: usize = 24;
-/// After so many walks that met nothing new there are no more.
+/// The search ends after this many consecutive walks without a new state.
 const WALKS_IN_VAIN: usize = 30;
 
-/// How a state was first met.
+/// The parent and depth of a state, on the shortest path seen.
 #[derive(Clone, Copy, Debug, Default)]
 struct Origin {
     parent: Option<usize>,
     depth: usize,
 }
 
-/// The states that walks have met so far.
+/// A set of random walks, with the states that they have visited.
 #[derive(Debug)]
 pub struct Swarm<'m> {
     generator: Generator<'m>,
     states: IndexMap<State, Origin, FastHash>,
-    /// For each action that was taken, the states that it led to.
+    /// For each action taken, the indices of the new states that it produced.
     after: IndexMap<usize, Vec<usize>>,
-    /// The state in which walks begin, if not in initial states.
+    /// The start state of the walks, if they do not start in initial states.
     start: Option<State>,
-    /// What is rare, if walks are to look for that.
+    /// The novelty counts, if walks are guided by them.
     novelty: Option<Novelty>,
     dice: Dice,
     n_in_vain: usize,
-    /// Why a walk could not go on, if one could not.
+    /// The evaluation error that last ended a walk, if any.
     pub trouble: Option<Trouble>,
 }
 
 impl<'m> Swarm<'m> {
-    /// Walks from the initial states.
+    /// Creates a swarm whose walks start in initial states.
     pub fn new(task: Task<'m>, seed: u64) -> Self {
         Self::with(Generator::new(task, &Symmetry::none()), None, seed)
     }
 
-    /// Short walks that go on from states with rare features, to look for a violation.
+    /// Creates a swarm of short walks that continue from states with rare features, to search for a
+    /// violation.
     pub fn curious(task: Task<'m>, seed: u64) -> Self {
         Self { novelty: Some(Novelty::default()), ..Self::new(task, seed) }
     }
 
-    /// New walks of the same task, from this state.
+    /// Creates a swarm for the same task whose walks start in `start`.
     #[must_use]
     pub fn restarted(&self, start: State, seed: u64) -> Self {
         Self::with(self.generator.fork(), Some(start), seed)
@@ -94,22 +99,22 @@ impl<'m> Swarm<'m> {
         self.generator.false_predicate(&self.states.keys()[position], is_over)
     }
 
-    /// The states, in the order in which they were met.
+    /// The visited states, in order of discovery.
     pub fn states(&self) -> impl ExactSizeIterator<Item = &State> {
         self.states.keys()
     }
 
-    /// How many different actions have led to a new state.
+    /// The number of distinct actions that have produced a new state.
     pub fn n_actions(&self) -> usize {
         self.after.len()
     }
 
-    /// Whether walks have stopped meeting new states.
+    /// Whether the walks have stopped finding new states.
     pub fn is_spent(&self) -> bool {
         self.n_in_vain >= WALKS_IN_VAIN
     }
 
-    /// Walks until about `n` states are known, or nothing new is met, or `is_over`.
+    /// Runs walks until about `n` states are known, no new ones are found, or `is_over` returns true.
     pub fn grow(&mut self, n: usize, is_over: &dyn Fn() -> bool) {
         while self.states.len() < n && !self.is_spent() && !is_over() {
             let n_before = self.states.len();
@@ -124,7 +129,7 @@ impl<'m> Swarm<'m> {
         }
     }
 
-    /// The behaviour by which the state at this position was first met.
+    /// The trace to the state at this position.
     pub fn trace(&self, position: usize) -> Option<Trace> {
         let positions = std::iter::successors(Some(position), |at| self.states[*at].parent);
         let mut states: Vec<State> = positions.map(|at| self.states.keys()[at].clone()).collect();
@@ -132,7 +137,7 @@ impl<'m> Swarm<'m> {
         Trace::through(&Stepper::new(self.task().steps, self.task().instance), states)
     }
 
-    /// The state from which the one at this position was first met; nothing for a first state.
+    /// The parent of the state at this position; `None` for a start state.
     pub(super) fn before(&self, position: usize) -> Option<&State> {
         Some(self.states.get_index(self.states[position].parent?)?.0)
     }
@@ -159,7 +164,8 @@ impl<'m> Swarm<'m> {
         Ok(())
     }
 
-    /// Every other walk goes on from a state after some action, a rare one as often as any.
+    /// Picks the start of a walk. Half of the walks continue from a state produced by a uniformly chosen
+    /// action, which favors rare actions.
     fn start(&mut self, is_over: &dyn Fn() -> bool) -> Result<Option<usize>, Trouble> {
         if let Some(novelty) = &mut self.novelty
             && self.dice.below(4) != 0
@@ -170,7 +176,7 @@ impl<'m> Swarm<'m> {
         if self.dice.below(2) == 0
             && let Some((_, states)) = self.after.get_index(self.dice.below(self.after.len()))
         {
-            // Early states have more of their life before them.
+            // Prefer shallow states, which leave more room for further steps.
             let some = (0..3).filter_map(|_| self.dice.pick(states).copied());
             return Ok(some.min_by_key(|at| self.states[*at].depth));
         }
@@ -181,7 +187,7 @@ impl<'m> Swarm<'m> {
         Ok(first.map(|state| self.note(state, Origin::default())))
     }
 
-    /// A step that changes something, from the state at this position.
+    /// Picks a non-stuttering step from the state at this position.
     fn step(
         &mut self,
         from: usize,

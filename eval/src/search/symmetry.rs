@@ -1,10 +1,9 @@
-//! Symmetry: which permutations of elements turn behaviours into behaviours.
+//! Computes the permutations of elements that map behaviors to behaviors, for symmetry reduction.
 //!
-//! The elements of an uninterpreted sort differ by nothing but the constants and what `CHOOSE` takes. So a
-//! permutation that leaves every constant as it is turns a behaviour into a behaviour, and keeps the truth of
-//! every predicate, unless a `CHOOSE` can tell elements apart. What `CHOOSE` takes depends on the set of
-//! candidates alone; if their sort does not contain a permuted sort, neither the candidates nor what is taken
-//! from them changes. So the elements of sorts that the values of a `CHOOSE` are made of are left alone.
+//! Only the constants and `CHOOSE` can distinguish the elements of an uninterpreted sort. A permutation that
+//! fixes every constant therefore preserves behaviors and the truth of every predicate, unless it affects a
+//! `CHOOSE`. The result of a `CHOOSE` depends only on its candidate set, so it is unaffected if its sort
+//! contains no permuted sort. Sorts that occur in the sort of a `CHOOSE` are thus not permuted.
 //!
 //! Invariant: the permutations form a group, and the first is the identity.
 
@@ -18,7 +17,7 @@ use lang::typed::{Expr, ExprKind, Module, OperatorId};
 use crate::instance::{Constant, Instance};
 use crate::value::Value;
 
-/// More permutations than these cost more than they save.
+/// The maximum group size; a larger group costs more than it saves.
 const MAX_PERMUTATIONS: usize = 5040;
 
 /// A permutation of the elements of each sort.
@@ -28,13 +27,13 @@ pub struct Permutation {
 }
 
 impl Permutation {
-    /// Where an element goes.
+    /// The image of an element.
     pub(crate) fn apply(&self, sort: SortId, element: u32) -> u32 {
         let images = if sort.index() < self.images.len() { self.images[sort].as_slice() } else { &[] };
         images.get(element as usize).copied().unwrap_or(element)
     }
 
-    /// What a value becomes.
+    /// Applies the permutation to a value.
     pub fn of(&self, value: &Value) -> Value {
         let all = |items: &Arc<[Value]>| items.iter().map(|item| self.of(item)).collect();
         match value {
@@ -74,22 +73,22 @@ pub struct Symmetry {
     permutations: Vec<Permutation>,
     /// The sorts whose elements are permuted.
     pub permuted: Vec<SortId>,
-    /// The sorts whose elements are left alone because of a `CHOOSE`.
+    /// The sorts that are not permuted because of a `CHOOSE`.
     pub chosen: Vec<SortId>,
 }
 
 impl Symmetry {
-    /// The identity alone.
+    /// The trivial group.
     pub fn none() -> Self {
         Self { permutations: vec![Permutation::default()], permuted: Vec::new(), chosen: Vec::new() }
     }
 
-    /// The symmetry of an instance, as far as these formulas keep it.
+    /// Computes the symmetry group of an instance with respect to these formulas.
     pub fn of(module: &Module, instance: &Instance, formulas: &[&Expr]) -> Self {
         let chosen = chosen_sorts(module, instance, formulas);
         let mut permuted: Vec<SortId> =
             instance.sizes.ids().filter(|sort| instance.sizes[*sort] > 1 && !chosen.contains(sort)).collect();
-        // The sorts with the fewest elements are the last to be given up.
+        // If the group is too large, drop the largest sorts first.
         permuted.sort_by_key(|sort| instance.sizes[*sort]);
         while group_size(instance, &permuted) > MAX_PERMUTATIONS {
             permuted.pop();
@@ -113,7 +112,7 @@ impl Symmetry {
                 })
                 .collect();
         }
-        // Those that fix the constants are a subgroup.
+        // The permutations that fix the constants form a subgroup.
         permutations
             .retain(|permutation| instance.constants.iter().all(|constant| permutation.fixes(constant)));
         let moves = |sort: &SortId| {
@@ -131,8 +130,8 @@ impl Symmetry {
     }
 }
 
-/// For each sort, its elements in groups: any permutation within the groups turns behaviours into behaviours, as far
-/// as these formulas keep them. There are as many as there are, unlike in a [`Symmetry`].
+/// Partitions the elements of each sort into classes such that any permutation within the classes preserves
+/// these formulas. Unlike a [`Symmetry`], this has no size limit.
 pub fn interchangeable(
     module: &Module,
     instance: &Instance,
@@ -167,7 +166,7 @@ fn group_size(instance: &Instance, sorts: &[SortId]) -> usize {
     sorts.iter().fold(1, |size, sort| size.saturating_mul(factorial(instance.sizes[*sort])))
 }
 
-/// All orders of `0..n`, the ascending one first.
+/// All permutations of `0..n`, starting with the identity.
 fn orders(n: u32) -> Vec<Vec<u32>> {
     let mut orders: Vec<Vec<u32>> = vec![Vec::new()];
     for _ in 0..n {
@@ -186,8 +185,9 @@ fn orders(n: u32) -> Vec<Vec<u32>> {
     orders
 }
 
-/// The sorts of elements that values of a `CHOOSE` in these formulas, or in what they mention, are made of. A
-/// `CHOOSE` from nothing, which stands for the missing arm of a `CASE`, has no value unless the instance gives it one.
+/// The uninterpreted sorts that occur in the sort of a `CHOOSE` in these formulas or the operators that they
+/// use. A `CHOOSE` with the body `FALSE`, which encodes a missing `CASE` arm, counts only if the instance
+/// gives it a value.
 fn chosen_sorts(module: &Module, instance: &Instance, formulas: &[&Expr]) -> BTreeSet<SortId> {
     let mut found = BTreeSet::new();
     let mut seen: BTreeSet<OperatorId> = BTreeSet::new();

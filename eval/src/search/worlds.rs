@@ -1,4 +1,4 @@
-//! Small instances with some of their reachable states: enough to learn what a module is about.
+//! Small instances with samples of their reachable states, for testing conjectures about a module cheaply.
 
 use std::cell::Cell;
 use std::ops::RangeInclusive;
@@ -13,53 +13,53 @@ use crate::evaluate::{Bounds, Evaluator, Moment};
 use crate::instance::{Instance, Sizes, instances_until};
 use crate::successors::Steps;
 
-/// How many states a sample has, and one that only confirms what others say.
+/// The sample size for a main instance, and for a secondary one that serves as a cross-check.
 const N_STATES: usize = 300;
 const N_OTHERS: usize = 60;
-/// An instance with fewer states has little to show; then others are looked at, too.
+/// A sample with fewer states is uninformative, so further instances are tried.
 const FEW_STATES: usize = 40;
-/// How many instances of each size are looked at.
+/// The number of instances sampled per size.
 const N_INSTANCES: usize = 6;
-/// The first instances are the most natural ones; one that has less than a part of so many of the states of another one
-/// has to stand back.
+/// The main instance is the first, and so the most natural, whose sample is larger than the largest sample
+/// divided by this number.
 const FEWER: usize = 2;
-/// The time for instances that only confirm what others say.
+/// The time limit for secondary instances.
 const TIME_FOR_OTHERS: Duration = Duration::from_millis(200);
-/// The integers of instances, and those where these give few states.
+/// The integers of an instance, and the wider range used if those give few states.
 const INTEGERS: RangeInclusive<i64> = -1..=2;
 const MORE_INTEGERS: RangeInclusive<i64> = -1..=4;
-/// An instance with some of its states.
+/// An instance with a sample of its reachable states.
 #[derive(Debug)]
 pub struct World {
     /// The instance.
     pub instance: Instance,
-    /// States that are reached.
+    /// The reachable states.
     pub sample: Sample,
 }
 
-/// What to look at, and for how long.
+/// The parameters for sampling instances.
 #[derive(Clone, Copy)]
 pub struct Look<'a> {
-    /// The behaviour.
+    /// The specification.
     pub steps: &'a Steps<'a>,
-    /// What tells elements apart.
+    /// The formulas that the symmetry must respect.
     pub formulas: &'a [&'a Expr],
-    /// How many elements constant sets have.
+    /// The number of elements of each constant set.
     pub size: u32,
     /// The seed of random walks.
     pub seed: u64,
-    /// The time for one size. What is too large is given up, so that something smaller has its turn.
+    /// The time limit for one size, so that a size that is too large leaves time for a smaller one.
     pub time: Duration,
-    /// Whether the user wants no more.
+    /// Returns true when the caller wants to stop.
     pub is_over: &'a dyn Fn() -> bool,
 }
 
 impl Look<'_> {
-    /// Some instances with states, of which the first has most to show.
+    /// Samples several instances, and returns the main one first.
     pub fn worlds(&self) -> Vec<World> {
         let module = self.steps.module();
         let mut worlds: Vec<World> = Vec::new();
-        // The last ones only where the others have no states at all.
+        // The last two sizes are tried only if the others have no states at all.
         let sizes = [(self.size, INTEGERS), (self.size, MORE_INTEGERS), (2, INTEGERS), (4, INTEGERS)];
         for (number, (size, integers)) in sizes.into_iter().enumerate() {
             let has_enough = worlds.iter().any(|world| world.sample.states.len() >= FEW_STATES);
@@ -79,7 +79,8 @@ impl Look<'_> {
         worlds
     }
 
-    /// The same instance with more numbers, if variables have any: some things are true only where these end soon.
+    /// Samples the same instance with more integers, if variables hold any. Some formulas hold only for a
+    /// narrow range.
     fn with_more_integers(&self, instance: &Instance) -> Option<World> {
         let module = self.steps.module();
         let has_numbers = module.variables.iter().any(|symbol| speaks_of_integers(module, &symbol.sort));
@@ -94,7 +95,7 @@ impl Look<'_> {
         (!sample.states.is_empty()).then_some(World { instance, sample })
     }
 
-    /// Samples the instances of some sizes.
+    /// Samples the instances of the given sizes.
     fn collect(&self, sizes: &Sizes, worlds: &mut Vec<World>) {
         let until = Cell::new(Instant::now() + self.time);
         let mut n_states = N_STATES;
@@ -120,14 +121,14 @@ impl Look<'_> {
     }
 }
 
-/// Whether values of a sort hold numbers.
+/// Whether values of a sort contain integers.
 pub fn speaks_of_integers(module: &Module, sort: &Sort) -> bool {
     let mut found = false;
     module.sorts.visit(sort, &mut |part| found |= *part == Sort::Int);
     found
 }
 
-/// Whether a formula is false in some of the states of these worlds.
+/// Whether a formula is false in some sampled state.
 pub fn is_refuted(module: &Module, worlds: &[World], formula: &Expr) -> bool {
     worlds.iter().any(|world| {
         let evaluator = Evaluator::new(module, &world.instance, Bounds::Bounded);

@@ -1,8 +1,9 @@
-//! Some member of a set that cannot be listed, for a random step: of `{n \in Nat : n > last}`, of `Seq(S)`, of
-//! `[S -> Nat]`.
+//! Draws random elements of sets that cannot be enumerated, such as `{n \in Nat : n > last}`, `Seq(S)` or
+//! `[S -> Nat]`, for random steps.
 //!
-//! Invariant: what is drawn is a member; that nothing is drawn says nothing.
-#![allow(clippy::wildcard_enum_match_arm, reason = "other sets are listed, or give nothing")]
+//! Invariant: a drawn value is an element of the set, but a failure to draw does not mean that the set is
+//! empty.
+#![allow(clippy::wildcard_enum_match_arm, reason = "other sets are evaluated as a whole")]
 
 use lang::sort::Sort;
 use lang::typed::{Expr, ExprKind as K, LocalId, Time};
@@ -11,12 +12,13 @@ use crate::dice::Dice;
 use crate::evaluate::{Evaluator, Moment};
 use crate::value::{Infinite, Value};
 
-/// Sequences and subsets have fewer items than these.
+/// The exclusive upper bound on the size of drawn sequences and subsets.
 const ITEMS: usize = 4;
-/// How far numbers go beyond those of the instance: a larger one than all so far is often asked for.
+/// The amount by which drawn numbers may exceed the instance's integers. Actions often require a number
+/// larger than all earlier ones.
 const BEYOND: i64 = 3;
 
-/// Draws in one state.
+/// Draws random values in one state.
 pub(super) struct Draw<'a, 'm> {
     pub(super) evaluator: &'a Evaluator<'m>,
     pub(super) moment: Moment<'a>,
@@ -24,7 +26,7 @@ pub(super) struct Draw<'a, 'm> {
 }
 
 impl Draw<'_, '_> {
-    /// A member of a set, where these names have these values.
+    /// Draws an element of a set, with the given values for bound variables.
     pub(super) fn member(&self, set: &Expr, names: &[(LocalId, Value)]) -> Option<Value> {
         let Self { evaluator, moment, dice } = *self;
         let value = |e: &Expr| evaluator.value_with(e, names, moment).ok();
@@ -65,7 +67,7 @@ impl Draw<'_, '_> {
         })
     }
 
-    /// Some value of a sort, for a variable of which a step says nothing.
+    /// Draws a value of a sort, for a variable that a step leaves unconstrained.
     pub(super) fn anything(&self, sort: &Sort, depth: usize) -> Option<Value> {
         let one = |of: &Sort| self.anything(of, depth.checked_sub(1)?);
         let some = |of| (0..self.dice.below(ITEMS)).filter_map(move |_| one(of));

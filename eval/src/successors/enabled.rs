@@ -1,15 +1,16 @@
-//! Whether some next state makes an action true.
+//! Decides `ENABLED A`: whether some next state satisfies an action.
 //!
-//! Soundness: yes is said of a next state that the evaluator confirms, in the same reading, with the action as it
-//! is written. No is said only where a walk through the plan has come to an end on every way because a part that is
-//! required is false. A plan is equivalent to its action, and assigns a variable only where the action says what it
-//! is; so whatever values a next state has, of whatever sort, some part of the action is false. A way on which a
-//! part has no value, or a name ranges over more values than were tried, or a variable that is read gets no value,
-//! is not one that has come to an end; it leaves the question open, unless another way leads to a next state.
-//! Variables that the action does not read in the next state may be anything, and do not matter.
+//! Soundness: the answer is true only if the evaluator, in the same mode, confirms the original action for a
+//! concrete next state. It is false only if every path through the plan ends at a required conjunct that is
+//! false. A plan is equivalent to its action, and assigns a variable only where the action determines its
+//! value, so the action is then false for every next state, with values of any sort.
 //!
-//! `b' <=> e` is read as `b' = e`, since both are one in the typed tree. That a next value is used as a truth value
-//! otherwise does not say what it is.
+//! A path is inconclusive if a subexpression is stuck, a bound variable has untried values, or a variable is
+//! read but never assigned. The result is then stuck, unless another path yields a next state. Variables that
+//! the action does not read in the next state are irrelevant.
+//!
+//! `b' <=> e` is treated as `b' = e`, since the typed tree does not distinguish them. Any other use of `b'`
+//! as a formula does not determine its value.
 
 use std::ops::ControlFlow;
 use std::sync::Arc;
@@ -25,10 +26,10 @@ use crate::env::Env;
 use crate::evaluate::{Evaluator, Moment, Stuck, Why};
 use crate::value::{State, Value};
 
-/// So many next states are tried where variables get no value.
+/// The maximum number of next states tried for unassigned variables.
 const MAX_TRIED: usize = 256;
 
-/// An action of which it is asked whether it is enabled.
+/// An action prepared for `ENABLED` queries.
 #[derive(Debug)]
 pub(crate) struct Enabling {
     action: Expr,
@@ -38,14 +39,14 @@ pub(crate) struct Enabling {
 }
 
 impl Enabling {
-    /// Prepares an action.
+    /// Builds the plan of an action.
     pub(crate) fn new(module: &Module, reads: &Reads, action: &Expr) -> Self {
         let plan = Planner::new(module, reads, Time::Next, "", action.span).plan_strictly(action);
         let next = reads.of(action, Time::Next).into_iter().collect();
         Self { action: action.clone(), plan, next }
     }
 
-    /// Whether it is enabled in a state, where these names have values.
+    /// Decides whether the action is enabled in a state, with the given bound variables.
     pub(crate) fn ask(
         &self,
         evaluator: &Evaluator<'_>,
@@ -70,7 +71,7 @@ impl Enabling {
         if end == ControlFlow::Break(true) { Ok(true) } else { open.map_or(Ok(false), Err) }
     }
 
-    /// Looks for a next state with these values that makes the action true.
+    /// Tries to complete a partial next state to one that satisfies the action.
     fn complete(
         &self,
         evaluator: &Evaluator<'_>,
@@ -83,7 +84,7 @@ impl Enabling {
         let worth: Vec<Vec<Value>> =
             missing.iter().map(|variable| candidates(evaluator, now, *variable)).collect();
         let names = names.names();
-        // Other values than those that are tried may do.
+        // If no attempt succeeds, an untried value still might.
         let mut open = Stuck { why: Why::Infinite, span: self.action.span };
         let n_ways = worth.iter().fold(1, |ways: usize, worth| ways.saturating_mul(worth.len()));
         for position in 0..n_ways.min(MAX_TRIED) {
@@ -95,7 +96,7 @@ impl Enabling {
             }
             let mut state = IdVec::new();
             for value in taken {
-                // What has no value is not read.
+                // The action does not read the unassigned variables, so a placeholder is enough.
                 state.push(value.unwrap_or(Value::Bool(false)));
             }
             let moment = Moment { now, next: Some(&Arc::new(state)) };
@@ -109,11 +110,11 @@ impl Enabling {
     }
 }
 
-/// Next values that are worth trying for a variable that gets none: the one it has, and some others of its sort.
+/// The next values to try for an unassigned variable: its current value, and a few others of its sort.
 fn candidates(evaluator: &Evaluator<'_>, now: Option<&State>, variable: VariableId) -> Vec<Value> {
     let sort = &evaluator.module().variables[variable].sort;
     let instance = evaluator.instance();
-    // In a state that is not complete, a truth value may stand for what is not read.
+    // In a partial state, a Boolean may be the placeholder for an unassigned variable.
     let has_sort = |value: &Value| !matches!(value, Value::Bool(_)) || *sort == Sort::Bool;
     let kept = now.map(|state| state[variable].clone()).filter(has_sort);
     let others: Vec<Value> = match sort {

@@ -1,9 +1,9 @@
-//! Action formulas as plans: what assigns a variable, what branches, and what is a guard.
+//! Translates actions to execution plans, which consist of assignments, branches and guards.
 //!
-//! A plan is equivalent to its formula: `All` is a conjunction, `Any` a disjunction, and so on. Only formulas
-//! that speak of the variables to be assigned are taken apart; everything else is a guard, to be evaluated as a
-//! whole. The variables to be assigned are those of the next state for a next-state action, and those of the
-//! present one for an initial predicate.
+//! A plan is equivalent to its formula: `All` is a conjunction, `Any` a disjunction, and so on. The *target*
+//! variables are the ones to assign: primed variables for an action, and unprimed ones for an initial
+//! predicate. Only formulas that mention a target variable are decomposed; any other formula is a guard,
+//! evaluated as a whole.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -16,93 +16,94 @@ use super::reads::Reads;
 use crate::substitute::substitute;
 
 define_id! {
-    /// A named part of the next-state action.
+    /// The index of an [`Action`].
     pub struct ActionId;
 }
 
-/// A named part of the next-state action: an operator that is one of its disjuncts, or a disjunct without name.
+/// A named subaction of the next-state relation: a disjunct, which may be an operator call.
 #[derive(Clone, Debug)]
 pub struct Action {
-    /// The operator's name; a disjunct without name has that of the operator around it and its position.
+    /// The operator's name. An anonymous disjunct has the name of the enclosing operator, followed by its
+    /// position.
     pub name: String,
     /// The operator's parameters.
     pub params: Vec<LocalId>,
-    /// The operator's name in its definition, or the disjunct.
+    /// The location of the operator's name in its definition, or of the disjunct.
     pub span: Span,
-    /// Whether it is made of other actions.
+    /// Whether it consists of other subactions.
     pub is_group: bool,
 }
 
-/// An expression with the variables among those to be assigned that it reads.
+/// An expression, with the target variables that it reads.
 #[derive(Clone, Debug)]
 pub(super) struct Term {
     pub(super) expr: Expr,
     pub(super) reads: Vec<VariableId>,
 }
 
-/// A bound name with its domain.
+/// A bound variable with its domain.
 #[derive(Clone, Debug)]
 pub(super) struct Range {
     pub(super) local: LocalId,
     pub(super) domain: Option<Term>,
 }
 
-/// A formula, taken apart.
+/// A node of an execution plan.
 #[derive(Clone, Debug)]
 pub(super) enum Step {
-    /// All of these.
+    /// A conjunction.
     All(Vec<Step>),
-    /// One of these.
+    /// A disjunction.
     Any(Vec<Step>),
-    /// For some values of these names.
+    /// An existential quantifier.
     Exists(Vec<Range>, Arc<Step>),
-    /// For all values of these names.
+    /// A universal quantifier.
     Forall(Vec<Range>, Arc<Step>),
-    /// The variable is this; the formula says so.
+    /// `x' = e`: the variable, `e`, and the whole formula.
     Assign(VariableId, Term, Expr),
-    /// The variable is in this set; the formula says so.
+    /// `x' \in S`: the variable, `S`, and the whole formula.
     Member(VariableId, Term, Expr),
-    /// These stay as they are.
+    /// `UNCHANGED` for these variables.
     Keep(Vec<VariableId>),
-    /// The first if the condition holds, else the second.
+    /// A conditional.
     If(Term, Box<Step>, Box<Step>),
-    /// An operator's body, with values for its parameters.
+    /// An operator call: the arguments and the body.
     Call(Vec<(LocalId, Expr)>, Arc<Step>),
-    /// A part of the next-state action that has a name.
+    /// A named subaction.
     Named(ActionId, Arc<Step>),
-    /// Anything else.
+    /// Any other formula, which must be true.
     Guard(Term),
 }
 
-/// How far names of actions are looked for.
+/// Where the planner still looks for named subactions.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Naming {
-    /// In disjunctions, and in conjunctions around them: the outermost operator.
+    /// In disjunctions and the conjunctions around them, at the level of the outermost operator.
     Outer(u8),
-    /// In disjunctions.
+    /// In disjunctions only.
     Inner,
-    /// No more.
+    /// Nowhere.
     Done,
 }
 
-/// Makes plans.
+/// Builds execution plans.
 pub(super) struct Planner<'m> {
     module: &'m Module,
     reads: &'m Reads,
-    /// Which variables are to be assigned.
+    /// Whether the target variables are primed.
     target: Time,
-    /// The named parts that were met.
+    /// The named subactions found so far.
     pub(super) actions: IdVec<ActionId, Action>,
     by_operator: BTreeMap<OperatorId, ActionId>,
     bodies: BTreeMap<(OperatorId, Naming), Arc<Step>>,
-    /// The named part that is being read.
+    /// The subaction being translated.
     within: ActionId,
-    /// Whether a variable that is used as a truth value is taken to be one.
+    /// Whether `b'` and `~b'` count as assignments to a Boolean variable.
     takes_truths: bool,
 }
 
 impl<'m> Planner<'m> {
-    /// A planner; the whole has the name `root`.
+    /// Creates a planner that gives the whole formula the name `root`.
     pub(super) fn new(module: &'m Module, reads: &'m Reads, target: Time, root: &str, span: Span) -> Self {
         let mut actions = IdVec::new();
         let within =
@@ -119,13 +120,13 @@ impl<'m> Planner<'m> {
         }
     }
 
-    /// The plan of a whole formula.
+    /// Builds the plan of a formula.
     pub(super) fn plan(&mut self, formula: &Expr) -> Step {
         self.step(formula, Naming::Outer(0))
     }
 
-    /// The plan of a whole formula, without names, that assigns a variable only where the formula says what it is:
-    /// TLA+ does not say that `b'` is `FALSE` where `~b'` is true.
+    /// Builds a plan without subactions that assigns a variable only where the formula determines its value.
+    /// In TLA+, `~b'` does not imply `b' = FALSE`.
     pub(super) fn plan_strictly(mut self, formula: &Expr) -> Step {
         self.takes_truths = false;
         self.step(formula, Naming::Done)
@@ -204,7 +205,8 @@ impl<'m> Planner<'m> {
     }
 
     fn all(&mut self, items: &[Expr], naming: Naming) -> Step {
-        // A conjunct may have the names of the action only if it is the one that branches into operators.
+        // Subactions are named within a conjunct only if it is the only one that branches into operator
+        // calls.
         let named = match naming {
             Naming::Outer(_) => {
                 let mut named = items.iter().enumerate().filter(|(_, item)| self.branches(item));
@@ -223,7 +225,7 @@ impl<'m> Planner<'m> {
         Step::All(steps)
     }
 
-    /// Whether a formula is a disjunction with operators in it, as those of next-state actions are.
+    /// Whether a formula branches into operator calls, as a typical next-state relation does.
     #[expect(clippy::wildcard_enum_match_arm, reason = "other forms do not branch into operators")]
     fn branches(&self, formula: &Expr) -> bool {
         match &formula.kind {
@@ -233,7 +235,7 @@ impl<'m> Planner<'m> {
         }
     }
 
-    #[expect(clippy::wildcard_enum_match_arm, reason = "other forms are no calls")]
+    #[expect(clippy::wildcard_enum_match_arm, reason = "other forms are not calls")]
     fn is_call(&self, formula: &Expr) -> bool {
         match &formula.kind {
             ExprKind::Apply(_, _, Time::Now) => self.speaks(formula),
@@ -266,7 +268,8 @@ impl<'m> Planner<'m> {
         if operator.recursive {
             return Step::Guard(self.term(formula));
         }
-        // Arguments that speak of what is to be assigned are put into the body; others are evaluated.
+        // Arguments that mention target variables are substituted into the body; the others are evaluated at
+        // the call.
         let pairs = operator.params.iter().copied().zip(args);
         let (speaking, plain): (Vec<_>, Vec<_>) = pairs.partition(|(_, arg)| self.speaks(arg));
         let inner = match naming {
@@ -296,7 +299,7 @@ impl<'m> Planner<'m> {
         Step::Call(plain.into_iter().map(|(param, arg)| (param, arg.clone())).collect(), body)
     }
 
-    /// The action that an operator is; what is read from now on is within it.
+    /// Enters the subaction of an operator, creating it if needed.
     fn named(&mut self, id: OperatorId) -> ActionId {
         let operator = &self.module.operators[id];
         let action = *self.by_operator.entry(id).or_insert_with(|| {
@@ -340,8 +343,9 @@ impl<'m> Planner<'m> {
         Step::Guard(self.term(formula))
     }
 
-    /// The components of a tuple that is written out, or named without parameters, now or in the next state.
-    #[expect(clippy::wildcard_enum_match_arm, reason = "other forms are no tuples that are written out")]
+    /// The components of a tuple literal, or of a possibly primed operator without parameters that is defined
+    /// as one.
+    #[expect(clippy::wildcard_enum_match_arm, reason = "other forms are not tuple literals")]
     fn parts(&self, tuple: &Expr) -> Option<Vec<Expr>> {
         match &tuple.kind {
             ExprKind::Tuple(items) => Some(items.clone()),
@@ -356,7 +360,7 @@ impl<'m> Planner<'m> {
         }
     }
 
-    /// `b'` and `~b'` of a Boolean variable.
+    /// Translates `b'` or `~b'` for a Boolean variable.
     fn truth(&self, formula: &Expr, inner: &Expr, value: bool) -> Step {
         match self.assigned(inner).filter(|_| self.takes_truths) {
             Some(variable) => {
@@ -377,7 +381,7 @@ impl<'m> Planner<'m> {
     }
 }
 
-/// A variable, or an operator, in the next state.
+/// Primes a variable or an operator without parameters.
 #[expect(clippy::wildcard_enum_match_arm, reason = "only names are primed here")]
 fn primed(expr: &Expr) -> Option<Expr> {
     let kind = match &expr.kind {
@@ -390,7 +394,7 @@ fn primed(expr: &Expr) -> Option<Expr> {
     Some(Expr::new(kind, expr.sort.clone(), expr.span))
 }
 
-/// The variables that make up an expression, if it is made up of variables only.
+/// The variables of an expression that is a variable or a nested tuple of variables.
 #[expect(clippy::wildcard_enum_match_arm, reason = "other forms are not made up of variables only")]
 pub(crate) fn variables_of(module: &Module, expr: &Expr) -> Option<Vec<VariableId>> {
     match &expr.kind {

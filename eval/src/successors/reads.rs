@@ -1,22 +1,23 @@
-//! Which variables an expression reads, in the state before a step and in the state after it.
+//! Computes the variables that an expression reads, primed and unprimed.
 
 use std::collections::BTreeSet;
 
 use lang::ids::Id;
 use lang::typed::{Expr, ExprKind, Module, Time, VariableId};
 
-/// Variables.
+/// A set of variables.
 pub type Variables = BTreeSet<VariableId>;
 
-/// What the operators of a module read.
+/// The variables that each operator of a module reads.
 #[derive(Debug)]
 pub struct Reads {
-    /// For each operator what its body reads now, and in the next state.
+    /// For each operator, the unprimed and the primed variables of its body.
     operators: Vec<[Variables; 2]>,
 }
 
 impl Reads {
-    /// Of all operators. A body mentions only operators of smaller id, and itself, which adds nothing.
+    /// Analyzes all operators. One pass suffices, because a body mentions only itself and operators with
+    /// smaller ids.
     pub fn new(module: &Module) -> Self {
         let mut reads = Self { operators: Vec::with_capacity(module.operators.len()) };
         for operator in &module.operators {
@@ -26,7 +27,7 @@ impl Reads {
         reads
     }
 
-    /// What an expression reads at this time.
+    /// The variables that an expression reads in the current or the next state.
     pub fn of(&self, expr: &Expr, time: Time) -> Variables {
         let mut found = Variables::new();
         self.collect(expr, time, &mut found);
@@ -42,14 +43,14 @@ impl Reads {
         if let ExprKind::Apply(operator, _, when) = &expr.kind
             && let Some([now, next]) = self.operators.get(operator.index())
         {
-            // An operator in the next state reads there what it otherwise reads now.
+            // A primed operator reads the unprimed variables of its body in the next state.
             match (when, time) {
                 (Time::Now, Time::Now) | (Time::Next, Time::Next) => into.extend(now),
                 (Time::Now, Time::Next) => into.extend(next),
                 (Time::Next, Time::Now) => {}
             }
         }
-        // Next values in the action are bound by `ENABLED`.
+        // `ENABLED` binds the primed variables of its action.
         if let ExprKind::Temporal("ENABLED", _) = &expr.kind
             && time == Time::Next
         {
@@ -64,8 +65,8 @@ impl Reads {
     }
 }
 
-/// What an expression compares with its next value, without a prime.
-#[expect(clippy::wildcard_enum_match_arm, reason = "other forms say primes")]
+/// The subexpression that is primed implicitly: the operand of `UNCHANGED`, or the subscript of an action.
+#[expect(clippy::wildcard_enum_match_arm, reason = "other forms have explicit primes")]
 fn kept(expr: &Expr) -> Option<&Expr> {
     match &expr.kind {
         ExprKind::Unchanged(inner) => Some(inner),

@@ -1,7 +1,8 @@
-//! Walks a plan, with a partial state.
+//! Executes a plan by backtracking over partial states.
 //!
-//! A walk holds what is still to be read (`todo`), what waits for a variable to get its value (`waiting`), and the
-//! values given so far. A choice forks the walk. A walk ends with a state when nothing is left to be read.
+//! A *walk* is one path through the plan. It holds the nodes still to execute (`todo`), the nodes deferred
+//! until a variable is assigned (`waiting`), and the values assigned so far. A branch forks the walk, and a
+//! walk yields a state when `todo` is empty.
 
 mod ahead;
 
@@ -24,20 +25,20 @@ use crate::evaluate::{Bounds, Evaluator, MORE_STACK, Moment, RED_ZONE, Stuck, Wh
 use crate::instance::Instance;
 use crate::value::{Infinite, State, Value};
 
-/// More integers than these are not tried.
+/// The maximum number of integers enumerated.
 const MAX_INTEGERS: i64 = 1 << 16;
 
-/// How many steps of a walk are taken between two questions whether that is enough.
+/// The number of plan nodes executed between checks for cancellation.
 const PATIENCE: u32 = 256;
 
-/// So many values of a name are tried sooner than guards are asked whether any will do.
+/// A variable with at most this many values is enumerated without first looking ahead at the guards.
 const FEW: usize = 4;
 
-/// How many ways without a value a random step passes over.
+/// The maximum number of stuck paths that a random step skips.
 const MAX_TROUBLES: usize = 32;
-/// How often it draws from a set that cannot be listed.
+/// The number of draws from a set that cannot be enumerated.
 const DRAWS: usize = 12;
-/// How deep the parts of a value lie that is drawn for its sort alone.
+/// The maximum nesting depth of a random value for an unconstrained variable.
 const MAX_NESTING: usize = 4;
 
 /// Interprets the actions of a behavior on an instance. It labels steps, and computes the successors that compiled code
@@ -48,7 +49,7 @@ pub struct Stepper<'m> {
     is_over: Option<&'m dyn Fn() -> bool>,
 }
 
-/// A walk that is under way.
+/// The state of one path through a plan.
 #[derive(Clone)]
 pub(super) struct Walk<'p> {
     todo: Vec<(&'p Step, Env)>,
@@ -59,32 +60,32 @@ pub(super) struct Walk<'p> {
     taken: Env,
 }
 
-/// What stays the same during a walk, which `B` breaks off.
+/// The data shared by all paths through a plan. `B` is the result of an early exit.
 pub(super) struct Context<'v, B> {
-    /// Which variables are assigned.
+    /// Whether the target variables are primed.
     pub(super) target: Time,
-    /// The whole formula.
+    /// The span of the whole formula.
     pub(super) span: Span,
     /// The state before the step.
     pub(super) now: Option<&'v State>,
-    /// Is given the end of each way through the plan, or why a way has no end.
+    /// Receives each completed path, or the reason why a path is stuck.
     pub(super) ending: &'v mut dyn FnMut(Result<Walk<'_>, Stuck>) -> ControlFlow<B>,
 }
 
-/// What walks.
+/// The plan interpreter.
 #[derive(Clone, Copy)]
 pub(super) struct Walker<'w, 'm> {
-    /// What evaluates guards and values, and says how infinite sets are read.
+    /// The evaluator for guards and values, which also determines how infinite sets are treated.
     pub(super) evaluator: &'w Evaluator<'m>,
-    /// Whether the walk is part of the evaluation of one expression, and counts among its steps.
+    /// Whether the walk is part of evaluating an expression, and counts toward that evaluation's step limit.
     pub(super) is_counted: bool,
-    /// Asked now and then; ends the walk.
+    /// The cancellation check, if any.
     pub(super) patience: Option<Patience<'w>>,
-    /// What puts choices in another order than that of the text.
+    /// The random source that shuffles branches. Without one, they are tried in source order.
     pub(super) dice: Option<&'w Dice>,
 }
 
-/// Somebody who may want no more.
+/// A cancellation callback that is polled at intervals.
 #[derive(Clone, Copy)]
 pub(super) struct Patience<'w> {
     is_over: &'w dyn Fn() -> bool,
@@ -98,44 +99,45 @@ impl Patience<'_> {
     }
 }
 
-/// Elements of a set, or values of a sort.
+/// The enumerated elements of a set or sort.
 struct Items {
     values: Arc<[Value]>,
-    /// Whether these are all.
+    /// Whether the enumeration is complete.
     is_all: bool,
 }
 
-/// Ways to bind names.
+/// The possible assignments to some bound variables.
 struct Bindings {
-    /// For each way the names in scope, and the names and values of its own.
+    /// For each assignment, the extended environment and the new bindings.
     ways: Vec<(Env, Vec<(LocalId, Value)>)>,
-    /// Whether these are all ways.
+    /// Whether the list is complete.
     is_all: bool,
 }
 
 impl<'m> Stepper<'m> {
-    /// Steps through `steps` on `instance`; names that range over `Nat` or `Int` take the instance's integers.
+    /// Creates an interpreter for `steps` on `instance`. Variables over `Nat` or `Int` take the instance's
+    /// integers.
     pub fn new(steps: &'m Steps<'m>, instance: &'m Instance) -> Self {
         Self { steps, evaluator: Evaluator::new(steps.module, instance, Bounds::Bounded), is_over: None }
     }
 
-    /// The same, but once `is_over`, looking for states ends with [`Why::TooLarge`].
+    /// Makes searches for states end with [`StuckReason::TooLarge`] once `is_over` returns true.
     #[must_use]
     pub fn until(self, is_over: &'m dyn Fn() -> bool) -> Self {
         Self { is_over: Some(is_over), evaluator: self.evaluator.until(is_over), ..self }
     }
 
-    /// The behaviour.
+    /// The specification.
     pub fn steps(&self) -> &'m Steps<'m> {
         self.steps
     }
 
-    /// The places where an infinite set was read as the instance's integers, in order.
+    /// The locations at which an infinite set was restricted to the instance's integers.
     pub fn bounded_at(&self) -> BTreeSet<Span> {
         self.evaluator.bounded_at().into_iter().collect()
     }
 
-    /// The states that a behaviour may begin in, without duplicates, in the order in which they are found.
+    /// Computes the initial states, without duplicates, in order of discovery.
     pub fn initial(&self) -> Result<Vec<State>, Trouble> {
         let mut found: indexmap::IndexSet<State> = indexmap::IndexSet::new();
         let mut visit = |transition: Transition| {
@@ -145,12 +147,13 @@ impl<'m> Stepper<'m> {
         Ok(found.into_iter().collect())
     }
 
-    /// The steps from a state, in the order in which they are found; one state may be reached in several ways.
+    /// Visits the transitions from a state. Several may lead to the same successor.
     pub fn transitions(&self, state: &State, found: &mut dyn FnMut(Transition)) -> Result<(), Trouble> {
         self.all(Some(state), found)
     }
 
-    /// A step from one state to another, if there is one: what a variable becomes is known before the walk.
+    /// Finds a transition between two given states. All variables are assigned in advance, so this only
+    /// checks the action.
     pub fn step_to(&self, state: &State, next: &State) -> Option<Transition> {
         let mut ending = |end: Result<Walk<'_>, Stuck>| match end
             .map_err(Trouble::from)
@@ -167,8 +170,8 @@ impl<'m> Stepper<'m> {
         walker.walk(walk, &mut context).break_value()
     }
 
-    /// Offers the steps from a state, or the initial states, in a random order until one `is_taken`. A way through the
-    /// action that has no value is in the way of no other: it is an error only if nothing is taken.
+    /// Offers the transitions from a state, or the initial states, in random order until `is_taken` accepts
+    /// one. Stuck paths are skipped, up to a limit, and are an error only if nothing is accepted.
     pub(crate) fn at_random(
         &self,
         now: Option<&State>,
@@ -195,7 +198,7 @@ impl<'m> Stepper<'m> {
         self.walk(now, None, &mut ending).break_value().map_or(Ok(()), Err)
     }
 
-    /// Walks the next-state action from a state, or without one the initial predicate.
+    /// Executes the next-state action from `now`, or the initial predicate if `now` is `None`.
     fn walk<B>(
         &self,
         now: Option<&State>,
@@ -216,7 +219,7 @@ impl<'m> Stepper<'m> {
         walker.walk(walker.start(plan, Env::default()), &mut context)
     }
 
-    /// The end of a walk as a state, unless a variable has no value.
+    /// Converts a completed walk to a transition, unless a variable is unassigned.
     fn transition(&self, walk: Walk<'_>, target: Time) -> Result<Transition, Trouble> {
         let missing = walk.values.iter().position(Option::is_none).map(VariableId::from_index);
         if let Some(variable) = missing {
@@ -225,7 +228,7 @@ impl<'m> Stepper<'m> {
                 Time::Next if walk.action.index() == 0 => self.steps.next_span,
                 Time::Next => self.steps.actions[walk.action].span,
             };
-            // What waits for a variable reads one without a value.
+            // A node that is still deferred reads an unassigned variable.
             let reader = walk.waiting.first().and_then(|(step, _)| unread(step, &walk.values));
             let (variable, read_at) =
                 reader.map_or((variable, None), |(variable, span)| (variable, Some(span)));
@@ -241,7 +244,7 @@ impl<'m> Stepper<'m> {
 }
 
 impl Walker<'_, '_> {
-    /// A walk at its beginning, where these names are in scope.
+    /// Starts a walk at a plan node, in the given environment.
     pub(super) fn start<'p>(&self, step: &'p Step, env: Env) -> Walk<'p> {
         Walk {
             todo: vec![(step, env)],
@@ -253,7 +256,7 @@ impl Walker<'_, '_> {
         }
     }
 
-    /// Goes on with a walk, to all its ends.
+    /// Continues a walk along all its branches.
     pub(super) fn walk<B>(&self, walk: Walk<'_>, context: &mut Context<'_, B>) -> ControlFlow<B> {
         stacker::maybe_grow(RED_ZONE, MORE_STACK, || self.walk_on(walk, context))
     }
@@ -312,7 +315,7 @@ impl Walker<'_, '_> {
                 Step::Member(variable, term, _) => {
                     let items = match self.items(term, &env, &walk, context) {
                         Ok(items) if items.is_all => items.values,
-                        // Something else may give it a value.
+                        // The set cannot be enumerated, but another conjunct may assign the variable.
                         Ok(_) => {
                             walk.waiting.push((step, env));
                             continue;
@@ -394,7 +397,7 @@ impl Walker<'_, '_> {
         self.end(walk, context)
     }
 
-    /// All is read. A variable of which nothing was said may be anything, and a random walk draws a value for it.
+    /// Finishes a walk. An unassigned variable is unconstrained, so a random walk draws a value for it.
     fn end<B>(&self, mut walk: Walk<'_>, context: &mut Context<'_, B>) -> ControlFlow<B> {
         let drawn = self.dice.and_then(|dice| {
             let variable = VariableId::from_index(walk.values.iter().position(Option::is_none)?);
@@ -406,7 +409,7 @@ impl Walker<'_, '_> {
         self.walk(walk, context)
     }
 
-    /// Choices in the order in which they are tried.
+    /// Iterates over branches, shuffled if the walk is random.
     fn in_turn<'i, T>(&self, items: &'i [T]) -> impl Iterator<Item = &'i T> {
         let mut order = Vec::new();
         if let Some(dice) = self.dice {
@@ -416,7 +419,8 @@ impl Walker<'_, '_> {
         (0..items.len()).map(move |at| &items[order.get(at).copied().unwrap_or(at)])
     }
 
-    /// A part has no value. That matters unless another conjunct is false, for `FALSE /\ p` is false whatever `p`.
+    /// Handles a stuck subexpression. The path is dropped if a remaining guard is false, since `FALSE /\ p`
+    /// is false for any `p`; otherwise the error is reported.
     fn doomed<B>(&self, mut walk: Walk<'_>, stuck: Stuck, context: &mut Context<'_, B>) -> ControlFlow<B> {
         while let Some((step, env)) = walk.todo.pop() {
             match step {
@@ -441,7 +445,7 @@ impl Walker<'_, '_> {
         (context.ending)(Err(stuck))
     }
 
-    /// A variable that has a value is given one again: the formula must hold.
+    /// Evaluates an assignment to an already assigned variable as a guard.
     fn again<B>(
         &self,
         variable: VariableId,
@@ -481,8 +485,8 @@ impl Walker<'_, '_> {
         self.evaluator.value_with(expr, &env.names(), moment(context, partial.as_ref()))
     }
 
-    /// The names in the body of an operator. Arguments read nothing that is to be assigned, and one without a value
-    /// matters only where the body reads it.
+    /// Builds the environment for an operator's body. The arguments read no target variables, and an
+    /// undefined argument matters only if the body uses it.
     fn called<B>(&self, args: &[(LocalId, Expr)], env: &Env, context: &Context<'_, B>) -> Env {
         args.iter().fold(env.clone(), |inner, (param, arg)| {
             let value = if let ExprKind::Local(name) = arg.kind {
@@ -494,7 +498,7 @@ impl Walker<'_, '_> {
         })
     }
 
-    /// The elements of a set; a random walk does with some, where they cannot be listed.
+    /// Enumerates a set. If that is impossible, a random walk draws a few elements instead.
     fn items<B>(
         &self,
         term: &Term,
@@ -516,7 +520,7 @@ impl Walker<'_, '_> {
         }
     }
 
-    /// The elements of a set; of an infinite one those among the instance's integers.
+    /// Enumerates a set, restricting an infinite one to the instance's integers.
     fn listed<B>(
         &self,
         term: &Term,
@@ -533,7 +537,7 @@ impl Walker<'_, '_> {
             Value::Families(set) => {
                 let mut values = set.others().to_vec();
                 for family in set.families() {
-                    // The least is one of them in any case.
+                    // Always include the least element of the family.
                     let least = family.least().max(*integers.start());
                     let numbers = self.integers(span, least..=(*integers.end()).max(least))?;
                     values.extend(numbers.values.iter().map(|number| family.with(number)));
@@ -562,7 +566,8 @@ impl Walker<'_, '_> {
         Ok(Items { values: range.map(Value::Int).collect(), is_all })
     }
 
-    /// The ways to bind these names, without some in which a step that is `wanted` cannot be taken.
+    /// Enumerates the assignments to these bound variables, pruning some for which the guards of `wanted` are
+    /// false.
     fn bindings<B>(
         &self,
         ranges: &[Range],
@@ -599,7 +604,8 @@ impl Walker<'_, '_> {
         Ok(Bindings { ways, is_all })
     }
 
-    /// The elements of the sort of a name without a domain. TLA+ means all values there are.
+    /// Enumerates the sort of a variable that has no domain. In TLA+ it ranges over all values, so strict
+    /// evaluation treats this as incomplete.
     fn sort(&self, range: &Range) -> Result<Items, Stuck> {
         let symbol = &self.evaluator.module().locals[range.local];
         let values = match &symbol.sort {
@@ -619,14 +625,14 @@ impl Walker<'_, '_> {
     }
 }
 
-/// That names range over more values than can be tried.
+/// The error for bound variables whose values cannot all be enumerated.
 fn endless<B>(ranges: &[Range], context: &Context<'_, B>) -> Stuck {
     let span = ranges.iter().find_map(|range| range.domain.as_ref()).map(|domain| domain.expr.span);
     Stuck { why: Why::Infinite, span: span.unwrap_or(context.span) }
 }
 
 impl Walk<'_> {
-    /// Gives a variable its value, and goes back to what waited for it.
+    /// Assigns a variable, and resumes the nodes that were waiting for it.
     fn assign(&mut self, variable: VariableId, value: Value) {
         self.values[variable.index()] = Some(value);
         if self.waiting.is_empty() {
@@ -641,7 +647,7 @@ impl Walk<'_> {
     }
 }
 
-/// The expressions of a step that are read when it is entered.
+/// The expressions that are evaluated on entry to a plan node.
 fn terms(step: &Step) -> Vec<&Term> {
     match step {
         Step::Assign(_, term, _) | Step::Member(_, term, _) | Step::Guard(term) | Step::If(term, _, _) => {
@@ -654,7 +660,7 @@ fn terms(step: &Step) -> Vec<&Term> {
     }
 }
 
-/// A variable without a value that a step reads when it is entered, and where.
+/// An unassigned variable that a plan node reads on entry, with the location.
 fn unread(step: &Step, values: &[Option<Value>]) -> Option<(VariableId, Span)> {
     let unread = |term: &&Term| term.reads.iter().find(|id| values[id.index()].is_none()).copied();
     terms(step).iter().find_map(|term| Some((unread(term)?, term.expr.span)))
@@ -670,7 +676,8 @@ fn is_ready(step: &Step, values: &[Option<Value>]) -> bool {
     }
 }
 
-/// The values so far as a state, where it is read. What has no value yet is not read.
+/// Builds a state from the values assigned so far, if the term reads any. Unassigned variables get a
+/// placeholder, which is never read.
 fn partial(term: &Term, walk: &Walk<'_>) -> Option<State> {
     if term.reads.is_empty() {
         return None;

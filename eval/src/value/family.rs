@@ -229,7 +229,7 @@ mod tests {
     }
 
     fn families(set: &Value) -> &Families {
-        let Value::Families(families) = set else { panic!("{set:?} is no such set") };
+        let Value::Families(families) = set else { panic!("{set:?} is not a union of families") };
         families
     }
 

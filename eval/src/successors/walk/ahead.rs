@@ -1,13 +1,15 @@
-//! A look ahead at guards: most of `\E p, Q, t : Leads(p) /\ ...` is false whatever `Q` and `t` are.
+//! Looks ahead at guards to prune quantifiers. In `\E p, Q, t : Leads(p) /\ ...`, most values of `p` falsify
+//! the body regardless of `Q` and `t`.
 //!
-//! Invariant: a step is ruled out only by a guard that is false while the names that are yet to be bound have no value.
+//! Invariant: a plan node is ruled out only by a guard that is false while the remaining bound variables are
+//! undefined.
 
 use super::{Context, Walker, moment};
 use crate::env::Env;
 use crate::successors::plan::{Range, Step};
 
 impl Walker<'_, '_> {
-    /// Whether a step is impossible, whatever these names are.
+    /// Whether a plan node is false for all values of these bound variables.
     pub(super) fn rules_out<B>(
         &self,
         names: &[Range],
