@@ -1,4 +1,4 @@
-//! `cargo xtask`: what continuous integration runs, and what keeps the code in shape.
+//! `cargo xtask`: the continuous integration checks, and tools for developers.
 
 mod bench;
 mod mutants;
@@ -13,28 +13,28 @@ use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 use std::process::{Command, ExitCode};
 
-/// What went wrong, in words.
+/// An error message.
 type Problem = String;
 
-const USAGE: &str = "cargo xtask ci     everything that continuous integration looks at
-cargo xtask tidy   rules about the code itself; fast
-cargo xtask bless  accept the snapshots, and how the specs are proved, as they are now
-cargo xtask large  the specs in folders called `large` against their baselines; takes minutes
-cargo xtask bench  the cost of the specs, as a Markdown table
-cargo xtask tlc TLA2TOOLS [CFG...] `model-check` against TLC, given as a jar or class path, as a Markdown table
-cargo xtask systems the figures in `docs/systems.md`; takes half an hour
-cargo xtask scale [N...] the cost of generated modules, of some N obligations each, as a Markdown table
-cargo xtask generate A C [T [L]] a module with A actions, C conjuncts, T theorems and L lemmas, as text
-cargo xtask package DIR a wheel and a tarball of the program, each with its Z3
-cargo xtask install `cargo install --git` of the last commit, and a proof with what that gives; takes minutes
-cargo xtask mutants [K/N] changed programs: whether a test notices each of them, or each of part K of N
-cargo xtask survivors whether `docs/mutants.md` tells all surviving mutants of the specs; takes minutes
-cargo xtask screenshots DIR photographs of the page of `report`, wide and narrow, light and dark; needs Chromium
-cargo xtask fuzz N changed specs and small modules, N of them, through the parser and the printer
-cargo xtask edits N edits of the specs that change nothing, N of them: whether a baseline raises an alarm
-cargo xtask differential N random specs with N obligations, whose proofs are held against the evaluator
-cargo xtask infer S what is found within S seconds for protocols without invariants, and specs that lost theirs
-cargo xtask untyped N random claims, N of them, whose proofs are held against TLA+ without sorts";
+const USAGE: &str = "cargo xtask ci     run all continuous integration checks
+cargo xtask tidy   check the repository's conventions; fast
+cargo xtask bless  accept the current snapshots and rewrite the baselines of the specs
+cargo xtask large  check the specs in directories named `large` against their baselines; takes minutes
+cargo xtask bench  measure the proof cost of the specs, as a Markdown table
+cargo xtask tlc TLA2TOOLS [CFG...] compare `model-check` with TLC (a jar or class path), as a Markdown table
+cargo xtask systems measure the figures in `docs/systems.md`; takes half an hour
+cargo xtask scale [N...] measure generated modules of about N obligations each, as a Markdown table
+cargo xtask generate A C [T [L]] print a module with A actions, C conjuncts, T theorems and L lemmas
+cargo xtask package DIR build a wheel and a tarball of paxprove, each including Z3
+cargo xtask install test `cargo install --git` of the last commit by running a proof; takes minutes
+cargo xtask mutants [K/N] check that the tests detect each mutant of paxprove, or those in shard K of N
+cargo xtask survivors check that `docs/mutants.md` lists all surviving mutants of the specs; takes minutes
+cargo xtask screenshots DIR capture the HTML report, wide and narrow, light and dark; needs Chromium
+cargo xtask fuzz N run N mutated specs and small modules through the parser and the printer
+cargo xtask edits N check that N meaning-preserving edits of the specs cause no baseline regression
+cargo xtask differential N compare the prover with the evaluator on random specs with N obligations
+cargo xtask infer S run inference for S seconds each on protocols with missing or removed invariants
+cargo xtask untyped N compare the prover with untyped TLA+ semantics on N random theorems";
 
 fn main() -> ExitCode {
     let args: Vec<String> = std::env::args().skip(1).collect();
@@ -71,17 +71,17 @@ fn main() -> ExitCode {
     }
 }
 
-/// All crates with all that they can do, so that everything is built once for all checks.
+/// Selects all crates and features, so that one build serves all checks.
 const ALL: [&str; 3] = ["--workspace", "--features", "cli/shared-cache"];
 
-/// The checks, cheapest first, so that a slip is told early.
+/// Runs all checks, cheapest first, so that mistakes are reported early.
 fn ci() -> Result<(), Problem> {
     tidy::tidy(&root())?;
     cargo(&["fmt", "--all", "--check"], &[])?;
     cargo(&[&["clippy"], &ALL[..], &["--all-targets", "--", "-D", "warnings"]].concat(), &[])?;
-    // What stands in for the shared cache where that is left out.
+    // Lint the stub that replaces the shared cache when its feature is disabled.
     cargo(&["clippy", "-p", "engine", "--lib", "--", "-D", "warnings"], &[])?;
-    // All that fails is told by one run.
+    // Report all failing tests in one run.
     let test = [&["test"], &ALL[..], &["--no-fail-fast"]].concat();
     cargo(&test, &[("INSTA_UPDATE", "no"), ("INSTA_FORCE_PASS", "0")])?;
     baseline("check", false)?;
@@ -92,22 +92,23 @@ fn ci() -> Result<(), Problem> {
     )
 }
 
-/// Accepts whatever the snapshot tests produce; read the difference before you commit it.
+/// Accepts the current snapshots and rewrites the baselines. Review the diff before committing it.
 fn bless() -> Result<(), Problem> {
     cargo(&[&["test"], &ALL[..]].concat(), &[("INSTA_UPDATE", "always"), ("INSTA_FORCE_PASS", "1")])?;
     baseline("write", false)
 }
 
-/// Builds the program that the tests use, which stands beside this one. Another selection of crates, or one without
-/// tests, would be built with other features, and so once more.
+/// Builds the `paxprove` binary that the tests use, next to this executable. Any other selection of crates or
+/// targets would enable different features and cause a rebuild.
 fn build_for_tests() -> Result<(), Problem> {
     cargo(&[&["build"], &ALL[..], &["--tests"]].concat(), &[])
 }
 
-/// Where specs lie whose proofs take minutes, too long for each change: they are looked at by a command of their own.
+/// The name of directories with specs whose proofs take minutes. `cargo xtask large` checks them; `ci` does
+/// not.
 const LARGE: &str = "large";
 
-/// Holds the specs against how they were proved, or writes down how they are: the large ones, or all others.
+/// Runs `paxprove baseline ACTION` on the large specs, or on all others.
 fn baseline(action: &str, is_large: bool) -> Result<(), Problem> {
     let mut specs = proved_specs(Path::new("specs"))?;
     specs.retain(|path| path.parent().is_some_and(|folder| folder.ends_with(LARGE)) == is_large);
@@ -115,8 +116,8 @@ fn baseline(action: &str, is_large: bool) -> Result<(), Problem> {
     build_for_tests()?;
     let program = std::env::current_exe().map_err(|error| format!("cannot find this program: {error}"))?;
     let args = [&["baseline", action, "--quiet"], specs.as_slice()].concat();
-    // Nothing from before is taken, so that costs are seen to be the same once more; what several specs share is solved
-    // for the first of them.
+    // Start with an empty cache, to verify that the costs are reproducible. Queries that several specs share
+    // are solved only once.
     let answers = program.with_file_name("answers-of-baselines");
     let clear = || match std::fs::remove_dir_all(&answers) {
         Err(error) if error.kind() != ErrorKind::NotFound => Err(format!("`{}`: {error}", answers.display())),
@@ -133,7 +134,7 @@ fn baseline(action: &str, is_large: bool) -> Result<(), Problem> {
     done
 }
 
-/// The specs of a folder and the folders in it, but for those that must fail, in order.
+/// Lists the specs under a directory in sorted order, except those in `broken`, which must not be proved.
 fn proved_specs(folder: &Path) -> Result<Vec<PathBuf>, Problem> {
     let entries =
         std::fs::read_dir(root().join(folder)).map_err(|error| format!("`{}`: {error}", folder.display()))?;
@@ -150,19 +151,19 @@ fn proved_specs(folder: &Path) -> Result<Vec<PathBuf>, Problem> {
     Ok(specs)
 }
 
-/// Runs the fuzzer that needs no libFuzzer; `fuzz/` is a workspace of its own.
+/// Runs the fuzzer that does not need libFuzzer. `fuzz/` is a separate workspace.
 fn fuzz(runs: &str) -> Result<(), Problem> {
     let example = ["run", "--release", "--manifest-path", "fuzz/Cargo.toml", "--no-default-features"];
     cargo(&[&example[..], &["--example", "mutate", "--", runs]].concat(), &[])
 }
 
-/// Edits the specs in ways that change nothing of what they say.
+/// Checks that meaning-preserving edits of the specs cause no baseline regression.
 fn edits(n: &str) -> Result<(), Problem> {
     let test = ["test", "-p", "tests", "--test", "baseline", "--", "--nocapture", "that_change_nothing"];
     cargo(&test, &[("PAXPROVE_EDITS", n)])
 }
 
-/// Takes photographs of the page of `report` into a folder.
+/// Saves screenshots of the HTML report to a directory.
 fn screenshots(folder: &str) -> Result<(), Problem> {
     let folder = std::path::absolute(folder).map_err(|error| format!("`{folder}`: {error}"))?;
     let folder = folder.to_string_lossy();
@@ -170,13 +171,13 @@ fn screenshots(folder: &str) -> Result<(), Problem> {
     cargo(&test, &[("PAXPROVE_SCREENSHOTS", &folder)])
 }
 
-/// Holds what is proved of random specs against the evaluator.
+/// Tests the prover against the evaluator on random specs.
 fn differential(n: &str) -> Result<(), Problem> {
     let test = ["test", "--release", "-p", "tests", "--test", "random_specs", "--", "--nocapture"];
     cargo(&test, &[("PAXPROVE_DIFFERENTIAL", n)])
 }
 
-/// Takes the invariants away from the specs, and looks for them.
+/// Removes the invariants from the specs, and tries to infer them again.
 fn infer(seconds: &str) -> Result<(), Problem> {
     let test = [
         "test",
@@ -193,13 +194,13 @@ fn infer(seconds: &str) -> Result<(), Problem> {
     cargo(&test, &[("PAXPROVE_INFER", seconds)])
 }
 
-/// Holds what is proved of random claims against TLA+ without sorts.
+/// Tests the prover against untyped TLA+ semantics on random theorems.
 fn untyped(n: &str) -> Result<(), Problem> {
     let test = ["test", "--release", "-p", "tests", "--test", "untyped", "--", "--nocapture"];
     cargo(&test, &[("PAXPROVE_UNTYPED", n)])
 }
 
-/// Builds the release program; where it is, and the folder of all that is built.
+/// Builds the release binary, and returns its path and the target directory.
 fn release(root: &Path) -> Result<(PathBuf, PathBuf), Problem> {
     cargo(&["build", "--release", "-p", "cli"], &[])?;
     let target: PathBuf =
@@ -207,11 +208,11 @@ fn release(root: &Path) -> Result<(PathBuf, PathBuf), Problem> {
     Ok((target.join("release").join("paxprove"), target))
 }
 
-/// What the program prints as JSON.
+/// Runs the program and parses its output as JSON.
 fn report(program: &Path, root: &Path, args: &[&str]) -> Result<serde_json::Value, Problem> {
     let output = Command::new(program).args(args).current_dir(root).output();
     let output = output.map_err(|error| format!("cannot run `{}`: {error}", program.display()))?;
-    serde_json::from_slice(&output.stdout).map_err(|error| format!("{}: no JSON: {error}", args.join(" ")))
+    serde_json::from_slice(&output.stdout).map_err(|error| format!("{}: bad JSON: {error}", args.join(" ")))
 }
 
 /// Runs cargo in the root of the workspace.
@@ -234,15 +235,15 @@ fn run(program: &Path, args: &[&str], environment: &[(&str, &str)]) -> Result<()
     if status.success() { Ok(()) } else { Err(format!("`{shown}` failed")) }
 }
 
-/// The root of the workspace that cargo runs this in: not that of the build, since checkouts may share a
-/// folder for build products.
+/// Returns the root of the workspace in which cargo runs this program. That can differ from the root at build
+/// time, because checkouts may share a target directory.
 fn root() -> PathBuf {
     let folder = std::env::var_os("CARGO_MANIFEST_DIR").map(PathBuf::from);
     folder.as_deref().unwrap_or(Path::new(env!("CARGO_MANIFEST_DIR"))).join("..")
 }
 
-/// Tells the developer something.
-#[expect(clippy::print_stderr, reason = "this program talks to a developer at a terminal")]
+/// Prints a message to standard error.
+#[expect(clippy::print_stderr, reason = "this is a command-line tool for developers")]
 fn say(text: &str) {
     eprintln!("{text}");
 }

@@ -1,6 +1,6 @@
-//! Rules about the code itself. Each rule returns what breaks it; [`tidy`] tells all of them at once.
+//! Checks of the repository's conventions. Each rule returns its violations, and [`tidy`] reports them all.
 //!
-//! The rules are also tests of this crate, so that `cargo test` finds what `cargo xtask tidy` would.
+//! The rules also run as a test of this crate, so `cargo test` covers `cargo xtask tidy`.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 
 use crate::Problem;
 
-/// Crates that know nothing of protocols; names of a particular spec have no place in their code.
+/// The protocol-independent crates, whose code must not mention names from a particular spec.
 const GENERAL: [&str; 13] = [
     "lang", "kernel", "confirm", "checker", "vcgen", "solver", "eval", "refute", "engine", "studies",
     "infer", "report", "server",
@@ -18,10 +18,10 @@ const SPEC_NAMES: [&str; 10] = [
     "SafeAt", "VotedFor", "WontVote", "accVoted", "aVoted", "maxVBal", "MsgInv", "Phase1", "Phase2",
     "Acceptor",
 ];
-/// Where diagnostics are made.
+/// The directories whose code creates diagnostics.
 const WITH_CODES: [&str; 7] =
     ["lang/src/", "checker/src/", "vcgen/src/", "engine/src/", "studies/src/", "report/src/", "cli/src/"];
-/// What each crate may depend on within the workspace.
+/// The workspace crates that each crate may depend on.
 const MAY_USE: [(&str, &[&str]); 16] = [
     ("lang", &[]),
     ("vcgen", &["lang"]),
@@ -53,10 +53,10 @@ const MAY_USE: [(&str, &[&str]); 16] = [
     ("xtask", &[]),
 ];
 
-/// The most lines that the kernel may have, with its comments and axioms.
+/// The limit on the kernel's size in lines, including comments and axioms.
 const MAX_KERNEL_LINES: usize = 4_000;
-/// The parts of `lang` that the kernel may use: the parser, the resolver, and enums that the resolved tree shares with the
-/// typed one.
+/// The parts of `lang` that the kernel may use: the parser, the resolver, and the enums that the resolved
+/// tree shares with the typed tree.
 const KERNEL_MAY_USE: [&str; 14] = [
     "ast",
     "config",
@@ -74,7 +74,7 @@ const KERNEL_MAY_USE: [&str; 14] = [
     "typed::Time",
 ];
 
-/// Looks at all rules.
+/// Checks all rules.
 pub(crate) fn tidy(root: &Path) -> Result<(), Problem> {
     let rules: [fn(&Path) -> Vec<Problem>; 10] = [
         headers,
@@ -98,7 +98,7 @@ fn headers(root: &Path) -> Vec<Problem> {
     files
         .iter()
         .filter(|(_, text)| !text.starts_with("//!"))
-        .map(|(path, _)| format!("{path}: begins without `//!`"))
+        .map(|(path, _)| format!("{path}: missing `//!` header"))
         .collect()
 }
 
@@ -136,7 +136,7 @@ fn foreign_paths(text: &str) -> Vec<String> {
     paths
 }
 
-/// Each code of a diagnostic has a page, and each page a code.
+/// Each diagnostic code has a page in `docs/errors/`, and each page has a code.
 fn error_pages(root: &Path) -> Vec<Problem> {
     let mut used = BTreeSet::new();
     for (path, text) in rust_files(root) {
@@ -154,12 +154,12 @@ fn error_pages(root: &Path) -> Vec<Problem> {
     missing.chain(unused).collect()
 }
 
-/// The codes in a text: what stands in `Code("...")`.
+/// Extracts the codes from each `Code("...")` in a text.
 fn codes(text: &str) -> BTreeSet<String> {
     text.split("Code(\"").skip(1).filter_map(|rest| rest.split('"').next()).map(str::to_owned).collect()
 }
 
-/// Crates point one way.
+/// Dependencies between crates follow [`ALLOWED_DEPENDENCIES`].
 fn dependencies(root: &Path) -> Vec<Problem> {
     let mut problems = Vec::new();
     for (name, may_use) in MAY_USE {
@@ -176,7 +176,7 @@ fn dependencies(root: &Path) -> Vec<Problem> {
     problems
 }
 
-/// The general crates know no particular spec.
+/// The protocol-independent crates mention no names from particular specs.
 fn spec_names(root: &Path) -> Vec<Problem> {
     let mut problems = Vec::new();
     for (path, text) in rust_files(root) {
@@ -194,39 +194,39 @@ fn spec_names(root: &Path) -> Vec<Problem> {
     problems
 }
 
-/// Nothing unfinished, nothing ignored, no attribute that silences a lint without a reason.
+/// No unfinished code, no ignored tests, and no module files inside their own directories.
 fn forbidden(root: &Path) -> Vec<Problem> {
-    // Written in pieces, so that this file does not break its own rule.
+    // Split into pieces, so that this file does not violate the rule.
     let words =
         [["to", "do!("], ["unimpl", "emented!("], ["#[ig", "nore"], ["mod", ".rs"]].map(|it| it.concat());
     let mut problems = Vec::new();
     for (path, text) in rust_files(root) {
         for (line_idx, line) in text.lines().enumerate() {
             if let Some(word) = words[..3].iter().find(|word| line.contains(word.as_str())) {
-                problems.push(format!("{path}:{}: `{word}` is left", line_idx + 1));
+                problems.push(format!("{path}:{}: `{word}` is not allowed", line_idx + 1));
             }
         }
         if path.ends_with(&format!("/{}", words[3])) {
-            problems.push(format!("{path}: a module's file stands beside its folder"));
+            problems.push(format!("{path}: use `NAME.rs` next to the directory `NAME/` instead"));
         }
     }
     problems
 }
 
-/// Markdown has no blanks at the ends of lines.
+/// Markdown has no trailing whitespace.
 fn markdown(root: &Path) -> Vec<Problem> {
     let mut problems = Vec::new();
     for path in files(root, "md") {
         for (line_idx, line) in read(&path).lines().enumerate() {
             if line.ends_with([' ', '\t']) {
-                problems.push(format!("{}:{}: blanks at the end", shown(root, &path), line_idx + 1));
+                problems.push(format!("{}:{}: trailing whitespace", shown(root, &path), line_idx + 1));
             }
         }
     }
     problems
 }
 
-/// The README's commands exist: subcommands of `paxprove`, tasks of `xtask`, files that are named.
+/// The `paxprove` subcommands, `xtask` tasks and spec files in the README's commands exist.
 fn readme_commands(root: &Path) -> Vec<Problem> {
     let readme = read(&root.join("README.md"));
     let args = read(&root.join("cli/src/args.rs")).to_lowercase();
@@ -247,29 +247,29 @@ fn readme_commands(root: &Path) -> Vec<Problem> {
         for word in words.iter().filter(|word| !word.contains('*')) {
             let is_spec = Path::new(word).extension().is_some_and(|it| it == "pax");
             if is_spec && !root.join(word).is_file() {
-                problems.push(format!("README.md: there is no `{word}`"));
+                problems.push(format!("README.md: `{word}` does not exist"));
             }
         }
     }
     problems
 }
 
-/// The files exist that the page for contributors leads to.
+/// The files that the contributor guide mentions exist.
 fn named_files(root: &Path) -> Vec<Problem> {
     const PAGE: &str = "docs/contributing.md";
     let page = read(&root.join(PAGE));
     let named =
         page.split('`').skip(1).step_by(2).filter(|word| word.contains('/') && !word.contains([' ', '\\']));
     let lost = named.filter(|word| !word.contains("NAME") && !root.join(word).exists());
-    lost.map(|word| format!("{PAGE}: there is no `{word}`")).collect()
+    lost.map(|word| format!("{PAGE}: `{word}` does not exist")).collect()
 }
 
-/// No snapshot waits to be looked at.
+/// No snapshot is pending review.
 fn no_pending_snapshots(root: &Path) -> Vec<Problem> {
-    files(root, "new").iter().map(|path| format!("{}: a snapshot waits", shown(root, path))).collect()
+    files(root, "new").iter().map(|path| format!("{}: pending snapshot", shown(root, path))).collect()
 }
 
-/// The text before its unit tests.
+/// Returns the text before a file's unit tests.
 fn without_tests(text: &str) -> &str {
     text.split("\n#[cfg(test)]\nmod tests {").next().unwrap_or(text)
 }
@@ -283,7 +283,7 @@ fn shown(root: &Path, path: &Path) -> String {
     path.strip_prefix(root).unwrap_or(path).display().to_string()
 }
 
-/// All files below a folder with this extension, sorted; hidden folders and build products left out.
+/// Lists the files with this extension under a directory, sorted, skipping hidden and `target` directories.
 fn files(folder: &Path, extension: &str) -> Vec<PathBuf> {
     let mut found = Vec::new();
     let Ok(entries) = fs::read_dir(folder) else {
@@ -303,7 +303,7 @@ fn files(folder: &Path, extension: &str) -> Vec<PathBuf> {
     found
 }
 
-/// The text of a file; empty if there is none, so that rules about it fail by what it lacks.
+/// Reads a file. A missing file reads as empty, so rules report the content that it lacks.
 fn read(path: &Path) -> String {
     fs::read_to_string(path).unwrap_or_default()
 }

@@ -104,7 +104,8 @@ fn text(module: &Tried, style: Style) -> String {
     let word = if n_unstable == 0 { "STABLE" } else { "UNSTABLE" };
     let _ = writeln!(
         out,
-        "{word}: {}, {n_unstable} unstable; {n_proved} of {n_trials} trials proved; worst max/median {worst:.1}",
+        "{word}: {}, {n_unstable} unstable; {n_proved} of {n_trials} trials proved; \
+         worst max/median {worst:.1}",
         counted(trials.len(), "condition"),
     );
     out

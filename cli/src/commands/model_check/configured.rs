@@ -60,8 +60,13 @@ pub(super) fn check(mut loaded: Loaded, request: Request<'_>) -> Result<Result<C
     let mut values: BTreeMap<_, _> =
         model_values.map(|name| (name.clone(), checker::Value::Model(name.clone()))).collect();
     values.extend(model.constants().into_iter().map(|(name, value)| (name.to_owned(), value)));
-    let (instance, names) = eval::compiled::configured_instance(typed, &values, args.instance.integers.clone())
-        .map_err(|name| anyhow!("`--unroll` and `--picture` need sorts, and the configured value of `{name}` does not have its sort"))?;
+    let configured = eval::compiled::configured_instance(typed, &values, args.instance.integers.clone());
+    let (instance, names) = configured.map_err(|name| {
+        anyhow!(
+            "`--unroll` and `--picture` need sorts, and the configured value of `{name}` does not have \
+             its sort"
+        )
+    })?;
     let found = eval::instance::Found { instance, unsettled: Vec::new() };
     let checked = if args.unroll.is_some() {
         if !model.task().constraints.is_empty() || !model.task().action_constraints.is_empty() {

@@ -27,7 +27,8 @@ use report::states::{constants, shared};
 use super::{Checked, Refused, Request, configured, instance, unrolled};
 use crate::args::ModelCheck;
 
-/// Checks a module that has no configuration. If it has no sorts either, its constants come from the command line.
+/// Checks a module that has no configuration. If it has no sorts either, its constants come from the command
+/// line.
 pub(super) fn check(loaded: Loaded, request: Request<'_>) -> Result<Result<Checked, Refused>> {
     let args = request.args;
     let untyped = loaded.clone();
