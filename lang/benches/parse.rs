@@ -1,5 +1,5 @@
-//! How fast the parser is on realistic modules, in megabytes a second, and how its time grows with the length of
-//! texts of many shapes: `cargo bench -p lang`.
+//! Measures the parser's throughput on realistic modules, and how its time grows with the length of inputs of
+//! many shapes: `cargo bench -p lang`.
 #![expect(clippy::print_stdout, reason = "the figures are the result")]
 
 #[path = "parse/shapes.rs"]
@@ -29,7 +29,7 @@ const SPECS: &[&str] = &[
 /// How large the realistic texts are, in bytes.
 const LARGE: usize = 4 << 20;
 
-/// Texts of this size are doubled.
+/// The base size for the growth measurement, which is then doubled.
 const SIZE: usize = 10_000;
 
 fn main() {
@@ -40,7 +40,7 @@ fn main() {
     }
 }
 
-/// The declarations of the specs, again and again, as one module.
+/// The declarations of the specs, repeated, as one module.
 fn protocols() -> String {
     let mut text = String::from("---- MODULE Protocols ----\n");
     let bodies: Vec<&str> = SPECS.iter().map(|spec| body(spec)).collect();
@@ -52,7 +52,7 @@ fn protocols() -> String {
     text + "====\n"
 }
 
-/// What stands between the first line of a module and its `====`, without `EXTENDS`.
+/// The text between the header of a module and its `====`, without `EXTENDS`.
 fn body(spec: &str) -> &str {
     let start = spec.find("EXTENDS").map_or(0, |at| at + spec[at..].find('\n').unwrap_or(0));
     &spec[start..spec.rfind("\n====").map_or(spec.len(), |end| end + 1)]
@@ -90,7 +90,7 @@ fn realistic(bencher: Bencher<'_, '_>, text: &str) {
     bencher.counter(BytesCount::of_str(text)).bench(|| parse(FileId::from_index(0), black_box(text)));
 }
 
-/// Megabytes for each second of the processor, which other programs disturb less than the wall clock.
+/// Prints megabytes per second of CPU time, which is less noisy than wall-clock time.
 fn throughput() {
     println!("\n| module | bytes | MB/s of processor time |\n| --- | ---: | ---: |");
     for (name, text) in [("protocols", protocols()), ("definitions", definitions())] {
@@ -115,14 +115,14 @@ fn millis(time: Duration) -> f64 {
     time.as_secs_f64() * 1000.0
 }
 
-/// How long this thread has run.
+/// The CPU time of this thread.
 fn processor_time() -> Duration {
     let time = clock_gettime(ClockId::ThreadCPUTime);
     let (seconds, nanos) = (u64::try_from(time.tv_sec), u32::try_from(time.tv_nsec));
     Duration::new(seconds.unwrap_or_default(), nanos.unwrap_or_default())
 }
 
-/// The shortest of some runs, which is the one that was disturbed least.
+/// The fastest of several runs.
 fn shortest(text: &str) -> Duration {
     let run = || {
         let start = processor_time();

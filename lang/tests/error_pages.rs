@@ -1,4 +1,5 @@
-//! The pages of the parser's error codes tell the truth: the first example has that code, the second has none.
+//! Checks the pages of the parser's error codes: the first example has that code, and the second has no
+//! error.
 
 use lang::ids::Id;
 use lang::source::FileId;

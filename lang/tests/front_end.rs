@@ -1,7 +1,7 @@
-//! From text to typed trees: each test is a piece of a module and what the front end makes of it.
+//! Tests of the front end, from source text to typed trees.
 //!
-//! `errors` gives `code: guilty text` for each error, `typed` the printed module; both take the body of
-//! a module that extends `Integers`, `FiniteSets`, `Strategies` and `TLAPS`, or a whole module.
+//! `errors` gives `code: underlined text` for each error, and `typed` the printed module. Both take either a
+//! whole module or the body of one that extends `Integers`, `FiniteSets`, `Strategies` and `TLAPS`.
 
 use std::fmt::Write as _;
 
@@ -370,7 +370,7 @@ fn definitions_may_mention_themselves() {
         "G(n) == LET f[k \\in Nat] == IF k = 0 THEN n ELSE f[k - 1] IN f[n]\nLEMMA L == G(1) = 1",
         &["G.f*", "G"],
     );
-    // A local definition that mentions the one around it is put in the place of its uses.
+    // A local definition that mentions its enclosing definition is inlined at its uses.
     operators(
         "RECURSIVE F(_)\nF(n) == LET r == F(n - 1) s == n + 1 IN IF n = 0 THEN 0 ELSE r + r + s
          LEMMA L == F(1) = 1",
@@ -768,7 +768,7 @@ fn facts_without_a_name_are_numbered() {
 
 // ---- pages of errors ----
 
-/// The pages of the errors that resolution and sorts can have.
+/// The codes of resolution and sort errors, whose pages are checked.
 const CODES: &[&str] = &[
     "ambiguous-field",
     "arity-mismatch",

@@ -1,7 +1,7 @@
-//! Random trees of every form come back from printing and parsing as they were, up to spans.
+//! Property test: printing a random syntax tree and parsing it gives the same tree, up to spans.
 //!
-//! A tree is grown from random bytes, each of which makes one choice, so that fewer and smaller bytes are a smaller
-//! tree. It is one that the parser could have made: brackets stand where a text needs them.
+//! A tree is generated from random bytes, one for each choice, so that shrinking the bytes shrinks the tree.
+//! It is a tree that the parser could produce, with parentheses wherever the text needs them.
 
 use lang::ast::{
     Assume, AssumeProve, Assumption, Bound, Citations, Cited, ConstantDecl, ExceptStep, ExceptUpdate, Expr,
@@ -66,12 +66,12 @@ fn nowhere() -> Span {
     Span { file: FileId::from_index(0), start: 0, end: 0 }
 }
 
-/// What grows a tree from bytes.
+/// Generates a tree from bytes.
 struct Grower<'b> {
     bytes: std::slice::Iter<'b, u8>,
-    /// How many forms stand around.
+    /// The nesting depth.
     depth: u32,
-    /// Whether a `CASE` around would take the arms of one that is not bracketed.
+    /// Whether an enclosing `CASE` would capture the arms of an unparenthesized one.
     in_case: bool,
 }
 
@@ -156,7 +156,7 @@ impl Grower<'_> {
         grown
     }
 
-    /// An operand that is no open end.
+    /// An operand that does not extend arbitrarily far to the right.
     fn tight(&mut self, level: usize) -> Expr {
         if self.depth < 12 && level < LEVELS.len() && self.choose(4) == 3 {
             self.depth += 1;
@@ -169,7 +169,7 @@ impl Grower<'_> {
         self.suffixed()
     }
 
-    /// `a op b`, or more of it; the last operand may be one that reaches as far as it can.
+    /// `a op b`, or a longer chain; the last operand may extend as far to the right as possible.
     fn chain(&mut self, operator: &str, mut operand: impl FnMut(&mut Self) -> Expr) -> Expr {
         let operator = named(operator);
         let long = ASSOCIATIVE.contains(&operator.text.as_str()) && self.flip();
@@ -207,7 +207,7 @@ impl Grower<'_> {
         operand
     }
 
-    /// An operand that ends by itself.
+    /// A self-delimiting operand.
     fn closed(&mut self) -> Expr {
         if self.depth >= 12 {
             return make(ExprKind::Name(self.name()));
@@ -222,7 +222,7 @@ impl Grower<'_> {
             4 => ExprKind::At,
             5 => ExprKind::Apply { operator: self.name(), args: self.args() },
             6 => {
-                // With as many operands as it takes, it is read as if it stood between them.
+                // Applied to the right number of operands, it is parsed as infix or postfix.
                 let operator = named(self.of(&["+", "\\cup", "=", "\\in", "*", "'", "^+"]));
                 let mut args = self.args();
                 args.resize(args.len().max(3), make(ExprKind::At));
@@ -280,7 +280,7 @@ impl Grower<'_> {
         make(kind)
     }
 
-    /// An operand that reaches as far as it can.
+    /// An operand that extends as far to the right as possible.
     fn open(&mut self) -> Expr {
         if self.depth >= 12 {
             return make(ExprKind::Name(self.name()));
@@ -314,7 +314,7 @@ impl Grower<'_> {
                 names: self.names(),
                 body: self.expr(),
             },
-            // A label must not change what the operators around it apply to.
+            // A label must not change the operands of the surrounding operators.
             5 => ExprKind::Label { name: self.name(), params: self.some(0, Self::name), body: self.closed() },
             6 if !self.in_case => {
                 let arms = self.some(1, |grower| (grower.in_case(Self::expr), grower.in_case(Self::expr)));
@@ -419,7 +419,7 @@ impl Grower<'_> {
         }
     }
 
-    /// What may stand under `LET`, too.
+    /// A definition that is also allowed in a `LET`.
     fn definition(&mut self) -> UnitKind {
         let plain = |name| Param { name, arity: 0 };
         match self.choose(7) {
@@ -525,7 +525,7 @@ impl Grower<'_> {
     fn steps(&mut self, level: usize) -> Vec<ProofStep> {
         let mut steps = self.some(0, |grower| {
             let (kind, provable) = match grower.choose(9) {
-                // `<1>1. CASE x -> y` would be a step for a case.
+                // `<1>1. CASE x -> y` would be parsed as a `CASE` step.
                 0 => {
                     let mut statement = grower.statement();
                     if let Statement::Formula(body) = &mut statement
@@ -636,7 +636,7 @@ fn bare(module: &Module) -> String {
 
 #[test]
 fn random_modules_come_back() {
-    // The same trees in each run; `PROPTEST_CASES=100000` grows more of them.
+    // The seed is fixed; set `PROPTEST_CASES=100000` to generate more trees.
     let rng_seed = RngSeed::Fixed(1);
     let config = ProptestConfig { failure_persistence: None, rng_seed, ..ProptestConfig::default() };
     proptest::proptest!(config, |(bytes in vec(any::<u8>(), 0..400))| {

@@ -1,8 +1,8 @@
-//! Actions as branches: a conjunction of guards and, for each variable, its next value.
+//! Splits actions into branches, each a conjunction of guards and a next value for each variable.
 //!
-//! A next-state action is split at disjunctions, existentials and conditionals that speak of the next
-//! state; `x' = e` and `UNCHANGED x` give next values; every other conjunct is a guard. A variable without
-//! a next value may change in any way: `x'` then stays as it is, a symbol about which only the guards speak.
+//! An action is split at the disjunctions, existentials and conditionals that mention the next state.
+//! `x' = e` and `UNCHANGED x` give next values; every other conjunct is a guard. A variable without a next
+//! value may change arbitrarily: `x'` remains a symbol that only the guards constrain.
 
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -16,25 +16,25 @@ use crate::program::Program;
 use crate::rewrite::{Known, rewrite};
 use crate::trail::{Move, Rule};
 
-/// One way in which an action can happen.
+/// One disjunct of an action, in normal form.
 #[derive(Clone, Debug)]
 pub struct Branch {
     /// Its name: source names and positions, such as `Phase1b.then`.
     pub name: String,
-    /// Parameters: rigid names that stand for the action's existentials.
+    /// The Skolem constants for the action's existentials.
     pub params: Vec<LocalId>,
-    /// Conditions, memberships of parameters included, as written.
+    /// The guards as written, including the membership of each parameter in its domain.
     pub guards: Vec<Expr>,
-    /// Next values, in terms of the state before.
+    /// The next values, in terms of the current state.
     pub next: BTreeMap<VariableId, Expr>,
-    /// The equations that next values were made of, as written.
+    /// The equations from which the next values were derived, as written.
     pub equations: Vec<(VariableId, Expr)>,
-    /// The action's text.
+    /// The span of the action.
     pub span: Span,
 }
 
 impl Branch {
-    /// Whether the branch certainly leaves the variable as it is.
+    /// Whether the branch syntactically leaves the variable unchanged.
     pub fn keeps(&self, variable: VariableId) -> bool {
         self.next.get(&variable).is_some_and(|value| is_now(value, variable))
     }
@@ -49,7 +49,7 @@ impl Branch {
         self.taken_with(program, assigned)
     }
 
-    /// That the branch can be taken where all of this holds, too: `\E params : guards /\ ...`.
+    /// The formula `\E params : guards /\ more`.
     pub fn taken_with(&self, program: &Program, more: impl Iterator<Item = Expr>) -> Expr {
         let mut guards = self.guards.clone();
         let mut binders = Vec::new();
@@ -70,7 +70,7 @@ impl Branch {
             binders.push((Binder { local: *param, domain }, symbol.span));
         }
         let body = expr::and(guards.into_iter().chain(more), self.span);
-        // A parameter's domain may speak of those before it.
+        // A parameter's domain may mention earlier parameters.
         binders.into_iter().rev().fold(body, |body, (binder, span)| {
             expr::formula(ExprKind::Quantifier(Quantifier::Exists, vec![binder], body), span)
         })
@@ -82,7 +82,7 @@ impl Branch {
     }
 }
 
-/// Whether an expression is the present value of a variable.
+/// Whether an expression is the unprimed variable.
 pub(crate) fn is_now(value: &Expr, variable: VariableId) -> bool {
     matches!(value.kind, ExprKind::Variable(id, Time::Now) if id == variable)
 }
@@ -90,7 +90,7 @@ pub(crate) fn is_now(value: &Expr, variable: VariableId) -> bool {
 #[derive(Clone)]
 struct Partial {
     segments: Vec<String>,
-    /// The position of the disjunct that was entered last, as long as nothing has named it.
+    /// The position of the disjunct that was entered last, until an operator gives it a name.
     pending: Option<String>,
     params: Vec<LocalId>,
     guards: Vec<Expr>,
@@ -122,7 +122,7 @@ pub fn branches(program: &Program, action: &Expr) -> Vec<Branch> {
     out
 }
 
-/// `work` is a stack of conjuncts still to be read; `fresh` says that nothing of this disjunct was read yet.
+/// `work` is the stack of unprocessed conjuncts; `fresh` is true until part of this disjunct is processed.
 fn split(
     program: &Program,
     mut partial: Partial,
@@ -220,7 +220,7 @@ fn split(
     done.push(partial);
 }
 
-/// A disjunct that turned out to be no operator application is named by its position.
+/// Names a disjunct by its position, once it is known not to be an operator application.
 fn settle(partial: &mut Partial, fresh: bool, now: bool) {
     if fresh
         && now
@@ -253,8 +253,8 @@ fn unchanged(program: &Program, of: &Expr, partial: &mut Partial) {
     }
 }
 
-/// Solves the assignments for each other: `x' = y' + 1 /\ y' = 2` gives `x' = 2 + 1`. What cannot be
-/// solved, being circular, becomes a guard.
+/// Substitutes the assignments into each other: `x' = y' + 1 /\ y' = 2` gives `x' = 2 + 1`. A cyclic
+/// assignment becomes a guard.
 fn finish(program: &Program, mut partial: Partial) -> Branch {
     let mut next: BTreeMap<VariableId, Expr> = BTreeMap::new();
     let equations = std::mem::take(&mut partial.assigned);
@@ -294,36 +294,36 @@ pub(crate) fn put_next(program: &Program, expr: &Expr, next: &BTreeMap<VariableI
     }
 }
 
-/// What an opaque operator becomes across a branch.
+/// The next-state value of an opaque operator across a branch.
 #[derive(Clone, Debug)]
 pub enum After {
-    /// The branch changes nothing that it reads.
+    /// The branch does not change its value.
     Same,
-    /// Its value in the next state, as a template over its parameters; the operator's present value is a
-    /// disjunct (or a conjunct) of it.
+    /// Its next-state value as a template over its parameters, with its current value as a disjunct or
+    /// conjunct.
     Template(Expr),
-    /// Neither: `Op'` is a symbol of its own, with this rewritten definition over the parameters.
-    /// `premises` are memberships in domains under which the definition could be simplified.
+    /// Neither: `Op'` is a separate symbol, with this rewritten definition over the parameters. `premises`
+    /// are the domain memberships under which the definition could be simplified.
     Opaque {
         /// The rewritten body in the next state.
         body: Expr,
         /// Memberships of parameters in domains of functions, and inclusions in them.
         premises: Vec<Expr>,
-        /// Whether the body is a template under these premises, as above.
+        /// Whether the body is a template, as in [`NextValue::Template`], under these premises.
         is_template: bool,
     },
 }
 
-/// What opaque operators become across a branch, and under which premises.
+/// For each opaque operator, the premises and the template of its next-state value.
 pub(crate) type Templates = BTreeMap<OperatorId, (Vec<Expr>, Expr)>;
 
-/// Reads expressions of the next state in terms of the state before, across one branch.
+/// Expresses next-state expressions in terms of the current state, across one branch.
 pub struct Step<'a> {
     /// The program.
     pub program: &'a Program,
     /// The branch.
     pub branch: &'a Branch,
-    /// What is known in the state before and of the branch's parameters.
+    /// The known facts about the current state and the branch's parameters.
     pub known: &'a Known,
     after: RefCell<BTreeMap<OperatorId, After>>,
 }
@@ -334,12 +334,13 @@ impl<'a> Step<'a> {
         Self { program, branch, known, after: RefCell::default() }
     }
 
-    /// Replaces next values; opaque operators become what they are after the step. Not rewritten.
+    /// Substitutes the next values of variables and opaque operators. The result is not rewritten.
     pub fn forward(&self, expr: &Expr) -> Expr {
         self.forward_knowing(expr, self.known)
     }
 
-    /// The same where more is known. Of bound names it is known that they are in their sets.
+    /// Like [`Step::substitute_next`], with other known facts. Bound variables are assumed to be in their
+    /// domains.
     fn forward_knowing(&self, expr: &Expr, known: &Known) -> Expr {
         if !expr.has(Form::State) && !expr.has(Form::Binder) {
             return expr.clone();
@@ -370,7 +371,7 @@ impl<'a> Step<'a> {
                     After::Opaque { .. } => at(Time::Next),
                 }
             }
-            // What it says of the next state stands in its body.
+            // An action's primes are in its body.
             ExprKind::Apply(operator, args, Time::Now) if self.program.is_action(*operator) => {
                 self.forward_knowing(&self.program.unfold(*operator, args, Time::Now), known)
             }
@@ -393,8 +394,8 @@ impl<'a> Step<'a> {
         }
     }
 
-    /// How a formula became one in terms of the state before, if anybody wants to know: what the action sets the
-    /// variables to that it reads, and what opaque operators become.
+    /// The trail entry for the substitution that turned `formula` into `forward`, with the next values of the
+    /// variables and opaque operators in it. `None` unless trails are recorded.
     pub(crate) fn told(&self, formula: &Expr, forward: &Expr) -> Option<Move> {
         if !self.program.has_trails() {
             return None;
@@ -424,7 +425,7 @@ impl<'a> Step<'a> {
         Some(told)
     }
 
-    /// What an opaque operator becomes across the branch.
+    /// The next-state value of an opaque operator; memoized.
     pub fn after(&self, operator: OperatorId) -> After {
         if let Some(found) = self.after.borrow().get(&operator) {
             return found.clone();
@@ -434,8 +435,7 @@ impl<'a> Step<'a> {
         computed
     }
 
-    /// What has been found so far of opaque operators: those that become themselves, or a template, with the
-    /// premises under which they do.
+    /// The templates computed so far, with their premises, including those of unchanged operators.
     pub(crate) fn templates(&self) -> Templates {
         let found = self.after.borrow();
         let template = |(operator, after): (&OperatorId, &After)| match after {
@@ -455,7 +455,7 @@ impl<'a> Step<'a> {
             return After::Same;
         }
         if program.is_recursive(operator) {
-            // Its body is not known to be its value: what it becomes is for its equations to say.
+            // It equals its body only if it terminates, so its next value is left to its equations.
             let body = program.applied(operator, Time::Next);
             return After::Opaque { body, premises: Vec::new(), is_template: false };
         }
@@ -474,7 +474,7 @@ impl<'a> Step<'a> {
         if premises.is_empty() {
             return After::Opaque { body: next, premises, is_template: false };
         }
-        // Under the premises the operator may be itself, or itself and more.
+        // Under the premises, the operator may be unchanged or may just gain disjuncts or conjuncts.
         let mut known = self.known.clone();
         for premise in &premises {
             known.assume(premise);
@@ -487,8 +487,8 @@ impl<'a> Step<'a> {
         After::Opaque { body: template.unwrap_or(next), premises, is_template }
     }
 
-    /// Memberships of parameters in domains, and inclusions of parameters in them, without which rewriting
-    /// cannot apply functions: those that are literals or updated here, and those that opaque operators apply.
+    /// The domain memberships and inclusions of parameters that rewriting needs in order to reduce function
+    /// applications: of function literals and updates in `body`, and of those in its opaque operators.
     fn wanted_domains(&self, body: &Expr) -> Vec<Expr> {
         let mut wanted = Wanted {
             step: self,
@@ -501,11 +501,11 @@ impl<'a> Step<'a> {
     }
 }
 
-/// See [`Step::wanted_domains`].
+/// The traversal of [`Step::needed_domains`].
 struct Wanted<'a> {
     step: &'a Step<'a>,
     params: BTreeSet<LocalId>,
-    /// The binders around.
+    /// The enclosing binders.
     around: Vec<Binder>,
     found: BTreeMap<crate::alpha::Key, Expr>,
 }
@@ -538,7 +538,8 @@ impl Wanted<'_> {
         self.around.truncate(n_around);
     }
 
-    /// Adds a membership; of a name that is bound here, that all of the set that it ranges over are members.
+    /// Adds a membership. For a variable bound inside the body, adds it for all members of that variable's
+    /// domain.
     fn add(&mut self, member: &Expr) {
         let program = self.step.program;
         let mut member = rewrite(program, self.step.known, member);
@@ -555,7 +556,7 @@ impl Wanted<'_> {
             let all = expr::quantifier(Quantifier::Forall, vec![binder.clone()], member);
             member = rewrite(program, self.step.known, &all);
         }
-        // A domain may depend on names that are bound inside.
+        // A domain may depend on variables that are bound inside the body.
         if expr::is_bool(&member, true) || !expr::free_locals(&member).is_subset(&self.params) {
             return;
         }
@@ -563,7 +564,8 @@ impl Wanted<'_> {
     }
 }
 
-/// If `next` is `now` with more disjuncts (or more conjuncts): `own` with those.
+/// If `next` is `now` with more disjuncts (or more conjuncts), returns `current` joined with the additional
+/// ones.
 ///
 /// `\A x \in S : P /\ Q` is read as `(\A x \in S : P) /\ (\A x \in S : Q)`, and `\E` over `\/` likewise.
 fn growth(own: &Expr, now: &Expr, next: &Expr) -> Option<Expr> {

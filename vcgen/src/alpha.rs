@@ -1,10 +1,11 @@
-//! Keys of expressions: two expressions have the same key only if they are equal up to bound names and up
-//! to the order of operands of commutative operators. Sorts count: `\A x, y : x = y` is one formula for each
-//! sort of `x`, so keys tell the sorts of what has no other: bound names, `{}`, `CHOOSE`.
+//! Alpha-equivalence of expressions, modulo the order of the operands of commutative operators.
 //!
-//! Most questions are whether two expressions are the same, and most answers are no. So each expression also has
-//! a *digest*, a number kept with it. Expressions of the same key have the same digest, by how it is computed
-//! (both come out of one walk); where digests agree, keys are compared.
+//! Two expressions have the same *key* only if they are equivalent in this sense. Sorts matter:
+//! `\A x, y : x = y` is a different formula for each sort of `x`. So a key includes the sorts that nothing
+//! else determines: those of bound variables, `{}` and `CHOOSE`.
+//!
+//! Most comparisons fail, so each expression also caches a hash, its *digest*. The same walk computes both,
+//! so equal keys imply equal digests. Keys are compared only if the digests agree.
 
 use std::hash::{Hash, Hasher};
 
@@ -12,16 +13,16 @@ use lang::ids::Id;
 use lang::sort::Sort;
 use lang::typed::{Expr, ExprKind, LocalId, Time};
 
-/// The key of an expression.
+/// A canonical serialization of an expression.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Key(Vec<u32>);
 
-/// The key of an expression; free locals count as themselves.
+/// The key of an expression; free locals are identified by id.
 pub fn key(expr: &Expr) -> Key {
     key_with(expr, &[])
 }
 
-/// The key of an expression in which the given free locals count by their position only.
+/// The key of an expression in which the given free locals are identified by position.
 pub fn key_with(expr: &Expr, parameters: &[LocalId]) -> Key {
     let mut out = Vec::new();
     write(expr, &mut parameters.to_vec(), &mut out);
@@ -34,8 +35,8 @@ pub fn alike(left: &Expr, right: &Expr) -> bool {
         || (digest(left) == digest(right) && (is_copy(left, right) || key(left) == key(right)))
 }
 
-/// Whether two expressions have the same parts in the same order, bound names included. What they share is not walked
-/// through.
+/// Whether two expressions are structurally identical, including bound variables. Shared nodes are not
+/// visited.
 fn is_copy(left: &Expr, right: &Expr) -> bool {
     if left.same_node(right) {
         return true;
@@ -51,7 +52,7 @@ fn is_copy(left: &Expr, right: &Expr) -> bool {
         && own.parts.iter().zip(&other.parts).all(|(own, other)| is_copy(own, other))
 }
 
-/// An expression that stands for all that have its key.
+/// An expression that is hashed and compared up to alpha-equivalence.
 #[derive(Clone, Debug)]
 pub struct Alike(pub Expr);
 
@@ -77,14 +78,14 @@ fn digest(expr: &Expr) -> u64 {
     })
 }
 
-/// What a walk through an expression is written to.
+/// The output of the serializing walk: a key, a digest or a single node.
 trait Out: Sized {
     fn word(&mut self, word: u32);
-    /// A bound name: its position among the `depth` names that are bound around it, outermost first.
+    /// A bound variable: its position among the `depth` enclosing bound variables, outermost first.
     fn bound(&mut self, position: usize, depth: usize);
     /// An operand.
     fn part(&mut self, expr: &Expr, bound: &mut Vec<LocalId>);
-    /// Operands in any order.
+    /// Operands whose order is irrelevant.
     fn unordered(&mut self, items: &[&Expr], bound: &mut Vec<LocalId>);
 
     fn words<const N: usize>(&mut self, words: [u32; N]) {
@@ -127,7 +128,7 @@ impl Out for Vec<u32> {
     }
 }
 
-/// An expression and its operands, which are not walked through.
+/// The top node of an expression, with its operands unvisited.
 #[derive(Default)]
 struct Node {
     words: Vec<u32>,
@@ -152,8 +153,8 @@ impl Out for Node {
     }
 }
 
-/// A digest in the making. It does not depend on what else is bound around, so that parts that mention nothing
-/// of that have digests of their own.
+/// A digest under construction. Bound variables are hashed by de Bruijn index, so a subexpression that
+/// mentions no enclosing bound variable can reuse its cached digest.
 #[derive(Clone, Copy, Default)]
 struct Digest(u64);
 
@@ -164,7 +165,7 @@ impl Digest {
     }
 
     fn of_part(expr: &Expr, bound: &mut Vec<LocalId>) -> u64 {
-        // Whether a part is looked up or walked through makes no difference to the result.
+        // The cached digest equals the one that the walk would compute.
         if bound.is_empty() || !expr.may_mention_any(Expr::names(bound.iter().copied())) {
             return digest(expr);
         }

@@ -1,7 +1,8 @@
-//! How much work one obligation may be: so many steps of rewriting, whatever the machine, after which formulas stay as
-//! they are. That is sound, since every formula equals itself; what was split by then is one obligation again.
+//! The rewriting budget: a machine-independent limit on the rewriting steps for one obligation.
 //!
-//! Whoever wants no more sets a flag, which ends all work in the same way. What comes of it then is of no use.
+//! Once it is spent, formulas are left unchanged, which is sound, and a partly split goal becomes one
+//! obligation again. The caller cancels all work by setting a flag, which has the same effect; the result
+//! must then be discarded.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering::Relaxed};
@@ -12,22 +13,22 @@ use lang::typed::{Expr, OperatorId};
 
 use crate::program::Program;
 
-/// Steps of rewriting for each obligation.
+/// The limit on rewriting steps for each obligation.
 const MAX_STEPS: u64 = 1_000_000;
-/// An obligation of more parts than this, its hypotheses included, is not lowered.
+/// An obligation with more nodes than this, including its hypotheses, is not lowered.
 pub const MAX_PARTS: u64 = 5_000_000;
 /// No operator.
 const NONE: usize = usize::MAX;
 
-/// Why an obligation is too large to be tried.
+/// Why an obligation is too large to attempt.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct TooLarge {
-    /// The definition that was being written out when it was noticed, if there was one.
+    /// The definition that was being unfolded when the limit was reached, if any.
     pub definition: Option<OperatorId>,
 }
 
 impl TooLarge {
-    /// The same in words.
+    /// The reason as a message.
     pub fn tell(&self, program: &Program) -> String {
         match self.definition {
             Some(operator) => {
@@ -39,25 +40,25 @@ impl TooLarge {
     }
 }
 
-/// The steps that are left.
+/// The counter of rewriting steps for the current obligation.
 #[derive(Debug)]
 pub struct Budget {
     n_steps: AtomicU64,
     max_steps: u64,
     /// The operator that was unfolded last.
     unfolded: AtomicUsize,
-    /// Goals for which it did not suffice, until they are obligations.
+    /// The goals that exhausted the budget, kept until they become obligations.
     refused: Mutex<Vec<(Expr, TooLarge)>>,
     stop: Arc<AtomicBool>,
 }
 
 impl Budget {
-    /// A budget for a decomposition from the beginning, until the same is set.
+    /// A fresh budget with the same `stop` flag, for restarting a decomposition.
     pub(crate) fn renewed(&self) -> Self {
         Self::new(Arc::clone(&self.stop))
     }
 
-    /// A budget for each obligation, until `stop` is set.
+    /// The default budget for each obligation, until `stop` is set.
     pub fn new(stop: Arc<AtomicBool>) -> Self {
         Self {
             n_steps: AtomicU64::new(0),
@@ -68,15 +69,15 @@ impl Budget {
         }
     }
 
-    /// The same with so many steps for each obligation.
+    /// Sets the limit on steps for each obligation.
     #[must_use]
     pub fn of_steps(self, max_steps: u64) -> Self {
         Self { max_steps, ..self }
     }
 
-    /// Takes a step; whether there was one left.
+    /// Consumes a step. Returns whether one was left.
     pub(crate) fn step(&self) -> bool {
-        // One thread works with a program at a time, so nothing is lost between the two.
+        // Only one thread uses a program at a time, so no update is lost between the load and the store.
         let n_steps = self.n_steps.load(Relaxed) + 1;
         if n_steps > self.max_steps || (n_steps.is_multiple_of(256) && self.stop.load(Relaxed)) {
             self.n_steps.store(self.max_steps, Relaxed);
@@ -86,35 +87,35 @@ impl Budget {
         true
     }
 
-    /// How many steps were taken for the obligation at hand.
+    /// The number of steps taken for the current obligation.
     pub(crate) fn n_steps(&self) -> u64 {
         self.n_steps.load(Relaxed)
     }
 
-    /// Whether nothing is left.
+    /// Whether no steps are left.
     pub(crate) fn is_spent(&self) -> bool {
         self.n_steps.load(Relaxed) >= self.max_steps
     }
 
-    /// Notes which definition is written out.
+    /// Records which definition is being unfolded.
     pub(crate) fn unfold(&self, operator: OperatorId) {
         if !self.is_spent() {
             self.unfolded.store(operator.index(), Relaxed);
         }
     }
 
-    /// Whether nobody wants any more.
+    /// Whether the caller has canceled the work.
     pub(crate) fn is_stopped(&self) -> bool {
         self.stop.load(Relaxed)
     }
 
-    /// Begins with another obligation.
+    /// Resets the counter for the next obligation.
     pub(crate) fn renew(&self) {
         let n_steps = if self.is_stopped() { self.max_steps } else { 0 };
         self.n_steps.store(n_steps, Relaxed);
     }
 
-    /// Whether a goal is too large to be split: then nothing is left of the steps for it.
+    /// If the budget is spent, records `goal` as too large to split, resets the counter and returns true.
     pub(crate) fn refuses(&self, goal: &Expr) -> bool {
         let is_spent = self.is_spent();
         if is_spent {
@@ -125,14 +126,14 @@ impl Budget {
         is_spent
     }
 
-    /// Why a goal was refused, if it was.
+    /// Removes and returns the record that a goal was too large, if there is one.
     pub(crate) fn refused(&self, goal: &Expr) -> Option<TooLarge> {
         let mut refused = self.refused.lock().unwrap_or_else(PoisonError::into_inner);
         let position = refused.iter().position(|(known, _)| known.same_node(goal))?;
         Some(refused.swap_remove(position).1)
     }
 
-    /// That something is too large, and what was written out last.
+    /// The reason to report, with the definition that was unfolded last.
     pub(crate) fn too_large(&self) -> TooLarge {
         let unfolded = self.unfolded.load(Relaxed);
         TooLarge { definition: (unfolded != NONE).then(|| OperatorId::from_index(unfolded)) }

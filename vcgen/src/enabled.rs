@@ -1,7 +1,7 @@
-//! `ENABLED A` as a formula about one state: `\E x', y' : A`, for all variables, which is what it is defined to be.
+//! Expands `ENABLED A` to its definition, the state formula `\E x', y' : A` over all variables.
 //!
-//! The normal form of `A` says of most variables what their next value is; there is one, so nothing is left to say of
-//! them. What is still primed becomes a bound name. `<<A>>_v` is `A /\ v' # v`.
+//! A variable to which a branch of `A` assigns a next value is eliminated by the one-point rule. Each
+//! remaining primed variable becomes a bound variable. `<<A>>_v` expands to `A /\ v' # v`.
 
 use std::collections::BTreeMap;
 
@@ -11,7 +11,7 @@ use crate::action::{Branch, branches};
 use crate::expr;
 use crate::program::Program;
 
-/// The expression without `ENABLED` and `<<A>>_v`, but for those within temporal formulas.
+/// Expands `ENABLED` and `<<A>>_v`, except inside temporal formulas.
 pub(crate) fn without_enabled(program: &Program, formula: &Expr) -> Expr {
     let asks = |node: &Expr| matches!(node.kind, ExprKind::Temporal("ENABLED" | "<<A>>_v", _));
     if expr::any(formula, &mut |node| asks(node)) { replaced(program, formula) } else { formula.clone() }
@@ -35,14 +35,14 @@ fn replaced(program: &Program, formula: &Expr) -> Expr {
     }
 }
 
-/// `ENABLED A`; nothing if a recursive operator stands for something in the next state.
+/// The expansion of `ENABLED A`; `None` if `A` applies a recursive operator in the next state.
 fn enabled(program: &Program, action: &Expr) -> Option<Expr> {
     let ways: Option<Vec<Expr>> =
         branches(program, action).into_iter().map(|branch| possible(program, branch)).collect();
     Some(expr::or(ways?, action.span))
 }
 
-/// That a branch can be taken.
+/// The formula that a branch is enabled.
 fn possible(program: &Program, branch: Branch) -> Option<Expr> {
     let mut values = branch.next.clone();
     let mut params = branch.params.clone();
@@ -61,12 +61,12 @@ fn possible(program: &Program, branch: Branch) -> Option<Expr> {
     Some(Branch { params, guards, next: BTreeMap::new(), ..branch }.formula(program))
 }
 
-/// An expression with a value for each primed variable.
+/// Substitutes a value for each primed variable.
 fn at_next(program: &Program, expr: &Expr, value_of: &mut dyn FnMut(VariableId) -> Expr) -> Option<Expr> {
     match &expr.kind {
         ExprKind::Variable(variable, Time::Next) => {
             let value = value_of(*variable);
-            // A value may be given in terms of others, which none is given for.
+            // A value may mention primed variables that have no assignment.
             if expr::mentions_next(program, &value) {
                 at_next(program, &value, value_of)
             } else {

@@ -1,7 +1,7 @@
 //! Building, walking and substituting typed expressions.
 //!
-//! Invariant: substitution renames every binder that it passes, so that nothing is ever captured;
-//! whoever extends the scope of a binder renames it first.
+//! Invariant: substitution renames every binder that it passes, so no variable is captured. A caller that
+//! extends the scope of a binder must rename it first.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -96,7 +96,7 @@ pub(crate) fn domain(function: &Expr) -> Option<Expr> {
     Some(Expr::new(ExprKind::Domain(function.clone()), Sort::Set(from.clone()), function.span))
 }
 
-/// A quantified formula; its body itself if nothing is bound.
+/// A quantified formula, or just the body if there are no binders.
 pub fn quantifier(quantifier: Quantifier, binders: Vec<Binder>, body: Expr) -> Expr {
     if binders.is_empty() {
         return body;
@@ -105,18 +105,18 @@ pub fn quantifier(quantifier: Quantifier, binders: Vec<Binder>, body: Expr) -> E
     formula(ExprKind::Quantifier(quantifier, binders, body), span)
 }
 
-/// `\A x \in S : \A y \in T : P`, where the domain of each name may speak of those before it.
+/// `\A x \in S : \A y \in T : P`, where each domain may mention earlier variables.
 pub fn for_all(binders: &[Binder], body: Expr) -> Expr {
     let nested = |inner, binder: &Binder| quantifier(Quantifier::Forall, vec![binder.clone()], inner);
     binders.iter().rev().fold(body, nested)
 }
 
-/// A bound name or rigid constant.
+/// A bound variable or Skolem constant.
 pub fn local(id: LocalId, sort: Sort, span: Span) -> Expr {
     Expr::new(ExprKind::Local(id), sort, span)
 }
 
-/// The conjuncts of a formula: itself, if it is no conjunction.
+/// The conjuncts of a formula; the formula itself if it is not a conjunction.
 pub fn conjuncts(expr: &Expr) -> Vec<Expr> {
     match &expr.kind {
         ExprKind::And(items) => items.clone(),
@@ -125,7 +125,7 @@ pub fn conjuncts(expr: &Expr) -> Vec<Expr> {
     }
 }
 
-/// The same expression with each direct child replaced; binders keep their names. It is the same node if they all are.
+/// Maps each child, without renaming binders. Returns the same node if no child changes.
 pub fn map_children(expr: &Expr, map: &mut dyn FnMut(&Expr) -> Expr) -> Expr {
     use ExprKind as K;
     fn binder(binder: &Binder, map: &mut dyn FnMut(&Expr) -> Expr) -> Binder {
@@ -250,7 +250,7 @@ pub fn substitute_one(program: &Program, expr: &Expr, id: LocalId, value: &Expr)
     substitute(program, expr, &BTreeMap::from([(id, value.clone())]))
 }
 
-/// The sets that a union is made of, in order.
+/// Collects the operands of a nested union, in order.
 pub(crate) fn flatten_union(set: &Expr, parts: &mut Vec<Expr>) {
     if let ExprKind::Union(left, right) = &set.kind {
         flatten_union(left, parts);
@@ -310,7 +310,7 @@ pub fn any(expr: &Expr, predicate: &mut dyn FnMut(&Expr) -> bool) -> bool {
     found
 }
 
-/// State variables that an expression reads at a time, operators included.
+/// Collects the state variables that an expression reads at `time`, directly or through operators.
 pub fn reads(program: &Program, expr: &Expr, time: Time, into: &mut BTreeSet<VariableId>) {
     if !expr.has(Form::State) {
         return;
@@ -331,7 +331,7 @@ pub fn reads(program: &Program, expr: &Expr, time: Time, into: &mut BTreeSet<Var
     expr.for_each_child(&mut |child| reads(program, child, time, into));
 }
 
-/// Whether the expression mentions the state after the step.
+/// Whether the expression mentions the next state.
 pub fn mentions_next(program: &Program, expr: &Expr) -> bool {
     expr.has(Form::State)
         && any(expr, &mut |node| match &node.kind {
@@ -344,7 +344,7 @@ pub fn mentions_next(program: &Program, expr: &Expr) -> bool {
         })
 }
 
-/// The expression read in the state after the step; it must not speak of that state already.
+/// Primes an expression, which must not mention the next state.
 pub fn prime(program: &Program, expr: &Expr) -> Expr {
     if !expr.has(Form::State) {
         return expr.clone();
@@ -361,8 +361,7 @@ pub fn prime(program: &Program, expr: &Expr) -> Expr {
     }
 }
 
-/// What is written without primes and speaks of the next state, with primes: `UNCHANGED e` as equations,
-/// and `[A]_v` as `A \/ UNCHANGED v`, which is what TLA+ defines it to be.
+/// Expands `UNCHANGED e` to equations, and `[A]_v` to `A \/ UNCHANGED v`; `None` for any other expression.
 pub fn with_primes(program: &Program, expr: &Expr) -> Option<Expr> {
     match &expr.kind {
         ExprKind::Unchanged(of) => Some(unchanged(program, of)),

@@ -1,11 +1,11 @@
-//! Greatest and least elements.
+//! Sufficient conditions for the existence of greatest and least elements.
 //!
-//! `\E m \in S : \A x \in S : e(x) =< e(m)` is true of every finite set that has elements, and with `>=` of every set
-//! that has elements for which `e` is not negative, too. So where such a formula is to be proved, or a `CHOOSE` waits
-//! for it, the one or the other will do: the formula is equivalent to itself or that.
+//! `\E m \in S : \A x \in S : e(x) =< e(m)` holds for every finite nonempty set. With `>=`, it also holds for
+//! every nonempty set on which `e` is nonnegative. If such a formula is a goal or the condition of a
+//! `CHOOSE`, it is replaced by its disjunction with the sufficient condition, which is equivalent.
 //!
-//! Likewise, `\E n \in Nat : n \notin S` and `\E n \in Nat : \A x \in S : e(x) < n` are true of every finite set: every
-//! sufficiently large number is a witness.
+//! Likewise, `\E n \in Nat : n \notin S` and `\E n \in Nat : \A x \in S : e(x) < n` hold for every finite
+//! set: every sufficiently large number is a witness.
 
 use lang::sort::Sort;
 use lang::typed::{Binder, BuiltinSet, Comparison, Expr, ExprKind, Quantifier};
@@ -15,16 +15,17 @@ use crate::expr;
 use crate::program::Program;
 use crate::rewrite::rewrite_closed;
 
-/// An element of a set that is greatest or least by some number.
+/// A formula that asks for the element of a set that maximizes or minimizes an integer expression.
 struct Extreme {
     set: Expr,
-    /// The name of an element, and its number.
+    /// The variable that ranges over the set, and which `number` mentions.
     element: Binder,
     number: Expr,
     is_least: bool,
 }
 
-/// Two formulas that suffice for `\E x \in S : P` if it asks for a greatest or least element, or for a large number.
+/// Two formulas that together imply `\E x \in S : P`, if it asks for a greatest or least element, or for a
+/// large number.
 pub(crate) fn suffices(program: &Program, binder: &Binder, body: &Expr) -> Option<[Expr; 2]> {
     if let Some(sets) = exceeded_sets(program, binder, body) {
         let is_finite = |set: &Expr| {
@@ -40,7 +41,7 @@ pub(crate) fn suffices(program: &Program, binder: &Binder, body: &Expr) -> Optio
     let span = body.span;
     let has_some = expr::quantifier(Quantifier::Exists, vec![element.clone()], expr::bool(true, span));
     let finite = expr::formula(ExprKind::IsFinite(set.clone()), span);
-    // Of a set that depends on a bound name little is known, and more of those that it is made of.
+    // Finiteness is hard to prove for a set that depends on a bound variable, and easier for its sources.
     let of_sources = Some(has_finite_sources(&set))
         .filter(|own| expr::free_locals(own).len() < expr::free_locals(&set).len());
     let mut suffices = vec![finite];
@@ -53,8 +54,8 @@ pub(crate) fn suffices(program: &Program, binder: &Binder, body: &Expr) -> Optio
     Some([has_some, expr::or(suffices, span)])
 }
 
-/// `\E x \in S : P` as a solver proves it best. Of a greatest element that is a bound: who denies that there is one makes a
-/// greater one of each element, without end.
+/// `\E x \in S : P` in the form that is easiest for a solver. For a greatest element, it asks for a bound
+/// instead: the negation of the original yields a greater element for each element, which is a matching loop.
 pub(crate) fn exists(program: &Program, binder: &Binder, body: &Expr) -> Expr {
     let plain = expr::quantifier(Quantifier::Exists, vec![binder.clone()], body.clone());
     let Some([has_some, is_finite]) = suffices(program, binder, body) else { return plain };
@@ -62,7 +63,7 @@ pub(crate) fn exists(program: &Program, binder: &Binder, body: &Expr) -> Expr {
     expr::and([has_some, expr::or([is_finite, otherwise], body.span)], body.span)
 }
 
-/// That the numbers among which a greatest or least is asked for have a bound, which will do as well as that they are few.
+/// The formula that the maximized or minimized expression is bounded, which suffices just as finiteness does.
 fn is_bounded(program: &Program, binder: &Binder, body: &Expr) -> Option<Expr> {
     let Extreme { element, number, is_least, .. } = extreme(program, binder, body)?;
     let bound = Binder { local: program.fresh("bound", Sort::Int, body.span), domain: None };
@@ -106,7 +107,7 @@ fn exceeded_sets(program: &Program, binder: &Binder, body: &Expr) -> Option<Vec<
     (!sets.is_empty() && domain.is_none_or(|set| is_unbounded(&rewrite_closed(program, set)))).then_some(sets)
 }
 
-/// That the sets are finite of which a set is a part, an image or a union.
+/// The formula that the sets are finite of which `set` is a subset, an image or a union.
 fn has_finite_sources(set: &Expr) -> Expr {
     match (&set.kind, set.binders()) {
         (ExprKind::SetEnum(_), _) => expr::bool(true, set.span),
@@ -150,10 +151,10 @@ fn extreme(program: &Program, binder: &Binder, body: &Expr) -> Option<Extreme> {
     alike(&same, own).then(|| Extreme { set, element: element.clone(), number: number.clone(), is_least })
 }
 
-/// A greatest or least number, where rewriting has taken `\A x \in S` apart since `S` is an image or a union.
+/// Recognizes a greatest or least number after rewriting has split `\A x \in S`, for an image or a union `S`.
 fn rewritten(program: &Program, binder: &Binder, body: &Expr) -> Option<Extreme> {
     let (set, own) = (binder.domain.as_ref()?, program.named(binder.local));
-    // Of an empty set that is `TRUE`, as in what says that there is an element: it would suffice for itself without end.
+    // For an empty set the pattern is `TRUE`, which would match the nonemptiness condition itself and loop.
     if own.sort != Sort::Int
         || !expr::mentions_free(body, binder.local)
         || !matches!(

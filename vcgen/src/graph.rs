@@ -1,7 +1,8 @@
-//! The proof graph: what rests on what, so that nothing counts as proved that rests on something unproved.
+//! The dependency graph of proofs, which ensures that nothing counts as proved if it depends on something
+//! unproved.
 //!
-//! Nodes are claims (facts of the module and obligations), an edge leads from a claim to one that its
-//! proof uses. Invariant: each claim has one node, each use one edge; edges are added, never removed.
+//! The nodes are facts and obligations, and an edge leads from a node to one that its proof uses. Invariant:
+//! there are no duplicate nodes or edges, and edges are never removed.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -14,7 +15,7 @@ use petgraph::graph::{DiGraph, NodeIndex};
 
 use crate::obligation::ObligationIdx;
 
-/// Something that is claimed, and that a proof may use.
+/// A node of the graph: a fact or obligation that a proof may use.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Claim {
     /// An assumption, axiom or theorem: a position in `typed::Module::facts`.
@@ -25,12 +26,12 @@ pub enum Claim {
     Inherited(usize),
 }
 
-/// Which claims use which.
+/// The dependencies among facts and obligations.
 #[derive(Clone, Debug, Default)]
 pub struct ProofGraph {
     graph: DiGraph<Claim, ()>,
     nodes: BTreeMap<Claim, NodeIndex>,
-    /// The edges: a theorem uses thousands of obligations, too many to look through for each.
+    /// An index of the edges: a theorem uses thousands of obligations, too many for a linear search.
     uses: BTreeSet<(NodeIndex, NodeIndex)>,
 }
 
@@ -56,7 +57,7 @@ impl ProofGraph {
         }
     }
 
-    /// The circles: groups of claims each of which rests on itself through the others; in order.
+    /// The cycles, as sorted strongly connected components (Tarjan's algorithm).
     pub fn circles(&self) -> Vec<Vec<Claim>> {
         let mut circles: Vec<Vec<Claim>> = tarjan_scc(&self.graph)
             .into_iter()
@@ -74,9 +75,9 @@ impl ProofGraph {
         circles
     }
 
-    /// What rests on a claim of `unproved`, through any number of uses, or on itself: each such claim
-    /// with those that it uses directly and that are unproved or blocked themselves. A claim of
-    /// `unproved` is an entry only if it uses another one.
+    /// The nodes that depend, transitively, on a node of `unproved` or on a cycle. Each maps to its direct
+    /// dependencies that are unproved or blocked. A node of `unproved` is included only if it has such a
+    /// dependency.
     pub fn blocked(&self, unproved: &BTreeSet<Claim>) -> BTreeMap<Claim, BTreeSet<Claim>> {
         let mut bad: BTreeSet<NodeIndex> =
             unproved.iter().filter_map(|claim| self.nodes.get(claim).copied()).collect();
@@ -109,7 +110,7 @@ impl ProofGraph {
     }
 }
 
-/// An error for each circle among the facts that hints cite: such facts would prove themselves.
+/// An error for each cycle among the facts that hints cite: such facts would prove themselves.
 pub fn circular_proofs(module: &Module) -> Vec<Diagnostic> {
     let circles = ProofGraph::of_hints(module).circles();
     circles.iter().map(|circle| circular_proof(module, circle)).collect()

@@ -1,37 +1,37 @@
-//! Definitions that multiply: each uses the one before it more than once, as the steps of a long `LET` do, so that the
-//! last one, with all of them written out, is larger than anybody could read.
+//! Detects definitions that blow up when unfolded, as in a long `LET` where each definition uses the previous
+//! one twice.
 //!
-//! Such a definition stays a definition: its operator is opaque, and that it equals its body is a hypothesis, as for
-//! other opaque operators. What a definition is in full is counted without writing it out.
+//! Such an operator stays opaque, and the equation with its body is a hypothesis, as for other opaque
+//! operators. The unfolded size is computed without unfolding.
 
 use lang::ids::IdVec;
 use lang::typed::{Expr, ExprKind, LocalId, OperatorId};
 
 use crate::expr::flatten_union;
 
-/// Up to so many parts anything may be written out.
+/// An operator with at most this many nodes may always be unfolded.
 const MIN_PARTS: u64 = 500;
-/// What is written out may have so many times the parts of the definitions that it is made of.
+/// The limit on the ratio of the unfolded size to the total size of the definitions involved.
 const MAX_COPIES: u64 = 8;
-/// What is nested more deeply than this, written out, is not.
+/// The limit on the depth of an unfolded operator.
 const MAX_DEPTH: u32 = 600;
 
-/// How large an operator is where it is written out with all that it mentions.
+/// The size of an operator when it is fully unfolded.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Size {
-    /// How many parts it has, its arguments aside.
+    /// The number of nodes, excluding its arguments.
     n_parts: u64,
-    /// How deep they are nested.
+    /// The nesting depth.
     depth: u32,
     /// How often each parameter occurs.
     uses: Vec<u64>,
-    /// How many parts its own body has.
+    /// The number of nodes in its body as written.
     n_written: u64,
-    /// The operators that its own body mentions and that are written out in it.
+    /// The non-opaque operators that its body mentions.
     mentions: Vec<OperatorId>,
 }
 
-/// The sizes of the operators defined so far; what stays a definition has none.
+/// The sizes of the operators defined so far; `None` for opaque ones.
 pub(crate) type Sizes = IdVec<OperatorId, Option<Size>>;
 
 impl Size {
@@ -44,7 +44,7 @@ impl Size {
         size
     }
 
-    /// Adds an expression that occurs so many times, at this depth.
+    /// Adds `times` occurrences of an expression at `depth`.
     fn add(&mut self, sizes: &Sizes, params: &[LocalId], expr: &Expr, times: u64, depth: u32) {
         self.n_parts = self.n_parts.saturating_add(times);
         self.n_written += 1;
@@ -65,7 +65,7 @@ impl Size {
                     self.add(sizes, params, arg, times.saturating_mul(*uses), depth);
                 }
             }
-            // A union of many sets is a list, though it is read as pairs.
+            // A union of many sets counts as one level, although it is parsed as nested pairs.
             ExprKind::Union(..) => {
                 let mut parts = Vec::new();
                 flatten_union(expr, &mut parts);
@@ -79,7 +79,7 @@ impl Size {
         }
     }
 
-    /// Whether it is too large to be written out, for what it is made of.
+    /// Whether the unfolded operator is too deep, or too large relative to its definitions.
     pub(crate) fn multiplies(&self, sizes: &Sizes) -> bool {
         if self.depth > MAX_DEPTH {
             return true;
@@ -87,7 +87,7 @@ impl Size {
         if self.n_parts <= MIN_PARTS {
             return false;
         }
-        // As long as this many parts are not all copies, nothing is said of the definitions that were not looked at.
+        // The search can stop once the definitions as written have this many nodes.
         let enough = self.n_parts / MAX_COPIES;
         let mut n_written = self.n_written;
         let mut waiting = self.mentions.clone();

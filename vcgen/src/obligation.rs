@@ -1,6 +1,6 @@
-//! An obligation: one thing to prove, in the user's vocabulary, with its place in the proof tree.
+//! Obligations, stated in the user's vocabulary, and the proof tree that holds them.
 //!
-//! The tree is the product: nodes have names that are paths of source names, stable under edits elsewhere.
+//! Each node is named by a path of source names, which is stable under unrelated edits.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -25,7 +25,7 @@ define_id! {
     pub struct NodeId;
 }
 
-/// Everything that is to be proved of a module, as a tree.
+/// All obligations of a module, as a tree.
 #[derive(Clone, Debug, Default)]
 pub struct ProofTree {
     /// All nodes; children have greater ids than their parents.
@@ -36,30 +36,30 @@ pub struct ProofTree {
     pub theorems: Vec<TheoremPlan>,
     /// Continuity lemmas: each is a node whose obligations are proved once and used by name.
     pub continuity: Vec<ContinuityLemma>,
-    /// Vacuity checks: conditions that must NOT be provable.
+    /// Vacuity checks: obligations that must not be provable.
     pub vacuity: Vec<VacuityCheck>,
-    /// What rechecks decomposition, if that was asked for.
+    /// The checks of the decomposition itself, if requested.
     pub rechecks: Vec<Recheck>,
-    /// How each obligation that was split off something came about, if that was asked for.
+    /// The trail of each obligation that was split from a formula, if requested.
     pub trails: BTreeMap<ObligationIdx, Trail>,
-    /// Invariants that nobody claimed.
+    /// The automatically generated invariants.
     pub found: Vec<FoundInvariants>,
-    /// Obligations that are too large to be tried. They are not proved.
+    /// The obligations that are too large to attempt. They are not proved.
     pub too_large: BTreeMap<ObligationIdx, TooLarge>,
-    /// Structured proofs and the like: what the user should know.
+    /// Notes for the user, for example about structured proofs.
     pub notes: Vec<String>,
 }
 
-/// Invariants that nobody claimed, which are proved together.
+/// Automatically generated invariants, which are proved together.
 #[derive(Clone, Debug)]
 pub struct FoundInvariants {
     /// The first theorem that may use them, and the specification.
     pub about: About,
     /// Their conjuncts.
     pub conjuncts: Vec<Conjunct>,
-    /// What each conjunct says.
+    /// The text of each conjunct.
     pub texts: Vec<String>,
-    /// The obligation that rests on all of theirs, and on which all rests that uses one of them.
+    /// The obligation that depends on all of theirs. Every proof that uses one of them depends on it.
     pub whole: ObligationIdx,
 }
 
@@ -68,7 +68,7 @@ pub struct FoundInvariants {
 pub struct Node {
     /// Its path: `Invariance.step.Phase1b.then.MsgInv1b.3.new`.
     pub path: String,
-    /// What it stands for, in a few words.
+    /// A short description.
     pub title: String,
     /// Its parent; `None` for the node of a theorem.
     pub parent: Option<NodeId>,
@@ -76,7 +76,7 @@ pub struct Node {
     pub children: Vec<NodeId>,
     /// The obligation, if this is a leaf.
     pub obligation: Option<ObligationIdx>,
-    /// The user's text that it comes from.
+    /// The span of the source that it comes from.
     pub span: Span,
 }
 
@@ -89,9 +89,10 @@ pub struct TheoremPlan {
     pub name: String,
     /// Its node.
     pub node: NodeId,
-    /// Ways to prove it, in the order in which they are tried; empty if it is assumed (`OMITTED`) or refused.
+    /// The alternatives, in the order in which they are tried; empty if it is assumed (`OMITTED`) or
+    /// rejected.
     pub alternatives: Vec<Alternative>,
-    /// Why no rule applies to it, if none does: it is not proved, and nothing may rest on it.
+    /// The error, if no proof rule applies. The theorem is then not proved, and nothing may depend on it.
     pub refused: Option<Diagnostic>,
     /// Whether the user wrote `OMITTED`.
     pub omitted: bool,
@@ -99,7 +100,7 @@ pub struct TheoremPlan {
     pub hints: usize,
     /// Whether it belongs to the root module.
     pub root: bool,
-    /// The theorem's name in the text.
+    /// The span of the theorem's name.
     pub span: Span,
 }
 
@@ -110,27 +111,27 @@ pub struct Alternative {
     pub name: String,
     /// Its node (the theorem's own if there is one alternative only).
     pub node: NodeId,
-    /// Its obligations but for those of its parts.
+    /// Its obligations, excluding those of its parts.
     pub obligations: Vec<ObligationIdx>,
-    /// What of it can be proved in several ways, each part by ways of its own.
+    /// The parts that have several candidate proofs, each chosen independently.
     pub parts: Vec<Part>,
     /// For an induction over steps: the conjuncts of the invariant.
     pub conjuncts: Vec<Conjunct>,
 }
 
-/// A part of an alternative: proved by the first of its ways whose obligations are all proved.
+/// A part of an alternative, proved by the first of its candidates whose obligations are all proved.
 #[derive(Clone, Debug)]
 pub struct Part {
-    /// The branch that is to simulate something.
+    /// The branch that must simulate an abstract step.
     pub branch: String,
-    /// The ways, in the order in which they are tried; at least one.
+    /// The candidates, in the order in which they are tried; at least one.
     pub ways: Vec<Way>,
 }
 
-/// One way to prove a part.
+/// One candidate proof of a part: a guess at the abstract step that the branch simulates.
 #[derive(Clone, Debug)]
 pub struct Way {
-    /// What the branch does there: `V!VoteFor(a = a, b = m.bal, v = m.val)`, or `unchanged`, or `any`.
+    /// The abstract step: `V!VoteFor(a = a, b = m.bal, v = m.val)`, or `unchanged`, or `any`.
     pub name: String,
     /// Its obligations.
     pub obligations: Vec<ObligationIdx>,
@@ -142,10 +143,11 @@ impl Alternative {
         Self { name: name.to_owned(), node, obligations, parts: Vec::new(), conjuncts: Vec::new() }
     }
 
-    /// The obligations that prove it, with these ways for its parts, by position; a part without one has its first.
+    /// The obligations that prove it, given the index of the candidate for each part; the default index is 0.
     ///
     /// # Panics
-    /// If a part has no such way: without obligations for it, nothing would be proved.
+    ///
+    /// If a part has no such candidate: omitting its obligations would be unsound.
     pub fn with(&self, ways: &[usize]) -> impl Iterator<Item = ObligationIdx> {
         let all_ways = ways.iter().copied().chain(std::iter::repeat(0));
         let chosen = self.parts.iter().zip(all_ways).map(|(part, way)| &part.ways[way]);
@@ -153,35 +155,36 @@ impl Alternative {
         self.obligations.iter().copied().chain(of_parts)
     }
 
-    /// The obligations of the last way of each part, after which there is no other.
+    /// The obligations that prove it with the last candidate of each part.
     pub fn last(&self) -> impl Iterator<Item = ObligationIdx> {
         let ways = self.parts.iter().filter_map(|part| part.ways.last());
         self.obligations.iter().copied().chain(ways.flat_map(|way| way.obligations.iter().copied()))
     }
 
-    /// The obligations of all its ways.
+    /// Its obligations, with those of all candidates.
     pub fn all(&self) -> impl Iterator<Item = ObligationIdx> {
         let ways = self.parts.iter().flat_map(|part| &part.ways);
         self.obligations.iter().copied().chain(ways.flat_map(|way| way.obligations.iter().copied()))
     }
 }
 
-/// A conjunct of an invariant, and what proves it.
+/// A conjunct of an invariant, with its obligations.
 #[derive(Clone, Debug)]
 pub struct Conjunct {
     /// Its name, which is also the label of the hypothesis that it holds before a step.
     pub name: String,
-    /// Its text.
+    /// Its span.
     pub span: Span,
     /// Its obligations, of all branches.
     pub obligations: Vec<ObligationIdx>,
-    /// Facts that have it, or a part of it, as a premise: where one of these is used, so may it be.
+    /// The facts that have it, or a part of it, as a premise. A proof that uses one of them may use it too.
     pub supports: Vec<usize>,
-    /// Whether it states the domain of a function, or what lies in one: rewriting then uses it everywhere, and no core tells.
+    /// Whether it states the domain of a function, or membership in one. Rewriting then uses it everywhere,
+    /// and unsat cores do not show that.
     pub is_typing: bool,
 }
 
-/// A predicate that, once true, stays true across an action, found by the tool itself.
+/// An automatically generated lemma that a predicate, once true, stays true across an action.
 #[derive(Clone, Debug)]
 pub struct ContinuityLemma {
     /// The operator.
@@ -192,33 +195,33 @@ pub struct ContinuityLemma {
     pub obligations: Vec<ObligationIdx>,
 }
 
-/// A condition that must not be provable.
+/// An obligation that must not be provable.
 #[derive(Clone, Debug)]
 pub struct VacuityCheck {
-    /// What would be contradictory.
+    /// The formulas that are checked for a contradiction.
     pub subject: VacuitySubject,
     /// The obligation whose goal is `FALSE`.
     pub obligation: ObligationIdx,
-    /// Where the subject stands.
+    /// The span of the subject.
     pub span: Span,
-    /// Instances of assumptions that stand among the hypotheses.
+    /// The instances of assumptions that are among the hypotheses.
     pub instances: Vec<Instance>,
     /// The branch that the check is about, as the user wrote it.
     pub branch: Option<Branch>,
 }
 
-/// A formula `\A x \in S : P` with values for the names that it binds.
+/// An instance of a formula `\A x \in S : P`.
 #[derive(Clone, Debug)]
 pub struct Instance {
     /// The label of the hypothesis that states it.
     pub label: String,
-    /// What the names stand for.
+    /// The values of the bound variables.
     pub values: Vec<(LocalId, Expr)>,
     /// `P` with these values.
     pub body: Expr,
 }
 
-/// What a vacuity check looks at.
+/// The formulas that a vacuity check tests for a contradiction.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum VacuitySubject {
     /// The module's assumptions, axioms and omitted theorems together.
@@ -237,36 +240,37 @@ pub enum VacuitySubject {
     },
 }
 
-/// One thing to prove.
+/// A goal to prove from hypotheses.
 #[derive(Clone, Debug)]
 pub struct Obligation {
     /// Its path in the tree.
     pub id: String,
     /// Its node.
     pub node: NodeId,
-    /// What kind.
+    /// The kind of obligation.
     pub kind: ObligationKind,
-    /// What may be assumed, in the order of relevance.
+    /// The hypotheses, in order of relevance.
     pub hypotheses: Vec<Hypothesis>,
-    /// What is to be proved.
+    /// The formula to prove.
     pub goal: Expr,
-    /// What goal and hypotheses were rewritten with: what the verdict rests on, whatever a core names.
+    /// The facts used to rewrite the goal and hypotheses. The verdict depends on them regardless of the unsat
+    /// core.
     pub rests_on: Vec<Source>,
-    /// If decomposition closed it by itself: how.
+    /// How decomposition closed it, if it did so without the solver.
     pub closed: Option<Closed>,
-    /// What may be spent on it.
+    /// How much solver effort it deserves.
     pub worth: Worth,
     /// The conjunct, lemma or formula that is proved, as the user wrote it.
     pub span: Span,
     /// The action, for steps.
     pub action: Option<Span>,
-    /// What it is a part of, in the module's own words; none for conditions that serve others.
+    /// The original formula that it is a part of; `None` for auxiliary obligations.
     pub claim: Option<Arc<Claim>>,
     /// The term that must be defined, if it is a well-definedness obligation.
     pub undefined: Option<UndefinedTerm>,
 }
 
-/// What to report if a well-definedness obligation is not proved.
+/// The details to report if a well-definedness obligation is not proved.
 #[derive(Clone, Debug)]
 pub struct UndefinedTerm {
     /// The term, as TLA+; none for the case in which an unbounded variable lies outside its sort.
@@ -275,7 +279,7 @@ pub struct UndefinedTerm {
     pub remedy: Option<Remedy>,
 }
 
-/// A formula, as TLA+, by the place where it belongs.
+/// A formula, as TLA+, classified by where the user should add it.
 #[derive(Clone, Debug)]
 pub enum Remedy {
     /// It is about constants.
@@ -286,36 +290,36 @@ pub enum Remedy {
     Guard(String),
 }
 
-/// What may be spent on an obligation.
+/// How much solver effort an obligation deserves.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Worth {
-    /// Little: it is a guess, after which others follow.
+    /// A small budget: it is a guess, and others follow.
     Guess,
-    /// Not all: another alternative follows if it fails.
+    /// A reduced budget: another alternative follows if it is not proved.
     Tentative,
-    /// The same, in all ways that there are: it is one of the few guesses that nothing speaks against.
+    /// A reduced budget, but with every strategy: it is one of a few plausible guesses.
     Likely,
-    /// All there is.
+    /// The full budget.
     #[default]
     Decisive,
 }
 
-/// What an obligation is a part of, before anything was rewritten or split: a state, or a step, in which
-/// `before` and the branch are true and the goal is false refutes it.
+/// The formula that an obligation is a part of, before rewriting and splitting. A state or step refutes it if
+/// `before` and the branch are true and the goal is false.
 #[derive(Clone, Debug)]
 pub struct Claim {
-    /// What is known of the state before, or of the only state: initial predicate, or invariants.
+    /// The hypotheses about the current state: the initial predicate, or invariants.
     pub before: Arc<[Expr]>,
     /// The branch of the action, if there is a step.
     pub branch: Option<Arc<Branch>>,
-    /// What is to hold.
+    /// The goal.
     pub goal: Goal,
 }
 
-/// What a claim says is to hold.
+/// The goal of an original formula.
 #[derive(Clone, Debug)]
 pub enum Goal {
-    /// A formula about the only state, or about the state after the step: read now, not primed.
+    /// A formula about the only state, or about the next state if there is a step. It is stored unprimed.
     State(Expr),
     /// A formula about the step itself.
     Step(Expr),
@@ -331,7 +335,7 @@ impl Goal {
 }
 
 impl Claim {
-    /// What is to hold, as a formula about the state before and the one after.
+    /// The goal as a formula about the current and the next state.
     pub fn formula(&self, program: &Program) -> Expr {
         match &self.goal {
             Goal::State(formula) if self.branch.is_some() => crate::expr::prime(program, formula),
@@ -340,30 +344,29 @@ impl Claim {
     }
 }
 
-/// A formula that decomposition split into cases, as it was before any rewriting: it has to follow from the
-/// cases that decomposition left open. That confirms the cases that it closed, and the split.
+/// A check of the decomposition: the original formula must follow from the cases that were left open. This
+/// confirms both the split and the cases that decomposition closed.
 #[derive(Clone, Debug)]
 pub struct Recheck {
-    /// The cases, each with what it states for all values of the names that it introduced.
+    /// The cases, each with its statement, universally closed over the variables that it introduced.
     pub cases: Vec<(ObligationIdx, Expr)>,
-    /// The formula and what it may be proved from, but for the cases; its id is that of the node above them.
+    /// The formula with its hypotheses, excluding the cases. Its id is that of their parent node.
     pub whole: Obligation,
-    /// The formula for all but the elements that the step adds to sets, if all that is left open is about
-    /// those, and nothing else is.
+    /// The formula restricted to the elements that the step does not add to sets, if the open cases are
+    /// exactly those about added elements.
     pub rest: Option<Expr>,
 }
 
-/// The tier of what is of no use in all likelihood.
+/// The tier of hypotheses that are unlikely to be needed.
 const LAST: u8 = 2;
 
 impl Recheck {
-    /// What is to be proved: the formula, from the cases that are left open.
+    /// The obligation that the formula follows from the open cases.
     pub fn obligation(&self, tree: &ProofTree) -> Obligation {
         self.with_cases(tree, self.whole.goal.clone(), 0)
     }
 
-    /// The same for all but the elements that the step adds, if that says all about the cases that
-    /// decomposition closed.
+    /// The same obligation for the elements that the step does not add, if that covers all closed cases.
     pub fn rest(&self, tree: &ProofTree) -> Option<Obligation> {
         self.rest.as_ref().map(|rest| self.with_cases(tree, rest.clone(), LAST))
     }
@@ -383,29 +386,29 @@ impl Recheck {
     }
 }
 
-/// Closed without the solver.
+/// How an obligation was closed without the solver.
 #[derive(Clone, Debug)]
 pub struct Closed {
-    /// By which means.
+    /// The method.
     pub means: Means,
     /// Labels of the hypotheses that were used.
     pub used: Vec<String>,
 }
 
-/// What closed an obligation.
+/// The method that closed an obligation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Means {
     /// The action changes nothing that the conjunct reads.
     Frame,
-    /// It is about old elements of a growing set, of which the hypothesis speaks already.
+    /// It is about the old elements of a growing set, which the induction hypothesis covers.
     Increment,
-    /// Rewriting made it true, its premises false, or it equal to a hypothesis.
+    /// Rewriting made it true, made its premises false, or made it equal to a hypothesis.
     Rewriting,
     /// Z3 answered unsat.
     Z3,
 }
 
-/// What kind of thing is to be proved.
+/// The kinds of obligation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ObligationKind {
     /// The initial states satisfy the conjunct.
@@ -415,7 +418,7 @@ pub enum ObligationKind {
         /// Name of the action branch.
         branch: String,
     },
-    /// The action does what the abstract specification allows, or changes nothing that it sees.
+    /// The action is a step of the abstract specification, or a stuttering step of it.
     Simulation {
         /// Name of the action branch.
         branch: String,
@@ -427,7 +430,7 @@ pub enum ObligationKind {
         /// Name of the action branch.
         branch: String,
     },
-    /// The formula follows from what is known, without induction over steps.
+    /// The formula follows from the hypotheses, without induction over steps.
     Implication,
     /// Base or step of an induction over numbers or finite sets.
     Induction,
@@ -441,7 +444,7 @@ pub enum ObligationKind {
 }
 
 impl ObligationKind {
-    /// Title, what success means, what failure may mean, what a counterexample means: reports use these words.
+    /// The wording for reports: the title, then the sentences for proved, not proved and refuted.
     pub fn descriptions(&self) -> [String; 4] {
         match self {
             Self::Initiation => [
@@ -499,29 +502,29 @@ impl ObligationKind {
 /// A hypothesis of an obligation.
 #[derive(Clone, Debug)]
 pub struct Hypothesis {
-    /// Unique within the obligation; the path of what it states.
+    /// The path of the formula that it states; unique within the obligation.
     pub label: String,
-    /// What is assumed.
+    /// The assumed formula.
     pub formula: Expr,
-    /// Where it comes from: all of what it rests on.
+    /// Everything that it depends on.
     pub sources: Vec<Source>,
-    /// The first tier of hypotheses that holds it (0: always).
+    /// The first tier that includes it; tier 0 is always asserted.
     pub tier: u8,
-    /// What it is to the obligation, whatever its label.
+    /// Its role in the obligation.
     pub role: Role,
 }
 
-/// What a hypothesis is to its obligation.
+/// The role of a hypothesis in its obligation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Role {
-    /// A condition of the action.
+    /// A guard of the action.
     Guard,
-    /// Something else that is known, or a part of the goal.
+    /// Any other fact, or a premise of the goal.
     Known,
 }
 
 impl Obligation {
-    /// How many parts its goal and its hypotheses have together.
+    /// The total number of nodes in its goal and hypotheses.
     pub fn n_parts(&self) -> u64 {
         let formulas = self.hypotheses.iter().map(|hypothesis| &hypothesis.formula).chain([&self.goal]);
         formulas.map(|formula| u64::from(formula.n_parts())).sum()
@@ -529,29 +532,29 @@ impl Obligation {
 }
 
 impl Hypothesis {
-    /// Whether it is a condition of the obligation's action.
+    /// Whether it is a guard of the obligation's action.
     pub fn is_guard(&self) -> bool {
         self.role == Role::Guard
     }
 
-    /// A condition of the obligation's action.
+    /// A guard of the obligation's action.
     pub fn guard(label: impl Into<String>, formula: Expr) -> Self {
         Self { role: Role::Guard, ..Self::near(label, formula) }
     }
 
-    /// A hypothesis of the obligation's own, which every stage sees and which rests on nothing.
+    /// A hypothesis local to the obligation: it is in tier 0 and has no dependencies.
     pub fn near(label: impl Into<String>, formula: Expr) -> Self {
         Self { label: label.into(), formula, sources: Vec::new(), tier: 0, role: Role::Known }
     }
 }
 
-/// Where a hypothesis comes from: what a verdict that uses it rests on. A hypothesis without any source is
-/// the obligation's own premise, the guard of its action, or its induction hypothesis.
+/// A dependency of a hypothesis, and so of any verdict that uses it. A hypothesis without sources is a
+/// premise of the obligation, a guard of its action, or its induction hypothesis.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Source {
     /// An assumption, axiom or theorem: a position in `typed::Module::facts`.
     Fact(usize),
-    /// Another obligation, proved on its own (continuity lemmas; conjuncts proved earlier for the next state).
+    /// Another obligation, proved separately: a continuity lemma, or an earlier conjunct in the next state.
     Obligation(ObligationIdx),
     /// A theorem of an instantiated module: a position in `typed::Module::inherited`.
     Inherited(usize),

@@ -1,4 +1,4 @@
-//! The proof tree, obligations and verification conditions as text, for people and for tests.
+//! Prints the proof tree, obligations and verification conditions, for users and for tests.
 
 mod shared;
 
@@ -16,7 +16,7 @@ use crate::vc::{ArithOp, Quant, SymbolId, Term, VarId, Vc, VcSort};
 
 pub use shared::{SharedPrinter, Statement};
 
-/// The tree, one node a line, indented by its level; leaves with what closed them.
+/// The tree, one node per line, indented by depth. Each leaf shows how it was closed.
 pub fn tree(tree: &ProofTree) -> String {
     let mut out = String::new();
     for (node_id, node) in tree.nodes.iter_enumerated() {
@@ -29,7 +29,7 @@ pub fn tree(tree: &ProofTree) -> String {
 
 fn subtree(tree: &ProofTree, node_id: NodeId, level: usize, out: &mut String) {
     let node = &tree.nodes[node_id];
-    // A child's path begins with its parent's: only the rest is news.
+    // A child's path begins with its parent's, so only the rest is printed.
     let parent = node.parent.map_or("", |parent| tree.nodes[parent].path.as_str());
     let name = node.path.strip_prefix(parent).map_or(node.path.as_str(), |rest| rest.trim_start_matches('.'));
     let closed = node.obligation.map(|idx| match &tree.obligations[idx].closed {
@@ -49,7 +49,7 @@ fn subtree(tree: &ProofTree, node_id: NodeId, level: usize, out: &mut String) {
     }
 }
 
-/// The word for what closed an obligation.
+/// The name of the method that closed an obligation.
 pub fn means(means: Means) -> &'static str {
     match means {
         Means::Frame => "frame",
@@ -78,8 +78,7 @@ pub fn obligations<'a>(program: &Program, obligations: impl IntoIterator<Item = 
     out
 }
 
-/// Gives each bound name of an obligation a spelling of its own: `a`, `a_2`, `a_3`, in the order in which
-/// they are met, the goal first.
+/// Gives each local of an obligation a distinct name (`a`, `a_2`, `a_3`) in order of occurrence, goal first.
 fn tell_apart(program: &Program, obligation: &Obligation, module: &mut Module) {
     let mut met = IndexSet::new();
     collect_locals(&obligation.goal, &mut met);
@@ -128,7 +127,7 @@ fn source(module: &Module, source: &Source) -> String {
     }
 }
 
-/// A condition in the manner of SMT-LIB, with its labels and stages, names as they are.
+/// A verification condition in the style of SMT-LIB, with its labels and stages. Names are not escaped.
 pub fn vc(vc: &Vc) -> String {
     let mut out = String::new();
     for sort in &vc.sorts {

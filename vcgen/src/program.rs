@@ -1,20 +1,20 @@
-//! A typed module prepared for decomposition: fresh names, what each operator reads, and which operators
-//! stay opaque.
+//! A typed module prepared for decomposition: fresh variables, the state variables that each operator reads,
+//! and which operators stay opaque.
 //!
-//! An operator is opaque if unfolding it everywhere would drown a solver: a predicate or a number with
-//! parameters whose definition quantifies or chooses, or asks whether something is in an image, which is to
-//! quantify. So is one that multiplies where it is unfolded (`growth.rs`). Everything else is unfolded by rewriting.
+//! An operator is opaque if unfolding it everywhere would overwhelm a solver. That is a predicate or scalar
+//! with parameters whose definition has a quantifier, a `CHOOSE`, or membership in an image (a hidden
+//! existential). An operator that blows up when unfolded is opaque too (`growth.rs`). Rewriting unfolds all
+//! others.
 //!
-//! NOTE(lifting): in an opaque predicate, an existential below a universal quantifier becomes an opaque
-//! predicate of its own, `Op.1(x, y)`, whose parameters are the names that it reads. It has the same
-//! truth value, by definition; but now `Op(x) => \A y : Op.1(x, y)` has a trigger, and the continuity of
-//! `Op` follows from that of `Op.1`.
+//! NOTE(lifting): in an opaque predicate, an existential below a universal quantifier becomes a separate
+//! opaque predicate `Op.1(x, y)`, whose parameters are its free variables. This preserves the truth value,
+//! gives `Op(x) => \A y : Op.1(x, y)` a trigger, and lets the continuity of `Op` follow from that of `Op.1`.
 //!
-//! NOTE(recursion): a recursive operator is opaque, whatever its sort, and nothing unfolds it: that it equals
-//! its body is a hypothesis like others, which rests on its termination (`decompose/recursion.rs`). It has two
-//! *twins*, other names of the same operator, which stand for it where lowering wants to unfold it no further
-//! (`lower/levels.rs`); no obligation mentions them. A *mask* is another name of any operator, and counts as recursive so
-//! that nothing unfolds it (`decompose/steps/masks.rs`).
+//! NOTE(recursion): a recursive operator of any sort is opaque and never unfolded. The equation with its body
+//! is a hypothesis that depends on its termination (`decompose/recursion.rs`). It has two *twins*, synonyms
+//! that lowering uses to limit the unfolding depth, like fuel in Dafny (`lower/levels.rs`); no obligation
+//! mentions them. A *mask* is an uninterpreted synonym of any operator, marked as recursive so that nothing
+//! unfolds it (`decompose/steps/masks.rs`).
 
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -45,26 +45,27 @@ pub struct Program {
     locals: RefCell<IdVec<LocalId, Arc<Symbol>>>,
     support: IdVec<OperatorId, [BTreeSet<VariableId>; 2]>,
     opaque: IdVec<OperatorId, bool>,
-    /// Whether the operator speaks of behaviours, through the operators it applies.
+    /// Whether the operator is temporal, directly or through the operators that it applies.
     temporal: IdVec<OperatorId, bool>,
     sizes: Sizes,
-    /// Whether an image is among what the operator describes, through operators that are unfolded.
+    /// Whether the operator contains an image `{e : x \in S}`, directly or through non-opaque operators.
     images: IdVec<OperatorId, bool>,
-    /// What is known of recursive operators, for those that are known to have values.
+    /// The equations of the recursive operators that have a termination argument.
     recursion: BTreeMap<OperatorId, Recursion>,
-    /// Other names of recursive operators, nearest first.
+    /// The synonyms of each recursive operator, in unfolding order.
     twins: BTreeMap<OperatorId, [OperatorId; 2]>,
-    /// Other names of operators that proofs cite, of which nothing is known.
+    /// The uninterpreted synonyms of the operators that proofs cite.
     masks: BTreeMap<OperatorId, OperatorId>,
-    /// Of each shape of each sort of records, the first one with the same field names, and whether there are others.
+    /// For each shape of each record sort, the first shape with the same field names, and whether there are
+    /// several.
     domains: Vec<Vec<(usize, bool)>>,
-    /// Rewritten bodies, once they were asked for.
+    /// The cache of rewritten bodies.
     rewritten: RefCell<BTreeMap<OperatorId, Expr>>,
-    /// What lowering keeps.
+    /// The cache of lowered hypotheses.
     pub(crate) templates: RefCell<Templates>,
-    /// Whether anybody wants to know how obligations come about.
+    /// Whether trails are recorded.
     has_trails: bool,
-    /// What rewriting does, while it is written down.
+    /// The log of rewriting, while it is being recorded.
     written_down: RefCell<Option<Vec<Move>>>,
     budget: Arc<Budget>,
 }
@@ -72,40 +73,41 @@ pub struct Program {
 /// `\A binders : guard => left = right`.
 #[derive(Clone, Debug)]
 pub struct Equation {
-    /// What it holds for.
+    /// The quantified variables.
     pub binders: Vec<Binder>,
-    /// Where it holds.
+    /// The condition under which it holds.
     pub guard: Expr,
-    /// The operator applied, its value at an argument, or its domain.
+    /// An application of the operator, its value at an argument, or its domain.
     pub left: Expr,
-    /// What that is.
+    /// The value of `left`.
     pub right: Expr,
 }
 
-/// What is known of a recursive operator.
+/// The equations and the termination argument of a recursive operator.
 #[derive(Clone, Debug)]
 pub struct Recursion {
     /// Its equations.
     pub equations: Vec<Equation>,
-    /// Whether it is a function that mentions its own values, rather than an operator that applies itself.
+    /// Whether it is a recursive function definition, rather than a recursive operator.
     pub is_function: bool,
-    /// What it adds up over a finite set, if it does.
+    /// Its description as a sum over a finite set, if it is one.
     pub(crate) adds: Option<Adds>,
-    /// The positions of the arguments that the measure speaks of.
+    /// The positions of the arguments that the measure mentions.
     pub measured: Vec<usize>,
     /// The calls that a call may lead to.
     pub(crate) descent: Descent,
-    /// The obligations on which the equations rest: each recursive call decreases a measure.
+    /// The obligations on which the equations depend: each recursive call decreases a measure.
     pub sources: Vec<Source>,
 }
 
-/// The name by which a proof cites a definition: without its operators, and of one inside another that of the outer one.
+/// The name by which a proof cites a definition: without operator arguments, and for a `LET` definition the
+/// name of its owner.
 pub(crate) fn written_name(operator: &Operator) -> &str {
     operator.name.split(['.', '[']).next().unwrap_or_default()
 }
 
 impl Program {
-    /// The operator's body, rewritten with nothing known.
+    /// The operator's body, rewritten without hypotheses.
     pub fn rewritten_body(&self, operator: OperatorId) -> Expr {
         if let Some(found) = self.rewritten.borrow().get(&operator) {
             return found.clone();
@@ -120,7 +122,7 @@ impl Program {
         Self::with_budget(module, Budget::default())
     }
 
-    /// Prepares a module for so much work.
+    /// Prepares a module with the given rewriting budget.
     pub fn with_budget(module: &Module, budget: Budget) -> Self {
         let mut program = Self {
             module: Module { operators: IdVec::new(), ..module.clone() },
@@ -179,22 +181,22 @@ impl Program {
         program
     }
 
-    /// What is left of the work that the obligation at hand may be.
+    /// The rewriting budget of the current obligation.
     pub(crate) fn budget(&self) -> &Arc<Budget> {
         &self.budget
     }
 
-    /// Has it written down how obligations come about.
+    /// Turns on the recording of trails.
     pub(crate) fn want_trails(&mut self) {
         self.has_trails = true;
     }
 
-    /// Whether it is written down how obligations come about.
+    /// Whether trails are recorded.
     pub(crate) fn has_trails(&self) -> bool {
         self.has_trails
     }
 
-    /// Does some work, and tells what rewriting did in it; nothing if nobody wants to know.
+    /// Runs `work`, and also returns its rewriting steps if trails are recorded.
     pub(crate) fn recorded<T>(&self, work: impl FnOnce() -> T) -> (T, Vec<Move>) {
         if !self.has_trails {
             return (work(), Vec::new());
@@ -204,46 +206,46 @@ impl Program {
         (result, self.written_down.replace(outer).unwrap_or_default())
     }
 
-    /// Whether rewriting is to write down what it does.
+    /// Whether rewriting should log its steps.
     pub(crate) fn is_recording(&self) -> bool {
         self.has_trails && self.written_down.borrow().is_some()
     }
 
-    /// Takes what rewriting has written down.
+    /// Appends rewriting steps to the log.
     pub(crate) fn write_down(&self, moves: Vec<Move>) {
         if let Some(written) = &mut *self.written_down.borrow_mut() {
             written.extend(moves);
         }
     }
 
-    /// A bound name's symbol.
+    /// The symbol of a local.
     pub fn local(&self, id: LocalId) -> Arc<Symbol> {
         Arc::clone(&self.locals.borrow()[id])
     }
 
-    /// A bound name's sort.
+    /// The sort of a local.
     pub fn sort_of(&self, id: LocalId) -> Sort {
         self.locals.borrow()[id].sort.clone()
     }
 
-    /// A bound name as an expression, at the place of its declaration.
+    /// A local as an expression, with the span of its declaration.
     pub fn named(&self, id: LocalId) -> Expr {
         let symbol = &self.locals.borrow()[id];
         expr::local(id, symbol.sort.clone(), symbol.span)
     }
 
-    /// All bound names, fresh ones included.
+    /// All locals, including fresh ones.
     pub fn all_locals(&self) -> IdVec<LocalId, Symbol> {
         self.locals.borrow().iter().map(|symbol| Symbol::clone(symbol)).collect()
     }
 
-    /// A new bound name.
+    /// A fresh local.
     pub fn fresh(&self, name: &str, sort: Sort, span: Span) -> LocalId {
         self.locals.borrow_mut().push(Arc::new(Symbol { name: name.to_owned(), sort, span }))
     }
 
-    /// Does some work whose fresh names nobody else will see, and takes them back: what the work yields does
-    /// not depend on what was done before.
+    /// Runs `work` and then frees the locals that it created, so that results do not depend on earlier work.
+    /// Those locals must not escape.
     pub fn scratch<T>(&self, work: impl FnOnce() -> T) -> T {
         let n_locals = self.locals.borrow().len();
         let result = work();
@@ -251,38 +253,38 @@ impl Program {
         result
     }
 
-    /// A new bound name with the name and sort of another.
+    /// A fresh local with the name and sort of another.
     pub fn fresh_like(&self, id: LocalId) -> LocalId {
         let symbol = self.local(id);
         self.locals.borrow_mut().push(symbol)
     }
 
-    /// A new bound name as an expression.
+    /// A fresh local like `like`, as an expression, for use as a Skolem constant.
     pub fn rigid(&self, like: LocalId) -> Expr {
         self.named(self.fresh_like(like))
     }
 
-    /// State variables that an operator's body reads at a time, through the operators it applies.
+    /// The state variables that an operator reads at `time`, directly or through other operators.
     pub fn support(&self, operator: OperatorId, time: Time) -> &BTreeSet<VariableId> {
         &self.support[operator][usize::from(time == Time::Next)]
     }
 
-    /// Whether the operator's body speaks of the state after the step.
+    /// Whether the operator mentions the next state.
     pub fn is_action(&self, operator: OperatorId) -> bool {
         !self.support(operator, Time::Next).is_empty()
     }
 
-    /// Whether the operator speaks of behaviours, rather than of states and steps.
+    /// Whether the operator is of temporal level.
     pub fn is_temporal(&self, operator: OperatorId) -> bool {
         self.temporal[operator]
     }
 
-    /// Whether applications of the operator stay as they are.
+    /// Whether rewriting leaves applications of the operator folded.
     pub fn is_opaque(&self, operator: OperatorId) -> bool {
         self.opaque[operator]
     }
 
-    /// The operator applied to its own parameters, read at a time.
+    /// The operator applied to its formal parameters, at `time`.
     pub fn applied(&self, operator: OperatorId, time: Time) -> Expr {
         let definition = &self.module.operators[operator];
         let args =
@@ -290,7 +292,7 @@ impl Program {
         Expr::new(ExprKind::Apply(operator, args, time), definition.body.sort.clone(), definition.span)
     }
 
-    /// The operator's body with arguments for parameters, read at a time.
+    /// The operator's body with arguments substituted for parameters, at `time`.
     pub fn unfold(&self, operator: OperatorId, args: &[Expr], time: Time) -> Expr {
         self.budget.unfold(operator);
         let definition = &self.module.operators[operator];
@@ -317,41 +319,41 @@ impl Program {
         self.twins.keys().copied()
     }
 
-    /// What is known of a recursive operator, if it is known to have values.
+    /// The equations of a recursive operator, if it has a termination argument.
     pub fn recursion(&self, operator: OperatorId) -> Option<&Recursion> {
         self.recursion.get(&operator)
     }
 
-    /// Records what is known of a recursive operator.
+    /// Records the equations of a recursive operator.
     pub fn set_recursion(&mut self, operator: OperatorId, recursion: Recursion) {
         self.recursion.insert(operator, recursion);
     }
 
-    /// Other names of a recursive operator, nearest first.
+    /// The synonyms of a recursive operator, in unfolding order.
     pub fn twins(&self, operator: OperatorId) -> Option<[OperatorId; 2]> {
         self.twins.get(&operator).copied()
     }
 
-    /// The operator that a twin is another name of, and the twin's position.
+    /// The operator of which `twin` is a synonym, and the twin's position.
     pub fn twin_of(&self, twin: OperatorId) -> Option<(OperatorId, usize)> {
         self.twins.iter().find_map(|(operator, twins)| {
             twins.iter().position(|own| *own == twin).map(|position| (*operator, position))
         })
     }
 
-    /// Another name of an operator, which nothing unfolds; there is one if some proof cites the definition.
+    /// The uninterpreted synonym of an operator; there is one if some proof cites the definition.
     pub(crate) fn mask(&self, operator: OperatorId) -> Option<OperatorId> {
         self.masks.get(&operator).copied()
     }
 
-    /// Whether an operator multiplies where it is unfolded.
+    /// Whether an operator blows up when it is unfolded.
     pub(crate) fn multiplies(&self, operator: OperatorId) -> bool {
         let Operator { params, body, .. } = &self.module.operators[operator];
         Size::of(&self.sizes, params, body).multiplies(&self.sizes)
     }
 
-    /// Where steps are to be followed, gives masks to the definitions that any proof cites. Those that none does are taken
-    /// for granted by who wrote them, as `Append` is.
+    /// If there are proof steps, adds a mask for each definition that some proof cites. A definition that no
+    /// proof cites, such as `Append`, stays transparent, since the author takes it for granted.
     fn add_masks(&mut self) {
         let Module { facts, operators, .. } = &self.module;
         if facts.iter().all(|fact| fact.steps.is_empty()) {
@@ -377,7 +379,7 @@ impl Program {
         }
     }
 
-    /// A recursive operator reads what its body reads besides the operator itself.
+    /// Adds a recursive operator. By default it reads the variables of its body, ignoring recursive calls.
     fn add_recursive(&mut self, operator: Operator, reads: Option<BTreeSet<VariableId>>) -> OperatorId {
         let body = operator.body.clone();
         self.support.push([BTreeSet::new(), BTreeSet::new()]);
@@ -442,7 +444,7 @@ impl Program {
             Sort::Bool => expr::any(&operator.body, &mut |node| match &node.kind {
                 ExprKind::Quantifier(..) => true,
                 ExprKind::Apply(inner, _, _) => self.is_hard(*inner),
-                // To be in an image is that an argument exists.
+                // Membership in an image is an existential.
                 ExprKind::In(_, set) => self.has_image(set),
                 _ => false,
             }),
@@ -452,10 +454,10 @@ impl Program {
         !operator.params.is_empty() && scalar && !temporal
     }
 
-    /// Whether an expression is about behaviours, once operators are unfolded.
+    /// Whether an expression is temporal, once operators are unfolded.
     fn speaks_of_behaviours(&self, expr: &Expr) -> bool {
         expr::any(expr, &mut |node| match &node.kind {
-            // These speak of a state, or of a step.
+            // These are of state or action level.
             ExprKind::Temporal("ENABLED" | "<<A>>_v", _) => false,
             ExprKind::Always(_) | ExprKind::Temporal(..) => true,
             ExprKind::Apply(inner, _, _) => self.temporal[*inner],
@@ -463,7 +465,7 @@ impl Program {
         })
     }
 
-    /// Whether an expression is made of an image, `{e : x \in S}`, once operators are unfolded.
+    /// Whether an expression contains an image, `{e : x \in S}`, once operators are unfolded.
     fn has_image(&self, expr: &Expr) -> bool {
         expr::any(expr, &mut |node| match &node.kind {
             ExprKind::SetMap(..) => true,

@@ -1,5 +1,5 @@
-//! Formulas as text, with names that tell apart what is different: two names that stand free in what is shown are
-//! never spelt alike, and no bound name is spelt like one around it.
+//! Prints formulas with unambiguous names: distinct free variables have distinct names, and no bound variable
+//! shadows another variable.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -9,7 +9,7 @@ use lang::typed::{Expr, LocalId, Module};
 use crate::expr;
 use crate::program::Program;
 
-/// How the names of a few formulas are spelt.
+/// The printed names of the variables in a set of formulas.
 #[derive(Debug)]
 pub struct Spelling {
     module: Module,
@@ -17,7 +17,7 @@ pub struct Spelling {
 }
 
 impl Spelling {
-    /// The spelling for these formulas: names that stand free in one of them are the same in all.
+    /// Chooses names for these formulas. A free variable has the same name in all of them.
     pub fn new<'a>(program: &Program, formulas: impl IntoIterator<Item = &'a Expr>) -> Self {
         let mut module = Module { locals: program.all_locals(), ..program.module.clone() };
         let mut free: BTreeMap<LocalId, String> = BTreeMap::new();
@@ -57,7 +57,7 @@ impl Spelling {
     }
 }
 
-/// A name without the number that told it apart.
+/// A name without its disambiguating suffix.
 fn plain(name: &str) -> &str {
     match name.rsplit_once('_') {
         Some((plain, number)) if !plain.is_empty() && number.parse::<u32>().is_ok() => plain,

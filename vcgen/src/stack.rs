@@ -1,12 +1,12 @@
-//! Room for recursion: what is written out of definitions is nested more deeply than what anybody writes.
+//! Stack growth for deep recursion: unfolded definitions nest more deeply than any source text.
 
-/// With less than this left, more is taken.
+/// The stack grows when fewer bytes than this are left.
 const RED_ZONE: usize = 32 << 20;
 
-/// So much is taken then; memory is used as far as it is touched.
+/// The size of a new stack segment. Only the pages that are touched use memory.
 const MORE: usize = 128 << 20;
 
-/// Does some work on formulas.
+/// Runs `work`, on a new stack segment if the current one is nearly full.
 pub(crate) fn with_room<T>(work: impl FnOnce() -> T) -> T {
     stacker::maybe_grow(RED_ZONE, MORE, work)
 }

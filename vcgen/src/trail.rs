@@ -1,9 +1,9 @@
-//! Trails: how an obligation came about, step by step, from the formula as written to its goal, or to the reason
-//! for which it was closed.
+//! Trails: the derivation of an obligation, step by step, from the formula as written to its goal or to the
+//! reason why it was closed.
 //!
-//! A trail is written down where `decompose_with_trails` asks for it, and nowhere else. Invariants: writing it
-//! down decides nothing and makes no names, so that the same obligations come out; and each move for which
-//! [`Rule::is_equation`] says so is an equation that holds wherever `known` does, of a part of the formula.
+//! Only `decompose_with_trails` records trails. Invariants: recording affects no decision and creates no
+//! locals, so the obligations are the same. Each move that satisfies [`Rule::is_equation`] is an equation
+//! between subformulas that holds under `known`.
 
 use std::sync::Arc;
 
@@ -12,42 +12,42 @@ use lang::typed::{Expr, ExprKind, OperatorId, Quantifier, VariableId};
 use crate::expr;
 use crate::program::Program;
 
-/// How an obligation came about.
+/// The derivation of an obligation.
 #[derive(Clone, Debug)]
 pub struct Trail {
     /// The formula that it is a part of, as written.
     pub written: Expr,
-    /// What was done to it, in order.
+    /// The steps of the derivation, in order.
     pub moves: Vec<Move>,
 }
 
-/// A step of a trail: something became something else.
+/// One step of a trail, which transforms an expression.
 #[derive(Clone, Debug)]
 pub struct Move {
-    /// By what.
+    /// The rule that was applied.
     pub rule: Rule,
-    /// What it was: the whole goal, or a part of it.
+    /// The original expression: the whole goal, or a part of it.
     pub before: Expr,
-    /// What it became.
+    /// The resulting expression.
     pub after: Expr,
-    /// What is known where both are read.
+    /// The facts that hold in the context of the expression.
     pub known: Arc<[Expr]>,
-    /// What had to be found out for it.
+    /// The steps that justify this one.
     pub since: Vec<Move>,
 }
 
-/// What a move rests on.
+/// The rule that justifies a move.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Rule {
-    /// The formula is read in the state after the step.
+    /// The formula is primed.
     Primed,
-    /// Next values are replaced by what the action says they are.
+    /// Primed variables are replaced by the values that the action assigns.
     Step,
     /// The action changes nothing that the formula reads.
     Frame,
-    /// What a continuity lemma says, by the definitions of the operator before and after.
+    /// A continuity lemma is expanded with the operator's definitions in both states.
     Continuity,
-    /// A name for any value, or any element of a set.
+    /// A universal quantifier is Skolemized.
     Let,
     /// The premise of an implication is assumed.
     Assume,
@@ -59,25 +59,25 @@ pub enum Rule {
     New,
     /// The elements of one part of a set, by its number.
     Part(usize),
-    /// Where a condition holds.
+    /// The case in which a condition holds.
     Then,
-    /// Where it does not.
+    /// The case in which it does not.
     Else,
-    /// What is left is what a hypothesis says.
+    /// The remaining goal is a hypothesis.
     Hypothesis,
-    /// In each case of its conditions, what is left is true, or what a hypothesis says.
+    /// In each case of its conditions, the remaining goal is true or is a hypothesis.
     Cases,
-    /// What is assumed contradicts itself.
+    /// The hypotheses are contradictory.
     Contradiction,
-    /// What the action sets a variable to.
+    /// The value that the action assigns to a variable.
     Value(VariableId),
-    /// What an operator becomes across the step.
+    /// The next-state value of an operator.
     Template(OperatorId),
-    /// The meaning of the form that the part has.
+    /// The rule for the expression's built-in operator.
     Form,
     /// A definition is unfolded.
     Definition(OperatorId),
-    /// Its truth is known.
+    /// The truth value of the formula is known.
     Known,
     /// `UNCHANGED e` and `[A]_e` in terms of primes.
     Unchanged,
@@ -87,18 +87,18 @@ pub enum Rule {
     Same,
     /// A negation moves inward.
     Negation,
-    /// An equation says which value a bound name has.
+    /// The one-point rule: an equation determines a bound variable.
     OnePoint,
-    /// A bound name that is not used.
+    /// An unused bound variable is dropped.
     Unused,
-    /// An empty set or one with a single element has at most one.
+    /// An empty or singleton set has at most one element.
     AtMostOne,
-    /// A filter leaves out an added element.
+    /// A filter excludes an added element.
     Sifted,
 }
 
 impl Rule {
-    /// Whether before and after are equal wherever what is known holds, without a look at the step.
+    /// Whether `before` and `after` are equal under `known` alone, independently of the action.
     pub fn is_equation(self) -> bool {
         match self {
             Self::Form
@@ -134,13 +134,13 @@ impl Rule {
 }
 
 impl Move {
-    /// A move with nothing that had to be found out.
+    /// A move without justifying steps.
     pub(crate) fn new(rule: Rule, before: &Expr, after: &Expr, known: &[Expr]) -> Self {
         let (before, after) = (before.clone(), after.clone());
         Self { rule, before, after, known: known.into(), since: Vec::new() }
     }
 
-    /// Whether anybody sees it without being told: a projection of what is written out, or constants compared.
+    /// Whether the move is too obvious to show: a projection of a literal, or a comparison of constants.
     pub fn is_trivial(&self) -> bool {
         let is_constant = |expr: &Expr| {
             matches!(
@@ -207,7 +207,7 @@ fn is_empty(set: &Expr) -> bool {
     matches!(&set.kind, ExprKind::SetEnum(items) if items.is_empty())
 }
 
-/// The rule for an expression of this form.
+/// The description of the rule for an expression's built-in operator.
 fn of_form(expr: &Expr) -> &'static str {
     use ExprKind as K;
     match &expr.kind {

@@ -20,33 +20,32 @@ define_id! {
     pub struct VarId;
 }
 
-/// How the names of symbols begin that only serve a proof: a model need not show them.
+/// The name prefix of auxiliary symbols, which a model need not show.
 pub const AUXILIARY: &str = "region!";
 
-/// One thing for a solver to refute: the hypotheses together with the negated goal.
+/// A query for a solver, which must refute the hypotheses together with the negated goal.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Vc {
-    /// Names of uninterpreted sorts; unique, but not necessarily fit for a solver's syntax.
+    /// The names of the uninterpreted sorts; unique, but not escaped for a solver.
     pub sorts: IdVec<VcSortId, String>,
     /// Function symbols.
     pub symbols: IdVec<SymbolId, Symbol>,
-    /// What may be assumed.
+    /// The hypotheses.
     pub hypotheses: Vec<Labelled>,
-    /// What is to be proved.
+    /// The goal.
     pub goal: Option<Term>,
     /// Attempts, in order; the first that answers unsat proves the condition.
     pub stages: Vec<Stage>,
 }
 
 impl Vc {
-    /// The condition with those of its hypotheses only whose labels are wanted. Whoever proves it proves the
-    /// condition.
+    /// The condition restricted to the hypotheses whose labels satisfy `is_wanted`. It implies the original.
     #[must_use]
     pub fn restricted(&self, is_wanted: impl Fn(&str) -> bool) -> Self {
         self.only(|hypothesis| is_wanted(&hypothesis.label))
     }
 
-    /// The condition with those of its hypotheses only that a stage asserts.
+    /// The condition restricted to the hypotheses that a stage asserts.
     #[must_use]
     pub fn seen_by(&self, stage: &Stage) -> Self {
         self.only(|hypothesis| stage.sees(hypothesis))
@@ -67,7 +66,7 @@ impl Vc {
 /// A function symbol.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Symbol {
-    /// Unique within the condition, not necessarily fit for a solver's syntax.
+    /// Unique within the condition, but not escaped for a solver.
     pub name: String,
     /// Sorts of the arguments.
     pub args: Vec<VcSort>,
@@ -86,16 +85,16 @@ pub enum VcSort {
     Uninterpreted(VcSortId),
 }
 
-/// A hypothesis with the name by which a core speaks of it.
+/// A hypothesis with the label that identifies it in an unsat core.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Labelled {
     /// Unique within the condition.
     pub label: String,
-    /// The first tier of hypotheses that holds it: a stage sees all up to its own tier.
+    /// The first tier that includes it. A stage asserts all tiers up to its own.
     pub tier: u8,
-    /// Whether it speaks of nothing but what the goal, its premises and the guards of its step speak of.
+    /// Whether it mentions only symbols of the goal, its premises and the guards of its action.
     pub is_close: bool,
-    /// What is assumed.
+    /// The assumed formula.
     pub formula: Term,
 }
 
@@ -108,9 +107,9 @@ pub struct Stage {
     pub rlimit: u32,
     /// Whether model-based quantifier instantiation is on.
     pub mbqi: bool,
-    /// Whether only those of them are asserted that are close to the goal.
+    /// Whether only the hypotheses that are close to the goal are asserted.
     pub is_close: bool,
-    /// How many witnesses in a row are made before all else was looked at; as the solver likes, if not given.
+    /// The number of successive witnesses that are created eagerly; by default the solver decides.
     pub depth: Option<u8>,
 }
 
@@ -130,7 +129,7 @@ pub enum Term {
     Int(i128),
     /// A quantified variable.
     Var(VarId),
-    /// A symbol applied.
+    /// An application of a symbol.
     App(SymbolId, Vec<Term>),
     /// Negation.
     Not(Box<Term>),
@@ -176,7 +175,7 @@ pub enum ArithOp {
 pub struct Quant {
     /// `true` for a universal quantifier.
     pub forall: bool,
-    /// What is bound, at least one.
+    /// The bound variables; at least one.
     pub vars: Vec<(VarId, VcSort)>,
     /// Alternative triggers, each a list of terms that must all match; none means the solver chooses.
     pub triggers: Vec<Vec<Term>>,

@@ -1,11 +1,13 @@
-//! Well-definedness: the conditions under which a formula means the same in TLA+ and in the many-sorted reading.
+//! Well-definedness: the conditions under which a formula means the same in TLA+ and in the many-sorted
+//! reading.
 //!
-//! In TLA+, `f[x]` outside the domain of `f` is an arbitrary value, perhaps not a number. The many-sorted reading takes
-//! it for an arbitrary value *of its sort*. A term is *defined* if it has the same value in both readings.
+//! In TLA+, `f[x]` outside the domain of `f` is an arbitrary value, perhaps not a number. In the many-sorted
+//! reading it is an arbitrary value *of its sort*. A term is *defined* if it has the same value in both
+//! readings.
 //!
-//! Invariant: [`Walk::visit`] is the only traversal, and by default it demands that every subterm is defined. Whatever
-//! demands less is in `exemptions.rs`, with its argument. `docs/well-definedness.md` has the whole argument;
-//! `decompose/well_definedness.rs` turns the conditions into obligations.
+//! Invariant: [`Walk::visit`] is the only traversal, and by default it demands that every subterm is defined.
+//! Every weaker demand is in `exemptions.rs`, with its argument. `docs/well-definedness.md` has the whole
+//! argument; `decompose/well_definedness.rs` turns the conditions into obligations.
 
 mod branches;
 mod choices;
@@ -58,11 +60,12 @@ pub(crate) struct Analysis<'p> {
     program: &'p Program,
     /// Variables that are defined only where a [`TypeFact`] shows it.
     untyped_variables: BTreeSet<VariableId>,
-    /// Constants that a hypothesis puts into a set that may be undefined: the same holds of them.
+    /// Constants that a hypothesis puts into a possibly undefined set; they are treated like untyped
+    /// variables.
     untyped_constants: BTreeSet<ConstantId>,
     /// Constants whose type is an implicit assumption.
     implicit_constants: BTreeSet<ConstantId>,
-    /// What holds in every state.
+    /// The type facts that hold in every state.
     facts: Vec<Rc<TypeFact>>,
     /// The conditions of the bodies of opaque operators, in terms of their parameters.
     summaries: RefCell<Summaries>,
@@ -89,7 +92,7 @@ struct Walk<'a> {
     program: &'a Program,
     /// A variable that is not here is a parameter of an action or of a specification, and has no known type.
     bound: Vec<Bound>,
-    /// What the enclosing formulas show.
+    /// The type facts from the enclosing formulas.
     facts: Vec<Rc<TypeFact>>,
     /// The facts whose own conditions are being computed.
     facts_in_use: Vec<Rc<TypeFact>>,
@@ -250,7 +253,8 @@ impl Walk<'_> {
         conditions
     }
 
-    /// What an operation requires of defined operands; nothing if it is total. Every kind of expression is named.
+    /// The requirement of an operation on defined operands; `None` if it is total. The match is exhaustive on
+    /// purpose.
     fn requirement(&self, e: &Expr) -> Option<Expr> {
         use ExprKind as K;
         let analysis = self.analysis;
@@ -371,8 +375,8 @@ impl Walk<'_> {
         conditions
     }
 
-    /// The conditions of what the body of an opaque operator takes to be defined: its arguments and, in the next
-    /// state, the variables that are typed in the current one.
+    /// The conditions of the terms that the body of an opaque operator assumes to be defined: its arguments
+    /// and, in the next state, the variables that are typed in the current one.
     fn arguments(&mut self, operator: OperatorId, args: &[Expr], time: Time) -> Vec<Condition> {
         let program = self.program;
         let mut conditions: Vec<Condition> =
@@ -443,8 +447,8 @@ fn next_variable(program: &Program, id: VariableId, span: lang::source::Span) ->
     Expr::new(ExprKind::Variable(id, Time::Next), program.module.variables[id].sort.clone(), span)
 }
 
-/// That a set is finite. An intersection is finite if an operand is; the solver is told so for a component of a tuple,
-/// which it does not measure unless a formula does.
+/// The formula that a set is finite. An intersection is finite if an operand is; this is made explicit for a
+/// component of a tuple, whose finiteness the solver considers only if a formula mentions it.
 fn is_finite(set: &Expr, span: lang::source::Span) -> Expr {
     let mut sets = vec![set];
     if let ExprKind::Intersect(left, right) = &set.kind {
@@ -453,7 +457,7 @@ fn is_finite(set: &Expr, span: lang::source::Span) -> Expr {
     expr::or(sets.into_iter().map(|set| expr::formula(ExprKind::IsFinite(set.clone()), span)), span)
 }
 
-/// What an arithmetic operation requires of its second operand.
+/// The requirement of an arithmetic operation on its second operand.
 fn second_operand(operation: Arithmetic, operand: &Expr) -> Option<Expr> {
     let compare = |comparison| {
         let zero = Expr::new(ExprKind::Int(0), Sort::Int, operand.span);

@@ -1,5 +1,5 @@
-//! How obligations grow with the text: modules that are made to any size, and what they come to at one size and at
-//! twice that. What is counted are formulas as they are written out, and does not depend on the machine.
+//! Tests that obligations grow linearly with the module, by comparing generated modules of one size and of
+//! twice that size. The measure is the size of the formulas, which is independent of the machine.
 
 use std::fmt::Write as _;
 use std::sync::Arc;
@@ -34,11 +34,11 @@ fn checked(body: &str) -> Module {
     checked.value
 }
 
-/// What a module comes to.
+/// The size of a module's obligations.
 #[derive(Debug)]
 struct Cost {
     obligations: usize,
-    /// Parts of the formulas of all of them.
+    /// The number of nodes in all their formulas.
     parts: u64,
     /// Symbols and hypotheses of their conditions.
     lowered: usize,
@@ -61,7 +61,7 @@ fn cost(body: &str) -> Cost {
     cost
 }
 
-/// Whether a module of twice the size comes to little more than twice as much.
+/// Asserts that doubling the size of a module little more than doubles its obligations.
 fn check_linear(size: usize, module: impl Fn(usize) -> String) {
     let [once, twice] = [size, 2 * size].map(|size| cost(&module(size)));
     let is_linear = |once: u64, twice: u64| twice <= 3 * once + 1_000;
@@ -110,7 +110,7 @@ fn predicates_that_use_the_one_before_twice() {
             "CONSTANT c\nVARIABLE x\nI0 == x \\in Nat\n{steps}\nTHEOREM x = 0 /\\ [][x' = x + 1]_x => []I{size}"
         )
     };
-    // How many conjuncts are told apart depends on where a definition stays one, but not on how many there are.
+    // The number of conjuncts depends on which definitions stay opaque, but not on the number of definitions.
     let costs = [40, 80, 160].map(|size| cost(&module(size)));
     assert!(costs.iter().all(|cost| cost.obligations < 200 && cost.parts < 100_000), "{costs:?}");
 }
@@ -142,7 +142,7 @@ fn updates_of_a_function() {
 fn quantifiers_over_a_growing_set() {
     let module = |size: usize| {
         let names = list(size, "", |i| format!("\\A a{i} \\in x : "));
-        // All names in one conjunct: none can be left out.
+        // One conjunct mentions all the variables, so none can be dropped.
         let sum = list(size, " + ", |i| format!("a{i}"));
         format!(
             "VARIABLE x\nNext == \\E n \\in Nat : x' = x \\cup {{n}}\n\
@@ -153,7 +153,7 @@ fn quantifiers_over_a_growing_set() {
     assert!(costs.iter().all(|cost| cost.obligations < 100), "{costs:?}");
 }
 
-/// Lists are not refused for their length.
+/// Long lists are not rejected.
 #[test]
 fn long_lists() {
     let sum = list(300, " + ", |_| "1".to_owned());
@@ -163,7 +163,7 @@ fn long_lists() {
     assert_eq!((cost.obligations, cost.lowered), (2, 0), "rewriting proves both");
 }
 
-/// Definitions that each mention the one before need no more stack than there is.
+/// A long chain of definitions does not overflow the stack.
 #[test]
 fn long_chains_of_definitions() {
     let mut steps = String::new();
@@ -174,7 +174,7 @@ fn long_chains_of_definitions() {
     assert!(cost.parts < 50_000, "{cost:?}");
 }
 
-/// What is too large is told, and the others go on.
+/// An obligation that is too large is reported, and the others are unaffected.
 #[test]
 fn too_large_a_theorem() {
     let set = |name: &str| list(40, ", ", |i| format!("{name} + {i}"));
@@ -196,7 +196,7 @@ fn too_large_a_theorem() {
     assert_eq!(told, [("Large.1", "it is too large to attempt".to_owned())]);
 }
 
-/// Nothing is worked out for somebody who has gone.
+/// No work is done after cancellation.
 #[test]
 fn stopped() {
     let steps = list(40, "\n", |i| format!("THEOREM T{i} == \\A x \\in Int : x + {i} > x - 1"));

@@ -1,6 +1,7 @@
-//! Keys of formulas and branches of actions, read from the text of small modules.
+//! Tests of the keys of formulas and the branches of actions, on small modules.
 //!
-//! Each test has a module's body and what is expected of an operator in it; modules extend `Integers`.
+//! Each test gives the body of a module that extends `Integers`, and the expected result for one of its
+//! operators.
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
@@ -128,7 +129,7 @@ fn keys_tell_sorts_that_nothing_else_tells() {
     );
     let rewritten = |name| rewrite_closed(&program, &definition(&program, name));
     let (f, g) = (rewritten("F"), rewritten("G"));
-    // Rewriting has taken away what told them apart.
+    // Rewriting has removed the conjuncts that distinguished them.
     let module = &program.module;
     assert_eq!(print_typed::expr(module, &f), print_typed::expr(module, &g));
     assert_ne!(key(&f), key(&g));
@@ -167,7 +168,7 @@ fn shown(program: &Program, branch: &Branch) -> String {
     format!("{}: [{}] {}", branch.name, guards.join("; "), next.join("; "))
 }
 
-/// The branches of `Next`, one in a line: its name, the guards in brackets, the next values.
+/// Asserts the branches of `Next`, one per line: name, guards in brackets, next values.
 fn check(body: &str, expected: &[&str]) {
     let program = program(&format!("CONSTANTS S, T\nVARIABLES x, y, s\n{body}"));
     let found: Vec<String> = branches(&program, &definition(&program, "Next"))

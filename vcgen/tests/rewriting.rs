@@ -1,6 +1,6 @@
-//! Rewriting keeps values: random formulas, rewritten, have the value that they had, in random small states.
+//! Tests that rewriting preserves the values of random formulas in random small states.
 //!
-//! No solver takes part, so that what is wrong is rewriting, or the key that it compares by.
+//! No solver is involved, so a failure is a bug in rewriting or in the keys that it compares.
 
 #[path = "rewriting/evaluate.rs"]
 mod evaluate;
@@ -64,8 +64,8 @@ fn program(formulas: &[String]) -> Program {
     Program::new(&checked.value)
 }
 
-/// The formulas that have sorts, without what gives them theirs: a tuple may be compared with a sequence in
-/// some, which then have no meaning.
+/// The well-sorted formulas, without the header that determines their sorts. A random formula may be ill
+/// sorted, for example if it compares a tuple with a sequence.
 fn definitions(program: &Program) -> Vec<Expr> {
     let operators = program.module.operators.iter();
     let own = operators.filter(|operator| operator.name.starts_with('F') && !operator.recursive);
@@ -112,7 +112,8 @@ fn record(is_short: bool, int: &mut dyn FnMut(u64, i128) -> Value) -> Value {
     Value::Record((0..n_fields).map(|field| (field, int(4, -1))).collect())
 }
 
-/// All states that a module's formulas are read in, each under one of three readings of what is left open.
+/// The states in which the formulas are evaluated, each with one of three interpretations of unspecified
+/// values.
 fn states(module: &Module, seed: u64) -> Vec<State<'_>> {
     (0..N_STATES)
         .map(|number| State {
@@ -127,7 +128,8 @@ fn formulas(seed: u64, depth: u32) -> Vec<String> {
     (0..N_FORMULAS).map(|number| Writer::new(seed * N_FORMULAS + number + 1).formula(depth)).collect()
 }
 
-/// Fails if two expressions differ in a state; says in how many they could be compared.
+/// Asserts that two expressions agree in all states, and returns the number of states where both have a
+/// value.
 fn check(program: &Program, states: &[State<'_>], before: &Expr, after: &Expr) -> usize {
     let mut n_compared = 0;
     for state in states {
@@ -230,7 +232,7 @@ fn priming_and_substituting_keep_values() {
     }
 }
 
-/// Formulas that need no solver, each of them true by a rule of its own.
+/// Formulas that rewriting alone proves, each by a different rule.
 const TRUE: [&str; 107] = [
     // Truth values.
     r"(p <=> FALSE) <=> ~p",

@@ -1,11 +1,11 @@
-//! Texts that grow in one way each, for measuring and for testing that the parser's time is linear in their length.
+//! Families of inputs that each grow in one dimension, to measure and test that parsing takes linear time.
 //!
 //! Invariant: the length of each text is linear in `n`.
 
-/// A way to grow: a name, and the declarations of size `n`.
+/// A family of inputs: its name, and a generator for the declarations of size `n`.
 pub(crate) type Shape = (&'static str, fn(usize) -> String);
 
-/// All of them: what is long, what is deep, and what is wrong in many places.
+/// All families: long inputs, deeply nested ones, and ones with many errors.
 pub(crate) const SHAPES: &[Shape] = &[
     // Long.
     ("definitions", |n| {

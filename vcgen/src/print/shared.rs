@@ -1,8 +1,8 @@
-//! Formulas of many obligations, printed so that equal formulas have equal texts and a text need be kept once.
+//! Prints the formulas of many obligations so that equal formulas have equal text, which can then be stored
+//! once.
 //!
-//! Invariants: within an obligation two names that are free in its formulas have two spellings; a bound name has
-//! a spelling that nothing else in its formula has. What a formula without free names looks like depends on
-//! nothing but the formula.
+//! Invariants: distinct free variables of an obligation have distinct names, and the name of a bound variable
+//! is unique in its formula. The text of a closed formula depends only on the formula.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -21,12 +21,12 @@ pub struct SharedPrinter<'a> {
     module: Module,
 }
 
-/// What an obligation says, as text.
+/// An obligation as text.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Statement {
-    /// What is to be proved.
+    /// The goal.
     pub goal: String,
-    /// The hypotheses that were asked for, each with its position in the obligation.
+    /// The requested hypotheses, each with its position in the obligation.
     pub hypotheses: Vec<(usize, String)>,
 }
 
@@ -36,7 +36,7 @@ impl<'a> SharedPrinter<'a> {
         Self { program, module: Module { locals: program.all_locals(), ..program.module.clone() } }
     }
 
-    /// The goal of an obligation, and those of its hypotheses that are wanted.
+    /// The goal of an obligation, and the hypotheses that satisfy `is_wanted`.
     pub fn statement(
         &mut self,
         obligation: &Obligation,
@@ -51,7 +51,7 @@ impl<'a> SharedPrinter<'a> {
         Statement { goal, hypotheses }
     }
 
-    /// A formula on one line, with spellings for names that are free in what was printed before.
+    /// A formula on one line, reusing the names that `free` has assigned to free variables.
     fn formula(&mut self, free: &mut Free, formula: &Expr) -> String {
         let mut met = IndexSet::new();
         collect_locals(formula, &mut met);
@@ -74,7 +74,7 @@ impl<'a> SharedPrinter<'a> {
     }
 }
 
-/// Spellings of the free names of an obligation.
+/// The printed names of the free variables of an obligation.
 #[derive(Debug, Default)]
 struct Free {
     spellings: BTreeMap<LocalId, String>,

@@ -28,7 +28,8 @@ impl Walk<'_> {
         })
     }
 
-    /// That a choice has a witness, and that all witnesses lie in its sort; nothing if that is assumed.
+    /// The formula that a `CHOOSE` has a witness and that all witnesses lie in its sort; `None` if that is
+    /// assumed.
     pub(super) fn has_witness(&self, choice: &Expr, binder: &Binder, body: &Expr) -> Option<Expr> {
         if self.is_assumed_typed(choice) {
             None

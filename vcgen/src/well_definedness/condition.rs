@@ -1,7 +1,7 @@
-//! A well-definedness condition: a term, what it requires, and the quantifiers and premises around it.
+//! A well-definedness condition: a term, its requirement, and the enclosing quantifiers and premises.
 //!
-//! Invariant: the premises of a condition are true in both readings wherever the term matters. Leaving out a premise or
-//! an unused bound variable only strengthens the condition.
+//! Invariant: the premises of a condition are true in both readings wherever the term matters. Dropping a
+//! premise or an unused bound variable only strengthens the condition.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
@@ -14,12 +14,12 @@ use crate::alpha::{Alike, alike};
 use crate::expr;
 use crate::program::Program;
 
-/// What must hold for one term to be defined.
+/// The condition under which one term is defined.
 #[derive(Clone, Debug)]
 pub(crate) struct Condition {
     /// The term.
     pub(crate) term: Expr,
-    /// What it requires; `FALSE` if nothing shows that it lies in its sort.
+    /// The requirement; `FALSE` if nothing shows that the term lies in its sort.
     pub(crate) requirement: Expr,
     /// Whether the term occurs in a premise of a lemma or in an opaque state predicate.
     pub(crate) is_indirect: bool,
@@ -112,7 +112,7 @@ impl Condition {
         expr::is_bool(&self.requirement, false)
     }
 
-    /// Whether the condition is false whatever holds.
+    /// Whether the condition is unconditionally false.
     pub(crate) fn is_impossible(&self) -> bool {
         self.is_untyped() && expr::is_bool(&self.formula(), false)
     }

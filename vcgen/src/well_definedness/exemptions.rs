@@ -273,8 +273,8 @@ impl Walk<'_> {
         conditions
     }
 
-    /// TYPE FACT. A term that a true formula puts into a defined set lies in its sort, so it equals its projection.
-    /// Returns what is left of a condition.
+    /// TYPE FACT. A term that a true formula puts into a defined set lies in its sort, so it equals its
+    /// projection. Returns the conditions that remain.
     pub(super) fn discharge(&mut self, mut condition: Condition) -> Vec<Condition> {
         // The body of an opaque operator was visited for the current state, where less may be known.
         if matches!(condition.untyped_variable(), Some((id, Time::Next)) if self.typed_next.contains(&id)) {

@@ -18,7 +18,7 @@ use crate::expr;
 use crate::program::Program;
 use crate::rewrite::Known;
 
-/// What makes a lemma true in TLA+ if it is true in the sorted reading.
+/// The conditions under which a lemma that is true in the sorted reading is true in TLA+.
 #[derive(Default)]
 pub(crate) struct LemmaConditions {
     pub(crate) conditions: Vec<Condition>,

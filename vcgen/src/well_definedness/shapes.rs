@@ -1,9 +1,9 @@
-//! Which fields a record has, by the strings that say what kind of record it is.
+//! Determines the fields of a record from its tags: the string fields that identify its kind.
 //!
-//! All records of a sort are made by the literals and sets of records that the module writes down, of which each gives
-//! its record one shape. So if all that are written with `type |-> "1b"` have a field, then so has a record `m` with
-//! `m.type = "1b"`. What is a constant, or bound without a set, may be a record that nobody wrote down: of its sort
-//! nothing is known.
+//! Every record of a sort comes from a record literal or a set of records in the module, each of which has
+//! one shape. So if all shapes written with `type |-> "1b"` have a field, then so does any `m` with
+//! `m.type = "1b"`. A constant or an unbounded variable may hold any record, so nothing is known about its
+//! sort.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -16,7 +16,7 @@ use crate::alpha::alike;
 use crate::expr;
 use crate::program::Program;
 
-/// The strings that a field may have; nothing if it may have any.
+/// The strings that a field may hold; `None` if it may hold any.
 type Texts = Option<BTreeSet<Arc<str>>>;
 
 /// For each shape of each record sort, the strings that its fields may have.
@@ -24,7 +24,7 @@ pub(crate) struct Shapes {
     texts: Vec<Vec<Vec<Texts>>>,
 }
 
-/// That a record has a field at this sort: it has one of the shapes with that field. Nothing if all have it.
+/// The formula that a record has one of the shapes with this field; `None` if all shapes have it.
 pub(super) fn has_field(program: &Program, record: &Expr, id: RecordId, field: usize) -> Option<Expr> {
     let sort = &program.module.sorts.records[id];
     let with = |shape: &Vec<usize>| shape.contains(&field);
@@ -45,7 +45,7 @@ pub(super) fn has_field(program: &Program, record: &Expr, id: RecordId, field: u
     Some(expr::or(shapes.map(is_of), record.span))
 }
 
-/// The record and the shapes that a formula made by [`has_field`] speaks of.
+/// The record and the shapes in a formula built by [`has_field`].
 fn asked(formula: &Expr) -> Option<(&Expr, RecordId, Vec<usize>)> {
     match &formula.kind {
         ExprKind::In(record, set) => match &set.kind {
@@ -75,7 +75,7 @@ fn asked(formula: &Expr) -> Option<(&Expr, RecordId, Vec<usize>)> {
     }
 }
 
-/// That a field of a record is one of some strings.
+/// The fact that a field of a record is one of some strings.
 struct Tag {
     record: Expr,
     field: usize,
@@ -83,7 +83,7 @@ struct Tag {
 }
 
 impl Shapes {
-    /// Looks at everything that the module writes down.
+    /// Collects the tags of all records in the module.
     pub(crate) fn of(program: &Program) -> Self {
         let module = &program.module;
         let none = |fields: &Vec<usize>| vec![Some(BTreeSet::new()); fields.len()];
@@ -101,7 +101,7 @@ impl Shapes {
         shapes
     }
 
-    /// The strings that the module writes at a position of a shape; nothing if it may hold any.
+    /// The strings that the module writes at a position of a shape; `None` if it may hold any.
     pub(super) fn tags(
         &self,
         id: RecordId,
@@ -159,7 +159,7 @@ impl Shapes {
         };
     }
 
-    /// Lets the records in a sort have any strings.
+    /// Allows the records in a sort to hold any strings.
     fn open(&mut self, module: &Module, sort: &Sort, seen: &mut BTreeSet<RecordId>) {
         match sort {
             Sort::Record(id) => {
@@ -181,7 +181,7 @@ impl Shapes {
         }
     }
 
-    /// A need without those parts that strings answer, where these formulas hold.
+    /// Simplifies a requirement with the tags that the formulas in `holds` imply.
     pub(crate) fn left_of(&self, program: &Program, need: &Expr, holds: &[Expr]) -> Expr {
         let mut tags = Vec::new();
         for formula in holds {
@@ -230,7 +230,7 @@ impl Shapes {
         }
     }
 
-    /// Whether a record of which this is known may have that shape.
+    /// Whether a record with these tags may have that shape.
     fn may_have(&self, program: &Program, record: &Expr, id: RecordId, shape: usize, tags: &[Tag]) -> bool {
         let fields = &program.module.sorts.records[id].shapes[shape];
         tags.iter().filter(|tag| alike(&tag.record, record)).all(|tag| {
@@ -241,7 +241,7 @@ impl Shapes {
     }
 }
 
-/// What a formula that holds says of strings in fields.
+/// Collects the tags that a true formula implies.
 fn learn(program: &Program, formula: &Expr, tags: &mut Vec<Tag>) {
     let mut add = |field: &Expr, texts: Texts| {
         if let (ExprKind::Field(record, field), Some(texts)) = (&field.kind, texts) {
@@ -262,7 +262,7 @@ fn learn(program: &Program, formula: &Expr, tags: &mut Vec<Tag>) {
     }
 }
 
-/// What it says of strings in the fields of a record that it is in a set: `{m \in msgs : m.type = "1b"}`.
+/// Collects the tags that membership in a set implies, as in `{m \in msgs : m.type = "1b"}`.
 fn learn_member(program: &Program, element: &Expr, set: &Expr, tags: &mut Vec<Tag>) {
     match &set.kind {
         ExprKind::SetFilter(binder, body) => {
@@ -279,7 +279,7 @@ fn learn_member(program: &Program, element: &Expr, set: &Expr, tags: &mut Vec<Ta
     }
 }
 
-/// The string that an expression is.
+/// The value of a string literal.
 fn text(e: &Expr) -> Texts {
     match &e.kind {
         ExprKind::Str(text) => Some(BTreeSet::from([text.clone()])),
@@ -287,7 +287,7 @@ fn text(e: &Expr) -> Texts {
     }
 }
 
-/// The strings that a set lists.
+/// The strings in an enumeration of string literals.
 fn texts(set: &Expr) -> Texts {
     let ExprKind::SetEnum(items) = &set.kind else { return None };
     let all: Option<Vec<BTreeSet<Arc<str>>>> = items.iter().map(text).collect();

@@ -1,7 +1,8 @@
-//! Type facts: what a formula that is true in TLA+ shows about the sorts of terms, as in `x \in S` or `f[i] = 0`.
+//! Type facts: the sorts of terms that follow from a formula that is true in TLA+, such as `x \in S` or
+//! `f[i] = 0`.
 //!
-//! Invariant: a fact counts only together with the conditions of everything that it relies on: its set, its guards and
-//! the domains of its bound variables.
+//! Invariant: a fact counts only together with the conditions of everything that it relies on: its set, its
+//! guards and the domains of its bound variables.
 
 use std::collections::BTreeMap;
 use std::mem::discriminant;
@@ -37,7 +38,7 @@ enum Relation {
     Equivalence,
 }
 
-/// What must hold for a fact to apply to a term.
+/// The conditions under which a fact applies to a term.
 pub(super) struct Evidence {
     pub(super) premises: Vec<Expr>,
     pub(super) conditions: Vec<Condition>,

@@ -1,8 +1,8 @@
-//! What typed expressions mean, on states of small values.
+//! A reference evaluator for typed expressions, on states with small values.
 //!
-//! What TLA+ leaves open (a function outside its domain, a field that a record lacks, `CHOOSE` from nothing,
-//! `\div` by what is not positive, the length of what is no sequence) is arbitrary but fixed: a number picks
-//! one of several readings, and under each of them equal questions have equal answers.
+//! Values that TLA+ leaves unspecified are arbitrary but fixed: a function outside its domain, a missing
+//! field, a `CHOOSE` without a witness, `\div` by a nonpositive number, the length of a non-sequence. A seed
+//! selects the interpretation, under which equal operands give equal results.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -29,11 +29,11 @@ pub(crate) fn sequence(items: impl IntoIterator<Item = Value>) -> Value {
     Value::Function((1..).map(Value::Int).zip(items).collect())
 }
 
-/// Where an expression is read.
+/// The environment of an evaluation.
 pub(crate) struct State<'m> {
     pub(crate) module: &'m Module,
     pub(crate) variables: BTreeMap<VariableId, Value>,
-    /// Which reading of what TLA+ leaves open.
+    /// The seed that interprets unspecified values.
     pub(crate) reading: u64,
 }
 
@@ -43,12 +43,12 @@ const MAX_SIZE: usize = 3000;
 type Locals = BTreeMap<LocalId, Value>;
 
 impl State<'_> {
-    /// The value of a closed expression; none if it would take a set without end, or a large one.
+    /// The value of a closed expression; `None` if it needs an infinite or large set.
     pub(crate) fn value(&self, expr: &Expr) -> Option<Value> {
         self.eval(expr, &Locals::new())
     }
 
-    /// Some element of a sort, the same for the same question.
+    /// An arbitrary element of a sort, determined by `question`.
     fn open(&self, sort: &Sort, question: &dyn std::fmt::Debug) -> Option<Value> {
         let mut hash = self.reading.wrapping_mul(0x9e37_79b9_7f4a_7c15) ^ 0xcbf2_9ce4_8422_2325;
         for byte in format!("{question:?}").bytes() {
@@ -81,7 +81,7 @@ impl State<'_> {
         if let Value::Function(value) = self.eval(expr, locals)? { Some(value) } else { None }
     }
 
-    /// Whether a value is in a set, which may have no end.
+    /// Whether a value is in a possibly infinite set.
     fn is_in(&self, value: &Value, set: &Expr, locals: &Locals) -> Option<bool> {
         use ExprKind as K;
         match (&set.kind, value) {
@@ -128,7 +128,7 @@ impl State<'_> {
         values.try_fold(true, |so_far, value| Some(self.is_in(value, set, locals)? && so_far))
     }
 
-    /// All ways to give values to bound names, in order; a binder's set does not see the other binders.
+    /// All assignments to the bound variables, in order. A domain cannot refer to the other binders.
     fn bind(&self, binders: &[Binder], locals: &Locals) -> Option<Vec<Locals>> {
         let mut all = vec![locals.clone()];
         for binder in binders {

@@ -1,6 +1,6 @@
 //! Random formulas about a few variables, as text.
 
-/// A small generator of numbers; the same seed gives the same numbers.
+/// A small deterministic random number generator.
 pub(crate) struct Random(u64);
 
 impl Random {
@@ -21,7 +21,7 @@ impl Random {
     }
 }
 
-/// What a subject is.
+/// The type of a generated term.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Kind {
     Int,
@@ -32,7 +32,7 @@ enum Kind {
     Many,
 }
 
-/// Writes formulas; what it wrote before it likes to write again, so that premises and conclusions meet.
+/// Generates formulas. It often repeats earlier subformulas, so that premises and conclusions match.
 pub(crate) struct Writer {
     random: Random,
     pool: Vec<(Kind, String)>,
@@ -66,7 +66,7 @@ impl Writer {
         format!("b{}", self.count)
     }
 
-    /// Something written while a name is bound.
+    /// Runs `write` with a bound variable in scope.
     fn with<T>(&mut self, name: &str, write: impl FnOnce(&mut Self) -> T) -> T {
         self.bound.push(name.to_owned());
         let result = write(self);
