@@ -123,7 +123,7 @@ fn proof_text(run: &Run, request: &Request, style: Style) -> String {
     out
 }
 
-/// Renders the comparison for one module; with every difference if `is_whole`.
+/// Renders the comparison for one module; with every difference if `show_all`.
 pub fn text(module: &Checked, is_whole: bool, request: &Request, style: Style) -> String {
     let mut out = module.run.as_ref().map(|run| proof_text(run, request, style)).unwrap_or_default();
     match &module.outcome {

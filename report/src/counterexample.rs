@@ -368,7 +368,7 @@ fn reach_text(reach: &Reach, integers: &RangeInclusive<i64>, is_mapped: bool) ->
 }
 
 impl Told {
-    /// Renders the counterexample as notes of a diagnostic. Shows all variables if `is_whole`, otherwise only
+    /// Renders the counterexample as notes of a diagnostic. Shows all variables if `show_all`, otherwise only
     /// the relevant ones.
     pub fn notes(&self, is_whole: bool) -> Vec<String> {
         let heading = if self.is_open {

@@ -25,7 +25,7 @@ pub struct Digest {
     pub start: Option<String>,
 }
 
-/// Selects the findings to show in full; all of them if `is_whole`.
+/// Selects the findings to show in full; all of them if `show_all`.
 pub fn digest(run: &Run, request: &Request, is_whole: bool) -> Digest {
     let mut findings = details(run, request);
     findings.sort_by_key(|finding| finding.weight);

@@ -191,7 +191,8 @@ fn of_proof(run: &Run, request: &Request) -> Vec<Finding> {
         findings.push(Finding::of(name, None, withheld_error(run, assumption)));
     }
     for (plan, verdict) in decomposition.tree.theorems.iter().zip(&proof.verdicts.theorems) {
-        if matches!(&verdict.standing, Standing::Blocked { on } if !on.is_empty() && on.iter().all(|it| withheld.contains(it)))
+        if matches!(&verdict.standing, Standing::Blocked { on }
+            if !on.is_empty() && on.iter().all(|it| withheld.contains(it)))
         {
             continue;
         }
@@ -318,7 +319,8 @@ fn sought(search: &Search) -> Option<String> {
     Some(match &search.tried {
         None => format!("{found}: the search ran out of budget (`--search`)"),
         Some(size) => {
-            let end = if search.is_complete { "" } else { "; the search then ran out of budget (`--search`)" };
+            let end =
+                if search.is_complete { "" } else { "; the search then ran out of budget (`--search`)" };
             format!("{found} with {size}{end}")
         }
     })

@@ -47,8 +47,8 @@ impl Drawing {
     /// The drawing as an `<svg>` element for a page that supplies the styles and colors.
     pub fn inline(&self) -> String {
         format!(
-            "<svg class=\"graph\" viewBox=\"0 0 {0:.0} {1:.0}\" width=\"{0:.0}\" height=\"{1:.0}\" role=\"group\" \
-             aria-label=\"{2}\">{3}</svg>",
+            "<svg class=\"graph\" viewBox=\"0 0 {0:.0} {1:.0}\" width=\"{0:.0}\" height=\"{1:.0}\" \
+             role=\"group\" aria-label=\"{2}\">{3}</svg>",
             self.width,
             self.height,
             escaped(&self.title),
@@ -72,9 +72,9 @@ pub fn svg(drawings: &[Drawing]) -> String {
     let height = height.max(40.0);
     let colours = palette::of_drawing();
     format!(
-        "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 {width:.0} {height:.0}\" width=\"{width:.0}\" \
-         height=\"{height:.0}\" class=\"graph\">\n<style>\n{colours}{STYLE}</style>\n<rect class=\"g-paper\" \
-         width=\"100%\" height=\"100%\"/>\n{body}</svg>\n"
+        "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 {width:.0} {height:.0}\" \
+         width=\"{width:.0}\" height=\"{height:.0}\" class=\"graph\">\n<style>\n{colours}{STYLE}</style>\n\
+         <rect class=\"g-paper\" width=\"100%\" height=\"100%\"/>\n{body}</svg>\n"
     )
 }
 
@@ -174,8 +174,8 @@ fn edge_path(graph: &Graph, edge: &Edge, path: &str, head: &str) -> String {
     };
     let class = if edge.by_solver == 0 { " g-weak" } else { "" };
     format!(
-        "<g class=\"g-edge g-w{weight}{class}\" data-from=\"{}\" data-to=\"{}\"><title>{}</title><path d=\"{path}\"/>\
-         <path class=\"g-head\" d=\"{head}\"/></g>\n",
+        "<g class=\"g-edge g-w{weight}{class}\" data-from=\"{}\" data-to=\"{}\"><title>{}</title>\
+         <path d=\"{path}\"/><path class=\"g-head\" d=\"{head}\"/></g>\n",
         edge.from,
         edge.to,
         escaped(&told(graph, edge))

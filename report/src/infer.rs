@@ -267,7 +267,10 @@ fn conclusion(answer: &Answer) -> String {
             let suffix = outcome.map(crate::model::proved_suffix).unwrap_or_default();
             format!("PROVED: {how}{}{suffix}", if suffix.starts_with(' ') { "," } else { "" })
         }
-        _ => format!("PARTIAL: the invariants are proved ({how}), but not {}; run `prove` for details", listed(&left)),
+        _ => format!(
+            "PARTIAL: the invariants are proved ({how}), but not {}; run `prove` for details",
+            listed(&left)
+        ),
     };
     match &answer.found {
         Found::Nothing(_) => proved("no more conjuncts are needed"),

@@ -13,7 +13,9 @@ pub struct Model<'a> {
     /// The path of the configuration file.
     configuration: &'a str,
     /// How the model check ended.
-    #[schemars(extend("enum" = ["complete", "stopped", "violated", "evaluation-error", "not-checked", "internal-error"]))]
+    #[schemars(extend("enum" = [
+        "complete", "stopped", "violated", "evaluation-error", "not-checked", "internal-error"
+    ]))]
     check: &'static str,
     /// The result of the model check, as a sentence.
     summary: String,

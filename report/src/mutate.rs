@@ -156,7 +156,8 @@ pub fn human(outcome: &Outcome<'_>, detail: u8) -> String {
         }
         group(&mut out, outcome, "survivors: the theorems are still proved after these changes", false);
         if detail > 1 {
-            group(&mut out, outcome, "implied survivors (not counted): their theorems follow from the original ones", true);
+            let title = "implied survivors (not counted): their theorems follow from the original ones";
+            group(&mut out, outcome, title, true);
         }
         table(&mut out, outcome);
     }

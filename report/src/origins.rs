@@ -51,7 +51,9 @@ fn own(obligation: &Obligation, label: &str) -> &'static str {
         "parameter" => "parameter of the abstract action",
         "changed" | "changes" => "the step changes the abstract state",
         "induction" if obligation.kind == ObligationKind::Induction => "induction hypothesis",
-        "natural" if obligation.kind == ObligationKind::Induction => "the induction variable is a natural number",
+        "natural" if obligation.kind == ObligationKind::Induction => {
+            "the induction variable is a natural number"
+        }
         "finite" if obligation.kind == ObligationKind::Induction => "the induction variable is a finite set",
         "new element" => "the added element is new",
         _ => "conjunct of the invariant, before the step",
@@ -76,7 +78,9 @@ pub fn alternative(name: &str) -> &'static str {
             "a refinement is proved by simulation: initial states map to abstract initial states, and every \
              step maps to an abstract step"
         }
-        "natural induction" | "strong induction" => "a statement about all natural numbers is proved by induction",
+        "natural induction" | "strong induction" => {
+            "a statement about all natural numbers is proved by induction"
+        }
         "set induction" | "strong set induction" => {
             "a statement about all finite sets is proved by induction"
         }
@@ -212,9 +216,10 @@ fn segment(node: &Node, name: &str) -> (String, &'static str) {
             "the added element".to_owned(),
             "the step adds elements to a set; the conjunct must be proved for each new one",
         ),
-        _ if name.strip_prefix("part").is_some_and(digits) => {
-            (format!("an element of part {} of the set", &name[4..]), "each part of the set is checked separately")
-        }
+        _ if name.strip_prefix("part").is_some_and(digits) => (
+            format!("an element of part {} of the set", &name[4..]),
+            "each part of the set is checked separately",
+        ),
         _ if digits(name) => (format!("conjunct {name}"), "a conjunction is proved conjunct by conjunct"),
         _ => (format!("`{name}`"), "each conjunct of a definition is proved separately"),
     }

@@ -56,7 +56,7 @@ pub fn shared(module: &Module, instance: &Instance) -> Option<String> {
         })
         .collect();
     let mentions = |formula: &Expr, id: ConstantId| {
-        vcgen::expr::any(formula, &mut |part| matches!(part.kind, ExprKind::Constant(own) if own == id))
+        vcgen::expr::any(formula, &mut |part| matches!(part.kind, ExprKind::Constant(other) if other == id))
     };
     let is_free = |one: ConstantId, other: ConstantId| {
         let mut assumed = module.facts.iter().filter(|fact| fact.kind != FactKind::Theorem);
@@ -64,8 +64,8 @@ pub fn shared(module: &Module, instance: &Instance) -> Option<String> {
     };
     let mut pairs =
         sets.iter().enumerate().flat_map(|(n, one)| sets[n + 1..].iter().map(move |other| (one, other)));
-    let (one, other) = pairs.find(|((one, own), (other, others))| {
-        own.iter().any(|item| others.contains(item)) && is_free(*one, *other)
+    let (one, other) = pairs.find(|((one, items), (other, others))| {
+        items.iter().any(|item| others.contains(item)) && is_free(*one, *other)
     })?;
     let (one, other) = (&module.constants[one.0].name, &module.constants[other.0].name);
     Some(format!(

@@ -426,7 +426,8 @@ fn recheck(out: &mut String, rechecked: &Rechecked, style: Style) {
                 let _ = writeln!(out, "  {} confirmed {cost}", whole.id);
             }
             Opinion::ConfirmedRest if style.detail > 1 => {
-                let _ = writeln!(out, "  {} confirmed for the elements present before the step {cost}", whole.id);
+                let _ =
+                    writeln!(out, "  {} confirmed for the elements present before the step {cost}", whole.id);
             }
             Opinion::Confirmed | Opinion::ConfirmedRest | Opinion::Disagreement(_) | Opinion::Failed(_) => {}
             Opinion::RestsOn(claim) => {

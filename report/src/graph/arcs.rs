@@ -53,8 +53,9 @@ pub fn draw(title: String, graph: &Graph) -> Drawing {
         let (y, text) = (y(node), left + 22.0);
         let _ = writeln!(
             body,
-            "{open}<rect class=\"g-row\" x=\"{left:.1}\" y=\"{top:.1}\" width=\"{width:.1}\" height=\"{height:.1}\" \
-             rx=\"4\"/><line class=\"g-leader\" x1=\"{from:.1}\" y1=\"{y:.1}\" x2=\"{right:.1}\" y2=\"{y:.1}\"/>\
+            "{open}<rect class=\"g-row\" x=\"{left:.1}\" y=\"{top:.1}\" width=\"{width:.1}\" \
+             height=\"{height:.1}\" rx=\"4\"/>\
+             <line class=\"g-leader\" x1=\"{from:.1}\" y1=\"{y:.1}\" x2=\"{right:.1}\" y2=\"{y:.1}\"/>\
              {sign}<text x=\"{text:.1}\" y=\"{base:.1}\">{label}</text></g>",
             open = open_node(graph, node),
             top = y - LINE / 2.0 + 1.0,

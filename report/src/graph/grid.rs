@@ -60,7 +60,8 @@ fn square(body: &mut String, (x, y): (f64, f64), colour: &str, sign: &str, words
     let _ = writeln!(
         body,
         "<g class=\"g-cell g-{colour}\"><title>{}</title><rect x=\"{:.1}\" y=\"{:.1}\" width=\"{size:.1}\" \
-         height=\"{size:.1}\" rx=\"2\"/><text x=\"{:.1}\" y=\"{:.1}\" text-anchor=\"middle\">{sign}</text></g>",
+         height=\"{size:.1}\" rx=\"2\"/>\
+         <text x=\"{:.1}\" y=\"{:.1}\" text-anchor=\"middle\">{sign}</text></g>",
         escaped(words),
         x + 1.0,
         y + 1.0,

@@ -95,7 +95,9 @@ impl Mark {
     pub fn meaning(self) -> &'static str {
         match self {
             Self::Frame => "the action changes nothing that the conjunct reads",
-            Self::Increment => "about existing elements of a growing set, which the induction hypothesis covers",
+            Self::Increment => {
+                "about existing elements of a growing set, which the induction hypothesis covers"
+            }
             Self::Rewriting => "proved by rewriting",
             Self::Z3 => "proved by the solver",
             Self::Consistent => "a vacuity check that found no contradiction",

@@ -55,7 +55,7 @@ pub struct Cell {
     pub rlimit: u64,
     /// Milliseconds.
     pub time_ms: f64,
-    /// The cost class: 0 if the solver was not called, otherwise according to [`COSTS`].
+    /// The cost class: 0 if the solver was not called, otherwise according to [`COST_BOUNDS`].
     pub class: usize,
     /// Whether the theorem needs any of the obligations.
     pub is_needed: bool,

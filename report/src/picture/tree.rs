@@ -76,7 +76,7 @@ pub struct Leaf {
     /// The number of stages that ran.
     pub stage: usize,
     /// The source of the conjunct, lemma or formula. This and the following fields are indices into
-    /// [`Texts`].
+    /// [`TextTable`].
     pub source: usize,
     /// The source of the action.
     pub action: Option<usize>,
