@@ -1,8 +1,8 @@
-//! What a theorem claims: something of all behaviours of a specification, or a formula about states and steps.
+//! Classifies the statement of a theorem as an invariant, a refinement, or a formula without temporal
+//! operators.
 //!
-//! A premise may be weakened, since what follows from less follows from all. So of a specification only that is
-//! read which invariants and simulations can use, `specification` holds the argument for each part, and what is
-//! said of the end of all days (fairness, `~>`) is not in the way. Of a conclusion nothing may be left out.
+//! Weakening a premise is sound, so only the safety part of a specification is kept (see `specification`),
+//! and fairness and `~>` are ignored there. No part of a conclusion may be dropped.
 
 use std::collections::BTreeSet;
 
@@ -18,26 +18,26 @@ use crate::alpha::{Key, alike};
 use crate::expr;
 use crate::program::Program;
 
-/// The shape of a theorem's statement.
+/// The form of a theorem's statement, which determines its proof rule.
 pub(crate) enum Claim {
     /// `Spec => []P`.
     Invariant { specification: Specification, invariant: Expr },
-    /// `Spec => M!Spec`: an initial predicate, and what each step is to do.
+    /// `Spec => M!Spec`: an abstract initial predicate, and the abstract actions that each step must satisfy.
     Refinement {
         specification: Specification,
         init: Expr,
         simulated: Vec<Simulated>,
-        /// The key of what is implied, if it has no parameters.
+        /// The key of the abstract specification, if it has no parameters and no nested implications.
         conclusion: Option<Key>,
     },
-    /// A formula about states or steps.
+    /// A formula without temporal operators.
     Formula(Expr),
-    /// All of these, none of them a formula or several itself: what comes first may be used by what comes later.
+    /// A conjunction of invariants and refinements. Each may use those before it.
     Several(Vec<Self>),
 }
 
 impl Claim {
-    /// What it is a claim about, if that is one specification.
+    /// Returns the specification of an invariant or a refinement.
     pub(crate) fn specification(&self) -> Option<&Specification> {
         match self {
             Self::Invariant { specification, .. } | Self::Refinement { specification, .. } => {
@@ -47,7 +47,7 @@ impl Claim {
         }
     }
 
-    /// The variables that a claim about one specification reads.
+    /// Returns the variables that an invariant or a refinement reads.
     pub(crate) fn variables(&self, program: &Program) -> BTreeSet<VariableId> {
         match self {
             Self::Invariant { invariant, .. } => variables_of(program, invariant, &[]),
@@ -57,7 +57,7 @@ impl Claim {
     }
 }
 
-/// The variables that a state predicate and some abstract actions read, in either state.
+/// Returns the variables that a state predicate and some abstract actions read, primed or not.
 pub(super) fn variables_of(program: &Program, state: &Expr, simulated: &[Simulated]) -> BTreeSet<VariableId> {
     let mut read = BTreeSet::new();
     for part in simulated.iter().flat_map(|it| [&it.action, &it.subscript]).chain([state]) {
@@ -67,16 +67,16 @@ pub(super) fn variables_of(program: &Program, state: &Expr, simulated: &[Simulat
     read
 }
 
-/// `\A x \in S : [][A]_v`, where `S` is a constant.
+/// An abstract action to simulate: `\A x \in S : [][A]_v`, where `S` is constant.
 pub(crate) struct Simulated {
-    /// The names, each of which occurs nowhere else.
+    /// The enclosing binders, with fresh variables.
     pub(crate) binders: Vec<Binder>,
     pub(crate) action: Expr,
     pub(crate) subscript: Expr,
 }
 
-/// Whether a formula speaks of behaviours, itself or through operators; or of what is enabled, if that could not be
-/// said in another way.
+/// Whether a formula contains a temporal operator, directly or through definitions. An `ENABLED` that could
+/// not be eliminated counts as temporal.
 pub(crate) fn is_temporal(program: &Program, expr: &Expr) -> bool {
     expr::any(expr, &mut |node| match &node.kind {
         ExprKind::Always(_) | ExprKind::Temporal(..) => true,
@@ -95,7 +95,7 @@ pub(super) fn unfold_temporal(program: &Program, expr: &Expr) -> Expr {
     }
 }
 
-/// Reads what a statement claims.
+/// Classifies the statement of a theorem.
 pub(crate) fn claim(program: &Program, statement: &Expr) -> Result<Claim, DecomposeError> {
     if !is_temporal(program, statement) {
         return Ok(Claim::Formula(statement.clone()));
@@ -108,12 +108,12 @@ pub(crate) fn claim(program: &Program, statement: &Expr) -> Result<Claim, Decomp
     }
 }
 
-/// What stands around a part of a statement.
+/// The quantifiers and premises that enclose a subformula of a statement.
 #[derive(Clone, Default)]
 struct Context {
-    /// Names that stand for constants, each of which occurs nowhere else.
+    /// The binders, with fresh variables that are treated as constants.
     binders: Vec<Binder>,
-    /// What implies the part.
+    /// The premises.
     premises: Vec<Expr>,
 }
 
@@ -125,7 +125,7 @@ fn read(
 ) -> Result<(), DecomposeError> {
     let statement = unfold_temporal(program, statement);
     match &statement.kind {
-        // What is implied for each value of a constant is implied for all of them.
+        // Generalization: prove the body for arbitrary constants.
         ExprKind::Quantifier(Quantifier::Forall, own, body) if is_temporal(program, &statement) => {
             let mut context = context.clone();
             let body = rigid(program, own, body, &mut context.binders)?;
@@ -151,7 +151,7 @@ fn read(
     }
 }
 
-/// What is claimed of all behaviours that satisfy the premises.
+/// Classifies a conclusion about all behaviors that satisfy the premises of the context.
 fn of_behaviours(
     program: &Program,
     conclusion: &Expr,
@@ -163,8 +163,8 @@ fn of_behaviours(
     };
     let premise = expr::and(context.premises.iter().cloned(), span);
     let mut specification = Specification::read(program, &premise);
-    // A name of the premise stays free: it is one and the same value in premise and conclusion. So does what its set
-    // mentions.
+    // A bound variable that the premise mentions stays free, so that it has the same value in the premise and
+    // the conclusion. So do the variables in its domain.
     let mut mentioned = expr::free_locals(&premise);
     for binder in context.binders.iter().rev() {
         if mentioned.contains(&binder.local) {
@@ -179,9 +179,9 @@ fn of_behaviours(
     let mut read = Conclusion::default();
     read.add(program, conclusion, &bound)?;
     let Conclusion { init, invariants, simulated, further } = read;
-    // What is said of the first step alone was meant of all of them, in all likelihood.
+    // An action outside `[]` constrains only the first step, and was most likely meant for all steps.
     let mistaken = specification.unused.iter().find(|unused| !is_temporal(program, unused));
-    // If any step is allowed, nothing is invariant but what is always true.
+    // Without a next-state action, any step is allowed and only valid formulas are invariants.
     if specification.next.is_empty() || mistaken.is_some() {
         let at = mistaken.or(specification.unused.first()).map_or(premise.span, |unused| unused.span);
         return Err(DecomposeError::UnsupportedSpecification { at });
@@ -205,18 +205,18 @@ fn of_behaviours(
     Ok(())
 }
 
-/// What a theorem about a specification says: of initial states, of all states, of all steps.
+/// The conjuncts of a conclusion, classified as initial predicates, invariants and abstract actions.
 #[derive(Default)]
 struct Conclusion {
     init: Vec<Expr>,
     invariants: Vec<Expr>,
     simulated: Vec<Simulated>,
-    /// What has a premise of its own, with the names around it.
+    /// Nested temporal implications, each as its enclosing binders, its premise and its conclusion.
     further: Vec<(Vec<Binder>, Expr, Expr)>,
 }
 
 impl Conclusion {
-    /// Adds a formula, for all values of these names.
+    /// Adds a formula that is universally quantified over `binders`.
     fn add(&mut self, program: &Program, formula: &Expr, binders: &[Binder]) -> Result<(), DecomposeError> {
         let formula = unfold_temporal(program, formula);
         match &formula.kind {
@@ -244,7 +244,7 @@ impl Conclusion {
         }
     }
 
-    /// Adds `[]F`. It distributes over conjunction, and over names that stand for constants.
+    /// Adds `[]F`. `[]` distributes over conjunction and over universal quantifiers with constant domains.
     fn add_always(
         &mut self,
         program: &Program,
@@ -278,8 +278,10 @@ impl Conclusion {
         }
     }
 
-    /// Adds `[](P => F)`, where `F` is made of `[]Q`. That follows from `[](P => Q)` and from `P` staying true,
-    /// once it is: `[][P => P']_v`, where `v` are the variables that `P` reads.
+    /// Adds `[](P => F)`, where `F` is a conjunction of state predicates and formulas `[]Q`.
+    ///
+    /// `[](P => []Q)` follows from `[](P => Q)` and the stability of `P`: `[][P => P']_v`, where `v` is the
+    /// tuple of the variables that `P` reads.
     fn add_stable(
         &mut self,
         program: &Program,
@@ -316,7 +318,7 @@ impl Conclusion {
     }
 }
 
-/// `<<x, y>>`, for variables.
+/// Builds the tuple `<<x, y>>` of the given variables.
 fn tuple(program: &Program, variables: &BTreeSet<VariableId>, span: Span) -> Expr {
     let mut ids: Vec<VariableId> = variables.iter().copied().collect();
     ids.sort_unstable_by_key(|id| id.index());
@@ -329,7 +331,8 @@ fn tuple(program: &Program, variables: &BTreeSet<VariableId>, span: Span) -> Exp
     Expr::new(ExprKind::Tuple(items), Sort::Tuple(sorts), span)
 }
 
-/// A body with names that occur nowhere else for those that are bound, which must range over constants.
+/// Renames the variables of a quantifier to fresh ones, appends them to `binders`, and returns the renamed
+/// body. Their domains must be constant.
 fn rigid(
     program: &Program,
     own: &[Binder],
@@ -338,7 +341,7 @@ fn rigid(
 ) -> Result<Expr, DecomposeError> {
     let mut map = std::collections::BTreeMap::new();
     for binder in own {
-        // The domain of a binder does not see the other names of its quantifier.
+        // A domain cannot mention the other variables of its quantifier, so it needs no renaming.
         if let Some(domain) = binder.domain.as_ref().filter(|domain| !is_constant(program, domain)) {
             return Err(DecomposeError::UnsupportedTheorem { at: domain.span });
         }

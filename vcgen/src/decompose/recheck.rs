@@ -1,11 +1,11 @@
-//! What rechecks decomposition: each formula that is split into cases, as it was before any rewriting, is an
-//! obligation of its own, to be proved from the cases that are left open.
+//! Rechecks: translation validation for decomposition. Each formula that was split into cases becomes an
+//! extra obligation, in its source form, which must follow from the cases that were left open.
 //!
-//! Nothing here calls `rewrite`, `Step::forward` or what looks for increments: the formula, the conjuncts of
-//! the state before, the guards and the definitions stand as the module has them, with definitions unfolded,
-//! primes pushed to the leaves and `\subseteq` and `UNCHANGED` written out; the step is the equations
-//! `x' = e` of its branch. A rule that is wrong, a frame that is none, or a split that forgets a case leaves
-//! something that does not follow.
+//! This module is independent of rewriting, of next-value substitution and of increments. The formula, the
+//! pre-state conjuncts, the guards and the definitions are taken from the source. Only transparent
+//! definitions are unfolded, primes are pushed to the variables, and `\subseteq` and `UNCHANGED` are
+//! expanded. The step is given by the equations `x' = e` of its branch. So an unsound rewrite rule, a wrong
+//! frame argument or a missing case leaves a recheck that is not provable.
 
 mod equations;
 
@@ -25,43 +25,44 @@ use crate::program::Program;
 
 pub use equations::equation;
 
-/// How the labels of hypotheses begin that say what an operator becomes across a step; the id of the recheck
-/// that proves it follows.
+/// The label prefix of a hypothesis that gives the post-state value of an operator. It is followed by the id
+/// of the recheck that proves the hypothesis.
 pub const ACROSS: &str = "across:";
 
-/// Tiers of hypotheses of a recheck.
+/// The tiers of the hypotheses of a recheck.
 mod tier {
-    /// The step, the conjunct before it, the cases, and definitions of what these mention.
+    /// The step, the pre-state conjunct, the cases, and the definitions of the operators in them.
     pub(super) const NEAR: u8 = 0;
-    /// The other conjuncts before the step, and definitions of what definitions mention.
+    /// The other pre-state conjuncts, and the definitions of operators that only definitions mention.
     pub(super) const FAR: u8 = 1;
 }
 
-/// A formula that was split into cases, as written, with what it may be proved from. It is made an obligation
-/// when all others are there, so that these do not depend on whether anybody wants a recheck.
+/// A formula that was split into cases, in source form, with its premises. It becomes an obligation only
+/// after all regular obligations exist, so that requesting rechecks does not change those.
 pub(crate) struct Whole {
-    /// The node above the cases.
+    /// The parent node of the cases.
     pub(crate) node: NodeId,
-    /// Its name below that node.
+    /// The name of the formula below that node.
     pub(crate) name: String,
     pub(crate) kind: ObligationKind,
-    /// What is to be proved, and in which state.
+    /// The formula, and the state in which it must hold.
     pub(crate) goal: Expr,
     pub(crate) time: Time,
-    /// The step, if there is one, and its node.
+    /// The node and the branch of the step, if there is one.
     pub(crate) branch: Option<(NodeId, Branch)>,
-    /// What opaque operators become across the step, as far as decomposition used it.
+    /// The post-state values of opaque operators that decomposition used.
     pub(crate) templates: Templates,
-    /// What holds before it, by label: first what rewriting used, then the rest.
+    /// The labeled pre-state hypotheses: first those that rewriting used, then the rest.
     pub(crate) before: [Vec<(String, Expr)>; 2],
     pub(crate) cases: Cases,
     pub(crate) span: Span,
 }
 
-/// The cases that a formula was split into, with what each states.
+/// The cases of a formula, each as its obligation and its statement.
 pub(crate) type Cases = Vec<(ObligationIdx, Expr)>;
 
-/// The obligations that recheck decomposition: first what operators become across steps, then the formulas.
+/// Builds all rechecks: first those for the post-state values of operators, then those for the split
+/// formulas.
 pub(crate) fn rechecks(program: &Program, tree: &ProofTree, wholes: Vec<Whole>) -> Vec<Recheck> {
     let mut across = Across::default();
     let formulas: Vec<Recheck> =
@@ -69,11 +70,12 @@ pub(crate) fn rechecks(program: &Program, tree: &ProofTree, wholes: Vec<Whole>) 
     across.claims.into_iter().chain(formulas).collect()
 }
 
-/// Claims that an opaque operator becomes this or that across a branch, each a recheck without cases.
+/// The lemmas that give the post-state value of an opaque operator in a branch. Each is a recheck without
+/// cases.
 #[derive(Default)]
 struct Across {
     claims: Vec<Recheck>,
-    /// The claim of each, by the path of the branch.
+    /// Each lemma as a hypothesis, by the path of its branch and its operator.
     known: BTreeMap<(String, OperatorId), Hypothesis>,
 }
 
@@ -113,7 +115,7 @@ fn recheck(program: &Program, tree: &ProofTree, whole: Whole, across: &mut Acros
     Recheck { cases, whole: obligation(id, node, kind, hypotheses, goal, span, action), rest }
 }
 
-/// Whether what decomposition closed is about old elements, and what it left open about new ones.
+/// Whether the open cases are exactly those about the new elements of a set.
 fn is_about_old(tree: &ProofTree, id: &str, cases: &Cases) -> bool {
     let is_new = |case: &ObligationIdx| {
         let below = tree.obligations[*case].id.strip_prefix(id).unwrap_or_default();
@@ -122,7 +124,8 @@ fn is_about_old(tree: &ProofTree, id: &str, cases: &Cases) -> bool {
     cases.iter().all(|(case, _)| is_new(case) == tree.obligations[*case].closed.is_none())
 }
 
-/// The formula for all elements but those that the step adds to a set that it quantifies over, as written.
+/// Restricts the universal quantifiers of a formula to exclude the elements that the step adds to their
+/// domains.
 fn without_new(program: &Program, branch: &Branch, goal: &Expr) -> Expr {
     match &goal.kind {
         ExprKind::And(items) => {
@@ -152,7 +155,7 @@ fn without_new(program: &Program, branch: &Branch, goal: &Expr) -> Expr {
     }
 }
 
-/// The elements that a union enumerates.
+/// Collects the explicitly enumerated elements of a union.
 fn enumerated(set: &Expr, into: &mut Vec<Expr>) {
     match &set.kind {
         ExprKind::Union(left, right) => {
@@ -164,7 +167,7 @@ fn enumerated(set: &Expr, into: &mut Vec<Expr>) {
     }
 }
 
-/// The path of a branch: that of its node, or below it, where all initial branches share one.
+/// Returns a unique path for a branch. Its name is appended if it shares its node, as initial branches may.
 fn path_of(path: &str, branch: &Branch) -> String {
     if path.ends_with(&branch.name) { path.to_owned() } else { format!("{path}.{}", branch.name) }
 }
@@ -196,7 +199,7 @@ fn obligation(
     }
 }
 
-/// The step and what holds before it, as written.
+/// Returns the step and the pre-state hypotheses, in source form.
 fn premises(program: &Program, branch: Option<&Branch>, before: [Vec<(String, Expr)>; 2]) -> Vec<Hypothesis> {
     let mut out: Vec<Hypothesis> = branch.iter().flat_map(|branch| step(program, branch)).collect();
     for (before, tier) in before.into_iter().zip([tier::NEAR, tier::FAR]) {
@@ -209,7 +212,7 @@ fn premises(program: &Program, branch: Option<&Branch>, before: [Vec<(String, Ex
     out
 }
 
-/// What claims about operators across a step are made from.
+/// The data of a step from which lemmas about post-state values of operators are built.
 struct StepClaims<'a> {
     node: NodeId,
     path: String,
@@ -220,7 +223,8 @@ struct StepClaims<'a> {
 }
 
 impl StepClaims<'_> {
-    /// What decomposition takes the operator to be after the step, if it is not a symbol of its own.
+    /// Returns the premises and the value that decomposition uses for the primed operator; `None` if it stays
+    /// an opaque symbol.
     fn template(&self, program: &Program, operator: OperatorId) -> Option<(Vec<Expr>, Expr)> {
         if program.is_recursive(operator) {
             return None;
@@ -231,7 +235,8 @@ impl StepClaims<'_> {
         self.templates.get(&operator).cloned()
     }
 
-    /// The claim about an operator as a hypothesis, recorded as something to be proved.
+    /// Returns the lemma about the post-state value of an operator as a hypothesis, and adds its recheck on
+    /// first use.
     fn claim(&self, program: &Program, operator: OperatorId, across: &mut Across) -> Option<Hypothesis> {
         if let Some(known) = across.known.get(&(self.path.clone(), operator)) {
             return Some(known.clone());
@@ -245,7 +250,8 @@ impl StepClaims<'_> {
         let id = format!("{}.across.{}", self.path, definition_label(program, operator, Time::Next));
         let claim = Hypothesis::near(format!("{ACROSS}{id}"), formula.clone());
         across.known.insert((self.path.clone(), operator), claim.clone());
-        // Its own proof starts from its definitions, and from claims about the operators in them.
+        // The lemma is proved from the definitions of the operator, and from the lemmas about the operators
+        // in them.
         let mut hypotheses: Vec<Hypothesis> = self.premises.to_vec();
         let mut wanted: BTreeMap<(OperatorId, Time), u8> = BTreeMap::new();
         for time in [Time::Now, Time::Next] {
@@ -274,7 +280,7 @@ impl StepClaims<'_> {
     }
 }
 
-/// The formula for all values of the names in it that are not fixed.
+/// Universally quantifies the free variables of a formula that are not in `fixed`.
 fn for_all_others(program: &Program, formula: &Expr, fixed: &BTreeSet<LocalId>) -> Expr {
     let binders: Vec<Binder> = expr::free_locals(formula)
         .difference(fixed)
@@ -294,7 +300,7 @@ fn for_all_others(program: &Program, formula: &Expr, fixed: &BTreeSet<LocalId>) 
     expr::quantifier(Quantifier::Forall, binders, expr::substitute(program, formula, &map))
 }
 
-/// The step of a branch as written: its guards, and an equation for each variable with a next value.
+/// Returns a branch in source form: its guards, and an equation for each variable that has a next value.
 fn step(program: &Program, branch: &Branch) -> Vec<Hypothesis> {
     let guards = branch.guards.iter().enumerate();
     let mut out: Vec<Hypothesis> = guards
@@ -312,9 +318,12 @@ fn step(program: &Program, branch: &Branch) -> Vec<Hypothesis> {
     out
 }
 
-/// `\E y : y = r` for each record `r` that a next value is made of: it exists, which lowering says of no record
-/// that it need not name. If the next value is a set of such records, it is an element of that or not; if a
-/// field is a set or a function, whatever equals `r` is `y`, since sets with the same elements are the same.
+/// Returns `\E y : y = r` for each record constructor `r` in a next value, because lowering asserts the
+/// existence only of the records that it has to name.
+///
+/// Two instances are added for `y`. If the next value is a set of such records, `y` is in the primed variable
+/// exactly if it is in that set. If a field is a set or a function, every record equal to `r` is `y`, by
+/// extensionality.
 fn records(program: &Program, next: &Expr, value: &Expr) -> Vec<Expr> {
     let mut found = Vec::new();
     let mut visit = |node: &Expr| {
@@ -351,7 +360,7 @@ fn records(program: &Program, next: &Expr, value: &Expr) -> Vec<Expr> {
     found.into_iter().map(exists).collect()
 }
 
-/// Whether a record has fields that are equal if their contents are.
+/// Whether a record has a set or function field, whose equality is extensional.
 fn has_contents(record: &Expr) -> bool {
     match &record.kind {
         ExprKind::Record(_, _, values) => {
@@ -361,12 +370,12 @@ fn has_contents(record: &Expr) -> bool {
     }
 }
 
-/// The free names of a part that are bound in the whole.
+/// Returns the free variables of `part` that are bound in `whole`.
 fn bound_within(whole: &Expr, part: &Expr) -> BTreeSet<LocalId> {
     expr::free_locals(part).difference(&expr::free_locals(whole)).copied().collect()
 }
 
-/// `\A i : f[i] = g[i]`, outside of their domain too, for functions: equal functions are equal in any term.
+/// Builds `\A i : f[i] = g[i]` for two functions. Equal functions agree outside their domain, too.
 fn same_values(program: &Program, left: &Expr, right: &Expr) -> Option<Expr> {
     let Sort::Function(from, to) = &left.sort else { return None };
     let local = program.fresh("i", (**from).clone(), left.span);
@@ -377,8 +386,8 @@ fn same_values(program: &Program, left: &Expr, right: &Expr) -> Option<Expr> {
     Some(expr::quantifier(Quantifier::Forall, vec![Binder { local, domain: None }], same))
 }
 
-/// For each function that is written out and applied in an expression about a state: if it is the same after the
-/// step, so are its values outside of its domain. Lowering does not say that by itself.
+/// Returns `f' = f => \A i : f'[i] = f[i]` for each function constructor or `EXCEPT` `f` that a state
+/// expression applies. Lowering does not provide this congruence outside the domain.
 fn congruences(program: &Program, of_state: &Expr) -> Vec<Expr> {
     let mut functions: Vec<Expr> = Vec::new();
     expr::any(of_state, &mut |node| {
@@ -398,8 +407,8 @@ fn congruences(program: &Program, of_state: &Expr) -> Vec<Expr> {
     same.collect()
 }
 
-/// The expression with operators unfolded that are not opaque, and `\subseteq`, `\in SUBSET`,
-/// `UNCHANGED` and `[A]_v` as TLA+ defines them.
+/// Unfolds the transparent operators in an expression, and expands `\subseteq`, `\in SUBSET`, `UNCHANGED` and
+/// `[A]_v` by their TLA+ definitions.
 fn plain(program: &Program, expr: &Expr) -> Expr {
     match &expr.kind {
         ExprKind::Apply(operator, args, time) if !program.is_opaque(*operator) => {
@@ -416,7 +425,7 @@ fn plain(program: &Program, expr: &Expr) -> Expr {
     }
 }
 
-/// `\A x \in S : x \in T`, for the inclusion of `S` in `T`.
+/// Builds `\A x \in S : x \in T` for `S \subseteq T`.
 fn included(program: &Program, left: &Expr, right: &Expr, whole: &Expr) -> Expr {
     let Sort::Set(element) = &left.sort else { return whole.clone() };
     let local = program.fresh("x", (**element).clone(), whole.span);
@@ -426,8 +435,8 @@ fn included(program: &Program, left: &Expr, right: &Expr, whole: &Expr) -> Expr 
     expr::quantifier(Quantifier::Forall, vec![binder], body)
 }
 
-/// What is known of opaque operators: their definitions as written, and of those in them, or, nearer than
-/// these, what they become across the step.
+/// Returns the source definitions of the `wanted` opaque operators, transitively. A lemma about the
+/// post-state value of an operator gets a nearer tier than its primed definition.
 fn definitions(
     program: &Program,
     mut wanted: BTreeMap<(OperatorId, Time), u8>,
@@ -467,8 +476,8 @@ fn mentioned(formula: &Expr, tier: u8, into: &mut BTreeMap<(OperatorId, Time), u
     });
 }
 
-/// `\A x : Op(x) = body`. Nothing unfolds a recursive operator, so nothing needs its equations; what it is in
-/// the next state is what it was, if the variables that it reads are.
+/// Builds `\A x : Op(x) = body`. A recursive operator is never unfolded, so it gets only a frame axiom: it is
+/// unchanged if the variables that it reads are unchanged.
 fn definition(program: &Program, operator: OperatorId, time: Time) -> Expr {
     let definition = &program.module.operators[operator];
     let span = definition.span;

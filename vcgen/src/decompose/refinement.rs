@@ -9,10 +9,10 @@
 //! a set changes, some element is added or removed. That element gets a Skolem constant, which is often the
 //! argument of the abstract action.
 //!
-//! If rewriting shows that `v` is unchanged, the step is closed. Otherwise several *strategies* are tried in
-//! order. Each picks one disjunct of `A`, guesses witnesses for its parameters (see `witness`), and proves
-//! its conjuncts one by one. The last strategy leaves both choices to the solver. Each strategy proves
-//! `[A]_v` by itself, so a wrong guess costs only time.
+//! If rewriting shows that `v` is unchanged, the step is closed. Otherwise several *candidate proofs* are
+//! tried in order. Each picks one disjunct of `A`, guesses witnesses for its parameters (see `witness`), and
+//! proves its conjuncts one by one. The last one leaves both choices to the solver. Each proves `[A]_v` by
+//! itself, so a wrong guess costs only time.
 
 mod witness;
 
@@ -40,7 +40,8 @@ use crate::rewrite::{Known, rewrite};
 use crate::well_definedness::{Condition, terminations};
 use witness::Choice;
 
-/// The maximum number of guesses (a disjunct of the abstract action with witnesses) that become strategies.
+/// The maximum number of guesses (a disjunct of the abstract action with witnesses) that become candidate
+/// proofs.
 const MAX_CHOICES: usize = 3;
 
 /// Builds the alternative that proves a refinement: `init` for every initial state, and each of `simulated`
@@ -294,7 +295,7 @@ impl Simulation<'_> {
         context
     }
 
-    /// Returns the property that every strategy proves: `[A]_v`.
+    /// Returns the property that every candidate proof proves: `[A]_v`.
     fn claim(&self) -> Arc<Claim> {
         let Simulated { binders, action, subscript } = self.simulated;
         let boxed = ExprKind::ActionBox(action.clone(), subscript.clone());
@@ -306,7 +307,7 @@ impl Simulation<'_> {
         })
     }
 
-    /// Builds the strategy that proves the subscript unchanged.
+    /// Builds the candidate proof that proves the subscript unchanged.
     fn stutter(&self, out: &mut Output, node: NodeId, components: &[Expr], sight: &Sight<'_>) -> Way {
         let context = self.context(sight, node);
         let own = out.child(node, "unchanged", "nothing changes there", self.simulated.subscript.span);
@@ -320,7 +321,7 @@ impl Simulation<'_> {
         Way { name: "unchanged".to_owned(), obligations }
     }
 
-    /// Builds the strategy for one guess, which proves the conjuncts of its disjunct one by one.
+    /// Builds the candidate proof for one guess, which proves the conjuncts of its disjunct one by one.
     fn simulate(
         &self,
         out: &mut Output,
@@ -351,7 +352,8 @@ impl Simulation<'_> {
         self.conditions.of_abstract_action(&self.simulated.binders, &alternative.params, &action)
     }
 
-    /// Builds the fallback strategy, in which the solver must find both the disjunct and its witnesses.
+    /// Builds the fallback candidate proof, in which the solver must find both the disjunct and its
+    /// witnesses.
     fn any(&self, out: &mut Output, node: NodeId, alternatives: &[Branch], context: &StepContext<'_>) -> Way {
         let mut ends = BTreeSet::new();
         let exists = |alternative: &Branch| {

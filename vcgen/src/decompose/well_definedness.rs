@@ -1,14 +1,15 @@
-//! Well-definedness obligations: every formula that a proof uses means the same in TLA+ and in the sorted reading.
+//! Well-definedness obligations: every formula that a proof uses means the same in TLA+ and in the sorted
+//! reading, which is its interpretation in many-sorted logic.
 //!
-//! | formula | where |
+//! | formula | submodule |
 //! | --- | --- |
 //! | assumptions | `assumptions` |
-//! | initial predicate, actions, conjuncts `[]P` and parameters of a specification | `variables`, `steps` |
-//! | abstract actions and action properties | `steps`, for each way to simulate one |
-//! | invariants, subscripts of abstract actions, lemmas | here, and `type_premises` |
+//! | initial predicate, actions, conjuncts `[]P` and parameters of a specification | `typed_variables`, `actions` |
+//! | abstract actions and action properties | `actions`, for each candidate proof |
+//! | invariants, subscripts of abstract actions, lemmas | this file, and `type_premises` |
 //!
-//! The conditions of an invariant or a lemma may assume that claim itself, since its sorted reading is proved without
-//! them. For the same reason, a theorem that a later proof uses needs no further conditions.
+//! The conditions of an invariant or a lemma may assume that formula itself, since its sorted reading is
+//! proved without them. For the same reason, a theorem that a later proof uses needs no further conditions.
 
 mod assumptions;
 mod cone;
@@ -40,14 +41,14 @@ pub(super) use instance::add_to_restated;
 pub(super) use steps::{DefinedGuards, StepConditions};
 pub(super) use variables::Specifications;
 
-/// A theorem whose proof shows that the steps of a specification are defined within a cone.
+/// A theorem whose proof shows that the steps of a specification are well defined within a cone of influence.
 pub(super) struct DefinedCone {
     specification: Key,
     cone: Cone,
     theorem: usize,
 }
 
-/// The conditions that a claim about behaviours puts on every state.
+/// Returns the well-definedness conditions of a temporal property that must hold in every reachable state.
 fn state_conditions(analysis: &Analysis<'_>, claim: &Claim) -> Vec<Condition> {
     match claim {
         Claim::Invariant { invariant, .. } => analysis.conditions(invariant, Demand::Goal),
@@ -60,7 +61,7 @@ fn state_conditions(analysis: &Analysis<'_>, claim: &Claim) -> Vec<Condition> {
     }
 }
 
-/// Adds the obligations that a claim is defined to all of its alternatives.
+/// Adds the well-definedness obligations of a property to all of its alternatives.
 pub(super) fn add_to_claim(
     program: &Program,
     out: &mut Output,
@@ -93,7 +94,8 @@ pub(super) fn add_to_claim(
     }
     let formulas: Vec<Expr> = premises.iter().map(|premise| premise.formula.clone()).collect();
     let (shapes, known) = (Shapes::of(program), with_typing(Known::default(), &formulas));
-    // Rewriting closes conditions with the domains that earlier invariants state, and no unsat core names those.
+    // Rewriting closes conditions with the domains that earlier invariants state. No unsat core names those
+    // invariants, so they are added as dependencies here.
     let typing = premises.iter().zip(typing(&formulas)).filter(|(_, is_typing)| *is_typing);
     let mut sources: Vec<Source> = typing.flat_map(|(premise, _)| premise.sources.clone()).collect();
     sources.extend(terminations(program, &conditions).into_iter().map(Source::Obligation));
@@ -117,8 +119,8 @@ pub(super) fn add_to_claim(
     }
 }
 
-/// Makes an invariant that follows from earlier ones depend on a proof that the steps are defined within its cone: that
-/// of earlier theorems, or else that of its own `induction`.
+/// Makes an invariant that follows from earlier ones depend on a proof that the steps are well defined within
+/// its cone. That proof comes from earlier theorems if they cover the cone, and otherwise from `induction`.
 pub(super) fn add_to_implied(
     program: &Program,
     out: &mut Output,
@@ -133,7 +135,8 @@ pub(super) fn add_to_implied(
         out.defined_cones.iter().find(covers).map(|it| Source::Fact(it.theorem))
     };
     let earlier: Option<Vec<Source>> = claim.variables(program).into_iter().map(earlier).collect();
-    // Without variables, the claim still depends on the initial predicate, which may be false in the sorted reading only.
+    // An invariant without variables still depends on the initial predicate, which may be false in the sorted
+    // reading only.
     let sources = earlier.filter(|sources| !sources.is_empty()).unwrap_or_else(|| {
         let is_of_conjunct =
             |idx: &ObligationIdx| induction.conjuncts.iter().any(|it| it.obligations.contains(idx));
@@ -151,7 +154,7 @@ pub(super) fn add_to_implied(
     }
 }
 
-/// Records that the proof of a claim shows that the steps are defined within its cone.
+/// Records that the proof of a property shows the steps to be well defined within its cone.
 pub(super) fn record_cone(program: &Program, out: &mut Output, theorem: usize, claim: &Claim) {
     let Some(specification) = claim.specification() else { return };
     if claims_tautology(program, claim) {
@@ -174,7 +177,7 @@ fn add_sources(out: &mut Output, idx: ObligationIdx, sources: &[Source]) {
     }
 }
 
-/// The obligations of open conditions about one state, or about constants.
+/// Adds the obligations for open conditions about one state, or about constants.
 fn prove_open(
     program: &Program,
     out: &mut Output,
@@ -185,7 +188,7 @@ fn prove_open(
     premises: &[Hypothesis],
 ) -> Vec<ObligationIdx> {
     let Some(formula) = open.formula() else { return Vec::new() };
-    let node = out.child(node, "values", "its terms are defined", formula.span);
+    let node = out.child(node, "values", "well-definedness", formula.span);
     let before = premises.iter().filter(|it| !it.sources.is_empty()).map(|it| it.formula.clone()).collect();
     let kind = ObligationKind::Implication;
     let obligations = by_leaves(program, out, library, index, node, &formula, premises, &kind, &before);
@@ -198,7 +201,8 @@ fn premise(label: String, formula: Expr) -> Hypothesis {
     Hypothesis { role: Role::Known, label, formula, sources: Vec::new(), tier: tier::FACTS }
 }
 
-/// Adds to what rewriting knows the domains that some formulas state.
+/// Extends a rewriting context with the typing conjuncts of some formulas, which state the domains of
+/// functions.
 fn with_typing(mut known: Known, formulas: &[Expr]) -> Known {
     let parts: Vec<Expr> = formulas.iter().flat_map(expr::conjuncts).collect();
     for (part, _) in parts.iter().zip(typing(&parts)).filter(|(_, is_typing)| *is_typing) {

@@ -1,7 +1,7 @@
-//! The equations of a trail as obligations: what rewriting replaced is equal to what it put in its place.
+//! Validates rewriting: each rewrite step in a trail becomes an obligation that its two sides are equal.
 //!
-//! As in all rechecks nothing is rewritten here, so that a wrong rule of rewriting leaves an equation that does
-//! not follow.
+//! As in all rechecks, nothing is rewritten here, so an unsound rewrite rule leaves an equation that is not
+//! provable.
 
 use std::collections::BTreeMap;
 
@@ -13,7 +13,8 @@ use crate::obligation::{Hypothesis, NodeId, Obligation, ObligationKind};
 use crate::program::Program;
 use crate::trail::Move;
 
-/// That what a move started from equals what it came to, from what was known there. None if the move is no equation.
+/// Builds the obligation that the two sides of a move are equal in its context; `None` if the move is not an
+/// equation.
 pub fn equation(program: &Program, id: String, own: &Move) -> Option<Obligation> {
     if !own.rule.is_equation() {
         return None;
@@ -23,7 +24,7 @@ pub fn equation(program: &Program, id: String, own: &Move) -> Option<Obligation>
     let mut hypotheses: Vec<Hypothesis> = known
         .map(|(position, known)| Hypothesis::near(format!("known.{}", position + 1), plain(program, known)))
         .collect();
-    // What is written down exists, which lowering says of no record that it need not name.
+    // Lowering asserts the existence only of the records that it has to name, so assert it for the others.
     let exists = records(program, &goal, &goal).into_iter().enumerate();
     hypotheses.extend(
         exists.map(|(position, exists)| Hypothesis::near(format!("exists.{}", position + 1), exists)),

@@ -1,8 +1,8 @@
 //! The well-definedness obligations of assumptions.
 //!
-//! `ASSUME f[5] \notin Int` may be true in TLA+, but it is false in the sorted reading, where anything follows from it.
-//! So a proof that uses an assumption depends on its conditions. They are proved from the assumptions that have none
-//! and from earlier ones, so that no two wait for each other.
+//! `ASSUME f[5] \notin Int` may be true in TLA+, but it is false in the sorted reading, where it would prove
+//! everything. So a proof that uses an assumption depends on its well-definedness conditions. To avoid
+//! cycles, these are proved only from earlier assumptions and from assumptions without conditions.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -17,7 +17,7 @@ use crate::program::Program;
 use crate::rewrite::Known;
 use crate::well_definedness::{Analysis, Demand, Shapes, terminations};
 
-/// The obligations of each assumption that has some, by its position among the facts.
+/// The well-definedness obligations of each assumption that has any, by the index of its fact.
 pub(crate) struct AssumptionConditions(BTreeMap<usize, Vec<Source>>);
 
 impl AssumptionConditions {

@@ -1,10 +1,12 @@
-//! The cone of influence of a claim: the exemptions from well-definedness that concern whole actions.
+//! The cone of influence of a property, which exempts unrelated actions from well-definedness obligations.
 //!
-//! The cone contains the variables of the claim. If a branch may change one of them, the cone also contains the
-//! variables that its guards and that next value read. Only those guards and next values must be defined.
+//! The cone contains the variables of the property. If a branch may change one of them, the cone also
+//! contains the variables that its guards and that next value read. Only those guards and next values must be
+//! well defined.
 //!
-//! Sound: given a TLA+ behaviour, let the sorted behaviour take the same branch wherever the cone changes, and stutter
-//! elsewhere. It is a behaviour of the sorted specification, and it agrees with the given one on the cone.
+//! Sound: given a TLA+ behavior, let the sorted behavior take the same branch wherever the cone changes, and
+//! stutter elsewhere. It is a behavior of the sorted specification, and it agrees with the given one on the
+//! cone.
 
 use std::collections::BTreeSet;
 
@@ -41,7 +43,7 @@ impl Cone {
         }
     }
 
-    /// Adds the variables that an expression reads, itself or through an assigned next value.
+    /// Adds the variables that an expression reads, directly or through an assigned next value.
     fn add_reads(&mut self, program: &Program, branch: &Branch, e: &Expr) {
         expr::reads(program, e, Time::Now, &mut self.0);
         let mut next = BTreeSet::new();
@@ -56,7 +58,8 @@ impl Cone {
     }
 }
 
-/// Whether the conjuncts of an invariant are true in all states, whatever the values of the variables are, so that no step matters.
+/// Whether an invariant is true for arbitrary, even untyped, values of the variables, so that no step
+/// matters.
 pub(in crate::decompose) fn is_tautology(program: &Program, leaves: &[Leaf]) -> bool {
     let untyped = program.module.variables.ids().collect();
     leaves.iter().all(|leaf| expr::is_bool(&leaf.formula, true)) && {
@@ -65,7 +68,8 @@ pub(in crate::decompose) fn is_tautology(program: &Program, leaves: &[Leaf]) -> 
     }
 }
 
-/// A branch with a further guard `P'` for each conjunct `[]P` of the specification: proofs assume these, too.
+/// Returns a branch with an extra guard `P'` for each conjunct `[]P` of the specification, since proofs
+/// assume these, too.
 pub(super) fn with_always(program: &Program, specification: &Specification, branch: &Branch) -> Branch {
     let always = specification.always.iter().flat_map(|state| expr::conjuncts(&expr::prime(program, state)));
     Branch { guards: branch.guards.iter().cloned().chain(always).collect(), ..branch.clone() }

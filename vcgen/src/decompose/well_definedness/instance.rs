@@ -1,7 +1,8 @@
-//! An invariant that restates theorems of an instantiated module needs no step to be defined here.
+//! Exempts an invariant that restates theorems of an instantiated module from the well-definedness of steps.
 //!
-//! Sound: those theorems are true in TLA+ for any substitution under which the assumptions of their module are true in
-//! TLA+. The sorted reading of these assumptions is proved where the theorems are inherited, and their conditions here.
+//! Sound: those theorems are true in TLA+ for any substitution under which the assumptions of their module
+//! are true in TLA+. The sorted reading of these assumptions is proved where the theorems are inherited, and
+//! their well-definedness conditions are proved here.
 
 use std::collections::BTreeSet;
 
@@ -19,8 +20,8 @@ use crate::program::Program;
 use crate::rewrite::Known;
 use crate::well_definedness::{Analysis, Demand, Shapes, terminations};
 
-/// Completes the alternative `implied` if every conjunct of the invariant is one of an inherited theorem; returns
-/// whether it is.
+/// Completes the alternative `implied` if every conjunct of the invariant occurs in an inherited theorem.
+/// Returns whether that is the case.
 pub(in crate::decompose) fn add_to_restated(
     program: &Program,
     out: &mut Output,
@@ -30,7 +31,7 @@ pub(in crate::decompose) fn add_to_restated(
     implied: &mut Alternative,
 ) -> bool {
     let Claim::Invariant { specification, invariant } = claim else { return false };
-    // A theorem that is inherited through a refinement has a proof about the steps already.
+    // A theorem that is inherited through a refinement already has a proof that the steps are well defined.
     let is_instance = |sources: &[Source]| {
         sources.iter().any(|it| matches!(it, Source::Inherited(_)))
             && !sources.iter().any(|it| matches!(it, Source::Fact(_)))

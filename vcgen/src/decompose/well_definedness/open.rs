@@ -1,4 +1,5 @@
-//! The conditions that are left for the solver, and the link from each obligation back to its term.
+//! The well-definedness conditions that are left for the solver, and the link from each obligation to its
+//! term.
 
 use std::collections::BTreeMap;
 
@@ -16,19 +17,19 @@ use crate::rewrite::{Known, rewrite};
 use crate::well_definedness::{Condition, Shapes};
 use crate::{expr, print};
 
-/// Formulas to prove, none of them a conjunction, each with the condition that it comes from.
+/// The conjuncts that remain to be proved, each with the well-definedness condition that it comes from.
 #[derive(Default)]
 pub(in crate::decompose) struct OpenConditions(Vec<(Expr, Option<Condition>)>);
 
 impl OpenConditions {
-    /// The conditions that neither record tags nor rewriting close.
+    /// Keeps the conditions that neither record tags nor rewriting close.
     pub(super) fn new(program: &Program, shapes: &Shapes, known: &Known, conditions: Vec<Condition>) -> Self {
         Self::of(conditions, |formula| {
             Some(shapes.left_of(program, formula, &[])).filter(|left| !is_closed(program, known, left))
         })
     }
 
-    /// The same in a step.
+    /// Like [`Self::new`], in the context of a step.
     pub(super) fn in_step(step: &Step<'_>, shapes: &Shapes, conditions: Vec<Condition>) -> Self {
         let program = step.program;
         Self::of(conditions, |formula| {
@@ -52,7 +53,7 @@ impl OpenConditions {
         }
     }
 
-    /// Adds formulas that are about no single term.
+    /// Adds formulas that do not belong to a single term.
     pub(super) fn extend(&mut self, formulas: &[Expr]) {
         let parts = formulas.iter().flat_map(expr::conjuncts).filter(|part| !expr::is_bool(part, true));
         self.0.extend(parts.map(|part| (part, None)));
@@ -62,13 +63,14 @@ impl OpenConditions {
         self.0.is_empty()
     }
 
-    /// The conjunction of all, if there are any.
+    /// Returns the conjunction of all open formulas; `None` if there are none.
     pub(in crate::decompose) fn formula(&self) -> Option<Expr> {
         let span = self.0.first()?.0.span;
         Some(expr::and(self.0.iter().map(|(part, _)| part.clone()), span))
     }
 
-    /// Marks the obligations that [`Self::formula`] was split into below `path`, where they are numbered by conjunct.
+    /// Attaches the term and a suggested fix to each obligation that [`Self::formula`] was split into. The
+    /// obligations are below `path`, numbered by conjunct.
     pub(super) fn label(
         &self,
         program: &Program,
@@ -85,7 +87,7 @@ impl OpenConditions {
                 [only] => Some(only),
                 several => number.and_then(|number| several.get(number.checked_sub(1)?)),
             };
-            // A state in which it fails does not refute the theorem.
+            // A state that falsifies a well-definedness condition does not refute the theorem.
             obligation.claim = None;
             obligation.undefined = Some(match entry.and_then(|(_, condition)| condition.as_ref()) {
                 Some(condition) => {
@@ -101,8 +103,8 @@ impl OpenConditions {
     }
 }
 
-/// Moves the facts that mention a `CHOOSE` to the last tier. They rarely show that a choice has a witness, and the
-/// definition of a maximum makes the solver produce ever greater members.
+/// Moves the facts that mention a `CHOOSE` to the last tier. They rarely show that a choice has a witness,
+/// and the definition of a maximum causes a matching loop that produces ever greater members.
 fn postpone_choices(program: &Program, hypotheses: &mut [Hypothesis]) {
     let mut has_choice: Vec<bool> = Vec::new();
     let mentions_choice = |e: &Expr, has_choice: &[bool]| {
@@ -147,7 +149,8 @@ fn is_closed(program: &Program, known: &Known, formula: &Expr) -> bool {
     expr::is_bool(&rewrite(program, known, formula), true) || is_met_by_empty_set(program, known, formula)
 }
 
-/// Whether a formula asks for a set and the empty set is a witness, which solvers do not try.
+/// Whether the conclusion of a formula is an existential over sets with the empty set as a witness, which
+/// solvers do not try.
 fn is_met_by_empty_set(program: &Program, known: &Known, formula: &Expr) -> bool {
     match &formula.kind {
         ExprKind::Implies(_, conclusion) => is_met_by_empty_set(program, known, conclusion),

@@ -1,9 +1,10 @@
-//! The well-definedness obligations of each branch: its guards, its next values, and the abstract step that it
-//! simulates.
+//! The well-definedness obligations of each branch: its guards, its next values, and the abstract step that
+//! it simulates.
 //!
-//! NOTE(guards): where `f[x]` is undefined, a guard `f[x] \notin Int` may be true in TLA+, so that a step is possible
-//! which the sorted reading excludes. The conditions of the guards are proved from the invariants and from the guards
-//! that have no conditions, once for each specification; later theorems depend on that proof ([`DefinedGuards`]).
+//! NOTE(guards): where `f[x]` is undefined, a guard `f[x] \notin Int` may be true in TLA+, and so enable a
+//! step that the sorted reading excludes. The conditions of the guards are proved from the invariants and
+//! from the guards that have no conditions, once for each specification. Later theorems depend on that proof
+//! ([`DefinedGuards`]).
 
 use std::cell::OnceCell;
 use std::collections::BTreeSet;
@@ -25,18 +26,18 @@ use crate::obligation::{self, Goal, Hypothesis, NodeId, ObligationIdx, Obligatio
 use crate::program::Program;
 use crate::well_definedness::{Analysis, Condition, Demand, Shapes, terminations};
 
-/// A proof that the guards of a branch are defined, which later theorems need not repeat.
+/// A proof that the guards of a branch are well defined, which later theorems need not repeat.
 pub(crate) struct DefinedGuards {
     pub(super) specification: Key,
     branch: String,
-    /// The theorem whose invariant it assumes, and its obligations.
+    /// The obligations of the proof, and the theorem whose invariant it assumes.
     pub(super) sources: Vec<Source>,
 }
 
-/// The conditions of the steps of one theorem.
+/// Generates the well-definedness obligations for the steps of one theorem.
 pub(in crate::decompose) struct StepConditions<'p> {
     program: &'p Program,
-    /// The theorem.
+    /// The index of the theorem.
     index: usize,
     specification: &'p Specification,
     types: Rc<VariableTypes>,
@@ -46,7 +47,7 @@ pub(in crate::decompose) struct StepConditions<'p> {
 }
 
 impl<'p> StepConditions<'p> {
-    /// For a theorem whose claim reads these variables.
+    /// Creates the generator for a theorem whose property reads the given variables.
     pub(in crate::decompose) fn new(
         program: &'p Program,
         out: &mut Output,
@@ -60,7 +61,8 @@ impl<'p> StepConditions<'p> {
         Self { program, index, specification, types, analysis, shapes: OnceCell::new(), cone }
     }
 
-    /// What an earlier proof that the guards of a branch are defined depends on; nothing if there is none.
+    /// Returns the dependencies of an earlier proof that the guards of a branch are well defined; empty if
+    /// there is none.
     pub(in crate::decompose) fn earlier_proof(&self, out: &Output, branch: &Branch) -> Vec<Source> {
         // Branches of several actions may have the same name.
         let is_same = |known: &&DefinedGuards| {
@@ -71,7 +73,7 @@ impl<'p> StepConditions<'p> {
         out.defined_guards.iter().find(is_same).map_or_else(Vec::new, |known| known.sources.clone())
     }
 
-    /// The obligations of a branch of the initial predicate.
+    /// Adds the obligations of a branch of the initial predicate.
     pub(in crate::decompose) fn initial(
         &self,
         out: &mut Output,
@@ -84,7 +86,7 @@ impl<'p> StepConditions<'p> {
         obligations
     }
 
-    /// The obligations of a formula that is claimed of the initial states.
+    /// Adds the obligations of a formula that must hold in the initial states.
     pub(in crate::decompose) fn initial_goal(
         &self,
         out: &mut Output,
@@ -96,7 +98,7 @@ impl<'p> StepConditions<'p> {
         self.obligations(out, node, context, "parts", conditions, &ObligationKind::Initiation)
     }
 
-    /// The obligations of a branch of the next-state action.
+    /// Adds the obligations of a branch of the next-state action.
     pub(in crate::decompose) fn step(
         &self,
         out: &mut Output,
@@ -125,7 +127,8 @@ impl<'p> StepConditions<'p> {
         obligations
     }
 
-    /// Whether some step has a condition that its guards do not show, so that a type invariant is needed.
+    /// Whether some step has a condition that does not follow from its guards, so that a type invariant is
+    /// needed.
     pub(in crate::decompose) fn needs_invariant(&self) -> bool {
         self.types.steps().filter(|branch| self.cone.is_changed_by(branch)).any(|branch| {
             let mut conditions = self.next_values(branch);
@@ -135,7 +138,8 @@ impl<'p> StepConditions<'p> {
         })
     }
 
-    /// The conditions of an abstract action whose parameters are `witnesses`, for all values of `binders`.
+    /// Returns the conditions of an abstract action whose parameters are `witnesses`, for all values of
+    /// `binders`.
     pub(in crate::decompose) fn of_abstract_action(
         &self,
         binders: &[Binder],
@@ -145,7 +149,7 @@ impl<'p> StepConditions<'p> {
         self.analysis.goal_conditions(binders, witnesses, action)
     }
 
-    /// The conditions of the next values that a branch gives to the variables of the cone.
+    /// Returns the conditions of the next values that a branch assigns to the variables of the cone.
     fn next_values(&self, branch: &Branch) -> Vec<Condition> {
         let mut walk = self.analysis.branch(branch);
         let mut conditions = Vec::new();
@@ -160,7 +164,7 @@ impl<'p> StepConditions<'p> {
         conditions
     }
 
-    /// The obligations of the guards of a branch, which assume only the guards without conditions.
+    /// Adds the obligations of the guards of a branch. They assume only the guards that have no conditions.
     fn guards(
         &self,
         out: &mut Output,
@@ -182,7 +186,8 @@ impl<'p> StepConditions<'p> {
         if open.is_empty() {
             return ends.into_iter().collect();
         }
-        // Assumptions often give the set that the members of a quorum lie in.
+        // Include the facts about constants: assumptions often state the set that the members of a quorum
+        // belong to.
         let all: Vec<Hypothesis> = ground.own.iter().chain(&ground.constants).cloned().collect();
         let (known, guards, typing) = prepare(self.program, &branch, &all);
         let step = Step::new(self.program, &branch, &known);
@@ -192,7 +197,7 @@ impl<'p> StepConditions<'p> {
             .collect()
     }
 
-    /// The obligations of conditions that may assume all that is known in a step.
+    /// Adds the obligations for conditions that may assume all hypotheses of a step.
     pub(in crate::decompose) fn obligations(
         &self,
         out: &mut Output,
@@ -207,7 +212,7 @@ impl<'p> StepConditions<'p> {
         split(out, node, context, name, &open, kind).into_iter().chain(ends).collect()
     }
 
-    /// The conditions that rewriting does not close in a step.
+    /// Returns the conditions that rewriting does not close in a step.
     pub(in crate::decompose) fn open(&self, conditions: Vec<Condition>, step: &Step<'_>) -> OpenConditions {
         if conditions.is_empty() {
             return OpenConditions::default();
@@ -216,7 +221,7 @@ impl<'p> StepConditions<'p> {
     }
 }
 
-/// One obligation for each case of each open condition.
+/// Adds one obligation for each case of each open condition.
 fn split(
     out: &mut Output,
     node: NodeId,

@@ -1,12 +1,12 @@
 //! The type premises of a lemma about states: the conditions on a state that it is reported to assume.
 //!
-//! A lemma such as `Inv => Safe` is meant for states that satisfy a type invariant, and often does not mention it. So
-//! the type of a variable, the domain of a function and the fields of a record may be assumed where its own premises
-//! leave them open. They are
-//! printed as TLA+, and the lemma is proved as `premises => lemma`.
+//! A lemma such as `Inv => Safe` is meant for states that satisfy a type invariant, and often does not
+//! mention it. So the type of a variable, the domain of a function and the fields of a record may be assumed
+//! where the lemma's own premises leave them open. They are printed as TLA+, and the lemma is proved as
+//! `premises => lemma`.
 //!
-//! Sound for the theorems that use the lemma: they use its sorted reading, which is proved without these premises, and
-//! they prove their own conditions.
+//! Sound for the theorems that use the lemma: they use its sorted reading, which is proved without these
+//! premises, and they prove their own well-definedness conditions.
 
 use std::cell::LazyCell;
 use std::collections::BTreeSet;
@@ -21,7 +21,8 @@ use crate::rewrite::{Known, rewrite, rewrite_closed};
 use crate::well_definedness::{Condition, Shapes, type_text};
 use crate::{expr, print};
 
-/// Moves the type premises out of the conditions of a lemma. `known` is what the lemma itself shows.
+/// Moves the type premises out of the conditions of a lemma. `known` has the domains that the lemma itself
+/// states.
 pub(super) fn extract(
     program: &Program,
     shapes: &Shapes,
@@ -58,7 +59,7 @@ fn of_variable(program: &Program, shapes: &Shapes, variable: VariableId, time: T
     type_text(program, shapes, &format!("{}{prime}", symbol.name), &symbol.sort)
 }
 
-/// The note that lists the type premises of a lemma, those about whole variables first.
+/// Builds the note that lists the type premises of a lemma, starting with those about whole variables.
 pub(super) fn note(
     program: &Program,
     index: usize,
@@ -75,7 +76,7 @@ pub(super) fn note(
     (!all.is_empty()).then(|| format!("`{name}` is proved under the type {noun} {}", all.join(", ")))
 }
 
-/// What rewriting leaves of a condition, given the domains that its own premises state.
+/// Simplifies a condition by rewriting, assuming the domains that its own premises state.
 fn given_premises(program: &Program, shapes: &Shapes, known: &Known, condition: &Expr) -> Expr {
     let mut premises = Vec::new();
     let rest = without_premises(&shapes.left_of(program, condition, &[]), &mut premises);
@@ -83,7 +84,7 @@ fn given_premises(program: &Program, shapes: &Shapes, known: &Known, condition: 
     rewrite(program, &with_typing(known.clone(), &premises), &rest)
 }
 
-/// A formula without those of its premises that mention no bound variable.
+/// Moves the premises of a formula that mention no bound variable into `premises`, and returns the rest.
 fn without_premises(formula: &Expr, premises: &mut Vec<Expr>) -> Expr {
     match &formula.kind {
         ExprKind::Quantifier(Quantifier::Forall, names, inner) => {

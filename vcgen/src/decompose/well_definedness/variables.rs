@@ -1,8 +1,10 @@
-//! Which variables of a specification are typed: their values lie in their sorts in every reachable state.
+//! Determines which variables of a specification are typed: their values belong to their sorts in every
+//! reachable state.
 //!
-//! After `Next == x' = x + 1`, another variable `y` may have any value. The typed variables are the greatest set such
-//! that the initial predicate and every step give each of them a value built from typed variables. That these values
-//! are defined is proved in `steps.rs`. A theorem that depends on the sort of another variable is refused.
+//! After `Next == x' = x + 1`, another variable `y` may have any value. The typed variables are the greatest
+//! set such that the initial predicate and every step give each of them a value built from typed variables.
+//! The submodule `actions` proves that these values are well defined. A theorem that depends on the sort of
+//! an untyped variable is rejected.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
@@ -22,11 +24,12 @@ use crate::expr;
 use crate::program::Program;
 use crate::well_definedness::{Analysis, BranchWalk, Condition, Demand};
 
-/// The variable types of each specification that a theorem is about.
+/// A cache of the variable types of each specification.
 #[derive(Default)]
 pub(crate) struct Specifications {
     known: Vec<(Key, Rc<VariableTypes>)>,
-    /// Whether a theorem is refused because a variable holds an unbounded `CHOOSE`.
+    /// Whether a theorem is rejected while some variable holds an unbounded `CHOOSE`, so that an implicit
+    /// assumption about its sort may help.
     pub(crate) wants_kinds: bool,
     /// Warnings about actions that leave a variable unspecified.
     pub(crate) warnings: Vec<Diagnostic>,
@@ -43,7 +46,7 @@ impl Specifications {
         types
     }
 
-    /// The error that refuses a theorem, if it or a guard that it depends on needs the sort of an untyped variable.
+    /// Returns an error if a theorem, or a guard that it depends on, needs the sort of an untyped variable.
     pub(crate) fn refusal(&mut self, program: &Program, index: usize, claim: &Claim) -> Option<Diagnostic> {
         let specification = claim.specification()?;
         let types = self.types_of(program, specification);
@@ -81,12 +84,12 @@ pub(super) struct VariableTypes {
 /// Why a variable may have any value.
 #[derive(Clone, Debug)]
 struct Cause {
-    /// The action that is responsible, as the subject of a sentence.
+    /// A description of the responsible action, for use as the subject of a message.
     action: String,
     span: Span,
     /// The untyped variable that its value is built from, if any.
     from: Option<VariableId>,
-    /// Whether it gets a value, but one that need not lie in its sort.
+    /// Whether the variable is assigned, but to a value that need not belong to its sort.
     is_out_of_sort: bool,
 }
 
@@ -105,7 +108,7 @@ impl VariableTypes {
         let mut types = Self { initial: initial.collect(), ..Self::default() };
         for (action, subscript) in &specification.next {
             let name = |branch: &Branch| match (&action.kind, branch.name.as_str()) {
-                (_, STUTTER) => "a step that changes nothing of the subscript".to_owned(),
+                (_, STUTTER) => "a stuttering step".to_owned(),
                 (ExprKind::Apply(operator, _, _), "next") => {
                     format!("`{}`", program.module.operators[*operator].name)
                 }
@@ -127,7 +130,7 @@ impl VariableTypes {
         }
     }
 
-    /// The analysis of formulas about the reachable states.
+    /// Returns the well-definedness analysis for formulas about the reachable states.
     pub(super) fn analysis<'p>(&self, program: &'p Program, specification: &Specification) -> Analysis<'p> {
         Analysis::new(program, self.untyped.keys().copied().collect(), &specification.always)
     }
@@ -136,17 +139,18 @@ impl VariableTypes {
         !self.untyped.contains_key(&variable)
     }
 
-    /// The branches of all steps, with the conjuncts `[]P` of the specification as further guards.
+    /// Returns the branches of all steps, with the conjuncts `[]P` of the specification as extra guards.
     pub(super) fn steps(&self) -> impl Iterator<Item = &Branch> {
         self.next.iter().flatten().map(|named| &named.branch)
     }
 
-    /// The variables on which a claim depends.
+    /// Returns the cone of influence of a property.
     pub(super) fn cone(&self, program: &Program, claim: &Claim) -> Cone {
         Cone::of(program, &claim.variables(program), &self.steps().collect::<Vec<_>>())
     }
 
-    /// The variables that are untyped even if all that are left are typed.
+    /// Performs one iteration of the fixed point: returns the remaining variables that are untyped even if
+    /// all remaining variables are typed in the pre-state.
     fn newly_untyped(&self, analysis: &Analysis<'_>, program: &Program) -> BTreeMap<VariableId, Cause> {
         let causes = |branches: &Vec<NamedBranch>| {
             let mut causes = BTreeMap::new();
@@ -170,7 +174,8 @@ impl VariableTypes {
         of_steps.unwrap_or_default().into_iter().chain(causes(&self.initial)).collect()
     }
 
-    /// A warning for each variable that the specification mentions and that an action leaves unspecified.
+    /// Returns a warning for each variable that the specification mentions and that an action leaves
+    /// unspecified.
     fn warnings(&self, program: &Program, specification: &Specification) -> Vec<Diagnostic> {
         let mut read = BTreeSet::new();
         let actions = specification.next.iter().flat_map(|(action, subscript)| [action, subscript]);
@@ -183,7 +188,7 @@ impl VariableTypes {
         roots.map(|(variable, cause)| cause.diagnostic(program, *variable).warning()).collect()
     }
 
-    /// The error for a theorem that needs the sort of an untyped variable.
+    /// Builds the error for a theorem that needs the sort of an untyped variable.
     fn refusal(&self, program: &Program, theorem: &str, at: Span, needed: VariableId) -> Option<Diagnostic> {
         let mut variable = needed;
         let mut cause = self.untyped.get(&needed)?;
@@ -194,13 +199,13 @@ impl VariableTypes {
         let because = cause.diagnostic(program, variable);
         let source = &program.module.variables[variable].name;
         let message = if variable == needed {
-            format!("`{theorem}` says something of `{name}`, which may have any value")
+            format!("`{theorem}` depends on `{name}`, which may have any value")
         } else {
             format!(
-                "`{theorem}` says something of `{name}`, which takes over `{source}`, and that may have any value"
+                "`{theorem}` depends on `{name}`, which is computed from `{source}`, a variable that may have any value"
             )
         };
-        let mut refusal = Diagnostic::error(because.code, message, at, "cannot be known")
+        let mut refusal = Diagnostic::error(because.code, message, at, "cannot be proved")
             .because(because.primary.span, because.message);
         refusal.help = because.help;
         Some(refusal)
@@ -212,22 +217,22 @@ impl Cause {
         let name = &program.module.variables[variable].name;
         let Self { action, span, from: _, is_out_of_sort } = self;
         if *is_out_of_sort {
-            let message = format!("{action} gives `{name}` a value that is like none of its others");
-            return Diagnostic::error(Code("no-next-value"), message, *span, "a choice among all values there are")
-                .help("let all values be of one kind: strings, such as \"none\", numbers, such as -1, or elements of a constant set");
+            let message = format!("{action} gives `{name}` a value that may be outside its sort");
+            return Diagnostic::error(Code("no-next-value"), message, *span, "an unbounded `CHOOSE` may be any value")
+                .help("use a value of the same sort: a string such as \"none\", a number such as -1, or an element of a constant set");
         }
-        let message = format!("{action} gives `{name}` no value");
+        let message = format!("{action} leaves `{name}` unspecified");
         Diagnostic::error(
             Code("no-next-value"),
             message,
             *span,
-            format!("`{name}` may be anything after this"),
+            format!("`{name}` may have any value after this"),
         )
-        .help(format!("write `UNCHANGED {name}`, or what `{name}'` is"))
+        .help(format!("add `UNCHANGED {name}`, or specify `{name}'`"))
     }
 }
 
-/// Why a branch leaves a variable untyped, if it does.
+/// Returns the reason why a branch leaves a variable untyped, if it does.
 fn cause(walk: &mut BranchWalk<'_>, named: &NamedBranch, variable: VariableId) -> Option<Cause> {
     let cause = |from, is_out_of_sort| {
         Some(Cause { action: named.name.clone(), span: named.branch.span, from, is_out_of_sort })
@@ -244,8 +249,8 @@ fn cause(walk: &mut BranchWalk<'_>, named: &NamedBranch, variable: VariableId) -
     }
 }
 
-/// Whether a guard is `FALSE`, or the value of a `CASE` without a true guard. The conditions of the guards show that
-/// the second is never reached.
+/// Whether a guard is `FALSE`, or is the value of a `CASE` without a true guard. The well-definedness
+/// obligations of the guards show that the latter is never reached.
 pub(super) fn is_never(guard: &Expr) -> bool {
     expr::is_bool(guard, false)
         || matches!(&guard.kind, ExprKind::Choose(binder, body) if binder.domain.is_none() && expr::is_bool(body, false))
