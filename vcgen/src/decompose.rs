@@ -229,7 +229,7 @@ fn theorem(
                 };
                 if !is_heeded {
                     let remark =
-                        format!("the hint `{}` in the `BY` clause of `{}` is ignored", strategy.name, fact.name);
+                        format!("hint `{}` in the `BY` of `{}` is ignored", strategy.name, fact.name);
                     out.tree.notes.push(remark);
                 }
             }

@@ -1,9 +1,9 @@
 //! The implicit assumption that a constant set whose members are counted is finite.
 //!
-//! Specifications written for a model checker rarely state it, so it is added when a proof fails without it.
+//! Specifications written for a model checker rarely state it, so it is added if a theorem is not proved.
 //!
-//! Sound: it becomes a fact like any other assumption, so each theorem that depends on it is reported with it. The engine
-//! accepts such a proof only if the assumption is consistent with the module.
+//! Sound: it becomes a fact like any other assumption, so each theorem that depends on it is reported with
+//! it. The engine accepts such a proof only if the assumption is consistent with the module.
 
 use lang::steps::Steps;
 use lang::typed::{AssumedAbout, AssumedSort, Expr, ExprKind, Fact, FactKind, Module, Proof};

@@ -4,7 +4,7 @@
 //! | formula | submodule |
 //! | --- | --- |
 //! | assumptions | `assumptions` |
-//! | initial predicate, actions, conjuncts `[]P` and parameters of a specification | `typed_variables`, `actions` |
+//! | initial predicate, actions, `[]P` and parameters of a specification | `typed_variables`, `actions` |
 //! | abstract actions and action properties | `actions`, for each candidate proof |
 //! | invariants, subscripts of abstract actions, lemmas | this file, and `type_premises` |
 //!

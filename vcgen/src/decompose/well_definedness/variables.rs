@@ -218,7 +218,7 @@ impl Cause {
         let Self { action, span, from: _, is_out_of_sort } = self;
         if *is_out_of_sort {
             let message = format!("{action} gives `{name}` a value that may be outside its sort");
-            return Diagnostic::error(Code("no-next-value"), message, *span, "an unbounded `CHOOSE` may be any value")
+            return Diagnostic::error(Code("no-next-value"), message, *span, "assigns an unbounded `CHOOSE`")
                 .help("use a value of the same sort: a string such as \"none\", a number such as -1, or an element of a constant set");
         }
         let message = format!("{action} leaves `{name}` unspecified");
