@@ -56,13 +56,15 @@ impl Config {
     }
 }
 
-/// The identifiers and the contents of the string literals of a module or a configuration, in order. TLC orders strings
-/// by their first occurrence as either, which decides the value of a `CHOOSE` among strings or records.
+/// The identifiers and the contents of the string literals of a module or a configuration, in order. TLC
+/// orders strings by their first occurrence as either, which decides the value of a `CHOOSE` among strings or
+/// records.
 pub fn words(file: FileId, text: &str) -> impl Iterator<Item = String> {
     lexer::tokenize(file, text, 0).into_iter().map(|token| token.text.trim_matches('"').to_owned())
 }
 
-/// The error for a name of a configuration that is none of the `known` ones; `kind` says what it should name.
+/// The error for a name of a configuration that is none of the `known` ones; `kind` is the expected kind of
+/// name.
 pub fn unknown_name(name: &Name, kind: &str, known: &[String]) -> Diagnostic {
     let message = format!("the configuration names `{}`, but there is no such {kind}", name.text);
     let similar = near(&name.text, known).cloned().or_else(|| parser::suggest_keyword(&name.text));

@@ -1,10 +1,12 @@
 //! Checks that a module's PlusCal algorithm has a translation, and that the translation is up to date.
 //!
-//! The translator, `pcal.trans`, writes two CRC-32 checksums into the `BEGIN TRANSLATION` line, and TLC verifies
-//! them. `chksum(tla)` covers the text of the translation. `chksum(pcal)` covers the translator's syntax tree, which
-//! the submodules rebuild. Without a usable `chksum(pcal)`, the weaker check in `search` applies.
+//! The translator, `pcal.trans`, writes two CRC-32 checksums into the `BEGIN TRANSLATION` line, and TLC
+//! verifies them. `chksum(tla)` covers the text of the translation. `chksum(pcal)` covers the translator's
+//! syntax tree, which the submodules rebuild. Without a usable `chksum(pcal)`, the weaker check in `search`
+//! applies.
 //!
-//! Invariant: nothing here affects what is proved, and an algorithm that cannot be parsed is never reported as changed.
+//! Invariant: nothing here affects what is proved, and an algorithm that cannot be parsed is never reported
+//! as changed.
 
 use std::ops::Range;
 

@@ -71,7 +71,8 @@ pub struct Module {
     pub may_disable_actions: bool,
 }
 
-/// An implicit assumption about a constant, or a type premise about a variable in the states that a lemma mentions.
+/// An implicit assumption about a constant, or a type premise about a variable in the states that a lemma
+/// mentions.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct AssumedSort {
     /// The name of the constant or variable, or of the definition that contains the `CHOOSE`.
@@ -80,7 +81,8 @@ pub struct AssumedSort {
     pub about: AssumedAbout,
     /// The assumption as the user would write it: `N \in Int`.
     pub statement: String,
-    /// The facts that depend on it, as positions in [`Module::facts`]. After a proof, these are theorems only.
+    /// The facts that depend on it, as positions in [`Module::facts`]. After a proof, these are theorems
+    /// only.
     pub theorems: Vec<usize>,
 }
 
@@ -155,8 +157,8 @@ pub struct Symbol {
 pub struct Operator {
     /// Its name as written; that of a `LET` definition follows its owner's: `Max.B`.
     pub name: String,
-    /// The definition that it instantiates at some sorts; none for a generated operator. Only this identifies a
-    /// definition: the copies of a higher-order operator for different arguments share their name and span.
+    /// The definition that it instantiates at some sorts; none for a generated operator. Only this identifies
+    /// a definition: the copies of a higher-order operator for different arguments share their name and span.
     pub definition: Option<DefId>,
     /// Its parameters.
     pub params: Vec<LocalId>,

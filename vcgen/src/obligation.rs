@@ -275,7 +275,8 @@ pub struct Obligation {
 pub struct UndefinedTerm {
     /// The term, as TLA+; none for the case in which an unbounded variable lies outside its sort.
     pub term: Option<String>,
-    /// A formula that would establish the condition; none if the term may lie outside its sort wherever it occurs.
+    /// A formula that would establish the condition; none if the term may lie outside its sort wherever it
+    /// occurs.
     pub remedy: Option<Remedy>,
 }
 

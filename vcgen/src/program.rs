@@ -304,7 +304,8 @@ impl Program {
         expr::substitute(self, &body, &map)
     }
 
-    /// The first shape of a sort of records with the same field names as this one, and whether there are several.
+    /// The first shape of a sort of records with the same field names as this one, and whether there are
+    /// several.
     pub(crate) fn same_domain(&self, id: RecordId, shape: usize) -> (usize, bool) {
         self.domains[id.index()][shape]
     }
@@ -556,7 +557,8 @@ fn renumber(expr: &Expr, ids: &BTreeMap<OperatorId, OperatorId>) -> Expr {
     }
 }
 
-/// For each shape, the first one with the same field names, whatever their sorts, and whether there are others.
+/// For each shape, the first one with the same field names, whatever their sorts, and whether there are
+/// others.
 fn domains(record: &RecordSort) -> Vec<(usize, bool)> {
     let names = |shape: &Vec<usize>| -> BTreeSet<&str> {
         shape.iter().map(|field| record.fields[*field].name.as_str()).collect()

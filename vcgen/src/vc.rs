@@ -109,7 +109,8 @@ pub struct Stage {
     pub mbqi: bool,
     /// Whether only the hypotheses that are close to the goal are asserted.
     pub is_close: bool,
-    /// The number of successive witnesses that are created eagerly; by default the solver decides.
+    /// The length of the chains of Skolem terms that are instantiated eagerly; `None` for the solver's
+    /// default.
     pub depth: Option<u8>,
 }
 

@@ -154,7 +154,8 @@ impl<'p> Analysis<'p> {
         distinct(self.walk().visit(e, demand))
     }
 
-    /// The conditions of a goal about all values of `binders`, for `witnesses` that are values of their sorts.
+    /// The conditions of a goal about all values of `binders`, for `witnesses` that are values of their
+    /// sorts.
     pub(crate) fn goal_conditions(
         &self,
         binders: &[Binder],
@@ -171,7 +172,8 @@ impl<'p> Analysis<'p> {
         distinct(walk.visit(goal, Demand::Goal))
     }
 
-    /// The conditions of the subscript of an abstract action and of the domains of `binders`, for all of their values.
+    /// The conditions of the subscript of an abstract action and of the domains of `binders`, for all of
+    /// their values.
     pub(crate) fn subscript_conditions(&self, binders: &[Binder], term: &Expr) -> Vec<Condition> {
         fn nested(walk: &mut Walk<'_>, binders: &[Binder], term: &Expr) -> Vec<Condition> {
             let Some((first, rest)) = binders.split_first() else { return walk.subscript(term) };
@@ -397,7 +399,8 @@ impl Walk<'_> {
             return Rc::clone(summary);
         }
         let definition = &self.program.module.operators[operator];
-        // Without `distinct`, the conditions would double with each definition that uses the previous one twice.
+        // Without `distinct`, the conditions would double with each definition that uses the previous one
+        // twice.
         let summary: Rc<[Condition]> =
             distinct(self.enter_body(&definition.params).visit(&definition.body, demand)).into();
         self.analysis.summaries.borrow_mut().insert((operator, demand), Rc::clone(&summary));

@@ -395,7 +395,8 @@ impl Store {
         }
     }
 
-    /// Collects the unknown sorts, undecided literals and record classes inside a sort, by their representatives.
+    /// Collects the unknown sorts, undecided literals and record classes inside a sort, by their
+    /// representatives.
     pub(crate) fn leaves(&self, var: SortVar, into: &mut IndexSet<SortVar>) {
         self.collect_leaves(var, true, into);
     }

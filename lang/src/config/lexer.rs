@@ -3,8 +3,8 @@
 use crate::ast::Name;
 use crate::source::{FileId, Span};
 
-/// Splits `text[start..]` into tokens. A comment or string that is not closed becomes a token of its own, `(*` or `"`,
-/// which no rule of the parser accepts.
+/// Splits `text[start..]` into tokens. A comment or string that is not closed becomes a token of its own,
+/// `(*` or `"`, which no rule of the parser accepts.
 pub(super) fn tokenize(file: FileId, text: &str, start: usize) -> Vec<Name> {
     let mut tokens = Vec::new();
     let mut at = start;

@@ -45,8 +45,8 @@ pub fn parse(file: FileId, text: &str) -> Checked<Config> {
     parse_tokens(tokenize(file, text, 0))
 }
 
-/// Parses the configuration in the file of a module, if there is one: the section `---- CONFIG Name ----`, or else the
-/// text after the last `====` if it begins with a keyword.
+/// Parses the configuration in the file of a module, if there is one: the section `---- CONFIG Name ----`, or
+/// else the text after the last `====` if it begins with a keyword.
 pub fn embedded(file: FileId, text: &str, module_name: &str) -> Option<Checked<Config>> {
     let is_header = |line: &str| {
         let words: Vec<&str> = line.trim().trim_matches('-').split_whitespace().collect();
@@ -222,8 +222,8 @@ impl Parser {
         Ok(())
     }
 
-    /// As in TLC, the last assignment to a name counts, an override beats any assignment, and the first entry for the
-    /// same arguments of an operator counts.
+    /// As in TLC, the last assignment to a name counts, an override beats any assignment, and the first entry
+    /// for the same arguments of an operator counts.
     fn add(&mut self, new: Binding) {
         let is_override = |binding: &Binding| matches!(binding.to, Replacement::Definition(_));
         let mut rivals = self.config.bindings.iter().filter(|old| old.has_same_target(&new));

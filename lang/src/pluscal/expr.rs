@@ -79,8 +79,8 @@ impl Expr {
         self.atoms.extend(other.atoms.iter().map(relocate));
     }
 
-    /// Replaces identifiers other than record fields. A replacement of several tokens is parenthesized, unless it
-    /// replaces the whole expression.
+    /// Replaces identifiers other than record fields. A replacement of several tokens is parenthesized,
+    /// unless it replaces the whole expression.
     pub(super) fn substitute(&mut self, mut replacement: impl FnMut(&str) -> Option<Self>) {
         let atoms = std::mem::take(&mut self.atoms);
         let text = |idx: usize| atoms.get(idx).map_or("", |atom| atom.text.as_str());

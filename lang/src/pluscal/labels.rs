@@ -1,7 +1,7 @@
 //! Automatic labels: adds `Lbl_1`, `Lbl_2`, ... where PlusCal requires a label and there is none.
 //!
-//! Labels are added whether or not the `label` option is set, since it may have been given on the command line.
-//! Invariant: afterwards every body of a routine and every `while` begins with a label.
+//! Labels are added whether or not the `label` option is set, since it may have been given on the command
+//! line. Invariant: afterwards every body of a routine and every `while` begins with a label.
 
 use std::collections::BTreeSet;
 
@@ -49,8 +49,8 @@ impl Labeler<'_> {
         self.label_sequence(&mut routine.body, &Names::new(), false);
     }
 
-    /// Labels a sequence, given the variables assigned earlier in the step. Returns those assigned in the last step,
-    /// and whether a statement after the enclosing one needs a label.
+    /// Labels a sequence, given the variables assigned earlier in the step. Returns those assigned in the
+    /// last step, and whether a statement after the enclosing one needs a label.
     fn label_sequence(&mut self, body: &mut [Statement], before: &Names, is_in_with: bool) -> (Names, bool) {
         let mut assigned = before.clone();
         let mut needs_label = false;

@@ -1,7 +1,8 @@
 //! The side effects of translation on the tree, which the translator hashes only after it has translated it.
 //!
 //! In the branches of a step's last statement, it replaces jumps with assignments to `pc` and `stack`.
-//! Invariant: the statements directly under a label or a `while` stay, because the translator works on copies of them.
+//! Invariant: the statements directly under a label or a `while` stay, because the translator works on copies
+//! of them.
 
 use super::expr::Expr;
 use super::tree::{AfterCall, Algorithm, Kind, Routine, Statement, labels, n_unlabeled};

@@ -1,7 +1,8 @@
 //! A recursive-descent parser for the P-syntax and the C-syntax of PlusCal.
 //!
-//! Invariant: an algorithm that the translator accepts gets the translator's tree. Some invalid algorithms are
-//! accepted too (a semicolon is optional wherever it is not needed); reporting syntax errors is the translator's job.
+//! Invariant: an algorithm that the translator accepts gets the translator's tree. Some invalid algorithms
+//! are accepted too (a semicolon is optional wherever it is not needed); reporting syntax errors is the
+//! translator's job.
 
 use super::expr::Expr;
 use super::lexer::{Token, is_word_character};

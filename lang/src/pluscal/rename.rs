@@ -1,6 +1,7 @@
 //! Name resolution as the translator does it: renames clashing symbols, and closes the call graph.
 //!
-//! Invariant: a clashing symbol gets `_`, then letters of its routine's name, then digits, until it is unique.
+//! Invariant: a clashing symbol gets `_`, then letters of its routine's name, then digits, until it is
+//! unique.
 
 use std::collections::BTreeMap;
 
@@ -117,7 +118,8 @@ impl Symbols {
     }
 }
 
-/// Adds indirect callees: a procedure lists all in order of declaration, a process appends them to the direct ones.
+/// Adds indirect callees: a procedure lists all in order of declaration, a process appends them to the direct
+/// ones.
 fn close_call_graph(algorithm: &mut Algorithm) {
     let direct: IndexMap<_, _> = algorithm
         .procedures

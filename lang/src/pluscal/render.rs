@@ -1,7 +1,8 @@
 //! Renders a lowered algorithm as the TLA+ record whose CRC-32 is `chksum(pcal)`.
 //!
-//! Invariant: the templates agree with the translator's output byte for byte, including its irregular spacing.
-//! In them, `\r` is a line break that is indented when nested; line breaks inside expressions are not.
+//! Invariant: the templates agree with the translator's output byte for byte, including its irregular
+//! spacing. In them, `\r` is a line break that is indented when nested; line breaks inside expressions are
+//! not.
 
 use super::expr::Expr;
 use super::options::Options;

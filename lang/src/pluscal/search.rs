@@ -1,8 +1,8 @@
 //! Searches the translation for the assignments and conditions of an algorithm.
 //!
-//! The translator copies them unchanged except for primes, `[self]` and renamed variables. The search locates an
-//! edit, and is the only check where there is no usable checksum. Invariant: it may miss an edit, but everything that
-//! it searches for occurs in an up-to-date translation.
+//! The translator copies them unchanged except for primes, `[self]` and renamed variables. The search locates
+//! an edit, and is the only check where there is no usable checksum. Invariant: it may miss an edit, but
+//! everything that it searches for occurs in an up-to-date translation.
 
 use std::ops::Range;
 
@@ -15,7 +15,8 @@ use super::tree::{Algorithm, Kind, Statement};
 /// The tokens `'` and `=` of an assignment in the translation, merged into one.
 const ASSIGNED: &str = "' =";
 
-/// The occurrences in the algorithm of each expression, keyed by its tokens and the variable assigned, if any.
+/// The occurrences in the algorithm of each expression, keyed by its tokens and the variable assigned, if
+/// any.
 type Occurrences<'a> = IndexMap<(Option<&'a str>, Vec<&'a str>), Vec<Range<usize>>>;
 
 /// The first expression that occurs more often in the algorithm than in the translation.
@@ -79,7 +80,8 @@ fn starts_with(tokens: &[&str], value: &[&str]) -> bool {
         && tokens.iter().zip(value).all(|(token, source)| is_translation_of(token, source))
 }
 
-/// Compares tokens; a clashing name gets a suffix, and `self` may be replaced with the identifier of a process.
+/// Compares tokens; a clashing name gets a suffix, and `self` may be replaced with the identifier of a
+/// process.
 fn is_translation_of(token: &str, source: &str) -> bool {
     source == "self"
         || (token, source) == (ASSIGNED, "=")

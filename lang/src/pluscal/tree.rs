@@ -66,7 +66,8 @@ pub(super) struct Declaration {
 pub(super) struct Statement {
     pub(super) label: Option<String>,
     pub(super) kind: Kind,
-    /// The condition, the operand or the arguments; for an assignment, the subscript and value of each variable.
+    /// The condition, the operand or the arguments; for an assignment, the subscript and value of each
+    /// variable.
     pub(super) operands: Vec<Expr>,
     /// The branches of `if` (always two) and `either`, or the body of `while` and `with`.
     pub(super) bodies: Vec<Vec<Statement>>,

@@ -260,7 +260,7 @@ impl Ctx<'_> {
     }
 }
 
-/// The locals that are free in `body`, except those in `own`, in order of occurrence.
+/// The locals that are free in `body`, except those in `excluded`, in order of occurrence.
 pub(super) fn free_locals(body: &Expr, own: &[LocalId]) -> Vec<LocalId> {
     let mut bound = own.to_vec();
     let mut free = Vec::new();

@@ -336,7 +336,7 @@ impl<'a> Ctx<'a> {
         Some((id, captured))
     }
 
-    /// Replaces the captured variables of `operator` by fresh parameters, which are appended to `own`.
+    /// Replaces the captured variables of `operator` by fresh parameters, appended to `capture_params`.
     fn abstract_captures(&mut self, operator: &Meaning, own: &mut Vec<LocalId>, span: Span) -> Meaning {
         let Meaning::Def { id, captured, arity } = operator else { return operator.clone() };
         let mut stand_ins = Vec::with_capacity(captured.len());

@@ -49,7 +49,7 @@ pub(super) enum Lowered {
 /// The symbols introduced by clausification, each with its name prefix.
 type FreshSymbols = Vec<(&'static str, SymbolId)>;
 
-/// The clauses of a labelled formula.
+/// The clauses of a labeled formula.
 struct Clausified {
     label: String,
     tier: u8,
@@ -58,7 +58,7 @@ struct Clausified {
     recording: Option<(Box<Recording>, FreshSymbols)>,
 }
 
-/// Turns labelled formulas into labelled conjunctions of clauses. Also returns the new templates to cache.
+/// Turns labeled formulas into labeled conjunctions of clauses. Also returns the new templates to cache.
 ///
 /// Heuristic ground instances become further hypotheses, with a tier of at least `instance_tier`.
 pub(super) fn clausify(
@@ -138,7 +138,7 @@ fn named(whole: Term, label: &str, counter: &mut usize) -> Term {
     }
 }
 
-/// The symbol that a hypothesis labelled as a definition defines: an opaque operator or a named description.
+/// The symbol that a hypothesis labeled as a definition defines: an opaque operator or a named description.
 fn defined_symbol(vc: &Vc, label: &str) -> Option<SymbolId> {
     let name = label.strip_prefix("definition:")?;
     vc.symbols.iter_enumerated().find(|(_, symbol)| symbol.name == name).map(|(id, _)| id)

@@ -107,7 +107,7 @@ fn unfolded(
         .collect()
 }
 
-/// Renames `operator` to `own` on the left sides of its equations, and to `below` on the right sides.
+/// Renames `operator` to `above` on the left sides of its equations, and to `below` on the right sides.
 fn between(formula: &Expr, operator: OperatorId, own: OperatorId, below: OperatorId) -> Expr {
     use ExprKind as K;
     let inner = |part: &Expr| between(part, operator, own, below);

@@ -87,7 +87,7 @@ pub(super) struct Lowering<'p> {
     /// The bodies that a previous pass found to be shared by several descriptions.
     repeated: Bodies,
     strings: IndexSet<SymbolId>,
-    /// Defining axioms of names, not yet labelled.
+    /// Defining axioms of names, not yet labeled.
     axioms: Vec<(String, Term)>,
     /// The set and function sorts over which some formula quantifies universally, after accounting for
     /// polarity.
@@ -140,7 +140,7 @@ impl<'p> Lowering<'p> {
         repeated.map(|(body, _)| body.clone()).collect()
     }
 
-    /// Moves the axioms created since the last call to the labelled formulas.
+    /// Moves the axioms created since the last call to the labeled formulas.
     pub(super) fn flush(&mut self, tier: u8, into: &mut Vec<(String, u8, Lowered)>) {
         for (label, axiom) in self.axioms.drain(..) {
             into.push((label, tier, Lowered::Plain(axiom)));

@@ -1,4 +1,5 @@
-//! The conditions of one branch of an action: those of its guards, and those of the next values that it gives.
+//! The conditions of one branch of an action: those of its guards, and those of the next values that it
+//! gives.
 //!
 //! Invariant: parameters and unassigned next values have no type unless a guard gives them one.
 
@@ -39,8 +40,8 @@ impl<'a> BranchWalk<'a> {
         Self { walk, guards, params: branch.params.clone(), span: branch.span }
     }
 
-    /// The conditions under which the guards, if true in TLA+, are true in the sorted reading; and for each guard
-    /// whether it has none.
+    /// The conditions under which the guards, if true in TLA+, are true in the sorted reading; and for each
+    /// guard whether it has none.
     pub(crate) fn guard_conditions(&mut self) -> (Vec<Condition>, Vec<bool>) {
         let each: Vec<_> =
             self.guards.iter().map(|guard| self.walk.visit(guard, Demand::Hypothesis)).collect();

@@ -50,8 +50,8 @@ impl Condition {
         })
     }
 
-    /// A formula that implies the condition and is short enough to add to an invariant: it keeps only simple premises
-    /// about the variables that the requirement mentions.
+    /// A formula that implies the condition and is short enough to add to an invariant: it keeps only simple
+    /// premises about the variables that the requirement mentions.
     pub(crate) fn conjunct(&self, program: &Program) -> Expr {
         let is_complex = |node: &Expr| match &node.kind {
             ExprKind::Apply(id, args, _) => {

@@ -1,15 +1,16 @@
 //! All cases in which a term need not be defined, each with its argument.
 //!
-//! Take a TLA+ model that falsifies a theorem. For each sort, fix a *projection* `p` from all values onto the sort:
+//! Take a TLA+ model that falsifies a theorem. For each sort, fix a *projection* `p` from all values onto the
+//! sort:
 //! - `p(v) = v` if `v` lies in the sort;
 //! - `p` maps sets member by member, and tuples, records and functions part by part;
 //! - `p` maps other values to spare integers or strings, as `equation` describes.
 //!
-//! The sorted model interprets each untyped symbol, and each operation outside its domain, as the projection of its
-//! TLA+ value. It may, since the sorted reading leaves these values arbitrary.
+//! The sorted model interprets each untyped symbol, and each operation outside its domain, as the projection
+//! of its TLA+ value. It may, since the sorted reading leaves these values arbitrary.
 //!
-//! `tests/soundness/exemptions.md` has a true theorem and a false twin for each exemption. The exemptions that are
-//! not here concern whole actions: `decompose/well_definedness/cone.rs` and `instance.rs` beside it.
+//! `tests/soundness/exemptions.md` has a true theorem and a false twin for each exemption. The exemptions
+//! that are not here concern whole actions: `decompose/well_definedness/cone.rs` and `instance.rs` beside it.
 
 use std::rc::Rc;
 
@@ -99,8 +100,9 @@ impl Walk<'_> {
             K::SetEnum(_) | K::Union(..) | K::Tuple(_) | K::Sequence(_) | K::Component(..) => {
                 self.children(e, Demand::Projected)
             }
-            // A sort of functions between plain sorts contains all functions. `p` maps any other value `v` to the total
-            // function with the values `v[x]`, so it commutes with application, but not with `DOMAIN`.
+            // A sort of functions between plain sorts contains all functions. `p` maps any other value `v` to
+            // the total function with the values `v[x]`, so it commutes with application, but not with
+            // `DOMAIN`.
             K::Index(function, _)
                 if has_all_functions(&function.sort) && self.recursive_function(function).is_none() =>
             {
@@ -140,22 +142,23 @@ impl Walk<'_> {
         })
     }
 
-    /// SHORT CIRCUIT (Kleene, *Introduction to Metamathematics*, 1952, § 64). A conjunct matters only where the others
-    /// are true. It may assume those before it, and those that have no conditions, so that no two wait for each other.
-    /// Disjunctions and implications are negated conjunctions.
+    /// SHORT CIRCUIT (Kleene, *Introduction to Metamathematics*, 1952, § 64). A conjunct matters only where
+    /// the others are true. It may assume those before it, and those that have no conditions, so that no two
+    /// wait for each other. Disjunctions and implications are negated conjunctions.
     pub(super) fn conjunction(&mut self, items: &[Expr], demand: Demand) -> Vec<Condition> {
         let conditions = self.each_conjunct(items, demand);
         self.in_order(items, conditions, |conditions| usize::from(!conditions.is_empty()))
     }
 
-    /// The conditions of each conjunct by itself. All conjuncts of a hypothesis are true in TLA+, so each may use the
-    /// type facts of all.
+    /// The conditions of each conjunct by itself. All conjuncts of a hypothesis are true in TLA+, so each may
+    /// use the type facts of all.
     pub(super) fn each_conjunct(&mut self, items: &[Expr], demand: Demand) -> Vec<Vec<Condition>> {
         let assumed = if demand == Demand::Hypothesis { items } else { &[] };
         self.assuming(assumed, |walk| items.iter().map(|item| walk.visit(item, demand)).collect())
     }
 
-    /// Puts the conditions of each conjunct under the conjuncts that precede it, by `rank` and then by position.
+    /// Puts the conditions of each conjunct under the conjuncts that precede it, by `rank` and then by
+    /// position.
     pub(super) fn in_order(
         &mut self,
         items: &[Expr],
@@ -185,9 +188,9 @@ impl Walk<'_> {
         conditions
     }
 
-    /// INSTANTIATION. A universal hypothesis holds in particular for the values of a sort, and a sorted witness of an
-    /// existential goal is a witness in TLA+. In the two other cases TLA+ supplies one value, which may lie outside the
-    /// sort; the sorted reading takes its projection.
+    /// INSTANTIATION. A universal hypothesis holds in particular for the values of a sort, and a sorted
+    /// witness of an existential goal is a witness in TLA+. In the two other cases TLA+ supplies one value,
+    /// which may lie outside the sort; the sorted reading takes its projection.
     fn quantified(
         &mut self,
         quantifier: Quantifier,
@@ -224,9 +227,10 @@ impl Walk<'_> {
             _ if demand == Demand::Hypothesis => Demand::Projected,
             // EMPTY SET. The projection of a set is empty only if the set is.
             (_, ExprKind::SetEnum(items)) if items.is_empty() => Demand::Projected,
-            // FIXED OPERAND. A counterexample is finite, so finitely many values occur as a side of an equation that
-            // depends on no quantified variable. Infinitely many integers and strings are spare: `p` maps those of
-            // these values that lie outside the sort to distinct spare ones, and all other such values to a further one.
+            // FIXED OPERAND. A counterexample is finite, so finitely many values occur as a side of an
+            // equation that depends on no quantified variable. Infinitely many integers and strings are
+            // spare: `p` maps those of these values that lie outside the sort to distinct spare ones, and all
+            // other such values to a further one.
             (Sort::Int | Sort::Str, _) if self.is_fixed(other) => Demand::Projected,
             _ => Demand::Defined,
         };
@@ -263,7 +267,8 @@ impl Walk<'_> {
         self.bound.iter().all(|bound| bound.is_fixed || !expr::mentions_free(e, bound.local))
     }
 
-    /// UPDATE. `[f EXCEPT ![x] = e]` is `f` where `x` is outside the domain, so `e` may assume `x \in DOMAIN f`.
+    /// UPDATE. `[f EXCEPT ![x] = e]` is `f` where `x` is outside the domain, so `e` may assume
+    /// `x \in DOMAIN f`.
     fn update(&mut self, function: &Expr, argument: &Expr, value: &Expr, demand: Demand) -> Vec<Condition> {
         let mut conditions = self.visit(function, Demand::Defined);
         conditions.extend(self.visit(argument, Demand::Defined));

@@ -1,6 +1,7 @@
 //! The conditions of a lemma: a formula about constants, one state or one step.
 //!
-//! Invariant: the conditions of a premise assume that the conclusion is false only if the conclusion has none itself.
+//! Invariant: the conditions of a premise assume that the conclusion is false only if the conclusion has none
+//! itself.
 
 use std::collections::BTreeSet;
 use std::rc::Rc;
@@ -153,7 +154,8 @@ impl Walk<'_> {
         indirect(self.in_order(premises, each, rank))
     }
 
-    /// The conditions of an action among the premises. Records the variables to which all its branches give a type.
+    /// The conditions of an action among the premises. Records the variables to which all its branches give a
+    /// type.
     fn steps(&mut self, steps: &[Branch], conclusion: &Expr) -> Vec<Condition> {
         let mut read = BTreeSet::new();
         if expr::mentions_next(self.program, conclusion) {

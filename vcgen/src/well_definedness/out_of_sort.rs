@@ -1,7 +1,8 @@
-//! The out-of-sort cases of a lemma: in TLA+, an unbounded variable ranges over all values, not only those of its sort.
+//! The out-of-sort cases of a lemma: in TLA+, an unbounded variable ranges over all values, not only those of
+//! its sort.
 //!
-//! `\A x : P(x)` is proved for the values of the sort, and separately for all others. Such an `x` equals no defined term
-//! and lies in no defined set. If `P` uses `x` in any other way, the split does not apply.
+//! `\A x : P(x)` is proved for the values of the sort, and separately for all others. Such an `x` equals no
+//! defined term and lies in no defined set. If `P` uses `x` in any other way, the split does not apply.
 
 use std::cell::Cell;
 
@@ -14,8 +15,8 @@ use crate::program::Program;
 /// The number of cases is exponential in the number of variables.
 const MAX_NAMES: usize = 3;
 
-/// The lemma for values inside the sorts, and its cases for values outside them. Nothing if it has no unbounded variable
-/// of a suitable sort, or uses one in another way than to compare it.
+/// The lemma for values inside the sorts, and its cases for values outside them. Nothing if it has no
+/// unbounded variable of a suitable sort, or uses one in another way than to compare it.
 pub(super) fn cases(program: &Program, claim: &Expr) -> Option<(Expr, Vec<Expr>)> {
     let mut names = Vec::new();
     let within = bounded(program, claim, &mut names);

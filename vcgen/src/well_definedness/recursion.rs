@@ -1,7 +1,8 @@
-//! A call of a recursive operator is defined if the recursion terminates for its arguments, and if the body is defined
-//! at each call that it leads to.
+//! A call of a recursive operator is defined if the recursion terminates for its arguments, and if the body
+//! is defined at each call that it leads to.
 //!
-//! Sound by induction along the recursion: inside the body, calls of the operator itself are taken to be defined.
+//! Sound by induction along the recursion: inside the body, calls of the operator itself are taken to be
+//! defined.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -21,8 +22,8 @@ impl Walk<'_> {
         self.program.recursion(operator).is_some_and(|recursion| recursion.is_function).then_some(operator)
     }
 
-    /// The guard of the defining equation of a call. A recursive function needs none, since nothing is known to lie in
-    /// its domain without that equation.
+    /// The guard of the defining equation of a call. A recursive function needs none, since nothing is known
+    /// to lie in its domain without that equation.
     pub(super) fn terminates(&self, call: &Expr) -> Option<Expr> {
         let program = self.program;
         let ExprKind::Apply(operator, args, time) = &call.kind else { return None };
@@ -37,7 +38,8 @@ impl Walk<'_> {
         Some(expr::substitute(program, &guard, &map))
     }
 
-    /// The conditions of the arguments and of the body of a call; of a function, those of its value `at` an argument.
+    /// The conditions of the arguments and of the body of a call; of a function, those of its value `at` an
+    /// argument.
     pub(super) fn recursive_call(&mut self, call: &Expr, at: Option<&Expr>) -> Vec<Condition> {
         let program = self.program;
         let ExprKind::Apply(operator, args, time) = &call.kind else { return Vec::new() };

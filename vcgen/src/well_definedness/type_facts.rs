@@ -261,7 +261,8 @@ impl Walk<'_> {
         let is_symbol =
             matches!(term.kind, K::Local(_) | K::Constant(_) | K::ConstantApply(..) | K::Variable(..));
         let is_usable = |fact: &&Rc<TypeFact>| {
-            // Sort inference adds an implicit assumption about a constant that only `<=>` relates to a truth value.
+            // Sort inference adds an implicit assumption about a constant that only `<=>` relates to a truth
+            // value.
             (fact.relation != Relation::Equivalence || matches!(term.kind, K::Constant(_)))
                 && !self.facts_in_use.iter().any(|used| Rc::ptr_eq(used, fact))
         };
@@ -313,9 +314,9 @@ impl Walk<'_> {
 }
 
 impl Analysis<'_> {
-    /// Sort inference takes a constant to lie in its sort if an assumption or a premise puts it into a set, without
-    /// asking whether that set is defined. Makes the constant untyped where that is in doubt, so that each use of it
-    /// must show the conditions of the set.
+    /// Sort inference takes a constant to lie in its sort if an assumption or a premise puts it into a set,
+    /// without asking whether that set is defined. Makes the constant untyped where that is in doubt, so that
+    /// each use of it must show the conditions of the set.
     pub(super) fn distrust(&mut self, facts: &[Rc<TypeFact>]) {
         // Without facts, a doubt cannot be settled by the very constant that is in doubt.
         let trusted = std::mem::take(&mut self.facts);

@@ -82,7 +82,8 @@ impl Printer<'_> {
         })
     }
 
-    /// One disjunct for each shape. A field whose sort is no set is written `f : {r.f}`, with further conjuncts.
+    /// One disjunct for each shape. A field whose sort is no set is written `f : {r.f}`, with further
+    /// conjuncts.
     fn record(&self, value: &str, id: RecordId, depth: usize) -> Option<Vec<String>> {
         let record = &self.program.module.sorts.records[id];
         let is_closed = |fields: &[usize]| record.further().is_none_or(|further| !fields.contains(&further));

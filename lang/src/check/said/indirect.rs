@@ -1,7 +1,8 @@
-//! The sort assumptions of facts that the root module's theorems use: assumptions, and theorems of extended modules.
+//! The sort assumptions of facts that the root module's theorems use: assumptions, and theorems of extended
+//! modules.
 //!
-//! With `ASSUME N \in Int => P`, the sorted reading proves `P` outright. That needs `N \in Int`, although `P` does not
-//! mention `N`.
+//! With `ASSUME N \in Int => P`, the sorted reading proves `P` outright. That needs `N \in Int`, although `P`
+//! does not mention `N`.
 
 use super::{Infer, Symbols, alone, is_theorem, place_by_premises, statement_of, without_what_follows};
 use crate::ids::Id;
