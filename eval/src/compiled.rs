@@ -1,8 +1,8 @@
 //! Runs a typed module on the compiled model checker.
 //!
-//! The sorts are erased (`erase`) and the constants take the values of an instance. Compiled code handles finite
-//! values only. Where it fails, for instance on a quantifier over `Nat` or a function on an infinite set, this crate's
-//! evaluator computes the successors of that state or decides that predicate.
+//! The sorts are erased (`erase`) and the constants take the values of an instance. Compiled code handles
+//! finite values only. Where it fails, for instance on a quantifier over `Nat` or a function on an infinite
+//! set, this crate's evaluator computes the successors of that state or decides that predicate.
 
 mod convert;
 mod erase;
@@ -50,8 +50,8 @@ pub fn compile(task: Task<'_>, symmetry: &Symmetry, converter: &Converter<'_>) -
     Model::new(module, task, &settings)
 }
 
-/// Searches the states of a task. The checker cannot permute infinite values, so if a state has one, the search starts
-/// again without symmetry.
+/// Searches the states of a task. The checker cannot permute infinite values, so if a state has one, the
+/// search starts again without symmetry.
 pub fn search(
     task: Task<'_>,
     symmetry: &Symmetry,

@@ -114,14 +114,14 @@ pub struct Evaluator<'m> {
     fragments: RefCell<Fragments>,
     /// The range of the integers that occur in constants.
     constants: Option<Hull>,
-    /// The variables that each operator reads, and the analysed `ENABLED` actions by address.
+    /// The variables that each operator reads, and the analyzed `ENABLED` actions by address.
     reads: OnceCell<Reads>,
     actions: RefCell<Known<usize, Rc<Enabling>>>,
     /// The number of values tried and operators applied for the current top-level expression.
     n_steps: Cell<u64>,
     /// The nesting depth of `ENABLED`: evaluating an action in a next state may reach another `ENABLED`.
     n_actions: Cell<u32>,
-    /// Whether evaluation has been cancelled.
+    /// Whether evaluation has been canceled.
     is_over: &'m dyn Fn() -> bool,
 }
 
@@ -148,7 +148,8 @@ impl<'m> Evaluator<'m> {
         evaluator
     }
 
-    /// Adds a cancellation check. Once `is_over` returns true, a long evaluation ends with [`Why::TooLarge`].
+    /// Adds a cancellation check. Once `is_over` returns true, a long evaluation ends with
+    /// [`StuckReason::TooLarge`].
     #[must_use]
     pub fn until(self, is_over: &'m dyn Fn() -> bool) -> Self {
         Self { is_over, ..self }
@@ -370,7 +371,7 @@ impl<'e> Run<'e> {
         }
     }
 
-    /// Undoes [`Run::bind`].
+    /// Undoes [`Evaluation::bind`].
     fn unbind(&mut self, local: LocalId, before: Option<Val>) {
         if before.is_none() && self.bound.last() == Some(&local) {
             self.bound.pop();

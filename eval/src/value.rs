@@ -2,7 +2,7 @@
 //!
 //! Invariant: values are canonical, so two values of one sort are equal in TLA+ exactly if they are equal in
 //! Rust. Sets and functions are sorted and free of duplicates, and a [`Value::Set`] never represents a set
-//! that [`Value::Whole`] can. `family` defines the normal form of [`Value::Families`].
+//! that [`Value::Infinite`] can. `family` defines the normal form of [`Value::Families`].
 
 mod family;
 mod sparse;

@@ -1,4 +1,4 @@
-//! Reasons for truth values: a test is a formula and the lines that explain it.
+//! Tests of explanations: each case is a formula and the lines that explain its truth value.
 
 use eval::evaluate::{Bounds, Evaluator, Moment};
 use eval::explain::Explainer;

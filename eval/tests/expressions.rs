@@ -1,6 +1,6 @@
-//! A table: expressions, and what they mean in a small state.
+//! Table-driven tests of the evaluator in a small state.
 //!
-//! A test is an expression and its value as TLA+ text, or why it has none.
+//! Each case is an expression with its value as TLA+ text, or with the reason why it is stuck.
 
 use std::collections::BTreeMap;
 
@@ -14,7 +14,7 @@ use self::support::{World, world};
 #[path = "support/world.rs"]
 mod support;
 
-/// The value of an expression, or why it has none.
+/// The value of an expression, or the reason why it is stuck.
 fn shown(world: &World, bounds: Bounds, position: usize) -> String {
     let evaluator = Evaluator::new(&world.module, &world.instance, bounds);
     let moment = Moment { now: Some(&world.states[0]), next: Some(&world.states[1]) };
@@ -368,13 +368,13 @@ fn choices() {
 #[test]
 fn quantified_integers() {
     check(&[
-        // Settled by a witness.
+        // Decided by a witness.
         ("\\E k \\in Nat : k > x", "TRUE"),
         ("\\A k \\in Nat : k = x", "FALSE"),
         ("\\E k \\in Nat : k > 100 /\\ k = k", "TRUE"),
         ("\\E k \\in Int : k < -100", "TRUE"),
         ("\\E k \\in Nat : k = 1000 /\\ k # x", "TRUE"),
-        // Exact, though infinitely many are not tried.
+        // Exact, although only finitely many values are tried.
         ("\\A k \\in Nat : k >= 0", "TRUE"),
         ("\\A k \\in Int : k >= 0", "FALSE"),
         ("\\A k \\in Nat : k > 100 => k > 99", "TRUE"),
@@ -519,10 +519,10 @@ fn enabled() {
         ("ENABLED (x = 1)", "TRUE"),
         ("ENABLED TRUE", "TRUE"),
         ("ENABLED (UNCHANGED x)", "TRUE"),
-        // The next state that is given has nothing to do with it.
+        // The given next state is irrelevant.
         ("x' = 2 /\\ ENABLED (x' = 7)", "TRUE"),
         ("ENABLED (x' = 7 /\\ x' # 2) /\\ x' = 2", "TRUE"),
-        // No way is left.
+        // Every path through the action is false.
         ("ENABLED (x' = 3 /\\ x' = 4)", "FALSE"),
         ("ENABLED (x' = 3 /\\ x = 2)", "FALSE"),
         ("ENABLED (x = 2)", "FALSE"),
@@ -538,7 +538,7 @@ fn enabled() {
         ("ENABLED (\\A i \\in 1..2 : x' = i)", "FALSE"),
         ("ENABLED (x' = seq[9] /\\ x = 2)", "FALSE"),
         ("ENABLED (x = 2 /\\ x' = seq[9])", "FALSE"),
-        // Neither is known.
+        // Undecided.
         ("ENABLED (x' > 9 /\\ x' < 5)", "infinite"),
         ("ENABLED (x' > 900)", "infinite"),
         ("ENABLED (x' \\in Nat /\\ x' < 0)", "infinite"),
@@ -565,11 +565,11 @@ fn enabled_of_what_is_named() {
         ("\\A d \\in Nat : ENABLED (x' = d /\\ d = 0)", "FALSE"),
         ("LET Op(S) == ENABLED (x' = 3 /\\ x' \\in S) IN Op({1, 3})", "TRUE"),
         ("LET Op(S) == ENABLED (x' = 3 /\\ x' \\in S) IN Op({i \\in Nat : i > 1})", "unspecified"),
-        // `x` is what it is in the state that is spoken of.
+        // `x` has its value in the state in which `ENABLED` is evaluated.
         ("LET P == ENABLED (x' = 1 /\\ x = 2) IN P", "FALSE"),
         ("LET P == ENABLED (x' = 1 /\\ x = 2) IN P'", "TRUE"),
         ("LET P == ENABLED (x' = 1 /\\ x = 5) IN P'", "FALSE"),
-        // Within each other.
+        // Nested `ENABLED`.
         ("LET P == ENABLED (x' = 1 /\\ x = 5) IN ENABLED (x' = 5 /\\ P')", "TRUE"),
         ("LET P == ENABLED (x' = 1 /\\ x = 5) IN ENABLED (x' = 6 /\\ P')", "FALSE"),
         ("LET P == ENABLED (x' = 1 /\\ x = 5) IN ENABLED (P' /\\ x' \\in 3..6 /\\ seq' = <<x'>>)", "TRUE"),
@@ -639,13 +639,13 @@ fn bounded() {
 #[test]
 fn functions_on_sets_of_which_little_is_known() {
     check(&[
-        // One value, so one function; but whether there is one value is not known.
+        // One value gives one function, but the number of values is unknown.
         ("IsFiniteSet([Nat -> {k \\in Nat : k * k = 4}])", "infinite"),
         ("IsFiniteSet([Nat -> {4}])", "TRUE"),
         ("IsFiniteSet([Nat -> {4, 5}])", "FALSE"),
         ("IsFiniteSet([{k \\in Nat : k * k = 4} -> Nat])", "FALSE"),
         ("IsFiniteSet([{k \\in Nat : k * k = 4} -> {4, 5}])", "infinite"),
-        // Without arguments there is a function to the empty set.
+        // With an empty domain, there is a function to the empty set.
         ("\\E g \\in [{k \\in Nat : k * k = 2} -> {k \\in {1} : k = 2}] : TRUE", "infinite"),
         ("[{k \\in Nat : k * k = 2} -> {k \\in {1} : k = 2}] = {}", "infinite"),
         ("Cardinality([{k \\in Nat : k * k = 2} -> {k \\in {1} : k = 2}])", "infinite"),
@@ -659,7 +659,7 @@ fn functions_on_sets_of_which_little_is_known() {
 #[test]
 fn sets_with_families() {
     check(&[
-        // Values, as they are written.
+        // Printed values.
         ("{<<k, 1>> : k \\in Nat}", "{<<i, 1>> : i \\in Nat}"),
         ("{[type |-> \"1a\", bal |-> k] : k \\in Nat}", "{[type |-> \"1a\", bal |-> i] : i \\in Nat}"),
         ("{<<TRUE, <<k, x>>>> : k \\in Nat}", "{<<TRUE, <<i, 1>>>> : i \\in Nat}"),
@@ -703,7 +703,7 @@ fn sets_with_families() {
         ("{<<k, 1>> : k \\in {}} = {}", "TRUE"),
         ("IsFiniteSet({<<k, 1>> : k \\in Nat})", "FALSE"),
         ("Cardinality({<<k, 1>> : k \\in Nat})", "unspecified"),
-        // Parts.
+        // Subsets.
         ("{p \\in {<<k, 1>> : k \\in Nat} : p[1] < 3}", "{<<0, 1>>, <<1, 1>>, <<2, 1>>}"),
         ("{p \\in {<<k, 1>> : k \\in Nat} : p[1] > 3} = {}", "FALSE"),
         ("{p \\in {<<k, 1>> : k \\in Nat} : p[2] > 3} = {}", "TRUE"),
@@ -755,7 +755,7 @@ fn quantified_families() {
         ("CHOOSE b \\in Nat : b > 2 /\\ ~ \\E p \\in {<<k, 1>> : k \\in Nat} : p[1] = b", "unspecified"),
         ("CHOOSE b \\in Nat : b > 2 /\\ ~ \\E p \\in {<<k, 1>> : k \\in Nat \\ 0 .. 4} : p[1] = b", "3"),
         ("CHOOSE b \\in Nat : b > 4 /\\ ~ \\E p \\in {<<k, 1>> : k \\in Nat \\ {6}} : p[1] = b", "6"),
-        // What is not decided by order and small differences stays open.
+        // A formula that order and small differences do not decide is stuck.
         ("\\A p \\in {<<k, 1>> : k \\in Nat} : p[1] * p[1] # 50", "infinite"),
         ("\\E p \\in {<<k, 1>> : k \\in Nat} : p[1] * p[1] = 50", "infinite"),
         ("\\A p, q \\in {<<k, 1>> : k \\in Nat} : p[1] + q[1] >= p[1]", "infinite"),

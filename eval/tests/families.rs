@@ -1,5 +1,5 @@
-//! Sets with families against the integers that they are made of: a quantifier over the one says what a quantifier
-//! over the others says, in random formulas; and variables that hold such sets.
+//! Tests of sets with families. In random formulas, a quantifier over a family must agree with the
+//! corresponding quantifier over integers. Variables may also hold such sets.
 
 use std::sync::Arc;
 
@@ -13,7 +13,7 @@ use self::support::{World, world};
 #[path = "support/world.rs"]
 mod support;
 
-/// A generator of numbers that is the same in every run.
+/// A deterministic pseudorandom generator.
 struct Random(u64);
 
 impl Random {
@@ -27,10 +27,10 @@ impl Random {
     }
 }
 
-/// A formula about families, and the same about numbers: of a pair `p<i>` in the one stand `k<i>` and `t<i>` in the
-/// other, its number and what is beside it.
+/// A formula about families, and its equivalent about integers. A pair `p<i>` in the first corresponds to its
+/// components `k<i>` and `t<i>` in the second.
 fn formula(random: &mut Random, depth: u64, n_bound: u64) -> (String, String) {
-    // More of them, one in the other, take long.
+    // Deeper nesting of quantifiers is too slow.
     let is_bound = n_bound == 0 || (depth > 0 && n_bound < 2 && random.below(2) == 0);
     if is_bound {
         let quantifier = random.pick(&["\\A", "\\E"]);
@@ -40,7 +40,7 @@ fn formula(random: &mut Random, depth: u64, n_bound: u64) -> (String, String) {
         let family =
             format!("{{<<k, {beside}>> : k \\in Nat \\ 0 .. {}}}", i64::try_from(least).expect("few") - 1);
         let numbers = format!("k{i} \\in Nat \\ 0 .. {}", i64::try_from(least).expect("few") - 1);
-        // A pair that is in no family, or comes right before one.
+        // A pair that is in no family, or just below the lower bound of one.
         let other = (i64::try_from(extra).expect("few") - 1, random.below(3));
         let junction = if quantifier == "\\A" { "/\\" } else { "\\/" };
         let here =
@@ -135,7 +135,7 @@ fn variables_hold_families() {
     let texts: Vec<&str> = texts.iter().map(String::as_str).collect();
     let world = world(&texts, Choices::default());
     let infinite = with_messages(&world, 0);
-    // One evaluator for all: what it knows of finite states must not be believed of the others, and the other way.
+    // One evaluator is shared, to check that its caches do not mix up finite and infinite states.
     let evaluator = Evaluator::new(&world.module, &world.instance, Bounds::Strict);
     let value = |position: usize, state: &State| {
         evaluator.value(&world.body(position), Moment { now: Some(state), next: Some(&infinite) })

@@ -1,10 +1,9 @@
-//! Random formulas about integers, whose quantifiers have no end: what the strict evaluator says of them is held
-//! against a plain reading in which numbers end late.
+//! Differential test of integer quantifiers: compares the strict evaluator with a naive reference evaluator
+//! on random formulas.
 //!
-//! The plain reading shares nothing with the evaluator. It knows a name of a number, tries it from one end of a
-//! window to the other, and asks sets for members; the deeper a quantifier stands, the wider is its window, so that
-//! what an outer number leaves room for is found by an inner one. Formulas are made of small numbers, so that what
-//! is true in these windows is true.
+//! The reference shares no code with the evaluator. It tries each bound variable over a finite window and
+//! tests set membership directly. Inner quantifiers get wider windows, so they can find witnesses beyond the
+//! values of outer variables. The formulas contain only small numbers, so the windows suffice to decide them.
 
 use eval::evaluate::{Bounds, Evaluator, Moment};
 use eval::instance::Choices;
@@ -14,7 +13,7 @@ use self::support::world;
 #[path = "support/world.rs"]
 mod support;
 
-/// Numbers; a name is bound by the quantifier that stands so many levels from outside.
+/// An integer term. A bound variable is identified by the nesting level of its quantifier.
 #[derive(Clone, Debug)]
 enum Number {
     Literal(i64),
@@ -26,12 +25,12 @@ enum Number {
     Quotient(Box<Number>, i64),
     Rest(Box<Number>, i64),
     If(Box<Formula>, Box<Number>, Box<Number>),
-    /// The least of two numbers, as the instance chooses.
+    /// A `CHOOSE` between two numbers; the instance selects the smaller.
     Either(Box<Number>, Box<Number>),
-    /// The least of a set, which is none of some infinite sets.
+    /// A `CHOOSE` from a set: its least element, except for some infinite sets.
     Chosen(Box<Set>, usize, Box<Formula>),
     Size(Box<Set>),
-    /// The value at a number of a function on a range.
+    /// The application of a function on a range to a number.
     At(i64, i64, usize, Box<Number>, Box<Number>),
 }
 
@@ -65,7 +64,7 @@ enum Formula {
     Some(usize, Set, Box<Formula>),
 }
 
-/// Numbers that look random and are the same in every run.
+/// A deterministic pseudorandom generator.
 struct Dice(u64);
 
 impl Dice {
@@ -84,7 +83,7 @@ impl Dice {
     }
 }
 
-/// Makes expressions in which `names` are bound, and `size` says how large they may grow.
+/// Generates random expressions of at most `size`, with the variables `names` in scope.
 struct Maker {
     dice: Dice,
     n_names: usize,
@@ -282,30 +281,30 @@ fn formula_text(formula: &Formula) -> String {
     }
 }
 
-/// Why the plain reading has no answer.
+/// The reason why the reference evaluator has no result.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Open {
-    /// TLA+ does not say.
+    /// TLA+ leaves the value unspecified.
     Unspecified,
-    /// It takes too long, or what is asked for may lie outside of the windows.
+    /// Evaluation takes too long, or the result may depend on numbers outside the windows.
     Unknown,
 }
 
 type Answer<T> = Result<T, Open>;
 
-/// The plain reading.
+/// The reference evaluator.
 struct Plain {
     names: Vec<i64>,
-    /// How many quantifiers are around.
+    /// The number of enclosing quantifiers.
     depth: usize,
     n_steps: u32,
 }
 
-/// How many numbers and members are asked for before it is given up.
+/// The step budget of the reference evaluator.
 const MAX_STEPS: u32 = 100_000;
 
 impl Plain {
-    /// The numbers that are tried here, from minus this to this.
+    /// The window at the current depth: numbers up to this magnitude are tried.
     fn window(&self) -> i64 {
         [14, 40, 90, 180].get(self.depth).copied().unwrap_or(300)
     }
@@ -342,7 +341,7 @@ impl Plain {
                 match (chosen.first(), chosen.last()) {
                     (Some(first), Some(last)) if *first > -window / 2 && *last < window / 2 => *first,
                     (None, _) | (_, None) => return Err(Open::Unspecified),
-                    // Of infinitely many.
+                    // The set of candidates is presumably infinite.
                     _ => chosen
                         .iter()
                         .find(|k| **k >= 0)
@@ -371,7 +370,7 @@ impl Plain {
         })
     }
 
-    /// The members of a set in the window here that pass.
+    /// The members of a set, within the current window, that satisfy `passes`.
     fn members(
         &mut self,
         set: &Set,
@@ -443,7 +442,7 @@ impl Plain {
         })
     }
 
-    /// Whether there is a number in the window of which this is true.
+    /// Whether some number in the window satisfies the predicate.
     fn some(&mut self, mut is_such: impl FnMut(&mut Self, i64) -> Answer<bool>) -> Answer<bool> {
         let window = self.window();
         self.depth += 1;
@@ -466,7 +465,7 @@ impl Plain {
             Formula::In(a, set) => {
                 match self.number(a) {
                     Ok(a) => self.has(set, a),
-                    // Nothing is in the empty set, whatever it is.
+                    // Membership in the empty set is false even for an unspecified value.
                     Err(Open::Unspecified) if self.members(set, |_, _, _| Ok(true))?.is_empty() => Ok(false),
                     Err(why) => Err(why),
                 }
@@ -521,7 +520,7 @@ fn either(a: Answer<bool>, b: Answer<bool>) -> Answer<bool> {
     }
 }
 
-/// Formulas that are made from this number; how many were answered both ways, and where the answers differ.
+/// Tests the formulas generated from a seed. Returns how many both evaluators decided, and the disagreements.
 fn compare(seed: u64, n_formulas: usize, size: u32) -> (usize, Vec<String>) {
     let mut maker = Maker { dice: Dice(seed.wrapping_mul(0x9e37_79b9_7f4a_7c15) + 1), n_names: 0 };
     let formulas: Vec<Formula> = (0..n_formulas).map(|_| maker.quantified(size)).collect();

@@ -1,8 +1,8 @@
-//! Random formulas about sets, in two notations: what the strict evaluator says of both is the same, where it says
-//! something of both.
+//! Differential test of set notations: the strict evaluator must agree on two notations of a random formula
+//! whenever it decides both.
 //!
-//! In one notation finite sets are written out and infinite ones have their names; in the other the same sets are
-//! described, often so that the evaluator cannot tell what is in them. Nothing may follow from not knowing.
+//! One notation enumerates finite sets and names infinite ones. The other describes the same sets indirectly,
+//! often so that the evaluator cannot determine their members. Missing knowledge must never produce a result.
 
 use eval::evaluate::{Bounds, Evaluator, Moment};
 use eval::instance::Choices;
@@ -59,7 +59,7 @@ const SETS: &[(&str, &[&str])] = &[
     ("(Nat \\ {0})", &["{k + 1 : k \\in Nat}", "{k \\in Nat : k * k # 0}", "{k \\in Int : k > 0}"]),
 ];
 
-/// What the members of a set are.
+/// The kind of a set's members.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Kind {
     Number,
@@ -188,7 +188,8 @@ impl Maker {
     }
 }
 
-/// Formulas that are made from this number; how many have an answer in both notations, and where these differ.
+/// Tests the formulas generated from a seed. Returns how many were decided in both notations, and the
+/// disagreements.
 fn compare(seed: u64, n_formulas: usize, size: u32) -> (usize, Vec<String>) {
     let mut maker = Maker { state: seed.wrapping_mul(0x9e37_79b9_7f4a_7c15) + 1, n_names: 0 };
     let formulas: Vec<Both> = (0..n_formulas).map(|_| maker.formula(size)).collect();

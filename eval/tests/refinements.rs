@@ -1,5 +1,5 @@
-//! What a conclusion about behaviours says of a first state and of a step, how a step looks to an abstract
-//! specification, and which states refute a refinement.
+//! Tests of refinements: their initial-state and step parts, the abstract image of a step, and the replay of
+//! counterexamples.
 
 use eval::behaviour;
 use eval::evaluate::behaviours::View;
@@ -94,7 +94,7 @@ impl World {
         image(&self.module, &evaluator, &self.conclusion(theorem), moment)
     }
 
-    /// `confirmed`, or the part that is not as it should be.
+    /// `confirmed`, or the role of the formula that rejects the candidate.
     fn replay(
         &self,
         theorem: &str,
@@ -164,7 +164,7 @@ fn what_is_said_of_a_step() {
     let seen = |theorem, before, after| world.seen(theorem, View::Step, [before, after]);
     assert_eq!(seen("Refines", (0, 0), (1, 0)), Ok(true));
     assert_eq!(seen("Refines", (2, 0), (0, 1)), Ok(true));
-    // Nothing changes that the abstract specification sees.
+    // The step is a stuttering step of the abstract specification.
     assert_eq!(seen("Refines", (9, 0), (9, 1)), Ok(true));
     assert_eq!(seen("Refines", (0, 0), (2, 0)), Ok(false));
     assert_eq!(seen("Refines", (3, 0), (0, 0)), Ok(false));
@@ -194,7 +194,7 @@ fn the_image_of_a_step() {
     assert_eq!((&watched.before, &watched.after), (&Some(Value::Int(2)), &Some(Value::Int(1))));
     let refusals: Vec<(&str, usize)> =
         found.refusals.iter().map(|refusal| (refusal.action.as_str(), refusal.number)).collect();
-    // `Up` may happen but comes to 3; `Reset` may for 2, and comes to 0.
+    // `Up` is enabled but leads to 3; `Reset` is enabled for 2 but leads to 0.
     assert_eq!(refusals, [("I!Up", 2), ("I!Reset", 2)]);
     let arguments: Vec<&Value> = found.refusals[1].arguments.iter().map(|(_, value)| value).collect();
     assert_eq!(arguments.first(), Some(&&Value::Int(2)));
@@ -203,7 +203,7 @@ fn the_image_of_a_step() {
 #[test]
 fn the_image_under_one_of_many_mappings() {
     let world = World::new();
-    // With 0 it is a step from 2 to 3, with 1 one from 3 to 4, which is none.
+    // With 0 the abstract step is from 2 to 3; with 1 it is from 3 to 4, which is not allowed.
     let found = world.image("Inside", [(2, 0), (3, 0)]).expect("no abstract step");
     let values: Vec<&Value> = found.parameters.iter().map(|(_, value)| value).collect();
     assert_eq!(values, [&Value::Int(1)]);
@@ -218,7 +218,7 @@ fn states_that_refute_a_refinement() {
     assert_eq!(step("Outside", (2, 0), (3, 0)), "confirmed");
     assert_eq!(step("Refines", (0, 0), (1, 0)), "claim");
     assert_eq!(step("Refines", (3, 0), (3, 1)), "claim");
-    // `Low` is known before; and the step has to be one.
+    // `Low` is assumed before the step, and the step must satisfy the specification.
     assert_eq!(step("Refines", (3, -1), (0, 0)), "before");
     assert_eq!(step("Refines", (3, 0), (10, 0)), "step");
     let first = |theorem, state| world.replay(theorem, Subject::Initiation, state, None);

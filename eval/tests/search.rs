@@ -1,4 +1,4 @@
-//! Successors, searches and traces of small modules, whose numbers of states are known.
+//! Tests of successors, searches and traces on small modules with known state counts.
 
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
@@ -54,7 +54,7 @@ fn small(body: &str) -> Module {
     module(&format!("---- MODULE Test ----\nEXTENDS Integers, FiniteSets, Sequences\n{body}\n====\n"))
 }
 
-/// A module, its behaviour, and its first instance.
+/// A module, its specification, and its first instance.
 struct World {
     module: Module,
     behaviour: Behaviour,
@@ -154,7 +154,7 @@ fn actions_are_read_as_ways_to_step() {
         ),
         ("Next == x' = 1 /\\ x' = 2 /\\ y' = 0", &[]),
         ("Next == 1 = x' /\\ x' \\in {1, 2} /\\ UNCHANGED y", &["Next: /\\ x = 1 /\\ y = 0"]),
-        // What has no value matters only if nothing else is false.
+        // An undefined conjunct matters only if no other is false.
         ("Next == x' = 1 \\div x /\\ x # 0 /\\ UNCHANGED y", &[]),
         // Choices.
         (
@@ -188,7 +188,7 @@ fn actions_are_read_as_ways_to_step() {
         ),
         ("Next == (x = 0 => x' = 4) /\\ y' = 0", &["Next: /\\ x = 4 /\\ y = 0"]),
         ("Next == x' \\in 0..2 /\\ (\\A n \\in {0, 1} : x' # n) /\\ y' = 0", &["Next: /\\ x = 2 /\\ y = 0"]),
-        // LET, operators around assignments, arguments that speak of the next state.
+        // LET, operators around assignments, and primed arguments.
         ("Next == LET z == x + 3 IN x' = z /\\ y' = z", &["Next: /\\ x = 3 /\\ y = 3"]),
         ("Set(n) == x' = n\nNext == Set(x + 2) /\\ UNCHANGED y", &["Next: /\\ x = 2 /\\ y = 0"]),
         ("Both(a, b) == a /\\ b\nNext == Both(x' = 1, y' = x')", &["Both: /\\ x = 1 /\\ y = 1"]),
@@ -197,7 +197,7 @@ fn actions_are_read_as_ways_to_step() {
             &["Next: /\\ x = 8 /\\ y = 0"],
         ),
         ("Same(a, b) == a = b\nNext == Same(x', 9) /\\ Same(y', x')", &["Next: /\\ x = 9 /\\ y = 9"]),
-        // UNCHANGED of tuples and of names for them; tuples side by side.
+        // UNCHANGED of tuples and of named tuples; equations between tuples.
         ("vars == <<x, y>>\nNext == UNCHANGED vars", &["Next: /\\ x = 0 /\\ y = 0"]),
         ("vars == <<x, y>>\nNext == vars' = <<1, 2>>", &["Next: /\\ x = 1 /\\ y = 2"]),
         ("Next == <<x', y'>> = <<y, 5>>", &["Next: /\\ x = 0 /\\ y = 5"]),
@@ -242,7 +242,7 @@ fn a_subscript_that_leaves_variables_out_lets_them_change_in_any_way() {
 
 #[test]
 fn a_step_that_is_none_of_a_box_waits_for_its_subscript() {
-    // `y` gets its value last; what `[A]_y` says depends on it.
+    // `y` is assigned last, and `[A]_y` depends on it.
     let table: &[(&str, &[&str])] = &[
         ("Next == x' = 1 /\\ ~[x' = 3]_y /\\ y' = y", &[]),
         ("Next == x' = 1 /\\ ~[x' = 3]_y /\\ y' = 1", &["Next: /\\ x = 1 /\\ y = 1"]),
@@ -302,7 +302,7 @@ fn a_counterexample_to_what_is_enabled_is_replayed() {
         "VARIABLE x\nInit == x = 0\nNext == x < 2 /\\ x' = x + 1\nInv == ENABLED Next\n\
          THEOREM Init /\\ [][Next]_x => []Inv\nTHEOREM Init /\\ [][Next]_x => [](x < 2)\nTHEOREM Init /\\ [][Next]_x => [](x < 3)",
     );
-    // Nothing can be proved of what is enabled, and nothing is known of it where other claims are refuted.
+    // `ENABLED` cannot be proved, so it is not assumed when other theorems are refuted.
     assert_eq!(earlier_invariants(&world.module, 2, &world.behaviour).len(), 1);
     let replay_of = |before: i64, after: i64| {
         let state = |x: i64| {
@@ -368,7 +368,7 @@ fn die_hard_has_sixteen_states_and_a_shortest_solution_of_six_steps() {
     assert_confirmed(&world, &trace, predicate);
 }
 
-/// The strict evaluator confirms a trace, and denies it if its states are out of order.
+/// The strict evaluator confirms a trace, and rejects it if its states are out of order.
 fn assert_confirmed(world: &World, trace: &Trace, predicate: usize) {
     let steps = Steps::new(&world.module, &world.behaviour);
     let predicates = default_predicates(&world.module, &world.behaviour);
@@ -601,17 +601,17 @@ fn instances_satisfy_the_assumptions() {
         first(quorums, 4),
         "A = {a1, a2, a3, a4}, Q = {{a1, a2, a3}, {a1, a2, a4}, {a1, a3, a4}, {a2, a3, a4}}"
     );
-    // An element of its own, where it must not be a member.
+    // A model value, which must not be a member.
     assert_eq!(first("CONSTANTS V, None\nASSUME None \\notin V", 2), "V = {v1, v2}, None = None");
     assert_eq!(first("CONSTANTS V, x\nASSUME x \\in V", 2), "V = {x, v1}, x = x");
     // Definitions, and numbers.
     let defined = "CONSTANTS A, N, M\nASSUME M = Cardinality(A) + N /\\ N \\in 5..7 /\\ A \\subseteq A\nF == \\A x \\in A : x = x\nLEMMA F";
     assert_eq!(first(defined, 3), "A = {a1, a2, a3}, N = 5, M = 8");
     assert_eq!(first("CONSTANT N\nASSUME N \\in Nat /\\ N > 0", 2), "N = 2");
-    // None at all.
+    // No instance exists.
     assert_eq!(constants("CONSTANT N\nASSUME N > N", 2), (Vec::new(), 0));
     assert_eq!(first("CONSTANT N\nASSUME N \\in 1..4", 2), "N = 2");
-    // All that there are.
+    // All instances are enumerated.
     assert_eq!(constants("CONSTANT A\nF == \\A x \\in A : x = x\nLEMMA F", 2).1, 4);
 }
 
@@ -625,7 +625,7 @@ fn predicates_are_conjuncts_with_names() {
     assert_eq!(names, ["TypeOK.1", "TypeOK.2", "TypeOK.3", "TypeOK.4", "Consistent"]);
 }
 
-/// A walk that takes both actions alike comes to 20 once in a million times.
+/// A uniform random walk reaches 20 once in a million times.
 #[test]
 fn a_swarm_gets_past_an_action_that_undoes_all() {
     let world = World::small(

@@ -28,7 +28,7 @@ const INNER_SLOTS: usize = 3;
 /// The conflict budget of each attempt to remove part of a state.
 const WITHOUT: u64 = 100;
 
-/// The step that [`OneStep`] encodes.
+/// The step that [`StepSolver`] encodes.
 #[derive(Clone, Debug)]
 pub struct StepOf<'m> {
     /// The module that declares the operators, bound variables, constants and variables.
@@ -196,7 +196,7 @@ impl<'a> OneStep<'a> {
     }
 
     /// Returns a model of the last query, `assumed`, with sets and sequences minimized. `reasons` are the
-    /// gates that make the model interesting; the variants in [`Case::alike`] keep them true.
+    /// gates that make the model interesting; the variants in [`StepExample::variations`] keep them true.
     pub fn small_case(&mut self, assumed: &[Gate], reasons: &[Gate]) -> Option<Case> {
         let small = self.small_model(assumed);
         let (before, after) = self.decoded(&small)?;

@@ -1,11 +1,11 @@
-//! Symmetry breaking for bounded model checking: of the behaviours that differ only by a renaming of
+//! Symmetry breaking for bounded model checking: of the behaviors that differ only by a renaming of
 //! elements, one is enough.
 //!
-//! Soundness: a permutation within a group of interchangeable elements maps behaviours to behaviours and
+//! Soundness: a permutation within a group of interchangeable elements maps behaviors to behaviors and
 //! preserves violations. The history of an element lists, for each state, its membership in each variable
 //! that is a set of such elements, and its value under each variable that is a function from them to scalars.
 //! Values that are themselves elements are omitted, so that permuting other sorts does not change a history.
-//! Sorting the elements of a group by history is such a permutation. Hence every behaviour has a symmetric
+//! Sorting the elements of a group by history is such a permutation. Hence every behavior has a symmetric
 //! one whose histories are in descending lexicographic order, and only those are searched. A variable whose
 //! symbolic form yields no history is omitted for all elements.
 #![allow(clippy::wildcard_enum_match_arm, reason = "few forms of value have a history")]

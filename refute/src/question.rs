@@ -71,7 +71,7 @@ pub enum Outcome {
 /// The reason why a search did not finish.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Why {
-    /// The time or conflict budget ran out, or the search was cancelled.
+    /// The time or conflict budget ran out, or the search was canceled.
     Budget,
     /// There were candidates, but none was confirmed.
     Unconfirmed,

@@ -409,7 +409,7 @@ pub(crate) fn literals_among(module: &Module, mut work: Vec<Expr>) -> Literals {
     // Keep only a few, those of smallest magnitude.
     found.integers.sort_by_key(|value| value.unsigned_abs());
     found.integers.truncate(6);
-    // A comparison with a literal tends to fail at a neighbouring value. Small numbers are always tried.
+    // A comparison with a literal tends to fail at a neighboring value. Small numbers are always tried.
     let large = found.integers.iter().filter(|value| value.unsigned_abs() > 3);
     let near: Vec<i64> = large.flat_map(|value| [value - 1, value + 1]).collect();
     found.integers.extend(near);

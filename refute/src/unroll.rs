@@ -50,7 +50,7 @@ pub struct Behaviours<'m> {
     pub claims: Vec<Expr>,
 }
 
-/// The instances whose behaviours are searched.
+/// The instances whose behaviors are searched.
 #[derive(Clone, Copy, Debug)]
 pub enum On<'m> {
     /// One given instance.
@@ -97,7 +97,7 @@ pub enum Ending {
     Found(Box<Run>),
     /// No violation was found at the requested depths.
     Searched,
-    /// Time ran out, or the search was cancelled.
+    /// Time ran out, or the search was canceled.
     Stopped,
     /// The circuit became too large.
     TooLarge,
@@ -105,7 +105,7 @@ pub enum Ending {
     Unconfirmed,
 }
 
-/// Searches for a behaviour that ends in a violation, shortest first. `confirm` checks each candidate.
+/// Searches for a behavior that ends in a violation, shortest first. `confirm` checks each candidate.
 pub fn unroll(
     behaviours: &Behaviours<'_>,
     bound: &Bound<'_>,
@@ -203,7 +203,7 @@ impl<'a> Unrolling<'a> {
             let model = match consistent_model(&mut self.builder, &mut self.sat, &assumed, CONFLICTS) {
                 Ok(model) => model,
                 Err(Answer::Unsatisfiable) => {
-                    // The invariants also hold at this depth in longer behaviours; asserting that speeds up
+                    // The invariants also hold at this depth in longer behaviors; asserting that speeds up
                     // deeper searches.
                     self.sat.require(&self.builder.circuit, &[!assumed[0]]);
                     return unconfirmed;

@@ -1,5 +1,5 @@
-//! Claims that are false in states with infinite sets only: they are refuted, and those that exclude such states
-//! are not.
+//! Claims that are false in states with infinite sets only: they are refuted, and those that exclude such
+//! states are not.
 
 #[path = "common/questions.rs"]
 mod common;

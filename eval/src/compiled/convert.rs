@@ -173,8 +173,8 @@ fn typed(
     })
 }
 
-/// The instance in which the constants have these values, with the names of its elements. The error is the name of a
-/// constant whose value is missing or is not of its sort.
+/// The instance in which the constants have these values, with the names of its elements. The error is the
+/// name of a constant whose value is missing or is not of its sort.
 pub fn configured_instance<'m>(
     module: &'m Module,
     values: &BTreeMap<String, Plain>,

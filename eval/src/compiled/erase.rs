@@ -25,7 +25,8 @@ struct Eraser<'a> {
     defs: IdVec<DefId, Def>,
 }
 
-/// The module and the task without sorts. Whatever has no finite counterpart becomes an expression that fails.
+/// The module and the task without sorts. Whatever has no finite counterpart becomes an expression that
+/// fails.
 pub(super) fn erase(
     task: Task<'_>,
     symmetry: &Symmetry,
@@ -68,7 +69,8 @@ pub(super) fn erase(
         .iter_enumerated()
         .flat_map(|(sort, size)| (0..*size).map(move |at| Value::Element(sort, at)))
         .collect();
-    // One permutation for each first moved element and its image: transversals of a stabilizer chain generate the group.
+    // One permutation for each first moved element and its image: transversals of a stabilizer chain generate
+    // the group.
     let mut first_moves = BTreeSet::new();
     let generators = symmetry.permutations().iter().filter(|permutation| {
         let mut moves = elements.iter().map(|element| (element, permutation.of(element)));

@@ -21,18 +21,20 @@ use crate::value::{State, Value};
 /// The values of compiled code are discarded when they take this much memory.
 const MAX_BYTES: usize = 32 << 20;
 
-/// Generates the states of a task. Bound variables that range over `Nat` or `Int` take the instance's integers.
+/// Generates the states of a task. Bound variables that range over `Nat` or `Int` take the instance's
+/// integers.
 pub struct Generator<'m> {
     task: Task<'m>,
     converter: Converter<'m>,
     compiled: checker::Stepper,
     /// The action for each of the compiled model's.
     actions: Vec<ActionId>,
-    /// The conversions so far, in both directions. States therefore share the values that they have in common.
+    /// The conversions so far, in both directions. States therefore share the values that they have in
+    /// common.
     handles: IndexMap<Value, Handle, FastHash>,
     values: IndexMap<(VariableId, Handle), Value, FastHash>,
-    /// The formulas on which compiled code has failed. They are interpreted from then on: a failure may be costly, and
-    /// trying compiled code first would favor the random steps on which it succeeds.
+    /// The formulas on which compiled code has failed. They are interpreted from then on: a failure may be
+    /// costly, and trying compiled code first would favor the random steps on which it succeeds.
     failed: BTreeSet<Formula>,
     n_interpreted: usize,
 }
@@ -115,8 +117,8 @@ impl<'m> Generator<'m> {
         distinct.iter().map(|state| self.export(state)).collect()
     }
 
-    /// A step that changes the state, or an initial state: of the first `limit` in a random order, the first with the
-    /// least penalty.
+    /// A step that changes the state, or an initial state: of the first `limit` in a random order, the first
+    /// with the least penalty.
     pub(crate) fn pick(
         &mut self,
         from: Option<&State>,
@@ -155,7 +157,8 @@ impl<'m> Generator<'m> {
         best.map_or(ended.map(|()| None), |(_, action, state)| Ok(Some((action, state))))
     }
 
-    /// The position of the first predicate that is false in a state, with infinite sets read as the instance's integers.
+    /// The position of the first predicate that is false in a state, with infinite sets read as the
+    /// instance's integers.
     pub(crate) fn false_predicate(&mut self, state: &State, is_over: &dyn Fn() -> bool) -> Option<usize> {
         let (Task { steps, instance, predicates }, handles) = (self.task, self.import(state));
         let evaluator = Evaluator::new(steps.module(), instance, Bounds::Bounded).until(is_over);
@@ -172,7 +175,8 @@ impl<'m> Generator<'m> {
         })
     }
 
-    /// A hash of a state's orbit. Compiled code cannot permute infinite values, so a state with one is its own orbit.
+    /// A hash of a state's orbit. Compiled code cannot permute infinite values, so a state with one is its
+    /// own orbit.
     pub(crate) fn fingerprint(&mut self, state: &State) -> u64 {
         let handles = self.import(state);
         let is_finite = !self.converter.has_infinite_values() || state.iter().all(Value::is_finite);

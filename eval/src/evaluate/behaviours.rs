@@ -1,7 +1,7 @@
 //! Evaluates the part of a temporal formula that constrains the initial state, or the part that constrains
 //! each step.
 //!
-//! A behaviour satisfies `Init /\ [][A]_v` exactly if its first state satisfies `Init` and each of its steps
+//! A behavior satisfies `Init /\ [][A]_v` exactly if its first state satisfies `Init` and each of its steps
 //! satisfies `[A]_v`. The same holds for each `x` in `\A x \in S : Init /\ [][A]_v`, if `S` is constant. So
 //! the constraint on the first state is obtained by dropping everything under `[]`, and the constraint on a
 //! step by keeping only the formulas under `[]`.
@@ -13,7 +13,7 @@ use super::{Evaluator, Moment, Run, Stuck, Why, stuck};
 use crate::behaviour::is_temporal;
 use crate::value::Value;
 
-/// The part of a behaviour that is checked.
+/// The part of a behavior that is checked.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum View {
     /// Its first state.

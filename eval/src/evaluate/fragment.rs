@@ -75,7 +75,7 @@ impl Facts {
     }
 }
 
-/// The result of analysing the body of a quantifier.
+/// The result of analyzing the body of a quantifier.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Fragment {
     /// The range of the integer literals in the body, and of other integers known to the analysis.
@@ -90,7 +90,7 @@ pub(super) struct Fragment {
     pub(super) rank: u32,
 }
 
-/// The maximum number of nodes analysed for one quantifier.
+/// The maximum number of nodes analyzed for one quantifier.
 const MAX_NODES: u32 = 20_000;
 
 /// The current and next state.
@@ -114,7 +114,7 @@ impl<'a> Analysis<'a> {
         Self { evaluator, module, states, facts: BTreeMap::new(), found, nodes: 0, depth: 0 }
     }
 
-    /// Analyses a quantifier whose first binder ranges over integers.
+    /// Analyzes a quantifier whose first binder ranges over integers.
     pub(super) fn quantifier(mut self, binders: &[Binder], body: &Expr) -> Option<Fragment> {
         let (first, others) = binders.split_first()?;
         let domain = self.facts(first.domain.as_ref()?)?;
@@ -128,7 +128,7 @@ impl<'a> Analysis<'a> {
         Some(self.found)
     }
 
-    /// Analyses sets of integers for membership tests.
+    /// Analyzes sets of integers for membership tests.
     pub(super) fn sets(mut self, sets: &[&Val]) -> Option<Fragment> {
         for set in sets {
             let facts = self.val(set)?;
@@ -140,7 +140,7 @@ impl<'a> Analysis<'a> {
         Some(self.found)
     }
 
-    /// Analyses a set with families, and the other sets in which its members are looked up. A family's
+    /// Analyzes a set with families, and the other sets in which its members are looked up. A family's
     /// integer is never inside a sequence, so it does not matter whether the other sets contain sequences.
     pub(super) fn members(mut self, set: &Val, others: &[&Val]) -> Option<Fragment> {
         let facts = self.val(set)?;
@@ -154,7 +154,7 @@ impl<'a> Analysis<'a> {
         Some(self.found)
     }
 
-    /// Analyses the actual value of a free local, and binds the local to the result.
+    /// Analyzes the actual value of a free local, and binds the local to the result.
     pub(super) fn assume(&mut self, local: LocalId, val: &Val) -> Option<()> {
         let facts = self.val(val)?;
         self.facts.insert(local, facts);
@@ -297,7 +297,7 @@ impl<'a> Analysis<'a> {
         Some(all)
     }
 
-    /// Analyses a body under binders. Returns the facts of the whole, and the combined facts of the domains.
+    /// Analyzes a body under binders. Returns the facts of the whole, and the combined facts of the domains.
     fn under(&mut self, binders: &[Binder], body: &Expr) -> Option<(Facts, Facts)> {
         let mut n_integers = 0;
         let mut all = Facts::CONSTANT;

@@ -22,7 +22,7 @@
 //! - *If two assignments are `i + 1`-equivalent, any extension of the first by one integer has an
 //!   `i`-equivalent extension of the second.* If the new value is within `D(i)` of an assigned or fixed
 //!   integer, take the value at the same distance from its counterpart. Otherwise it lies in a gap longer
-//!   than `2 D(i) + 1` between two neighbours, or beyond all of them. The corresponding gap in the second
+//!   than `2 D(i) + 1` between two neighbors, or beyond all of them. The corresponding gap in the second
 //!   assignment is also that long, and any integer more than `D(i)` from both of its ends will do.
 //! - By induction, `r`-equivalent assignments give the same truth value at quantifier depth `r`.
 //! - Any two integers above `U + T + D(r)` are `r`-equivalent as assignments, and so are any two below
@@ -303,7 +303,7 @@ impl Run<'_> {
         } else {
             return None;
         };
-        // The only free locals should be those that the sets captured, and they have already been analysed.
+        // The only free locals should be those that the sets captured, and they have already been analyzed.
         if !fragment.free.is_empty() || !fragment.needed.is_empty() {
             return None;
         }

@@ -97,7 +97,7 @@ pub(crate) enum List {
     Vec(Vec<Value>),
     /// An inclusive range of integers.
     Range(i64, i64),
-    /// The subsets of a set of at most [`List::MAX_BITS`] elements.
+    /// The subsets of a set of at most [`MemberList::MAX_BITS`] elements.
     Power(Arc<[Value]>),
 }
 

@@ -78,8 +78,8 @@ impl Run<'_> {
         }
     }
 
-    /// Like `possible`, under an existential quantifier over `others`. A variable with an infinite domain is
-    /// treated as unknown.
+    /// Like `possible_values`, under an existential quantifier over `others`. A variable with an infinite
+    /// domain is treated as unknown.
     fn for_some(&mut self, name: LocalId, others: &[Binder], body: &Expr) -> Option<Vec<Value>> {
         let Some((first, rest)) = others.split_first() else { return self.possible(name, body, true) };
         let vals = match first.domain.as_ref().and_then(|set| self.all_members(set)) {

@@ -9,8 +9,8 @@ use crate::evaluate::{Stuck, Why};
 use crate::show::Names;
 use crate::successors::Stepper;
 
-/// Searches all reachable states, and stops at the first that violates a predicate. The result does not depend on the
-/// number of threads.
+/// Searches all reachable states, and stops at the first that violates a predicate. The result does not
+/// depend on the number of threads.
 pub fn search(task: Task<'_>, symmetry: &Symmetry, limits: Limits<'_>, n_threads: usize) -> Found {
     let converter = Converter::new(Names::new(task.steps.module(), task.instance));
     let bounds = checker::Limits { states: limits.states, depth: limits.depth, ..checker::Limits::default() };

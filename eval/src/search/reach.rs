@@ -57,7 +57,8 @@ pub fn is_reachable(
     let steps = Steps::new(module, behaviour);
     let actions = behaviour.next.iter().map(|(action, _)| action);
     let formulas: Vec<&Expr> = behaviour.init.iter().chain(actions).collect();
-    // Infinite values are not permuted, so with symmetry the search might meet only a permuted copy of such a state.
+    // Infinite values are not permuted, so with symmetry the search might meet only a permuted copy of such a
+    // state.
     let is_finite = state.iter().all(Value::is_finite);
     let symmetry = if is_finite { Symmetry::of(module, instance, &formulas) } else { Symmetry::none() };
     let mut visited = Visited::new(Generator::new(Task::unchecked(&steps, instance), &symmetry));

@@ -8,7 +8,8 @@ use crate::hash::FastHash;
 use crate::successors::Trouble;
 use crate::value::State;
 
-/// The visited states of a search that evaluates typed formulas on them. Expanding them by position is breadth-first.
+/// The visited states of a search that evaluates typed formulas on them. Expanding them by position is
+/// breadth-first.
 #[derive(Debug)]
 pub struct Visited<'m> {
     generator: Generator<'m>,

@@ -41,8 +41,8 @@ const DRAWS: usize = 12;
 /// The maximum nesting depth of a random value for an unconstrained variable.
 const MAX_NESTING: usize = 4;
 
-/// Interprets the actions of a behavior on an instance. It labels steps, and computes the successors that compiled code
-/// cannot; searches use [`crate::compiled::Generator`].
+/// Interprets the actions of a behavior on an instance. It labels steps, and computes the successors that
+/// compiled code cannot; searches use [`crate::compiled::Generator`].
 pub struct Stepper<'m> {
     steps: &'m Steps<'m>,
     evaluator: Evaluator<'m>,

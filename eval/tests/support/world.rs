@@ -43,7 +43,7 @@ pub(crate) fn module(body: &str) -> Module {
     checked.value
 }
 
-/// What the expressions are about. The sort of acceptors has three elements, `None` is a value.
+/// The instance of the tests. The sort of acceptors has three elements, and `None` is of the sort of values.
 pub(crate) const DECLARATIONS: &str = r#"
 CONSTANTS A, V, None, n, Twice(_), Sets
 VARIABLES x, f, msgs, seq, rec
@@ -93,7 +93,7 @@ fn instance(module: &Module, choices: Choices) -> Instance {
     Instance { sizes, constants, integers: -1..=3, choices }
 }
 
-/// The value of an expression in no state, for setting up states.
+/// Evaluates a constant expression, for setting up states.
 fn constant(module: &Module, instance: &Instance, name: &str) -> Value {
     let operator = module.operators.iter().find(|operator| operator.name == name).expect("an operator");
     Evaluator::new(module, instance, Bounds::Strict)
