@@ -1,4 +1,4 @@
-//! The specs with a known mistake: the search finds a counterexample to what each says fails.
+//! Specs with a known bug: the search must refute each obligation that the spec's header lists.
 
 #[path = "common/questions.rs"]
 mod common;
@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use refute::{Budget, Outcome, refute, replay};
 
-/// What the header of a spec says is refuted, as the questions of `common` are named.
+/// The obligations that a spec's header lists as refuted, named like the queries of `common`.
 fn fails(text: &str) -> Vec<String> {
     if text.lines().any(|line| line == "\\* verdict: undecided") {
         return Vec::new();
@@ -27,13 +27,13 @@ fn fails(text: &str) -> Vec<String> {
     names.collect()
 }
 
-/// Searches all that a spec says fails; returns what was not found, and what should not have been.
+/// Runs the search on a spec, and returns the missing and the unexpected counterexamples.
 fn misses(path: &Path) -> Vec<String> {
     let text = std::fs::read_to_string(path).expect("a spec");
     let module = common::module(&path.display().to_string(), &text);
     let questions = common::questions(&module);
     let mut missed = Vec::new();
-    // What steps are to an abstract specification is asked about in `tests/specs.rs`.
+    // Refinement obligations are tested in `tests/specs.rs`.
     let is_refinement = |name: &String| {
         let theorem = module.facts.iter().find(|fact| name.split('.').next() == Some(fact.name.as_str()));
         theorem.is_some_and(|fact| {

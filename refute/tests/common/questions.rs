@@ -44,7 +44,7 @@ pub fn module(name: &str, text: &str) -> Module {
     checked.value
 }
 
-/// A leaf of a goal: `MsgInv2a.1`, and what it says.
+/// A leaf of a goal: its name, such as `MsgInv2a.1`, and its formula.
 pub type Leaf = (String, Expr);
 
 /// The conjuncts of a formula, through operators, `\A` and `=>`.
@@ -98,7 +98,7 @@ fn primed(module: &mut Module, formula: &Expr) -> Expr {
     Expr::new(ExprKind::Apply(id, Vec::new(), Time::Next), Sort::Bool, formula.span)
 }
 
-/// A question by its name: the module that it is about, and what makes it.
+/// A named query, with its module and formulas.
 pub type Asked = (String, Module, Box<dyn Fn(&Module) -> Question<'_>>);
 
 /// All questions that the theorems and lemmas of a module ask, by name: `Invariance.step.MsgInv2a.1`,
