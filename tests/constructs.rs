@@ -1,10 +1,10 @@
-//! The table of the language in `docs/reference.md` tells the truth: each of its rows is a section of a page
-//! in `tests/constructs`, whose example is run.
+//! Runs the examples in `tests/constructs` and checks the table in `docs/reference/constructs.md`, which is
+//! generated from them.
 //!
-//! A page has a `## ` heading for each group of the grammar, and a `### ` heading for each construct, which is
-//! the row's first cell; the example below it makes claims (see [`tests::claims`]). How far the prover goes
-//! with the construct is read off the run: refused with a code, proved about, given sorts, or parsed. With
-//! `INSTA_UPDATE=always` in the environment, which `cargo xtask bless` sets, the table is written anew.
+//! A page has a `## ` heading for each group of constructs and a `### ` heading for each construct, which
+//! becomes a row. The example below the heading states its expected verdicts (see [`tests::claims`]), and
+//! running it gives the status of the construct. With `INSTA_UPDATE=always`, which `cargo xtask bless` sets,
+//! the table is regenerated.
 
 use std::fmt::Write as _;
 
@@ -19,12 +19,12 @@ const END: &str = "<!-- end of constructs -->\n";
 struct Construct {
     group: String,
     title: String,
-    /// What the section says in prose, on one line.
+    /// The prose before the example, joined into one line.
     remark: String,
     example: String,
 }
 
-/// The constructs of all pages, in order.
+/// Reads the constructs of all pages, in order.
 fn constructs() -> Vec<Construct> {
     let mut constructs = Vec::new();
     for (_, path) in files(&root().join("tests/constructs"), "md") {
@@ -51,8 +51,8 @@ fn constructs() -> Vec<Construct> {
     constructs
 }
 
-/// How far the prover goes with a construct.
-fn reach(construct: &Construct) -> String {
+/// The status of a construct: the error codes that reject its example, or the last phase that accepts it.
+fn support_status(construct: &Construct) -> String {
     let refused = claims(&construct.example).refused;
     if !refused.is_empty() {
         let codes: Vec<String> = refused.iter().map(|code| format!("`{code}`")).collect();
@@ -61,31 +61,31 @@ fn reach(construct: &Construct) -> String {
     let run = run(&construct.example, None);
     let theorems = run.proof.iter().flat_map(|proof| &proof.verdicts.theorems);
     if theorems.into_iter().any(|verdict| verdict.standing == Standing::Proved) {
-        return "proved about".to_owned();
+        return "supported".to_owned();
     }
     let has_facts = run.front.typed.is_some_and(|typed| !typed.facts.is_empty());
-    if has_facts { "sorted".to_owned() } else { "parsed".to_owned() }
+    if has_facts { "sort-checked".to_owned() } else { "parsed".to_owned() }
 }
 
-/// The rows of one group after the other.
-fn table(constructs: &[Construct]) -> String {
+/// Renders a Markdown table for each group.
+fn render_tables(constructs: &[Construct]) -> String {
     let mut table = String::new();
     let mut group = "";
     for construct in constructs {
         if construct.group != group {
             group = &construct.group;
-            let _ = writeln!(table, "\n| {group} | How far | |\n| --- | --- | --- |");
+            let _ = writeln!(table, "\n| {group} | Status | Notes |\n| --- | --- | --- |");
         }
         let cell = |text: &str| text.replace('|', "\\|");
         let (title, remark) = (cell(&construct.title), cell(&construct.remark));
-        let _ = writeln!(table, "| {title} | {} | {remark} |", reach(construct));
+        let _ = writeln!(table, "| {title} | {} | {remark} |", support_status(construct));
     }
     table.push('\n');
     table
 }
 
 #[test]
-fn examples_do_what_they_claim() {
+fn examples_have_their_expected_verdicts() {
     let report: Vec<String> = constructs()
         .iter()
         .flat_map(|construct| {
@@ -98,14 +98,14 @@ fn examples_do_what_they_claim() {
 
 #[test]
 fn the_table_is_up_to_date() {
-    let path = root().join("docs/reference.md");
+    let path = root().join("docs/reference/constructs.md");
     let page = text(&path);
-    let (before, rest) = page.split_once(BEGIN).expect("the table's begin");
-    let (written, after) = rest.split_once(END).expect("the table's end");
-    let table = table(&constructs());
+    let (before, rest) = page.split_once(BEGIN).expect("the start marker");
+    let (written, after) = rest.split_once(END).expect("the end marker");
+    let table = render_tables(&constructs());
     if std::env::var("INSTA_UPDATE").is_ok_and(|wish| wish == "always") {
         std::fs::write(&path, format!("{before}{BEGIN}{table}{END}{after}")).expect("a writable page");
     } else {
-        assert_eq!(written, table, "`cargo xtask bless` writes the table of docs/reference.md anew");
+        assert_eq!(written, table, "run `cargo xtask bless` to update docs/reference/constructs.md");
     }
 }

@@ -1,4 +1,5 @@
-//! The tables in `docs/reference.md` of how files may be saved and what may be written tell the truth: each row is run.
+//! Runs each row of the tables in `docs/reference/source-files.md` and `docs/reference/sany.md`: encodings,
+//! pasted text, and differences from the standard parser.
 
 use std::collections::BTreeMap;
 
@@ -8,9 +9,9 @@ use lang::diag::Severity;
 use lang::print;
 use tests::{read, root, text};
 
-/// The rows of a table, each the texts of its cells.
-fn rows(name: &str) -> Vec<Vec<String>> {
-    let page = text(&root().join("docs/reference.md"));
+/// The cells of each row of the table that is marked `name` on a page of the reference.
+fn rows(page: &str, name: &str) -> Vec<Vec<String>> {
+    let page = text(&root().join("docs/reference").join(page));
     let table = page.split(&format!("<!-- {name}: ")).nth(1).expect("the table");
     let table = table.split(&format!("<!-- end of {name} -->")).next().expect("its end");
     let rows = table.lines().filter(|line| line.starts_with('|')).skip(2);
@@ -21,30 +22,30 @@ fn rows(name: &str) -> Vec<Vec<String>> {
     rows.map(cells).collect()
 }
 
-/// What a row says in code.
+/// The first code span of a cell.
 fn code(cell: &str) -> &str {
     cell.split('`').nth(1).unwrap_or_default()
 }
 
 fn load(bytes: Vec<u8>) -> Loaded {
     let text = Text { name: "M.tla".to_owned(), bytes };
-    load_from(text, &BTreeMap::new()).expect("texts that are at hand")
+    load_from(text, &BTreeMap::new()).expect("an in-memory source")
 }
 
-/// The codes of what is said of a text, and what there is to try.
-fn said(loaded: &Loaded) -> (Vec<&'static str>, Vec<String>) {
+/// The codes and the help messages of the diagnostics.
+fn codes_and_helps(loaded: &Loaded) -> (Vec<&'static str>, Vec<String>) {
     let found = &loaded.diagnostics;
     (found.iter().map(|it| it.code.0).collect(), found.iter().filter_map(|it| it.help.clone()).collect())
 }
 
-/// A module copied with what stands before its lines; a number grows.
+/// Prefixes each line of a module with `first`, or with its line number if `first` is `"1 "`.
 fn copied(module: &str, first: &str) -> Vec<u8> {
     let margin = |at: usize| if first == "1 " { format!("{} ", at + 1) } else { first.to_owned() };
     module.lines().enumerate().flat_map(|(at, line)| format!("{}{line}\n", margin(at)).into_bytes()).collect()
 }
 
 #[test]
-fn files_are_read_however_they_were_saved() {
+fn files_are_decoded_as_documented() {
     let module = "---- MODULE M ----\n\\* Caf\u{e9}\nA == \"\u{e9}\"\nB == /\\ TRUE \\* \u{e9}\n     /\\ FALSE\n====\n";
     let units: Vec<u16> = module.encode_utf16().collect();
     let little: Vec<u8> = units.iter().flat_map(|unit| unit.to_le_bytes()).collect();
@@ -56,36 +57,36 @@ fn files_are_read_however_they_were_saved() {
     let ends = |end: &str| module.replace('\n', end).into_bytes();
     let samples = BTreeMap::from([
         ("UTF-8", vec![module.as_bytes().to_vec()]),
-        ("UTF-8 with a mark", vec![marked(b"\xEF\xBB\xBF", module.as_bytes())]),
+        ("UTF-8 with a byte order mark", vec![marked(b"\xEF\xBB\xBF", module.as_bytes())]),
         (
-            "UTF-16, little or big end first, with a mark",
+            "UTF-16, little- or big-endian, with a byte order mark",
             vec![marked(b"\xFF\xFE", &little), marked(b"\xFE\xFF", &big)],
         ),
-        ("UTF-16 without a mark", vec![little, big]),
+        ("UTF-16 without a byte order mark", vec![little, big]),
         ("Latin-1", vec![latin]),
         ("Windows-1252", vec![windows]),
         (
-            "lines that end with line feeds, carriage returns, both, or a mixture",
+            "LF, CR, CRLF or mixed line endings",
             vec![ends("\n"), ends("\r"), ends("\r\n"), mixed.into_bytes()],
         ),
         (
             "a copy with line numbers, or with `>` or `+` before each line",
             ["1 ", "> ", "+"].map(|first| copied(module, first)).to_vec(),
         ),
-        ("no text", vec![b"\x7fELF\0\0\0\x01".to_vec()]),
+        ("binary data", vec![b"\x7fELF\0\0\0\x01".to_vec()]),
     ]);
     let expected = print::module(&load(module.as_bytes().to_vec()).root);
-    let rows = rows("encodings");
+    let rows = rows("source-files.md", "encodings");
     assert_eq!(rows.len(), samples.len());
     for row in rows {
         let [saved, taken, remark] = row.as_slice() else { panic!("{row:?}") };
         for bytes in &samples[saved.as_str()] {
             let loaded = load(bytes.clone());
-            let (codes, _) = said(&loaded);
+            let (codes, _) = codes_and_helps(&loaded);
             let remarks: Vec<&str> = Some(code(remark)).filter(|code| !code.is_empty()).into_iter().collect();
             assert_eq!(codes, remarks, "{saved}");
             assert_eq!(print::module(&loaded.root) == expected, taken != "nothing", "{saved}");
-            if taken != "it is" && !remarks.is_empty() && taken != "nothing" {
+            if taken != "written" && !remarks.is_empty() && taken != "nothing" {
                 let name = taken.split(',').next().unwrap();
                 assert!(loaded.diagnostics[0].message.ends_with(&format!("read as {name}")), "{saved}");
             }
@@ -93,17 +94,17 @@ fn files_are_read_however_they_were_saved() {
     }
 }
 
-/// A module with one definition.
+/// Loads a module whose only definition has this body.
 fn defining(body: &str) -> Loaded {
     load(format!("---- MODULE M ----\nA == {body}\n====\n").into_bytes())
 }
 
 #[test]
-fn what_is_written_in_other_ways_is_read_or_told() {
-    for row in rows("forms") {
+fn other_notations_are_accepted_or_diagnosed() {
+    for row in rows("source-files.md", "forms") {
         let [written, meant, remark] = row.as_slice() else { panic!("{row:?}") };
         let loaded = defining(code(written));
-        let (codes, helps) = said(&loaded);
+        let (codes, helps) = codes_and_helps(&loaded);
         if remark.is_empty() {
             assert_eq!(codes, [""; 0], "{written}");
         } else {
@@ -121,21 +122,21 @@ fn what_is_written_in_other_ways_is_read_or_told() {
     }
 }
 
-/// Words that begin declarations, and no expression.
+/// Tokens that begin a declaration and cannot begin an expression.
 const DECLARING: [&str; 5] = ["----", "EXTENDS", "VARIABLE", "THEOREM", "ASSUME"];
 
 #[test]
-fn the_standard_parser_differs_where_it_is_said() {
-    for row in rows("differences") {
+fn the_parser_differs_from_sany_as_documented() {
+    for row in rows("sany.md", "differences") {
         let text = code(&row[0]);
         let is_whole = DECLARING.iter().any(|word| text.starts_with(word)) || text.contains(" == ");
-        let is_refused = if is_whole {
+        let is_rejected = if is_whole {
             read("M.tla", &format!("---- MODULE M ----\n{text}\n====\n"), &[]).has_errors()
         } else {
-            // An expression, of names that nobody declares.
+            // An expression with undeclared names, so only syntax errors count.
             defining(text).diagnostics.iter().any(|found| found.severity == Severity::Error)
         };
-        assert_eq!(if is_refused { "refused" } else { "taken" }, row[1], "{}", row[0]);
+        assert_eq!(if is_rejected { "rejected" } else { "accepted" }, row[1], "{}", row[0]);
         assert_ne!(row[1], row[2], "{}", row[0]);
     }
 }
