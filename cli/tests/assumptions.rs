@@ -1,5 +1,5 @@
-//! Implicit assumptions: consistency with the module, `--strict`, pasting, and each output format. Also the conjuncts of
-//! assumptions that are left out, and axioms that make a set empty.
+//! Tests of implicit assumptions: consistency with the module, `--strict`, pasting them into the module, and
+//! each output format. Also covers ignored conjuncts of assumptions, and axioms that force a set to be empty.
 #![allow(clippy::unwrap_used, reason = "test helpers fail by panicking")]
 
 use std::path::{Path, PathBuf};
@@ -26,7 +26,7 @@ fn expect(folder: &Path, body: &str, options: &[&str], code: i32, excerpt: &str)
     let (found, text) = prove(folder, body, options);
     assert!(
         found == code && text.contains(excerpt),
-        "expected {code} and `{excerpt}` of\n{body}\n{found}: {text}"
+        "expected {code} and `{excerpt}` for\n{body}\n{found}: {text}"
     );
 }
 
@@ -71,7 +71,7 @@ fn finiteness_is_not_assumed_of_a_set_that_may_have_to_be_infinite() {
         r"ASSUME Nat \subseteq Name /\ Cardinality(Name) >= 0",
         r"ASSUME Name = Seq({1}) /\ Cardinality(Name) >= 0",
         "ASSUME f \\in [Nat -> Name]\nASSUME \\A i, j \\in Nat : f[i] = f[j] => i = j",
-        // This one has no sorts, and is left out.
+        // This assumption is ill-sorted, so it is ignored.
         r"ASSUME Name = STRING \cup {1}",
     ] {
         let (code, text) = prove(&folder, &counting(assumption), NO_SEARCH);
@@ -132,7 +132,8 @@ fn sorts_that_assumptions_and_extended_modules_need_are_listed() {
     expect(&folder, "Base\nTHEOREM 1 = 1", NO_SEARCH, 0, r"added `ASSUME N \in Int` for `Inner`");
 }
 
-/// Expects that a module is proved only with assumptions, and strictly once those that `--strict` shows are pasted.
+/// Asserts that a module needs implicit assumptions, and that it is proved with `--strict` once the reported
+/// assumptions are pasted into it.
 #[track_caller]
 fn expect_pasting_works(folder: &Path, body: &str) {
     let json = |options: &[&str]| {
@@ -169,7 +170,7 @@ fn pasted_assumptions_make_a_strict_proof() {
         r"<<1, F>> = c \/ 1 = 1",
         r"G(1) + 0 = G(1)",
     ] {
-        // The usual names of bound variables are taken.
+        // The constants occupy the default names of bound variables.
         let declarations = "Integers\nCONSTANT c, F, G(_), x, y, i, x1\nVARIABLE v";
         expect_pasting_works(&folder, &format!("{declarations}\nTHEOREM T == {theorem}"));
     }
@@ -194,7 +195,7 @@ VARIABLE owner
 Spec == owner = Nil /\ [][\E s \in Server : owner' = IF owner = Nil THEN s ELSE Nil]_owner
 Free == owner \in Server => owner # Nil";
     expect_pasting_works(&folder, module);
-    // A cached proof with the assumption is not taken for one without, nor the reverse.
+    // A cached proof that uses the assumption must not be reused by a strict run, nor the reverse.
     let cache = folder.join("cache");
     let cached = ["--cache", "rw", "--cache-dir", cache.to_str().unwrap()];
     for _ in 0..2 {
@@ -212,7 +213,8 @@ Free == owner \in Server => owner # Nil";
 #[test]
 fn strict_blocks_only_dependent_theorems_and_is_saved() {
     let folder = folder("saved");
-    let module = "Integers\nCONSTANT N, P, F(_)\nASSUME A == P \\in Nat\nASSUME B == \\A n \\in Int : F(n) \\in Nat\n\
+    let module = "Integers\nCONSTANT N, P, F(_)\nASSUME A == P \\in Nat\n\
+                  ASSUME B == \\A n \\in Int : F(n) \\in Nat\n\
                   LEMMA Needs == N + 0 = N\nLEMMA Free == P >= 0";
     let saved = folder.join("run");
     let saved = saved.to_str().unwrap();
@@ -261,9 +263,9 @@ fn only_the_unusable_conjuncts_of_an_assumption_are_left_out() {
             expect(&folder, &format!("{head}\n{}", theorem(2)), &[], 3, "does not refute the theorem");
         }
     }
-    // The theorem is true, but only by the conjunct that is left out.
+    // The theorem is true, but only because of the ignored conjunct.
     let needed = "Integers\nCONSTANT N\nASSUME N \\in Nat\nASSUME N > 1 \\/ {N, \"none\"} = {}";
-    expect(&folder, &format!("{needed}\n{}", theorem(1)), &[], 3, "is left out");
+    expect(&folder, &format!("{needed}\n{}", theorem(1)), &[], 3, "is ignored");
     expect(&folder, &format!("Integers\nCONSTANT N\nASSUME N \\in Nat\n{}", theorem(1)), &[], 1, "REFUTED");
 }
 

@@ -1,9 +1,9 @@
-//! `paxprove baseline` as a program: files, streams and exit codes.
+//! End-to-end tests of `paxprove baseline`: files, output streams and exit codes.
 
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
-/// A lemma by induction, one by Z3, and an invariant of two conjuncts.
+/// An inductive invariant with two conjuncts, and a second invariant that follows from it.
 const SOUND: &str = "---- MODULE Example ----
 EXTENDS Integers
 VARIABLES up, down
@@ -20,7 +20,7 @@ THEOREM Consistent == Spec => [](up - down >= 0)
 ====
 ";
 
-/// The code, standard output, and standard error.
+/// Runs paxprove and returns the exit code, standard output and standard error.
 fn paxprove(args: &[&str]) -> (i32, String, String) {
     let mut command = Command::new(env!("CARGO_BIN_EXE_paxprove"));
     let output = command
@@ -30,10 +30,10 @@ fn paxprove(args: &[&str]) -> (i32, String, String) {
         .output()
         .expect("the program runs");
     let text = |bytes: Vec<u8>| String::from_utf8(bytes).expect("text");
-    (output.status.code().expect("it ends by itself"), text(output.stdout), text(output.stderr))
+    (output.status.code().expect("an exit code"), text(output.stdout), text(output.stderr))
 }
 
-/// A module in a folder of its own, without a baseline.
+/// Writes a module into a fresh directory, which has no baseline.
 fn module(name: &str, text: &str) -> PathBuf {
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("baseline").join(name);
     let _ = std::fs::remove_dir_all(&folder);
@@ -58,11 +58,11 @@ fn what_is_written_is_what_a_check_finds() {
     assert!(written.starts_with("paxprove-baseline 1\n"), "{written}");
     assert!(written.contains("\ntheorem Consistent by implied\n"), "{written}");
     let folder = file.parent().expect("a folder").display().to_string();
-    assert!(!written.contains(&folder), "no paths: {written}");
+    assert!(!written.contains(&folder), "a baseline should contain no paths: {written}");
     let (code, text, _) = of("check", &file, &[]);
     assert_eq!(code, 0, "{text}");
     assert!(text.contains("AS RECORDED: "), "{text}");
-    // The same again: nothing in it depends on the run.
+    // A baseline is deterministic: writing it again gives the same file.
     assert_eq!(of("write", &file, &[]).0, 0);
     assert_eq!(std::fs::read_to_string(file.with_extension("baseline")).expect("a baseline"), written);
 }
@@ -75,11 +75,11 @@ fn what_is_gone_fails_a_check_and_is_shown_by_a_diff() {
     std::fs::write(&file, other).expect("a module");
     let (code, text, _) = of("check", &file, &[]);
     assert_eq!(code, 6, "{text}");
-    assert!(text.contains("error: gone: `Consistent`"), "{text}");
+    assert!(text.contains("error: missing: `Consistent`"), "{text}");
     assert!(text.contains("paxprove baseline write"), "{text}");
     let (code, text, _) = of("diff", &file, &[]);
     assert_eq!(code, 0, "{text}");
-    assert!(text.contains("error: gone: `Consistent`"), "{text}");
+    assert!(text.contains("error: missing: `Consistent`"), "{text}");
     let (code, text, _) = of("check", &file, &["--format", "json"]);
     assert_eq!(code, 6, "{text}");
     let report: serde_json::Value = serde_json::from_str(&text).expect("JSON");
@@ -96,7 +96,7 @@ fn only_what_is_proved_is_recorded() {
     assert_eq!(code, 3, "{text}");
     assert!(text.contains("NOT WRITTEN: "), "{text}");
     assert!(!file.with_extension("baseline").exists());
-    // What fails outranks what costs.
+    // The exit code of a refuted theorem takes precedence over that of a regression.
     let file = module("fails", SOUND);
     assert_eq!(of("write", &file, &[]).0, 0);
     std::fs::write(&file, SOUND.replace("down < up /\\", "")).expect("a module");
@@ -115,9 +115,9 @@ fn a_missing_or_broken_baseline_is_an_error_of_usage() {
     let written = std::fs::read_to_string(&path).expect("a baseline");
     for (from, to, part) in [
         ("baseline 1", "baseline 7", "line 1: format 7 is newer"),
-        ("\ntheorem", "\n<<<<<<< ours\ntheorem", "a conflict of a merge"),
-        ("\nend\n", "\n", "was cut short"),
-        ("rewriting", "magic", "`magic` closes nothing"),
+        ("\ntheorem", "\n<<<<<<< ours\ntheorem", "unresolved merge conflict"),
+        ("\nend\n", "\n", "the file is truncated"),
+        ("rewriting", "magic", "unknown proof method `magic`"),
     ] {
         std::fs::write(&path, written.replacen(from, to, 1)).expect("a baseline");
         let (code, text, _) = of("check", &file, &[]);
@@ -137,9 +137,9 @@ fn a_baseline_may_be_elsewhere_and_says_with_which_budget() {
     assert!(!file.with_extension("baseline").exists());
     let (code, text, _) = of("check", &file, &["--baseline", &path]);
     assert_eq!(code, 0, "{text}");
-    assert!(text.contains(" 0 with another"), "the recorded budget is taken: {text}");
+    assert!(text.contains(", 0 changed"), "the recorded budget should be used: {text}");
     let file = file.display().to_string();
     let (code, _, error) = paxprove(&["baseline", "check", &file, &file, "--baseline", &path]);
     assert_eq!(code, 2, "{error}");
-    assert!(error.contains("`--baseline` names one file"), "{error}");
+    assert!(error.contains("`--baseline` requires a single module"), "{error}");
 }

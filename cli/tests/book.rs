@@ -1,11 +1,11 @@
-//! The book tells the truth: each command in it is run, and prints the lines that stand below it, in order.
+//! Runs each command of the tutorial and checks that it prints the lines shown below it, in order.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::sync::LazyLock;
 
-/// A command of the book with the lines that it should print.
+/// A command of the tutorial with the lines that it should print.
 struct Example {
     args: Vec<String>,
     lines: Vec<String>,
@@ -15,8 +15,8 @@ fn root() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("..")
 }
 
-/// An indented line that begins with the program's name is a command; the next block of text is what it
-/// prints. A line that ends in `…` is the beginning of one.
+/// Extracts the examples of a chapter. An indented line that begins with `paxprove` is a command, and the
+/// fenced blocks after it are its output. An output line that ends in `…` matches as a prefix.
 fn examples(chapter: &str) -> Vec<Example> {
     let mut found: Vec<Example> = Vec::new();
     let mut is_inside = false;
@@ -24,7 +24,7 @@ fn examples(chapter: &str) -> Vec<Example> {
         if line.starts_with("```") {
             is_inside = !is_inside;
         } else if is_inside {
-            let example = found.last_mut().expect("a command stands above its output");
+            let example = found.last_mut().expect("a command precedes its output");
             example.lines.push(line.to_owned());
         } else if let Some(args) = line.strip_prefix("    paxprove ") {
             let args = args.split_whitespace().map(|arg| arg.trim_matches('\'').to_owned()).collect();
@@ -96,7 +96,7 @@ fn runs(chapter: &str) {
     }
 }
 
-/// Where answers are kept, so that what several chapters prove is proved once; empty at first.
+/// An initially empty cache for all chapters, so that a module that several of them use is proved once.
 static ANSWERS: LazyLock<PathBuf> = LazyLock::new(|| {
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("book");
     let _ = std::fs::remove_dir_all(&folder);

@@ -1,4 +1,4 @@
-//! Specs with a known mistake whose header names a run: the command finds it, from an initial state on.
+//! Tests that paxprove finds a trace to the known bug in the specs of `specs/broken`.
 
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
@@ -21,7 +21,7 @@ fn paxprove(args: &[&str]) -> Output {
     command.output().expect("the program runs")
 }
 
-/// The commands that headers name, `\* run: paxprove ...`, as their arguments.
+/// Returns the arguments of each `\* run: paxprove ...` command in the header of a spec.
 fn runs(text: &str) -> impl Iterator<Item = Vec<&str>> {
     let lines = text.lines().filter_map(|line| line.strip_prefix("\\* run: paxprove "));
     lines.map(|line| line.split_whitespace().collect())
@@ -35,11 +35,11 @@ fn the_runs_that_headers_name_are_found() {
         for mut args in runs(&text) {
             let name = path.file_name().and_then(|name| name.to_str()).expect("a name");
             assert!(args[1].ends_with(name), "{name}: its header runs another spec");
-            // Far more than it takes: only the search should end it.
+            // A generous limit, so that the search never times out.
             args.extend(["--timeout", "600"]);
             let output = paxprove(&args);
             let report = String::from_utf8(output.stdout).expect("text");
-            // Violated is what the evaluator has confirmed, step by step.
+            // `VIOLATED` means that the evaluator has confirmed every step of the trace.
             assert_eq!(output.status.code(), Some(1), "{name}:\n{report}");
             assert!(report.contains("\nVIOLATED: "), "{name}:\n{report}");
             found += 1;
@@ -48,7 +48,7 @@ fn the_runs_that_headers_name_are_found() {
     assert!(found >= 3, "{found}");
 }
 
-/// After how many steps a search finds a violation.
+/// Returns the number of steps to the violation that a search finds, if it finds a confirmed one.
 fn steps(path: &Path, search: &[&str]) -> Option<usize> {
     let path = path.display().to_string();
     let mut args = vec!["simulate", &path, "-I", "specs", "--integers", "0..1"];
@@ -66,7 +66,7 @@ fn a_solver_finds_what_a_search_finds_and_no_later() {
     const DEPTH: usize = 7;
     let mut compared = 0;
     for path in specs() {
-        // Where a search for a counterexample is known to lead nowhere, it would only take long.
+        // Skip specs on which counterexample search is known to find nothing, since they only cost time.
         let text = std::fs::read_to_string(&path).expect("a spec");
         if text.contains("\n\\* verdict: undecided") {
             continue;
@@ -74,8 +74,8 @@ fn a_solver_finds_what_a_search_finds_and_no_later() {
         if let Some(expected) = steps(&path, &["--max-states", "20000", "--depth", "7"]) {
             assert!(expected <= DEPTH);
             let unrolled = steps(&path, &["--unroll", "7"]);
-            // Known limits: of a sum over a set, and of a function on all numbers, the solver proposes nothing that is
-            // confirmed.
+            // Known limitations: with a sum over a set, or a function on all numbers, the solver proposes no
+            // trace that the evaluator confirms.
             let limits = ["transfer_account_at_least_once.pax", "sraft_early_reconfig.pax"];
             if limits.iter().any(|name| path.ends_with(name)) {
                 assert_eq!(unrolled, None, "{}", path.display());

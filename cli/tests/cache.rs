@@ -1,4 +1,4 @@
-//! Answers that are kept between runs, and shards of a proof: what only the program itself can show.
+//! End-to-end tests of the solver result cache and of sharded proofs.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -12,7 +12,7 @@ use engine::saved::Saved;
 #[path = "cache/shared.rs"]
 mod shared;
 
-/// Three lemmas that the solver proves, one after the other.
+/// Three consecutive lemmas that need the solver.
 const SOUND: &str = "---- MODULE Example ----
 EXTENDS Integers
 CONSTANTS M, N
@@ -23,12 +23,12 @@ LEMMA Three == M + N > 25
 ====
 ";
 
-/// A folder of its own for a test, with a module and a place for answers.
+/// The working directory of one test, with a module and a cache.
 struct Place {
     folder: PathBuf,
 }
 
-/// How a run ended.
+/// The exit code and output of a run.
 #[derive(Debug)]
 struct Ended {
     code: i32,
@@ -39,14 +39,14 @@ struct Ended {
 impl Ended {
     fn of(output: &Output) -> Self {
         let text = |bytes: &[u8]| String::from_utf8(bytes.to_vec()).expect("text");
-        let code = output.status.code().expect("it ends by itself");
+        let code = output.status.code().expect("an exit code");
         Self { code, out: text(&output.stdout), err: text(&output.stderr) }
     }
 
-    /// How many answers were kept from before, and how many come from the solver.
+    /// Returns the number of cache hits and the number of queries solved.
     fn counts(&self) -> (usize, usize) {
-        let line = self.err.lines().find_map(|line| line.strip_prefix("answers: ")).expect("counts");
-        let (kept, solved) = line.split_once(" from before, ").expect("counts");
+        let line = self.err.lines().find_map(|line| line.strip_prefix("solver results: ")).expect("counts");
+        let (kept, solved) = line.split_once(" cached, ").expect("counts");
         let solved = solved.split_once(" solved").expect("counts").0;
         (kept.parse().expect("a number"), solved.parse().expect("a number"))
     }
@@ -89,18 +89,18 @@ impl Place {
         self.run(&all)
     }
 
-    /// Forgets what modules came to as a whole, so that each answer is looked at.
+    /// Removes the cached results of whole modules, so that the next run looks up each query.
     fn forget_modules(&self) {
-        fs::remove_dir_all(self.answers().path().join("m")).expect("modules are remembered");
+        fs::remove_dir_all(self.answers().path().join("m")).expect("module results are cached");
     }
 
-    /// The files of all answers.
+    /// Lists the files of all cached solver results.
     fn files(&self) -> Vec<PathBuf> {
         files(&self.answers())
     }
 }
 
-/// The files of all answers in a folder, in the order of their names.
+/// Lists the files of all solver results in a cache, sorted by name.
 fn files(folder: &Folder) -> Vec<PathBuf> {
     let list = |folder: &Path| -> Vec<PathBuf> {
         fs::read_dir(folder).into_iter().flatten().flatten().map(|entry| entry.path()).collect()
@@ -111,7 +111,7 @@ fn files(folder: &Folder) -> Vec<PathBuf> {
     files
 }
 
-/// A report without its times.
+/// Replaces each duration in a text report with `TIME`.
 fn timeless(text: &str) -> String {
     let is_time = |word: &str| word.parse::<f64>().is_ok();
     let line = |line: &str| {
@@ -139,9 +139,9 @@ fn an_edit_concerns_what_it_changes() {
     let place = Place::new("edit");
     let (_, all) = place.prove(&[]).counts();
     place.module(&SOUND.replace("M + N > 25", "M + N > 26"));
-    assert_eq!(place.prove(&[]).counts(), (all - 1, 1), "no lemma follows that could use it");
+    assert_eq!(place.prove(&[]).counts(), (all - 1, 1), "no later lemma can depend on the edited one");
     place.module(&SOUND.replace("LEMMA One", "\\* Comment.\nLEMMA Uno"));
-    assert_eq!(place.prove(&[]).counts(), (all, 0), "names and comments are not part of a question");
+    assert_eq!(place.prove(&[]).counts(), (all, 0), "names and comments are not part of the cache key");
 }
 
 #[test]
@@ -159,7 +159,7 @@ fn what_is_undecided_is_not_kept() {
     let first = place.prove(&["--rlimit", "1", "--only", "One"]);
     assert_eq!(first.code, 3, "{first:?}");
     let (_, solved) = place.prove(&["--rlimit", "1", "--only", "One"]).counts();
-    assert_eq!(solved, 1, "the lemma, but not the check that the assumptions hold together");
+    assert_eq!(solved, 1, "the lemma is solved again, but the vacuity check is cached");
     assert_eq!(n_before, 0);
 }
 
@@ -167,13 +167,13 @@ fn what_is_undecided_is_not_kept() {
 fn modes_do_what_they_say() {
     let place = Place::new("modes");
     let off = place.prove(&["--cache", "off"]);
-    assert!(off.code == 0 && !off.err.contains("answers:"), "{off:?}");
+    assert!(off.code == 0 && !off.err.contains("solver results:"), "{off:?}");
     let read = place.prove(&["--cache", "read"]);
     assert_eq!((read.code, read.counts().0), (0, 0));
-    assert_eq!(place.files().len(), 0, "nothing was to be kept");
+    assert_eq!(place.files().len(), 0, "`--cache read` should write nothing");
     let enforced = place.prove(&["--cache", "enforce"]);
     assert_eq!(enforced.code, 3, "{enforced:?}");
-    assert!(enforced.out.contains("no answer was kept"), "{enforced:?}");
+    assert!(enforced.out.contains("the result is not cached"), "{enforced:?}");
     assert_eq!(place.prove(&[]).code, 0);
     let n_files = place.files().len();
     let enforced = place.prove(&["--cache", "enforce"]);
@@ -197,10 +197,10 @@ fn damage_is_ignored_reported_and_repaired() {
     fs::copy(&files[3], &files[2]).expect("a file");
     place.forget_modules();
     let stats = place.run(&["cache", "stats"]);
-    assert_eq!(stats.out.lines().filter(|line| line.starts_with("damaged: ")).count(), 3, "{stats:?}");
+    assert_eq!(stats.out.lines().filter(|line| line.starts_with("corrupt: ")).count(), 3, "{stats:?}");
     let run = place.prove(&[]);
     assert_eq!((run.code, run.counts().1), (0, 3), "{run:?}");
-    assert!(run.err.contains("warning: ignored what is damaged in the cache (3)"), "{run:?}");
+    assert!(run.err.contains("warning: ignored corrupt cache entries (3)"), "{run:?}");
     let run = place.prove(&[]);
     assert_eq!((run.code, run.counts().1), (0, 0), "{run:?}");
     assert!(!run.err.contains("warning"), "{run:?}");
@@ -212,7 +212,7 @@ fn a_place_where_nothing_can_be_kept_costs_a_warning() {
     fs::write(place.folder.join("answers"), "a file, not a folder").expect("a file");
     let run = place.prove(&[]);
     assert_eq!(run.code, 0, "{run:?}");
-    assert!(run.err.contains("warning: answers could not be kept"), "{run:?}");
+    assert!(run.err.contains("warning: cannot write to the cache"), "{run:?}");
 }
 
 #[test]
@@ -224,14 +224,14 @@ fn verifying_finds_answers_that_are_not_the_solvers() {
     let saved = Saved::read(&place.folder.join("run")).expect("a run");
     let mut n_forged = 0;
     for entry in saved.answers.into_iter().filter(|entry| !matches!(entry.answer, Answer::Proved { .. })) {
-        place.answers().keep(&Entry { answer: Answer::Proved { core: vec![0] }, ..entry }).expect("kept");
+        place.answers().keep(&Entry { answer: Answer::Proved { core: vec![0] }, ..entry }).expect("a writable cache");
         n_forged += 1;
     }
     assert!(n_forged > 0);
     let run = place.prove(&["--cache", "verify", "--cache-sample", "100", "--bug-dir", "bugs"]);
     assert_eq!(run.code, 70, "{run:?}");
     assert!(
-        run.out.contains("the cache says that it is proved, the solver that it is not proved"),
+        run.out.contains("the cache reports it as proved, but the solver reports it as not proved"),
         "{run:?}"
     );
 }
@@ -251,11 +251,11 @@ fn answers_are_carried_and_removed() {
     place.prove(&[]);
     let n_answers = place.files().len();
     let exported = place.run(&["cache", "export", "archive"]);
-    assert!(exported.out.starts_with(&format!("wrote {n_answers} answers")), "{exported:?}");
+    assert!(exported.out.starts_with(&format!("exported {n_answers} results")), "{exported:?}");
     let swept = place.run(&["cache", "gc", "--max-size", "0"]);
     assert_eq!((swept.code, place.files().len()), (0, 0), "{swept:?}");
     let imported = place.run(&["cache", "import", "archive"]);
-    assert!(imported.out.starts_with(&format!("took over {n_answers} answers")), "{imported:?}");
+    assert!(imported.out.starts_with(&format!("imported {n_answers} results")), "{imported:?}");
     assert_eq!(place.prove(&["--cache", "enforce"]).code, 0);
     assert_eq!(place.run(&["cache", "import", "Example.pax"]).code, 2);
 }
@@ -269,7 +269,7 @@ fn cores_are_tried_first_where_something_changed() {
     assert_eq!(run.code, 0, "{run:?}");
     let saved = Saved::read(&place.folder.join("run")).expect("a run");
     assert!(saved.answers.iter().any(|entry| entry.had_hint), "{saved:?}");
-    assert_eq!(place.prove(&["--cache", "enforce"]).code, 0, "what a core proved is kept like all else");
+    assert_eq!(place.prove(&["--cache", "enforce"]).code, 0, "proofs from core hints are cached too");
 }
 
 #[test]
@@ -291,7 +291,7 @@ fn shards_put_together_are_the_whole() {
     let all = ["merge", "run1", "run2", "run3", "run4", "--require-complete", "-v"];
     let merged = place.run(&all);
     assert_eq!((merged.code, timeless(&merged.out)), (0, timeless(&whole.out)));
-    assert_eq!(merged.counts().1, 0, "nothing is solved again");
+    assert_eq!(merged.counts().1, 0, "`merge` should solve nothing");
     let merged: Vec<&str> = all.into_iter().chain(["--format", "json"]).collect();
     assert_eq!(without_times(&place.run(&merged).out), without_times(&json.out));
 
@@ -299,16 +299,16 @@ fn shards_put_together_are_the_whole() {
     assert!(part.code == 0 && part.out.contains("PARTIAL"), "{part:?}");
     let missing = place.run(&["merge", "run1", "run3", "run4", "--require-complete"]);
     assert_eq!(missing.code, 3, "{missing:?}");
-    assert!(missing.err.contains("missing of 4 shards: 2"), "{missing:?}");
+    assert!(missing.err.contains("missing shards (of 4): 2"), "{missing:?}");
 
     assert_eq!(place.run(&["merge", "run1", "run1"]).code, 2);
     assert_eq!(place.run(&["merge", "Example.pax"]).code, 2);
     place.module(&SOUND.replace("N + 1", "N + 2"));
     let changed = place.run(&["merge", "run1", "run2", "run3", "run4"]);
-    assert!(changed.code == 2 && changed.err.contains("is not what these runs are about"), "{changed:?}");
+    assert!(changed.code == 2 && changed.err.contains("has changed since these runs"), "{changed:?}");
 }
 
-/// A report for programs without what depends on the run.
+/// Parses a JSON report and removes its time and memory measurements.
 fn without_times(text: &str) -> serde_json::Value {
     fn strip(value: &mut serde_json::Value) {
         use serde_json::Value;

@@ -1,4 +1,4 @@
-//! What only the program itself can show: arguments, streams, exit codes, solver processes.
+//! End-to-end tests of the executable: arguments, output streams, exit codes and solver processes.
 
 use std::path::Path;
 use std::process::{Command, Stdio};
@@ -66,7 +66,7 @@ fn the_short_form_has_no_times() {
     assert_eq!(code, 1, "{text}");
     let file = Path::new(env!("CARGO_TARGET_TMPDIR")).join("short/Example.pax");
     let expected = format!(
-        "{0}:5:19: error[not-implied]: `Positive.1` is refuted: does not follow from what is known\n\
+        "{0}:5:19: error[not-implied]: `Positive.1` is refuted: does not follow from the hypotheses\n\
          {0}: REFUTED: 1 of 2 theorems proved\n",
         file.display()
     );
@@ -87,7 +87,7 @@ fn json_says_what_was_looked_at() {
         assert_eq!(report["solver"]["name"], "Z3");
         assert!(report["modules"][0]["wall_ms"]["solve"].is_number());
         assert!(report["peak_memory_kb"]["process"].is_number());
-        // A solver takes a few megabytes at least, wherever the system tells.
+        // If the system reports a solver's memory use, it is at least a few megabytes.
         assert!(report["peak_memory_kb"]["worker"].as_u64().is_none_or(|memory| memory > 1_000));
     }
 }
@@ -109,7 +109,7 @@ fn a_report_is_one_page() {
         assert!(written.contains(verdict) && written.contains("id=\"Apart.1\""));
     }
     let file = module("page-lost", SOUND);
-    assert_eq!(paxprove(&["report", &file]).status.code(), Some(2), "without a file to write to");
+    assert_eq!(paxprove(&["report", &file]).status.code(), Some(2), "`--html` is required");
     let below_a_file = format!("{file}/a.html");
     assert_eq!(paxprove(&["report", &file, "--html", &below_a_file]).status.code(), Some(2));
 }
@@ -176,7 +176,7 @@ fn every_stage_can_be_shown() {
     assert_eq!(paxprove(&["explain", "Nothing.like.it", file]).status.code(), Some(4));
 }
 
-/// An interrupt ends the run early, with what is known by then and with exit code 3.
+/// An interrupt stops the run early, with the results so far and exit code 3.
 #[cfg(unix)]
 #[test]
 fn an_interrupt_ends_with_3() {
@@ -185,9 +185,10 @@ fn an_interrupt_ends_with_3() {
 
     use nix::sys::signal::Signal;
     use nix::unistd::Pid;
-    // Nonlinear and false: the solver is busy for longer than the test waits.
+    // Nonlinear arithmetic keeps the solver busy for longer than the test waits.
     let hard = "---- MODULE Example ----\nEXTENDS Integers\n\
-                LEMMA Hard == \\A a, b, c \\in Nat : a > 0 /\\ b > 0 => a * a * a + b * b * b # c * c * c\n====\n";
+                LEMMA Hard == \\A a, b, c \\in Nat : a > 0 /\\ b > 0 => a * a * a + b * b * b # c * c * c\n\
+                ====\n";
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("interrupt");
     std::fs::create_dir_all(&folder).unwrap();
     let file = folder.join("Example.pax");
@@ -211,30 +212,30 @@ fn an_interrupt_ends_with_3() {
 fn mutants_are_judged_once_and_kept() {
     let file = module("mutants", COUNTER);
     let kept = Path::new(&file).with_file_name("kept.jsonl");
-    // What an earlier run of the test left.
+    // Remove the log of an earlier test run.
     let _ = std::fs::remove_file(&kept);
     let path = kept.to_string_lossy().into_owned();
     let mutate = |options: &[&str]| {
         let output = paxprove(&[&["mutate", &file, "--search", "0"], options].concat());
         let text = String::from_utf8(output.stdout).expect("a report is text");
-        (output.status.code().expect("it ends by itself"), text)
+        (output.status.code().expect("an exit code"), text)
     };
     let (code, first) = mutate(&["--resume", &path]);
     assert_eq!(code, 0, "{first}");
     assert!(first.contains("Example.pax:5:19: Next.2.drop (action): without `x # 5`\n"), "{first}");
     assert!(!first.contains("Next.1.drop"), "{first}");
-    let lines = std::fs::read_to_string(&kept).expect("what was kept");
+    let lines = std::fs::read_to_string(&kept).expect("the mutant log");
     assert_eq!(lines.lines().count(), mutate(&["--list"]).1.lines().count() - 1);
     assert_eq!(mutate(&["--resume", &path]), (0, first.clone()));
-    assert_eq!(std::fs::read_to_string(&kept).expect("what was kept"), lines, "nothing was judged again");
-    // A line that was cut off is told, and its mutant judged again.
+    assert_eq!(std::fs::read_to_string(&kept).expect("the mutant log"), lines, "no mutant is rechecked");
+    // A truncated line is reported, and its mutant is checked again.
     std::fs::write(&kept, &lines[..lines.len() - 20]).expect("a file");
     let (code, text) = mutate(&["--resume", &path]);
     assert_eq!(code, 0);
-    assert_eq!(text, format!("{path}:{}: not a line of a run, passed over\n{first}", lines.lines().count()));
-    let mended = std::fs::read_to_string(&kept).expect("what was kept");
+    assert_eq!(text, format!("{path}:{}: skipped a malformed line\n{first}", lines.lines().count()));
+    let mended = std::fs::read_to_string(&kept).expect("the mutant log");
     assert_eq!(mended.lines().count(), lines.lines().count() + 1);
-    assert_eq!(mutate(&["--out", &path]).0, 2, "what is there is not written over");
+    assert_eq!(mutate(&["--out", &path]).0, 2, "an existing log should not be overwritten");
     assert_eq!(mutate(&["--min-score", "100"]).0, 6);
     assert_eq!(mutate(&["--only", "Next.1.drop", "--min-score", "100"]).0, 0);
     assert_eq!(mutate(&["--only", "Nothing"]).0, 4);
@@ -248,10 +249,10 @@ fn a_spec_that_is_not_proved_has_no_mutants() {
     let text = COUNTER.replace("0 .. 10", "0 .. 9");
     let output = paxprove(&["mutate", &module("unproved", &text), "--search", "0"]);
     assert_eq!(output.status.code(), Some(3));
-    assert!(String::from_utf8_lossy(&output.stdout).contains("mutants say nothing of a spec"));
+    assert!(String::from_utf8_lossy(&output.stdout).contains("mutation testing needs a proved spec"));
 }
 
-/// A number that nobody has taken, though all may be.
+/// A spec that chooses an unused number; in a counterexample to induction, every number is taken.
 const TICKETS: &str = "---- MODULE Example ----
 EXTENDS Integers
 CONSTANT P
@@ -289,7 +290,7 @@ fn an_infinite_state_is_shown_as_it_is_written() {
 #[test]
 fn the_manual_has_a_word_on_each_option() {
     let manual = String::from_utf8(paxprove(&["man"]).stdout).unwrap();
-    // Options and their meanings alternate.
+    // Each option is followed by a line with its description.
     let lines: Vec<&str> = manual.lines().collect();
     let options =
         lines.windows(2).filter(|pair| pair[0].contains("\\-\\-") && !pair[0].starts_with("\\fBpaxprove"));
@@ -300,8 +301,8 @@ fn the_manual_has_a_word_on_each_option() {
 
 #[test]
 fn without_arguments_there_is_help() {
-    // Variables of the environment count as arguments.
+    // Environment variables count as arguments, so clear them.
     let output = Command::new(env!("CARGO_BIN_EXE_paxprove")).env_clear().output().unwrap();
     assert_eq!(output.status.code(), Some(2));
-    assert!(String::from_utf8_lossy(&output.stderr).contains("Commands to begin with"));
+    assert!(String::from_utf8_lossy(&output.stderr).contains("Main commands"));
 }

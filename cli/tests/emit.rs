@@ -1,4 +1,4 @@
-//! Reports in files, beside the result.
+//! Tests of reports that are written to files: `--emit` and the GitHub step summary.
 
 #[path = "support/program.rs"]
 mod program;
@@ -27,7 +27,7 @@ fn reports_are_emitted_beside_the_result() {
     let summary = std::fs::read_to_string(at("github-summary")).expect("a file");
     let row = summary.lines().nth(4).expect("a row");
     assert!(row.starts_with("| Example | REFUTED: 0 of 1 theorem proved | "), "{summary}");
-    // Nothing but the reports is left.
+    // No temporary files remain.
     assert_eq!(std::fs::read_dir(&target).expect("a folder").count(), forms.len());
 }
 
@@ -42,7 +42,7 @@ fn a_file_that_cannot_be_written_hides_nothing() {
         assert!(shown.contains(word), "{shown}");
         let told = String::from_utf8_lossy(&output.stderr).into_owned();
         assert!(told.contains(&format!("cannot write `{file}/no.sarif`")), "{told}");
-        assert!(json.exists(), "the others are written all the same");
+        assert!(json.exists(), "the other reports should still be written");
         let output = paxprove(&[&file, "--counterexamples", &format!("{file}/folder")]);
         assert!(String::from_utf8_lossy(&output.stdout).contains(word));
     }
@@ -69,7 +69,7 @@ fn the_summary_of_a_step_is_appended() {
     assert!(rows[0].starts_with("| Example | PROVED: 2 theorems | 2 of 2 proved | 2 Z3 | rlimit "), "{text}");
     let cells = rows[0].split(" | ").count();
     assert_eq!(cells, 7, "{text}");
-    // Other forms leave it alone; one that cannot be written is told.
+    // Other formats ignore the summary file. With `github`, an unwritable one is an error.
     let mut command = program::command(&[&file]);
     command.env("GITHUB_STEP_SUMMARY", "/no/such/file").output().expect("the program runs");
     let mut command = program::command(&[&file, "--format", "github"]);

@@ -1,4 +1,5 @@
-//! The family of models that `prove` proves for a TLC configuration: each rule with a false twin.
+//! Tests of the model family that `prove` derives from a TLC configuration. Each rule is tested with one
+//! configuration for which the invariant holds and one for which it is false.
 
 #[path = "support/program.rs"]
 mod program;
@@ -7,7 +8,8 @@ use std::fs;
 
 use program::{folder, run};
 
-/// Writes the module `M` and its configuration into a folder of their own; returns the path without an extension.
+/// Writes the module `M` and its configuration into the test's directory. Returns their path without an
+/// extension.
 fn write(name: &str, body: &str, config: &str) -> String {
     let stem = folder(&format!("family-{name}")).join("M").display().to_string();
     let module = format!("---- MODULE M ----\nEXTENDS Integers, FiniteSets, TLC\n{body}\n====\n");
@@ -17,7 +19,8 @@ fn write(name: &str, body: &str, config: &str) -> String {
     stem
 }
 
-/// Expects a proof that lists `listed` with the constants `good`, and none with the constants `bad`.
+/// Asserts that the module is proved with the constants `good`, with `listed` in the output, and is not
+/// proved with the constants `bad`.
 fn twins(name: &str, body: &str, [good, bad]: [&str; 2], listed: &str) {
     let prove =
         |constants| run(&[&write(name, body, &format!("CONSTANTS {constants}")), "--search", "0", "-q"]);
@@ -55,7 +58,8 @@ fn relations_are_read_off_the_model() {
         ["Node = {a, b} Quorum = {{a}, {a, b}}", "Node = {a, b} Quorum = {{a}, {b}}"],
         "Q1 \\cap Q2",
     );
-    let homes = "CONSTANTS Client, Home, c\nVARIABLE at\nAll == {c}\nNear == c :> 1\nFar == c :> 3\nInit == at = 1\n\
+    let homes = "CONSTANTS Client, Home, c\nVARIABLE at\nAll == {c}\nNear == c :> 1\nFar == c :> 3\n\
+                 Init == at = 1\n\
                  Next == \\E k \\in Client : at' = Home[k]\nInv == at \\in 1..2";
     twins(
         "function",
@@ -91,17 +95,20 @@ fn a_model_value_is_no_number_and_no_string() {
 
 #[test]
 fn a_theorem_is_not_inherited_across_an_override() {
-    let inner = "---- MODULE Inner ----\nEXTENDS Integers\nVARIABLE x\nStep == 0\nInit == x = 0\nNext == x' = x + Step\n\
+    let inner = "---- MODULE Inner ----\nEXTENDS Integers\nVARIABLE x\nStep == 0\nInit == x = 0\n\
+                 Next == x' = x + Step\n\
                  Spec == Init /\\ [][Next]_x\nTHEOREM Zero == Spec => [](x = 0)\n====";
     fs::write(folder("family-inherited").join("Inner.tla"), inner).expect("a module");
-    let body = "VARIABLE x\nI == INSTANCE Inner\nNone == 0\nOne == 1\nInit == I!Init\nNext == I!Next\nInv == x = 0\n\
+    let body = "VARIABLE x\nI == INSTANCE Inner\nNone == 0\nOne == 1\nInit == I!Init\nNext == I!Next\n\
+                Inv == x = 0\n\
                 THEOREM Refines == Init /\\ [][Next]_x => I!Spec";
     twins("inherited", body, ["Step <-[Inner] None", "Step <-[Inner] One"], "`Step <-[Inner] None`");
 }
 
 #[test]
 fn properties_count_beside_theorems() {
-    let body = "VARIABLE x\nInit == x = 0\nNext == x' = 1\nInv == x = 0\nTHEOREM Init /\\ [][Next]_x => [](x \\in Nat)";
+    let body = "VARIABLE x\nInit == x = 0\nNext == x' = 1\nInv == x = 0\n\
+                THEOREM Init /\\ [][Next]_x => [](x \\in Nat)";
     assert_eq!(run(&[&write("beside", body, "")]).0, 1);
 }
 
@@ -177,7 +184,8 @@ fn each_row_of_the_outcome_table() {
 
 #[test]
 fn without_a_model_check_other_constants_refute_nothing() {
-    let body = "CONSTANT N\nVARIABLES x, y\nInit == x = 0 /\\ y = 0\nNext == x' \\in 0..N /\\ y' \\in Nat\nInv == x < 3";
+    let body = "CONSTANT N\nVARIABLES x, y\nInit == x = 0 /\\ y = 0\nNext == x' \\in 0..N /\\ y' \\in Nat\n\
+                Inv == x < 3";
     let (code, text) = run(&[&write("unchecked", body, "CONSTANT N = 2")]);
     assert!(
         code == 3 && text.contains("with some values of the constants") && !text.contains("REFUTED"),
@@ -185,9 +193,9 @@ fn without_a_model_check_other_constants_refute_nothing() {
     );
     let (code, text) = run(&["infer", &write("unchecked", body, "CONSTANT N = 2")]);
     assert!(matches!(code, 0 | 3) && !text.contains("VIOLATED"), "{text}");
-    // A configuration without a value for `N` excludes none.
+    // A configuration that does not assign `N` allows any value.
     assert_eq!(run(&[&write("unchecked", body, "")]).0, 1);
-    // One without a specification still gives the theorems of the module a model.
+    // A configuration without a specification still defines a model for the module's theorems.
     let stated = "CONSTANT N\nVARIABLE x\nSpec == x = 0 /\\ [][x' \\in 0..N]_x\nTHEOREM Spec => [](x < 3)";
     let stem = write("unspecified", stated, "");
     for (value, expected) in [(2, 3), (3, 1)] {
@@ -216,7 +224,8 @@ fn an_assertion_needs_a_complete_model_check() {
 fn a_model_that_only_the_checker_accepts_gets_the_last_row() {
     let inner = "---- MODULE Inner ----\nCONSTANT Put(_)\nVARIABLE x\nNext == x = 0 /\\ Put(1)\n====";
     let replaced = format!(
-        "{inner}\nCONSTANT Put(_)\nVARIABLE x\nI == INSTANCE Inner\nSet(n) == x' = n\nInit == x = 0\nNext == I!Next"
+        "{inner}\nCONSTANT Put(_)\nVARIABLE x\nI == INSTANCE Inner\nSet(n) == x' = n\nInit == x = 0\n\
+         Next == I!Next"
     );
     let composed = "VARIABLE x\nInit == x = 0\nNext == (x' = 2) \\cdot (x' = x - 1)";
     for (body, config) in [(replaced.as_str(), "CONSTANT Put <- Set"), (composed, "")] {

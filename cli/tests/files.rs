@@ -1,4 +1,5 @@
-//! Files with several modules, files that cannot be read, and standard input.
+//! Tests of input handling: files with several modules, module lookup, unreadable files, standard input and
+//! TLC configurations.
 
 use std::io::Write as _;
 use std::process::Stdio;
@@ -34,7 +35,8 @@ fn the_theorems_of_every_module_count() {
     assert_eq!(run(&[file]).0, 0);
 }
 
-/// Specs in folders share what lies above them; what lies nearer, and what is standard, comes first.
+/// Modules are also looked up in the parent directory, but the spec's directory and the standard modules take
+/// precedence.
 #[test]
 fn a_module_may_lie_in_the_folder_above() {
     let above = folder("above");
@@ -62,7 +64,7 @@ fn one_unreadable_file_stops_no_other() {
         let (code, text) = run(&[&paths[0], &paths[1], &paths[2], "--format", format]);
         assert_eq!(code, 2, "{format}: {text}");
         assert!(["Missing", "Binary"].iter().all(|name| text.contains(name)), "{format}: {text}");
-        // What is proved is no finding.
+        // These two formats list only findings, so they omit a proved module.
         assert_eq!(text.contains("Good"), !matches!(format, "github" | "sarif"), "{format}: {text}");
     }
 }
@@ -77,7 +79,8 @@ fn standard_input_is_a_file() {
     assert!(text.contains("standard input:2:6"), "{text}");
 }
 
-/// The properties of a configuration are about the module with its overrides, which the report names.
+/// The properties of a configuration are proved with its overrides applied, and the report lists the
+/// overrides.
 #[test]
 fn a_replaced_definition_is_told_of() {
     let folder = folder("replaced");
@@ -95,13 +98,16 @@ fn a_replaced_definition_is_told_of() {
     assert!(text.contains("with `Next <- Short`"), "{text}");
 }
 
-/// What a configuration gives names of their own is different, and the report says what rests on that.
+/// Model values in a configuration are distinct, and the report lists the theorems that depend on this
+/// assumption.
 #[test]
 fn what_a_configuration_says_of_constants_is_assumed() {
     let folder = folder("constants");
     let file = folder.join("Lock.tla");
-    let module = "---- MODULE Lock ----\nEXTENDS Naturals\nCONSTANTS Nil, Server, N\nVARIABLE owner\nInit == owner = Nil\n\
-                  Next == \\E s \\in Server : owner' = IF owner = Nil THEN s ELSE Nil\nSpec == Init /\\ [][Next]_owner\n\
+    let module = "---- MODULE Lock ----\nEXTENDS Naturals\nCONSTANTS Nil, Server, N\nVARIABLE owner\n\
+                  Init == owner = Nil\n\
+                  Next == \\E s \\in Server : owner' = IF owner = Nil THEN s ELSE Nil\n\
+                  Spec == Init /\\ [][Next]_owner\n\
                   Free == owner \\in Server => owner # Nil\nThree == N = 3\n====\n";
     std::fs::write(&file, module).unwrap();
     let configured = |constants: &str, invariant: &str| {
@@ -126,12 +132,13 @@ fn what_a_configuration_says_of_constants_is_assumed() {
     assert_eq!(run(&[file.to_str().unwrap()]).0, 1);
 }
 
-/// A module for a model checker often is an instance of the protocol, and the configuration beside it names what is defined
-/// there.
+/// A module for model checking often just instantiates the protocol, and its configuration refers to
+/// definitions of that instance.
 #[test]
 fn a_configuration_names_what_an_instance_defines() {
     let folder = folder("instance");
-    let protocol = "---- MODULE Counter ----\nEXTENDS Naturals\nVARIABLE x\nInit == x = 0\nNext == x' = x + 1\n\
+    let protocol = "---- MODULE Counter ----\nEXTENDS Naturals\nVARIABLE x\nInit == x = 0\n\
+                    Next == x' = x + 1\n\
                     Spec == Init /\\ [][Next]_x\nInv == x \\in Nat\n====\n";
     std::fs::write(folder.join("Counter.tla"), protocol).unwrap();
     let file = folder.join("Small.tla");
@@ -158,7 +165,8 @@ fn a_configuration_that_fits_nothing_is_an_error_beside_a_named_invariant() {
     assert_eq!(run(&["--invariant", "Generated", file]).0, 2);
 }
 
-/// Commands that take all modules of a file find what stands in any of them; the others say what they leave out.
+/// Commands that handle all modules of a file find theorems in any of them; the other commands report the
+/// modules that they ignore.
 #[test]
 fn no_module_is_left_out_in_silence() {
     let file = folder("left-out").join("First.tla");

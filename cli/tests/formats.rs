@@ -1,4 +1,5 @@
-//! Each form of report, of the same runs: what a reader of that form demands of it, and that all of them tell the same.
+//! Tests that each report format meets the requirements of its consumers, and that all formats agree on the
+//! same runs.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::LazyLock;
@@ -10,7 +11,7 @@ mod program;
 
 use program::{COUNTER, SOUND, WEAK, folder, module, run};
 
-/// A run, as each form tells of it.
+/// A run with its report in each format.
 struct Case {
     name: &'static str,
     code: i32,
@@ -29,7 +30,7 @@ LEMMA Odd == N = 7
 ====
 ";
 
-/// Two mistakes.
+/// A module with two errors.
 const BROKEN: &str = "---- MODULE Example ----
 EXTENDS Integers
 A == 1 +
@@ -38,14 +39,14 @@ LEMMA L == A = B
 ====
 ";
 
-/// Nonlinear and hard, for a budget that is too small.
+/// A nonlinear lemma, for runs that exhaust their budget.
 const HARD: &str = "---- MODULE Example ----
 EXTENDS Integers
 LEMMA Hard == \\A a, b \\in Nat : a > 0 /\\ b > 0 => a * a * a + b * b * b # 2 * a * b
 ====
 ";
 
-/// Taken for granted.
+/// A lemma that is assumed without proof.
 const ASSUMED: &str = "---- MODULE Example ----
 EXTENDS Integers
 LEMMA Zero == 0 < 1
@@ -57,7 +58,7 @@ fn spec(name: &str) -> String {
     format!("{}/../specs/{name}.pax", env!("CARGO_MANIFEST_DIR"))
 }
 
-/// The runs that every form has to be able to tell of.
+/// The runs that every format must be able to report.
 static CASES: LazyLock<Vec<Case>> = LazyLock::new(|| {
     let own = |name: &'static str, text: &str, args: &[&str], code| {
         told(name, &module(&format!("form-{name}"), text), args, code)
@@ -76,7 +77,7 @@ static CASES: LazyLock<Vec<Case>> = LazyLock::new(|| {
     ]
 });
 
-/// Runs a case, and reads what it writes in each form.
+/// Runs a case and reads its report in each format.
 fn told(name: &'static str, file: &str, args: &[&str], code: i32) -> Case {
     let folder = folder(&format!("told-{name}"));
     let at = |form: &str| folder.join(form);
@@ -93,7 +94,7 @@ fn json(text: &str) -> Value {
     serde_json::from_str(text).expect("JSON")
 }
 
-/// A schema of the program's own, which forbids what it does not know.
+/// Returns a validator for one of paxprove's schemas that also rejects unknown properties.
 fn strict_schema(of: &str) -> jsonschema::Validator {
     let (code, text) = run(&["schema", of]);
     assert_eq!(code, 0);
@@ -103,7 +104,7 @@ fn strict_schema(of: &str) -> jsonschema::Validator {
     jsonschema::draft202012::new(&schema).expect("a schema")
 }
 
-/// Lets no object have properties that the schema does not name.
+/// Forbids additional properties in every object of a schema.
 fn close(schema: &mut Value) {
     match schema {
         Value::Object(object) => {
@@ -137,7 +138,7 @@ fn json_is_as_its_schema_says() {
             "inherits" => assert!(module["others"][0]["proved"].is_array()),
             _ => {}
         }
-        // The schema is not satisfied by anything.
+        // The schema rejects malformed reports.
         let mut wrong = report.clone();
         wrong["modules"][0]["verified"] = "yes".into();
         assert!(!schema.is_valid(&wrong));
@@ -152,7 +153,7 @@ fn json_is_as_its_schema_says() {
     }
 }
 
-/// The lines are the parts of the report in `json`, in their order, each as its schema says.
+/// The `jsonl` lines are the parts of the `json` report, in order, and each matches the schema.
 #[test]
 fn lines_of_json_are_the_parts_of_the_whole() {
     let schema = strict_schema("jsonl");
@@ -187,7 +188,7 @@ fn lines_of_json_are_the_parts_of_the_whole() {
         for line in &lines {
             demand(&schema, case.name, line);
         }
-        // Memory grows in between.
+        // Peak memory may grow between the two reports.
         for last in [&mut lines, &mut expected].into_iter().filter_map(|lines| lines.last_mut()) {
             assert!(last["peak_memory_kb"].take().is_object());
         }
@@ -256,7 +257,7 @@ fn certify_has_a_schema_where_there_is_a_second_solver() {
     let schema = strict_schema("certify");
     let file = module("schema-certify", SOUND);
     let (code, report) = run(&["certify", &file, "--format", "json"]);
-    // Where cvc5 is not installed, the command says so and prints no report.
+    // If cvc5 is not installed, the command prints an error and no report.
     if report.is_empty() {
         assert_eq!(code, 2);
     } else {
@@ -265,7 +266,7 @@ fn certify_has_a_schema_where_there_is_a_second_solver() {
 }
 
 fn sarif_schema() -> jsonschema::Validator {
-    // A pattern in it ends in a bracket that some readers of patterns want escaped.
+    // One pattern in the schema ends in a bracket that some regex engines require to be escaped.
     let text = include_str!("data/sarif-2.1.0-rtm.5.json").replace("{2}]?$", r"{2}\\]?$");
     jsonschema::draft4::options().should_validate_formats(true).build(&json(&text)).expect("a schema")
 }
@@ -281,7 +282,7 @@ fn sarif_is_as_the_standard_says() {
         assert_eq!(run["invocations"][0]["executionSuccessful"], case.code != 2, "{}", case.name);
         let results = run["results"].as_array().expect("a list");
         let notes = run["invocations"][0]["toolExecutionNotifications"].as_array().expect("a list");
-        // What is proved is no result; what is not proved is one.
+        // There are results or notifications exactly if the run is unsuccessful.
         assert_eq!(results.is_empty() && notes.is_empty(), case.code == 0, "{}: {results:?}", case.name);
         let rules = run["tool"]["driver"]["rules"].as_array().expect("a list");
         for result in results {
@@ -294,7 +295,7 @@ fn sarif_is_as_the_standard_says() {
     }
 }
 
-/// The first result of a module that is not proved.
+/// Returns the first SARIF result for a module that is not proved.
 fn first_result(name: &str, text: &str) -> Value {
     let (_, log) = run(&[&module(name, text), "--format", "sarif"]);
     json(&log)["runs"][0]["results"][0].clone()
@@ -304,7 +305,8 @@ fn first_result(name: &str, text: &str) -> Value {
 fn a_result_stands_at_its_place_and_is_known_again_elsewhere() {
     let result = first_result("sarif-place", WEAK);
     let region = &result["locations"][0]["physicalLocation"]["region"];
-    // The comment has two characters of two code units each: 20 characters before the conjunct, 22 code units.
+    // The comment has two characters of two UTF-16 code units each, so the conjunct follows 20 characters but
+    // 22 code units.
     let expected = serde_json::json!({ "startLine": 8, "startColumn": 23, "endLine": 8, "endColumn": 29 });
     let line = WEAK.lines().nth(7).expect("a line");
     let before = &line[..line.find("n >= 0").expect("the conjunct")];
@@ -315,7 +317,7 @@ fn a_result_stands_at_its_place_and_is_known_again_elsewhere() {
     assert_eq!(flow.len(), 3);
     assert!(flow[0]["state"]["step"]["text"].is_string(), "{flow:?}");
     assert!(flow[1]["location"]["message"]["text"].as_str().expect("a step").starts_with("step Step"));
-    // Three lines more above, and another conjunct of the same action elsewhere.
+    // The fingerprint is stable when lines are inserted above, but changes with the theorem's name.
     let moved = first_result("sarif-moved", &WEAK.replace("VARIABLES", "\n\n\nVARIABLES"));
     assert_eq!(moved["locations"][0]["physicalLocation"]["region"]["startLine"], 11);
     assert_eq!(moved["partialFingerprints"], result["partialFingerprints"]);
@@ -323,7 +325,7 @@ fn a_result_stands_at_its_place_and_is_known_again_elsewhere() {
     assert_ne!(other["partialFingerprints"], result["partialFingerprints"]);
 }
 
-/// Three actions that break one conjunct.
+/// Three actions that do not preserve the same conjunct.
 const SEVERAL: &str = r"---- MODULE Example ----
 EXTENDS Integers
 VARIABLE x
@@ -335,7 +337,7 @@ THEOREM Positive == Spec => [](x > 0)
 ====
 ";
 
-/// Code scanning takes results with one hash for one.
+/// GitHub code scanning merges results that have the same hash.
 #[test]
 fn results_of_one_rule_and_line_have_hashes_of_their_own() {
     let (_, log) = run(&[&module("sarif-several", SEVERAL), "--format", "sarif"]);
@@ -375,8 +377,8 @@ fn what_tells_most_is_annotated_first() {
 
 type Names = &'static [&'static str];
 
-/// What the schema of JUnit's results that build servers use says, element by element: attributes that must be there,
-/// those that may, and elements within.
+/// The JUnit schema that build servers use. Each entry has an element's name, required attributes, optional
+/// attributes and allowed children.
 const ELEMENTS: [(&str, Names, Names, Names); 8] = [
     ("testsuites", &[], &["name", "time", "tests", "failures", "errors"], &["testsuite"]),
     (
@@ -426,7 +428,7 @@ fn junit_is_as_build_servers_read_it() {
         assert_eq!(told("tests"), Some(count("testcase")), "{}", case.name);
         assert_eq!(told("failures"), Some(count("failure")), "{}", case.name);
         assert_eq!(told("errors"), Some(count("error")), "{}", case.name);
-        // Red exactly where the run does not end well.
+        // There are failures or errors exactly if the exit code is nonzero.
         assert_eq!(count("failure") + count("error") == 0, case.code == 0, "{}:\n{text}", case.name);
         assert_eq!(count("failure") > 0, matches!(case.code, 1 | 7), "{}:\n{text}", case.name);
         let whole = json(&case.told["json"]);
@@ -444,7 +446,7 @@ fn junit_is_as_build_servers_read_it() {
     }
 }
 
-/// A workflow command, read by the rules of the runner: what it is, its properties, its message.
+/// Parses a GitHub workflow command as the runner does, into its name, properties and message.
 fn parsed(line: &str) -> (String, BTreeMap<String, String>, String) {
     let unescaped = |text: &str, pairs: &[(&str, &str)]| {
         pairs.iter().fold(text.to_owned(), |text, (from, to)| text.replace(from, to))
@@ -501,7 +503,7 @@ fn names_that_would_end_a_property_do_not() {
     assert_eq!(text.lines().count(), 2);
 }
 
-/// What a run tells does not depend on how many solvers there are; and a run may be about several files.
+/// The report of a run on several files does not depend on the number of solver processes.
 #[test]
 fn the_same_is_told_of_several_files_whoever_solves() {
     let files = [module("same-sound", SOUND), module("same-weak", WEAK), module("same-broken", BROKEN)];

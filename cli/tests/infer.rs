@@ -1,4 +1,5 @@
-//! `paxprove infer` and what `prove` offers: the change is put into the module, proved by itself, and told to programs.
+//! Tests of `paxprove infer` and of the conjuncts that `prove` suggests: writing them into the module,
+//! proving the result, and the machine-readable reports.
 
 #[path = "support/program.rs"]
 mod program;
@@ -8,7 +9,7 @@ use std::fs;
 use program::{folder, run};
 use serde_json::Value;
 
-/// A lock, as for a model checker: the claim stands in a configuration.
+/// A lock in the style of a TLC spec: the invariant is named in a configuration, not in a theorem.
 const LOCK: &str = r#"---- MODULE Lock ----
 CONSTANT Proc
 VARIABLES pc, lock
@@ -20,14 +21,14 @@ Spec == Init /\ [][Next]_<<pc, lock>>
 Mutex == \A p, q \in Proc : pc[p] = "critical" /\ pc[q] = "critical" => p = q
 ====
 "#;
-/// What it lacks.
+/// The conjunct that makes `Mutex` inductive.
 const MISSING: &str = r#"\A p \in Proc : ~lock => pc[p] = "idle""#;
 
-/// The module with its configuration in a folder of its own.
+/// Writes the module and its configuration into an emptied directory, and returns the module's path.
 fn lock(name: &str, text: &str) -> String {
     let folder = folder(name);
     for old in fs::read_dir(&folder).expect("a folder").flatten() {
-        fs::remove_file(old.path()).expect("a file that nobody holds");
+        fs::remove_file(old.path()).expect("a removable file");
     }
     fs::write(folder.join("Lock.cfg"), "SPECIFICATION Spec\nINVARIANT Mutex\n").expect("a file");
     let file = folder.join("Lock.tla");
@@ -37,7 +38,7 @@ fn lock(name: &str, text: &str) -> String {
 
 #[test]
 fn what_is_written_is_proved_and_what_was_there_is_kept() {
-    // Lines end as they did.
+    // Line endings are preserved.
     for (name, text) in [("infer-write", LOCK.to_owned()), ("infer-returns", LOCK.replace('\n', "\r\n"))] {
         let file = lock(name, &text);
         let (code, shown) = run(&["infer", &file, "--write"]);
@@ -50,13 +51,13 @@ fn what_is_written_is_proved_and_what_was_there_is_kept() {
         assert_eq!(written.contains('\r'), text.contains('\r'));
         let (code, shown) = run(&[&file]);
         assert_eq!((code, shown.lines().last()), (0, Some("PROVED: 2 theorems")), "{shown}");
-        // There is nothing more to find, and nothing more to keep.
+        // A second run infers nothing and leaves the module unchanged.
         assert_eq!(run(&["infer", &file, "--write"]).0, 0);
         assert_eq!(fs::read_to_string(&file).expect("the module"), written);
     }
 }
 
-/// A property of a configuration is no theorem of the module, until the text that is found makes it one.
+/// `--write` turns a property of the configuration into a theorem of the module.
 #[test]
 fn a_property_that_a_configuration_claims_is_proved_too() {
     let alone = r#"Inside == {p \in Proc : pc[p] = "critical"}
@@ -70,7 +71,7 @@ Alone == Inside = {} /\ [][Inside = {} \/ Inside' = {}]_Inside
     let (code, shown) = run(&[&file]);
     assert_eq!((code, shown.lines().last()), (0, Some("PROVED: 3 theorems")), "{shown}");
 
-    // No small instance comes to where this is false.
+    // This property is false, but no short trace violates it.
     let counting = LOCK.replace("CONSTANT", "EXTENDS Integers CONSTANT").replace("pc, lock", "pc, lock, n");
     let counting = counting.replace("/\\ lock = FALSE", r"/\ lock = FALSE /\ n = 0");
     let counting = counting.replace("Next ==", r"Next == n' = n + 1 /\");
@@ -96,7 +97,7 @@ fn programs_are_told_the_same() {
     let (_, schema) = run(&["schema", "infer"]);
     let schema: Value = serde_json::from_str(&schema).expect("JSON");
     let schema = jsonschema::draft202012::new(&schema).expect("a schema");
-    schema.validate(&report).expect("it is as the schema says");
+    schema.validate(&report).expect("the report matches the schema");
     let (_, short) = run(&["infer", &file, "--format", "short"]);
     assert_eq!(short, format!("{file}: conjunct: {MISSING}\n{file}: PROVED: with 1 more conjunct\n"));
 }
@@ -106,8 +107,8 @@ fn a_proof_that_fails_offers_what_it_lacks() {
     let file = lock("infer-offer", LOCK);
     let (code, shown) = run(&[&file]);
     assert_eq!(code, 3);
-    assert!(shown.contains(&format!("with this conjunct it is proved: `{MISSING}`")), "{shown}");
-    // Who wants no search gets none.
+    assert!(shown.contains(&format!("it is proved with this conjunct: `{MISSING}`")), "{shown}");
+    // `--search 0` also disables the suggestion.
     let (code, shown) = run(&[&file, "--search", "0"]);
     assert_eq!(code, 3);
     assert!(!shown.contains(MISSING), "{shown}");
@@ -126,10 +127,11 @@ fn a_module_that_claims_nothing_is_told_what_to_say() {
 fn theorems_that_stay_unproved_are_named() {
     let file = lock(
         "infer-others",
-        &LOCK.replace("====", "THEOREM Safe == Spec => []Mutex\nLEMMA Right == Init => ~lock\nTHEOREM Wrong == Spec => <>lock\n===="),
+        &LOCK.replace("====", "THEOREM Safe == Spec => []Mutex\nLEMMA Right == Init => ~lock\n\
+                               THEOREM Wrong == Spec => <>lock\n===="),
     );
     let (code, shown) = run(&["infer", &file]);
-    let last = "PARTIAL: the claims are proved (with 1 more conjunct), but not `Wrong`; `prove` says more\n";
+    let last = "PARTIAL: the invariants are proved (with 1 more conjunct), but not `Wrong`; run `prove` for details\n";
     assert!(shown.ends_with(last), "{shown}");
     assert_eq!(code, 3);
 }

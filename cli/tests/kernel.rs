@@ -1,4 +1,5 @@
-//! `--kernel`, `--certificate` and `confirm`: exit codes, reports, and certificates that do not fit.
+//! Tests of `--kernel`, `--certificate` and `confirm`: exit codes, reports, and certificates that do not
+//! match the source.
 #![allow(clippy::unwrap_used, reason = "test helpers fail by panicking")]
 
 use std::fs;

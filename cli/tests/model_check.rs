@@ -1,9 +1,9 @@
-//! `paxprove model-check`, also as `simulate`, from outside: what it prints, and how it ends.
+//! End-to-end tests of `paxprove model-check` and its alias `simulate`: output and exit codes.
 
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
-/// Clients ask for a lock, and a server grants it; `GUARD` keeps it from granting it twice.
+/// Clients request a lock from a server. Tests replace `GUARD` with the condition for granting it.
 const LOCK: &str = r"---- MODULE Lock ----
 EXTENDS Integers
 CONSTANTS Clients, Nobody
@@ -35,7 +35,7 @@ fn wrong() -> String {
     LOCK.replace("GUARD", "TRUE")
 }
 
-/// A module in a folder of its own.
+/// Writes a module into the test's directory.
 fn file(name: &str, text: &str) -> PathBuf {
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("simulate").join(name);
     std::fs::create_dir_all(&folder).expect("a folder for tests");
@@ -44,7 +44,7 @@ fn file(name: &str, text: &str) -> PathBuf {
     file
 }
 
-/// Searches a module; the exit code, and standard output and error, without times.
+/// Model checks a module, and returns the exit code and standard output followed by standard error.
 fn simulate(name: &str, text: &str, args: &[&str]) -> (i32, String) {
     let output = Command::new(env!("CARGO_BIN_EXE_paxprove"))
         .env("PAXPROVE_CACHE", "off")
@@ -74,12 +74,13 @@ fn a_search_to_the_end_names_what_it_saw() {
     assert!(text.contains("\nNOTHING VIOLATED in any of "), "{text}");
     let (code, plain) = simulate("exhausted", &guarded(), &["--size", "Clients=3", "--no-symmetry"]);
     assert_eq!(code, 0, "{plain}");
-    // Nobody holds it, and any clients ask; or one holds it, and any clients ask.
+    // The lock is free or held by one of 3 clients, and any subset of the clients is asking: 4 * 8 states.
     assert!(plain.contains("NOTHING VIOLATED in any of 32 states"), "{plain}");
     assert!(text.contains("NOTHING VIOLATED in any of 10 states"), "{text}");
 }
 
-/// `None` is none of the values, so that an instance has an element for it; and records may hold records of their own sort.
+/// The finite instance needs an extra element for `None`, which is outside `Value`. Records may also be
+/// nested in records of the same sort.
 #[test]
 fn there_is_something_beside_a_set_of_values() {
     let text = r#"---- MODULE Lock ----
@@ -130,7 +131,7 @@ error[violated]: invariant `Exclusive` is violated after 4 steps
     // Without symmetry, and by random walks, the verdict is the same.
     assert_eq!(simulate("violated", &wrong(), &["--no-symmetry", "-j", "1"]).0, 1);
     assert_eq!(simulate("violated", &wrong(), &["--walks", "200", "--depth", "20"]).0, 1);
-    // What is not checked is not violated.
+    // Only the selected invariant is checked.
     assert_eq!(simulate("violated", &wrong(), &["--check", "TypeOK", "--depth", "6"]).0, 0);
 }
 
@@ -138,14 +139,14 @@ error[violated]: invariant `Exclusive` is violated after 4 steps
 fn a_solver_finds_a_shortest_trace() {
     let (code, text) = simulate("solved", &wrong(), &["--unroll", "9"]);
     assert_eq!(code, 1, "{text}");
-    // Three clients do as well as two; that the elements come in order leaves one way to name them.
+    // The solver may pick the clients in either order, so their names are not checked.
     assert!(text.contains("error[violated]: invariant `Exclusive` is violated after 4 steps"), "{text}");
     assert!(text.contains("\n3. Ask(c = c") && text.contains("\n4. Grant(c = c"), "{text}");
     assert!(text.ends_with("\nVIOLATED: Exclusive\n"), "{text}");
     let (_, again) = simulate("solved", &wrong(), &["--unroll", "9"]);
     let without_time = |text: &str| text.lines().filter(|line| !line.ends_with(" s")).collect::<String>();
     assert_eq!(without_time(&text), without_time(&again));
-    // At a depth of its own it need not be a shortest.
+    // At a fixed depth, the trace need not be a shortest one.
     let (code, text) = simulate("solved", &wrong(), &["--unroll", "6..6"]);
     assert!(code == 1 && text.contains("is violated after 6 steps"), "{code} {text}");
     let (code, text) = simulate("solved", &wrong(), &["--unroll", "9", "--format", "json"]);
@@ -154,7 +155,8 @@ fn a_solver_finds_a_shortest_trace() {
     assert_eq!(report["violated"]["actions"].as_array().map(Vec::len), Some(4));
 }
 
-/// A set of functions that is kept while what it was made of changes, pairs, and an operator that is a constant.
+/// A spec with tuples, a constant operator, and a set of functions that stays unchanged while the variable
+/// that defined it changes.
 const KEPT: &str = r"---- MODULE Lock ----
 EXTENDS Integers
 CONSTANTS Clients, F(_)
@@ -217,8 +219,8 @@ fn that_a_solver_finds_nothing_is_partial() {
 
 #[test]
 fn what_the_evaluator_denies_is_no_violation() {
-    // The solver reads `Int` as a few numbers, all of which are less than 9, and proposes 7, which violates the
-    // claim. The evaluator knows that not all integers are less than 9.
+    // The solver restricts `Int` to a few numbers, all less than 9, and proposes `x = 7`, which violates the
+    // invariant. The evaluator rejects this trace, because not all integers are less than 9.
     let open = r"---- MODULE Lock ----
 EXTENDS Integers
 VARIABLE x
@@ -271,10 +273,10 @@ fn the_instance_is_what_the_command_line_says() {
         (&["--size", "Servers=2"][..], "there is no such sort"),
         (&["--size", "Clients=0"], "a size is a number from 1 to 64"),
         (&["--constant", "Server=1"], "no such constant"),
-        (&["--constant", "Clients={x}"], "there is no element `x`"),
+        (&["--constant", "Clients={x}"], "unknown model value `x`"),
         (&["--constant", "Clients=1 +"], "--constant Clients=1 +"),
-        (&["--constant", "Nobody=c1", "--constant", "Clients={c1}"], r"satisfies `Nobody \notin Clients`"),
-        (&["--integers", "2..0"], "there is no number in it"),
+        (&["--constant", "Nobody=c1", "--constant", "Clients={c1}"], r"satisfies the assumption `Nobody \notin Clients`"),
+        (&["--integers", "2..0"], "the range is empty"),
         (&["--check", "Nothing"], "no operator"),
     ] {
         let (code, text) = simulate("usage", &guarded(), args);
@@ -344,7 +346,7 @@ fn a_trace_is_drawn() {
     assert!(text.contains("there is no trace to draw"), "{text}");
 }
 
-/// The picture in the book's chapter on byzantine replicas is that of the run.
+/// The picture in the tutorial's chapter on Byzantine replicas matches the one that paxprove draws.
 #[test]
 fn the_book_shows_what_is_drawn() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
@@ -358,7 +360,8 @@ fn the_book_shows_what_is_drawn() {
     assert_eq!(read(&picture), read(&root.join("docs/tutorial/byzantine.svg")), "paxprove {args}");
 }
 
-/// Who gives a model checker clients and servers of their own seldom says that no client is a server.
+/// Specs written for TLC use distinct model values for clients and servers, and rarely state that the two
+/// sets are disjoint.
 #[test]
 fn sets_that_share_elements_are_named() {
     let text = r"---- MODULE Lock ----
@@ -394,12 +397,13 @@ THEOREM Spec => [](x \in Client)
     let (code, said) = simulate("leaders", text, &[]);
     assert_eq!(code, 2, "{said}");
     assert!(
-        said.contains("no instance of these sizes satisfies `Leaders`, which the module assumes"),
+        said.contains("no instance of these sizes satisfies the assumption `Leaders`"),
         "{said}"
     );
 }
 
-/// A module without sorts, `Nil` standing beside records and numbers, with its configuration.
+/// Model checks a module with the given configuration. The module is ill-sorted: `last` holds `Nil`, records
+/// and numbers.
 fn configured(name: &str, config: &str, args: &[&str]) -> (i32, String) {
     let text = r"---- MODULE Lock ----
 EXTENDS Integers, FiniteSets, TLC

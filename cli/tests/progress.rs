@@ -1,4 +1,4 @@
-//! Progress, as whoever waits sees it: on a terminal, in a log, in another program, and when asked by a signal.
+//! Tests of progress reporting: terminal bar, log lines, JSON events, and the status report on `SIGUSR1`.
 #![cfg(unix)]
 
 use std::collections::BTreeMap;
@@ -17,7 +17,7 @@ mod program;
 
 use program::{SOUND, command, module, paxprove, run};
 
-/// Nonlinear and false: the solver is busy for longer than a test waits.
+/// Nonlinear lemmas that keep the solver busy for longer than any test waits.
 const HARD: &str = "---- MODULE Example ----
 EXTENDS Integers
 LEMMA Hard == \\A a, b, c \\in Nat : a > 0 /\\ b > 0 => a * a * a + b * b * b # c * c * c
@@ -26,10 +26,10 @@ LEMMA Last == \\A a, b, c \\in Nat : a > 2 /\\ b > 2 => a * a * a + b * b * b # 
 ====
 ";
 
-/// What makes the solver go on, with one solver and no search afterwards.
+/// Options for a very large budget, one solver process and no counterexample search.
 const BUSY: [&str; 6] = ["--rlimit", "4000000000", "-j", "1", "--search", "0"];
 
-/// Starts the program on what it will not get done.
+/// Starts paxprove on a module that it will not finish.
 fn busy(name: &str, args: &[&str], stderr: Stdio) -> Child {
     let file = module(name, HARD);
     let args = [&[file.as_str()], &BUSY[..], args].concat();
@@ -37,14 +37,14 @@ fn busy(name: &str, args: &[&str], stderr: Stdio) -> Child {
 }
 
 fn pid(child: &Child) -> Pid {
-    Pid::from_raw(child.id().try_into().expect("a small number"))
+    Pid::from_raw(child.id().try_into().expect("a valid process id"))
 }
 
-/// Waits so long, ends the program as a user would, and returns what it printed.
+/// Sends `SIGINT` after a delay, and returns the exit code and standard error.
 fn interrupted(child: Child, after: Duration) -> (Option<i32>, String) {
     std::thread::sleep(after);
-    kill(pid(&child), Signal::SIGINT).expect("it runs");
-    let output = child.wait_with_output().expect("it ends");
+    kill(pid(&child), Signal::SIGINT).expect("the process is running");
+    let output = child.wait_with_output().expect("the process exits");
     (output.status.code(), String::from_utf8_lossy(&output.stderr).into_owned())
 }
 
@@ -98,10 +98,10 @@ fn a_log_has_a_line_now_and_then() {
     let (code, text) = interrupted(busy("lines", &[], Stdio::piped()), Duration::from_millis(5500));
     assert_eq!(code, Some(3), "{text}");
     let lines: Vec<&str> = text.lines().collect();
-    // The second is due after seven seconds, which a busy machine may take to end.
+    // The second line is due after seven seconds, and a busy machine may take that long to exit.
     assert!((1..=2).contains(&lines.len()), "{text}");
     assert!(lines[0].starts_with("0 of 3 conditions done after "), "{text}");
-    assert!(lines[0].contains("; Hard.direct.1 runs for "), "{text}");
+    assert!(lines[0].contains("; Hard.direct.1 running for "), "{text}");
     for silent in [&["-q"][..], &["--progress", "none"]] {
         let child = busy("no-lines", silent, Stdio::piped());
         assert_eq!(interrupted(child, Duration::from_millis(2500)), (Some(3), String::new()));
@@ -115,7 +115,7 @@ fn a_terminal_has_a_bar_with_what_runs() {
     let reader = std::thread::spawn(move || {
         let mut master = std::fs::File::from(terminal.master);
         let (mut text, mut bytes) = (Vec::new(), [0; 4096]);
-        // A terminal that nobody writes to any more ends with an error.
+        // Reading from a pseudoterminal fails once its last writer has closed it.
         while let Ok(n @ 1..) = master.read(&mut bytes) {
             text.extend_from_slice(&bytes[..n]);
         }
@@ -129,7 +129,7 @@ fn a_terminal_has_a_bar_with_what_runs() {
     assert!(shown.contains(" 0/3 "), "{shown:?}");
 }
 
-/// Reads lines until one of them is as wanted; what was read before is returned with it.
+/// Returns the lines up to and including the first that satisfies `is_wanted`.
 fn lines_until(lines: &mut impl Iterator<Item = String>, is_wanted: impl Fn(&str) -> bool) -> Vec<String> {
     let start = Instant::now();
     let mut read = Vec::new();
@@ -141,7 +141,7 @@ fn lines_until(lines: &mut impl Iterator<Item = String>, is_wanted: impl Fn(&str
         }
         assert!(start.elapsed() < Duration::from_secs(60), "{read:#?}");
     }
-    panic!("it never comes: {read:#?}")
+    panic!("the expected line is missing: {read:#?}")
 }
 
 #[test]
@@ -152,19 +152,19 @@ fn whoever_asks_is_told_how_far_it_is() {
     lines_until(&mut lines, |line| line.contains("\"start\"") && line.contains("Hard.direct.1"));
     for _ in 0..2 {
         std::thread::sleep(Duration::from_millis(300));
-        kill(pid(&child), Signal::SIGUSR1).expect("it runs");
+        kill(pid(&child), Signal::SIGUSR1).expect("the process is running");
         let told = lines_until(&mut lines, |line| line.trim() == "Last.direct.1");
         let told: Vec<&String> = told.iter().filter(|line| !line.starts_with('{')).collect();
         assert!(told[0].starts_with("paxprove: ") && told[0].contains("; proving "), "{told:?}");
-        assert!(told[1].starts_with("  runs for ") && told[1].ends_with(" s  Hard.direct.1"), "{told:?}");
+        assert!(told[1].starts_with("  running ") && told[1].ends_with(" s  Hard.direct.1"), "{told:?}");
         assert!(told.iter().any(|line| line.ends_with(" waiting")), "{told:?}");
         assert!(told.iter().any(|line| line.trim() == "Harder.direct.1"), "{told:?}");
     }
-    kill(pid(&child), Signal::SIGINT).expect("it runs");
-    assert_eq!(child.wait().expect("it ends").code(), Some(3));
+    kill(pid(&child), Signal::SIGINT).expect("the process is running");
+    assert_eq!(child.wait().expect("the process exits").code(), Some(3));
 }
 
-/// Commands that do not solve conditions of their own are not ended by the question.
+/// `SIGUSR1` does not terminate commands that solve no verification conditions directly.
 #[test]
 fn other_commands_survive_the_question() {
     let file = format!("{}/../specs/paxos.pax", env!("CARGO_MANIFEST_DIR"));
@@ -175,14 +175,14 @@ fn other_commands_survive_the_question() {
     let mut lines = BufReader::new(stderr).lines().map(|line| line.expect("text"));
     let first = lines_until(&mut lines, |line| line.contains("\"count\""));
     assert!(schema().is_valid(&serde_json::from_str(&first[0]).expect("JSON")), "{first:?}");
-    kill(pid(&child), Signal::SIGUSR1).expect("it runs");
+    kill(pid(&child), Signal::SIGUSR1).expect("the process is running");
     let told = lines_until(&mut lines, |line| !line.starts_with('{'));
     assert!(told.last().expect("a line").starts_with("paxprove: "), "{told:?}");
-    kill(pid(&child), Signal::SIGINT).expect("it runs");
-    assert!(child.wait().expect("it ends").code().is_some(), "no signal ended it");
+    kill(pid(&child), Signal::SIGINT).expect("the process is running");
+    assert!(child.wait().expect("the process exits").code().is_some(), "the process should not be killed by a signal");
 }
 
-/// The signal may go to the solvers, too, as where a whole group is asked.
+/// Solver processes also survive `SIGUSR1`, which reaches them if it is sent to the process group.
 #[test]
 fn asking_disturbs_nobody() {
     let file = format!("{}/../specs/lamport_paxos.pax", env!("CARGO_MANIFEST_DIR"));
@@ -191,14 +191,14 @@ fn asking_disturbs_nobody() {
     let mut child = command.spawn().expect("the program runs");
     let stderr = child.stderr.take().expect("a pipe");
     let mut lines = BufReader::new(stderr).lines().map(|line| line.expect("text"));
-    // By then all solvers are there.
+    // After ten results, all solver processes have started.
     for _ in 0..10 {
         lines_until(&mut lines, |line| line.contains("\"done\""));
     }
-    killpg(pid(&child), Signal::SIGUSR1).expect("it runs");
+    killpg(pid(&child), Signal::SIGUSR1).expect("the process is running");
     lines_until(&mut lines, |line| line.starts_with("paxprove: "));
     let rest: Vec<String> = lines.collect();
-    let output = child.wait_with_output().expect("it ends");
+    let output = child.wait_with_output().expect("the process exits");
     assert_eq!(output.status.code(), Some(0), "{rest:#?}");
     assert_eq!(String::from_utf8_lossy(&output.stdout), "PROVED: 8 theorems\n");
 }

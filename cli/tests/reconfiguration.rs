@@ -1,4 +1,5 @@
-//! The trees in the book's chapter on reconfiguration are those at the end of the runs that it shows.
+//! Tests that the trees in the tutorial's chapter on reconfiguration match the last states of the traces that
+//! its commands find.
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
@@ -15,7 +16,7 @@ struct Tree<'a> {
     ancestors: BTreeMap<&'a str, Vec<&'a str>>,
 }
 
-/// The last state of the run that a command finds.
+/// Returns the last state of the trace that a command finds.
 fn last_state(args: &str) -> Value {
     let output = Command::new(env!("CARGO_BIN_EXE_paxprove"))
         .args(args.split_whitespace())
@@ -57,7 +58,7 @@ impl<'a> Tree<'a> {
         self.caches.keys().copied().filter(is_child).collect()
     }
 
-    /// A cache in words; a root was made by nobody.
+    /// Describes a cache in one line. The root has no creator.
     fn line(&self, name: &str) -> String {
         let cache = self.caches[name];
         let kind = cache["kind"].as_str().expect("a kind");
@@ -73,7 +74,7 @@ impl<'a> Tree<'a> {
         format!("{name} {kind}{by} [{time}]{more}")
     }
 
-    /// The caches below one another; where branches part, one is indented.
+    /// Draws the subtree at `name`. `first` prefixes its first line, and `rest` the other lines.
     fn draw(&self, name: &str, first: &str, rest: &str, into: &mut String) {
         writeln!(into, "    {first}{}", self.line(name)).expect("text");
         let children = self.children(name);

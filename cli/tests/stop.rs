@@ -1,4 +1,4 @@
-//! Whoever wants no more has an answer at once, whatever the program is at; limits hold for the program itself, too.
+//! Tests that interrupts, time limits and memory limits promptly stop paxprove itself, not only its solvers.
 #![cfg(unix)]
 
 use std::fmt::Write as _;
@@ -14,10 +14,10 @@ mod program;
 
 use program::{command, folder, run};
 
-/// Within half a second, on a machine that has time for it.
+/// The deadline for stopping. An idle machine needs at most half a second.
 const AT_ONCE: Duration = Duration::from_secs(5);
 
-/// A module that takes long to be split into obligations: each of so many actions changes each of as many variables.
+/// Writes a module that is slow to decompose: each of 200 actions changes each of 200 variables.
 fn large(name: &str) -> String {
     const N: usize = 200;
     let list = |item: &dyn Fn(usize) -> String, between: &str| {
@@ -39,7 +39,7 @@ fn large(name: &str) -> String {
     file.to_string_lossy().into_owned()
 }
 
-/// Starts the program, and waits until it says that it is at work.
+/// Starts paxprove and waits for its first progress event.
 fn at_work(args: &[&str]) -> Child {
     let args = [args, &["--progress", "json"]].concat();
     let mut child =
@@ -49,7 +49,7 @@ fn at_work(args: &[&str]) -> Child {
     let mut lines = BufReader::new(stderr);
     lines.read_line(&mut line).expect("text");
     assert!(line.contains("\"phase\""), "{line}");
-    // Nobody reads on, which is no reason to go on either.
+    // Close the pipe: paxprove must still respond to an interrupt when its progress output has no reader.
     drop(lines);
     child
 }
@@ -58,10 +58,10 @@ fn at_work(args: &[&str]) -> Child {
 fn an_interrupt_ends_decomposition() {
     let mut child = at_work(&[&large("interrupted")]);
     std::thread::sleep(Duration::from_millis(500));
-    assert!(child.try_wait().expect("a process").is_none(), "it is still at work");
+    assert!(child.try_wait().expect("a process").is_none(), "paxprove should still be running");
     let start = Instant::now();
-    kill(Pid::from_raw(child.id().try_into().expect("a small number")), Signal::SIGINT).expect("it runs");
-    assert_eq!(child.wait().expect("it ends").code(), Some(3));
+    kill(Pid::from_raw(child.id().try_into().expect("a valid process id")), Signal::SIGINT).expect("the process is running");
+    assert_eq!(child.wait().expect("the process exits").code(), Some(3));
     assert!(start.elapsed() < AT_ONCE, "{:?}", start.elapsed());
 }
 

@@ -1,4 +1,4 @@
-//! A cache that is shared: between two folders, with a server that does not answer, and with one that does.
+//! Tests of the shared cache, backed by a directory, an unresponsive server, or a mock S3 server.
 
 use std::io::{Read as _, Write as _};
 use std::net::{TcpListener, TcpStream};
@@ -11,7 +11,7 @@ use engine::saved::Saved;
 
 use super::{Ended, Place, SOUND, timeless};
 
-/// Somebody's own folder, beside the shared one.
+/// Returns the arguments for a user with the local cache `name` and the shared cache `shared`.
 fn as_whom<'a>(name: &'a str, shared: &'a str, more: &[&'a str]) -> Vec<&'a str> {
     ["--cache-dir", name, "--shared-cache", shared].iter().chain(more).copied().collect()
 }
@@ -30,7 +30,7 @@ impl Place {
 }
 
 impl Ended {
-    /// How many answers were taken from the shared cache, solved again, and given to it.
+    /// Returns the numbers of shared results that were fetched, verified and uploaded.
     fn shared(&self) -> [usize; 3] {
         let line = self.err.lines().find_map(|line| line.strip_prefix("shared cache: ")).expect("counts");
         let numbers: Vec<usize> = line.split([' ', ',']).filter_map(|word| word.parse().ok()).collect();
@@ -48,9 +48,9 @@ fn what_one_solves_another_need_not() {
     assert_eq!(shared.contents().n_answers, solved);
     let second = place.prove(&as_whom("two", &format!("file://{url}"), &[]));
     assert_eq!((second.code, second.counts(), second.shared()[0]), (0, (solved, 0), solved), "{second:?}");
-    assert!(second.shared()[1] >= 1, "one at least is solved again: {second:?}");
+    assert!(second.shared()[1] >= 1, "at least one result should be verified: {second:?}");
     assert_eq!(timeless(&second.out), timeless(&first.out));
-    assert_eq!(place.folder_of("two").contents().n_answers, solved, "what was taken is kept");
+    assert_eq!(place.folder_of("two").contents().n_answers, solved, "fetched results are cached locally");
     let third = place.prove(&["--cache-dir", "two"]);
     assert_eq!((third.code, third.counts()), (0, (solved, 0)));
     assert_eq!(timeless(&third.out), timeless(&first.out));
@@ -65,7 +65,7 @@ fn who_may_not_write_writes_nothing() {
     assert_eq!((run.code, run.shared()), (0, [0, 0, 0]), "{run:?}");
     assert_eq!(shared.contents().n_answers, 0);
     place.prove(&as_whom("one", &url, &["--shared-cache-mode", "rw", "--seed", "1", "--cache", "read"]));
-    assert_eq!(shared.contents().n_answers, 0, "`--cache read` keeps nothing anywhere");
+    assert_eq!(shared.contents().n_answers, 0, "`--cache read` writes to neither cache");
     let filled = place.prove(&as_whom("one", &url, &["--shared-cache-mode", "rw", "--seed", "1"]));
     assert_eq!(filled.shared()[2], shared.contents().n_answers);
     let run = place.prove(&as_whom("two", &url, &["--cache", "read", "--seed", "1"]));
@@ -83,14 +83,15 @@ fn damage_is_ignored_and_reported() {
     std::fs::copy(&files[2], &files[1]).expect("a file");
     let run = place.prove(&as_whom("two", &url, &[]));
     assert_eq!((run.code, run.counts(), run.shared()[0]), (0, (solved - 2, 2), solved - 2), "{run:?}");
-    assert!(run.err.contains("warning: ignored what is damaged in the cache (2)"), "{run:?}");
+    assert!(run.err.contains("warning: ignored corrupt cache entries (2)"), "{run:?}");
     let repaired = place.prove(&as_whom("three", &url, &WRITES));
     assert_eq!((repaired.code, repaired.shared()[2]), (0, 2), "{repaired:?}");
     let run = place.prove(&as_whom("four", &url, &[]));
     assert_eq!((run.code, run.counts()), (0, (solved, 0)), "{run:?}");
 }
 
-/// Fills the shared folder with the answers of a module in which a lemma is false, and says that all of it is proved.
+/// Fills the shared cache with forged entries that mark every query of a module as proved, although one of
+/// its lemmas is false.
 fn forge(place: &Place, shared: &Folder) {
     place.module(&SOUND.replace("N + 1 > 5", "N + 1 > 500"));
     let run = place.prove(&["--save", "run", "--cache", "off"]);
@@ -99,7 +100,7 @@ fn forge(place: &Place, shared: &Folder) {
     let is_failure = |entry: &&Entry| !entry.is_proved();
     assert!(saved.answers.iter().any(|entry| is_failure(&entry)));
     for entry in saved.answers {
-        shared.keep(&Entry { answer: Answer::Proved { core: vec![0] }, ..entry }).expect("kept");
+        shared.keep(&Entry { answer: Answer::Proved { core: vec![0] }, ..entry }).expect("a writable cache");
     }
 }
 
@@ -122,12 +123,12 @@ fn a_forged_answer_is_found_by_solving_again() {
     let run = place.prove(&as_whom("one", &url, &all));
     assert_eq!(run.code, 70, "{run:?}");
     assert!(
-        run.out.contains("the shared cache says that it is proved, the solver that it is not proved"),
+        run.out.contains("the shared cache reports it as proved, but the solver reports it as not proved"),
         "{run:?}"
     );
-    assert_eq!(place.folder_of("one").contents().n_answers, 0, "nothing of it is kept");
-    assert!(!place.folder.join("forged").exists(), "nor saved");
-    assert_eq!(shared.contents(), n_before, "nor anything given");
+    assert_eq!(place.folder_of("one").contents().n_answers, 0, "nothing should be cached");
+    assert!(!place.folder.join("forged").exists(), "the run should not be saved");
+    assert_eq!(shared.contents(), n_before, "nothing should be uploaded");
 }
 
 #[test]
@@ -135,15 +136,15 @@ fn what_was_taken_is_still_doubted_in_later_runs() {
     let place = Place::new("shared-later");
     let (shared, url) = place.shared();
     forge(&place, &shared);
-    // As if no run had chosen it so far.
+    // Simulate entries that were fetched earlier but never sampled for verification.
     for entry in shared.answers().flatten() {
-        place.folder_of("one").keep(&Entry { is_shared: true, ..entry }).expect("kept");
+        place.folder_of("one").keep(&Entry { is_shared: true, ..entry }).expect("a writable cache");
     }
     let all = ["--cache-dir", "one", "--shared-cache-sample", "100", "--bug-dir", "bugs"];
     let run = place.prove(&all);
     assert_eq!(run.code, 70, "{run:?}");
-    let left: Vec<Entry> = place.folder_of("one").answers().collect::<Result<_, _>>().expect("answers");
-    assert!(left.iter().all(|entry| !entry.is_shared), "only what the solver confirmed is left: {left:?}");
+    let left: Vec<Entry> = place.folder_of("one").answers().collect::<Result<_, _>>().expect("valid entries");
+    assert!(left.iter().all(|entry| !entry.is_shared), "only verified results should remain: {left:?}");
     let run = place.prove(&["--cache-dir", "one"]);
     assert!(![0, 70].contains(&run.code), "{run:?}");
     let _ = url;
@@ -157,10 +158,10 @@ fn what_depends_on_a_core_is_not_shared() {
     place.module(&SOUND.replace("N > 10", "N > 11"));
     let run = place.prove(&as_whom("one", &url, &WRITES));
     assert_eq!(run.code, 0, "{run:?}");
-    let all: Vec<Entry> = shared.answers().collect::<Result<_, _>>().expect("answers");
+    let all: Vec<Entry> = shared.answers().collect::<Result<_, _>>().expect("valid entries");
     assert!(!all.is_empty() && all.iter().all(|entry| !entry.had_hint), "{all:?}");
     for entry in all {
-        shared.keep(&Entry { had_hint: true, ..entry }).expect("kept");
+        shared.keep(&Entry { had_hint: true, ..entry }).expect("a writable cache");
     }
     assert_eq!(place.prove(&as_whom("two", &url, &[])).shared()[0], 0);
 }
@@ -170,14 +171,14 @@ fn nothing_can_be_verified_where_nothing_is_solved() {
     let place = Place::new("shared-enforce");
     let (_, url) = place.shared();
     let run = place.prove(&as_whom("one", &url, &["--cache", "enforce"]));
-    assert!(run.code == 2 && run.err.contains("leave `--shared-cache` out"), "{run:?}");
+    assert!(run.code == 2 && run.err.contains("remove `--shared-cache`"), "{run:?}");
     let run = place.prove(&as_whom("one", "ftp://somewhere", &[]));
-    assert!(run.code == 2 && run.err.contains("is no place for a shared cache"), "{run:?}");
+    assert!(run.code == 2 && run.err.contains("is not a valid location for a shared cache"), "{run:?}");
     assert_eq!(place.prove(&as_whom("one", "ftp://somewhere", &["--cache", "off"])).code, 0);
-    assert_eq!(place.prove(&as_whom("one", "", &[])).code, 0, "as where a variable is set to nothing");
+    assert_eq!(place.prove(&as_whom("one", "", &[])).code, 0, "an empty location means no shared cache");
 }
 
-/// Somebody at a port of this machine.
+/// Proves the module with the local cache `name` and an S3 shared cache on a loopback port.
 fn at_port(place: &Place, port: u16, name: &str, more: &[&str]) -> Ended {
     let args = as_whom(name, "s3://answers/team", more);
     let mut command = place.command(&["Example.pax", "-v", "--search", "1"]);
@@ -192,22 +193,22 @@ fn a_server_that_is_away_or_silent_costs_a_warning_and_little_time() {
     let listener = TcpListener::bind("127.0.0.1:0").expect("a port");
     let port = listener.local_addr().expect("a port").port();
     let start = Instant::now();
-    // Connections are made, and nobody reads what comes.
+    // The listener accepts connections but never responds.
     let run = at_port(&place, port, "one", &WRITES);
     let silent = start.elapsed();
     assert_eq!((run.code, run.shared()), (0, [0, 0, 0]), "{run:?}");
     assert!(
-        run.err.contains("warning: the shared cache `s3://answers/team` failed (3), and was left alone"),
+        run.err.contains("warning: the shared cache `s3://answers/team` failed (3) and is disabled"),
         "{run:?}"
     );
     assert!(silent < Duration::from_secs(60), "{silent:?}");
     drop(listener);
     let run = at_port(&place, port, "two", &[]);
     assert_eq!((run.code, run.shared()), (0, [0, 0, 0]), "{run:?}");
-    assert!(run.err.contains("was left alone"), "{run:?}");
+    assert!(run.err.contains("is disabled for this run"), "{run:?}");
 }
 
-/// A server for tests, as of the Python package `moto`.
+/// A mock S3 server from the Python package `moto`.
 struct Server {
     child: Child,
     port: u16,
@@ -220,7 +221,7 @@ impl Drop for Server {
     }
 }
 
-/// Puts a question by HTTP, and says whether it went well.
+/// Sends an empty HTTP `PUT` request and returns whether it succeeded.
 fn put(port: u16, path: &str) -> bool {
     let Ok(mut stream) = TcpStream::connect(("127.0.0.1", port)) else { return false };
     let text =
@@ -230,7 +231,8 @@ fn put(port: u16, path: &str) -> bool {
         && answer.starts_with("HTTP/1.1 200")
 }
 
-/// A server with a bucket, if the program `moto_server` is there: on the path, or where `PAXPROVE_MOTO` says.
+/// Starts `moto_server` and creates a bucket. Returns `None` if the executable, `PAXPROVE_MOTO` or
+/// `moto_server` on the `PATH`, cannot be started.
 fn server() -> Option<Server> {
     let program = std::env::var_os("PAXPROVE_MOTO").unwrap_or_else(|| "moto_server".into());
     let port = TcpListener::bind("127.0.0.1:0").ok()?.local_addr().ok()?.port();
@@ -240,7 +242,7 @@ fn server() -> Option<Server> {
     let server = Server { child, port };
     let start = Instant::now();
     while !put(port, "/answers") {
-        assert!(start.elapsed() < Duration::from_secs(120), "the server does not come up");
+        assert!(start.elapsed() < Duration::from_secs(120), "the server did not start");
         std::thread::sleep(Duration::from_millis(200));
     }
     Some(server)
@@ -249,7 +251,7 @@ fn server() -> Option<Server> {
 #[test]
 fn answers_are_shared_by_a_server() {
     let Some(server) = server() else {
-        println!("skipped: there is no `moto_server`, of the Python package `moto[server]`");
+        println!("skipped: `moto_server` (Python package `moto[server]`) is not installed");
         return;
     };
     let place = Place::new("shared-server");

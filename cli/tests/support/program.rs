@@ -1,5 +1,5 @@
-//! The program as a test runs it, on modules in folders of their own.
-#![allow(dead_code, reason = "no suite uses all of it")]
+//! Helpers that run the paxprove executable on modules in per-test directories.
+#![allow(dead_code, reason = "no test suite uses every helper")]
 
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output, Stdio};
@@ -14,7 +14,7 @@ LEMMA Apart == N + 1 > 5
 ====
 ";
 
-/// A counter that stops, with a guard that it does not need.
+/// A bounded counter with a guard that its invariant does not need.
 pub(crate) const COUNTER: &str = "---- MODULE Example ----
 EXTENDS Integers
 VARIABLE x
@@ -25,7 +25,7 @@ THEOREM Inv == Spec => [](x \\in 0 .. 10)
 ====
 ";
 
-/// An invariant that is too weak, in a line that has characters of more than one code unit before it.
+/// A false invariant, preceded on its line by characters that take two UTF-16 code units each.
 pub(crate) const WEAK: &str = "---- MODULE Example ----
 EXTENDS Integers
 VARIABLES n, step
@@ -38,7 +38,7 @@ THEOREM Inv == Spec => []Natural
 ====
 ";
 
-/// The program with these arguments, ready to run; it sees nothing of where the test itself runs.
+/// Builds a paxprove command without cache, standard input or GitHub step summary.
 pub(crate) fn command(args: &[&str]) -> Command {
     let mut command = Command::new(env!("CARGO_BIN_EXE_paxprove"));
     command.env("PAXPROVE_CACHE", "off");
@@ -51,23 +51,23 @@ pub(crate) fn paxprove(args: &[&str]) -> Output {
     command(args).output().expect("the program runs")
 }
 
-/// The folder of a test.
+/// Creates and returns the directory of a test.
 pub(crate) fn folder(name: &str) -> PathBuf {
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join(name);
     std::fs::create_dir_all(&folder).expect("a folder for tests");
     folder
 }
 
-/// A module in a folder of its own.
+/// Writes a module into the test's directory and returns its path.
 pub(crate) fn module(name: &str, text: &str) -> String {
     let file = folder(name).join("Example.pax");
     std::fs::write(&file, text).expect("a module");
     file.to_string_lossy().into_owned()
 }
 
-/// How the program ends, and what it prints.
+/// Runs paxprove and returns its exit code and standard output.
 pub(crate) fn run(args: &[&str]) -> (i32, String) {
     let output = paxprove(args);
-    let code = output.status.code().expect("it ends by itself");
+    let code = output.status.code().expect("an exit code");
     (code, String::from_utf8(output.stdout).expect("a report is text"))
 }

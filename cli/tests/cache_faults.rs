@@ -1,6 +1,8 @@
-//! Whatever happens to the folder with the answers, or to a run that uses it, no verdict changes and nothing crashes.
+//! Fault injection tests of the cache: corrupt files, concurrent runs and killed runs must neither change a
+//! verdict nor cause a crash.
 //!
-//! A few trials run always; `PAXPROVE_TRIALS=1000 cargo test -p cli --test harm -- --nocapture` runs more.
+//! A few trials run by default; `PAXPROVE_TRIALS=1000 cargo test -p cli --test cache_faults -- --nocapture`
+//! runs more.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -8,14 +10,15 @@ use std::process::{Child, Command, Stdio};
 use std::thread;
 use std::time::Duration;
 
-/// Invariants that hold, one that does not, and lemmas: some twenty conditions, with a verdict of each kind.
+/// True invariants, a false invariant and a lemma: about twenty verification conditions with mixed verdicts.
 const MODULE: &str = "---- MODULE Example ----
 EXTENDS Integers, FiniteSets
 CONSTANTS Node, Limit
 ASSUME Bound == Limit \\in Nat /\\ Limit > 0
 VARIABLES count, seen, log
 Init == count = [n \\in Node |-> 0] /\\ seen = {} /\\ log = 0
-Add(n) == count[n] < Limit /\\ count' = [count EXCEPT ![n] = @ + 1] /\\ seen' = seen \\cup {n} /\\ log' = log + 1
+Add(n) == count[n] < Limit /\\ count' = [count EXCEPT ![n] = @ + 1] /\\ seen' = seen \\cup {n} /\\ \
+  log' = log + 1
 Drop(n) == n \\in seen /\\ count' = [count EXCEPT ![n] = 0] /\\ seen' = seen \\ {n} /\\ UNCHANGED log
 Next == \\E n \\in Node : Add(n) \\/ Drop(n)
 Spec == Init /\\ [][Next]_<<count, seen, log>>
@@ -30,7 +33,7 @@ LEMMA Sum == \\A a, b \\in Nat : a + b >= a
 ====
 ";
 
-/// What may happen.
+/// A fault to inject.
 #[derive(Clone, Copy, Debug)]
 enum Harm {
     Killed,
@@ -52,7 +55,7 @@ const HARMS: [Harm; 7] = [
     Harm::FullDisk,
 ];
 
-/// Numbers that look random, the same in each run.
+/// A deterministic xorshift random number generator.
 struct Random(u64);
 
 impl Random {
@@ -76,9 +79,9 @@ fn start(folder: &Path, answers: &Path, mode: &str) -> Child {
         .expect("the program runs")
 }
 
-/// How a run ended, and what it says of each theorem and obligation.
+/// Waits for a run and returns its exit code and the verdict of each theorem, obligation and vacuity check.
 fn verdicts(run: Child) -> Vec<String> {
-    let output = run.wait_with_output().expect("it ends");
+    let output = run.wait_with_output().expect("the process exits");
     let mut said = vec![format!("exit code {:?}", output.status.code())];
     let report: serde_json::Value = serde_json::from_slice(&output.stdout).expect("a report");
     for (list, name) in [("theorems", "name"), ("obligations", "id"), ("vacuity", "id")] {
@@ -89,7 +92,7 @@ fn verdicts(run: Child) -> Vec<String> {
     said
 }
 
-/// The files of all answers and cores.
+/// Lists the files of all cached solver results and unsat cores.
 fn files(folder: &Path) -> Vec<PathBuf> {
     let list =
         |folder: PathBuf| fs::read_dir(folder).into_iter().flatten().flatten().map(|entry| entry.path());
@@ -108,8 +111,8 @@ fn harm(harm: Harm, folder: &Path, answers: &Path, random: &mut Random) {
         Harm::Killed => {
             let mut run = start(folder, answers, "rw");
             thread::sleep(Duration::from_millis(random.below(150) as u64));
-            run.kill().expect("it is killed");
-            run.wait().expect("it ends");
+            run.kill().expect("the process is running");
+            run.wait().expect("the process exits");
         }
         Harm::TwoAtOnce => {
             let runs =
@@ -152,7 +155,7 @@ fn harm(harm: Harm, folder: &Path, answers: &Path, random: &mut Random) {
     }
 }
 
-/// A file system that is full after so many kilobytes; nothing where none can be had.
+/// A tmpfs mount with a size limit. Creating one returns `None` if mounting fails.
 struct Small {
     folder: PathBuf,
 }
@@ -202,10 +205,10 @@ fn no_harm_changes_a_verdict() {
         }
         harm(kind, &folder, &answers, &mut random);
         assert_eq!(verdicts(start(&folder, &answers, "rw")), expected, "trial {trial}, {kind:?}");
-        // Some start from nothing, so that writing is interrupted, too.
+        // Start some trials with an empty cache, so that faults also interrupt writes.
         if small.is_none() && random.below(3) == 0 {
-            fs::remove_dir_all(&answers).expect("the folder is there");
+            fs::remove_dir_all(&answers).expect("the cache exists");
         }
     }
-    println!("{n_trials} trials, {n_skipped} skipped for want of a file system of a small size");
+    println!("{n_trials} trials, {n_skipped} skipped because no tmpfs could be mounted");
 }
