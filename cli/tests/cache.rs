@@ -224,7 +224,7 @@ fn verifying_finds_answers_that_are_not_the_solvers() {
     let saved = Saved::read(&place.folder.join("run")).expect("a run");
     let mut n_forged = 0;
     for entry in saved.answers.into_iter().filter(|entry| !matches!(entry.answer, Answer::Proved { .. })) {
-        place.answers().keep(&Entry { answer: Answer::Proved { core: vec![0] }, ..entry }).expect("a writable cache");
+        place.answers().keep(&Entry { answer: Answer::Proved { core: vec![0] }, ..entry }).expect("stored");
         n_forged += 1;
     }
     assert!(n_forged > 0);

@@ -131,7 +131,8 @@ fn theorems_that_stay_unproved_are_named() {
                                THEOREM Wrong == Spec => <>lock\n===="),
     );
     let (code, shown) = run(&["infer", &file]);
-    let last = "PARTIAL: the invariants are proved (with 1 more conjunct), but not `Wrong`; run `prove` for details\n";
+    let last = "PARTIAL: the invariants are proved (with 1 more conjunct), but not `Wrong`; \
+                run `prove` for details\n";
     assert!(shown.ends_with(last), "{shown}");
     assert_eq!(code, 3);
 }

@@ -275,7 +275,7 @@ fn the_instance_is_what_the_command_line_says() {
         (&["--constant", "Server=1"], "no such constant"),
         (&["--constant", "Clients={x}"], "unknown model value `x`"),
         (&["--constant", "Clients=1 +"], "--constant Clients=1 +"),
-        (&["--constant", "Nobody=c1", "--constant", "Clients={c1}"], r"satisfies the assumption `Nobody \notin Clients`"),
+        (&["--constant", "Nobody=c1", "--constant", "Clients={c1}"], r"assumption `Nobody \notin Clients`"),
         (&["--integers", "2..0"], "the range is empty"),
         (&["--check", "Nothing"], "no operator"),
     ] {

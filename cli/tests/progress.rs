@@ -179,7 +179,7 @@ fn other_commands_survive_the_question() {
     let told = lines_until(&mut lines, |line| !line.starts_with('{'));
     assert!(told.last().expect("a line").starts_with("paxprove: "), "{told:?}");
     kill(pid(&child), Signal::SIGINT).expect("the process is running");
-    assert!(child.wait().expect("the process exits").code().is_some(), "the process should not be killed by a signal");
+    assert!(child.wait().expect("the process exits").code().is_some(), "killed by a signal");
 }
 
 /// Solver processes also survive `SIGUSR1`, which reaches them if it is sent to the process group.

@@ -60,7 +60,7 @@ fn an_interrupt_ends_decomposition() {
     std::thread::sleep(Duration::from_millis(500));
     assert!(child.try_wait().expect("a process").is_none(), "paxprove should still be running");
     let start = Instant::now();
-    kill(Pid::from_raw(child.id().try_into().expect("a valid process id")), Signal::SIGINT).expect("the process is running");
+    kill(Pid::from_raw(child.id().try_into().expect("a process id")), Signal::SIGINT).expect("a process");
     assert_eq!(child.wait().expect("the process exits").code(), Some(3));
     assert!(start.elapsed() < AT_ONCE, "{:?}", start.elapsed());
 }
