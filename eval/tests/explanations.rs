@@ -1,4 +1,4 @@
-//! Reasons for truth values: a test is a formula and the lines that explain it.
+//! Tests of explanations: each case is a formula and the lines that explain its truth value.
 
 use eval::evaluate::{Bounds, Evaluator, Moment};
 use eval::explain::Explainer;
@@ -88,8 +88,8 @@ fn what_is_open() {
     check(
         "x = 1 /\\ seq[9] = 1",
         &[
-            "x = 1 /\\ seq[9] = 1 is open, since TLA+ does not say what its value is",
-            "  conjunct 2: seq[9] = 1 is open, since TLA+ does not say what its value is",
+            "x = 1 /\\ seq[9] = 1 is open, since TLA+ leaves its value unspecified",
+            "  conjunct 2: seq[9] = 1 is open, since TLA+ leaves its value unspecified",
             "    seq[9] = ?",
         ],
     );

@@ -71,7 +71,7 @@ pub enum Outcome {
 /// The reason why a search did not finish.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Why {
-    /// The time or conflict budget ran out, or the search was cancelled.
+    /// The time or conflict budget ran out, or the search was canceled.
     Budget,
     /// There were candidates, but none was confirmed.
     Unconfirmed,
@@ -80,8 +80,8 @@ pub enum Why {
 impl std::fmt::Display for Why {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.write_str(match self {
-            Why::Budget => "the budget was used up",
-            Why::Unconfirmed => "what looked like a counterexample could not be confirmed",
+            Why::Budget => "the search budget ran out",
+            Why::Unconfirmed => "a candidate counterexample could not be confirmed",
         })
     }
 }

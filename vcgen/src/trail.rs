@@ -1,9 +1,9 @@
-//! Trails: how an obligation came about, step by step, from the formula as written to its goal, or to the reason
-//! for which it was closed.
+//! Trails: the derivation of an obligation, step by step, from the formula as written to its goal or to the
+//! reason why it was closed.
 //!
-//! A trail is written down where `decompose_with_trails` asks for it, and nowhere else. Invariants: writing it
-//! down decides nothing and makes no names, so that the same obligations come out; and each move for which
-//! [`Rule::is_equation`] says so is an equation that holds wherever `known` does, of a part of the formula.
+//! Only `decompose_with_trails` records trails. Invariants: recording affects no decision and creates no
+//! locals, so the obligations are the same. Each move that satisfies [`Rule::is_equation`] is an equation
+//! between subformulas that holds under `known`.
 
 use std::sync::Arc;
 
@@ -12,42 +12,42 @@ use lang::typed::{Expr, ExprKind, OperatorId, Quantifier, VariableId};
 use crate::expr;
 use crate::program::Program;
 
-/// How an obligation came about.
+/// The derivation of an obligation.
 #[derive(Clone, Debug)]
 pub struct Trail {
     /// The formula that it is a part of, as written.
     pub written: Expr,
-    /// What was done to it, in order.
+    /// The steps of the derivation, in order.
     pub moves: Vec<Move>,
 }
 
-/// A step of a trail: something became something else.
+/// One step of a trail, which transforms an expression.
 #[derive(Clone, Debug)]
 pub struct Move {
-    /// By what.
+    /// The rule that was applied.
     pub rule: Rule,
-    /// What it was: the whole goal, or a part of it.
+    /// The original expression: the whole goal, or a part of it.
     pub before: Expr,
-    /// What it became.
+    /// The resulting expression.
     pub after: Expr,
-    /// What is known where both are read.
+    /// The facts that hold in the context of the expression.
     pub known: Arc<[Expr]>,
-    /// What had to be found out for it.
+    /// The steps that justify this one.
     pub since: Vec<Move>,
 }
 
-/// What a move rests on.
+/// The rule that justifies a move.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Rule {
-    /// The formula is read in the state after the step.
+    /// The formula is primed.
     Primed,
-    /// Next values are replaced by what the action says they are.
+    /// Primed variables are replaced by the values that the action assigns.
     Step,
     /// The action changes nothing that the formula reads.
     Frame,
-    /// What a continuity lemma says, by the definitions of the operator before and after.
+    /// A continuity lemma is expanded with the operator's definitions in both states.
     Continuity,
-    /// A name for any value, or any element of a set.
+    /// A universal quantifier is Skolemized.
     Let,
     /// The premise of an implication is assumed.
     Assume,
@@ -59,25 +59,25 @@ pub enum Rule {
     New,
     /// The elements of one part of a set, by its number.
     Part(usize),
-    /// Where a condition holds.
+    /// The case in which a condition holds.
     Then,
-    /// Where it does not.
+    /// The case in which it does not.
     Else,
-    /// What is left is what a hypothesis says.
+    /// The remaining goal is a hypothesis.
     Hypothesis,
-    /// In each case of its conditions, what is left is true, or what a hypothesis says.
+    /// In each case of its conditions, the remaining goal is true or is a hypothesis.
     Cases,
-    /// What is assumed contradicts itself.
+    /// The hypotheses are contradictory.
     Contradiction,
-    /// What the action sets a variable to.
+    /// The value that the action assigns to a variable.
     Value(VariableId),
-    /// What an operator becomes across the step.
+    /// The next-state value of an operator.
     Template(OperatorId),
-    /// The meaning of the form that the part has.
+    /// The rule for the expression's built-in operator.
     Form,
     /// A definition is unfolded.
     Definition(OperatorId),
-    /// Its truth is known.
+    /// The truth value of the formula is known.
     Known,
     /// `UNCHANGED e` and `[A]_e` in terms of primes.
     Unchanged,
@@ -87,18 +87,18 @@ pub enum Rule {
     Same,
     /// A negation moves inward.
     Negation,
-    /// An equation says which value a bound name has.
+    /// The one-point rule: an equation determines a bound variable.
     OnePoint,
-    /// A bound name that is not used.
+    /// An unused bound variable is dropped.
     Unused,
-    /// An empty set or one with a single element has at most one.
+    /// An empty or singleton set has at most one element.
     AtMostOne,
-    /// A filter leaves out an added element.
+    /// A filter excludes an added element.
     Sifted,
 }
 
 impl Rule {
-    /// Whether before and after are equal wherever what is known holds, without a look at the step.
+    /// Whether `before` and `after` are equal under `known` alone, independently of the action.
     pub fn is_equation(self) -> bool {
         match self {
             Self::Form
@@ -134,13 +134,13 @@ impl Rule {
 }
 
 impl Move {
-    /// A move with nothing that had to be found out.
+    /// A move without justifying steps.
     pub(crate) fn new(rule: Rule, before: &Expr, after: &Expr, known: &[Expr]) -> Self {
         let (before, after) = (before.clone(), after.clone());
         Self { rule, before, after, known: known.into(), since: Vec::new() }
     }
 
-    /// Whether anybody sees it without being told: a projection of what is written out, or constants compared.
+    /// Whether the move is too obvious to show: a projection of a literal, or a comparison of constants.
     pub fn is_trivial(&self) -> bool {
         let is_constant = |expr: &Expr| {
             matches!(
@@ -164,40 +164,40 @@ impl Move {
     pub fn words(&self, program: &Program) -> String {
         let operator = |id: OperatorId| program.module.operators[id].name.as_str();
         let own = match self.rule {
-            Rule::Primed => "read in the state after the step",
-            Rule::Step => "with the values after the step",
+            Rule::Primed => "evaluate in the next state",
+            Rule::Step => "substitute the next-state values",
             Rule::Frame => "frame: the action changes nothing that it reads",
             Rule::Continuity => "by definition, before and after the step",
             Rule::Let => match &self.before.kind {
                 ExprKind::Quantifier(_, binders, _) if binders.iter().all(|own| own.domain.is_none()) => {
-                    "let it be any value"
+                    "take an arbitrary value"
                 }
-                _ => "let it be any element of the set",
+                _ => "take an arbitrary element of the set",
             },
             Rule::Assume => "assume the premise",
             Rule::Conjunct(number) => return format!("split the conjunction: conjunct {number}"),
             Rule::Old => "case old: an element that was there before the step",
-            Rule::New => "case new: the element that is added",
+            Rule::New => "case new: the added element",
             Rule::Part(number) => return format!("case part {number} of the set: an element of it"),
             Rule::Then => "case then: the condition holds",
             Rule::Else => "case else: the condition does not hold",
-            Rule::Hypothesis => "it is what is known of the state before the step",
-            Rule::Cases => "it follows from what is known of the state before the step",
-            Rule::Contradiction => "what is assumed contradicts itself",
+            Rule::Hypothesis => "it is a hypothesis about the current state",
+            Rule::Cases => "it follows from the hypotheses about the current state",
+            Rule::Contradiction => "the hypotheses are contradictory",
             Rule::Value(id) => return format!("`{}` after the step", program.module.variables[id].name),
-            Rule::Template(id) => return format!("what `{}` becomes across the step", operator(id)),
+            Rule::Template(id) => return format!("the next-state value of `{}`", operator(id)),
             Rule::Form => return of_form(&self.before).to_owned(),
             Rule::Definition(id) => return format!("unfold `{}`", operator(id)),
             Rule::Known if expr::is_bool(&self.after, false) => "known to be false",
             Rule::Known => "known",
-            Rule::Unchanged => "what is unchanged has the same value after the step",
+            Rule::Unchanged => "an unchanged expression keeps its value",
             Rule::Condition => "the condition is known",
             Rule::Same => "both cases are the same",
             Rule::Negation => "negation moves inward",
-            Rule::OnePoint => "the equation says which value it is",
-            Rule::Unused => "the bound name is not used",
-            Rule::AtMostOne => "a set that is empty or has a single element has at most one",
-            Rule::Sifted => "the condition leaves out the added element",
+            Rule::OnePoint => "one-point rule: the equation determines the value",
+            Rule::Unused => "the bound variable is unused",
+            Rule::AtMostOne => "an empty or singleton set has at most one element",
+            Rule::Sifted => "the condition excludes the added element",
         };
         own.to_owned()
     }
@@ -207,7 +207,7 @@ fn is_empty(set: &Expr) -> bool {
     matches!(&set.kind, ExprKind::SetEnum(items) if items.is_empty())
 }
 
-/// The rule for an expression of this form.
+/// The description of the rule for an expression's built-in operator.
 fn of_form(expr: &Expr) -> &'static str {
     use ExprKind as K;
     match &expr.kind {
@@ -223,13 +223,13 @@ fn of_form(expr: &Expr) -> &'static str {
         K::Field(of, _) => match &of.kind {
             K::Record(..) => "a field of a record",
             K::If(..) => "a field, in each case",
-            _ => "a field of a record that was updated",
+            _ => "a field of an updated record",
         },
         K::Component(..) => "a component of a tuple",
         K::Index(of, _) => match &of.kind {
             K::Function(..) => "a function at an argument in its domain",
-            K::Except(..) => "an updated function: the new value there, the old one elsewhere",
-            K::Sequence(_) => "an item of a sequence",
+            K::Except(..) => "an updated function: the new value at the updated argument, else the old one",
+            K::Sequence(_) => "an element of a sequence",
             _ => "a function at an argument, in each case",
         },
         K::Domain(of) => match &of.kind {
@@ -237,16 +237,16 @@ fn of_form(expr: &Expr) -> &'static str {
             K::Except(..) => "an update keeps the domain",
             _ => "the domain is known",
         },
-        K::IsFinite(_) => "finite, by what the set is made of",
-        K::Cardinality(_) => "the size of a set, by what it is made of",
+        K::IsFinite(_) => "finite by construction",
+        K::Cardinality(_) => "the cardinality of a set, by its construction",
         K::Len(_) => "the length of a sequence",
-        K::IsSequence(_) => "what is a sequence",
+        K::IsSequence(_) => "membership in a set of sequences",
         K::Arithmetic(..) | K::Negate(_) => "arithmetic",
         K::Compare(..) => "comparing numbers",
         K::Iff(..) => "an equivalence",
-        K::And(_) => "each of them is true",
+        K::And(_) => "each operand is true",
         K::If(..) => "a conditional",
-        _ => "by its meaning",
+        _ => "by definition",
     }
 }
 
@@ -269,7 +269,7 @@ fn member_of(element: &Expr, set: &Expr) -> &'static str {
         K::FunctionSet(..) => "a member of [S -> T]: the domain is S, the values are in T",
         K::SequenceSet(_) => "a member of Seq(S): a sequence, with values in S",
         K::If(..) => "a member of a conditional set, in each case",
-        _ => "a member of a set that includes where it is",
+        _ => "a member of a superset of a set that contains it",
     }
 }
 
@@ -278,13 +278,13 @@ fn same(left: &Expr, right: &Expr) -> &'static str {
     match (&left.kind, &right.kind) {
         (K::Record(..), K::Record(..)) => "equal records: the same fields with equal values",
         (K::Tuple(_), K::Tuple(_)) => "equal tuples: equal components",
-        (K::Sequence(_), K::Sequence(_)) => "equal sequences: as long, with equal items",
+        (K::Sequence(_), K::Sequence(_)) => "equal sequences: the same length and equal elements",
         (K::If(..), _) | (_, K::If(..)) => "equality with a conditional, by cases",
         _ => match &left.sort {
             lang::sort::Sort::Set(_) => "equal sets: the same elements",
             lang::sort::Sort::Function(..) => "equal functions: the same domain and values",
             lang::sort::Sort::Int => "comparing numbers",
-            _ => "equal by what they are",
+            _ => "equal by construction",
         },
     }
 }

@@ -264,7 +264,7 @@ impl<'a> Ctx<'a> {
             return unsupported(what, span, "write a definition for each operator that is passed");
         }
         if self.templates.made.len() > MAX_SPECIALIZATIONS {
-            return unsupported("an operator passed in so many ways", span, "");
+            return unsupported("specializing operators for this many operator arguments", span, "");
         }
         let Some((id, mut all)) = self.make_from(template, &source, &operators, span) else {
             return match operators.iter().find(|operator| matches!(operator, Meaning::Unsupported(_))) {
@@ -336,7 +336,7 @@ impl<'a> Ctx<'a> {
         Some((id, captured))
     }
 
-    /// Replaces the captured variables of `operator` by fresh parameters, which are appended to `own`.
+    /// Replaces the captured variables of `operator` by fresh parameters, appended to `capture_params`.
     fn abstract_captures(&mut self, operator: &Meaning, own: &mut Vec<LocalId>, span: Span) -> Meaning {
         let Meaning::Def { id, captured, arity } = operator else { return operator.clone() };
         let mut stand_ins = Vec::with_capacity(captured.len());

@@ -1,6 +1,7 @@
 //! The conditions of a lemma: a formula about constants, one state or one step.
 //!
-//! Invariant: the conditions of a premise assume that the conclusion is false only if the conclusion has none itself.
+//! Invariant: the conditions of a premise assume that the conclusion is false only if the conclusion has none
+//! itself.
 
 use std::collections::BTreeSet;
 use std::rc::Rc;
@@ -18,7 +19,7 @@ use crate::expr;
 use crate::program::Program;
 use crate::rewrite::Known;
 
-/// What makes a lemma true in TLA+ if it is true in the sorted reading.
+/// The conditions under which a lemma that is true in the sorted reading is true in TLA+.
 #[derive(Default)]
 pub(crate) struct LemmaConditions {
     pub(crate) conditions: Vec<Condition>,
@@ -153,7 +154,8 @@ impl Walk<'_> {
         indirect(self.in_order(premises, each, rank))
     }
 
-    /// The conditions of an action among the premises. Records the variables to which all its branches give a type.
+    /// The conditions of an action among the premises. Records the variables to which all its branches give a
+    /// type.
     fn steps(&mut self, steps: &[Branch], conclusion: &Expr) -> Vec<Condition> {
         let mut read = BTreeSet::new();
         if expr::mentions_next(self.program, conclusion) {

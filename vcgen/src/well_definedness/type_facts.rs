@@ -1,7 +1,8 @@
-//! Type facts: what a formula that is true in TLA+ shows about the sorts of terms, as in `x \in S` or `f[i] = 0`.
+//! Type facts: the sorts of terms that follow from a formula that is true in TLA+, such as `x \in S` or
+//! `f[i] = 0`.
 //!
-//! Invariant: a fact counts only together with the conditions of everything that it relies on: its set, its guards and
-//! the domains of its bound variables.
+//! Invariant: a fact counts only together with the conditions of everything that it relies on: its set, its
+//! guards and the domains of its bound variables.
 
 use std::collections::BTreeMap;
 use std::mem::discriminant;
@@ -37,7 +38,7 @@ enum Relation {
     Equivalence,
 }
 
-/// What must hold for a fact to apply to a term.
+/// The conditions under which a fact applies to a term.
 pub(super) struct Evidence {
     pub(super) premises: Vec<Expr>,
     pub(super) conditions: Vec<Condition>,
@@ -260,7 +261,8 @@ impl Walk<'_> {
         let is_symbol =
             matches!(term.kind, K::Local(_) | K::Constant(_) | K::ConstantApply(..) | K::Variable(..));
         let is_usable = |fact: &&Rc<TypeFact>| {
-            // Sort inference adds an implicit assumption about a constant that only `<=>` relates to a truth value.
+            // Sort inference adds an implicit assumption about a constant that only `<=>` relates to a truth
+            // value.
             (fact.relation != Relation::Equivalence || matches!(term.kind, K::Constant(_)))
                 && !self.facts_in_use.iter().any(|used| Rc::ptr_eq(used, fact))
         };
@@ -312,9 +314,9 @@ impl Walk<'_> {
 }
 
 impl Analysis<'_> {
-    /// Sort inference takes a constant to lie in its sort if an assumption or a premise puts it into a set, without
-    /// asking whether that set is defined. Makes the constant untyped where that is in doubt, so that each use of it
-    /// must show the conditions of the set.
+    /// Sort inference takes a constant to lie in its sort if an assumption or a premise puts it into a set,
+    /// without asking whether that set is defined. Makes the constant untyped where that is in doubt, so that
+    /// each use of it must show the conditions of the set.
     pub(super) fn distrust(&mut self, facts: &[Rc<TypeFact>]) {
         // Without facts, a doubt cannot be settled by the very constant that is in doubt.
         let trusted = std::mem::take(&mut self.facts);

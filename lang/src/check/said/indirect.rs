@@ -1,13 +1,15 @@
-//! The sort assumptions of facts that the root module's theorems use: assumptions, and theorems of extended modules.
+//! The sort assumptions of facts that the root module's theorems use: assumptions, and theorems of extended
+//! modules.
 //!
-//! With `ASSUME N \in Int => P`, the sorted reading proves `P` outright. That needs `N \in Int`, although `P` does not
-//! mention `N`.
+//! With `ASSUME N \in Int => P`, the sorted reading proves `P` outright. That needs `N \in Int`, although `P`
+//! does not mention `N`.
 
 use super::{Infer, Symbols, alone, is_theorem, place_by_premises, statement_of, without_what_follows};
 use crate::ids::Id;
 use crate::typed::{AssumedAbout, AssumedSort, ConstantId};
 
-/// Adds these facts to the sort assumptions in `found`, or adds new ones. `placed` are the constants of known type.
+/// Adds these facts to the sort assumptions in `found`, or adds new ones. `typed` are the constants of known
+/// type.
 pub(super) fn add_sort_assumptions(
     infer: &Infer<'_>,
     kept: &[usize],
