@@ -114,7 +114,7 @@ pub struct Global {
     /// When to color the output
     #[arg(long, value_enum, default_value_t = Color::Auto, global = true, hide_short_help = true)]
     pub color: Color,
-    /// Show each obligation with time, cost and stage
+    /// Show every obligation; `-vv` also logs the strategies
     #[arg(short, long, action = clap::ArgAction::Count, global = true)]
     pub verbose: u8,
     /// Show only the last line
@@ -123,6 +123,9 @@ pub struct Global {
     /// How to show progress on standard error
     #[arg(long, value_enum, default_value_t = ProgressMode::Auto, global = true, hide_short_help = true)]
     pub progress: ProgressMode,
+    /// Stop the whole run after S seconds, and report the results so far
+    #[arg(long, value_name = "S", global = true, hide_short_help = true)]
+    pub time_limit: Option<u32>,
 }
 
 /// The values of `--progress`.

@@ -39,6 +39,8 @@ pub struct User {
     pub stop: Stop,
     /// Set on the second interrupt.
     at_once: Arc<AtomicBool>,
+    /// When `--time-limit` ends the run.
+    deadline: Option<Instant>,
     at: Arc<Mutex<At>>,
 }
 
@@ -61,7 +63,8 @@ struct Limits {
 impl User {
     /// Creates a supervisor for the global options.
     pub fn new(global: &Global) -> Self {
-        Self { form: Form::of(global), stop: Stop::default(), at_once: Arc::default(), at: Arc::default() }
+        let deadline = global.time_limit.map(|seconds| Instant::now() + Duration::from_secs(seconds.into()));
+        Self { form: Form::of(global), stop: Stop::default(), at_once: Arc::default(), deadline, at: Arc::default() }
     }
 
     /// Installs a Ctrl-C handler that stops the work instead of the process, so that partial results are
@@ -85,8 +88,8 @@ impl User {
     /// only that file.
     pub fn stop_of_file(&self) -> Stop {
         let stop = Stop::default();
-        if self.stop.is_set() {
-            stop.set(Reason::Asked);
+        if let Some(reason) = self.stop.reason() {
+            stop.set(reason);
         }
         self.at().stop = Some(stop.clone());
         stop
@@ -123,6 +126,9 @@ impl User {
                     Err(panic) => resume_unwind(panic),
                 },
                 Err(RecvTimeoutError::Timeout) => {}
+            }
+            if self.deadline.is_some_and(|deadline| Instant::now() >= deadline) {
+                self.stop.set(Reason::Deadline);
             }
             let Some(reason) = self.at().why_to_end(&self.stop) else {
                 to_end_since = None;
@@ -174,6 +180,7 @@ impl At {
         let why = match reason {
             Reason::Asked => "interrupted",
             Reason::Time => "out of time (try a larger `--timeout`)",
+            Reason::Deadline => "out of time (try a larger `--time-limit`)",
             Reason::Memory => "out of memory (try a larger `--memory`)",
         };
         let board = self.shown.as_ref().map(|shown| shown.last_words());

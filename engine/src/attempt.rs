@@ -45,26 +45,28 @@ pub struct Attempt {
     pub time: Duration,
     /// How many stages ran; the last of them settled it.
     pub n_stages: usize,
+    /// The highest tier of hypotheses in that last stage.
+    pub tier: Option<u8>,
 }
 
 impl Attempt {
     /// The attempt for an obligation that decomposition closed without the solver.
     pub fn closed(closed: &Closed) -> Self {
         let finding = Finding::Proved { means: closed.means, core: closed.used.clone() };
-        Self { finding, rlimit: 0, time: Duration::ZERO, n_stages: 0 }
+        Self { finding, rlimit: 0, time: Duration::ZERO, n_stages: 0, tier: None }
     }
 
     /// The attempt for a vacuity check whose hypotheses are satisfied by a state of a finite instance.
     fn satisfied() -> Self {
         let model = "a state of a finite instance in which the action is enabled".to_owned();
         let finding = Finding::PossibleCounterexample { model };
-        Self { finding, rlimit: 0, time: Duration::ZERO, n_stages: 0 }
+        Self { finding, rlimit: 0, time: Duration::ZERO, n_stages: 0, tier: None }
     }
 
     /// The attempt for an obligation that was skipped for the given reason.
     fn untried(why: String) -> Self {
         let finding = Finding::Unknown(UnknownReason::Incomplete(why));
-        Self { finding, rlimit: 0, time: Duration::ZERO, n_stages: 0 }
+        Self { finding, rlimit: 0, time: Duration::ZERO, n_stages: 0, tier: None }
     }
 }
 
@@ -446,7 +448,7 @@ fn with_depth(mut vc: Vc, depth: Option<u8>) -> Vc {
 pub fn of_result(vc: &Vc, result: Option<Discharged>) -> Attempt {
     let Some(discharged) = result else {
         let finding = Finding::Unknown(UnknownReason::Interrupted);
-        return Attempt { finding, rlimit: 0, time: Duration::ZERO, n_stages: 0 };
+        return Attempt { finding, rlimit: 0, time: Duration::ZERO, n_stages: 0, tier: None };
     };
     let finding = match discharged.outcome {
         Outcome::Proved { core } => Finding::Proved { means: Means::Z3, core },
@@ -461,6 +463,7 @@ pub fn of_result(vc: &Vc, result: Option<Discharged>) -> Attempt {
         rlimit: discharged.rlimit_total,
         time: discharged.time_total,
         n_stages: discharged.stages.len(),
+        tier: discharged.stages.last().map(|stage| stage.tier),
     }
 }
 

@@ -41,16 +41,15 @@ struct Strategy {
 }
 
 /// The strategies after the first SMT pass, in order. Each returns at once if it has nothing to work on.
-const STRATEGIES: [Strategy; 11] = [
+const STRATEGIES: [Strategy; 10] = [
     Strategy { name: "written proofs", apply: written_proofs::follow },
     Strategy { name: "implicit assumptions", apply: assumptions::add_implicit },
     Strategy { name: "short trace search", apply: |prover, state| prover.search(state, Effort::Brief) },
-    Strategy { name: "shallow SMT", apply: |prover, state| retry::retry(prover, state, retry::SHALLOW_BRIEF) },
     Strategy { name: "counterexample search", apply: |prover, state| prover.search(state, Effort::Moderate) },
-    Strategy { name: "long shallow SMT", apply: |prover, state| retry::retry(prover, state, retry::SHALLOW) },
+    Strategy { name: "breadth-first SMT", apply: |prover, state| retry::retry(prover, state, retry::SHALLOW) },
     Strategy { name: "Houdini", apply: houdini::strengthen },
     Strategy { name: "narrower family", apply: assumptions::narrow_family },
-    Strategy { name: "long shallow SMT", apply: |prover, state| retry::retry(prover, state, retry::SHALLOW) },
+    Strategy { name: "breadth-first SMT", apply: |prover, state| retry::retry(prover, state, retry::SHALLOW) },
     Strategy { name: "full search", apply: |prover, state| prover.search(state, Effort::Full) },
     Strategy { name: "double-budget SMT", apply: |prover, state| retry::retry(prover, state, retry::DOUBLE) },
 ];

@@ -17,8 +17,10 @@ pub struct Stop {
 pub enum Reason {
     /// The user or the caller requested it.
     Asked,
-    /// The time limit was reached.
+    /// One phase exceeded its time limit.
     Time,
+    /// The time limit of the whole run was reached.
+    Deadline,
     /// The main process exceeded its memory limit.
     Memory,
 }

@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 
-use engine::evidence::Reach;
+use engine::evidence::{Behaviour, Reach};
 use engine::words::counted;
 use eval::behaviour;
 use eval::evaluate::{Bounds, Evaluator, Moment};
@@ -16,6 +16,7 @@ use eval::show::Names;
 use eval::successors::{Stepper, Steps, Transition};
 use eval::value::{State, Value};
 use lang::print_typed;
+use lang::source::Span;
 use lang::typed::{Expr, FactKind, LocalId, Module, Time, VariableId};
 use vcgen::expr;
 use vcgen::obligation::Obligation;
@@ -50,8 +51,21 @@ pub struct Told {
     pub reach: Option<String>,
     /// The steps of a trace from an initial state to a violation, if one was found.
     pub behaviour: Vec<String>,
+    /// That trace in full, which a diagnostic shows instead of the counterexample to induction.
+    pub violation: Option<Violation>,
     /// The states as a trace in the ITF format.
     pub itf: serde_json::Value,
+}
+
+/// A trace from an initial state to a state or step that falsifies a theorem.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Violation {
+    /// The first line of the diagnostic.
+    pub message: String,
+    /// The formula that is false at the end.
+    pub span: Span,
+    /// The constants, the initial state, each step with its changes, and the evaluation of the formula.
+    pub lines: Vec<String>,
 }
 
 /// A variable with its value.
@@ -93,11 +107,12 @@ pub fn tell(
     }
     match refinement_image(module, &names, fact, counterexample) {
         Some((image, why)) => (told.image, told.why) = (image, why),
-        None => told.why = why(module, &names, obligation, fact, counterexample),
+        None => told.why = why(module, &names, obligation, fact, counterexample).map(|it| it.lines).unwrap_or_default(),
     }
     told.known = known(module, obligation, fact, counterexample);
     told.reach = reach.map(|reach| reach_text(reach, &instance.integers, !told.image.is_empty()));
     if let Some(Reach::Violated(behaviour)) = reach {
+        told.violation = violation(module, obligation, fact, behaviour);
         let names = Names::new(module, &behaviour.instance);
         if behaviour.is_other {
             let on = constants(module, &behaviour.instance, &names).join(", ");
@@ -111,6 +126,56 @@ pub fn tell(
     let labels: Vec<String> = std::iter::once(String::new()).chain(told.action.clone()).collect();
     told.itf = itf::trace(module, &names, &states, &labels);
     told
+}
+
+/// Describes a trace that violates the theorem at index `fact`.
+fn violation(module: &Module, obligation: &Obligation, fact: usize, run: &Behaviour) -> Option<Violation> {
+    let Behaviour { instance, trace, .. } = run;
+    let names = Names::new(module, instance);
+    let (before, after) = match trace.states.as_slice() {
+        [] => return None,
+        [only] => (only, None),
+        [.., before, after] => (before, Some(after.clone())),
+    };
+    let end = Counterexample { instance: instance.clone(), before: Some(before.clone()), after };
+    let mut lines = vec!["trace, confirmed by the evaluator".to_owned()];
+    push_block(&mut lines, "with", &constants(module, instance, &names));
+    let initial = module.variables.iter().zip(trace.states[0].iter());
+    let initial: Vec<String> = initial.map(|(it, value)| format!("{} = {}", it.name, names.value(value))).collect();
+    push_block(&mut lines, "initial state", &initial);
+    for (number, (label, states)) in (1..).zip(trace.labels.iter().zip(trace.states.windows(2))) {
+        lines.push(format!("  {number}. {}", call(&names, label)));
+        lines.extend(changed(module, &names, &states[0], &states[1]).iter().map(|it| format!("    {it}")));
+    }
+    let (property, span) = if let Some((image, why)) = refinement_image(module, &names, fact, &end) {
+        push_block(&mut lines, "abstract image of the last step", &image);
+        push_block(&mut lines, "evaluation", &why);
+        (format!("refinement `{}`", module.facts[fact].name), obligation.span)
+    } else {
+        let why = why(module, &names, obligation, fact, &end)?;
+        push_block(&mut lines, "evaluation", &why.lines);
+        (format!("invariant `{}`", why.name), why.span)
+    };
+    let message = match trace.labels.len() {
+        0 => format!("{property} is violated in an initial state"),
+        n_steps => format!("{property} is violated after {}", counted(n_steps, "step")),
+    };
+    Some(Violation { message, span, lines })
+}
+
+/// Appends a heading with indented items, unless there are none.
+fn push_block(lines: &mut Vec<String>, heading: &str, items: &[String]) {
+    if !items.is_empty() {
+        lines.push(format!("  {heading}"));
+        lines.extend(items.iter().map(|item| format!("    {item}")));
+    }
+}
+
+/// A false conjunct of a theorem, with the explanation of its value.
+struct FalseConjunct {
+    name: String,
+    span: Span,
+    lines: Vec<String>,
 }
 
 /// The variables that the obligation's goal or action reads.
@@ -158,7 +223,7 @@ fn why(
     obligation: &Obligation,
     fact: usize,
     counterexample: &Counterexample,
-) -> Vec<String> {
+) -> Option<FalseConjunct> {
     let Counterexample { instance, before, after } = counterexample;
     let theorem = &module.facts[fact];
     let evaluator = Evaluator::new(module, instance, Bounds::Strict);
@@ -182,12 +247,11 @@ fn why(
         .map(|part| (part.name, explainer.explain(&part.formula, moment)))
         .collect();
     let is_about = |reason: &Reason| mentions(reason, obligation);
-    let chosen = reasons.iter().find(|(_, reason)| is_about(reason)).or(reasons.first());
+    let (name, reason) = reasons.iter().find(|(_, reason)| is_about(reason)).or(reasons.first())?;
     let mut lines = Vec::new();
-    if let Some((name, reason)) = chosen {
-        write(reason, Some(name), 0, &mut lines);
-    }
-    lines
+    write(reason, Some(name), 0, &mut lines);
+    let span = if is_about(reason) { obligation.span } else { reason.span };
+    Some(FalseConjunct { name: name.clone(), span, lines })
 }
 
 /// For a refinement, returns the step as seen through the refinement mapping, and for each abstract action
@@ -352,7 +416,7 @@ fn reach_text(reach: &Reach, integers: &RangeInclusive<i64>, is_mapped: bool) ->
         ),
         Reach::Never { n_states } => format!(
             "no violation is reachable in this finite instance ({}, {range}): strengthen the invariant to \
-             exclude the state before the step, or try larger instances with `paxprove simulate`",
+             exclude the state before the step, or try larger instances with `paxprove model-check`",
             counted(*n_states, "state")
         ),
         Reach::NotMet { n_states, depth } => format!(
@@ -371,18 +435,18 @@ impl Told {
     /// Renders the counterexample as notes of a diagnostic. Shows all variables if `show_all`, otherwise only
     /// the relevant ones.
     pub fn notes(&self, is_whole: bool) -> Vec<String> {
+        if let Some(violation) = &self.violation {
+            return vec![violation.lines.join("\n")];
+        }
         let heading = if self.is_open {
             "possible counterexample"
+        } else if self.action.is_some() && self.image.is_empty() && self.reach.is_some() {
+            "counterexample to induction, confirmed by the evaluator"
         } else {
             "counterexample, confirmed by the evaluator"
         };
         let mut lines = vec![heading.to_owned()];
-        let mut block = |heading: String, items: &[String]| {
-            if !items.is_empty() {
-                lines.push(format!("  {heading}"));
-                lines.extend(items.iter().map(|item| format!("    {item}")));
-            }
-        };
+        let mut block = |heading: String, items: &[String]| push_block(&mut lines, &heading, items);
         block("with".to_owned(), &self.instance);
         let (shown, hidden): (Vec<&Reading>, Vec<&Reading>) =
             self.before.iter().partition(|reading| is_whole || reading.matters);
@@ -407,10 +471,7 @@ impl Told {
             let known: Vec<String> = self.known.iter().map(|known| format!("`{known}`")).collect();
             notes.push(format!("hypotheses: {}", known.join(", ")));
         }
-        notes.extend(self.reach.as_ref().map(|reach| {
-            let steps = self.behaviour.iter().map(|step| format!("    {step}"));
-            std::iter::once(reach.clone()).chain(steps).collect::<Vec<_>>().join("\n")
-        }));
+        notes.extend(self.reach.clone());
         notes
     }
 }

@@ -10,6 +10,7 @@ use std::collections::BTreeSet;
 use engine::driver::Run;
 use lang::diag::Diagnostic;
 use lang::source::Span;
+use vcgen::obligation::ObligationIdx;
 
 use super::Request;
 use super::findings::{Finding, Weight, details};
@@ -21,18 +22,17 @@ pub struct Digest {
     pub full: Vec<Diagnostic>,
     /// The messages of the remaining findings.
     pub rest: Vec<String>,
-    /// The subject of the most important finding, if there are several.
-    pub start: Option<String>,
+    /// The obligation of the most important finding, with its priority.
+    pub first: Option<(ObligationIdx, Weight)>,
 }
 
 /// Selects the findings to show in full; all of them if `show_all`.
 pub fn digest(run: &Run, request: &Request, is_whole: bool) -> Digest {
     let mut findings = details(run, request);
     findings.sort_by_key(|finding| finding.weight);
-    let first = findings.first().map(|finding| finding.subject.clone());
-    let has_choice = findings.len() > 1;
+    let first = findings.first().and_then(|finding| Some((finding.obligation?, finding.weight)));
     let mut seen: BTreeSet<Span> = BTreeSet::new();
-    let mut digest = Digest::default();
+    let mut digest = Digest { first, ..Digest::default() };
     for finding in findings {
         let causes = causes(run, &finding);
         let is_new = match finding.weight {
@@ -44,11 +44,10 @@ pub fn digest(run: &Run, request: &Request, is_whole: bool) -> Digest {
         if is_whole || is_new {
             seen.extend(causes);
             digest.full.push(finding.whole(request).diagnostic);
-        } else {
+        } else if !digest.full.iter().any(|shown| shown.message == finding.diagnostic.message) {
             digest.rest.push(finding.diagnostic.message);
         }
     }
-    digest.start = first.filter(|_| has_choice);
     digest
 }
 

@@ -356,8 +356,7 @@ fn closing(
     let asked = (attempt.n_stages > 0).then(|| {
         let own = without(&decomposition.tree, obligation_idx, &proof.withdrawn);
         let stages = condition(&decomposition.program, &own, request.options.rlimit).stages;
-        let tier = stages.get(attempt.n_stages - 1).map(|stage| stage.tier);
-        ([attempt.n_stages, stages.len()], tier)
+        ([attempt.n_stages, stages.len()], attempt.tier)
     });
     Closing {
         means: means.map(print::means),

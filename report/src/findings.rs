@@ -165,6 +165,14 @@ fn of_proof(run: &Run, request: &Request) -> Vec<Finding> {
                 if finding.told.is_some() {
                     shown.extend(claim);
                 }
+                let violation = finding.told.as_ref().and_then(|told| told.violation.as_ref());
+                if let Some(violation) = violation.filter(|_| finding.weight == Weight::Refutation) {
+                    let label = "false at the end of the trace";
+                    let error = Diagnostic::error(Code("violated"), &violation.message, violation.span, label);
+                    finding.diagnostic = Diagnostic { help: finding.diagnostic.help, ..error };
+                } else if let Some(told) = &mut finding.told {
+                    told.violation = None;
+                }
                 let left_out = run.front.typed.as_ref().and_then(|typed| typed.left_out.first());
                 finding.after.extend(left_out.filter(|_| finding.told.is_some()).map(|it| {
                     format!(
@@ -235,10 +243,10 @@ fn of_obligation(obligation: &Obligation, verdict: &ObligationVerdict, is_whole:
             Some(format!("undecided: the solver found no proof, only an unconfirmed counterexample{shown}"))
         }
         ObligationVerdict::PossibleCounterexample(Possible::States(_, open)) => {
-            let what: Vec<&str> = open.iter().map(|open| open.part).collect();
+            let parts: Vec<&str> = open.iter().map(|open| open.part).collect();
             Some(format!(
                 "found a possible counterexample, but could not evaluate: {}",
-                what.join(", ")
+                parts.join(", ")
             ))
         }
         ObligationVerdict::Undecided(reason) => Some(format!("undecided: {}", reason_text(reason))),

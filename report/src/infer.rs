@@ -293,6 +293,7 @@ fn conclusion(answer: &Answer) -> String {
             let why = match found.stopped {
                 Some(engine::stop::Reason::Time) => "; more time may help (`--seconds`)",
                 Some(engine::stop::Reason::Asked) => "; interrupted",
+                Some(engine::stop::Reason::Deadline) => "; more time may help (`--time-limit`)",
                 Some(engine::stop::Reason::Memory) => "; out of memory",
                 None => "",
             };

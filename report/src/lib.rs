@@ -68,15 +68,9 @@ pub struct Request {
 }
 
 impl Request {
-    /// The command line that reruns one obligation with the same options.
-    pub fn reproduce(&self, file: &Path, obligation: &str) -> String {
-        let mut command = format!(
-            "paxprove {} --only {}",
-            quoted(&file.display().to_string()),
-            quoted(&glob_of(obligation))
-        );
-        let Options { jobs: _, rlimit, timeout, memory, seed, search, dump_smt: _, is_strict } =
-            &self.options;
+    /// The command line that runs a subcommand on the same input. `prefix` is empty or ends with a space.
+    pub(crate) fn command(&self, prefix: &str, file: &Path) -> String {
+        let mut command = format!("paxprove {prefix}{}", quoted(&file.display().to_string()));
         for folder in &self.include {
             let _ = write!(command, " -I {}", quoted(&folder.display().to_string()));
         }
@@ -86,6 +80,14 @@ impl Request {
         for invariant in &self.invariants {
             let _ = write!(command, " --invariant {}", quoted(invariant));
         }
+        command
+    }
+
+    /// The command line that reruns one obligation with the same options.
+    pub fn reproduce(&self, file: &Path, obligation: &str) -> String {
+        let mut command = format!("{} --only {}", self.command("", file), quoted(&glob_of(obligation)));
+        let Options { jobs: _, rlimit, timeout, memory, seed, search, dump_smt: _, is_strict } =
+            &self.options;
         if let Some(rlimit) = rlimit {
             let _ = write!(command, " --rlimit {rlimit}");
         }

@@ -1,4 +1,4 @@
-//! The human-readable report: a summary of each theorem by action, a diagnostic for each obligation that is
+//! The human-readable report: a line for each theorem, a diagnostic for each obligation that is
 //! not proved, the totals, and the verdict line.
 
 use std::collections::BTreeMap;
@@ -28,7 +28,7 @@ use vcgen::print;
 
 use super::assumptions::{added_notes, added_suffix};
 use super::digest::{Digest, digest};
-use super::findings::remarks;
+use super::findings::{Weight, remarks};
 use super::json::standing_word;
 use super::model::{family_note, proved_suffix};
 use super::totals::{Totals, means_counts};
@@ -57,7 +57,7 @@ pub fn render(run: &Run, request: &Request, style: Style) -> String {
                 theorem(&mut out, decomposition, proof, plan, verdict, style);
             }
             out.push('\n');
-            let Digest { full, rest, start } = digest(run, request, style.detail > 1);
+            let Digest { full, rest, first } = digest(run, request, style.detail > 1);
             out.push_str(&diagnostics(&run.front.sources, &full, style));
             if !rest.is_empty() {
                 out.push_str("other findings (`-v` shows details):\n");
@@ -66,10 +66,8 @@ pub fn render(run: &Run, request: &Request, style: Style) -> String {
                 }
                 out.push('\n');
             }
-            totals(&mut out, run, proof, decomposition);
-            if let Some(start) = start {
-                let _ = writeln!(out, "start with `{start}`");
-            }
+            totals(&mut out, run, proof, decomposition, style);
+            next_steps(&mut out, run, request, first);
         } else if let Some(outcome) = &run.model {
             out.push_str(&diagnostics(&run.front.sources, &outcome.diagnostics, style));
         }
@@ -220,6 +218,9 @@ fn theorem(
         status_label(&verdict.standing),
         counted(verdict.needed.len(), "obligation"),
     );
+    if style.detail < 2 {
+        return;
+    }
     let mut branches: IndexMap<String, Vec<ObligationIdx>> = IndexMap::new();
     for obligation_idx in &verdict.tried {
         let kind = &decomposition.tree.obligations[*obligation_idx].kind;
@@ -236,10 +237,8 @@ fn theorem(
                 step => drop(writeln!(out, "  {:width$}  simulates {step}", "")),
             }
         }
-        if style.detail > 1 {
-            for obligation_idx in obligations {
-                let _ = writeln!(out, "    {}", one(decomposition, proof, verdict, *obligation_idx));
-            }
+        for obligation_idx in obligations {
+            let _ = writeln!(out, "    {}", one(decomposition, proof, verdict, *obligation_idx));
         }
     }
 }
@@ -344,10 +343,11 @@ fn one(
     format!("{id} {word}{means}{detail}{cost}{unneeded}")
 }
 
-fn totals(out: &mut String, run: &Run, proof: &Proof, decomposition: &Decomposition) {
+fn totals(out: &mut String, run: &Run, proof: &Proof, decomposition: &Decomposition, style: Style) {
     let tree = &decomposition.tree;
     let totals = Totals::of(proof);
-    for (place, obligation_idx) in totals.costliest(proof).iter().take(N_HARDEST).enumerate() {
+    let n_hardest = if style.detail > 1 { N_HARDEST } else { 0 };
+    for (place, obligation_idx) in totals.costliest(proof).iter().take(n_hardest).enumerate() {
         let heading = if place == 0 { "hardest:" } else { "" };
         let attempt = &proof.attempts[obligation_idx];
         let id = &tree.obligations[*obligation_idx].id;
@@ -384,6 +384,23 @@ fn totals(out: &mut String, run: &Run, proof: &Proof, decomposition: &Decomposit
     for note in &tree.notes {
         let _ = writeln!(out, "note: {note}");
     }
+    if style.detail > 1 {
+        statistics(out, run, proof, decomposition);
+    }
+    let _ = writeln!(
+        out,
+        "{}, {} proved ({}); {}, {}",
+        counted(totals.needed.len(), "obligation"),
+        totals.n_proved(),
+        totals.means(),
+        units(totals.rlimit),
+        seconds(run.front.times.total()),
+    );
+}
+
+/// Writes the numbers of vacuity checks, hints and proof lines.
+fn statistics(out: &mut String, run: &Run, proof: &Proof, decomposition: &Decomposition) {
+    let tree = &decomposition.tree;
     let n_checks = proof
         .verdicts
         .vacuity
@@ -396,15 +413,38 @@ fn totals(out: &mut String, run: &Run, proof: &Proof, decomposition: &Decomposit
     let n_hints: usize = tree.theorems.iter().filter(|plan| plan.root).map(|plan| plan.hints).sum();
     let size = studies::size::size(&run.front);
     let _ = writeln!(out, "{}, {}", counted(n_hints, "hint"), counted(size.proof, "line") + " of proof");
-    let _ = writeln!(
-        out,
-        "{}, {} proved ({}); {}, {}",
-        counted(totals.needed.len(), "obligation"),
-        totals.n_proved(),
-        totals.means(),
-        units(totals.rlimit),
-        seconds(run.front.times.total()),
-    );
+}
+
+/// Names the theorems that are not proved, by status, and the command that helps most with the first finding.
+fn next_steps(out: &mut String, run: &Run, request: &Request, first: Option<(ObligationIdx, Weight)>) {
+    let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) else { return };
+    let mut by_status: IndexMap<&str, Vec<String>> = IndexMap::new();
+    for (plan, verdict) in decomposition.tree.theorems.iter().zip(&proof.verdicts.theorems) {
+        if verdict.standing.exit() != ExitStatus::Proved {
+            by_status.entry(status_label(&verdict.standing)).or_default().push(plan.name.clone());
+        }
+    }
+    for (status, names) in by_status {
+        let _ = writeln!(out, "{status}: {}", listed(&names));
+    }
+    let Some((obligation_idx, weight)) = first else { return };
+    let obligation = &decomposition.tree.obligations[obligation_idx];
+    let is_induction = matches!(obligation.kind, ObligationKind::Consecution { .. });
+    let next = match weight {
+        Weight::Refutation => {
+            format!("fix the specification or the property, then `{}`", request.command("", &run.front.file))
+        }
+        Weight::Counterexample if is_induction => {
+            format!("`{}` searches for the missing conjuncts", request.command("infer ", &run.front.file))
+        }
+        // `explain` has no `--invariant`.
+        Weight::Counterexample | Weight::Open if request.invariants.is_empty() => {
+            let explain = format!("explain {} ", crate::quoted(&obligation.id));
+            format!("`{}` shows the goal and its hypotheses", request.command(&explain, &run.front.file))
+        }
+        Weight::Counterexample | Weight::Open | Weight::Other | Weight::Consequence => return,
+    };
+    let _ = writeln!(out, "next: {next}");
 }
 
 fn recheck(out: &mut String, rechecked: &Rechecked, style: Style) {

@@ -165,51 +165,67 @@ struct Slice {
     /// Whether a stage with a larger budget is tried with `largest`. The solver is deterministic, so a probe
     /// that ends early has the result and the cost of the whole stage. Any other probe is discarded.
     is_probing: bool,
+    /// The budget for one more probe of a job that stays open, with breadth-first quantifier instantiation.
+    /// Most hard queries are hard because of a matching loop, which this avoids.
+    shallow: Option<u32>,
 }
 
 impl InProgress {
     /// Runs the next stages until one gives a final result or does not fit the slice.
-    fn advance(
-        &mut self,
-        vc: &Vc,
-        slice: Slice,
-        limits: Limits,
-        backend: &mut dyn Backend,
-        stop: &AtomicBool,
-    ) {
+    fn advance(&mut self, vc: &Vc, slice: Slice, limits: Limits, backend: &mut dyn Backend, stop: &AtomicBool) {
+        let is_over = |job: &Self| job.is_settled || stop.load(Ordering::Relaxed);
         while let Some(stage) = vc.stages.get(self.next).filter(|it| slice.is_probing || it.rlimit <= slice.largest) {
-            if self.is_settled || stop.load(Ordering::Relaxed) {
+            if is_over(self) {
                 return;
             }
             let limited = Stage { rlimit: stage.rlimit.min(slice.largest), ..stage.clone() };
-            // Send only the hypotheses that this stage asserts.
-            let sees_all = vc.hypotheses.iter().all(|hypothesis| stage.sees(hypothesis));
-            let seen = if sees_all { Cow::Borrowed(vc) } else { Cow::Owned(vc.seen_by(stage)) };
-            let Check { answer, rlimit, time } = match backend.check(&seen, &limited, limits) {
-                Ok(check) => check,
-                Err(error) => {
-                    self.so_far.outcome = Outcome::NotProved(NotProved::Failed(error));
-                    self.is_settled = true;
-                    return;
-                }
-            };
-            let is_exhausted = rlimit >= u64::from(limited.rlimit)
-                || matches!(answer, Answer::Unknown(UnknownReason::ResourceLimit));
-            if limited.rlimit < stage.rlimit && is_exhausted {
-                return;
+            let Some(check) = self.check(vc, &limited, limits, backend) else { return };
+            if limited.rlimit < stage.rlimit && check.answer == Answer::Unknown(UnknownReason::ResourceLimit) {
+                break;
             }
             self.next += 1;
-            let said = match &answer {
-                Answer::Unsat { .. } => Said::Unsat,
-                Answer::Sat(_) => Said::Sat,
-                Answer::Unknown(reason) => Said::Unknown(reason.clone()),
-            };
-            let report = StageReport { tier: stage.tier, mbqi: stage.mbqi, said, rlimit, time };
-            self.so_far.stages.push(report);
-            self.so_far.rlimit_total += rlimit;
-            self.so_far.time_total += time;
-            (self.so_far.outcome, self.is_settled) = interpret_answer(vc, stage, answer);
+            self.record(vc, stage, check);
         }
+        if let Some(budget) = slice.shallow
+            && !is_over(self)
+            && vc.stages[self.next..].iter().any(|it| it.rlimit > budget && it.depth.is_none())
+            && let Some(widest) = vc.stages.iter().filter(|it| !it.mbqi && !it.is_close).max_by_key(|it| it.tier)
+        {
+            let stage = Stage { rlimit: budget, depth: Some(1), ..widest.clone() };
+            let check = self.check(vc, &stage, limits, backend);
+            if let Some(check) = check.filter(|it| matches!(it.answer, Answer::Unsat { .. })) {
+                self.record(vc, &stage, check);
+            }
+        }
+    }
+
+    /// Submits one stage. If that is impossible, the job ends with the error.
+    fn check(&mut self, vc: &Vc, stage: &Stage, limits: Limits, backend: &mut dyn Backend) -> Option<Check> {
+        // Send only the hypotheses that this stage asserts.
+        let sees_all = vc.hypotheses.iter().all(|hypothesis| stage.sees(hypothesis));
+        let seen = if sees_all { Cow::Borrowed(vc) } else { Cow::Owned(vc.seen_by(stage)) };
+        match backend.check(&seen, stage, limits) {
+            Ok(check) => Some(check),
+            Err(error) => {
+                self.so_far.outcome = Outcome::NotProved(NotProved::Failed(error));
+                self.is_settled = true;
+                None
+            }
+        }
+    }
+
+    /// Adds the result of a stage to that of the job.
+    fn record(&mut self, vc: &Vc, stage: &Stage, check: Check) {
+        let Check { answer, rlimit, time } = check;
+        let said = match &answer {
+            Answer::Unsat { .. } => Said::Unsat,
+            Answer::Sat(_) => Said::Sat,
+            Answer::Unknown(reason) => Said::Unknown(reason.clone()),
+        };
+        self.so_far.stages.push(StageReport { tier: stage.tier, mbqi: stage.mbqi, said, rlimit, time });
+        self.so_far.rlimit_total += rlimit;
+        self.so_far.time_total += time;
+        (self.so_far.outcome, self.is_settled) = interpret_answer(vc, stage, answer);
     }
 }
 

@@ -110,7 +110,7 @@ fn search(spec: &Spec, config: &Config, solving: &Solving<'_>) -> Result<(Model,
     let limit = || {
         stop.reason().map(|reason| match reason {
             Reason::Asked => Limit::Interrupted,
-            Reason::Time => Limit::Time,
+            Reason::Time | Reason::Deadline => Limit::Time,
             Reason::Memory => Limit::Memory,
         })
     };

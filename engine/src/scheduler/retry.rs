@@ -1,7 +1,7 @@
 //! Retries the few obligations of a nearly proved theorem that hit the resource limit.
 //!
 //! The usual cause is a matching loop: two quorums share a member, which has voted, for which there was a quorum,
-//! and so on. So the first retries limit the depth of quantifier instantiation, and the last doubles the budget.
+//! and so on. So the first retry limits the depth of quantifier instantiation, and the second doubles the budget.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -32,8 +32,6 @@ pub(super) struct Retry {
 
 /// Breadth-first quantifier instantiation.
 pub(super) const SHALLOW: Retry = Retry { depth: Some(1), rlimit: 4_000_000, max_per_theorem: 4, max_total: 12 };
-/// The same with a budget that usually suffices.
-pub(super) const SHALLOW_BRIEF: Retry = Retry { rlimit: 1_000_000, ..SHALLOW };
 /// The usual stages with twice the budget.
 pub(super) const DOUBLE: Retry = Retry { depth: None, rlimit: 8_000_000, max_per_theorem: 2, max_total: 4 };
 
@@ -50,7 +48,7 @@ pub(super) fn retry(prover: &mut Prover<'_>, state: &mut ProofState, retry: Retr
         return Ok(());
     }
     (solving.tell)(Event::Phase(Phase::Persist));
-    let rlimit = Some(solving.rlimit.map_or(retry.rlimit, |given| given.max(SHALLOW_BRIEF.rlimit)));
+    let rlimit = solving.rlimit.or(Some(retry.rlimit));
     let retrying = Solving { rlimit, depth: retry.depth, ..*solving };
     let mut proofs = BTreeMap::new();
     attempt(decomposition, &open, &results.withdrawn, (&retrying, None), &mut proofs, prover.times)?;

@@ -22,6 +22,8 @@ const STACK_BYTES: usize = 256 << 20;
 pub const CHEAP: u32 = 200_000;
 /// The largest budget of a stage in the second round.
 const MODERATE: u32 = 1_500_000;
+/// The budget of the breadth-first probe that ends the second round.
+const SHALLOW: u32 = 1_000_000;
 
 /// The number of a theorem's conditions that get their full budget in the first batch. If a whole batch
 /// fails, the theorem fails, and its remaining conditions stay unproved. Otherwise the next batch is
@@ -39,8 +41,7 @@ pub struct Hooks<'a> {
     pub on_start: &'a (dyn Fn(usize) + Sync),
     /// Called when a job finishes.
     pub on_done: &'a (dyn Fn(usize, &Discharged) + Sync),
-    /// Given the jobs that are open after a round, returns those to drop. With it, the cheap round also
-    /// probes the costlier stages with the budget [`CHEAP`], so that only hard jobs stay open.
+    /// Given the jobs that are open after a round, returns those to drop.
     pub triage: Option<&'a Triage<'a>>,
 }
 
@@ -105,7 +106,7 @@ pub fn discharge<J: Borrow<Job> + Sync>(
     while !open.is_empty() && !stop.load(Ordering::Relaxed) {
         let (now, later) = rounds.next_batch(&open, n_at_a_time);
         let hard = rounds.run_and_triage(&now, Round::Moderate);
-        rounds.run(&hard, Slice { largest: u32::MAX, is_probing: false });
+        rounds.run(&hard, Slice { largest: u32::MAX, is_probing: false, shallow: None });
         open = later;
         let hopeless = rounds.hopeless(&now);
         let is_hopeless = |job_idx: usize| rounds.theorem(job_idx).is_some_and(|own| hopeless.contains(own));
@@ -161,8 +162,8 @@ impl<J: Borrow<Job> + Sync> Rounds<'_, J> {
     /// Runs a round and lets the caller drop jobs. Returns the jobs that are still open.
     fn run_and_triage(&self, wanted: &[usize], round: Round) -> Vec<usize> {
         let slice = match round {
-            Round::Cheap => Slice { largest: CHEAP, is_probing: self.hooks.triage.is_some() },
-            Round::Moderate => Slice { largest: MODERATE, is_probing: false },
+            Round::Cheap => Slice { largest: CHEAP, is_probing: true, shallow: Some(CHEAP) },
+            Round::Moderate => Slice { largest: MODERATE, is_probing: false, shallow: Some(SHALLOW) },
         };
         let mut open = self.run(wanted, slice);
         if let Some(triage) = self.hooks.triage

@@ -49,7 +49,9 @@ pub(crate) fn action(
     hypotheses: Vec<Hypothesis>,
     node: NodeId,
 ) {
-    if is_left_over(&branch.name) || program.module.may_disable_actions {
+    // A stuttering disjunct, such as PlusCal's `Terminating`, adds no behavior, so it may be dead.
+    let is_stuttering = program.module.variables.ids().all(|variable| branch.keeps(variable));
+    if is_stuttering || is_left_over(&branch.name) || program.module.may_disable_actions {
         return;
     }
     let subject = VacuitySubject::Action { theorem: theorem.to_owned(), branch: branch.name.clone() };
