@@ -1,10 +1,10 @@
 ------------------------------- MODULE Hasty -------------------------------
-\* As in `Token`, but who sends the token holds it still.
+\* `Token` with a bug: the sender keeps the token.
 CONSTANT Node
 
 VARIABLES
   holders, \* the nodes that hold the token
-  msgs     \* tokens on their way, each with the node that it goes to
+  msgs     \* the tokens in transit, each with its recipient
 
 vars == <<holders, msgs>>
 

@@ -1,5 +1,5 @@
 ------------------------------- MODULE TwoPhase -------------------------------
-(* Two-phase commit: a coordinator collects votes, decides, and tells.         *)
+(* Two-phase commit: a coordinator collects votes, decides, and tells the sites. *)
 CONSTANT Site
 VARIABLES state, votes, decision
 

@@ -1,5 +1,5 @@
 ---- MODULE Vote ----
-\* Nodes agree on a value: each votes once, and what a quorum has voted for is decided.
+\* Nodes agree on a value: each votes once, and a value with a quorum of votes can be decided.
 CONSTANTS Node, Value, Quorum, None
 
 ASSUME Quorums == /\ Quorum \subseteq SUBSET Node
@@ -32,7 +32,7 @@ Spec == Init /\ [][Next]_vars
 
 Agreement == \A v, w \in decided : v = w
 
-\* What is decided has a quorum behind it.
+\* Every decided value has the votes of a quorum.
 Voted == \A v \in decided : \E Q \in Quorum : \A n \in Q : vote[n] = v
 
 Inv == TypeOK /\ Voted /\ Agreement

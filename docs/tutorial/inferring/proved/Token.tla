@@ -1,10 +1,10 @@
 ------------------------------- MODULE Token -------------------------------
-\* One token goes from node to node in messages; who holds it may work.
+\* Mutual exclusion: nodes pass a single token in messages.
 CONSTANT Node
 
 VARIABLES
   holders, \* the nodes that hold the token
-  msgs     \* tokens on their way, each with the node that it goes to
+  msgs     \* the tokens in transit, each with its recipient
 
 vars == <<holders, msgs>>
 
