@@ -1,4 +1,4 @@
-//! Baselines: what is much costlier or not claimed any more is told, and what anybody does to a text every day is not.
+//! Baselines: large cost increases and removed obligations are reported, and routine edits are not.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -19,44 +19,44 @@ use tests::edits::{KINDS, Kind as Edit, edited};
 use tests::{here, read, rendered, root, specs, text, z3};
 use vcgen::vc::{Stage, Vc};
 
-/// How a test solves: with costs that a cache of this test keeps, if it has one.
+/// Solver settings with the given backends and an optional cache.
 fn solving<'a>(cache: Option<&'a Cache>, backends: &'a dyn Backends, stop: &'a Stop) -> Solving<'a> {
     Solving { cache, backends, ..here(stop) }
 }
 
 fn observed(name: &str, text: &str, solving: &Solving<'_>) -> (Run, Baseline, BTreeMap<String, Job>) {
     let front = read(&format!("{name}.pax"), text, &[root().join("specs")]);
-    let run = driver::prove(front, &Selection::default(), solving).expect("nothing is written");
+    let run = driver::prove(front, &Selection::default(), solving).expect("no I/O errors");
     let (baseline, jobs) = observe(&run, solving).unwrap_or_else(|| panic!("{name}: {}", rendered(&run)));
     (run, baseline, jobs)
 }
 
-/// The baseline of a module that is proved.
+/// Records the baseline of a module, which must be proved.
 fn recorded(name: &str, text: &str, solving: &Solving<'_>) -> Baseline {
     let (run, mut baseline, jobs) = observed(name, text, solving);
     assert_eq!(exit(&run), ExitStatus::Proved, "{name}: {}", rendered(&run));
     let all: Vec<String> = jobs.keys().cloned().collect();
-    assert!(add_medians(&mut baseline, &all, &jobs, solving), "nobody stops it");
+    assert!(add_medians(&mut baseline, &all, &jobs, solving), "the run is not interrupted");
     baseline
 }
 
-/// What a module says against a baseline, and how a check ends.
+/// Compares a module with a baseline and returns the exit status and the comparison.
 fn checked(old: &Baseline, name: &str, text: &str, solving: &Solving<'_>) -> (ExitStatus, Comparison) {
     let (run, mut new, jobs) = observed(name, text, solving);
     let wanted = wanted(old, &new);
-    assert!(add_medians(&mut new, &wanted, &jobs, solving), "nobody stops it");
+    assert!(add_medians(&mut new, &wanted, &jobs, solving), "the run is not interrupted");
     let comparison = compare(old, &new, &Thresholds::default());
     (exit(&run).and(comparison.exit()), comparison)
 }
 
-/// The subjects of errors of a kind.
+/// Returns the subjects of the errors of one kind.
 fn errors(comparison: &Comparison, kind: Kind) -> Vec<&str> {
     let findings = comparison.findings.iter();
     let is_it = |finding: &&Finding| (finding.level, finding.kind) == (Level::Error, kind);
     findings.filter(is_it).map(|finding| finding.subject.as_str()).collect()
 }
 
-/// Checks a text after some words of it were replaced.
+/// Applies textual replacements to a module and compares the result with the original's baseline.
 fn after(name: &str, source: &str, changes: &[(&str, &str)]) -> (ExitStatus, Comparison) {
     let stop = Stop::default();
     let solving = solving(None, &|_: usize| z3(), &stop);
@@ -69,7 +69,7 @@ fn after(name: &str, source: &str, changes: &[(&str, &str)]) -> (ExitStatus, Com
     checked(&recorded(name, source, &solving), name, &after, &solving)
 }
 
-/// Adds more to the cost of each check than processors differ by.
+/// A backend that inflates the cost of each query by more than it varies between processors.
 struct Costlier(Box<dyn Backend + Send>);
 
 impl Backend for Costlier {
@@ -93,7 +93,7 @@ fn the_same_text_costs_the_same() {
     assert_eq!(errors(&other, Kind::Inconsistent).len(), same.n_same, "{:?}", other.findings);
 }
 
-/// A chain of links, long enough for more facts about links to show.
+/// Builds a module with a chain of links long enough that extra assumptions measurably raise the cost.
 fn chain(facts: &str) -> String {
     let names: Vec<String> = (0..20).map(|number| format!("a{number}")).collect();
     let links: Vec<String> = names.windows(2).map(|pair| format!("Link({}, {})", pair[0], pair[1])).collect();
@@ -124,7 +124,7 @@ ASSUME Six == \\A u, v, w, x, y, z \\in Node :
     assert_eq!(errors(&comparison, Kind::Total), [""], "{comparison:?}");
     assert_eq!(comparison.changes[0].subject, "Long.Link");
     assert!(comparison.changes[0].ratio > 5.0, "{comparison:?}");
-    // The other way round it is only told.
+    // A decrease in cost is reported but is not a regression.
     let (status, comparison) =
         checked(&recorded("Chain", &chain(more), &solving), "Chain", &chain(""), &solving);
     assert_eq!(status, ExitStatus::Proved, "{comparison:?}");
@@ -134,17 +134,17 @@ ASSUME Six == \\A u, v, w, x, y, z \\in Node :
 #[test]
 fn what_is_not_claimed_any_more_is_told() {
     let lock = text(&root().join("tests/mutants/Lock.pax"));
-    // The first conjunct, after which others are called as those before them were.
+    // Removing the first conjunct renumbers the others.
     let (status, comparison) = after("Lock", &lock, &[("  /\\ owner \\in Clients \\cup {Nobody}\n", "")]);
     assert_eq!(status, ExitStatus::Regressed, "{comparison:?}");
     let gone =
         ["init", "step.Give", "step.Take", "step.stutter"].map(|path| format!("Invariance.{path}.Inv.1"));
     assert_eq!(errors(&comparison, Kind::Gone), gone, "{comparison:?}");
-    // An action.
+    // Removing an action.
     let (status, comparison) = after("Lock", &lock, &[("Take(c) \\/ Give(c)", "Take(c)")]);
     assert_eq!(status, ExitStatus::Regressed, "{comparison:?}");
     assert!(errors(&comparison, Kind::Gone).contains(&"Invariance.step.Give"), "{comparison:?}");
-    // A theorem.
+    // Removing a theorem.
     let different = &lock[lock.find("THEOREM Different").unwrap()..lock.find("====").unwrap()];
     let (status, comparison) = after("Lock", &lock, &[(different, "")]);
     assert_eq!(status, ExitStatus::Regressed, "{comparison:?}");
@@ -184,17 +184,17 @@ fn what_is_new_or_split_in_another_way_is_no_regression() {
     let cases: [&[(&str, &str)]; 7] = [
         // The conjuncts in another order.
         &[("  /\\ up >= 0\n", ""), ("  /\\ down =< up\n", "  /\\ down =< up\n  /\\ up >= 0\n")],
-        // One of them edited, too.
+        // Reordered, and one conjunct edited.
         &[("  /\\ up >= 0\n", ""), ("  /\\ down =< up\n", "  /\\ ~ (down > up)\n  /\\ up >= 0\n")],
         // One more conjunct, one more theorem.
         &[
             ("  /\\ up >= 0\n", "  /\\ up >= 0\n  /\\ up > -1\n"),
             ("====", "THEOREM Spec => [](up > -2)\n===="),
         ],
-        // A conjunct in two, and edited.
+        // A conjunct split in two, and a conjunct edited.
         &[("/\\ up >= 0", "/\\ up >= 0 /\\ up >= -1")],
         &[("down =< up\n", "~ (down > up)\n")],
-        // A definition for a part.
+        // A conjunct extracted into a definition.
         &[("Inv ==\n  /\\ up >= 0", "Natural == up >= 0\nInv ==\n  /\\ Natural")],
         // Another action.
         &[("Next == Raise", "Rest == UNCHANGED <<up, down>>\nNext == Rest \\/ Raise")],
@@ -222,7 +222,7 @@ fn costs_of_another_solver_are_not_compared() {
     assert_eq!(comparison.changes, []);
     let kinds: Vec<Kind> = comparison.findings.iter().map(|finding| finding.kind).collect();
     assert_eq!(kinds, [Kind::Solver]);
-    // What is gone is gone whoever solves.
+    // Removed obligations are reported regardless of the solver.
     let less = chain("").replace("LEMMA Short", "Short").replace("Short == ", "Short == TRUE \\/ ");
     let (status, comparison) = checked(&other, "Chain", &less, &solving);
     assert_eq!(status, ExitStatus::Regressed, "{comparison:?}");
@@ -238,7 +238,7 @@ fn baselines_of_all_specs_are_there_and_are_written_as_they_are_read() {
     }
 }
 
-/// Edits that change nothing, and what was told of them.
+/// Statistics of the comparisons after meaning-preserving edits.
 #[derive(Default)]
 struct Tally {
     n_edits: usize,
@@ -250,7 +250,7 @@ struct Tally {
     alarms: Vec<String>,
 }
 
-/// Makes so many edits of these specs, of each kind in turn.
+/// Checks `n_edits` meaning-preserving edits of these specs, cycling through the kinds of edit.
 fn harmless(specs: &[&str], n_edits: usize) -> Tally {
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("baseline");
     let cache = Cache::new(Mode::Rw, &folder).without_hints();
@@ -262,7 +262,7 @@ fn harmless(specs: &[&str], n_edits: usize) -> Tally {
     let mut tally = Tally::default();
     let mut number = 0;
     while tally.n_edits < n_edits {
-        // Each kind for each spec in turn, whatever the number of either.
+        // Covers every pair of spec and kind, even if the two counts share a factor.
         let (spec, kind) = (number % specs.len(), KINDS[number / specs.len() % KINDS.len()]);
         let (name, source) = (specs[spec], &texts[spec]);
         let changed = edited(source, kind, number as u64);
@@ -277,7 +277,7 @@ fn harmless(specs: &[&str], n_edits: usize) -> Tally {
         tally.n_warnings += warnings.count();
         tally.worst = comparison.changes.iter().map(|change| change.ratio).fold(tally.worst, f64::max);
         if let Some((before, after)) = comparison.total {
-            #[expect(clippy::cast_precision_loss, reason = "a ratio for people")]
+            #[expect(clippy::cast_precision_loss, reason = "the ratio is only displayed")]
             let ratio = after as f64 / before as f64;
             tally.worst_total = tally.worst_total.max(ratio);
         }
@@ -308,7 +308,7 @@ fn edits_that_change_nothing_raise_no_alarm() {
     let (specs, n_edits) = wanted.map_or((&["paxos", "voting"][..], 20), |n_edits| (&all[..], n_edits));
     let tally = harmless(specs, n_edits);
     println!(
-        "{} edits: {} conditions with the same text, {} with another; {} warnings; worst ratio {:.2}, of a sum {:.2}",
+        "{} edits: {} queries unchanged, {} changed; {} warnings; worst ratio {:.2}, of totals {:.2}",
         tally.n_edits, tally.n_same, tally.n_changed, tally.n_warnings, tally.worst, tally.worst_total
     );
     assert!(tally.alarms.is_empty(), "{}", tally.alarms.join("\n"));

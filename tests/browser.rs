@@ -1,5 +1,5 @@
-//! The page of `report` in a real browser: it works, by keyboard too, on a phone, without JavaScript, in the dark;
-//! and it asks nobody for anything. Skipped, and told so, where there is no Chromium.
+//! The HTML report in a real browser: links, keyboard use, phone width, no JavaScript, dark mode, and the
+//! absence of network requests. The tests are skipped with a notice if Chromium is not installed.
 
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -25,7 +25,7 @@ fn run(path: &str) -> Run {
     prove(front, &search)
 }
 
-/// The page about these modules, and the ids of what was tried, as anchors.
+/// Writes the report for these runs and returns its path and the anchors of the attempted obligations.
 fn page(name: &str, runs: &[Run]) -> (PathBuf, Vec<String>) {
     let file = folder().join(format!("{name}.html"));
     let text = html::render(runs, &request()).expect("a page");
@@ -70,7 +70,7 @@ fn every_obligation_can_be_reached_and_nobody_is_asked_for_anything() {
             json!(ids)
         ));
         assert_eq!(lost, json!([]), "{}", file.display());
-        // What is folded away is there when it is asked for.
+        // Collapsed sections are filled in when they are opened.
         let others = browser.ask(
             "(async () => {
                const all = Array.from(document.querySelectorAll('.o .others'));
@@ -109,7 +109,7 @@ fn everything_can_be_done_by_keyboard() {
     browser.press("Escape");
     assert_eq!(browser.ask("document.querySelectorAll('.o[hidden]').length"), json!(0));
 
-    // The matrix is one stop, and arrows move in it.
+    // The matrix is a single tab stop, and the arrow keys move within it.
     let stops = "Array.from(document.querySelectorAll('[role=grid]')).map((it) => it.querySelectorAll('td a[tabindex=\"0\"]').length)";
     let is_one =
         |stops: &Value| stops.as_array().is_some_and(|all| !all.is_empty() && all.iter().all(|n| *n == 1));
@@ -134,15 +134,15 @@ fn everything_can_be_done_by_keyboard() {
     assert_eq!(browser.ask(panel), json!(true));
     browser.press("Escape");
     assert_eq!(browser.ask(panel), json!(false));
-    assert_eq!(browser.ask(place), json!([1, 1]), "the focus is where it was");
+    assert_eq!(browser.ask(place), json!([1, 1]), "the focus is restored");
 
-    // In a graph, a name lights up its neighbours.
+    // In a graph, focusing a node highlights its neighbors.
     browser.ask("document.querySelector('.g-node').focus()");
     browser.press("ArrowDown");
     assert_eq!(browser.ask("document.activeElement.dataset.node"), json!("1"));
     assert_eq!(browser.ask("document.querySelectorAll('.hot .g-here').length"), json!(1));
 
-    // What has the focus can be seen to have it, and has a name.
+    // Every focused element has a visible focus indicator and an accessible name.
     browser.ask("document.querySelector('.skip').focus()");
     let mut bare = Vec::new();
     for _ in 0..40 {
@@ -219,7 +219,7 @@ fn light_and_dark_are_the_reader_s_choice() {
     assert_eq!(browser.misdeeds(), Vec::<String>::new());
 }
 
-/// `cargo xtask screenshots` says where they go.
+/// Takes screenshots. `cargo xtask screenshots` sets the output folder through `PAXPROVE_SCREENSHOTS`.
 #[test]
 fn photographs_can_be_taken() {
     let Some(mut browser) = Browser::find("photographs", &folder()) else { return };

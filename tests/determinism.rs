@@ -1,5 +1,5 @@
-//! The same answer twice: costs and cores do not depend on the run nor on how many solvers work at a time, and
-//! conditions do not depend on which others were made before.
+//! Determinism: costs and unsat cores do not depend on the run or on the number of workers, and verification
+//! conditions do not depend on the order in which they are generated.
 
 use engine::driver::Run;
 use tests::{Setup, files, prove, read, root, text};
@@ -16,7 +16,7 @@ fn costs_do_not_depend_on_the_run() {
         });
         assert!(!first.is_empty(), "{name}");
         assert_eq!(first, again, "{name}: two runs differ");
-        assert_eq!(first, alone, "{name}: one solver at a time differs from two");
+        assert_eq!(first, alone, "{name}: one worker and two workers differ");
     }
 }
 
@@ -27,7 +27,7 @@ fn conditions_do_not_depend_on_those_before() {
     for (name, path) in folders.iter().flat_map(|folder| files(folder, "pax")) {
         let decomposition = || {
             let front = read(&format!("{name}.pax"), &text(&path), std::slice::from_ref(&specs));
-            front.decomposition.expect("no errors, so obligations")
+            front.decomposition.expect("a decomposition")
         };
         let (one, other) = (decomposition(), decomposition());
         let of = |obligations: &mut dyn Iterator<Item = &Obligation>,
@@ -40,13 +40,13 @@ fn conditions_do_not_depend_on_those_before() {
         backward.reverse();
         assert!(!forward.is_empty(), "{name}");
         for ((first, second), third) in forward.iter().zip(&again).zip(&backward) {
-            assert!(first == second, "{name}: `{}` is another condition the second time", first.0);
-            assert!(first == third, "{name}: `{}` depends on those before", first.0);
+            assert!(first == second, "{name}: `{}` differs when lowered again", first.0);
+            assert!(first == third, "{name}: `{}` depends on the order of lowering", first.0);
         }
     }
 }
 
-/// What came of each obligation, with its cost and without times.
+/// Returns the result and cost of each obligation, without times.
 fn costs(run: &Run) -> Vec<String> {
     let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) else {
         return Vec::new();

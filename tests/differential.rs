@@ -1,9 +1,9 @@
-//! Random formulas and transition systems over small integers, and what an evaluator of its own says of them:
-//! nothing may be proved that fails for some values.
+//! Differential testing of random formulas and transition systems over small integers against an independent
+//! evaluator: nothing may be proved that is false for some values.
 //!
-//! Values that TLA+ leaves open (a function outside of its domain, `CHOOSE` without a witness, `\div` by
-//! what is not positive, the length of what is no sequence) are arbitrary but fixed: each formula is evaluated under several choices of them,
-//! and a theorem has to hold under all.
+//! Values that TLA+ leaves unspecified (a function outside its domain, `CHOOSE` without a witness, `\div` by
+//! a non-positive number, the length of a non-sequence) are arbitrary but fixed. Each formula is evaluated
+//! under several choices of them, and a theorem must hold under all.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -19,14 +19,14 @@ use tests::{Setup, prove, read};
 const N_FORMULAS: u64 = 120;
 const N_SIZES: u64 = 100;
 const N_SYSTEMS: u64 = 120;
-/// The same about sequences.
+/// Numbers of formulas and systems that use sequences.
 const N_FORMULAS_ABOUT_SEQUENCES: u64 = 100;
 const N_SYSTEMS_WITH_SEQUENCES: u64 = 80;
-/// Formulas that both evaluators are asked about, and how often.
+/// Number of formulas on which the two evaluators are compared, and of valuations for each.
 const N_COMPARED: u64 = 400;
 const N_WORLDS: usize = 20;
 const RLIMIT: u32 = 60_000;
-/// Valuations tried for each formula and each choice of open values.
+/// Valuations tried for each formula and each choice of unspecified values.
 const N_VALUATIONS: usize = 150;
 
 type Set = BTreeSet<i64>;
@@ -176,7 +176,7 @@ impl fmt::Display for Bool {
     }
 }
 
-/// Two names that are free, the others bound.
+/// Names an integer variable: 0 and 1 are free, and the others are bound.
 fn int_name(id: usize) -> String {
     match id {
         0 => "a".to_owned(),
@@ -185,7 +185,7 @@ fn int_name(id: usize) -> String {
     }
 }
 
-/// A small generator of numbers; the same numbers in every run.
+/// A deterministic xorshift random number generator.
 struct Random(u64);
 
 impl Random {
@@ -200,13 +200,13 @@ impl Random {
     }
 }
 
-/// Generates expressions in which the names below `scope` are in scope.
+/// Generates random expressions over the integer variables listed in `scope`.
 struct Generator {
     random: Random,
     next: usize,
-    /// Whether it makes sequences.
+    /// Whether to generate sequences.
     sequences: bool,
-    /// Whether some numbers are those of elements of sets.
+    /// Whether to generate `Cardinality` terms.
     sizes: bool,
 }
 
@@ -219,7 +219,7 @@ impl Generator {
         scope[usize::try_from(self.random.below(scope.len() as u64)).expect("small")]
     }
     fn inner(scope: &[usize], id: usize) -> Vec<usize> {
-        // The innermost twice, so that it is used.
+        // The innermost variable is listed twice, so that it is more likely to be used.
         scope.iter().copied().chain([id, id]).collect()
     }
     fn int(&mut self, depth: u32, scope: &[usize]) -> Int {
@@ -302,7 +302,7 @@ impl Generator {
             ),
         }
     }
-    /// A function that is a sequence more often than not.
+    /// Generates a function that is usually a sequence.
     fn sequence(&mut self, depth: u32, scope: &[usize]) -> Fun {
         let choice = if depth == 0 { self.random.below(3) } else { self.random.below(10) };
         match choice {
@@ -362,7 +362,7 @@ impl Generator {
     }
 }
 
-/// Values of the free names, and what is chosen for what TLA+ leaves open.
+/// Values of the variables, and a seed that determines the unspecified values.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 struct World {
     ints: BTreeMap<usize, i64>,
@@ -372,7 +372,7 @@ struct World {
 }
 
 impl World {
-    /// An arbitrary value that depends on what it is asked for.
+    /// Returns an unspecified value, as a fixed function of the argument.
     fn open(&self, asked: i64) -> i64 {
         (self.open * 7 + asked * (self.open % 2)).rem_euclid(4)
     }
@@ -468,7 +468,7 @@ impl World {
             Fun::Tail(g) => {
                 let g = self.function(g);
                 if g.is_empty() {
-                    // A `CASE` that says nothing of this: some function.
+                    // `Tail` of the empty sequence is unspecified: return an arbitrary function.
                     return (0..self.open % 2).map(|i| (i, 1)).collect();
                 }
                 (1..self.len(&g)).map(|i| (i, self.value(&g, i + 1))).collect()
@@ -496,7 +496,7 @@ impl World {
     fn value(&self, g: &Function, a: i64) -> i64 {
         g.get(&a).copied().unwrap_or_else(|| self.open(a + g.values().sum::<i64>()))
     }
-    /// The length of a sequence; of another function some number.
+    /// The length of a sequence, or an unspecified number for any other function.
     fn len(&self, g: &Function) -> i64 {
         let n = i64::try_from(g.len()).expect("small");
         if g.keys().copied().eq(1..=n) { n } else { self.open(g.values().sum::<i64>()) - 1 }
@@ -547,7 +547,7 @@ fn random_world(random: &mut Random, open: i64) -> World {
     World { ints, sets, functions: [function, Function::new()], open }
 }
 
-/// The same with a sequence, of up to three numbers.
+/// Generates a valuation that includes a sequence of up to three numbers.
 fn random_world_with_sequence(random: &mut Random, open: i64) -> World {
     let mut world = random_world(random, open);
     world.functions[1] =
@@ -561,7 +561,7 @@ fn is_proved(text: &str) -> bool {
         &Setup { rlimit: Some(RLIMIT), n_workers: 1, ..Setup::default() },
     );
     assert!(!run.front.has_errors(), "{text}\n{:?}", run.front.diagnostics);
-    let verdicts = run.proof.expect("it was tried").verdicts;
+    let verdicts = run.proof.expect("a proof attempt").verdicts;
     assert!(verdicts.internal.is_empty(), "{text}\n{:?}", verdicts.internal);
     verdicts.theorems.iter().all(|verdict| verdict.standing == Standing::Proved)
 }
@@ -603,7 +603,7 @@ fn check_formulas(n_formulas: u64, sizes: bool) {
     assert!(n_proved * 10 > usize::try_from(n_formulas).expect("small"), "only {n_proved} are proved");
 }
 
-/// The evaluator of this file and that of `eval` agree, wherever the latter has an answer.
+/// This file's evaluator agrees with that of `eval` wherever the latter returns a value.
 #[test]
 fn evaluators_agree() {
     let (mut n_told, mut n_asked) = (0, 0);
@@ -621,7 +621,7 @@ fn evaluators_agree() {
         let module = front.typed.expect("sorts");
         let goal = module.facts.iter().find(|fact| fact.name == "Goal").expect("the lemma");
         for _ in 0..N_WORLDS {
-            // Of the worlds whose number is even the least candidate is chosen, as an instance without choices does.
+            // With an even seed, `CHOOSE` takes the least candidate, as in an instance with default choices.
             let mut world = random_world_with_sequence(&mut generator.random, 2);
             let instance = instance(&module, &world);
             let evaluator = Evaluator::new(&module, &instance, Bounds::Strict);
@@ -632,10 +632,10 @@ fn evaluators_agree() {
             }
         }
     }
-    assert!(n_told * 2 > n_asked, "{n_told} of {n_asked} were told");
+    assert!(n_told * 2 > n_asked, "{n_told} of {n_asked} were evaluated");
 }
 
-/// The instance that is like a world.
+/// Converts a valuation to a finite instance for `eval`.
 fn instance(module: &Module, world: &World) -> Instance {
     let set = |set: &Set| Value::set(set.iter().copied().map(Value::Int));
     let function = |function: &Function| {
@@ -706,7 +706,7 @@ fn action(generator: &mut Generator) -> Action {
     }
 }
 
-/// The next value of a sequence.
+/// Generates the next-state value of the sequence variable.
 fn sequence_step(generator: &mut Generator, scope: &[usize]) -> Fun {
     let own = || Fun::Name(1).into();
     match generator.random.below(6) {
@@ -718,7 +718,7 @@ fn sequence_step(generator: &mut Generator, scope: &[usize]) -> Fun {
     }
 }
 
-/// Whether some state that can be reached in a few steps falsifies the formula.
+/// Whether a state that is reachable in a few steps violates the invariant.
 fn reaches_violation(start: &World, actions: &[Action], invariant: &Bool) -> bool {
     let mut seen = BTreeSet::from([start.clone()]);
     let mut level = vec![start.clone()];
@@ -857,6 +857,6 @@ fn systems_with_sequences() {
         assert!(!(proved && violated), "seed {seed}: proved, but false\n{text}");
         n_proved += usize::from(proved && !violated);
     }
-    // Most of them apply a function or a sequence outside of its domain, which has no value there.
+    // Few are proved: most apply a function or sequence outside its domain, so they are not well defined.
     assert!(n_proved * 60 > usize::try_from(N_SYSTEMS_WITH_SEQUENCES).expect("small"), "only {n_proved}");
 }

@@ -1,10 +1,10 @@
-//! The examples in documents are run: of a page on an error, the first has that error, the second none.
+//! Runs the examples in `docs/errors`: on each page, the first must produce the error and the second none.
 
 use engine::exit::ExitStatus;
 use lang::diag::Severity;
 use tests::{examples, files, found_in, root, text};
 
-/// Errors that no small module shows.
+/// Diagnostic codes that no small module can demonstrate.
 const WITHOUT_EXAMPLE: &[&str] = &[
     "deadlock",
     "false-assumption",
@@ -34,7 +34,7 @@ fn the_first_example_fails_and_the_second_does_not() {
     for (code, path) in files(&root().join("docs/errors"), "md") {
         let page = text(&path);
         if !page.lines().next().is_some_and(|heading| heading.starts_with('#') && heading.contains(&code)) {
-            problems.push(format!("{code}: the heading is another"));
+            problems.push(format!("{code}: the heading does not name the code"));
         }
         let examples = examples(&page);
         let [failing, repaired] = examples.as_slice() else {
@@ -48,14 +48,14 @@ fn the_first_example_fails_and_the_second_does_not() {
             problems.push(format!("{code}: the first example gives {found:?}"));
         }
         if found.iter().any(|finding| finding.code.0 == code && finding.help.is_none()) {
-            problems.push(format!("{code}: no help says what to try"));
+            problems.push(format!("{code}: the diagnostic has no help"));
         }
         let has_error = found.iter().any(|finding| finding.severity == Severity::Error);
         if has_error && status == ExitStatus::Proved {
-            problems.push(format!("{code}: the first example ends with success"));
+            problems.push(format!("{code}: the first example exits with success"));
         }
         let (_, found, status) = found_in(&code, repaired);
-        // A repair of a form need not state a theorem.
+        // A corrected example need not state a theorem.
         if !(found.is_empty() && matches!(status, ExitStatus::Proved | ExitStatus::NothingSelected)) {
             problems.push(format!("{code}: the second example gives {found:?}"));
         }

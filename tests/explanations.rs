@@ -1,4 +1,5 @@
-//! `paxprove explain ID FILE`: what is told of obligations of each kind, closed by each means, or not at all.
+//! `paxprove explain ID FILE`: explanations for each kind of obligation and each proof method, and for
+//! obligations that are not proved.
 
 use std::path::Path;
 use std::time::Duration;
@@ -17,18 +18,18 @@ use tests::{here, request, root, text};
 use vcgen::print;
 use vcgen::trail::Rule;
 
-/// What is told of the obligation of a module that is meant by `id`; times are left out.
+/// Returns the explanation of the obligation that `id` selects, with times removed.
 fn explained(file: &str, id: &str, format: ExplanationFormat, detail: u8) -> Output {
     let loaded = load_text(file, text(&root().join(file)), &[root().join("specs")]).expect("readable files");
     let front = front(Path::new(file), loaded, StageTimes::default(), Until::Trails);
     assert!(!front.has_errors(), "{file}: {:?}", front.diagnostics);
-    let tree = &front.decomposition.as_ref().expect("no errors, so obligations").tree;
+    let tree = &front.decomposition.as_ref().expect("a decomposition").tree;
     let obligation_idx = find(tree, id).unwrap_or_else(|problem| panic!("{file}: {id}: {problem:?}"));
     let stop = Stop::default();
     let solving = Solving { search: Some(Duration::from_secs(60)), ..here(&stop) };
     let style = Style { is_coloured: false, detail };
     let Output { text, status } =
-        told(front, obligation_idx, &solving, &request(), format, style).expect("nothing is written");
+        told(front, obligation_idx, &solving, &request(), format, style).expect("no I/O errors");
     let timeless = |line: &str| match line.rsplit_once(", ") {
         Some((cost, time)) if line.starts_with("  cost: ") && time.ends_with(" s") => cost.to_owned(),
         _ => line.to_owned(),
@@ -39,7 +40,7 @@ fn explained(file: &str, id: &str, format: ExplanationFormat, detail: u8) -> Out
 
 const SMALL: &str = "tests/explanations/Small.pax";
 
-/// An obligation for each kind, and for each of what may close it, with the exit code.
+/// One example per obligation kind and proof method: snapshot name, file, id and exit code.
 const EXAMPLES: [(&str, &str, &str, u8); 14] = [
     ("initiation", SMALL, "Types.init.TypeOK.1", 0),
     ("frame", SMALL, "Types.step.Rise.TypeOK.1", 0),
@@ -98,7 +99,7 @@ fn a_trail_ends_in_the_goal() {
         let loaded =
             load_text(file, text(&root().join(file)), &[root().join("specs")]).expect("readable files");
         let front = front(Path::new(file), loaded, StageTimes::default(), Until::Trails);
-        let decomposition = front.decomposition.expect("no errors, so obligations");
+        let decomposition = front.decomposition.expect("a decomposition");
         let mut n_ended = 0;
         for (idx, trail) in &decomposition.tree.trails {
             let obligation = &decomposition.tree.obligations[*idx];
@@ -111,7 +112,7 @@ fn a_trail_ends_in_the_goal() {
             } else if is_last(&[Rule::Hypothesis, Rule::Cases, Rule::Contradiction]) {
                 &last.before
             } else {
-                // What follows are equations of parts of it.
+                // The remaining moves only rewrite subformulas of the goal.
                 continue;
             };
             let ends = print::formula(&decomposition.program, end);
@@ -126,7 +127,7 @@ fn a_trail_ends_in_the_goal() {
 fn what_is_meant_by_several_or_none_is_said() {
     let loaded = load_text(SMALL, text(&root().join(SMALL)), &[]).expect("readable files");
     let front = front(Path::new(SMALL), loaded, StageTimes::default(), Until::Obligations);
-    let tree = front.decomposition.expect("no errors, so obligations").tree;
+    let tree = front.decomposition.expect("a decomposition").tree;
     assert!(matches!(find(&tree, "Bound.step.Send"), Err(NotFound::Several(_, 2..))));
     let Err(NotFound::Nothing(near)) = find(&tree, "Bound.step.Sent.Bounded") else { panic!("none") };
     assert!(!near.is_empty() && near.iter().all(|id| id.starts_with("Bound.step.Sen")), "{near:?}");

@@ -1,4 +1,4 @@
-//! Each stage of small modules as text: the proof tree and the obligations.
+//! Snapshots of the proof tree and the obligations of small modules.
 
 use engine::driver::exit;
 use tests::{Setup, files, prove, read, root, text};
@@ -8,7 +8,7 @@ fn the_stages_of_small_modules() {
     for (name, path) in files(&root().join("tests/golden"), "pax") {
         let front = read(&format!("{name}.pax"), &text(&path), &[]);
         assert!(!front.has_errors(), "{name}: {:?}", front.diagnostics);
-        let decomposition = front.decomposition.as_ref().expect("no errors, so obligations");
+        let decomposition = front.decomposition.as_ref().expect("a decomposition");
         let shown = format!(
             "{}\n{}",
             vcgen::print::tree(&decomposition.tree),

@@ -1,7 +1,8 @@
-//! Invariants that are found: for the protocols in `infer/`, which claim what no induction proves by itself, and for specs whose
-//! invariants are taken away; false claims, and searches that are interrupted or narrowed.
+//! Invariant inference: the protocols in `infer/`, whose properties are not inductive; specs with their
+//! invariants removed; false properties; and interrupted or restricted searches.
 //!
-//! `PAXPROVE_INFER=S` takes all specs, the broken ones too, gives S seconds for each, and prints tables.
+//! `PAXPROVE_INFER=S` runs all specs, including those in `specs/broken`, for S seconds each, and prints
+//! tables.
 
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
@@ -28,7 +29,7 @@ Mutex == \A p, q \in Proc : pc[p] = "critical" /\ pc[q] = "critical" => p = q
 THEOREM Safe == Spec => []Mutex
 ===="#;
 
-/// The same as a refinement of a section in which one may be at a time.
+/// Replaces the lock's theorem with a refinement of a critical section that holds at most one process.
 fn refining(lock: &str) -> String {
     let section = r#"---- MODULE Section ----
 CONSTANT People
@@ -42,12 +43,12 @@ THEOREM Refines == Spec => S!Alone"#;
     lock.replace("THEOREM Safe == Spec => []Mutex", section)
 }
 
-/// What is found in a module.
+/// Runs inference on a module.
 fn found(text: &str, stop: &Stop, time: Duration) -> Answer {
     let front = read("Example.tla", text, &[]);
     assert!(!front.has_errors(), "{:?}", front.diagnostics);
     let solving = Solving { ..here(stop) };
-    infer(&front, &solving, Options { time, ..Options::default() }, &|_| {}).expect("a claim and states")
+    infer(&front, &solving, Options { time, ..Options::default() }, &|_| {}).expect("a property and states")
 }
 
 const MINUTE: Duration = Duration::from_secs(60);
@@ -58,10 +59,10 @@ fn a_lock_needs_one_more_conjunct_and_is_proved_with_it() {
     let Found::Invariant(invariant) = answer.found else { panic!("{:?}", answer.found) };
     let texts: Vec<&str> = invariant.conjuncts.iter().map(|conjunct| conjunct.text.as_str()).collect();
     assert_eq!(texts, [r#"\A p \in Proc : ~lock => pc[p] = "idle""#]);
-    let need = invariant.conjuncts[0].need.as_ref().expect("a step that only it excludes");
+    let need = invariant.conjuncts[0].need.as_ref().expect("a step that only this conjunct excludes");
     assert_eq!(need.broken, Broken::Claim("Mutex".to_owned()));
     assert_eq!(need.label.as_ref().expect("a step").action, "Acquire");
-    // The prover says the same of the changed text by itself.
+    // The prover independently proves the edited module.
     let run = prove(read("Example.tla", &invariant.change.applied(LOCK), &[]), &Setup::default());
     assert_eq!(exit(&run), ExitStatus::Proved);
     assert_ne!(exit(&prove(read("Example.tla", LOCK, &[]), &Setup::default())), ExitStatus::Proved);
@@ -83,7 +84,7 @@ fn a_refinement_gets_the_invariant_that_its_steps_need() {
     assert_eq!(answer.claims, ["S!Alone"]);
     let Found::Invariant(invariant) = answer.found else { panic!("{:?}", answer.found) };
     assert!(!invariant.conjuncts.is_empty(), "the steps alone do not refine");
-    let need = invariant.conjuncts[0].need.as_ref().expect("a step that only it excludes");
+    let need = invariant.conjuncts[0].need.as_ref().expect("a step that only this conjunct excludes");
     assert_eq!(need.broken, Broken::Claim("S!Alone".to_owned()));
     let run = prove(read("Example.tla", &invariant.change.applied(&text), &[]), &Setup::default());
     assert_eq!(exit(&run), ExitStatus::Proved);
@@ -107,15 +108,15 @@ fn an_interrupted_search_says_so() {
     let answer = found(LOCK, &stop, MINUTE);
     let Found::Partial(partial) = answer.found else { panic!("{:?}", answer.found) };
     assert_eq!(partial.stopped, Some(Reason::Asked));
-    assert!(start.elapsed() < MINUTE / 4, "it goes on for {:?}", start.elapsed());
+    assert!(start.elapsed() < MINUTE / 4, "the search ran for {:?}", start.elapsed());
 }
 
-/// The time for each spec, if all are wanted.
+/// The time limit per spec, if `PAXPROVE_INFER` requests all specs.
 fn wanted() -> Option<Duration> {
     std::env::var("PAXPROVE_INFER").ok()?.parse().ok().map(Duration::from_secs)
 }
 
-/// More than a slow machine takes for what has to be found.
+/// A time limit within which even a slow machine finds the expected invariants.
 const PATIENCE: Duration = Duration::from_secs(600);
 
 #[test]
@@ -141,7 +142,7 @@ fn specs_get_invariants_again() {
         let Some(Stripped { text, n_written }) = stripped(&read(&name, &text(&path), &folders)) else {
             continue;
         };
-        // For whoever wants to see why nothing is found.
+        // Keep a copy for debugging.
         let copy =
             Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("stripped-{}.tla", name.replace('/', "-")));
         std::fs::write(copy, &text).expect("a file");
@@ -154,20 +155,20 @@ fn specs_get_invariants_again() {
         assert_ne!(result, "violated", "{name} is true\n{text}");
         missing.retain(|own| *own != name || result != "found");
     }
-    assert!(missing.is_empty(), "nothing is found for {missing:?}");
+    assert!(missing.is_empty(), "no invariant was found for {missing:?}");
 }
 
 #[test]
 fn broken_specs_get_behaviours() {
     const VIOLATED: [&str; 11] = [
-        // A solver has to choose its constants.
+        // Its constants must be chosen by a solver.
         "byzantine_vote_twice",
-        // The abstract step takes one of all sequences.
+        // The abstract step chooses from an infinite set of sequences.
         "chain_without_history",
-        // `CHOOSE` has to take another set than the least.
+        // `CHOOSE` must return a set other than the least.
         "multipaxos_bound_strict",
         "paxos_any_value",
-        // It takes three ballots.
+        // The violation needs three ballots.
         "paxos_lowest_vote",
         "paxos_none_is_a_value",
         "refinement_guard_missing",
@@ -188,10 +189,10 @@ fn broken_specs_get_behaviours() {
     }
 }
 
-/// The conjuncts that are found for one of the protocols, if they are proved.
+/// Returns the inferred conjuncts for a protocol in `infer/`, if they are proved.
 fn conjuncts(name: &str, options: Options) -> Option<Vec<String>> {
     let front = read(name, &text(&root().join("tests/infer").join(name)), &[]);
-    let answer = infer(&front, &here(&Stop::default()), options, &|_| {}).expect("a claim and states");
+    let answer = infer(&front, &here(&Stop::default()), options, &|_| {}).expect("a property and states");
     let Found::Invariant(invariant) = answer.found else { return None };
     Some(invariant.conjuncts.into_iter().map(|conjunct| conjunct.text).collect())
 }
@@ -211,7 +212,7 @@ fn a_search_that_is_too_narrow_finds_nothing() {
     assert_eq!(conjuncts("lock_server.tla", narrow), None);
 }
 
-/// The evaluator cannot list these steps: some are drawn.
+/// The evaluator cannot enumerate the successors, so it samples them.
 #[test]
 fn a_step_may_choose_among_infinitely_many() {
     let tickets = r"---- MODULE Tickets ----
@@ -225,11 +226,11 @@ THEOREM Safe == Init /\ [][Next]_<<last, given, twice>> => [](~twice)
     assert_eq!(again("Tickets.tla", &tickets.replace("n > last", "n >= last"), &[], MINUTE).0, "violated");
 }
 
-/// What comes of a spec without its invariant, and how many conjuncts it is.
+/// Runs inference and returns a summary of the result and the number of conjuncts.
 fn again(name: &str, text: &str, folders: &[PathBuf], time: Duration) -> (&'static str, usize) {
     let front = read(name, text, folders);
     if front.has_errors() {
-        return ("cannot be taken apart", 0);
+        return ("cannot be decomposed", 0);
     }
     match infer(&front, &here(&Stop::default()), Options { time, ..Options::default() }, &|_| {}) {
         Ok(answer) => match answer.found {
@@ -238,7 +239,7 @@ fn again(name: &str, text: &str, folders: &[PathBuf], time: Duration) -> (&'stat
             Found::Violation(_) => ("violated", 0),
             Found::Partial(partial) => ("not found", partial.candidates.len()),
         },
-        // The evaluator cannot list its states.
+        // The evaluator cannot enumerate the states.
         Err(_) => ("no states", 0),
     }
 }
@@ -250,12 +251,12 @@ fn the_book_shows_what_is_written() {
     let front = read_main(&folder.join("Token.tla"), &engine::options::Wanted::default(), Until::Typed)
         .expect("a file");
     let stop = Stop::default();
-    let answer = infer(&front, &here(&stop), Options::default(), &|_| {}).expect("a claim and states");
+    let answer = infer(&front, &here(&stop), Options::default(), &|_| {}).expect("a property and states");
     let Found::Invariant(invariant) = answer.found else { panic!("{:?}", answer.found) };
     assert_eq!(invariant.change.applied(&before), text(&folder.join("proved/Token.tla")));
 }
 
-/// A predicate that nothing uses is a part of what is tried.
+/// Predicates that the module defines but never uses are available to candidate invariants.
 #[test]
 fn unused_predicates_are_words() {
     let owns = "Owns(p) == pc[p] = \"critical\" /\\ lock\nMutex ==";
@@ -281,7 +282,7 @@ THEOREM Safe == Init /\ [][Next]_votes => [](votes \in [Nat -> 0..1])
     assert_eq!(again("Rounds.tla", &rounds.replace("< 2", "< 1"), &[], MINUTE).0, "nothing needed");
 }
 
-/// Processes that stand beside a string are strings that the module does not have.
+/// Processes that are compared with strings are instantiated as strings that do not occur in the module.
 #[test]
 fn processes_beside_a_string_have_instances() {
     let lock = LOCK.replace("lock = FALSE", r#"lock = "free""#).replace("~lock", r#"lock = "free""#);

@@ -1,4 +1,5 @@
-//! The kernel: its rules with their false twins, its axioms, and certificates of real proofs, intact and tampered with.
+//! The kernel: its rules on true theorems and false variants, its axioms, and certificates of real proofs,
+//! both intact and tampered with.
 //!
 //! `PAXPROVE_KERNEL=N` tries N random modules and every example of `tests/soundness`, in place of a sample.
 
@@ -130,7 +131,7 @@ fn each_rule_confirms_a_true_theorem_and_not_its_false_twin() {
     for block in examples(&text(&root().join("tests/kernel/rules.md"))) {
         let (found, expected) = (confirmed(&example(&block), &block), claims::claims(&block));
         let unlisted = expected.not_proved.iter().filter(|name| !block.contains(&format!(" {name} ==")));
-        assert_eq!(unlisted.count(), 0, "a twin is missing in\n{block}");
+        assert_eq!(unlisted.count(), 0, "a false variant is missing in\n{block}");
         if found != expected.proved.iter().cloned().collect() {
             problems.push(format!("confirmed {found:?} in\n{block}"));
         }

@@ -1,4 +1,4 @@
-//! Mutants: which changes are made, what becomes of them, and that the document on the specs' survivors is right.
+//! Mutation testing: the generated mutants, their outcomes, and the lists of survivors in `docs/mutants.md`.
 
 use std::path::{Path, PathBuf};
 use std::sync::Mutex;
@@ -12,7 +12,7 @@ use studies::mutate::run::{Fate, Judged, Judging, Subject, judge, subject};
 use studies::mutate::{Mutant, Role};
 use tests::{here, root, text, z3};
 
-/// How mutants are judged here: by budgets alone.
+/// Settings under which the outcome of a mutant depends only on the budget, not on time.
 fn judging(n_workers: usize, stop: &Stop) -> Judging<'_> {
     let solving = Solving { n_workers, rlimit: Some(1_000_000), ..here(stop) };
     Judging { solving, is_exhaustive: false }
@@ -26,9 +26,9 @@ fn lock() -> Loaded {
     loaded("Lock.pax", &text(&root().join("tests/mutants/Lock.pax")))
 }
 
-/// A module with its mutants, proved.
+/// Proves a module and generates its mutants.
 fn proved(loaded: Loaded, judging: &Judging<'_>) -> Subject {
-    let subject = subject(Path::new("Lock.pax"), loaded, judging).expect("nothing is written");
+    let subject = subject(Path::new("Lock.pax"), loaded, judging).expect("no I/O errors");
     assert!(subject.is_proved(), "{:?}", subject.run.front.diagnostics);
     subject
 }
@@ -37,12 +37,12 @@ fn all(subject: &Subject) -> Vec<&Mutant> {
     subject.mutants.iter().collect()
 }
 
-/// The fates of all mutants, each in a line.
+/// Returns the outcomes of all mutants, one per line.
 fn fates(subject: &Subject, judging: &Judging<'_>) -> String {
     let mutants = all(subject);
     let judged = judge(subject, &mutants, judging, &|_, _| {});
     let line = |(mutant, judged): (&&Mutant, &Option<Judged>)| {
-        let Judged { fate, because } = judged.as_ref().expect("nobody stopped it");
+        let Judged { fate, because } = judged.as_ref().expect("no interrupt");
         let counts = if mutant.is_implied() { " (implied)" } else { "" };
         format!(
             "{} [{}{counts}] {}: {} {because}",
@@ -68,7 +68,7 @@ fn each_mutant_has_its_fate_whoever_judges_it() {
     });
 }
 
-/// Counts what it is asked.
+/// A backend that counts its queries.
 struct Counting(&'static Mutex<usize>, Box<dyn Backend + Send>);
 impl Backend for Counting {
     fn check(
@@ -92,7 +92,7 @@ fn what_was_answered_before_is_not_asked_again() {
     let subject = proved(lock(), &judging);
     let n_for_spec = std::mem::take(&mut *asked.lock().expect("no panic"));
     assert!(n_for_spec > 0);
-    // `Give` writes nothing that most of the invariant reads.
+    // Most of the invariant reads no variable that `Give` changes.
     let mutants: Vec<&Mutant> =
         subject.mutants.iter().filter(|mutant| mutant.name == "Give.2.drop").collect();
     let judged = judge(&subject, &mutants, &judging, &|_, _| {});
@@ -110,7 +110,7 @@ fn the_first_failure_that_decides_is_enough_and_decides_rightly() {
     let mutants = all(&subject);
     let [quick, exhaustive] = [quick, exhaustive].map(|judging| {
         let judged = judge(&subject, &mutants, &judging, &|_, _| {});
-        judged.into_iter().map(|judged| judged.expect("nobody stopped it").fate).collect::<Vec<Fate>>()
+        judged.into_iter().map(|judged| judged.expect("no interrupt").fate).collect::<Vec<Fate>>()
     });
     for ((mutant, quick), exhaustive) in mutants.iter().zip(quick).zip(exhaustive) {
         assert_eq!(quick, exhaustive, "{}", mutant.name);
@@ -130,10 +130,10 @@ fn after_an_interrupt_nothing_is_said_of_the_rest() {
     });
     assert_eq!(judged.iter().filter(|judged| judged.is_some()).count(), 2);
     let outcome = Outcome { subject: &subject, mutants: mutants.into_iter().zip(judged).collect() };
-    assert!(human(&outcome, 1).contains(" not judged"));
+    assert!(human(&outcome, 1).contains(" not run"));
 }
 
-/// A module about one variable.
+/// Builds a module with one variable.
 fn module(definitions: &str, theorem: &str) -> String {
     format!(
         "---- MODULE Example ----\nEXTENDS Integers\nCONSTANT N\nVARIABLE x\n{definitions}\n\
@@ -149,7 +149,7 @@ fn fate_of(text: &str, name: &str) -> Fate {
         let names: Vec<&str> = subject.mutants.iter().map(|mutant| mutant.name.as_str()).collect();
         panic!("no `{name}` among {names:?}");
     };
-    judge(&subject, &[mutant], &judging, &|_, _| {}).remove(0).expect("nobody stopped it").fate
+    judge(&subject, &[mutant], &judging, &|_, _| {}).remove(0).expect("no interrupt").fate
 }
 
 #[test]
@@ -216,13 +216,13 @@ fn definitions_of_extended_modules_are_mutated_and_those_of_standard_ones_are_no
     std::fs::write(&file, text).expect("a module");
     let stop = Stop::default();
     let judging = judging(1, &stop);
-    let subject = subject(&file, load(&file, &[]).expect("files"), &judging).expect("nothing is written");
+    let subject = subject(&file, load(&file, &[]).expect("files"), &judging).expect("no I/O errors");
     let definitions: Vec<&str> = subject.mutants.iter().map(|mutant| mutant.definition.as_str()).collect();
     assert!(definitions.contains(&"Near"), "{definitions:?}");
     assert!(definitions.iter().all(|name| ["Near", "Up", "Also"].contains(name)), "{definitions:?}");
 }
 
-/// The survivors that the document lists of a spec: name, line, change.
+/// Returns the name, line and change of each survivor that `docs/mutants.md` lists for a spec.
 fn documented(spec: &str) -> Vec<(String, usize, String)> {
     let page = text(&root().join("docs/mutants.md"));
     let chapter = page.split("\n## ").find(|chapter| chapter.lines().next() == Some(spec));
@@ -235,9 +235,9 @@ fn documented(spec: &str) -> Vec<(String, usize, String)> {
         let cells: Vec<String> =
             row.trim_matches('|').split('|').map(|cell| cell.trim().replace('\u{1}', "|")).collect();
         let [name, line, change, why] = cells.as_slice() else {
-            panic!("{spec}: not a survivor, a line, a change and a reason: {row}");
+            panic!("{spec}: expected a name, a line, a change and a reason: {row}");
         };
-        assert!(why.ends_with('.'), "{spec}: a sentence says why: {row}");
+        assert!(why.ends_with('.'), "{spec}: the reason must be a sentence: {row}");
         (name.trim_matches('`').to_owned(), line.parse().expect("a line"), change.clone())
     })
     .collect()
@@ -245,7 +245,7 @@ fn documented(spec: &str) -> Vec<(String, usize, String)> {
 
 fn spec(name: &str, judging: &Judging<'_>) -> Subject {
     let file = root().join(format!("specs/{name}.pax"));
-    subject(&file, load(&file, &[]).expect("files"), judging).expect("nothing is written")
+    subject(&file, load(&file, &[]).expect("files"), judging).expect("no I/O errors")
 }
 
 #[test]
@@ -264,7 +264,7 @@ fn the_document_tells_of_mutants_that_there_are() {
     }
 }
 
-/// All of them is for `cargo xtask survivors`, with the program as users have it.
+/// Covers one action; `cargo xtask survivors` checks all mutants, using the executable.
 #[test]
 fn of_the_mutants_of_one_action_those_survive_that_the_document_lists() {
     let stop = Stop::default();

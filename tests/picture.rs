@@ -1,4 +1,4 @@
-//! What `report` and `graph` show: nothing is lost, nothing is twice, and nothing of a module gets out of hand.
+//! The output of `report` and `graph`: every obligation appears exactly once, and module text is escaped.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
@@ -28,7 +28,7 @@ fn spec(path: &str) -> (String, String) {
     (path.to_owned(), text(&root().join(path)))
 }
 
-/// Runs that are unlike each other: proved, refuted, undecided, in part, with alternatives that failed.
+/// A variety of runs: proved, refuted, undecided, partially selected, and with unsuccessful alternatives.
 fn runs() -> Vec<Run> {
     let search = Setup { search: Some(Duration::from_secs(2)), ..Setup::default() };
     let small = Setup { rlimit: Some(500), ..Setup::default() };
@@ -59,7 +59,7 @@ fn all_leaves(picture: &Picture) -> Vec<&Leaf> {
     found
 }
 
-/// Ids of all that was tried.
+/// Returns the ids of all attempted obligations.
 fn tried(run: &Run) -> Vec<&str> {
     let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) else {
         return Vec::new();
@@ -90,7 +90,7 @@ fn each_obligation_that_was_tried_is_a_leaf_once() {
     }
 }
 
-/// A branch counts what is below it.
+/// Asserts that the counts and cost of each branch are the sums over its leaves.
 fn tallies(branch: &Branch) {
     let mut below = Vec::new();
     leaves(std::slice::from_ref(branch), &mut below);
@@ -185,7 +185,7 @@ fn conjuncts_help_those_whose_cores_name_them() {
     }
 }
 
-/// Positions of an element's id in a page.
+/// Counts the elements of a page that have this id.
 fn n_ids(page: &str, id: &str) -> usize {
     page.matches(&format!("id=\"{}\"", report::graph::escaped(id))).count()
 }
@@ -199,10 +199,10 @@ fn each_obligation_has_one_element_on_the_page() {
             assert_eq!(n_ids(&page, id), 1, "{id}");
         }
     }
-    // Together, names of modules tell them apart.
+    // In a combined report, module names keep the ids distinct.
     let page = html::render(&all, &request()).unwrap();
     let ids: Vec<&str> = page.split(" id=\"").skip(1).filter_map(|rest| rest.split('"').next()).collect();
-    assert_eq!(ids.iter().collect::<BTreeSet<_>>().len(), ids.len(), "an id is there twice");
+    assert_eq!(ids.iter().collect::<BTreeSet<_>>().len(), ids.len(), "duplicate id");
     let n_tried: usize = all.iter().map(|run| tried(run).len()).sum();
     assert_eq!(page.matches("<li class=\"o m-").count(), n_tried);
 }
@@ -213,12 +213,12 @@ fn a_hostile_module_does_no_harm() {
     let run = run("a\"><img src=x onerror=alert(0)>.pax", HOSTILE, &search);
     let page = html::render(std::slice::from_ref(&run), &request()).unwrap();
     assert!(page.contains("&lt;b onmouseover=alert(6)&gt;"), "the string of the module is shown");
-    assert!(page.contains("{{ 7 * 7 }}"), "what looks like a template is text");
+    assert!(page.contains("{{ 7 * 7 }}"), "template syntax is not interpreted");
     assert!(page.contains("confirmed by the evaluator"));
     for (what, n) in [("<script", 1), ("</script", 1), ("<style", 1), ("</style", 1), ("</article", 1)] {
         assert_eq!(page.matches(what).count(), n, "{what}");
     }
-    // Every `<` begins an element of ours.
+    // Every `<` opens an element that the report itself uses.
     let script = page.find("<script").unwrap();
     for rest in page[..script].split('<').skip(1) {
         let name: String =
@@ -247,7 +247,7 @@ fn a_hostile_module_does_no_harm() {
     assert!(dot::graph(title, &proof).starts_with("digraph \"a \\\" ] } -> b\" {\n"));
 }
 
-/// The elements that a page has.
+/// The HTML and SVG elements that a report uses.
 const OWN: [&str; 56] = [
     "!DOCTYPE",
     "html",
@@ -317,7 +317,8 @@ fn a_small_page_is_built_like_this() {
     });
 }
 
-/// Elements that have an id, a role or lead somewhere, one a line, but for what depends on costs.
+/// Lists the elements that have an id, role, label or link, one per line, omitting the sections that depend
+/// on costs.
 fn outline(page: &str) -> String {
     let body = &page[page.find("<body").expect("a body")..page.find("<script").expect("a script")];
     let (above, rest) = body.split_once("<h2 id=\"helps\"").expect("graphs");
@@ -338,7 +339,7 @@ fn outline(page: &str) -> String {
     out
 }
 
-/// What a picture holds, in short, without costs.
+/// Summarizes a picture as text, without costs.
 fn told(picture: &Picture) -> String {
     let mut out = format!("{}\n", picture.conclusion.sentence);
     for theorem in &picture.theorems {
@@ -385,14 +386,14 @@ fn many_frames_take_little_room() {
     let fixed = html::render(&[], &request()).unwrap().len();
     let each = (page.len() - fixed) / n_obligations;
     assert!(each < 700, "{each} bytes for each obligation");
-    // Each formula is there once, whatever the number of obligations that state it.
+    // Each formula is stored once, however many obligations contain it.
     let distinct: BTreeSet<(&str, &str)> =
         picture.texts.iter().map(|text| (text.name.as_str(), text.text.as_str())).collect();
     assert_eq!(distinct.len(), picture.texts.len());
     assert!(picture.texts.len() < 16 * n, "{}", picture.texts.len());
 }
 
-/// Texts that are shared never stand for two formulas.
+/// Formulas that share a printed text are alpha-equivalent.
 #[test]
 fn equal_texts_are_equal_formulas() {
     for path in ["specs/voting.pax", "specs/multipaxos.pax"] {
@@ -410,7 +411,7 @@ fn equal_texts_are_equal_formulas() {
             let mut of_one: BTreeMap<String, Key> = BTreeMap::new();
             for (text, formula) in texts.zip(formulas) {
                 let key = alpha::key(formula);
-                // Free names mean something in their obligation only.
+                // Free variables are meaningful only within their obligation.
                 let known = if is_closed(formula) { &mut of_all } else { &mut of_one };
                 match known.get(&text) {
                     Some(known) => assert_eq!(*known, key, "{}: {text}", obligation.id),
@@ -423,7 +424,7 @@ fn equal_texts_are_equal_formulas() {
     }
 }
 
-/// Whether a formula has no free names.
+/// Whether a formula has no free variables.
 fn is_closed(formula: &Expr) -> bool {
     fn walk(it: &Expr, free: &mut BTreeSet<LocalId>, bound: &mut BTreeSet<LocalId>) {
         if let ExprKind::Local(local) = &it.kind {
@@ -437,7 +438,7 @@ fn is_closed(formula: &Expr) -> bool {
     free.is_subset(&bound)
 }
 
-/// A module of so many variables, actions and conjuncts, each about its own.
+/// Builds a module with `n` variables, each with its own action and conjunct.
 fn wide(n: usize) -> String {
     let all =
         |part: &dyn Fn(usize) -> String, between: &str| (1..=n).map(part).collect::<Vec<_>>().join(between);
@@ -457,7 +458,7 @@ fn wide(n: usize) -> String {
     )
 }
 
-/// Where developers may look at the wide module, too.
+/// Writes the wide module to a file for manual inspection. `PAXPROVE_WIDE` sets its size.
 #[test]
 fn the_wide_module_can_be_written() {
     let path = PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join("Wide.pax");

@@ -1,5 +1,6 @@
-//! Protocols that are proved for any quorums, and their instances by counting: what these have to show is proved,
-//! what they inherit stands and falls with it, and quorums that are too small show nothing.
+//! Protocols proved for abstract quorums, and their instantiations with cardinality-based quorums: the
+//! instantiated assumptions are proved, imported theorems depend on them, and quorums that are too small are
+//! rejected.
 
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -10,10 +11,10 @@ use engine::exit::ExitStatus;
 use engine::verdict::ObligationVerdict;
 use tests::{Setup, answers, files, prove, read, rendered, root, text};
 
-/// What an instance's own obligations may cost.
+/// Budget for the obligations of an instantiating module.
 const RLIMIT: u32 = 1_000_000;
 
-/// Of a scheme of reconfiguration: what it states, and what the protocol assumes of it.
+/// Selects the theorems of a reconfiguration scheme and the protocol's assumptions about it.
 const OWN: [&str; 3] = ["Reflexive*", "Overlap*", "Safe.assumptions.*"];
 
 fn run(folder: &str, name: &str, source: &str, only: &[&str]) -> Run {
@@ -25,10 +26,10 @@ fn spec(folder: &str, name: &str) -> String {
     text(&root().join("specs").join(folder).join(format!("{name}.pax")))
 }
 
-/// The names of what is shown of an instance, `A!Overlap`.
+/// Returns the names of the instantiated assumptions that are proved, such as `A!Overlap`.
 fn shown(run: &Run) -> BTreeSet<String> {
-    let tree = &run.front.decomposition.as_ref().expect("it was decomposed").tree;
-    let verdicts = &run.proof.as_ref().expect("it was tried").verdicts.obligations;
+    let tree = &run.front.decomposition.as_ref().expect("a decomposition").tree;
+    let verdicts = &run.proof.as_ref().expect("a proof attempt").verdicts.obligations;
     let proved = verdicts.iter().filter(|(_, verdict)| matches!(verdict, ObligationVerdict::Proved(_)));
     let paths = proved.map(|(obligation, _)| tree.obligations[*obligation].id.as_str());
     let names = paths.filter_map(|id| id.strip_prefix("Safe.assumptions.")?.split('.').next());
@@ -49,7 +50,7 @@ fn schemes_show_what_adore_assumes() {
         ["A!Root", "A!First", "A!Configurations", "A!Reflexive", "A!Overlap"].map(str::to_owned).into();
     let mut n_schemes = 0;
     for (name, path) in files(&root().join("specs/adore"), "pax") {
-        // What chooses no configurations is a variant of Adore, not a scheme.
+        // A module that does not define the reconfiguration relation is a variant of Adore, not a scheme.
         if !text(&path).contains("A == INSTANCE adore") || !text(&path).contains("R1(c, d) ==") {
             continue;
         }
@@ -89,7 +90,7 @@ fn quorums_that_are_too_small_show_nothing() {
     }
 }
 
-/// What a module does not prove, no instance has.
+/// A theorem that is not proved in its module is not available to an instance of that module.
 #[test]
 fn what_is_not_proved_is_inherited_by_nobody() {
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("unproved");

@@ -1,6 +1,6 @@
-//! Random specs: nothing may be proved of them that the evaluator finds false in some small state or step.
+//! Random specs: nothing may be proved that the evaluator finds false in some small state or step.
 //!
-//! `PAXPROVE_DIFFERENTIAL=N` looks at specs until N obligations were tried, and prints figures.
+//! `PAXPROVE_DIFFERENTIAL=N` generates specs until N obligations have been attempted, and prints statistics.
 
 use std::fmt::Write as _;
 
@@ -11,16 +11,16 @@ use tests::random_specs::spec;
 use tests::{Setup, prove, read};
 use vcgen::obligation::Means;
 
-/// Specs of a usual run.
+/// Default number of specs.
 const N_SPECS: u64 = 8;
 const RLIMIT: u32 = 40_000;
 const EFFORT: Effort = Effort { instances: 3, states: 150, reached: 40 };
 
-/// A spec, proved as far as it goes.
+/// Generates the spec of a seed and runs the prover on it.
 fn proved(seed: u64) -> (String, Run) {
     let spec = spec(seed);
-    // Conjuncts that are false in a state that can be reached are left out, but for one now and then: with an
-    // invariant that is false everywhere, everything would be true.
+    // Drop the conjuncts that are false in a reachable state, keeping one only occasionally: an unsatisfiable
+    // invariant would make every step obligation vacuously true.
     let (probe, names) = spec.operators();
     let front = read("Example.pax", &probe, &[]);
     let module = front.typed.as_ref().unwrap_or_else(|| panic!("seed {seed}: no sorts\n{probe}"));
@@ -40,7 +40,7 @@ fn proved(seed: u64) -> (String, Run) {
     (text, run)
 }
 
-/// What came of one spec.
+/// Cross-checks the prover's results for one spec with the evaluator.
 fn look(seed: u64) -> Tally {
     let (text, run) = proved(seed);
     let mut tally = confront(&run, seed, EFFORT);
@@ -72,19 +72,19 @@ fn what_is_proved_of_random_specs_is_true_in_small_states() {
     }
     println!("{}", figures(n_specs, &all));
     assert!(all.failures.is_empty(), "{}", all.failures.join("\n\n"));
-    // Figures below these would mean that nothing much is tried.
+    // Lower rates would mean that the test exercises too little.
     let n_proved: usize = all.proved.values().sum();
     assert!(n_proved * 4 > all.obligations(), "too little is proved: {all:?}");
     assert!(all.open_claims[1] * 8 > all.open_claims[0], "too little is refuted: {all:?}");
 }
 
-/// A prover that says of everything that it is proved is found out.
+/// The cross-check detects a prover that reports every obligation as proved.
 #[test]
 fn a_liar_is_found_out() {
     let mut n_found = 0;
     for seed in 1..=N_SPECS {
         let (_, mut run) = proved(seed);
-        let proof = run.proof.as_mut().expect("it was tried");
+        let proof = run.proof.as_mut().expect("a proof attempt");
         for verdict in proof.verdicts.obligations.values_mut() {
             *verdict = ObligationVerdict::Proved(Means::Z3);
         }
@@ -97,7 +97,7 @@ fn figures(n_specs: u64, tally: &Tally) -> String {
     let means: Vec<String> = tally.proved.iter().map(|(means, n)| format!("{n} by {means}")).collect();
     format!(
         "{n_specs} specs, {} obligations: {} proved ({}), {} not; {} theorems proved, {} not\n\
-         {} claims with {} obligations proved, {} of them never met; met {} times in {} states and {} steps\n\
+         {} claims with {} obligations proved, {} never exercised; {} checks in {} states and {} steps\n\
          {} claims not proved, {} of them refuted; {} failures",
         tally.obligations(),
         tally.proved.values().sum::<usize>(),

@@ -1,5 +1,5 @@
-//! `--recheck`: Z3 agrees with decomposition on the specs, never disagrees where decomposition is right, and
-//! finds out where it is not.
+//! `--recheck`: Z3 confirms the decomposition of the specs, never disagrees with a correct decomposition, and
+//! detects an incorrect one.
 
 use engine::attempt::Solving;
 use engine::driver::{Front, Until, front};
@@ -10,7 +10,7 @@ use engine::stop::Stop;
 use tests::{examples, files, here, root, text};
 use vcgen::obligation::{Closed, Means, ObligationIdx, ProofTree};
 
-/// Budget for modules that are only looked through for disagreements.
+/// Budget for modules that are only checked for disagreements.
 const SMALL: u32 = 50_000;
 
 #[test]
@@ -22,7 +22,8 @@ fn what_is_closed_in_the_specs_is_confirmed() {
         assert_eq!(disagreements(&rechecked), "", "{name}");
         let at_least = if ["ado", "consensus", "voting"].contains(&name.as_str()) { 8 } else { 100 };
         assert!(n_closed > at_least, "{name}: only {n_closed} obligations are closed");
-        // Not confirmed is what rests on sizes of sets or lengths of sequences: the solver is told some of their laws.
+        // Obligations that depend on cardinalities or sequence lengths may remain unconfirmed, because the
+        // solver receives only some of their axioms.
         let n_allowed = match name.as_str() {
             "consensus" => 2,
             "ado" => 7,
@@ -58,7 +59,7 @@ fn nothing_disagrees_where_decomposition_is_right() {
     assert!(counts.0 * 10 >= counts.1 * 8, "{} of {}", counts.0, counts.1);
 }
 
-/// A step that breaks the invariant, and one that does not concern it.
+/// A module in which neither action preserves the invariant, and each affects only one conjunct.
 const BROKEN: &str = r"
 ---- MODULE M ----
 EXTENDS Integers
@@ -115,10 +116,10 @@ fn recheck(front: &Front, rlimit: Option<u32>) -> Rechecked {
     let stop = Stop::default();
     let solving = Solving { rlimit, ..here(&stop) };
     let wanted = wanted(decomposition, &|_| true);
-    recheck_these(decomposition, &wanted, &solving).expect("nothing is written")
+    recheck_these(decomposition, &wanted, &solving).expect("no I/O errors")
 }
 
-/// What Z3 has a model of.
+/// Lists the rechecks for which Z3 found a model or reported an error.
 fn disagreements(rechecked: &Rechecked) -> String {
     let found = rechecked.wholes.iter().filter_map(|whole| match &whole.opinion {
         Opinion::Disagreement(model) => Some(format!("{}\n{model}", whole.id)),

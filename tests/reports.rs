@@ -1,4 +1,5 @@
-//! Reports do not contradict themselves: what is called refuted is false, and what tells most comes first.
+//! Consistency of text reports: only false theorems are called refuted, and the most useful finding comes
+//! first.
 
 use std::time::Duration;
 
@@ -7,7 +8,7 @@ use engine::exit::ExitStatus;
 use report::text::{Style, render};
 use tests::{Setup, prove, read, request};
 
-/// What a user sees of a module, and how the run ends.
+/// Proves a module and returns its text report and exit status.
 fn report(module: &str) -> (String, ExitStatus) {
     let text = format!("---- MODULE Example ----\nEXTENDS Integers\n{module}====\n");
     let setup = Setup { search: Some(Duration::from_secs(60)), rlimit: Some(100_000), ..Setup::default() };
@@ -15,12 +16,12 @@ fn report(module: &str) -> (String, ExitStatus) {
     (render(&run, &request(), Style { is_coloured: false, detail: 1 }), exit(&run))
 }
 
-/// Where each of these stands, in this order.
+/// Asserts that the fragments occur in `text` in the given order.
 fn in_order(text: &str, wanted: &[&str]) {
     let mut from = 0;
     for word in wanted {
         let found = text[from..].find(word);
-        from += found.unwrap_or_else(|| panic!("`{word}` does not come after the others in\n{text}"));
+        from += found.unwrap_or_else(|| panic!("`{word}` is missing or out of order in\n{text}"));
     }
 }
 
@@ -34,13 +35,13 @@ Spec == Init /\ [][Up \/ Follow]_<<low, high>>
 
 #[test]
 fn an_induction_that_fails_refutes_nothing() {
-    // True, but only since `low` is never above `high`, which nothing says.
+    // True but not inductive: it depends on `low =< high`, which is not stated.
     let (text, status) = report(&format!("{COUNTERS}THEOREM Never == Spec => [](low # 2 \\/ high # 1)\n"));
     assert_eq!(status, ExitStatus::Undecided, "{text}");
     assert!(!text.to_lowercase().contains("refuted"), "{text}");
     in_order(
         &text,
-        &["`Up` breaks it", "confirmed by the evaluator", "strengthen the invariant", "NOT PROVED"],
+        &["`Up` does not preserve it", "confirmed by the evaluator", "strengthen the invariant", "NOT PROVED"],
     );
 }
 
@@ -52,8 +53,8 @@ fn the_step_that_breaks_an_invariant_is_named() {
                     THEOREM Ordered == Spec => [](low =< high)\n";
     let (text, status) = report(&format!("{leap}{theorems}"));
     assert_eq!(status, ExitStatus::Refuted, "{text}");
-    in_order(&text, &["`Leap` breaks it", "after 1 step from an initial state", "1. Leap", "REFUTED"]);
-    assert!(!text.contains("protocol itself is wrong"), "{text}");
+    in_order(&text, &["`Leap` does not preserve it", "after 1 step from an initial state", "1. Leap", "REFUTED"]);
+    assert!(!text.contains("strengthen the invariant"), "{text}");
 }
 
 #[test]
@@ -71,7 +72,7 @@ fn what_cannot_be_evaluated_is_not_confirmed() {
     assert!(!text.contains("confirmed by the evaluator"), "{text}");
 }
 
-/// Three actions that break one conjunct, and a theorem that waits for it.
+/// Three actions that do not preserve the same conjunct, and a theorem that depends on that conjunct.
 const SEVERAL: &str = r"
 VARIABLE x
 A == x' = x - 1
@@ -89,7 +90,7 @@ fn one_cause_is_shown_in_full() {
     assert_eq!(text.matches("error[").count(), 1, "{text}");
     in_order(
         &text,
-        &["error[not-inductive]", "also (`-v` shows more)", "start with `Positive.step.", "REFUTED"],
+        &["error[not-inductive]", "other findings (`-v` shows details)", "start with `Positive.step.", "REFUTED"],
     );
 }
 
@@ -102,6 +103,6 @@ fn a_forgotten_variable_is_explained_once() {
     assert_eq!(text.matches("error[no-next-value]").count(), 1, "{text}");
     in_order(
         &text,
-        &["error[no-next-value]: `First`", "also (`-v` shows more)", "`Second`", "start with `First`"],
+        &["error[no-next-value]: `First`", "other findings (`-v` shows details)", "`Second`", "start with `First`"],
     );
 }

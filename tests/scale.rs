@@ -1,12 +1,12 @@
-//! How the cost of a module grows: linearly in its obligations, counted in what is kept and what is looked at.
+//! Scalability: the size of the decomposition and the solver cost grow linearly in the number of obligations.
 //!
-//! Times are for `cargo xtask scale`, which anyone may repeat; counts are the same on any machine.
+//! These tests use counts, which are the same on every machine. `cargo xtask scale` measures times.
 
 use engine::driver::exit;
 use tests::scale::{Size, module};
 use tests::{Setup, prove, read};
 
-/// What a module costs.
+/// Size and cost measures of a module's proof.
 #[derive(Debug)]
 struct Cost {
     n_obligations: usize,
@@ -20,7 +20,7 @@ struct Cost {
     n_nodes: usize,
 }
 
-/// One of the counts.
+/// Extracts one measure.
 type Count = fn(&Cost) -> u64;
 
 fn cost(size: Size) -> Cost {
@@ -28,8 +28,8 @@ fn cost(size: Size) -> Cost {
     assert!(!front.has_errors(), "{:?}", front.diagnostics);
     let run = prove(front, &Setup::default());
     assert_eq!(exit(&run).code(), 0, "{size:?}");
-    let tree = &run.front.decomposition.as_ref().expect("no errors, so obligations").tree;
-    let attempts = &run.proof.as_ref().expect("no errors, so a proof").attempts;
+    let tree = &run.front.decomposition.as_ref().expect("a decomposition").tree;
+    let attempts = &run.proof.as_ref().expect("a proof attempt").attempts;
     Cost {
         n_obligations: tree.obligations.len(),
         n_hypotheses: tree.obligations.iter().map(|obligation| obligation.hypotheses.len()).sum(),
@@ -49,7 +49,7 @@ fn the_cost_of_actions_and_conjuncts_grows_with_the_obligations() {
         ("resource units", |cost| cost.rlimit),
         ("nodes", |cost| cost.n_nodes as u64),
     ] {
-        // For each obligation, a module ten times as large may not cost half as much again.
+        // In a module ten times as large, the cost per obligation may grow by at most 50%.
         let before = of(&small) * large.n_obligations as u64;
         let after = of(&large) * small.n_obligations as u64;
         assert!(2 * after <= 3 * before, "{what} for each obligation: {small:?}, {large:?}");

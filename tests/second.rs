@@ -1,4 +1,5 @@
-//! A second opinion, where cvc5 is installed: it agrees on the whole proof of a spec, and not on a false one.
+//! Cross-checks with cvc5, if it is installed: it confirms the whole proof of a spec and rejects a false
+//! goal.
 
 use std::time::Duration;
 
@@ -15,7 +16,7 @@ use studies::certify::{Certified, Second, certify, find_cvc5, version};
 use studies::stability::stability;
 use tests::{here, root, text};
 
-/// Seconds for a question: it is answered in milliseconds, on a machine that has time.
+/// Timeout per query. On an idle machine a query takes milliseconds.
 const TIMEOUT: Duration = Duration::from_secs(60);
 
 fn with_run<T>(path: &str, only: &[String], work: impl FnOnce(&mut Run, &Solving<'_>) -> T) -> T {
@@ -23,14 +24,14 @@ fn with_run<T>(path: &str, only: &[String], work: impl FnOnce(&mut Run, &Solving
     let front = front(path.as_ref(), loaded, StageTimes::default(), Until::Rechecks);
     let stop = Stop::default();
     let solving = here(&stop);
-    let mut run = prove(front, &Selection::new(only).expect("globs"), &solving).expect("nothing is written");
+    let mut run = prove(front, &Selection::new(only).expect("globs"), &solving).expect("no I/O errors");
     work(&mut run, &solving)
 }
 
 fn cvc5() -> Option<Cvc5> {
     let cvc5 = Cvc5::new(find_cvc5(None), TIMEOUT);
     if let Err(error) = version(&cvc5) {
-        #[expect(clippy::print_stderr, reason = "that nothing was tried has to be seen")]
+        #[expect(clippy::print_stderr, reason = "a skipped test must be visible")]
         {
             eprintln!("SKIPPED: {error:#}");
         }
@@ -43,7 +44,7 @@ fn cvc5() -> Option<Cvc5> {
 fn cvc5_agrees_on_paxos() {
     let Some(cvc5) = cvc5() else { return };
     let certified = with_run("specs/paxos.pax", &[], |run, solving| {
-        recheck(run, solving).expect("nothing is written");
+        recheck(run, solving).expect("no I/O errors");
         certify(run, &cvc5, solving).expect("cvc5 runs")
     });
     let others: Vec<&Certified> = certified.iter().filter(|one| one.second != Second::Agreed).collect();
@@ -65,7 +66,7 @@ fn cvc5_has_a_model_of_what_is_false() {
             recheck.rest = None;
             recheck.cases.truncate(1);
         }
-        recheck(run, solving).expect("nothing is written");
+        recheck(run, solving).expect("no I/O errors");
         certify(run, &cvc5, solving).expect("cvc5 runs")
     });
     assert!(certified.iter().any(|one| one.second == Second::Disagreement), "{certified:?}");

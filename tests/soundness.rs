@@ -1,8 +1,8 @@
-//! What may be proved and what must not: chapters in Markdown, whose `pax` blocks say of each of their
-//! theorems whether it is proved (see [`tests::claims`]).
+//! The soundness suite: Markdown chapters whose `pax` blocks state the expected result of each theorem (see
+//! [`tests::expectations`]).
 //!
-//! A false theorem that is proved is the one error that cannot be mended later, so each rule of
-//! decomposition, rewriting and lowering has a true theorem that needs it and a false one beside it.
+//! Proving a false theorem is the worst possible bug, so each rule of decomposition, rewriting and lowering
+//! has a true theorem that needs it and a similar false one.
 
 use engine::verdict::{Standing, TheoremVerdict};
 use tests::claims::problems;
@@ -69,7 +69,7 @@ chapters!(
     well_definedness
 );
 
-/// Words of ours, which hypotheses and parts of obligations are called by.
+/// Words that paxprove uses in hypothesis labels and obligation ids.
 const WORDS: [&str; 34] = [
     "always",
     "any",
@@ -107,7 +107,7 @@ const WORDS: [&str; 34] = [
     "values",
 ];
 
-/// What somebody calls an invariant or a theorem says nothing of whether it holds.
+/// Naming an invariant or a theorem with one of these words does not affect the verdict.
 #[test]
 fn names_prove_nothing() {
     for word in WORDS {

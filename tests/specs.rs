@@ -1,5 +1,6 @@
-//! Whole protocols with a mistake: each is refuted where its header says, by a counterexample that was replayed, unless
-//! its header has another verdict. That the others are proved, `cargo xtask ci` sees from their baselines.
+//! The protocols with deliberate bugs in `specs/broken`. Each must be refuted, by a replayed counterexample,
+//! at the obligations that its header names, unless the header gives another verdict. `cargo xtask ci` checks
+//! the correct specs against their baselines.
 
 use std::path::Path;
 use std::time::Duration;
@@ -11,7 +12,7 @@ use engine::verdict::{ObligationVerdict, Standing, VacuityVerdict};
 use tests::{Setup, answers, files, prove, read, rendered, root, text};
 use vcgen::decompose::Decomposition;
 
-/// Budget for specs that fail: what is false is not proved with more, and what is hard takes long.
+/// A small budget: more would not prove false obligations and would slow down the hard ones.
 const BROKEN_RLIMIT: u32 = 400_000;
 
 #[test]
@@ -25,8 +26,8 @@ fn each_broken_spec_is_refuted_where_it_says() {
         };
         let expected = header("fails: ");
         let verdict = header("verdict: ").first().copied().unwrap_or("refuted");
-        // Only what should fail is looked at: with this budget some of what is true is not proved either.
-        // Of a theorem that is refused there are no obligations.
+        // Select only the obligations named in the header: this budget is too small for some true ones. A
+        // refused theorem has no obligations.
         let expected: Vec<&str> = match verdict {
             "refused" => expected.iter().filter_map(|id| id.split('.').next()).collect(),
             _ => expected,
@@ -40,20 +41,20 @@ fn each_broken_spec_is_refuted_where_it_says() {
             problems.push(format!("{name}: the header names no failure"));
         }
         if run.proof.is_none() {
-            problems.push(format!("{name}: not even tried:\n{}", rendered(&run)));
+            problems.push(format!("{name}: no proof was attempted:\n{}", rendered(&run)));
             continue;
         }
         let status = exit(&run);
         let wanted = match verdict {
-            // An induction that fails says nothing yet of what it was to prove.
+            // A counterexample to induction does not by itself refute the theorem.
             "refuted" if status == ExitStatus::Undecided => ExitStatus::Undecided,
             "refuted" => ExitStatus::Refuted,
             "undecided" | "refused" => ExitStatus::Undecided,
             "vacuous" => ExitStatus::Vacuous,
-            other => panic!("{name}: `{other}` is no verdict"),
+            other => panic!("{name}: `{other}` is not a verdict"),
         };
         if status != wanted {
-            problems.push(format!("{name}: ends with {status:?}"));
+            problems.push(format!("{name}: exits with {status:?}"));
         }
         for id in expected {
             if !fails(&run, id, verdict == "refuted") {
@@ -65,21 +66,21 @@ fn each_broken_spec_is_refuted_where_it_says() {
 }
 
 fn run(path: &Path, only: &[&str], rlimit: Option<u32>) -> Run {
-    // What a spec extends or instantiates lies beside it, or beside the specs.
+    // Imported modules are in the spec's folder or in `specs`.
     let beside = path.parent().expect("a folder").to_owned();
     let front = read(&path.display().to_string(), &text(path), &[beside, root().join("specs")]);
-    // Far more time than it takes: what ends a search is that it finds something, or has tried all sizes.
+    // A generous limit, so that the search ends only by finding a counterexample or exhausting all sizes.
     let search = rlimit.map(|_| Duration::from_secs(120));
     prove(front, &Setup { only, rlimit, search, answers: Some(answers()), ..Setup::default() })
 }
 
 fn parts(run: &Run) -> (&Proof, &Decomposition) {
-    let proof = run.proof.as_ref().expect("it was tried");
-    (proof, run.front.decomposition.as_ref().expect("it was tried"))
+    let proof = run.proof.as_ref().expect("a proof attempt");
+    (proof, run.front.decomposition.as_ref().expect("a decomposition"))
 }
 
-/// Whether the obligation, or a part of it, the theorem or the vacuity check of this name fails, and with it
-/// its theorem; if asked for, by a counterexample.
+/// Whether the named obligation (or a part of it) or theorem is not proved, or the named vacuity check finds
+/// a contradiction. With `is_refuted`, an obligation must also have a confirmed counterexample.
 fn fails(run: &Run, name: &str, is_refuted: bool) -> bool {
     let (proof, decomposition) = parts(run);
     let tree = &decomposition.tree;

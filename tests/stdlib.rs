@@ -1,5 +1,5 @@
-//! The standard modules: what they state is proved, with nothing assumed, and what they define has the values that it
-//! should.
+//! The standard modules: their theorems are proved without assumptions, and their definitions have the
+//! expected values.
 
 use engine::driver::exit;
 use engine::exit::ExitStatus;
@@ -13,11 +13,10 @@ mod values;
 const WITH_THEOREMS: [&str; 5] =
     ["BagsTheorems", "CacheTree", "FiniteSetTheorems", "FiniteSetsExtTheorems", "QuorumTheorems"];
 
-/// Those of them that are about constants of their own, of which they assume something: whoever instantiates them
-/// has to show it.
+/// The modules that make assumptions about their own constants, which an instantiating module must prove.
 const WITH_CONSTANTS: [&str; 1] = ["CacheTree"];
 
-/// Less than the program allows: a law that costs more is a burden on whoever extends the module.
+/// Below the default budget, because an expensive theorem slows down every module that extends its module.
 const RLIMIT: u32 = 1_000_000;
 
 #[test]
@@ -52,14 +51,14 @@ fn theorems_about_finite_sets_may_be_cited() {
         read("Example.pax", module, &[root().join("stdlib")]),
         &Setup { rlimit: Some(RLIMIT), answers: Some(answers()), ..Setup::default() },
     );
-    let verdicts = &run.proof.as_ref().expect("it was tried").verdicts;
-    let plans = &run.front.decomposition.as_ref().expect("it was decomposed").tree.theorems;
+    let verdicts = &run.proof.as_ref().expect("a proof attempt").verdicts;
+    let plans = &run.front.decomposition.as_ref().expect("a decomposition").tree.theorems;
     for (plan, verdict) in plans.iter().zip(&verdicts.theorems) {
         assert_eq!(verdict.standing == Standing::Proved, plan.name != "Less", "{}", plan.name);
     }
 }
 
-/// What protocols assume of quorums is enough for a small one, and no less would be.
+/// The quorum assumptions prove a small agreement lemma, but not a variant with a weaker premise.
 #[test]
 fn what_is_assumed_of_quorums_is_used() {
     let module = "---- MODULE Example ----\nEXTENDS QuorumSystems\nCONSTANTS Node, Quorums, Honest, Value\n\
@@ -73,14 +72,14 @@ fn what_is_assumed_of_quorums_is_used() {
         read("Example.pax", module, &[]),
         &Setup { rlimit: Some(RLIMIT), answers: Some(answers()), ..Setup::default() },
     );
-    let verdicts = &run.proof.as_ref().expect("it was tried").verdicts;
-    let plans = &run.front.decomposition.as_ref().expect("it was decomposed").tree.theorems;
+    let verdicts = &run.proof.as_ref().expect("a proof attempt").verdicts;
+    let plans = &run.front.decomposition.as_ref().expect("a decomposition").tree.theorems;
     for (plan, verdict) in plans.iter().zip(&verdicts.theorems) {
         assert_eq!(verdict.standing == Standing::Proved, plan.name == "One", "{}", plan.name);
     }
 }
 
-/// Quorums that miss an assumption are refuted: no predicate is true of everything.
+/// The quorum predicates are not trivially true: they are not proved when a needed premise is missing.
 #[test]
 fn quorums_that_need_not_meet_are_no_quorums() {
     let claims = [

@@ -1,4 +1,5 @@
-//! Trails tell how obligations came about, and change nothing about them; each equation that they tell holds.
+//! Trails record how obligations were derived. Recording does not change the obligations, and every recorded
+//! equation is valid.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
@@ -22,10 +23,10 @@ use vcgen::obligation::{Obligation, Recheck};
 use vcgen::print;
 use vcgen::trail::Move;
 
-/// Budgets of the specs' equations, and of those that nobody counts on.
+/// Budgets for the equations of the specs, and for equations that may remain undecided.
 const BUDGET: u32 = 200_000;
 const SMALL: u32 = 50_000;
-/// How many equations of one rule are put to Z3 where there are many modules.
+/// Maximum number of equations per rule that are sent to Z3 from the soundness suite.
 const MAX_OF_RULE: usize = 40;
 
 fn read(name: &str, text: &str, until: Until) -> Front {
@@ -58,7 +59,7 @@ fn obligations_are_the_same_with_trails_and_without() {
         assert_eq!(plain.diagnostics, told.diagnostics, "{name}");
         let (Some(plain), Some(told)) = (plain.decomposition, told.decomposition) else { continue };
         assert_eq!(print::tree(&plain.tree), print::tree(&told.tree), "{name}");
-        // Free names count in keys, so that this says, too, that no name was made for a trail.
+        // Keys include free variables, so this also checks that recording a trail creates no fresh names.
         let [own, other] = [&plain, &told].map(|it| it.tree.obligations.iter().map(said).collect::<Vec<_>>());
         assert!(own == other, "{name}");
         let [own, other] =
@@ -71,7 +72,7 @@ fn obligations_are_the_same_with_trails_and_without() {
     assert!(n_trails > 3_000, "only {n_trails} trails");
 }
 
-/// All that an obligation says.
+/// Returns a comparable summary of an obligation: its metadata and the keys of its formulas.
 fn said(it: &Obligation) -> (String, Vec<Key>) {
     let hypotheses = it.hypotheses.iter();
     let labels: Vec<_> = hypotheses.clone().map(|own| (&own.label, own.tier, &own.sources)).collect();
@@ -86,7 +87,7 @@ fn rechecked(it: &Recheck) -> (String, Vec<Key>) {
     (words, keys)
 }
 
-/// Each move, and those that it rests on.
+/// Visits each move and, recursively, the moves that justify it.
 fn each(moves: &[Move], visit: &mut dyn FnMut(&Move)) {
     for own in moves {
         visit(own);
@@ -94,7 +95,7 @@ fn each(moves: &[Move], visit: &mut dyn FnMut(&Move)) {
     }
 }
 
-/// The equations of a module's trails, each once, with their right sides read as `as_after` says.
+/// Returns the distinct equations of a module's trails, with `as_after` applied to each right-hand side.
 fn equations(told: &Decomposition, as_after: &dyn Fn(&Expr) -> Expr) -> Vec<(String, Obligation)> {
     let mut seen: BTreeSet<(Key, Key, Vec<Key>)> = BTreeSet::new();
     let mut found = Vec::new();
@@ -116,12 +117,12 @@ fn equations(told: &Decomposition, as_after: &dyn Fn(&Expr) -> Expr) -> Vec<(Str
     found
 }
 
-/// What Z3 says of equations.
+/// Z3's results for a set of equations.
 #[derive(Default)]
 struct Said {
     n_proved: usize,
     n_undecided: usize,
-    /// Those that it says are wrong.
+    /// Equations with a countermodel or a solver error.
     wrong: Vec<String>,
 }
 
@@ -136,7 +137,7 @@ fn ask(told: &Decomposition, equations: &[(String, Obligation)], rlimit: u32) ->
     for ((job, result), (text, equation)) in jobs.iter().zip(results).zip(equations) {
         match of_result(&job.vc, result).finding {
             Finding::Proved { .. } => said.n_proved += 1,
-            // Of sizes and of what lies outside of domains the solver is told some laws only.
+            // The solver receives only some axioms about cardinalities and out-of-domain values.
             Finding::PossibleCounterexample { .. } if !says_all(equation) => said.n_undecided += 1,
             Finding::PossibleCounterexample { model } => said.wrong.push(format!("{text}\n{model}")),
             Finding::Unknown(_) => said.n_undecided += 1,
@@ -168,7 +169,7 @@ fn no_equation_of_other_modules_is_wrong() {
     for (name, text) in pages(&["tests/soundness"]) {
         let Some(told) = read(&name, &text, Until::Trails).decomposition else { continue };
         let mut found = equations(&told, &|after| after.clone());
-        // Of each rule a few: modules are many, and much alike.
+        // Sample a few equations per rule, because there are many similar modules.
         found.retain(|(text, _)| {
             let rule =
                 text.lines().next().and_then(|line| line.split_once(": ")).map(|(_, rule)| rule.to_owned());
@@ -192,7 +193,7 @@ fn an_equation_that_is_wrong_is_found_out() {
     let mut found = equations(&told, &negated);
     found.retain(|(_, equation)| matches!(equation.goal.kind, ExprKind::Iff(..)));
     let Said { n_proved, n_undecided: _, wrong } = ask(&told, &found, SMALL);
-    // Under hypotheses that contradict each other, a negated equation holds too.
+    // Under contradictory hypotheses, a negated equation holds too.
     let absurd = |(text, equation): &(String, Obligation)| {
         (text.clone(), Obligation { goal: expr::bool(false, equation.span), ..equation.clone() })
     };

@@ -1,4 +1,4 @@
-//! What users see: the failing example of each page on an error, rendered.
+//! Snapshots of rendered diagnostics, including the first example of each page in `docs/errors`.
 
 use engine::verdict::Standing;
 use tests::{Setup, examples, files, found_in, prove, read, rendered, root, shown, text};
@@ -16,7 +16,7 @@ fn each_error_as_it_is_shown() {
     }
 }
 
-/// Separate mistakes are told in one run, whatever stage finds them, and none that follows from another.
+/// One run reports all independent errors, whichever stage finds them, and no follow-on errors.
 #[test]
 fn many_mistakes_at_once() {
     for (name, n_mistakes) in [("Kinds", 5), ("Syntax", 6)] {
@@ -30,13 +30,13 @@ fn many_mistakes_at_once() {
     }
 }
 
-/// An axiom that a published proof has, and a lemma that is false of infinite sets.
+/// A contradictory axiom from a published proof, and a lemma that is false for infinite sets.
 #[test]
 fn maxima_that_do_not_exist() {
     for name in ["EmptySet", "InfiniteSets"] {
         let file = root().join("tests/ui/vacuity").join(name).with_extension("pax");
         let run = prove(read(&format!("{name}.pax"), &text(&file), &[]), &Setup::default());
-        let verdicts = &run.proof.as_ref().expect("it was tried").verdicts;
+        let verdicts = &run.proof.as_ref().expect("a proof attempt").verdicts;
         assert!(verdicts.theorems.iter().all(|verdict| verdict.standing != Standing::Proved), "{name}");
         insta::with_settings!({ snapshot_path => "ui", prepend_module_to_snapshot => false, omit_expression => true }, {
             insta::assert_snapshot!(format!("vacuity-{name}"), rendered(&run));

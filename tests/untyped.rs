@@ -1,8 +1,8 @@
-//! What is proved is true in TLA+ as it is defined, without sorts: examples, the chapters of `soundness/`, and random
-//! claims and systems.
+//! Checks that proved theorems are true in untyped TLA+: examples, the chapters of `soundness/`, and random
+//! theorems and systems.
 //!
-//! `PAXPROVE_UNTYPED=N` puts N random claims and N / 10 random systems to the prover, from the seed `PAXPROVE_SEED` on,
-//! and prints figures.
+//! `PAXPROVE_UNTYPED=N` runs the prover on N random theorems and N / 10 random systems, starting at the seed
+//! `PAXPROVE_SEED`, and prints statistics.
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
@@ -14,17 +14,17 @@ use tests::untyped::claims::{Claim, claim, instance, system};
 use tests::untyped::leaks::leak;
 use tests::{Setup, examples, files, prove, read, rendered, root, text};
 
-/// Claims and systems of a usual run.
+/// Default numbers of random modules.
 const N_CLAIMS: usize = 50;
 const N_SYSTEMS: usize = 20;
 const N_INSTANCES: usize = 10;
 /// Two for each route.
 const N_LEAKS: usize = 32;
 const RLIMIT: u32 = 30_000;
-/// How many states a behaviour has, after which nothing changes.
+/// Number of states in a behavior; the last one stutters forever.
 const N_STATES: usize = 4;
 
-/// A module, with the sorts that reports list as assumed.
+/// Loads a module for untyped evaluation, with the sort assumptions that its report lists.
 fn untyped(text: &str, folders: &[PathBuf]) -> Untyped {
     let front = read("Example.pax", text, folders);
     match &front.typed {
@@ -33,18 +33,18 @@ fn untyped(text: &str, folders: &[PathBuf]) -> Untyped {
     }
 }
 
-/// The names after a mark in an example's comments.
+/// Returns the names that follow `mark` in an example's comments.
 fn named<'b>(block: &'b str, mark: &str) -> Vec<&'b str> {
     let lines = block.lines().filter_map(|line| line.strip_prefix("\\* ")?.strip_prefix(mark));
     lines.flat_map(|names| names.split(", ")).collect()
 }
 
-/// The evaluator knows what is true and what is false.
+/// The untyped evaluator classifies the true and false examples correctly.
 #[test]
 fn examples_are_what_they_say() {
     let mut report = Vec::new();
     for block in examples(&text(&root().join("tests/untyped/examples.md"))) {
-        // Nothing is assumed here beside what the module says.
+        // No implicit sort assumptions are added here.
         let front = read("Example.pax", &module(&block), &[]);
         let untyped = Untyped::new(&front.ast, &front.library);
         for (mark, is_false) in [("false: ", true), ("true: ", false)] {
@@ -59,7 +59,7 @@ fn examples_are_what_they_say() {
     assert!(report.is_empty(), "{}", report.join("\n"));
 }
 
-/// What the chapters call proved is not false.
+/// No theorem that the soundness suite marks as proved has an untyped counterexample.
 #[test]
 fn chapters_prove_nothing_false() {
     let (mut n_looked, mut open, mut report) = (0, Vec::new(), Vec::new());
@@ -79,17 +79,17 @@ fn chapters_prove_nothing_false() {
         }
     }
     assert!(report.is_empty(), "{}", report.join("\n"));
-    assert!(open.len() * 4 < n_looked, "{} of {n_looked} have no answer:\n{}", open.len(), open.join("\n"));
+    assert!(open.len() * 4 < n_looked, "{} of {n_looked} were not decided:\n{}", open.len(), open.join("\n"));
 }
 
-/// What came of random modules.
+/// Statistics for random modules.
 #[derive(Default)]
 struct Tally {
-    /// How many came to which end.
+    /// Number of modules with each outcome.
     ends: BTreeMap<&'static str, usize>,
     /// Theorems that are not proved and false.
     n_refuted: usize,
-    /// Theorems that are proved and of which the evaluator has an answer.
+    /// Proved theorems that the evaluator decided in some model.
     n_told: usize,
     /// Theorems that are proved and false.
     failures: Vec<String>,
@@ -100,20 +100,21 @@ impl Tally {
         ["proved", "not proved"].iter().filter_map(|end| self.ends.get(end)).sum()
     }
 
-    /// Puts a module to the prover, unless no reading of it can be true, and what is proved to the evaluator.
+    /// Runs the prover on a module, unless it is false even with all sorts assumed, and checks the results
+    /// with the evaluator.
     fn add(&mut self, claim: &Claim, seed: u64) {
         let end = self.end(claim, seed);
         *self.ends.entry(end).or_default() += 1;
     }
 
     fn end(&mut self, claim: &Claim, seed: u64) -> &'static str {
-        // One in four is put to the prover though it is false, whatever the sorts are.
+        // One in four such false modules is given to the prover anyway.
         let sorted = untyped(&claim.sorted, &[]).look("Goal", 30, N_STATES, seed);
         if sorted.refutation.is_some() && !seed.is_multiple_of(4) {
             return "false";
         }
         let setup = Setup { rlimit: Some(RLIMIT), n_workers: 1, ..Setup::default() };
-        // What it instantiates lies in a folder beside it.
+        // Write the instantiated module to a folder on the search path.
         let beside = tempfile::tempdir().expect("a folder");
         if let Some(inner) = &claim.inner {
             std::fs::write(beside.path().join("Inner.tla"), inner).expect("a file");
@@ -145,7 +146,7 @@ impl Tally {
     }
 }
 
-/// Puts random modules to the prover until it was asked about so many; gives figures.
+/// Checks random modules until the prover has run on the requested number, and returns statistics.
 fn check(make: fn(u64) -> Claim, n_usual: usize, share: usize) -> String {
     let number = |name: &str| std::env::var(name).ok().and_then(|n| n.parse::<u64>().ok());
     let wanted = number("PAXPROVE_UNTYPED").and_then(|wanted| usize::try_from(wanted).ok());
@@ -159,16 +160,16 @@ fn check(make: fn(u64) -> Claim, n_usual: usize, share: usize) -> String {
     }
     let Tally { ends, n_refuted, n_told, failures } = &tally;
     let figures = format!(
-        "seeds {first} to {}: {ends:?}; of what is proved, {n_told} have an answer, and {} are false; \
+        "seeds {first} to {}: {ends:?}; of the proved theorems, {n_told} were decided and {} are false; \
          {n_refuted} that are not proved are false",
         seed - 1,
         failures.len()
     );
     assert!(failures.is_empty(), "{}", failures.join("\n"));
-    // Less would mean that nothing much is tried.
+    // Lower rates would mean that the test exercises too little.
     let n_proved = ends.get("proved").copied().unwrap_or_default();
     assert!(n_proved * 6 > tally.asked(), "too little is proved: {ends:?}");
-    assert!(n_told * 2 > n_proved, "{n_told} of {n_proved} have an answer");
+    assert!(n_told * 2 > n_proved, "{n_told} of {n_proved} were decided");
     assert!(n_refuted * 8 > tally.asked() - n_proved, "too little is refuted: {n_refuted}, {ends:?}");
     figures
 }

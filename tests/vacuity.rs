@@ -1,4 +1,4 @@
-//! What makes proofs hollow: for each kind of it a module that has it, and one that has not.
+//! Vacuity checks: for each kind of finding, one module that triggers it and one that does not.
 
 use engine::verdict::Standing;
 use lang::diag::Diagnostic;
@@ -6,7 +6,7 @@ use report::vacuity::Looked;
 use studies::vacuity::{Answer, Kind};
 use tests::{Setup, look, prove, read, root, text};
 
-/// A module with one variable or more and a theorem about `Init /\ [][Next]_vars`.
+/// Builds a module with the variables `x` and `y`.
 fn system(body: &str) -> String {
     format!("---- MODULE Example ----\nEXTENDS Integers, FiniteSets\nVARIABLES x, y\n{body}====\n")
 }
@@ -15,7 +15,7 @@ fn looked(module: &str) -> Looked {
     look(read("Example.pax", module, &[]), &Setup::default())
 }
 
-/// A finding with its code, what its labels point at, the primary one first, and its message.
+/// Returns the code of a finding, the source text under its labels (primary first), and its message.
 fn told(looked: &Looked, finding: &Diagnostic) -> (String, Vec<String>, String) {
     let sources = &looked.run.front.sources;
     let mut at = vec![sources.text(finding.primary.span).to_owned()];
@@ -23,7 +23,7 @@ fn told(looked: &Looked, finding: &Diagnostic) -> (String, Vec<String>, String) 
     (finding.code.0.to_owned(), at, finding.message.clone())
 }
 
-/// Checks the exit code and the findings of a module: codes, and the texts that they point at.
+/// Checks a module's exit code, and the code and labeled source text of each finding.
 fn check(module: &str, exit: u8, expected: &[(&str, &[&str])]) {
     let looked = looked(module);
     let findings = looked.findings();
@@ -39,10 +39,10 @@ fn check(module: &str, exit: u8, expected: &[(&str, &[&str])]) {
     assert!(findings.iter().all(|finding| finding.help.is_some()), "{module}");
 }
 
-/// The standings of a module's theorems under `prove`.
+/// Returns the status of each theorem under `prove`.
 fn standings(module: &str) -> Vec<Standing> {
     let run = prove(read("Example.pax", module, &[]), &Setup::default());
-    let verdicts = run.proof.expect("it was tried").verdicts;
+    let verdicts = run.proof.expect("a proof attempt").verdicts;
     verdicts.theorems.into_iter().map(|verdict| verdict.standing).collect()
 }
 
@@ -54,13 +54,13 @@ fn a_maximum_of_all_sets_contradicts_itself_at_the_empty_set() {
         "{MAXIMUM}ASSUME Other == 1 \\in Nat\nAXIOM All == \\A S \\in (SUBSET Nat) \\ {{}} : Max(S) \\in S\n\
          LEMMA Uses == \\A S \\in SUBSET Nat : Max(S) \\in S\nLEMMA Does == \\A n \\in Nat : n + 1 > n\n"
     ));
-    // Nothing in it is proved, whether its proof uses the axiom or not.
+    // No lemma counts as proved, whether or not its proof uses the axiom.
     assert_eq!(standings(&module), [Standing::Vacuous, Standing::Vacuous]);
     check(&module, 7, &[("contradiction", &["Max(S) \\in S"])]);
     let looked = looked(&module);
     assert_eq!(looked.findings()[0].message, "`All` contradicts itself");
     assert_eq!(looked.findings()[0].primary.message, "with S = {}: `Max({}) \\in {}` is false");
-    // The set that was meant is not empty.
+    // The intended axiom excludes the empty set.
     let meant = module.replace("\\ {}", "\\ {{}}");
     assert!(looked_at(&meant, Kind::Assumptions).iter().all(|answer| !is_found(answer)));
 }
@@ -91,7 +91,7 @@ fn an_assumption_that_the_evaluator_knows_to_be_false() {
     assert!(looked.findings()[0].primary.message.ends_with("is false"), "{:?}", looked.findings());
     let right = module.replace("< 2", ">= 0");
     assert_eq!(standings(&system(&right)), [Standing::Proved]);
-    // What is chosen may be anything, so that nothing is known of it.
+    // `CHOOSE` may return either value, so the axiom is consistent.
     let chosen = "AXIOM Pick == (CHOOSE n \\in {1, 2} : TRUE) = 2\nLEMMA Does == 1 = 1\n";
     assert_eq!(standings(&system(chosen)), [Standing::Proved]);
 }
@@ -167,7 +167,7 @@ fn an_action_that_assigns_twice_is_dead() {
         ))
     };
     let looked = looked(&module("2"));
-    assert_eq!(looked.findings()[0].message, "`next` can never happen: its conditions contradict each other");
+    assert_eq!(looked.findings()[0].message, "`next` is never enabled: its conditions contradict each other");
     check(&module("y + 1"), 0, &[]);
 }
 
@@ -233,7 +233,7 @@ fn a_conjunct_that_follows_from_the_others() {
     };
     check(&module("x > -7"), 0, &[("redundant-conjunct", &["x > -7", "x >= 0"])]);
     check(&module("y >= x"), 0, &[]);
-    // What only says which sort a variable has is no remark.
+    // A conjunct that only states a variable's sort is not reported.
     check(&module("y \\in Int"), 0, &[]);
 }
 
@@ -247,7 +247,7 @@ fn hypotheses_that_no_proof_uses() {
     let unused = "ASSUME Other == M \\in Int /\\ M > 3\nLEMMA Twice == N + N > 20\nTHEOREM T == N > 9\n";
     let looked = looked(&module(unused));
     let messages: Vec<String> = looked.findings().into_iter().map(|finding| finding.message).collect();
-    assert_eq!(messages, ["assumption `Other` is used by no proof", "lemma `Twice` is used by no proof"]);
+    assert_eq!(messages, ["assumption `Other` is not used by any proof", "lemma `Twice` is not used by any proof"]);
     let used = "ASSUME Other == M \\in Int /\\ M > 3\nLEMMA Twice == N + M > 13\nTHEOREM T == N + M > 12\n  BY ONLY Twice\n";
     check(&module(used), 0, &[]);
 }
@@ -262,13 +262,14 @@ fn conjuncts_that_nothing_needs() {
         ))
     };
     check(&module("y % 2 = 0"), 0, &[("unneeded-conjunct", &["y % 2 = 0"])]);
-    // Of an invariant that no theorem uses, each conjunct is what somebody wants to know.
+    // If no other theorem uses an invariant, each of its conjuncts is a goal in itself.
     let wanted = module("y % 2 = 0");
     let alone = &wanted[..wanted.find("THEOREM Wanted").expect("it is there")];
     check(&format!("{alone}====\n"), 0, &[]);
 }
 
-/// Where a lemma's premises are at hand, its name stands in the core, not theirs: so it has to say what they are.
+/// When a lemma's premises hold, the unsat core names the lemma but not the premises, so each conjunct must
+/// record the lemmas that it supports.
 #[test]
 fn a_lemma_needs_its_premises() {
     let module = system(
@@ -334,7 +335,7 @@ fn an_empty_selection_is_no_success() {
     assert_eq!(looked("---- MODULE Example ----\nLEMMA T == 1 +\n====\n").exit().code(), 2);
 }
 
-/// What is to be remarked about the specs themselves.
+/// Snapshots the vacuity findings for the bundled specs.
 #[test]
 fn remarks_on_the_specs() {
     for name in ["paxos", "multipaxos"] {

@@ -1,4 +1,4 @@
-//! Each way to be falsely green, and the exit code that it gets instead.
+//! Situations that could be mistaken for success, and the exit code that each must produce.
 
 use std::fs;
 use std::path::PathBuf;
@@ -24,18 +24,18 @@ LEMMA Apart == N + 1 > 5
 ====
 ";
 
-/// Checks the exit code of a module under a backend that answers everything but vacuity checks so.
+/// Checks the exit code with a backend that returns `answer` for every query except vacuity checks.
 fn check_answer(answer: &Result<Answer, SolverError>, code: u8) {
     let make = |_| -> Box<dyn Backend + Send> {
         Box::new(Scripted::default().when(|_, stage| stage.tier != u8::MAX, answer.clone()))
     };
     let run = prove(read("Example.pax", MODULE, &[]), &Setup { make_backend: &make, ..Setup::default() });
     assert_eq!(exit(&run).code(), code, "{answer:?}:\n{}", rendered(&run));
-    let verdicts = run.proof.expect("it was tried").verdicts;
+    let verdicts = run.proof.expect("a proof attempt").verdicts;
     assert_eq!(verdicts.is_verified(), code == 0);
 }
 
-/// Checks the exit code and the standings of a module under Z3.
+/// Checks the exit code and the status of each theorem, using Z3.
 fn check(text: &str, only: &[&str], code: u8, standings: &[Standing]) {
     let run = prove(read("Example.pax", text, &[]), &Setup { only, ..Setup::default() });
     assert_eq!(exit(&run).code(), code, "{text}\n{}", rendered(&run));
@@ -124,7 +124,8 @@ fn what_rests_on_what_was_left_out_is_proved_in_part() {
     check(&text, &["Second"], 0, &[Standing::NotSelected, Standing::Partial]);
 }
 
-/// A value may be chosen by a step, though the program tries whether what is not chosen stays so.
+/// A step can make `Chosen(v)` true. The prover tries the false lemma that it stays false, and must not rely
+/// on that lemma when only one obligation is selected.
 #[test]
 fn a_part_is_not_proved_by_a_guess_that_is_wrong() {
     let text = r"---- MODULE Example ----
@@ -184,14 +185,14 @@ fn a_set_is_not_assumed_to_be_finite_where_that_is_claimed() {
                   THEOREM Few == Spec => [](Cardinality(x) <= Cardinality(S))\n";
     check(&format!("{counts}====\n"), &[], 0, &[Standing::Proved]);
     let claimed = "THEOREM Finite == IsFiniteSet(S)\n";
-    // A set without end.
+    // These assumptions force `S` to be infinite.
     let contradicted = "CONSTANT Less(_, _)\nASSUME S # {} /\\ \\A a \\in S : ~Less(a, a) /\\ \\E b \\in S : Less(a, b)\n\
                         ASSUME \\A a, b, c \\in S : Less(a, b) /\\ Less(b, c) => Less(a, c)\n";
     for more in [claimed, contradicted] {
         let end = read("Example.pax", &format!("{counts}{more}====\n"), &[]);
         let run = prove(end, &Setup::default());
         assert_eq!(exit(&run).code(), 3, "{}", rendered(&run));
-        let verdicts = run.proof.expect("it was tried").verdicts;
+        let verdicts = run.proof.expect("a proof attempt").verdicts;
         assert!(verdicts.theorems.iter().all(|verdict| verdict.standing != Standing::Proved));
     }
 }
@@ -256,17 +257,19 @@ fn what_needs_a_recursion_that_may_not_end_is_blocked() {
     let does_not_end = "f[n \\in Nat] == IF n = 0 THEN 0 ELSE f[n \\div 1] + 1\n";
     let lemmas = "ASSUME Natural == N \\in Nat\nASSUME Large == f[N] > 3\nLEMMA Two == f[2] = 2\nLEMMA Apart == N + 1 > 0";
     check(&module(&format!("{ends}{lemmas}")), &[], 0, &[Standing::Proved, Standing::Proved]);
-    // Its equation contradicts itself, which makes neither the assumptions vacuous nor anything else true.
+    // The defining equation is contradictory. This must neither make the assumptions vacuous nor prove
+    // anything.
     let waits = blocked("f.terminates.1.3");
     check(&module(&format!("{does_not_end}{lemmas}")), &[], 3, &[waits, Standing::Proved]);
-    // An operator without a measure has no equation. `Same` is true without one, but `f[n]` cannot be shown to be defined.
+    // An operator without a termination measure has no defining equation. `Same` is true without one, but
+    // `f[n]` cannot be shown to be well defined.
     let any = "f[n \\in Nat] == f[n] + 1\nLEMMA Same == \\A n \\in Nat : n = N => f[n] = f[N]\nLEMMA Absurd == FALSE";
     check(&module(any), &[], 3, &[Standing::Failed(1), Standing::Failed(1)]);
 }
 
 #[test]
 fn an_assumption_about_a_recursive_function_says_nothing_of_its_end() {
-    // Were it used, the recursion would seem to end, and what is assumed to be contradictory.
+    // Using the assumption would prove termination and make the assumptions appear contradictory.
     let body = "f[n \\in Nat] == IF n > 0 /\\ f[n - 1] = 0 THEN f[n \\div 1] + 1 ELSE 0\n\
         ASSUME One == \\A n \\in Nat : f[n] = 1\nLEMMA Zero == f[0] = 0";
     check(&module(body), &[], 3, &[blocked("f.terminates.2.3")]);
@@ -280,19 +283,20 @@ fn the_end_of_a_recursion_is_looked_at_with_what_uses_it() {
     check(&module(body), &["Two"], 3, &[waits, Standing::NotSelected]);
 }
 
-/// The step of an induction is proved from the formula for a smaller number; the formula itself may be false.
+/// An induction step assumes the formula for a smaller number, so it can be proved although the formula is
+/// false.
 #[test]
 fn a_proved_induction_step_does_not_disagree_with_a_refuted_lemma() {
     let text = "---- MODULE Step ----\nEXTENDS Integers\nCONSTANT Q\n\
                 LEMMA About == \\A x \\in Nat, y \\in Q : 0 # x\n====\n";
     let setup = Setup { search: Some(Duration::from_secs(60)), ..Setup::default() };
     let run = prove(read("Step.pax", text, &[]), &setup);
-    let verdicts = run.proof.expect("it was tried").verdicts;
+    let verdicts = run.proof.expect("a proof attempt").verdicts;
     assert_eq!(verdicts.internal, Vec::<String>::new());
     assert!(matches!(verdicts.theorems[0].standing, Standing::Refuted(_)), "{:?}", verdicts.theorems);
 }
 
-/// A solver that lies: it says of one false lemma that it is proved. The counterexample to another refutes it too.
+/// An unsound solver proves one false lemma. The counterexample to the other lemma also refutes that one.
 #[test]
 fn what_is_proved_and_yet_false_in_a_counterexample_is_an_internal_error() {
     let text = MODULE.replace("N > 0", "N > 20").replace("N + 1 > 5", "N + 1 > 30");
@@ -307,7 +311,7 @@ fn what_is_proved_and_yet_false_in_a_counterexample_is_an_internal_error() {
     let parent = PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join("bundle");
     let folder = cli::bundle::write(&parent, &run, None, "{}").expect("a writable folder");
     let problem = fs::read_to_string(folder.join("problem.txt")).expect("a description");
-    assert!(problem.contains("`Apart.1`: proved, but the evaluator finds it false"), "{problem}");
+    assert!(problem.contains("`Apart.1`: proved, but the evaluator found a state that falsifies it"), "{problem}");
     let source = fs::read_to_string(folder.join("sources/0-Example.pax")).expect("the module");
     assert_eq!(source, text);
     assert!(folder.join("conditions/Positive.1.smt2").exists());

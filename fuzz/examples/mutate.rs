@@ -1,7 +1,7 @@
-//! A fuzzer without libFuzzer: the same inputs in every run, made by changing known ones.
+//! A deterministic mutation fuzzer that does not need libFuzzer.
 //!
-//! `mutate RUNS [SEED]` reads `corpus/` beside this crate; a text that parses joins the texts that are changed,
-//! so that changes add up. Inputs that fail a check are written to `artifacts/`, and the shortest is shown.
+//! `mutate RUNS [SEED]` reads this crate's `corpus/`. Inputs that parse join the pool, so that mutations
+//! accumulate. Inputs that fail a check are written to `artifacts/`, and the shortest is printed.
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::{Path, PathBuf};
@@ -10,14 +10,14 @@ use std::time::{Duration, Instant};
 
 /// An input that takes longer is a failure.
 const TOO_LONG: Duration = Duration::from_secs(5);
-/// Longer texts are not changed further.
+/// Longer inputs are not added to the pool.
 const MAX_LENGTH: usize = 4000;
-/// How many failures are kept.
+/// Maximum number of recorded failures.
 const MAX_FAILURES: usize = 200;
-/// How many texts are kept.
+/// Maximum size of the pool.
 const MAX_POOL: usize = 4000;
 
-/// What may be put anywhere.
+/// Tokens that mutations insert.
 const TOKENS: &[&str] = &[
     "/\\", "\\/", "=>", "<=>", "~>", "~", "=", "#", "\\in", "\\notin", "\\subseteq", "\\cup", "\\cap", "\\", "..", "+",
     "-", "-.", "*", "^", "%", "\\X", "'", "^+", "^*", "^#", "[]", "<>", "SUBSET", "UNION", "DOMAIN", "UNCHANGED",
@@ -91,7 +91,7 @@ fn main() -> ExitCode {
         }
     }
     let seconds = start.elapsed().as_secs_f64();
-    println!("{runs} inputs from seed {seed} in {seconds:.0} s: {n_parsed} parsed and came back, {n_failed} failed");
+    println!("{runs} inputs from seed {seed} in {seconds:.0} s: {n_parsed} round-tripped, {n_failed} failed");
     failures.sort_by_key(|failure| failure.text.len());
     for failure in &failures {
         write(seed, failure);
@@ -115,7 +115,7 @@ fn write(seed: u64, failure: &Failure) {
     println!("{}: {} bytes {}", file.display(), failure.text.len(), written.map_or("not written", |()| "written"));
 }
 
-/// Adds a text to those that are changed.
+/// Adds an input to the pool, replacing a random one if the pool is full.
 fn keep(random: &mut Random, pool: &mut Vec<String>, text: String) {
     if pool.len() < MAX_POOL {
         pool.push(text);
@@ -125,7 +125,7 @@ fn keep(random: &mut Random, pool: &mut Vec<String>, text: String) {
     }
 }
 
-/// The texts in a folder and the folders in it, in a fixed order.
+/// Reads all files under a folder, in a fixed order.
 fn corpus(folder: &Path) -> Vec<String> {
     let mut paths: Vec<PathBuf> =
         std::fs::read_dir(folder).into_iter().flatten().flatten().map(|entry| entry.path()).collect();
@@ -141,7 +141,7 @@ fn corpus(folder: &Path) -> Vec<String> {
     texts
 }
 
-/// One of the texts, changed in one place or in a few.
+/// Applies a few random mutations to an input from the pool.
 fn mutant(random: &mut Random, pool: &[String]) -> String {
     let first = pool[random.below(pool.len())].clone();
     let mut pieces = pieces(&first);
@@ -161,7 +161,7 @@ fn mutant(random: &mut Random, pool: &[String]) -> String {
             3 | 4 => pieces[at] = random.of(TOKENS).to_owned(),
             5 => pieces.insert(at, format!(" {} ", random.of(TOKENS))),
             6 => {
-                // A stretch of another text in the place of a stretch of this one.
+                // Splice in a fragment of another input.
                 let others = self::pieces(other);
                 let from = random.below(others.len());
                 let until = (from + 1 + random.below(12)).min(others.len());
@@ -180,7 +180,7 @@ fn mutant(random: &mut Random, pool: &[String]) -> String {
     pieces.concat()
 }
 
-/// A text as words, signs and spaces.
+/// Splits a text into words, symbols and white space.
 fn pieces(text: &str) -> Vec<String> {
     let class = |letter: char| match letter {
         ' ' | '\t' | '\n' => 0,

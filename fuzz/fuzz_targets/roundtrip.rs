@@ -1,4 +1,4 @@
-//! What parses prints to something that parses to the same tree.
+//! Fuzzes the round trip: printing and reparsing a module yields the same tree.
 #![no_main]
 
 libfuzzer_sys::fuzz_target!(|text: &str| {

@@ -1,4 +1,4 @@
-//! What must hold of the parser and the printer for any text; each check panics where it does not.
+//! Properties of the parser and the printer that must hold for any input. Each check panics on a violation.
 
 use lang::ast;
 use lang::diag::Diagnostic;
@@ -7,8 +7,7 @@ use lang::parse::parse;
 use lang::print;
 use lang::source::FileId;
 
-/// The text itself if it says `MODULE`, or the module of which it is the body: most texts should get past the
-/// first line.
+/// Wraps the input in a module unless it contains `MODULE`, so that most inputs get past the header.
 pub fn module(text: &str) -> String {
     if text.contains("MODULE") { text.to_owned() } else { format!("---- MODULE M ----\n{text}\n====\n") }
 }
@@ -18,7 +17,7 @@ fn read(text: &str) -> (ast::Module, Vec<Diagnostic>) {
     (parsed.value, parsed.diagnostics)
 }
 
-/// There is a tree and it can be printed; all spans lie in the text, and on the boundaries of characters.
+/// Checks that parsing yields a printable tree and that all spans lie on character boundaries in the input.
 pub fn parses(text: &str) {
     let (module, diagnostics) = read(text);
     for diagnostic in &diagnostics {
@@ -34,7 +33,8 @@ pub fn parses(text: &str) {
     print::module(&module);
 }
 
-/// Whether the text parses; if it does, printing and parsing it gives the same tree, and the same text.
+/// Returns whether the input parses. If it does, checks that printing and reparsing yields the same tree and
+/// the same printed text.
 pub fn comes_back(text: &str) -> bool {
     let (module, diagnostics) = read(text);
     if !diagnostics.is_empty() {
@@ -53,7 +53,7 @@ fn within(text: &str, start: usize, end: usize) {
     assert!(text.get(start..end).is_some(), "no text at {start}..{end} of {text:?}");
 }
 
-/// A tree without its spans, and its spans.
+/// Returns the debug text of a tree with its spans removed, and the spans.
 fn bare(module: &ast::Module) -> (String, Vec<(usize, usize)>) {
     let debug = format!("{module:?}");
     let mut out = String::with_capacity(debug.len());
@@ -68,7 +68,7 @@ fn bare(module: &ast::Module) -> (String, Vec<(usize, usize)>) {
     (out + rest, spans)
 }
 
-/// The bytes of a printed span, if it is one and not a string that looks like one.
+/// Parses the byte range of a span's debug text. Returns `None` for a string that only resembles one.
 fn span(debug: &str) -> Option<(usize, usize)> {
     let field = |name: &str| {
         let rest = &debug[debug.find(name)? + name.len()..];
@@ -77,7 +77,7 @@ fn span(debug: &str) -> Option<(usize, usize)> {
     Some((field("start: ")?, field("end: ")?))
 }
 
-/// A span as the tree prints it, so that [`bare`] and the tree cannot drift apart unseen.
+/// Detects changes to the debug format of spans, on which [`bare`] depends.
 #[test]
 fn spans_are_found() {
     let debug = format!("{:?}", lang::source::Span { file: FileId::from_index(0), start: 3, end: 5 });

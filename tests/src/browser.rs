@@ -1,6 +1,6 @@
-//! Chromium, driven over a pipe: pages are loaded, asked and photographed as a reader would see them.
+//! Drives headless Chromium over a pipe to load pages, evaluate scripts and take screenshots.
 //!
-//! Invariant: where there is no Chromium, whoever asks for one is told so, and so is whoever runs the tests.
+//! If Chromium is not installed, [`Browser::find`] returns `None` and prints a notice.
 
 use std::collections::VecDeque;
 use std::io::{self, BufRead, BufReader, Write};
@@ -14,11 +14,11 @@ use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
 use serde_json::{Value, json};
 
-/// Names that Chromium goes by, the first that is there being taken.
+/// Executable names of Chromium, in order of preference.
 const NAMES: [&str; 4] = ["chromium", "chromium-browser", "google-chrome", "chrome"];
-/// Passes the pipes on as those that the protocol wants.
+/// Maps standard input and output to descriptors 3 and 4, which `--remote-debugging-pipe` uses.
 const SHELL: &str = r#"exec "$0" "$@" 3<&0 4>&1 </dev/null >/dev/null 2>&1"#;
-/// A busy machine may be slow.
+/// Timeout for a protocol call, generous enough for a busy machine.
 const PATIENCE: Duration = Duration::from_secs(180);
 
 /// A browser with one page.
@@ -32,15 +32,15 @@ pub struct Browser {
 }
 
 impl Browser {
-    /// A browser, unless there is none on this machine: then the tests say that they are skipped.
+    /// Starts a browser. If none is installed, prints that the test is skipped and returns `None`.
     ///
     /// # Panics
     /// If `PAXPROVE_CHROMIUM` names something that cannot be run.
     pub fn find(test: &str, folder: &Path) -> Option<Self> {
         let Some(program) = program() else {
-            // Not captured, unlike what macros print: a test that was skipped must not look as if it had run.
+            // Unlike `eprintln!`, a direct write is not captured: a skipped test must not look as if it ran.
             let told = format!(
-                "\nSKIPPED: {test}: there is no Chromium; install it, or name it in `PAXPROVE_CHROMIUM`\n"
+                "\nSKIPPED: {test}: Chromium was not found; install it, or set `PAXPROVE_CHROMIUM`\n"
             );
             let _ = io::stderr().write_all(told.as_bytes());
             return None;
@@ -87,14 +87,14 @@ impl Browser {
     /// Calls a method of the protocol.
     ///
     /// # Panics
-    /// If the browser is gone, or refuses.
+    /// If the browser has exited or returns an error.
     pub fn call(&mut self, method: &str, params: &Value) -> Value {
         self.n_calls += 1;
         let mut message = json!({"id": self.n_calls, "method": method, "params": params});
         if let Some(session) = &self.session {
             message["sessionId"] = json!(session);
         }
-        write!(self.to, "{message}\0").and_then(|()| self.to.flush()).expect("the browser lives");
+        write!(self.to, "{message}\0").and_then(|()| self.to.flush()).expect("the browser is running");
         loop {
             let answer = self.from.recv_timeout(PATIENCE);
             let mut answer = answer.unwrap_or_else(|_| panic!("no answer to {method}"));
@@ -106,7 +106,7 @@ impl Browser {
         }
     }
 
-    /// Loads a page of this machine, as wide as that, and waits until it is there.
+    /// Loads a local file with the given viewport and color scheme, and waits until it is complete.
     pub fn load(&mut self, file: &Path, (width, height): (u32, u32), is_dark: bool) {
         let scheme = if is_dark { "dark" } else { "light" };
         let size = json!({"width": width, "height": height, "deviceScaleFactor": 1, "mobile": width < 600});
@@ -124,7 +124,7 @@ impl Browser {
         panic!("{} is not loaded", file.display());
     }
 
-    /// The value of an expression on the page; a promise is waited for.
+    /// Evaluates a JavaScript expression on the page, awaiting it if it is a promise.
     ///
     /// # Panics
     /// If it throws.
@@ -156,9 +156,9 @@ impl Browser {
         self.call("Input.dispatchKeyEvent", &up);
     }
 
-    /// What a page should never do: errors, exceptions, violations of its policy, requests beyond itself.
+    /// Drains the recorded errors, exceptions, security policy violations and external requests.
     pub fn misdeeds(&mut self) -> Vec<String> {
-        // What is under way is told before the answer to this.
+        // Pending events arrive before the reply to this call.
         thread::sleep(Duration::from_millis(100));
         self.ask("1");
         let is_bad = |event: &Value| match event["method"].as_str().unwrap_or_default() {
@@ -174,10 +174,10 @@ impl Browser {
         self.events.drain(..).filter(is_bad).map(|event| event.to_string()).collect()
     }
 
-    /// A photograph of what is to be seen, as PNG.
+    /// Takes a PNG screenshot of the viewport.
     ///
     /// # Panics
-    /// If there is none.
+    /// If the browser returns no image.
     pub fn photograph(&mut self) -> Vec<u8> {
         let shot = self.call("Page.captureScreenshot", &json!({"format": "png"}));
         BASE64_STANDARD.decode(shot["data"].as_str().expect("a picture")).expect("base64")
@@ -203,7 +203,7 @@ impl Drop for Browser {
 fn program() -> Option<PathBuf> {
     if let Some(named) = std::env::var_os("PAXPROVE_CHROMIUM") {
         let path = PathBuf::from(named);
-        assert!(path.is_file(), "`PAXPROVE_CHROMIUM` names no file: {}", path.display());
+        assert!(path.is_file(), "`PAXPROVE_CHROMIUM` is not a file: {}", path.display());
         return Some(path);
     }
     let folders = std::env::var_os("PATH")?;

@@ -1,29 +1,29 @@
-//! Examples that say of themselves what is proved: modules whose comments make claims about their theorems.
+//! Annotated examples: modules whose comments state the expected result of each theorem.
 //!
-//! A line `\* proved: A, B` names theorems that are proved, `\* not proved: C` false ones, `\* undecided: D`
-//! true ones that nothing proves yet, `\* vacuous: E` those whose premises contradict each other, and
-//! `\* refused: code` a diagnostic that stops the module, so that nothing is proved. Every theorem of the
-//! other modules is named by one of these. A block without a header is a module that extends `Integers`.
+//! `\* proved: A, B` names theorems that must be proved, `\* not proved: C` false ones, `\* undecided: D`
+//! true ones that the prover cannot prove, and `\* vacuous: E` those with contradictory premises.
+//! `\* refused: code` names a diagnostic that rejects the module. Unless the module is rejected, every
+//! theorem must be annotated. A block without a header is the body of a module that extends `Integers`.
 
 use engine::driver::Run;
 use engine::verdict::Standing;
 
 use crate::{Setup, answers, prove, read, rendered, root};
 
-/// Where something must not be proved, this is the budget, so that it is given up soon; what must be has the usual one.
+/// A small budget for runs with theorems that must not be proved. The other runs use the default budget.
 const RLIMIT: u32 = 400_000;
 
-/// What an example claims.
+/// The expected results of an example.
 pub struct Claims {
-    /// Theorems that are proved.
+    /// Theorems that must be proved.
     pub proved: Vec<String>,
-    /// Theorems that are not.
+    /// Theorems that must not be proved.
     pub not_proved: Vec<String>,
-    /// Codes of errors that stop the module.
+    /// Codes of the errors that must reject the module.
     pub refused: Vec<String>,
 }
 
-/// Reads the claims in an example's comments.
+/// Parses the annotations in an example's comments.
 pub fn claims(block: &str) -> Claims {
     let named = |marks: &[&str]| -> Vec<String> {
         let lines = block.lines().filter_map(|line| line.trim().strip_prefix("\\* "));
@@ -68,13 +68,13 @@ fn without(block: &str, names: &[String]) -> String {
     out
 }
 
-/// Why a module is refused.
+/// The diagnostics that reject a module.
 struct Refusal {
     codes: Vec<String>,
     rendered: String,
 }
 
-/// Proves an example, within a budget if that is not the usual one.
+/// Proves an example, with the default budget unless `rlimit` is given.
 pub fn run(block: &str, rlimit: Option<u32>) -> Run {
     prove(
         read("Example.pax", &module(block), &[root().join("stdlib"), root().join("tests/soundness/modules")]),
@@ -82,7 +82,7 @@ pub fn run(block: &str, rlimit: Option<u32>) -> Run {
     )
 }
 
-/// Each theorem of a module with how it stands.
+/// Returns the name and status of each theorem.
 fn standings(block: &str, rlimit: Option<u32>) -> Result<Vec<(String, Standing)>, Refusal> {
     let run = run(block, rlimit);
     if run.front.has_errors() {
@@ -104,16 +104,16 @@ fn standings(block: &str, rlimit: Option<u32>) -> Result<Vec<(String, Standing)>
     Ok(plans.map(|plan| plan.name.clone()).zip(verdicts.map(|verdict| verdict.standing.clone())).collect())
 }
 
-/// What is wrong with a block's verdicts; nothing if all are as expected.
+/// Lists the differences between a block's expected and actual results.
 ///
-/// False theorems are tried together, so that each may use the others and must not count, and each alone,
-/// so that the others do not hide that it is proved.
+/// False theorems are attempted together, to check that proofs from other false theorems do not count, and
+/// then one at a time, so that the others cannot hide an unsound proof.
 pub fn problems(block: &str) -> Vec<String> {
     let expected = claims(block);
     if !expected.refused.is_empty() {
         let codes = standings(block, Some(RLIMIT)).err().map(|refusal| refusal.codes).unwrap_or_default();
         let missing = expected.refused.iter().filter(|code| !codes.contains(code));
-        return missing.map(|code| format!("`{code}` is expected, but there is {codes:?}")).collect();
+        return missing.map(|code| format!("expected `{code}`, found {codes:?}")).collect();
     }
     let mut problems = Vec::new();
     let mut compare = |block: &str, rlimit: Option<u32>| match standings(block, rlimit) {
@@ -122,7 +122,7 @@ pub fn problems(block: &str) -> Vec<String> {
                 if expected.not_proved.contains(name) && *standing == Standing::Proved {
                     problems.push(format!("`{name}` must not be proved"));
                 } else if !expected.not_proved.contains(name) && !expected.proved.contains(name) {
-                    problems.push(format!("nothing is said of `{name}`"));
+                    problems.push(format!("`{name}` has no annotation"));
                 }
             }
             found

@@ -1,8 +1,9 @@
-//! Holds what is called proved against small states, by the evaluator.
+//! Cross-checks the prover's results by evaluating proved claims in states and steps of small finite
+//! instances.
 //!
-//! Invariant: whatever is reported is false for certain: the strict evaluator says that what is known before is
-//! true, that the step is one, and that what is claimed is false.
-#![allow(clippy::wildcard_enum_match_arm, reason = "values of other sorts are made alike")]
+//! Invariant: every reported failure is real. The strict evaluator finds the hypotheses true, the step a
+//! valid one, and the goal false.
+#![allow(clippy::wildcard_enum_match_arm, reason = "the other sorts share one case")]
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -27,35 +28,35 @@ use vcgen::obligation::{Claim, Means, ObligationKind};
 
 use crate::random_specs::Random;
 
-/// What came of a module.
+/// Statistics of a cross-check.
 #[derive(Clone, Debug, Default)]
 pub struct Tally {
-    /// Obligations that are proved, by what closed them.
+    /// Proved obligations, by proof method.
     pub proved: BTreeMap<&'static str, usize>,
-    /// Obligations that are not.
+    /// Obligations that are not proved.
     pub not_proved: usize,
-    /// Theorems and lemmas that are proved, and that are not.
+    /// Numbers of proved and of unproved theorems and lemmas.
     pub theorems: [usize; 2],
-    /// Claims that were looked at: all of their obligations are proved.
+    /// Claims whose obligations are all proved. A claim is the formula that obligations were split from.
     pub claims: usize,
-    /// Obligations of these.
+    /// Obligations of the proved claims.
     pub checked: usize,
-    /// Claims that were looked at and not proved, and those of them that some state refutes.
+    /// Number of attempted claims that are not proved, and how many of them some state refutes.
     pub open_claims: [usize; 2],
-    /// States, and pairs of states.
+    /// States evaluated.
     pub states: usize,
-    /// Pairs of a state before and one after it.
+    /// Steps evaluated.
     pub steps: usize,
-    /// How often a proved claim was evaluated where what is known before it is true.
+    /// Evaluations of proved claims in which the hypotheses held.
     pub met: usize,
-    /// Claims that were proved and never met.
+    /// Proved claims whose hypotheses never held.
     pub never_met: usize,
-    /// What is proved, and false.
+    /// Descriptions of proved claims that were found false.
     pub failures: Vec<String>,
 }
 
 impl Tally {
-    /// Adds another one.
+    /// Adds the counts of another tally.
     pub fn add(&mut self, other: Self) {
         for (means, n) in other.proved {
             *self.proved.entry(means).or_default() += n;
@@ -82,18 +83,18 @@ impl Tally {
     }
 }
 
-/// How much is tried for a module.
+/// Sample sizes for one module.
 #[derive(Clone, Copy, Debug)]
 pub struct Effort {
-    /// Instances.
+    /// Number of finite instances.
     pub instances: usize,
-    /// States for each instance, beside those that are reached.
+    /// Random states per instance, in addition to the reachable ones.
     pub states: usize,
-    /// States that are reached from the initial ones, for each instance.
+    /// Reachable states per instance.
     pub reached: usize,
 }
 
-/// A claim, with what its parts are in the words of the evaluator.
+/// A claim with its step and goal as formulas for the evaluator, and its results so far.
 struct Question<'a> {
     claim: &'a Claim,
     ids: Vec<&'a str>,
@@ -105,7 +106,7 @@ struct Question<'a> {
     refuted: bool,
 }
 
-/// Looks for states that refute what is proved of a module.
+/// Searches for states and steps that refute the proved claims and theorems of a module.
 pub fn confront(run: &Run, seed: u64, effort: Effort) -> Tally {
     let mut tally = Tally::default();
     let (Some(decomposition), Some(typed), Some(proof)) =
@@ -124,11 +125,11 @@ pub fn confront(run: &Run, seed: u64, effort: Effort) -> Tally {
             .all(|(_, verdict)| verdict.standing == Standing::Proved)
     };
     let program = &decomposition.program;
-    // The evaluator of claims knows the names that decomposition has introduced.
+    // Claims may mention the local names that decomposition introduced.
     let module = Module { locals: program.all_locals(), ..program.module.clone() };
     let Some(behaviour) = behaviour::of_module(typed) else { return tally };
     let steps = Steps::new(typed, &behaviour);
-    // The theorems as they stand, whatever the obligations are.
+    // Also check the theorems as written, independently of their obligations.
     let claimed: Vec<(usize, Vec<Expr>, Vec<Expr>)> = typed
         .facts
         .iter()
@@ -154,7 +155,7 @@ pub fn confront(run: &Run, seed: u64, effort: Effort) -> Tally {
                         let name = &typed.facts[*fact].name;
                         let shown = Names::new(typed, &instance).state(state).join("\n  ");
                         tally.failures.push(format!(
-                            "`{name}` is proved, and false in a state that is reached:\n  {shown}"
+                            "`{name}` is proved, and false in a reachable state:\n  {shown}"
                         ));
                     }
                 }
@@ -172,11 +173,12 @@ pub fn confront(run: &Run, seed: u64, effort: Effort) -> Tally {
                 judge(question, &evaluator, now, now, &mut tally, typed, &instance);
             }
             let mut after = Vec::new();
-            // A guard without a value has no steps.
+            // A guard that cannot be evaluated yields no steps.
             let _ = stepper.transitions(before, &mut |transition| after.push(transition.state));
             after.sort_unstable();
             after.dedup();
-            // A lemma may speak of any two states, and an action may leave a variable open.
+            // Add an arbitrary successor: a lemma may relate any two states, and an action may leave a
+            // variable unconstrained.
             after.extend(pick(&states, &mut random));
             for next in after.iter().take(12) {
                 tally.steps += 1;
@@ -196,7 +198,7 @@ pub fn confront(run: &Run, seed: u64, effort: Effort) -> Tally {
     tally
 }
 
-/// Which of these operators are false in no state that was reached.
+/// Returns the operators that are not false in any sampled reachable state.
 pub fn never_false(module: &Module, operators: &[String], seed: u64, effort: Effort) -> Vec<String> {
     let Some(behaviour) = behaviour::of_module(module) else { return Vec::new() };
     let steps = Steps::new(module, &behaviour);
@@ -214,7 +216,7 @@ pub fn never_false(module: &Module, operators: &[String], seed: u64, effort: Eff
     left.into_iter().map(|(name, _)| name.to_owned()).collect()
 }
 
-/// The claims of all obligations.
+/// Groups the obligations by claim.
 fn questions<'a>(run: &'a Run, tally: &mut Tally) -> Vec<Question<'a>> {
     let (Some(decomposition), Some(proof)) = (&run.front.decomposition, &run.proof) else {
         return Vec::new();
@@ -224,7 +226,7 @@ fn questions<'a>(run: &'a Run, tally: &mut Tally) -> Vec<Question<'a>> {
     for (idx, obligation) in decomposition.tree.obligations.iter_enumerated() {
         let verdict = proof.verdicts.obligations.get(&idx);
         let is_proved = match verdict {
-            // It was not tried: what it is a part of is not proved as a whole.
+            // The obligation was not attempted, so its claim is not proved.
             None => false,
             Some(ObligationVerdict::Proved(means)) => {
                 let means = match means {
@@ -242,7 +244,7 @@ fn questions<'a>(run: &'a Run, tally: &mut Tally) -> Vec<Question<'a>> {
             }
         };
         let Some(claim) = &obligation.claim else { continue };
-        // A case of an induction proves nothing by itself: the formula as a whole is proved by all cases.
+        // One case of an induction proves nothing by itself, so all cases are grouped under their formula.
         let key = match obligation.kind {
             ObligationKind::Induction => claim.goal.as_written().address(),
             ObligationKind::Initiation
@@ -279,7 +281,7 @@ fn questions<'a>(run: &'a Run, tally: &mut Tally) -> Vec<Question<'a>> {
     questions
 }
 
-/// Looks at a claim in a state or a step.
+/// Evaluates a claim in a state or a step.
 fn judge(
     question: &mut Question<'_>,
     evaluator: &Evaluator<'_>,
@@ -293,7 +295,7 @@ fn judge(
         return;
     }
     let holds = |formula: &Expr, moment| evaluator.formula(formula, moment) == Ok(true);
-    // The step first: it decides most often.
+    // Evaluate the step first, because it is most often false.
     if !question.step.as_ref().is_none_or(|step| holds(step, both)) {
         return;
     }
@@ -317,7 +319,7 @@ fn judge(
     }
 }
 
-/// Whether each invariant, as its theorem states it, survives a step.
+/// Checks that a step preserves each proved invariant, as its theorem states it.
 fn whole(
     module: &Module,
     evaluator: &Evaluator<'_>,
@@ -348,7 +350,7 @@ fn whole(
             let name = &module.facts[*fact].name;
             tally
                 .failures
-                .push(format!("`{name}` is proved, and a step breaks it:\n  {}", states.join("\n  --\n  ")));
+                .push(format!("`{name}` is proved, but a step falsifies it:\n  {}", states.join("\n  --\n  ")));
         }
     }
 }
@@ -366,7 +368,7 @@ fn sampled(module: &Module, random: &mut Random, n: usize) -> Vec<Instance> {
     found
 }
 
-/// States that are reached from initial ones.
+/// Samples reachable states.
 fn reached(task: Task<'_>, max: usize, random: &mut Random) -> IndexSet<State> {
     let mut found: IndexSet<State> = IndexSet::new();
     let mut generator = Generator::new(task, &Symmetry::none());
@@ -378,7 +380,7 @@ fn reached(task: Task<'_>, max: usize, random: &mut Random) -> IndexSet<State> {
     {
         next += 1;
         let Ok(successors) = generator.successors(Some(&state), &|| false) else { continue };
-        // A few of them, so that some lie far from the beginning.
+        // Follow only a few successors, so that the sample includes deep states.
         for _ in 0..3 {
             found.extend(random.pick(&successors).cloned());
         }
@@ -386,7 +388,7 @@ fn reached(task: Task<'_>, max: usize, random: &mut Random) -> IndexSet<State> {
     found
 }
 
-/// A state, or one that differs from a state in one variable.
+/// Returns a random state, or `base` with one variable changed.
 fn random_state(module: &Module, instance: &Instance, base: Option<&State>, random: &mut Random) -> State {
     let changed = random.below(module.variables.len());
     let mut state = IdVec::new();
@@ -400,7 +402,7 @@ fn random_state(module: &Module, instance: &Instance, base: Option<&State>, rand
     Arc::new(state)
 }
 
-/// A value of a sort. Functions are on all elements most often, and strings tell the shapes of records apart.
+/// Returns a random value of a sort. Functions are usually total, and record tags usually match the shape.
 fn random_value(module: &Module, instance: &Instance, sort: &Sort, random: &mut Random) -> Value {
     match sort {
         Sort::Bool => Value::Bool(random.chance(5)),

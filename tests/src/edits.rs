@@ -1,7 +1,7 @@
-//! Edits of a spec that change nothing of what it says: what a person does to a text all day.
+//! Random meaning-preserving edits of a spec, like those of routine maintenance.
 //!
-//! Invariants: the columns of junction lists stay as they were, so that what is read is what was read before; the same
-//! text, kind and number give the same edit.
+//! Invariants: the columns of junction lists are preserved, so lists parse as before; the same text, kind and
+//! number give the same edit.
 
 use std::collections::BTreeSet;
 
@@ -10,20 +10,20 @@ use lang::source::{SourceMap, Span};
 
 use crate::random_specs::Random;
 
-/// What an edit does.
+/// The kinds of edit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Kind {
     /// A comment on a line of its own.
     Comment,
     /// Two empty lines.
     Blank,
-    /// Two definitions that stand one after the other change places.
+    /// Two adjacent definitions are swapped.
     Definitions,
-    /// Two conjuncts of a definition about states change places.
+    /// Two conjuncts of a state predicate are swapped.
     Conjuncts,
-    /// A bound name gets another.
+    /// A bound variable is renamed.
     Bound,
-    /// A parameter of an operator gets another name.
+    /// An operator parameter is renamed.
     Parameter,
     /// Parentheses around an operand.
     Parentheses,
@@ -31,7 +31,7 @@ pub enum Kind {
     Split,
     /// Two lines are joined after an operator.
     Join,
-    /// An operator in Unicode rather than ASCII, of which all in a definition.
+    /// The ASCII operators of one definition are replaced by their Unicode forms.
     Unicode,
 }
 
@@ -49,10 +49,10 @@ pub const KINDS: [Kind; 10] = [
     Kind::Join,
 ];
 
-/// A text instead of another, from one byte to another.
+/// A byte range and its replacement.
 type Patch = (usize, usize, String);
 
-/// An edit of this kind, chosen at random among all that there are; none if there is none.
+/// Applies a random edit of this kind, seeded by `number`. Returns `None` if no such edit applies.
 ///
 /// # Panics
 /// If the text does not parse.
@@ -66,7 +66,7 @@ pub fn edited(text: &str, kind: Kind, number: u64) -> Option<String> {
     while !all.is_empty() {
         let patches = all.swap_remove(random.below(all.len()));
         let edited = apply(text, patches);
-        // A definition that moved may be used before it is defined; then another one is tried.
+        // Try another candidate if the edited text does not parse.
         if lang::parse::parse(file, &edited).diagnostics.is_empty() {
             return Some(edited);
         }
@@ -83,7 +83,7 @@ fn apply(text: &str, mut patches: Vec<Patch>) -> String {
     out
 }
 
-/// What could be done.
+/// Lists all possible edits of one kind.
 fn candidates(text: &str, module: &Module, kind: Kind) -> Vec<Vec<Patch>> {
     match kind {
         Kind::Comment => between_lines(text, module, "\\* A remark.\n"),
@@ -129,7 +129,7 @@ fn operators(module: &Module) -> Vec<&OperatorDef> {
         .collect()
 }
 
-/// Neighbours of which the second does not mention the first.
+/// Swaps of adjacent definitions where the second does not mention the first.
 fn definitions(text: &str, module: &Module) -> Vec<Vec<Patch>> {
     let neighbours = module.units.windows(2).filter_map(|pair| {
         let (UnitKind::Operator(first), UnitKind::Operator(_)) = (&pair[0].kind, &pair[1].kind) else {
@@ -142,7 +142,7 @@ fn definitions(text: &str, module: &Module) -> Vec<Vec<Patch>> {
     neighbours.collect()
 }
 
-/// Neighbours in a list of conjuncts on which a definition without parameters and without primes ends.
+/// Swaps of adjacent items in the conjunction list that ends a definition without parameters or primes.
 fn conjuncts(text: &str, module: &Module) -> Vec<Vec<Patch>> {
     let mut found = Vec::new();
     for operator in operators(module) {
@@ -166,7 +166,7 @@ fn conjuncts(text: &str, module: &Module) -> Vec<Vec<Patch>> {
     found
 }
 
-/// What a function finds in each expression of definitions, assumptions and theorems.
+/// Collects the edits that `find` returns for each subexpression of each operator definition.
 fn each(module: &Module, find: &mut dyn FnMut(&Expr) -> Vec<Vec<Patch>>) -> Vec<Vec<Patch>> {
     fn walk(expr: &Expr, find: &mut dyn FnMut(&Expr) -> Vec<Vec<Patch>>, out: &mut Vec<Vec<Patch>>) {
         out.extend(find(expr));
@@ -184,7 +184,7 @@ fn words(text: &str) -> BTreeSet<&str> {
     text.split(|c: char| !c.is_alphanumeric() && c != '_').collect()
 }
 
-/// A name of this length that the text does not have.
+/// Returns a name of the same length that does not occur in the text.
 fn fresh(text: &str, name: &str) -> Option<String> {
     let words = words(text);
     let own = name.chars().next().filter(char::is_ascii_lowercase).map_or('A'..='Z', |_| 'a'..='z');
@@ -192,7 +192,7 @@ fn fresh(text: &str, name: &str) -> Option<String> {
     names.into_iter().find(|name| !words.contains(name.as_str()))
 }
 
-/// What an expression itself binds.
+/// Returns the binders of an expression, excluding those of its subexpressions.
 #[expect(clippy::wildcard_enum_match_arm, reason = "the others bind nothing that is renamed here")]
 fn bounds_of(expr: &Expr) -> &[Bound] {
     match expr.kind.as_ref() {
@@ -216,7 +216,7 @@ fn parameters(text: &str, operator: &OperatorDef) -> Vec<Vec<Patch>> {
     names.filter_map(|name| renamed(text, &name.text, name.span, &operator.body)).collect()
 }
 
-/// Another name where it is bound, and wherever it is used in a scope; none if it is bound there twice.
+/// Renames a variable at its binder and at all uses in `scope`. Returns `None` if it may be shadowed.
 fn renamed(text: &str, name: &str, binder: Span, scope: &Expr) -> Option<Vec<Patch>> {
     fn uses(expr: &Expr, name: &str, out: &mut Vec<Span>, n_bound: &mut usize) {
         if let ExprKind::Name(own) = expr.kind.as_ref() {
@@ -224,7 +224,7 @@ fn renamed(text: &str, name: &str, binder: Span, scope: &Expr) -> Option<Vec<Pat
             return;
         }
         if matches!(expr.kind.as_ref(), ExprKind::Let { .. } | ExprKind::Lambda { .. } | ExprKind::Path(_)) {
-            // Names in there may be others.
+            // These forms may shadow the name.
             *n_bound += 2;
         }
         for bound in bounds_of(expr) {
@@ -245,7 +245,7 @@ fn line_end(text: &str, from: usize) -> usize {
     text[from..].find('\n').map_or(text.len(), |end| from + end)
 }
 
-/// What stands on one line, with no bullet after it whose column would change.
+/// Whether a span lies on one line and no junction bullet would shift if it moved.
 fn may_move(text: &str, span: Span) -> bool {
     let (start, end) = range(span);
     let rest = &text[start..line_end(text, end)];
@@ -258,7 +258,7 @@ fn parentheses(text: &str, expr: &Expr) -> Vec<Vec<Patch>> {
     operands.map(|operand| vec![replace(operand.span, format!("({})", slice(text, operand.span)))]).collect()
 }
 
-/// Gaps between an operator and its right operand, on one line or over two: each split or joined.
+/// Edits that insert or remove a line break between an infix operator and its right operand.
 fn gaps(text: &str, expr: &Expr, is_split: bool) -> Vec<Vec<Patch>> {
     let ExprKind::Infix { operator, right, .. } = expr.kind.as_ref() else { return Vec::new() };
     let (start, end) = (operator.span.end as usize, right.span.start as usize);
@@ -297,7 +297,8 @@ fn bullet(text: &str, item: &Expr) -> Option<(usize, usize)> {
     text.is_char_boundary(start).then_some((start, end))
 }
 
-/// All infix operators, quantifiers and bullets of a definition, with spaces that keep the columns; none if there is none.
+/// Converts the infix operators, quantifiers and bullets of a definition to Unicode, padded to preserve
+/// columns. Returns `None` if there are none.
 fn unicode(text: &str, operator: &OperatorDef) -> Option<Vec<Patch>> {
     fn walk(text: &str, expr: &Expr, out: &mut Vec<Patch>) {
         let start = expr.span.start as usize;

@@ -1,6 +1,6 @@
 //! The test harness: runs modules in this process, the way the command line does, with any backend.
 //!
-//! Each suite is a file beside this crate's `src`, with its data in the folder of its name.
+//! Each suite is a file next to this crate's `src`, with its data in a folder of the same name.
 
 pub mod browser;
 pub mod claims;
@@ -34,7 +34,7 @@ use solver::backend::{Backend, Limits};
 use solver::depth::Deep;
 use studies::vacuity;
 
-/// How a test proves; anything but the module.
+/// Prover options for a test.
 pub struct Setup<'a> {
     /// `--only`.
     pub only: &'a [&'a str],
@@ -42,13 +42,13 @@ pub struct Setup<'a> {
     pub rlimit: Option<u32>,
     /// `-j`.
     pub n_workers: usize,
-    /// Where backends come from.
+    /// Creates the solver backends.
     pub make_backend: &'a dyn Backends,
-    /// Whether the user has interrupted already.
+    /// Whether the run starts out interrupted.
     pub is_stopped: bool,
     /// `--search`.
     pub search: Option<Duration>,
-    /// What was solved before.
+    /// The cache of solver results, if any.
     pub answers: Option<&'a Cache>,
 }
 
@@ -66,8 +66,8 @@ impl Default for Setup<'_> {
     }
 }
 
-/// Answers that tests of this build share: what many examples have in common is proved once. What an example must not
-/// prove is asked each time, since nothing is kept of what a proof waits for.
+/// The cache shared by the tests of this build, so that obligations common to many examples are proved once.
+/// Obligations that are not proved are not cached and are queried each time.
 pub fn answers() -> &'static Cache {
     static ANSWERS: LazyLock<Cache> = LazyLock::new(|| {
         let program = std::env::current_exe().expect("a program");
@@ -84,7 +84,7 @@ pub fn z3() -> Box<dyn Backend + Send> {
     Box::new(Deep::new().expect("the pinned Z3"))
 }
 
-/// How tests solve: in this process, two at a time. Budgets decide, never the clock of a busy machine.
+/// Default solver settings: two in-process workers, and a timeout so long that only budgets decide results.
 pub fn here(stop: &Stop) -> Solving<'_> {
     let limits = Limits { timeout: Duration::from_secs(600), ..Limits::default() };
     Solving { n_workers: 2, limits, ..Solving::new(&|_: usize| z3(), stop) }
@@ -95,7 +95,7 @@ pub fn root() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("..")
 }
 
-/// A module from a text; what it extends is looked for in `folders`.
+/// Loads and decomposes a module from source text, searching `folders` for its imports.
 ///
 /// # Panics
 /// If a file cannot be read.
@@ -107,18 +107,18 @@ pub fn read(name: &str, text: &str, folders: &[PathBuf]) -> Front {
 /// Proves a module.
 ///
 /// # Panics
-/// If `only` holds what is no glob.
+/// If `only` contains an invalid glob.
 pub fn prove(front: Front, setup: &Setup<'_>) -> Run {
-    solving(setup, |selection, solving| driver::prove(front, selection, solving).expect("nothing is written"))
+    solving(setup, |selection, solving| driver::prove(front, selection, solving).expect("no I/O errors"))
 }
 
-/// Proves a module, and looks for what makes the proofs hollow.
+/// Proves a module and runs the vacuity checks.
 ///
 /// # Panics
-/// If `only` holds what is no glob.
+/// If `only` contains an invalid glob.
 pub fn look(front: Front, setup: &Setup<'_>) -> Looked {
     solving(setup, |selection, solving| {
-        let run = driver::prove(front, selection, solving).expect("nothing is written");
+        let run = driver::prove(front, selection, solving).expect("no I/O errors");
         let rows = vacuity::look(&run, selection, solving);
         Looked { run, rows }
     })
@@ -142,7 +142,7 @@ fn solving<T>(setup: &Setup<'_>, work: impl FnOnce(&Selection, &Solving<'_>) -> 
     work(&selection, &solving)
 }
 
-/// Codes of what only `paxprove vacuity` looks for.
+/// Diagnostic codes that only `paxprove vacuity` reports.
 pub const REMARKS: [&str; 6] = [
     "dead-alternative",
     "dead-antecedent",
@@ -152,7 +152,7 @@ pub const REMARKS: [&str; 6] = [
     "unused-hypothesis",
 ];
 
-/// Everything that is wrong with an example of the page on this code, and how the command that finds it ends.
+/// Runs the command that reports `code` on an example, and returns its diagnostics and exit status.
 pub fn found_in(code: &str, example: &str) -> (Front, Vec<Diagnostic>, ExitStatus) {
     let front = read("Example.pax", example, &[]);
     if REMARKS.contains(&code) {
@@ -165,17 +165,17 @@ pub fn found_in(code: &str, example: &str) -> (Front, Vec<Diagnostic>, ExitStatu
     (run.front, found, status)
 }
 
-/// Everything that is wrong with a run.
+/// Returns all diagnostics of a run.
 pub fn all_findings(run: &Run) -> Vec<Diagnostic> {
     run.front.diagnostics.iter().cloned().chain(findings(run, &request())).collect()
 }
 
-/// What a user would see of what is wrong with a run.
+/// Renders all diagnostics of a run as plain text.
 pub fn rendered(run: &Run) -> String {
     shown(&run.front, &all_findings(run))
 }
 
-/// What a user would see of these findings.
+/// Renders diagnostics as plain text.
 pub fn shown(front: &Front, findings: &[Diagnostic]) -> String {
     diagnostics(&front.sources, findings, Style { is_coloured: false, detail: 1 })
 }
@@ -200,7 +200,7 @@ pub fn files(folder: &Path, extension: &str) -> Vec<(String, PathBuf)> {
     files
 }
 
-/// The specs that are proved, those in folders with the folder in their names.
+/// Lists the specs outside `specs/broken`. The name of a spec in a subfolder includes the subfolder.
 ///
 /// # Panics
 /// If a folder cannot be read.
@@ -227,7 +227,7 @@ pub fn text(path: &Path) -> String {
     std::fs::read_to_string(path).unwrap_or_else(|error| panic!("{}: {error}", path.display()))
 }
 
-/// The `pax` blocks of a page in Markdown.
+/// Extracts the `pax` code blocks of a Markdown page.
 pub fn examples(page: &str) -> Vec<String> {
     let blocks = page.split("```pax\n").skip(1);
     blocks.filter_map(|block| block.split("```").next()).map(str::to_owned).collect()

@@ -1,12 +1,12 @@
 //! Random specs: modules with sets of elements, functions, records, numbers and sequences as variables, actions
 //! that change them, invariants, and lemmas.
 //!
-//! Invariant: what is generated has sorts, and is the same for the same seed. Invariants are such that a fair share
-//! of them is kept by a fair share of the actions: most speak of each element of one variable.
+//! Invariant: a generated module is well sorted and depends only on the seed. Most conjuncts quantify over
+//! the elements of one variable, so that a fair share of the actions preserve a fair share of them.
 
 use std::fmt::Write as _;
 
-/// A small generator of numbers; the same numbers for the same seed.
+/// A seeded xorshift random number generator.
 #[derive(Clone, Debug)]
 pub struct Random(u64);
 
@@ -25,12 +25,12 @@ impl Random {
         usize::try_from((self.0 >> 11) % n).unwrap_or_default()
     }
 
-    /// One of these.
+    /// Picks a random item.
     pub fn pick<'t, T>(&mut self, items: &'t [T]) -> Option<&'t T> {
         items.get(self.below(items.len()))
     }
 
-    /// Whether something with a chance of `n` in ten comes about.
+    /// Returns true with probability `n` / 10.
     pub fn chance(&mut self, n: usize) -> bool {
         self.below(10) < n
     }
@@ -56,7 +56,7 @@ enum Ty {
     B,
 }
 
-/// A variable: its name, its sort, what it is a member of, and what it may be at first.
+/// A variable with its sort, its type invariant and its possible initial conditions.
 struct Variable {
     name: &'static str,
     ty: Ty,
@@ -97,7 +97,7 @@ type Name = (String, Ty);
 struct Generator {
     random: Random,
     next: usize,
-    /// Operators on a node.
+    /// Names of the generated operators, each of which takes a node.
     operators: Vec<String>,
 }
 
@@ -242,7 +242,7 @@ impl Generator {
         self.random.below(2).to_string()
     }
 
-    /// A node or a value, if one can be told.
+    /// Generates a node or a value, if the scope provides one.
     fn element(&mut self, ty: Ty, depth: usize, scope: &[Name]) -> Option<String> {
         for _ in 0..6 {
             let found = match (self.random.below(if depth == 0 { 6 } else { 8 }), ty) {
@@ -332,7 +332,7 @@ impl Generator {
         }
     }
 
-    /// A formula without quantifiers, or nearly.
+    /// Generates an atomic formula; its terms may contain binders.
     fn atom(&mut self, depth: usize, scope: &[Name]) -> String {
         for _ in 0..8 {
             let found = match self.random.below(12) {
@@ -377,7 +377,7 @@ impl Generator {
         "k >= 0".to_owned()
     }
 
-    /// A formula that quantifies over one thing.
+    /// Generates a formula with one outermost bound variable.
     fn quantified(&mut self, depth: usize, scope: &[Name]) -> String {
         let sign = if self.random.chance(7) { "\\A" } else { "\\E" };
         let x = self.fresh();
@@ -438,7 +438,7 @@ impl Generator {
         }
     }
 
-    /// A conjunct of the invariant. Some are of kinds that actions tend to keep.
+    /// Generates a conjunct of the invariant, favoring forms that actions tend to preserve.
     fn invariant(&mut self, scope: &[Name]) -> String {
         if self.random.chance(3) {
             return self.formula(2, scope);

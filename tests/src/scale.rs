@@ -1,28 +1,28 @@
-//! Modules of any size: so many actions and so many conjuncts, most of which an action does not concern.
+//! Generates modules with any number of actions and conjuncts, where each action affects few conjuncts.
 //!
-//! Invariant: what is generated is true and is proved. `cargo xtask scale` measures what it costs, and a test
-//! looks at how that grows.
+//! Invariant: every generated theorem is true and is proved. `cargo xtask scale` measures the cost, and
+//! `tests/scale.rs` checks its growth.
 
 use std::fmt::Write as _;
 
-/// Of more variables than this, an action would mostly say that it leaves them as they are.
+/// With more variables, `UNCHANGED` clauses would dominate the size of each action.
 const MAX_VARIABLES: usize = 100;
 
-/// How large a module is to be.
+/// The dimensions of a generated module.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Size {
     /// Actions, each of which changes one variable.
     pub actions: usize,
-    /// Conjuncts of the invariant, each about one variable or two neighbours.
+    /// Conjuncts of the invariant, each about one variable or two adjacent ones.
     pub conjuncts: usize,
-    /// Theorems among which the conjuncts are divided; those that are proved help to prove the later ones.
+    /// Theorems among which the conjuncts are divided; earlier theorems are available to later ones.
     pub theorems: usize,
     /// Lemmas about a constant, each of which follows from the one before.
     pub lemmas: usize,
 }
 
 impl Size {
-    /// A module with so many actions and conjuncts, one theorem, and no lemmas.
+    /// A size with the given numbers of actions and conjuncts, one theorem, and no lemmas.
     pub fn of(actions: usize, conjuncts: usize) -> Self {
         Self { actions, conjuncts, theorems: 1, lemmas: 0 }
     }
@@ -31,13 +31,13 @@ impl Size {
         self.actions.max(self.conjuncts).clamp(2, MAX_VARIABLES)
     }
 
-    /// The variable that an action or a conjunct is about, from 1 on.
+    /// The 1-based number of the variable that an action or a conjunct concerns.
     fn variable(self, position: usize) -> usize {
         position % self.n_variables() + 1
     }
 }
 
-/// Whether a variable comes with a set of the values that it has had.
+/// Whether a variable has a history set of its earlier values.
 fn has_set(variable: usize) -> bool {
     variable.is_multiple_of(10)
 }
@@ -97,8 +97,8 @@ fn action(size: Size, position: usize, names: &[String]) -> String {
     out
 }
 
-/// A conjunct: about a set, about neighbours, or that a variable is at least some number, which is another one
-/// each time that the same variable comes up again.
+/// Builds a conjunct: a bound on a history set, an order between adjacent variables, or a lower bound. The
+/// constant differs each time the same variable recurs.
 fn conjunct(size: Size, position: usize) -> String {
     let variable = size.variable(position);
     let round = position / size.n_variables();

@@ -1,5 +1,5 @@
-//! Specs without the invariants that somebody found for them: the protocol, where its variables lie, and one claim.
-#![allow(clippy::wildcard_enum_match_arm, reason = "few forms claim or define something")]
+//! Removes the handwritten invariants from a spec, leaving the protocol, its type invariant and one property.
+#![allow(clippy::wildcard_enum_match_arm, reason = "only a few forms are relevant")]
 
 use std::collections::BTreeSet;
 
@@ -15,12 +15,12 @@ use lang::typed::{Expr, ExprKind, Fact, Module};
 pub struct Stripped {
     /// The module.
     pub text: String,
-    /// How many conjuncts were taken away.
+    /// Number of conjuncts removed.
     pub n_written: usize,
 }
 
-/// A module with nothing but its last claim about all states, of which only the last conjunct is kept, and
-/// the conjuncts that say where variables lie. None if it claims nothing of that kind, or if nothing is taken away.
+/// Replaces a module's theorems by one that states the type invariant and the last conjunct of the last
+/// invariance theorem. Returns `None` if there is no such theorem or if no conjunct would be removed.
 pub fn stripped(front: &Front) -> Option<Stripped> {
     let module = front.typed.as_ref()?;
     let claims = |fact: &Fact| fact.root.then(|| behaviour::claim(module, fact)).flatten();
@@ -46,7 +46,7 @@ pub fn stripped(front: &Front) -> Option<Stripped> {
     (n_written > 0).then(|| Stripped { text: without_the_rest(front, &theorem), n_written })
 }
 
-/// The conjuncts of an invariant, through definitions that hold several of them.
+/// Splits an invariant into conjuncts, expanding definitions that group named conjuncts.
 fn parts(module: &Module, formula: &Expr) -> Vec<Expr> {
     match &formula.kind {
         ExprKind::And(items) => items.iter().flat_map(|item| parts(module, item)).collect(),
@@ -64,7 +64,7 @@ fn parts(module: &Module, formula: &Expr) -> Vec<Expr> {
     }
 }
 
-/// Whether a formula says only where variables lie.
+/// Whether a formula is a type invariant.
 fn is_typing(module: &Module, formula: &Expr) -> bool {
     conjuncts(module, "part", formula).iter().all(|part| match &part.formula.kind {
         ExprKind::In(place, _) | ExprKind::SubsetEq(place, _) => matches!(place.kind, ExprKind::Variable(..)),
@@ -72,7 +72,7 @@ fn is_typing(module: &Module, formula: &Expr) -> bool {
     })
 }
 
-/// The module with this theorem in the place of its own, and without definitions that nothing needs any more.
+/// Prints the module with `theorem` replacing its theorems, and without unused definitions.
 fn without_the_rest(front: &Front, theorem: &str) -> String {
     let root = &front.ast;
     let text = |unit: &Unit| front.sources.text(unit.span);
@@ -93,7 +93,8 @@ fn without_the_rest(front: &Front, theorem: &str) -> String {
         for unit in &root.units {
             if name(unit).is_some_and(|name| needed.contains(&name)) {
                 needed.extend(words(text(unit)));
-                // What an instance does not substitute stands for what has its name here.
+                // `INSTANCE` implicitly substitutes definitions of the same name, so any definition may be
+                // needed.
                 if matches!(unit.kind, UnitKind::InstanceDef(_)) {
                     needed.extend(root.units.iter().filter_map(name));
                 }

@@ -1,7 +1,8 @@
-//! Theorems held against TLA+ as it is defined, without sorts: in many random models of a module's assumptions, with
-//! values of every kind where it leaves something open.
+//! Tests theorems against the untyped semantics of TLA+, in random models of a module's assumptions where
+//! unspecified values can be of any kind.
 //!
-//! Invariant: what is called false is false in one model of all assumptions, in TLA+; that nothing is found says nothing.
+//! Invariant: a reported counterexample is a model of all assumptions in which the theorem is false. Finding
+//! none proves nothing.
 
 pub mod claims;
 pub mod evaluate;
@@ -26,20 +27,20 @@ use self::value::{Open, Value};
 use self::world::World;
 use crate::read;
 
-/// Stack of a thread that evaluates.
+/// Stack size of the evaluation thread.
 const STACK_BYTES: usize = 256 << 20;
 
-/// A module that theorems are evaluated of.
+/// A module prepared for untyped evaluation.
 #[derive(Debug)]
 pub struct Untyped {
     module: Module,
-    /// Words and numbers that it mentions.
+    /// The strings, numbers and field names that it mentions.
     words: Vec<Value>,
-    /// Sorts that are assumed.
+    /// Its implicit sort assumptions.
     said: Vec<Said>,
 }
 
-/// What is assumed of the sort of a constant or variable.
+/// An implicit assumption about the sort of a constant or variable.
 #[derive(Debug)]
 struct Said {
     statement: Expr,
@@ -47,31 +48,31 @@ struct Said {
     theorems: Vec<String>,
 }
 
-/// What came of looking at a theorem.
+/// The result of a counterexample search for one theorem.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Look {
-    /// Worlds in which all assumptions are true.
+    /// Number of sampled models that satisfy all assumptions.
     pub n_worlds: usize,
-    /// Those of them in which the theorem's own premises are true, too.
+    /// How many of these also satisfy the theorem's premises.
     pub n_met: usize,
-    /// Those in which the theorem has an answer.
+    /// Number of models in which the evaluator decided the theorem.
     pub n_told: usize,
-    /// Why it had none, in the last one where it had none.
+    /// The reason for the last undecided evaluation.
     pub open: Option<&'static str>,
-    /// A world in which the theorem is false.
+    /// A description of a model in which the theorem is false.
     pub refutation: Option<String>,
 }
 
 impl Untyped {
-    /// A module that was parsed with what it extends.
+    /// Resolves a parsed module with its imports.
     pub fn new(root: &ast::Module, library: &[ast::Module]) -> Self {
         let module = resolve(root, library, Lost::default()).value;
         let words = words(&module);
         Self { module, words, said: Vec::new() }
     }
 
-    /// The module of a text, with the sorts that its theorems were found to need as definitions: what a report lists as
-    /// assumed is assumed here, too.
+    /// Loads a module with the sort assumptions that its report lists. Each is appended as a definition, so
+    /// that its names are resolved in the module.
     pub fn with_sorts(text: &str, typed: &typed::Module, folders: &[PathBuf]) -> Self {
         let (body, end) = text.split_at(text.rfind("\n====").unwrap_or(text.len()));
         let mut said = body.to_owned();
@@ -84,17 +85,17 @@ impl Untyped {
             let name = format!("{}{number}", Self::SAID);
             let def = untyped.module.defs.iter().find(|def| def.name == name);
             let statement =
-                def.unwrap_or_else(|| panic!("`{}` has no meaning in\n{said}", own.statement)).body.clone();
+                def.unwrap_or_else(|| panic!("`{}` cannot be resolved in\n{said}", own.statement)).body.clone();
             let theorems = own.theorems.iter().map(|fact| typed.facts[*fact].name.clone()).collect();
             untyped.said.push(Said { statement, theorems });
         }
         untyped
     }
 
-    /// How the names of these definitions begin.
+    /// Name prefix of the definitions that hold the sort assumptions.
     const SAID: &str = "SortSaidByReport";
 
-    /// Looks for a world in which a theorem is false.
+    /// Searches for a model in which a theorem is false.
     pub fn look(&self, theorem: &str, n_worlds: usize, n_states: usize, seed: u64) -> Look {
         // Recursive definitions nest deeply, and the stack of a test's thread is small.
         thread::scope(|scope| {
@@ -113,7 +114,7 @@ impl Untyped {
         let said = self.said.iter().filter(|said| said.theorems.contains(&theorem.name));
         let said = said.map(|said| &said.statement);
         let assumed: Vec<&Expr> = assumed.map(|fact| &fact.statement).chain(said).collect();
-        // What is assumed of a variable is assumed wherever the theorem speaks of it.
+        // An assumption about a variable applies to both the current and the next state.
         let moments = [Moment::FIRST, Moment::FIRST.next()];
         for number in 0..n_worlds {
             let seed = seed.wrapping_mul(0x9e37_79b9_7f4a_7c15).wrapping_add(number as u64);
@@ -150,9 +151,9 @@ impl Untyped {
     }
 }
 
-/// Strings, numbers, and names of fields.
+/// Collects the strings, numbers and field names of a module.
 fn words(module: &Module) -> Vec<Value> {
-    #[expect(clippy::wildcard_enum_match_arm, reason = "other forms have no words")]
+    #[expect(clippy::wildcard_enum_match_arm, reason = "other forms contain no literals")]
     fn look(expr: &Expr, found: &mut BTreeSet<Value>) {
         match &expr.kind {
             ExprKind::Str(text) => {

@@ -1,6 +1,6 @@
-//! What the definitions of standard modules are worth: expressions with their values, as the evaluator finds them.
+//! Evaluates the definitions of the standard modules and compares the results with expected values.
 //!
-//! Each definition that has a meaning is in the table of its module, so that a slip in one does not go unnoticed.
+//! Every definition other than a placeholder must appear in its module's table, so that mistakes are noticed.
 
 use std::fmt::Write as _;
 
@@ -408,7 +408,7 @@ fn definitions_have_the_values_that_they_should() {
             match found {
                 Some(Ok(Value::Bool(true))) => {}
                 Some(Ok(_)) => wrong.push(format!("{name}: {is} is not {value}")),
-                Some(Err(stuck)) => wrong.push(format!("{name}: {is} has no value: {:?}", stuck.why)),
+                Some(Err(stuck)) => wrong.push(format!("{name}: {is} cannot be evaluated: {:?}", stuck.why)),
                 None => wrong.push(format!("{name}: {is} has no sort")),
             }
         }
@@ -416,7 +416,7 @@ fn definitions_have_the_values_that_they_should() {
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
 }
 
-/// Names of operators that a module defines for others, and that mean something.
+/// Returns the names of a module's exported definitions, except placeholders.
 fn defined(module: &Module) -> Vec<String> {
     let mut names = Vec::new();
     for unit in module.units.iter().filter(|unit| !unit.local) {
@@ -431,7 +431,7 @@ fn defined(module: &Module) -> Vec<String> {
     names
 }
 
-/// `Op(x) == {}` and `Theorem == TRUE`.
+/// Whether a definition is a placeholder, such as `Op(x) == {}` or `Theorem == TRUE`.
 fn only_gives_a_place(def: &OperatorDef) -> bool {
     if let ExprKind::Name(name) = def.body.kind.as_ref() {
         return name.text == "TRUE" && def.params.is_empty();

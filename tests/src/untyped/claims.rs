@@ -1,14 +1,14 @@
 //! Random modules whose theorems are true if everything has the sort that its use suggests.
 //!
-//! Constants, variables and formulas are made with a sort in mind. The module says some of these sorts and leaves out
-//! others; [`Claim::sorted`] is the same module with all of them said. A theorem that is false there is of no use, as no
-//! reading of the module makes it true; one that is true there and false in the module itself must not be proved.
+//! Constants, variables and formulas are generated with an intended sort. The module states some of these
+//! sorts and omits others; [`RandomModule::sorted`] states all of them. A theorem that is false even there is
+//! uninteresting. One that is true there but false in the module itself must not be proved.
 
 use std::fmt::Write as _;
 
 use crate::random_specs::Random;
 
-/// What a constant, variable or expression is meant to be.
+/// The intended sort of a constant, variable or expression.
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum Ty {
     Number,
@@ -26,9 +26,9 @@ enum Ty {
 /// A module with a theorem `Goal`.
 #[derive(Clone, Debug)]
 pub struct Claim {
-    /// The module that is proved.
+    /// The module given to the prover.
     pub text: String,
-    /// The same with the sort of each constant and variable said.
+    /// The same module with the sort of every constant and variable stated.
     pub sorted: String,
     /// The module `Inner` that both instantiate, if they do.
     pub inner: Option<String>,
@@ -37,7 +37,7 @@ pub struct Claim {
 const FIELDS: [&str; 3] = ["k", "v", "w"];
 
 impl Ty {
-    /// The set of all that this is, as TLA+ has it, or a small part of it to evaluate with.
+    /// The TLA+ set of all values of this sort, or, if `small`, a finite subset for evaluation.
     fn all(&self, small: bool) -> String {
         match self {
             Self::Number => if small { "(-1 .. 3)" } else { "Int" }.to_owned(),
@@ -61,7 +61,7 @@ impl Ty {
     }
 }
 
-/// A name in scope, and what it is.
+/// A name in scope and its sort.
 type Name = (String, Ty);
 
 struct Generator {
@@ -69,7 +69,7 @@ struct Generator {
     next: usize,
 }
 
-/// The claim about constants of a seed.
+/// Generates a module with a theorem about constants.
 pub fn claim(seed: u64) -> Claim {
     let mut generator = Generator { random: Random::new(seed), next: 0 };
     let names = generator.names(&["c", "d", "e", "f"]);
@@ -90,7 +90,7 @@ pub fn claim(seed: u64) -> Claim {
         let assumed = generator.formula(1, &names);
         let _ = writeln!(body, "ASSUME {assumed}");
     }
-    // What nothing uses must not matter.
+    // Unused definitions must not affect the result.
     for number in 0..generator.random.below(3) {
         let unused = generator.formula(2, &names);
         let _ = writeln!(body, "Unused{number} == {unused}");
@@ -104,14 +104,14 @@ pub fn claim(seed: u64) -> Claim {
     Claim { text: module(&head, &body), sorted: module(&sorted, &body), inner: None }
 }
 
-/// The system of a seed.
+/// Generates a transition system with an invariance theorem.
 pub fn system(seed: u64) -> Claim {
     let (_, text, sorted) = generated(seed);
     let goal = "THEOREM Goal == Spec => []Inv\n";
     Claim { text: module(&text, goal), sorted: module(&sorted, goal), inner: None }
 }
 
-/// A module that takes over the theorem of a system, for a constant and variables of its own.
+/// Generates a module that imports a system's theorem through `INSTANCE`, with substitutions.
 pub fn instance(seed: u64) -> Claim {
     let (names, text, sorted) = generated(seed);
     let inner = format!("---- MODULE Inner ----\n{text}THEOREM Goal == Spec => []Inv\n====\n");
@@ -133,7 +133,7 @@ pub fn instance(seed: u64) -> Claim {
     }
 }
 
-/// A system with its variables, as it is and with all sorts said.
+/// Generates a system and returns its variables, its text, and its text with all sorts stated.
 fn generated(seed: u64) -> (Vec<Name>, String, String) {
     let mut generator = Generator { random: Random::new(seed), next: 0 };
     let names = generator.names(&["x", "y", "z"]);
@@ -218,7 +218,7 @@ impl Generator {
         }
     }
 
-    /// A formula that has a chance to be true whatever the names are, as long as they have their sorts.
+    /// Generates a formula that may well be valid if all names have their sorts.
     fn goal(&mut self, scope: &[Name]) -> String {
         match self.random.below(7) {
             0 | 1 => self.typing(scope),
@@ -238,13 +238,13 @@ impl Generator {
         }
     }
 
-    /// That something is what it is meant to be.
+    /// Generates a formula stating that a term has its intended sort.
     fn typing(&mut self, scope: &[Name]) -> String {
         let ty = self.near(scope);
         format!("{} \\in {}", self.expr(&ty, 1, scope), ty.all(false))
     }
 
-    /// That there are few truth values.
+    /// Generates a formula that depends on there being only two Boolean values.
     fn few(&mut self, scope: &[Name]) -> String {
         let (a, b, c) = (self.fresh(), self.fresh(), self.fresh());
         match self.random.below(3) {
@@ -263,7 +263,7 @@ impl Generator {
         }
     }
 
-    /// The sort of something in scope, or of a part of it.
+    /// Picks the sort of a name in scope or of one of its components.
     fn near(&mut self, scope: &[Name]) -> Ty {
         let Some((_, ty)) = self.random.pick(scope).cloned() else { return self.ty(1) };
         if self.random.chance(5) {
@@ -276,7 +276,7 @@ impl Generator {
         }
     }
 
-    /// Ways to get something of a sort out of the names in scope.
+    /// Lists terms of the wanted sort that can be built from the names in scope.
     fn parts(&mut self, wanted: &Ty, scope: &[Name]) -> Vec<String> {
         let mut found = Vec::new();
         for (name, ty) in scope {
@@ -293,7 +293,7 @@ impl Generator {
                     found.extend(fitting.map(|(field, _)| format!("{name}.{field}")));
                 }
                 Ty::Function(from, to) if **to == *wanted => {
-                    // Never another application, which might go on for ever.
+                    // The argument is never another application, so that generation terminates.
                     let names: Vec<Name> = scope.iter().filter(|(_, ty)| *ty == **from).cloned().collect();
                     let argument = match self.random.pick(&names) {
                         Some((name, _)) => name.clone(),

@@ -1,8 +1,9 @@
-//! What an expression means in TLA+ as it is defined, in one world.
+//! Evaluates expressions in one model under the untyped semantics of TLA+.
 //!
-//! Invariants: it reads the tree before sorts are known, and shares no code with the prover or with `eval`; an answer is
-//! that of TLA+ for this world, and where only some of a set's members can be looked at, there is an answer only if one
-//! of them decides. Formulas are read liberally: `/\` and the like have a truth value, whatever their operands are.
+//! Invariants: the evaluator reads the tree before sort inference and shares no code with the prover or with
+//! `eval`. Every result is correct for the model; if only some members of a set can be enumerated, there is a
+//! result only if one of them decides it. Boolean operators follow the liberal interpretation: `/\` and the
+//! like return a Boolean for any operands.
 
 use std::collections::BTreeMap;
 
@@ -13,17 +14,17 @@ use lang::typed::{Arithmetic, Comparison, ConstantId, Quantifier, Time};
 use super::value::{Open, Told, Value};
 use super::world::{Slot, World};
 
-/// Expressions that are looked at for one question.
+/// Maximum number of expressions evaluated for one formula.
 const STEPS: u32 = 60_000;
-/// How deep definitions may lead into each other.
+/// Maximum nesting depth of definitions.
 const DEPTH: u32 = 150;
 
-/// Where an expression stands: the state of this number, or the one after it.
+/// The state in which an expression is evaluated.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Moment {
     /// The number of the state.
     pub state: usize,
-    /// Whether variables mean the state after it.
+    /// Whether variables refer to the following state.
     pub is_next: bool,
 }
 
@@ -31,20 +32,20 @@ impl Moment {
     /// The first state.
     pub const FIRST: Self = Self { state: 0, is_next: false };
 
-    /// The same with what is primed.
+    /// The same position, under a prime.
     #[must_use]
     pub fn next(self) -> Self {
         Self { is_next: true, ..self }
     }
 }
 
-/// A module in a world.
+/// An evaluator for a module in one model.
 pub struct Evaluator<'m> {
     /// The module.
     pub module: &'m Module,
-    /// The world.
+    /// The model.
     pub world: World,
-    /// What bound names and parameters mean.
+    /// The values of bound variables and parameters.
     locals: IdVec<LocalId, Option<Told<Value>>>,
     steps: u32,
     depth: u32,
@@ -57,7 +58,7 @@ impl<'m> Evaluator<'m> {
         Self { module, world, locals, steps: 0, depth: 0 }
     }
 
-    /// Whether a formula is true, as a question of its own.
+    /// Evaluates a top-level formula with a fresh evaluation budget.
     pub fn ask(&mut self, formula: &Expr, at: Moment) -> Told<bool> {
         self.steps = 0;
         self.truth(formula, at)
@@ -69,7 +70,7 @@ impl<'m> Evaluator<'m> {
         self.world.truth(&value)
     }
 
-    /// Does something while a name means something else.
+    /// Runs `work` with `local` bound to `value`.
     pub fn with<T>(&mut self, local: LocalId, value: Told<Value>, work: impl FnOnce(&mut Self) -> T) -> T {
         let before = self.locals[local].replace(value);
         let done = work(self);
@@ -77,7 +78,7 @@ impl<'m> Evaluator<'m> {
         done
     }
 
-    /// Does something with the parameters of a definition bound to these arguments.
+    /// Runs `work` with the parameters of a definition bound to these arguments.
     pub fn inside<T>(
         &mut self,
         def: DefId,
@@ -88,7 +89,7 @@ impl<'m> Evaluator<'m> {
         let module = self.module;
         let def = &module.defs[def];
         if self.depth >= DEPTH {
-            return Err(Open("a recursion without an end"));
+            return Err(Open("the recursion limit"));
         }
         let args: Vec<Told<Value>> = args.iter().map(|arg| self.value(arg, at)).collect();
         let mut before = Vec::new();
@@ -104,7 +105,7 @@ impl<'m> Evaluator<'m> {
         done
     }
 
-    /// The members that a name ranges over, and whether these are all.
+    /// The values that a bound variable ranges over, and whether the list is complete.
     pub fn range(&mut self, binder: &Binder, at: Moment) -> Told<(Vec<Value>, bool)> {
         let Some(domain) = &binder.domain else { return Ok((self.world.pool.clone(), false)) };
         let mut members = self.value(domain, at)?.members()?;
@@ -115,7 +116,7 @@ impl<'m> Evaluator<'m> {
         Ok((members.items, members.are_all))
     }
 
-    /// Whether all values of these names have it (`wanted`), or one has it (not `wanted`).
+    /// Evaluates a universal quantifier if `wanted` is true, and an existential one otherwise.
     fn quantified(
         &mut self,
         (binders, body): (&[Binder], &Expr),
@@ -129,7 +130,7 @@ impl<'m> Evaluator<'m> {
         };
         let (items, are_all) = range.clone()?;
         let mut told =
-            if are_all { Ok(wanted) } else { Err(Open("a quantifier over more than can be tried")) };
+            if are_all { Ok(wanted) } else { Err(Open("a quantifier over a set too large to enumerate")) };
         for item in items {
             match self
                 .with(binder.local, Ok(item), |this| this.quantified((binders, body), ranges, wanted, at))
@@ -142,7 +143,7 @@ impl<'m> Evaluator<'m> {
         told
     }
 
-    /// A conjunction (`wanted`) or disjunction (not `wanted`).
+    /// Evaluates a conjunction if `wanted` is true, and a disjunction otherwise.
     fn junction(&mut self, items: &[Expr], wanted: bool, at: Moment) -> Told<bool> {
         let mut told = Ok(wanted);
         for item in items {
@@ -183,8 +184,8 @@ impl<'m> Evaluator<'m> {
         if are_all { self.world.unspecified("CHOOSE", &[]) } else { Err(Open("a choice among all values")) }
     }
 
-    /// The only values that may have a property, where its text says them: `x = 1 \/ x = 2`.
-    #[expect(clippy::wildcard_enum_match_arm, reason = "other forms say nothing of the candidates")]
+    /// The only values that can satisfy a condition, if it lists them, as in `x = 1 \/ x = 2`.
+    #[expect(clippy::wildcard_enum_match_arm, reason = "other forms do not list candidates")]
     fn candidates(&mut self, local: LocalId, body: &Expr, at: Moment) -> Option<Told<Vec<Value>>> {
         let is_it = |expr: &Expr| matches!(expr.kind, ExprKind::Local(found, _) if found == local);
         match &body.kind {
@@ -192,7 +193,8 @@ impl<'m> Evaluator<'m> {
             ExprKind::Equal(a, b) | ExprKind::Equal(b, a) if is_it(a) && !mentions(b, local) => {
                 Some(self.value(b, at).map(|value| vec![value]))
             }
-            // What is false whatever the value is leaves no candidates, and may have parts that cannot be worked out.
+            // A condition that is false for every value has no candidates, even if parts of it cannot be
+            // evaluated.
             ExprKind::And(items)
                 if items.iter().any(|item| !mentions(item, local) && self.truth(item, at) == Ok(false)) =>
             {
@@ -209,7 +211,7 @@ impl<'m> Evaluator<'m> {
     }
 
     /// `f[x]`
-    #[expect(clippy::wildcard_enum_match_arm, reason = "what is no function is alike")]
+    #[expect(clippy::wildcard_enum_match_arm, reason = "non-functions share one case")]
     fn apply(&self, function: &Value, argument: &Value) -> Told<Value> {
         match function {
             Value::Function(pairs) => match pairs.get(argument) {
@@ -221,7 +223,7 @@ impl<'m> Evaluator<'m> {
         }
     }
 
-    #[expect(clippy::wildcard_enum_match_arm, reason = "what is no function is alike")]
+    #[expect(clippy::wildcard_enum_match_arm, reason = "non-functions share one case")]
     fn domain(&self, function: &Value) -> Told<Value> {
         match function {
             Value::Function(pairs) => Value::set(pairs.keys().cloned()),
@@ -234,7 +236,7 @@ impl<'m> Evaluator<'m> {
     fn except(&mut self, function: &Expr, argument: &Value, value: &Expr, at: Moment) -> Told<Value> {
         let function = self.value(function, at)?;
         let Value::Function(pairs) = &function else {
-            return Err(Open("`EXCEPT` of what is no function"));
+            return Err(Open("`EXCEPT` of a non-function"));
         };
         if !pairs.contains_key(argument) {
             return Ok(function);
@@ -270,7 +272,7 @@ impl<'m> Evaluator<'m> {
     /// `e' = e`
     #[expect(clippy::wildcard_enum_match_arm, reason = "other forms are compared as a whole")]
     fn unchanged(&mut self, expr: &Expr, at: Moment) -> Told<bool> {
-        // A tuple is unchanged if its parts are: one that has changed decides.
+        // A tuple is unchanged if its components are; one changed component decides the result.
         match &expr.kind {
             ExprKind::Tuple(items) => super::value::all(items, |item| self.unchanged(item, at)),
             ExprKind::Apply(def, args, _) => {
@@ -284,7 +286,7 @@ impl<'m> Evaluator<'m> {
         }
     }
 
-    /// Whether it holds in this and all later states, the last of which goes on for ever.
+    /// Evaluates `[]formula` if `wanted` is true, and `<>formula` otherwise. The last state stutters forever.
     fn always(&mut self, formula: &Expr, at: Moment, wanted: bool) -> Told<bool> {
         let mut told = Ok(wanted);
         for state in at.state..self.world.n_states() {
@@ -298,15 +300,15 @@ impl<'m> Evaluator<'m> {
     }
 
     /// The value of an expression.
-    #[expect(clippy::wildcard_enum_match_arm, reason = "values that an operator is not about are alike")]
+    #[expect(clippy::wildcard_enum_match_arm, reason = "operands of other kinds share one case")]
     pub fn value(&mut self, expr: &Expr, at: Moment) -> Told<Value> {
         self.steps += 1;
         if self.steps > STEPS {
-            return Err(Open("too much to look at"));
+            return Err(Open("the evaluation budget"));
         }
         let both = |this: &mut Self, a: &Expr, b: &Expr| Ok((this.value(a, at)?, this.value(b, at)?));
         let told = match &expr.kind {
-            ExprKind::Error | ExprKind::Unsupported(_) => return Err(Open("something without a meaning")),
+            ExprKind::Error | ExprKind::Unsupported(_) => return Err(Open("an unsupported expression")),
             ExprKind::Bool(truth) => Ok(*truth),
             ExprKind::Int(number) => {
                 return i64::try_from(*number)
@@ -365,7 +367,7 @@ impl<'m> Evaluator<'m> {
                     return super::value::all(&results, |result| set.has(result)).map(Value::Truth);
                 }
                 let ranges: Vec<_> = binders.iter().map(|binder| self.range(binder, at)).collect();
-                // Nothing is said of the members of an empty set, whatever the other sets are.
+                // With an empty range the result does not depend on the other sets.
                 if ranges.iter().any(|range| matches!(range, Ok((items, true)) if items.is_empty())) {
                     Ok(*quantifier == Quantifier::Forall)
                 } else {
@@ -414,7 +416,7 @@ impl<'m> Evaluator<'m> {
             }
             ExprKind::Range(a, b) => {
                 let (Value::Number(a), Value::Number(b)) = both(self, a, b)? else {
-                    return Err(Open("a range of what are no numbers"));
+                    return Err(Open("a range with non-integer bounds"));
                 };
                 if b.saturating_sub(a) > 200 {
                     return Err(Open("a long range"));
@@ -473,7 +475,7 @@ impl<'m> Evaluator<'m> {
             ExprKind::IsFinite(a) => match self.value(a, at)? {
                 Value::Set(_) => Ok(true),
                 Value::Large(large) if large.is_infinite() => Ok(false),
-                _ => Err(Open("whether a large set, or none, is finite")),
+                _ => Err(Open("finiteness of a large set or a non-set")),
             },
             ExprKind::Cardinality(a) => {
                 return match self.value(a, at)? {
@@ -526,9 +528,9 @@ impl<'m> Evaluator<'m> {
             ExprKind::Always(formula) => self.always(formula, at, true),
             ExprKind::Temporal("<>", operands) => match operands.first() {
                 Some(formula) => self.always(formula, at, false),
-                None => Err(Open("something without a meaning")),
+                None => Err(Open("an unsupported expression")),
             },
-            ExprKind::Temporal(..) => Err(Open("fairness, or what is enabled")),
+            ExprKind::Temporal(..) => Err(Open("fairness or `ENABLED`")),
         };
         told.map(Value::Truth)
     }
@@ -572,7 +574,7 @@ impl<'m> Evaluator<'m> {
     }
 }
 
-/// The constant with parameters and the set of `\A x, y : P(x, y) \in S`.
+/// Matches `\A x, y : P(x, y) \in S` and returns the constant operator `P` and the set `S`.
 pub fn results_in<'e>(binders: &[Binder], body: &'e Expr) -> Option<(ConstantId, &'e Expr)> {
     let ExprKind::In(applied, set) = &body.kind else { return None };
     let ExprKind::Constant(constant, args) = &applied.kind else { return None };

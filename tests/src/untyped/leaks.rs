@@ -1,6 +1,8 @@
-//! Random modules in which a term that may be undefined reaches a claim by one of the routes that a proof uses.
+//! Random modules in which a possibly undefined term reaches a theorem by one of the routes that a proof
+//! uses.
 //!
-//! Each claim is true in the sorted reading. In TLA+ it is true if the term is defined, and mostly false otherwise.
+//! Each theorem is true if every term has its sort. In untyped TLA+ it is true if the term is well defined,
+//! and usually false otherwise.
 
 use super::claims::Claim;
 use crate::random_specs::Random;

@@ -1,7 +1,8 @@
-//! Makes worlds in which a formula is likely to be true, by reading it as a program.
+//! Builds models that are likely to satisfy a formula, by executing the formula as a program.
 //!
-//! `x \in S` picks a member for what has no value yet, `x' = e` gives the next one, `\/` and `\E` choose at random, and
-//! what remains may be anything. Nothing here is relied on: each world is put to the evaluator afterwards.
+//! `x \in S` assigns a member to an unassigned `x`, `x' = e` assigns the next value, `\/` and `\E` choose at
+//! random, and everything else is arbitrary. This is only a heuristic: the evaluator checks each model
+//! afterwards.
 
 use lang::resolved::{Binder, Expr, ExprKind};
 use lang::typed::{Quantifier, Time};
@@ -11,7 +12,7 @@ use super::value::{Told, Value};
 use super::world::Slot;
 
 impl Evaluator<'_> {
-    /// Gives values to what a formula speaks of, such that it may be true.
+    /// Assigns the constants and variables of a formula so that it is likely to be true.
     #[expect(clippy::wildcard_enum_match_arm, reason = "other forms are left to chance")]
     pub fn make_true(&mut self, formula: &Expr, at: Moment) {
         match &formula.kind {
@@ -38,7 +39,7 @@ impl Evaluator<'_> {
                     && let Some(set) = &binder.domain
                     && let Some(slot) = self.free(set, at)
                 {
-                    // A set of values that have it, of those that there are.
+                    // Choose a set of pool values that satisfy the body.
                     let mut items = self.world.pool.clone();
                     items.retain(|item| {
                         self.with(binder.local, Ok(item.clone()), |this| this.truth(body, at)) == Ok(true)
@@ -81,7 +82,7 @@ impl Evaluator<'_> {
             }
             ExprKind::Apply(def, args, time) => {
                 let inner = if *time == Time::Next { at.next() } else { at };
-                // That a definition ends is of no concern here: what fails is left to chance.
+                // Errors such as nontermination are ignored: unassigned slots get random values later.
                 let _ = self.inside(*def, args, at, |this, body| {
                     this.make_true(body, inner);
                     Ok(())
@@ -97,7 +98,7 @@ impl Evaluator<'_> {
             }
             ExprKind::Always(inner) => {
                 let n_states = self.world.n_states();
-                // The last state goes on for ever, which is no step.
+                // The last state stutters forever, so no step is generated from it.
                 let is_action = matches!(inner.kind, ExprKind::ActionBox(..));
                 for state in at.state..n_states - usize::from(is_action) {
                     self.make_true(inner, Moment { state, is_next: false });
@@ -121,8 +122,8 @@ impl Evaluator<'_> {
         }
     }
 
-    /// The constant or variable that this is, if it has no value yet.
-    #[expect(clippy::wildcard_enum_match_arm, reason = "other forms are no slots")]
+    /// Returns the slot of an expression that is an unassigned constant or variable.
+    #[expect(clippy::wildcard_enum_match_arm, reason = "other forms are not slots")]
     fn free(&mut self, expr: &Expr, at: Moment) -> Option<Slot> {
         let slot = match &expr.kind {
             ExprKind::Constant(id, args) if args.is_empty() => Slot::Constant(*id),
@@ -149,7 +150,7 @@ impl Evaluator<'_> {
         }
     }
 
-    /// Gives the variables in an expression the values after the step that they have before it.
+    /// Assigns each variable in an expression its current value in the next state.
     #[expect(clippy::wildcard_enum_match_arm, reason = "other forms are left to chance")]
     fn keep(&mut self, expr: &Expr, at: Moment) {
         match &expr.kind {

@@ -1,9 +1,9 @@
 //! Values of TLA+, which have no sorts: a set may hold a number, a string and a function.
 //!
-//! Truth values, numbers, strings, sets and functions are told apart, and there are values that are none of these.
-//! TLA+ says nothing of whether `1 = "a"`, or of what `1` has as members; here they differ, and what is no set has
-//! members that nothing else has, which is one of the ways in which all that TLA+ does say can hold.
-//! Infinite and very large sets are known by their construction, and nothing else holds one.
+//! Booleans, numbers, strings, sets and functions are distinct, and some values are none of these. TLA+ does
+//! not specify whether `1 = "a"` or which members `1` has. Here they differ, and a non-set has members that
+//! nothing else has, which is one consistent interpretation. Infinite and very large sets are represented
+//! symbolically and cannot be elements of other values.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -11,14 +11,14 @@ use std::sync::Arc;
 
 use lang::typed::BuiltinSet;
 
-/// Sets of more elements than these are not written out.
+/// Larger sets are represented symbolically.
 const WRITTEN_OUT: usize = 300;
 
-/// Why something has no answer here.
+/// The reason why an expression cannot be evaluated.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Open(pub &'static str);
 
-/// An answer, or why there is none.
+/// The result of an evaluation.
 pub type Told<T> = Result<T, Open>;
 
 /// A value.
@@ -30,7 +30,7 @@ pub enum Value {
     Number(i64),
     /// A string.
     Text(Arc<str>),
-    /// A value that is nothing of what the others are.
+    /// An opaque value, distinct from all other kinds.
     Other(u8),
     /// A function; records are functions on strings, and tuples on `1..n`.
     Function(Arc<BTreeMap<Value, Value>>),
@@ -40,7 +40,7 @@ pub enum Value {
     Large(Arc<Large>),
 }
 
-/// Sets that are not written out.
+/// A symbolically represented set.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Large {
     /// `Nat`, `Int`, `STRING`
@@ -49,7 +49,7 @@ pub enum Large {
     Sequences(Value),
     /// `[S -> T]`
     Functions(Value, Value),
-    /// Functions whose value at each of these lies in the set beside it: `S \X T`, `[a : S, b : T]`.
+    /// Functions that map each key into its associated set: `S \X T`, `[a : S, b : T]`.
     Fields(BTreeMap<Value, Value>),
     /// `SUBSET S`
     Subsets(Value),
@@ -61,12 +61,12 @@ pub enum Large {
     Without(Value, Value),
 }
 
-/// Members of a set: all, or some.
+/// Some or all members of a set.
 #[derive(Clone, Debug)]
 pub struct Members {
     /// The members.
     pub items: Vec<Value>,
-    /// Whether these are all.
+    /// Whether the list is complete.
     pub are_all: bool,
 }
 
@@ -76,7 +76,7 @@ impl Value {
         Self::Text(Arc::from(text))
     }
 
-    /// The set of these.
+    /// Builds a set from its members.
     pub fn set(items: impl IntoIterator<Item = Self>) -> Told<Self> {
         let items: BTreeSet<Self> = items.into_iter().collect();
         if items.iter().any(|item| matches!(item, Self::Large(_))) {
@@ -145,7 +145,7 @@ impl Value {
         Self::fields(keys.iter().map(|key| (key.clone(), to.clone())).collect())
     }
 
-    /// All functions whose value at each of these lies in the set beside it.
+    /// The set of functions that map each key into its associated set.
     pub fn fields(fields: BTreeMap<Self, Self>) -> Told<Self> {
         let mut found: Vec<BTreeMap<Self, Self>> = vec![BTreeMap::new()];
         for (key, set) in &fields {
@@ -198,13 +198,13 @@ impl Value {
         matches!(self, Self::Set(items) if items.is_empty())
     }
 
-    /// Whether this is a set of those that are told apart here.
+    /// Whether this is an explicit or symbolic set.
     pub fn is_set(&self) -> bool {
         matches!(self, Self::Set(_) | Self::Large(_))
     }
 
     fn must_be_set(&self) -> Told<()> {
-        if self.is_set() { Ok(()) } else { Err(Open("members of what is no set")) }
+        if self.is_set() { Ok(()) } else { Err(Open("members of a non-set")) }
     }
 
     /// `v \in self`
@@ -217,7 +217,7 @@ impl Value {
                 _ => Ok(items.contains(value)),
             },
             Self::Large(large) => large.has(value),
-            // No value that arises here is among the members of what is no set.
+            // No representable value is a member of a non-set.
             Self::Truth(_) | Self::Number(_) | Self::Text(_) | Self::Other(_) | Self::Function(_) => {
                 Ok(false)
             }
@@ -272,7 +272,7 @@ impl Value {
             Self::Set(items) => Ok(Members { items: items.iter().cloned().collect(), are_all: true }),
             Self::Large(large) => Ok(Members { items: large.some_members()?, are_all: false }),
             Self::Truth(_) | Self::Number(_) | Self::Text(_) | Self::Other(_) | Self::Function(_) => {
-                Err(Open("members of what is no set"))
+                Err(Open("members of a non-set"))
             }
         }
     }
@@ -295,7 +295,7 @@ fn items_where(items: &BTreeSet<Value>, is_kept: impl Fn(&Value) -> Told<bool>) 
     Value::set(kept)
 }
 
-/// Whether all have it: one that has not decides, whatever is open of others.
+/// Whether all items satisfy `has`. One false item decides the result, even if others cannot be evaluated.
 pub fn all<T>(items: impl IntoIterator<Item = T>, mut has: impl FnMut(T) -> Told<bool>) -> Told<bool> {
     let mut told = Ok(true);
     for item in items {
@@ -324,11 +324,11 @@ impl Large {
         }
     }
 
-    #[expect(clippy::wildcard_enum_match_arm, reason = "what is no function is alike")]
+    #[expect(clippy::wildcard_enum_match_arm, reason = "non-functions share one case")]
     fn has(&self, value: &Value) -> Told<bool> {
         let function = |has: &dyn Fn(&BTreeMap<Value, Value>) -> Told<bool>| match value {
             Value::Function(pairs) => has(pairs),
-            // A string is a sequence of characters, of which nothing is known here.
+            // A string is a sequence of characters, which are not modeled.
             Value::Text(_) => Err(Open("a string as a sequence")),
             _ => Ok(false),
         };

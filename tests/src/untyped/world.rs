@@ -1,8 +1,9 @@
-//! A world: what all that a module leaves open is, in one model of it.
+//! A model of a module: an interpretation of everything that the module leaves unspecified.
 //!
-//! Constants and variables have values of any kind. What TLA+ leaves open (a function outside of its domain,
-//! `CHOOSE` without a witness, `"a" < 1`) has a value that depends on the operator and its arguments, and on the world.
-//! `CHOOSE` takes the first of its candidates in an order of all values, so that equal conditions choose alike.
+//! Constants and variables have values of any kind. An unspecified term (a function outside its domain,
+//! `CHOOSE` without a witness, `"a" < 1`) has a value that depends on the operator, its arguments and the
+//! model. `CHOOSE` takes its first candidate in a fixed order of all values, so equivalent conditions choose
+//! the same value.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -15,21 +16,21 @@ use lang::typed::{ConstantId, VariableId};
 use super::value::{Large, Open, Told, Value};
 use crate::random_specs::Random;
 
-/// A model of a module, with a behaviour: these states, of which the last one goes on for ever.
+/// A model of a module, with a behavior whose last state stutters forever.
 #[derive(Clone, Debug)]
 pub struct World {
     seed: u64,
-    /// Values of every kind, of which the world is made, in the order in which `CHOOSE` prefers them.
+    /// The values that the model draws from, in the order in which `CHOOSE` prefers them.
     pub pool: Vec<Value>,
     constants: IdVec<ConstantId, Option<Value>>,
-    /// What constants with parameters are: some of these values, if it is said.
+    /// The possible results of each constant operator whose range is assumed.
     results: BTreeMap<ConstantId, Vec<Value>>,
     states: Vec<IdVec<VariableId, Option<Value>>>,
-    /// While a world is made, what is asked for and has no value gets one.
+    /// Present during construction, when reading an unassigned slot assigns it a random value.
     making: Option<Random>,
 }
 
-/// Something that has a value in a world.
+/// An assignable location in a model.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Slot {
     /// A constant.
@@ -39,7 +40,7 @@ pub enum Slot {
 }
 
 impl World {
-    /// A world in which nothing of the module has a value yet.
+    /// Creates a model with every slot unassigned.
     pub fn new(module: &Module, words: &[Value], n_states: usize, seed: u64) -> Told<Self> {
         let mut random = Random::new(seed);
         let pool = pool(words, &mut random)?;
@@ -58,7 +59,7 @@ impl World {
         self.states.len()
     }
 
-    /// The number of the state that a time and a place mean.
+    /// Clamps a state index to the last state.
     pub fn state(&self, number: usize) -> usize {
         number.min(self.states.len().saturating_sub(1))
     }
@@ -70,14 +71,14 @@ impl World {
         }
     }
 
-    /// Says what values a constant with parameters has; there must be one.
+    /// Restricts the results of a constant operator. An empty list is ignored.
     pub fn limit(&mut self, constant: ConstantId, values: Vec<Value>) {
         if !values.is_empty() {
             self.results.entry(constant).or_insert(values);
         }
     }
 
-    /// The values of which those of a constant with parameters are, if that is said.
+    /// The possible results of a constant operator, if they are restricted.
     pub fn results(&self, constant: ConstantId) -> Option<&[Value]> {
         self.results.get(&constant).map(Vec::as_slice)
     }
@@ -87,27 +88,27 @@ impl World {
         self.any_of(self.results(constant).unwrap_or(&self.pool), &format!("{constant:?}"), args)
     }
 
-    /// Whether it has no value yet.
+    /// Whether a slot is unassigned.
     pub fn is_free(&mut self, slot: Slot) -> bool {
         self.slot(slot).is_none()
     }
 
-    /// Gives it a value.
+    /// Assigns a slot.
     pub fn assign(&mut self, slot: Slot, value: Value) {
         *self.slot(slot) = Some(value);
     }
 
-    /// Its value; while the world is made, any value if it has none.
+    /// Reads a slot. During construction, an unassigned slot gets a random value.
     pub fn value(&mut self, slot: Slot) -> Told<Value> {
         if let Some(value) = self.slot(slot).clone() {
             return Ok(value);
         }
-        let value = self.any().ok_or(Open("something without a value"))?;
+        let value = self.any().ok_or(Open("an unassigned constant or variable"))?;
         self.assign(slot, value.clone());
         Ok(value)
     }
 
-    /// Any value, while the world is made.
+    /// Returns a random value during construction.
     fn any(&mut self) -> Option<Value> {
         let random = self.making.as_mut()?;
         // Constants are sets more often than not.
@@ -119,19 +120,19 @@ impl World {
         }
     }
 
-    /// A number below `n`, while the world is made.
+    /// Returns a random number below `n` during construction, and 0 afterwards.
     pub fn below(&mut self, n: usize) -> usize {
         self.making.as_mut().map_or(0, |random| random.below(n))
     }
 
-    /// Gives all that has no value yet any value; from now on nothing changes.
+    /// Assigns random values to the remaining slots and ends construction.
     pub fn complete(&mut self) {
         let mut slots: Vec<Slot> = self.constants.ids().map(Slot::Constant).collect();
         for (number, state) in self.states.iter().enumerate() {
             slots.extend(state.ids().map(|id| Slot::Variable(id, number)));
         }
         for slot in slots {
-            // The pool is not empty, and the world is still made.
+            // This succeeds: the pool is not empty, and construction has not ended.
             let _ = self.value(slot);
         }
         self.making = None;
@@ -143,24 +144,24 @@ impl World {
         hasher.finish()
     }
 
-    /// The value of what TLA+ leaves open: the same for the same operator and equal arguments.
+    /// The value of an unspecified term, which is the same for the same operator and equal arguments.
     pub fn unspecified(&self, what: &str, about: &[&Value]) -> Told<Value> {
         self.any_of(&self.pool, what, about)
     }
 
     fn any_of(&self, values: &[Value], what: &str, about: &[&Value]) -> Told<Value> {
-        // Equal sets may be known by different constructions, but for those that TLA+ names.
+        // Equal symbolic sets may have different representations, except for the built-in sets.
         let is_unclear =
             |value: &&Value| matches!(value, Value::Large(set) if !matches!(**set, Large::Builtin(_)));
         if about.iter().any(is_unclear) {
-            return Err(Open("something unspecified of a large set"));
+            return Err(Open("an unspecified operation on a large set"));
         }
         let n = u64::try_from(values.len()).unwrap_or(1).max(1);
         let position = usize::try_from(self.number(what, about) % n).unwrap_or_default();
         values.get(position).cloned().ok_or(Open("no values"))
     }
 
-    /// Whether a value counts as true where a formula is expected. Of what is no truth value TLA+ does not say it.
+    /// Interprets a value as a formula. TLA+ leaves the result unspecified for non-Boolean values.
     pub fn truth(&self, value: &Value) -> Told<bool> {
         if let Value::Truth(truth) = value {
             return Ok(*truth);
@@ -171,19 +172,19 @@ impl World {
         Ok(self.number("truth", &[value]).is_multiple_of(2))
     }
 
-    /// Where `CHOOSE` has a value among all.
+    /// The position of a value in the preference order of `CHOOSE`.
     pub fn rank(&self, value: &Value) -> (usize, u64) {
         let position = self.pool.iter().position(|known| known == value).unwrap_or(self.pool.len());
         (position, self.number("rank", &[value]))
     }
 
-    /// What there is in this world, by the names of the module.
+    /// Prints the values of the constants and variables.
     pub fn describe(&self, module: &Module) -> String {
         Description { world: self, module }.to_string()
     }
 }
 
-/// Values of every kind, made of the words and numbers that a module mentions.
+/// Generates values of every kind from the literals of a module.
 fn pool(words: &[Value], random: &mut Random) -> Told<Vec<Value>> {
     let mut atoms: Vec<Value> = [0, 1, 2].map(Value::Number).to_vec();
     atoms.extend([false, true].map(Value::Truth));
