@@ -1,10 +1,10 @@
 #!/bin/bash
-# Proves modules as an array of Slurm jobs, each a shard, and puts the shards together in a last job.
+# Proves modules as a Slurm job array, with one task per shard, and merges the shards in a final job.
 #
 #     docs/ci/slurm.sh submit 8 results specs/multipaxos.pax
 #
-# The last job's exit code is that of the whole proof; its report is results/merge.log.
-# The folder for results, and the modules, must be on a file system that all nodes see.
+# The final job's exit code is that of the whole proof; its report is results/merge.log.
+# The results folder and the modules must be on a file system that all nodes share.
 #SBATCH --job-name=paxprove
 #SBATCH --cpus-per-task=4
 #SBATCH --mem=12G
@@ -28,7 +28,7 @@ shard)
     shift 2
     paxprove prove "$@" --shard "$task/$n" --save "$folder/shard-$task.run" --cache-dir "$folder/cache" \
         -j "${SLURM_CPUS_PER_TASK:-1}" || code=$?
-    # What is not proved is reported by the last job; here the shard only has to have been tried.
+    # The merge job reports the verdicts, so a shard fails only on an error.
     case $code in 0 | 1 | 3 | 4 | 7) ;; *) exit "$code" ;; esac
     ;;
 merge)
