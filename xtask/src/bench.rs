@@ -1,8 +1,9 @@
-//! `cargo xtask bench`: measures the cost of proving the specs, and prints a Markdown table.
+//! `cargo xtask bench`: measures the time and memory of proving six specs, and prints a Markdown table.
 //!
 //! Each figure is the median of several runs of the release build. Resource units must be equal in all runs,
 //! since they do not depend on the machine. The warm figure is the wall time of a whole process that finds
-//! all solver results in the cache.
+//! all solver results in the cache. Obligations and resource units are not printed: `tests/figures.rs` takes
+//! them from the baselines.
 
 use std::path::Path;
 use std::process::Command;
@@ -52,7 +53,7 @@ fn warm(program: &Path, root: &Path, file: &str, cache_dir: &Path) -> Result<Str
     Ok(format!("{:.1}", median(times)))
 }
 
-/// A row: spec, verdict, obligations, resource units, times by stage in ms, peak memory in MB.
+/// A row: spec, times by stage in ms, peak memory in MB. It is an error if the spec is not proved.
 fn row(spec: &str, reports: &[Value]) -> Result<Vec<String>, Problem> {
     let first = &reports[0];
     let units = |report: &Value| -> u64 {
@@ -62,16 +63,16 @@ fn row(spec: &str, reports: &[Value]) -> Result<Vec<String>, Problem> {
     if reports.iter().any(|report| units(report) != units(first)) {
         return Err(format!("{spec}: resource units differ from run to run"));
     }
-    let n_obligations = first["modules"][0]["obligations"].as_array().map_or(0, Vec::len);
-    let verdict = if first["verified"] == Value::Bool(true) { "proved" } else { "not proved" };
-    let mut row =
-        vec![spec.to_owned(), verdict.to_owned(), n_obligations.to_string(), units(first).to_string()];
+    if first["verified"] != Value::Bool(true) {
+        return Err(format!("{spec} is not proved"));
+    }
+    let mut row = vec![spec.to_owned()];
     for stage in STAGES {
         let times = reports.iter().filter_map(|report| report["modules"][0]["wall_ms"][stage].as_f64());
         row.push(format!("{:.1}", median(times.collect())));
     }
-    for who in ["process", "worker"] {
-        let memory = reports.iter().filter_map(|report| report["peak_memory_kb"][who].as_f64());
+    for process in ["process", "worker"] {
+        let memory = reports.iter().filter_map(|report| report["peak_memory_kb"][process].as_f64());
         row.push(format!("{:.0}", median(memory.collect()) / 1024.0));
     }
     Ok(row)
@@ -83,11 +84,11 @@ fn median(mut values: Vec<f64>) -> f64 {
 }
 
 fn table(rows: &[Vec<String>]) -> String {
-    let mut heading: Vec<String> = ["spec", "verdict", "obligations", "rlimit"].map(str::to_owned).to_vec();
+    let mut heading = vec!["spec".to_owned()];
     heading.extend(STAGES.iter().map(|stage| format!("{stage} ms")));
     heading.extend(["program MB", "worker MB", "warm ms"].map(str::to_owned));
     let rule: Vec<String> =
-        (0..heading.len()).map(|column| if column < 2 { "---" } else { "---:" }.to_owned()).collect();
+        (0..heading.len()).map(|column| if column == 0 { "---" } else { "---:" }.to_owned()).collect();
     let lines = [heading, rule].into_iter().chain(rows.iter().cloned());
     lines.map(|line| format!("| {} |", line.join(" | "))).collect::<Vec<_>>().join("\n")
 }
@@ -111,6 +112,6 @@ mod tests {
     fn costs_that_differ_are_an_error() {
         let report = |rlimit: u64| serde_json::json!({"verified": true, "modules": [{"obligations": [{"rlimit": rlimit}], "wall_ms": {}}]});
         assert!(row("x", &[report(1), report(2)]).is_err());
-        assert_eq!(row("x", &[report(2), report(2)]).unwrap()[..4], ["x", "proved", "1", "2"]);
+        assert_eq!(row("x", &[report(2), report(2)]).unwrap()[0], "x");
     }
 }

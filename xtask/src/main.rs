@@ -5,7 +5,6 @@ mod mutants;
 mod package;
 mod scale;
 mod survivors;
-mod systems;
 mod tidy;
 mod tlc;
 
@@ -22,7 +21,6 @@ cargo xtask bless  accept the current snapshots and rewrite the baselines of the
 cargo xtask large  check the specs in directories named `large` against their baselines; takes minutes
 cargo xtask bench  measure the proof cost of the specs, as a Markdown table
 cargo xtask tlc TLA2TOOLS [CFG...] compare `model-check` with TLC (a jar or class path), as a Markdown table
-cargo xtask systems measure the figures in `docs/systems.md`; takes half an hour
 cargo xtask scale [N...] measure generated modules of about N obligations each, as a Markdown table
 cargo xtask generate A C [T [L]] print a module with A actions, C conjuncts, T theorems and L lemmas
 cargo xtask package DIR build a wheel and a tarball of paxprove, each including Z3
@@ -46,7 +44,6 @@ fn main() -> ExitCode {
         ["large"] => baseline("check", true),
         ["bench"] => bench::bench(&root()),
         ["tlc", class_path, configs @ ..] => tlc::compare(&root(), class_path, configs),
-        ["systems"] => systems::systems(&root()),
         ["scale", obligations @ ..] => scale::scale(&root(), obligations),
         ["generate", sizes @ ..] => scale::generate(sizes),
         ["package", folder] => package::package(folder),

@@ -16,17 +16,17 @@ pub(crate) fn survivors(root: &Path) -> Result<(), Problem> {
     let page =
         std::fs::read_to_string(root.join(PAGE)).map_err(|error| format!("cannot read `{PAGE}`: {error}"))?;
     let mut problems = Vec::new();
-    for chapter in chapters(&page) {
-        say(&format!("paxprove mutate {}", chapter.file));
+    for section in parse_sections(&page) {
+        say(&format!("paxprove mutate {}", section.file));
         let output = Command::new(&program)
-            .args(["mutate", &chapter.file, "--format", "short"])
+            .args(["mutate", &section.file, "--format", "short"])
             .current_dir(root)
             .output()
             .map_err(|error| format!("cannot run `{}`: {error}", program.display()))?;
         let report = String::from_utf8_lossy(&output.stdout);
-        problems.extend(differences(&chapter, &report));
+        problems.extend(differences(&section, &report));
         if !output.status.success() {
-            problems.push(format!("{}: {}", chapter.file, output.status));
+            problems.push(format!("{}: {}", section.file, output.status));
         }
     }
     if problems.is_empty() { Ok(()) } else { Err(problems.join("\n")) }
@@ -34,21 +34,21 @@ pub(crate) fn survivors(root: &Path) -> Result<(), Problem> {
 
 /// The page's section on one spec.
 #[derive(Debug, PartialEq, Eq)]
-struct Chapter {
+struct SpecSection {
     file: String,
     /// The last line of the report, as quoted on the page.
     conclusion: String,
     survivors: BTreeSet<String>,
 }
 
-/// The chapters that quote the conclusion of a run.
-fn chapters(page: &str) -> Vec<Chapter> {
+/// Parses the sections that quote the last line of a report.
+fn parse_sections(page: &str) -> Vec<SpecSection> {
     page.split("\n## ")
-        .filter_map(|chapter| {
-            let quoted = chapter.lines().find_map(|line| line.strip_prefix('`')?.strip_suffix('`'))?;
+        .filter_map(|section| {
+            let quoted = section.lines().find_map(|line| line.strip_prefix('`')?.strip_suffix('`'))?;
             let (file, _) = quoted.split_once(": ").filter(|(_, rest)| rest.contains(" killed, "))?;
-            let survivors = chapter.lines().filter_map(|line| line.strip_prefix("| `")?.split('`').next());
-            Some(Chapter {
+            let survivors = section.lines().filter_map(|line| line.strip_prefix("| `")?.split('`').next());
+            Some(SpecSection {
                 file: file.to_owned(),
                 conclusion: quoted.to_owned(),
                 survivors: survivors.map(str::to_owned).collect(),
@@ -58,19 +58,19 @@ fn chapters(page: &str) -> Vec<Chapter> {
 }
 
 /// The differences between a section of the page and a report in the `short` format.
-fn differences(chapter: &Chapter, report: &str) -> Vec<Problem> {
-    let prefix = format!("{}:", chapter.file);
+fn differences(section: &SpecSection, report: &str) -> Vec<Problem> {
+    let prefix = format!("{}:", section.file);
     // `file:line:column: name (role): change`
     let name =
         |line: &str| Some(line.strip_prefix(&prefix)?.split_once(": ")?.1.split_once(" (")?.0.to_owned());
     let lines = report.lines().filter(|line| !line.contains(" killed, "));
     let found: BTreeSet<String> = lines.filter_map(name).collect();
     let unlisted =
-        found.difference(&chapter.survivors).map(|name| format!("`{name}` survives, and is not there"));
-    let gone = chapter.survivors.difference(&found).map(|name| format!("`{name}` does not survive"));
+        found.difference(&section.survivors).map(|name| format!("`{name}` survives but is not listed"));
+    let gone = section.survivors.difference(&found).map(|name| format!("`{name}` does not survive"));
     let conclusion = report.lines().last().unwrap_or_default();
-    let other = (conclusion != chapter.conclusion).then(|| format!("it should say `{conclusion}`"));
-    unlisted.chain(gone).chain(other).map(|problem| format!("{PAGE}: {}: {problem}", chapter.file)).collect()
+    let stale = (conclusion != section.conclusion).then(|| format!("the summary should be `{conclusion}`"));
+    unlisted.chain(gone).chain(stale).map(|problem| format!("{PAGE}: {}: {problem}", section.file)).collect()
 }
 
 #[cfg(test)]
@@ -82,11 +82,11 @@ mod tests {
 
     #[test]
     fn a_page_is_compared_with_a_report() {
-        let chapters = chapters(PAGE);
-        let [chapter] = chapters.as_slice() else { panic!("{chapters:?}") };
+        let sections = parse_sections(PAGE);
+        let [section] = sections.as_slice() else { panic!("{sections:?}") };
         let report = "a.pax:3:1: A.1.drop (action): without `x`\na.pax: 1 of 2 mutants killed, 50.0 %\n";
-        assert_eq!(differences(chapter, report), [""; 0]);
+        assert_eq!(differences(section, report), [""; 0]);
         let other = "a.pax:3:1: A.2.drop (action): without `x`\na.pax: 1 of 3 mutants killed, 33.3 %\n";
-        assert_eq!(differences(chapter, other).len(), 3);
+        assert_eq!(differences(section, other).len(), 3);
     }
 }
