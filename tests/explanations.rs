@@ -89,7 +89,7 @@ fn programs_are_told_the_same() {
     assert_eq!(told["without"][0]["label"], "Bounded");
     assert_eq!(told["without"][0]["found"], "fails");
     let steps = told["came_about"]["steps"].as_array().expect("steps");
-    assert!(steps.iter().any(|step| step["rule"] == "case old: an element that was there before the step"));
+    assert!(steps.iter().any(|step| step["rule"] == "case old: an element of the set before the step"));
     assert_eq!(steps.last().expect("a step")["after"], "TRUE");
 }
 

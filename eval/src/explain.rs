@@ -338,7 +338,7 @@ impl Reason {
         let truth = match self.truth {
             Ok(true) => "true".to_owned(),
             Ok(false) => "false".to_owned(),
-            Err(why) => format!("open, since {why}"),
+            Err(why) => format!("unknown ({why})"),
         };
         let _ = write!(line, "{} is {truth}", self.text);
         if !self.bound.is_empty() {

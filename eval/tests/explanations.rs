@@ -88,8 +88,8 @@ fn what_is_open() {
     check(
         "x = 1 /\\ seq[9] = 1",
         &[
-            "x = 1 /\\ seq[9] = 1 is open, since TLA+ leaves its value unspecified",
-            "  conjunct 2: seq[9] = 1 is open, since TLA+ leaves its value unspecified",
+            "x = 1 /\\ seq[9] = 1 is unknown (TLA+ leaves its value unspecified)",
+            "  conjunct 2: seq[9] = 1 is unknown (TLA+ leaves its value unspecified)",
             "    seq[9] = ?",
         ],
     );

@@ -222,7 +222,7 @@ fn partial(out: &mut String, answer: &Answer, found: &Partial) {
         let dead = listed(&found.dead);
         let _ = writeln!(
             out,
-            "all obligations are proved, but the proof is vacuous: {dead} can never happen\n"
+            "all obligations are proved, but the proof is vacuous: {dead} is never enabled\n"
         );
     } else {
         let _ = writeln!(out, "obligations not proved: {}\n", listed(&found.open));
@@ -287,7 +287,7 @@ fn conclusion(answer: &Answer) -> String {
             None => format!("VIOLATED: {}", found.claim),
         },
         Found::Partial(found) if found.open.is_empty() && !found.dead.is_empty() => {
-            format!("VACUOUS: {} can never happen", listed(&found.dead))
+            format!("VACUOUS: {} is never enabled", listed(&found.dead))
         }
         Found::Partial(found) => {
             let why = match found.stopped {

@@ -132,7 +132,7 @@ pub fn node_words(tree: &ProofTree, node: NodeId) -> NodeWords {
         "simulates" => {
             (format!("simulates `{name}`"), "the step must simulate this abstract action")
         }
-        "nothing changes there" => {
+        "stuttering step" => {
             ("unchanged".to_owned(), "the step leaves the abstract state unchanged")
         }
         "follows from earlier invariants" => {
@@ -148,11 +148,11 @@ pub fn node_words(tree: &ProofTree, node: NodeId) -> NodeWords {
         "strong induction over the naturals" | "strong induction over finite sets" => {
             (own.title.clone(), "it is proved for each value, assuming it for all smaller ones")
         }
-        "each recursive call comes nearer to an end" => {
+        "termination" => {
             ("termination".to_owned(), "a recursive definition is well defined only if it terminates")
         }
         "recursive call" => (format!("recursive call {name}"), "each recursive call is checked separately"),
-        "what an instance assumes" => {
+        "assumptions of an instance" => {
             (own.title.clone(), "theorems of the instance hold where its assumptions do")
         }
         "vacuity" => ("vacuity".to_owned(), "contradictory hypotheses would prove anything"),

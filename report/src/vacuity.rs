@@ -59,12 +59,12 @@ impl Looked {
         let n_found = count(|answer| matches!(answer, Answer::Found(_)));
         let n_unsettled = count(|answer| matches!(answer, Answer::Unsettled(_)));
         match self.exit() {
-            ExitStatus::Proved if n_found == 0 => format!("NOTHING HOLLOW FOUND: {checks}"),
+            ExitStatus::Proved if n_found == 0 => format!("NOTHING VACUOUS FOUND: {checks}"),
             ExitStatus::Proved => format!("NOTHING VACUOUS FOUND: {checks}, {}", counted(n_found, "remark")),
             ExitStatus::NothingSelected => "NOTHING CHECKED".to_owned(),
             ExitStatus::Vacuous => format!("VACUOUS: {checks}, {}", counted(n_found, "finding")),
             ExitStatus::Undecided => {
-                format!("NOT SETTLED: {n_unsettled} of {checks}, {}", counted(n_found, "finding"))
+                format!("UNDECIDED: {n_unsettled} of {checks}, {}", counted(n_found, "finding"))
             }
             ExitStatus::Internal => "INTERNAL ERROR: do not rely on the results above".to_owned(),
             ExitStatus::Usage | ExitStatus::Refuted | ExitStatus::Regressed => "NOT CHECKED".to_owned(),

@@ -176,7 +176,7 @@ impl Move {
             },
             Rule::Assume => "assume the premise",
             Rule::Conjunct(number) => return format!("split the conjunction: conjunct {number}"),
-            Rule::Old => "case old: an element that was there before the step",
+            Rule::Old => "case old: an element of the set before the step",
             Rule::New => "case new: the added element",
             Rule::Part(number) => return format!("case part {number} of the set: an element of it"),
             Rule::Then => "case then: the condition holds",

@@ -202,7 +202,7 @@ fn assumed(
     let mut obligations = Vec::new();
     for assumption in own.filter(|inherited| inherited.kind != FactKind::Theorem) {
         let path = format!("assumptions.{}", assumption.name());
-        let below = out.child(node, &path, "what an instance assumes", assumption.span);
+        let below = out.child(node, &path, "assumptions of an instance", assumption.span);
         let formula = program.unfold(assumption.operator, &[], Time::Now);
         let (kind, nothing) = (ObligationKind::Implication, [].into());
         obligations.extend(by_leaves(program, out, library, index, below, &formula, &[], &kind, &nothing));

@@ -112,7 +112,7 @@ fn termination(
     let name = program.module.operators[operator].name.clone();
     let span = program.module.operators[operator].span;
     let root = out.root(&name, span);
-    let node = out.child(root, "terminates", "each recursive call comes nearer to an end", span);
+    let node = out.child(root, "terminates", "termination", span);
     let kind = ObligationKind::Termination { operator: name };
     let mut sources = Vec::new();
     for (position, call) in definition.calls.iter().enumerate() {

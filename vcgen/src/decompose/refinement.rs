@@ -310,7 +310,7 @@ impl Simulation<'_> {
     /// Builds the candidate proof that proves the subscript unchanged.
     fn stutter(&self, out: &mut Output, node: NodeId, components: &[Expr], sight: &Sight<'_>) -> Way {
         let context = self.context(sight, node);
-        let own = out.child(node, "unchanged", "nothing changes there", self.simulated.subscript.span);
+        let own = out.child(node, "unchanged", "stuttering step", self.simulated.subscript.span);
         let claim = self.claim();
         let mut obligations = Vec::new();
         for (position, component) in components.iter().enumerate() {
