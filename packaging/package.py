@@ -24,6 +24,10 @@ import zipfile
 
 NAME = "paxprove"
 SUMMARY = "Proves invariants of distributed protocols that are written in TLA+"
+# The license of the program, and that of Z3, as an SPDX expression.
+LICENSE = "(MIT OR Apache-2.0) AND MIT"
+ROOT = pathlib.Path(__file__).resolve().parent.parent
+LICENSE_FILES = [ROOT / "LICENSE-APACHE", ROOT / "LICENSE-MIT", ROOT / "packaging" / "LICENSE-Z3"]
 
 
 class Failure(Exception):
@@ -42,7 +46,8 @@ def main() -> None:
             f"bin/{NAME}": stripped(program, pathlib.Path(scratch)),
             f"lib/{loaded_name(program)}": library.read_bytes(),
         }
-    for path in (tarball(folder, version, files), wheel(folder, version, files)):
+    licenses = {path.name: path.read_bytes() for path in LICENSE_FILES}
+    for path in (tarball(folder, version, files | licenses), wheel(folder, version, files, licenses)):
         print(path)
 
 
@@ -72,6 +77,9 @@ def stripped(program: pathlib.Path, scratch: pathlib.Path) -> bytes:
     copy = scratch / program.name
     shutil.copy(program, copy)
     run(["strip", "-S", str(copy)])
+    if sys.platform == "darwin":
+        # Stripping may invalidate the signature, without which macOS on arm64 does not start a program.
+        run(["codesign", "--force", "--sign", "-", str(copy)])
     return copy.read_bytes()
 
 
@@ -99,17 +107,19 @@ def tarball(folder: pathlib.Path, version: str, files: dict[str, bytes]) -> path
     with tarfile.open(path, "w:gz", compresslevel=6) as archive:
         for name, content in files.items():
             entry = tarfile.TarInfo(f"{stem}/{name}")
-            entry.size, entry.mode = len(content), 0o755
+            entry.size, entry.mode = len(content), 0o755 if name.startswith(("bin/", "lib/")) else 0o644
             archive.addfile(entry, io.BytesIO(content))
     return path
 
 
-def wheel(folder: pathlib.Path, version: str, files: dict[str, bytes]) -> pathlib.Path:
+def wheel(folder: pathlib.Path, version: str, files: dict[str, bytes], licenses: dict[str, bytes]) -> pathlib.Path:
     """Writes a wheel: `bin/` is where pip puts scripts, `lib/` lies beside it."""
     stem, tag = f"{NAME}-{version}", f"py3-none-{system()}"
     places = {"bin/": f"{stem}.data/scripts/", "lib/": f"{stem}.data/data/lib/"}
     content = {places[name[:4]] + name[4:]: data for name, data in files.items()}
-    metadata = f"Metadata-Version: 2.1\nName: {NAME}\nVersion: {version}\nSummary: {SUMMARY}\n"
+    metadata = f"Metadata-Version: 2.4\nName: {NAME}\nVersion: {version}\nSummary: {SUMMARY}\n"
+    metadata += f"License-Expression: {LICENSE}\n" + "".join(f"License-File: {name}\n" for name in licenses)
+    content |= {f"{stem}.dist-info/licenses/{name}": text for name, text in licenses.items()}
     kind = f"Wheel-Version: 1.0\nGenerator: {NAME}\nRoot-Is-Purelib: false\nTag: {tag}\n"
     content[f"{stem}.dist-info/METADATA"] = metadata.encode()
     content[f"{stem}.dist-info/WHEEL"] = kind.encode()

@@ -41,6 +41,9 @@ def main() -> None:
             programs = {"cargo install": built(source, place)}
         else:
             programs = {"tarball": unpacked(source, place), "wheel": installed(source, place)}
+            for license_file in ("LICENSE-APACHE", "LICENSE-MIT", "LICENSE-Z3"):
+                only(place, f"paxprove-*/{license_file}")
+                only(place, f"venv/lib/*/site-packages/paxprove-*.dist-info/licenses/{license_file}")
         for name, program in programs.items():
             for argument in ("doctor", str(place / spec.name)):
                 try_out(name, [str(program), argument], None if from_git else home)
