@@ -2,8 +2,8 @@
 //!
 //! There are three methods, and the error message of each names the other two: the prebuilt library of the
 //! pinned version (the default), a static build from source (`vendored`), or the library that pkg-config
-//! finds (`system-z3`). The prebuilt library is cached outside `target/`, so that it is downloaded only once
-//! per machine.
+//! finds (`system-z3`). The prebuilt library is stored in the user's data folder. A program installed by
+//! `cargo install` loads it from there on every start, so it must outlive both `target/` and the user's cache.
 
 use std::env;
 use std::ffi::OsString;
@@ -79,17 +79,24 @@ fn fail(problem: &str) {
     }
 }
 
-/// Links the prebuilt library, downloading it first if it is not cached.
+/// Links the prebuilt library, installing it in the data folder first if it is missing.
 fn link_prebuilt() -> Result<(), String> {
-    for name in ["PAXPROVE_Z3_WHEEL", "XDG_CACHE_HOME", "HOME"] {
+    for name in ["PAXPROVE_Z3_WHEEL", "XDG_DATA_HOME", "HOME"] {
         println!("cargo::rerun-if-env-changed={name}");
     }
     let system = env::var("CARGO_CFG_TARGET_OS").map_err(|error| error.to_string())?;
     let machine = env::var("CARGO_CFG_TARGET_ARCH").map_err(|error| error.to_string())?;
     let library = if system == "macos" { "libz3.dylib" } else { "libz3.so" };
-    let folder = cache_folder()?.join(format!("z3-{PINNED}")).join(format!("{system}-{machine}"));
+    if env::var("CARGO_CFG_TARGET_ENV").is_ok_and(|libc| libc == "musl") {
+        return Err("the prebuilt library needs glibc, but the target uses musl".to_owned());
+    }
+    let subfolder = format!("paxprove/z3-{PINNED}/{system}-{machine}");
+    let data = user_folder("XDG_DATA_HOME", ".local/share");
+    let folder = data.ok_or("neither XDG_DATA_HOME nor HOME is an absolute path")?.join(&subfolder);
     if !folder.join(library).is_file() {
-        fetch(&folder, &system, &machine)?;
+        // Versions before 0.1.0 keep their download in the cache folder.
+        let cached = user_folder("XDG_CACHE_HOME", ".cache").map(|cache| cache.join(&subfolder));
+        fetch(&folder, &system, &machine, cached)?;
     }
     println!("cargo::rerun-if-changed={}", folder.join(library).display());
     link_folder(&folder)?;
@@ -97,20 +104,19 @@ fn link_prebuilt() -> Result<(), String> {
     Ok(())
 }
 
-/// The user's cache folder for downloads.
-fn cache_folder() -> Result<PathBuf, String> {
+/// An XDG base directory: the value of `variable`, or else `default` below the home folder.
+fn user_folder(variable: &str, default: &str) -> Option<PathBuf> {
     let absolute = |name: &str| env::var_os(name).map(PathBuf::from).filter(|path| path.is_absolute());
-    absolute("XDG_CACHE_HOME")
-        .or_else(|| absolute("HOME").map(|home| home.join(".cache")))
-        .map(|folder| folder.join("paxprove"))
-        .ok_or_else(|| "neither XDG_CACHE_HOME nor HOME names a folder".to_owned())
+    absolute(variable).or_else(|| absolute("HOME").map(|home| home.join(default)))
 }
 
-fn fetch(folder: &Path, system: &str, machine: &str) -> Result<(), String> {
+/// Installs the library in `folder`: a copy of the one in `cached` if there is one, and otherwise a download.
+fn fetch(folder: &Path, system: &str, machine: &str, cached: Option<PathBuf>) -> Result<(), String> {
     let script = Path::new(&env::var_os("CARGO_MANIFEST_DIR").unwrap_or_default()).join("fetch_z3.py");
     let arguments: [OsString; 4] = [script.into(), folder.into(), system.into(), machine.into()];
     let output = Command::new("python3")
         .args(arguments)
+        .args(cached)
         .output()
         .map_err(|error| format!("python3, which fetches it, does not start: {error}"))?;
     if output.status.success() {
@@ -120,7 +126,7 @@ fn fetch(folder: &Path, system: &str, machine: &str) -> Result<(), String> {
     }
 }
 
-/// Adds the cache folder to the linker's search path through a symlink in `OUT_DIR`, because Cargo puts only
+/// Adds the library's folder to the linker's search path through a symlink in `OUT_DIR`, because Cargo puts only
 /// folders below the target folder on the run-time library path of tests and `cargo run`.
 fn link_folder(folder: &Path) -> Result<(), String> {
     let out = PathBuf::from(env::var_os("OUT_DIR").unwrap_or_default()).join("z3");

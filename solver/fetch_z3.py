@@ -1,16 +1,20 @@
 #!/usr/bin/env python3
-"""Puts the pinned Z3 library into a directory: usage `fetch_z3.py DIRECTORY SYSTEM MACHINE`.
+"""Puts the pinned Z3 library into a directory: usage `fetch_z3.py DIRECTORY SYSTEM MACHINE [CACHED]`.
 
-The library is taken out of the wheel `z3-solver`, whose hash is checked, and so is the library's own.
+If the directory CACHED holds an earlier download, the library is copied from there; the original stays, since
+other programs may load it. Otherwise it is taken out of the wheel `z3-solver`, whose hash is checked.
 The wheel comes from the file that PAXPROVE_Z3_WHEEL names, or else from the package index that pip is
 configured for: through pip where there is one, and otherwise by reading the index ourselves, since a bare
 Python may come without pip. Only the standard library is used. Nothing is left behind on failure.
 """
 
+from __future__ import annotations
+
 import configparser
 import hashlib
 import html.parser
 import os
+import platform
 import shutil
 import ssl
 import subprocess
@@ -19,11 +23,13 @@ import tempfile
 import urllib.parse
 import urllib.request
 import zipfile
+from typing import Any
 
 VERSION = "4.16.0.0"
 DEFAULT_INDEX = "https://pypi.org/simple"
 
-# (system, machine) -> platform tag of the wheel, hash of the wheel, file of the library
+# (system, machine) -> platform tag of the wheel, hash of the wheel, file of the library.
+# macOS on x86-64 is missing because the wheel with that tag contains an arm64 library.
 WHEELS = {
     ("linux", "x86_64"): (
         "manylinux_2_27_x86_64",
@@ -40,11 +46,6 @@ WHEELS = {
         "cc52843cfdd3d3f2cd24bedc62e71c18af8c8b7b23fb05e639ab60b01b5f8f2f",
         "libz3.dylib",
     ),
-    ("macos", "x86_64"): (
-        "macosx_15_0_x86_64",
-        "e292df40951523e4ecfbc8dee549d93dee00a3fe4ee4833270d19876b713e210",
-        "libz3.dylib",
-    ),
 }
 
 
@@ -52,18 +53,44 @@ class Failure(Exception):
     """An error that is reported to the user without a traceback."""
 
 
-def main():
-    directory, system, machine = sys.argv[1:4]
+def main() -> None:
+    directory, system, machine, *cached = sys.argv[1:]
     if (system, machine) not in WHEELS:
         raise Failure(f"there is no prebuilt Z3 for {system} on {machine}")
     tag, expected, library = WHEELS[system, machine]
+    check_host(system, machine, tag)
     os.makedirs(directory, exist_ok=True)
     with tempfile.TemporaryDirectory(prefix="fetch-", dir=directory) as scratch:
-        wheel = obtain(scratch, tag, expected)
-        install(wheel, library, directory, scratch)
+        fresh = os.path.join(scratch, library)
+        if cached and os.path.isfile(os.path.join(cached[0], library)):
+            shutil.copyfile(os.path.join(cached[0], library), fresh)
+        else:
+            extract(obtain(scratch, tag, expected), f"z3/lib/{library}", fresh)
+        if system == "macos":
+            set_install_name(fresh)
+        install(library, directory, scratch)
 
 
-def obtain(scratch, tag, expected):
+def check_host(system: str, machine: str, tag: str) -> None:
+    """Fails if the library is for this machine, but needs a newer glibc or macOS than it has."""
+    host_system = sys.platform.replace("darwin", "macos")
+    host_machine = platform.machine().replace("arm64", "aarch64")
+    if (system, machine) != (host_system, host_machine):
+        return
+    name, found = ("macOS", platform.mac_ver()[0]) if system == "macos" else platform.libc_ver()
+    # A Python built with an old SDK reports every macOS since 11 as 10.16.
+    if name not in ("glibc", "macOS") or found in ("", "10.16"):
+        return
+    needed = ".".join(tag.split("_")[1:3])
+    if major_minor(found) < major_minor(needed):
+        raise Failure(f"the prebuilt Z3 for {system} on {machine} needs {name} {needed}, but this machine has {found}")
+
+
+def major_minor(version: str) -> list[int]:
+    return [int(part) for part in f"{version}.0".split(".")[:2]]
+
+
+def obtain(scratch: str, tag: str, expected: str) -> str:
     """The path of a wheel whose hash is the expected one."""
     given = os.environ.get("PAXPROVE_Z3_WHEEL")
     if given:
@@ -84,7 +111,7 @@ def obtain(scratch, tag, expected):
     raise Failure(f"could not get {name}: " + "; ".join(problems))
 
 
-def verify(path, expected):
+def verify(path: str, expected: str) -> None:
     digest = hashlib.sha256()
     with open(path, "rb") as file:
         for block in iter(lambda: file.read(1 << 20), b""):
@@ -93,7 +120,7 @@ def verify(path, expected):
         raise Failure(f"{path} has sha256 {digest.hexdigest()}, but {expected} is expected")
 
 
-def with_pip(scratch, tag, name):
+def with_pip(scratch: str, tag: str, name: str) -> str:
     command = [sys.executable, "-m", "pip", "download", "--quiet", "--no-deps", "--only-binary=:all:"]
     command += ["--platform", tag, "--dest", scratch, f"z3-solver=={VERSION}"]
     done = subprocess.run(command, stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True, check=False)
@@ -104,7 +131,7 @@ def with_pip(scratch, tag, name):
     return path
 
 
-def without_pip(scratch, _tag, name):
+def without_pip(scratch: str, _tag: str, name: str) -> str:
     """Reads the index by itself, as pip would."""
     settings = pip_settings()
     context = ssl.create_default_context(cafile=settings.get("cert") or None)
@@ -122,7 +149,7 @@ def without_pip(scratch, _tag, name):
     raise Failure("; ".join(problems) or "no package index is configured")
 
 
-def pages(settings):
+def pages(settings: dict[str, str]) -> list[str]:
     """The pages that may link to wheels, in the order in which they are tried."""
     found = settings.get("find-links", "").split()
     if settings.get("no-index", "").lower() not in ("1", "true", "yes", "on"):
@@ -131,7 +158,7 @@ def pages(settings):
     return found
 
 
-def find(page, name, context, timeout):
+def find(page: str, name: str, context: ssl.SSLContext, timeout: float) -> str:
     """The address of the wheel `name` as `page` gives it."""
     folder = page[len("file://") :] if page.startswith("file://") else page
     if os.path.isdir(folder):
@@ -145,7 +172,7 @@ def find(page, name, context, timeout):
     links = Links()
     links.feed(text)
     for link in links.found:
-        target = urllib.parse.urljoin(base, link)
+        target: str = urllib.parse.urljoin(base, link)
         if urllib.parse.unquote(urllib.parse.urlparse(target).path).endswith("/" + name):
             return target.split("#")[0]
     raise Failure("the wheel is not there")
@@ -154,15 +181,15 @@ def find(page, name, context, timeout):
 class Links(html.parser.HTMLParser):
     """Gathers the targets of all links of a page."""
 
-    def __init__(self):
+    def __init__(self) -> None:
         super().__init__()
-        self.found = []
+        self.found: list[str] = []
 
-    def handle_starttag(self, tag, attrs):
+    def handle_starttag(self, tag: str, attrs: list[tuple[str, str | None]]) -> None:
         self.found += [value for key, value in attrs if tag == "a" and key == "href" and value]
 
 
-def open_url(url, context, timeout):
+def open_url(url: str, context: ssl.SSLContext, timeout: float) -> Any:
     """Opens `url`; a user and password in it are sent as basic authentication."""
     parts = urllib.parse.urlsplit(url)
     headers = {"Accept": "text/html, */*"}
@@ -175,14 +202,14 @@ def open_url(url, context, timeout):
     return urllib.request.urlopen(request, timeout=timeout, context=context)
 
 
-def without_secret(url):
+def without_secret(url: str) -> str:
     parts = urllib.parse.urlsplit(url)
     return urllib.parse.urlunsplit(parts._replace(netloc=parts.netloc.rpartition("@")[2]))
 
 
-def pip_settings():
+def pip_settings() -> dict[str, str]:
     """pip's settings that concern downloads; later sources override earlier ones."""
-    settings = {}
+    settings: dict[str, str] = {}
     chosen = os.environ.get("PIP_CONFIG_FILE")
     home = os.path.expanduser("~")
     config_home = os.environ.get("XDG_CONFIG_HOME") or os.path.join(home, ".config")
@@ -210,12 +237,28 @@ def pip_settings():
     return settings
 
 
-def install(wheel, library, directory, scratch):
-    """Takes the library out of the wheel and moves it into place in one step."""
-    member = f"z3/lib/{library}"
-    fresh = os.path.join(scratch, library)
-    with zipfile.ZipFile(wheel) as archive, archive.open(member) as source, open(fresh, "wb") as target:
+def extract(wheel: str, member: str, path: str) -> None:
+    with zipfile.ZipFile(wheel) as archive, archive.open(member) as source, open(path, "wb") as target:
         shutil.copyfileobj(source, target)
+
+
+def set_install_name(path: str) -> None:
+    """Prefixes a macOS library's install name with `@rpath`, so that the loader searches a program's run path.
+
+    The change invalidates the library's signature, so it is signed again, ad hoc.
+    """
+    rename = ["install_name_tool", "-id", f"@rpath/{os.path.basename(path)}", path]
+    for command in (rename, ["codesign", "--force", "--sign", "-", path]):
+        if shutil.which(command[0]) is None:
+            raise Failure(f"`{command[0]}` is missing: install Apple's tools with `xcode-select --install`")
+        done = subprocess.run(command, capture_output=True, text=True, check=False)
+        if done.returncode != 0:
+            raise Failure(f"`{command[0]}` failed: {done.stderr.strip()}")
+
+
+def install(library: str, directory: str, scratch: str) -> None:
+    """Moves the library from `scratch` into place in one step."""
+    fresh = os.path.join(scratch, library)
     os.chmod(fresh, 0o755)
     # The linker looks for the plain name, the loader for the soname.
     stem, suffix = library.split(".", 1)

@@ -9,6 +9,9 @@ mod cvc5;
 mod discharge;
 #[path = "solver/in_process.rs"]
 mod in_process;
+#[cfg(target_os = "linux")]
+#[path = "solver/install.rs"]
+mod install;
 #[path = "solver/isolation.rs"]
 mod isolation;
 #[path = "solver/smtlib.rs"]

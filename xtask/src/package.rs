@@ -43,11 +43,37 @@ fn pack(profile: &str, folder: &Path) -> Result<(), Problem> {
 
 /// The path of the Z3 library that the dynamic loader resolves for `program`.
 fn linked(program: &Path) -> Result<PathBuf, Problem> {
-    let output = Command::new("ldd").arg(program).output().map_err(|error| format!("`ldd`: {error}"))?;
-    let text = String::from_utf8_lossy(&output.stdout);
-    let line = text.lines().find(|line| line.contains("libz3"));
-    let path = line.and_then(|line| line.split("=> ").nth(1)?.split_whitespace().next());
-    path.map(PathBuf::from).ok_or_else(|| format!("`{}` finds no shared Z3", program.display()))
+    let library = if cfg!(target_os = "macos") {
+        let commands = inspect("otool", &["-l"], program)?;
+        run_paths(&commands).map(|folder| folder.join("libz3.dylib")).find(|path| path.is_file())
+    } else {
+        resolved_z3(&inspect("ldd", &[], program)?)
+    };
+    library.ok_or_else(|| {
+        format!("`{}` finds no shared Z3: run it to see the loader's message", program.display())
+    })
+}
+
+/// The output of a tool that inspects `program`.
+fn inspect(tool: &str, options: &[&str], program: &Path) -> Result<String, Problem> {
+    let output = Command::new(tool).args(options).arg(program).output();
+    let output = output.map_err(|error| format!("cannot run `{tool}`, which packaging needs: {error}"))?;
+    Ok(String::from_utf8_lossy(&output.stdout).into_owned())
+}
+
+/// The folders of the `LC_RPATH` commands in the output of `otool -l`.
+fn run_paths(commands: &str) -> impl Iterator<Item = &Path> {
+    commands.lines().filter_map(|line| {
+        let (folder, _) = line.trim_start().strip_prefix("path ")?.rsplit_once(" (offset ")?;
+        Some(Path::new(folder))
+    })
+}
+
+/// The path of Z3 in the output of `ldd`.
+fn resolved_z3(libraries: &str) -> Option<PathBuf> {
+    let line = libraries.lines().find(|line| line.contains("libz3"))?;
+    let (path, _) = line.split_once("=> ")?.1.rsplit_once(" (0x")?;
+    Some(PathBuf::from(path))
 }
 
 /// Cargo's target folder, derived from the path of this executable.
@@ -60,4 +86,23 @@ fn python(arguments: &[&Path]) -> Result<(), Problem> {
     let status = Command::new("python3").args(arguments).status();
     let status = status.map_err(|error| format!("cannot run python3: {error}"))?;
     if status.success() { Ok(()) } else { Err(format!("`{}` failed", arguments[0].display())) }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn z3_is_found_in_the_output_of_ldd() {
+        let found = "\tlibm.so.6 => /lib/libm.so.6 (0x01)\n\tlibz3.so.4.16 => /a b/libz3.so.4.16 (0x02)\n";
+        assert_eq!(resolved_z3(found), Some(PathBuf::from("/a b/libz3.so.4.16")));
+        assert_eq!(resolved_z3("\tlibz3.so.4.16 => not found\n"), None);
+    }
+
+    #[test]
+    fn run_paths_are_found_in_the_output_of_otool() {
+        let commands = "   cmd LC_LOAD_DYLIB\n  name @rpath/libz3.dylib (offset 24)\n   \
+                        cmd LC_RPATH\n  path /a b/z3 (offset 12)\n";
+        assert_eq!(run_paths(commands).collect::<Vec<_>>(), [Path::new("/a b/z3")]);
+    }
 }

@@ -1,0 +1,58 @@
+//! Tests of where the prebuilt Z3 is installed, and of the platforms that are refused. None uses the network.
+
+use std::path::{Path, PathBuf};
+use std::process::{Command, Output};
+use std::{env, fs};
+
+/// Runs `fetch_z3.py` on the folders `data` and `cache` of `home`, with downloads disabled.
+fn fetch(home: &Path, system: &str, machine: &str) -> Output {
+    Command::new("python3")
+        .arg(Path::new(env!("CARGO_MANIFEST_DIR")).join("fetch_z3.py"))
+        .arg(home.join("data"))
+        .args([system, machine])
+        .arg(home.join("cache"))
+        .env("PAXPROVE_Z3_WHEEL", home.join("missing.whl"))
+        .output()
+        .expect("python3 starts")
+}
+
+#[test]
+fn z3_is_not_loaded_from_the_cache_folder() {
+    if solver::z3::LINKED != "prebuilt" {
+        return;
+    }
+    // Without Cargo's library path, only the run path counts, as for an installed program.
+    let program = env::current_exe().unwrap();
+    let output = Command::new("ldd").arg(program).env_remove("LD_LIBRARY_PATH").output().unwrap();
+    let libraries = String::from_utf8(output.stdout).unwrap();
+    let line = libraries.lines().find(|line| line.contains("libz3")).unwrap();
+    let library = Path::new(line.split_once("=> ").unwrap().1.rsplit_once(" (0x").expect(line).0);
+    let home_cache = env::var_os("HOME").map(|home| Path::new(&home).join(".cache"));
+    let caches = env::var_os("XDG_CACHE_HOME").map(PathBuf::from).into_iter().chain(home_cache);
+    for cache in caches {
+        assert!(!library.starts_with(cache.join("paxprove")), "{line}");
+    }
+}
+
+#[test]
+fn a_cached_download_is_reused_and_outlives_the_cache() {
+    let home = tempfile::tempdir().unwrap();
+    let cache = home.path().join("cache");
+    fs::create_dir(&cache).unwrap();
+    fs::write(cache.join("libz3.so"), "library").unwrap();
+    let output = fetch(home.path(), "linux", "x86_64");
+    assert!(output.status.success(), "{output:?}");
+    assert!(cache.join("libz3.so").is_file(), "older programs load the original");
+    fs::remove_dir_all(&cache).unwrap();
+    for name in ["libz3.so", "libz3.so.4.16"] {
+        assert_eq!(fs::read_to_string(home.path().join("data").join(name)).unwrap(), "library");
+    }
+}
+
+#[test]
+fn a_platform_without_a_library_is_refused() {
+    let home = tempfile::tempdir().unwrap();
+    let output = fetch(home.path(), "macos", "x86_64");
+    assert!(!output.status.success());
+    assert_eq!(String::from_utf8_lossy(&output.stderr), "there is no prebuilt Z3 for macos on x86_64\n");
+}
