@@ -1,22 +1,21 @@
 //! Choices that look random, and are the same for the same seed (splitmix64).
 
-use std::cell::Cell;
+use std::cell::RefCell;
+
+use rand_xoshiro::SplitMix64;
+use rand_xoshiro::rand_core::{Rng, SeedableRng};
 
 /// A sequence of numbers.
 #[derive(Debug)]
-pub(crate) struct Dice(Cell<u64>);
+pub(crate) struct Dice(RefCell<SplitMix64>);
 
 impl Dice {
     pub(crate) fn new(seed: u64) -> Self {
-        Self(Cell::new(seed))
+        Self(RefCell::new(SplitMix64::seed_from_u64(seed)))
     }
 
     pub(crate) fn roll(&self) -> u64 {
-        self.0.set(self.0.get().wrapping_add(0x9e37_79b9_7f4a_7c15));
-        let mut x = self.0.get();
-        x = (x ^ (x >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
-        x = (x ^ (x >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
-        x ^ (x >> 31)
+        self.0.borrow_mut().next_u64()
     }
 
     /// A number below `n`, or 0 if there is none.
@@ -32,5 +31,17 @@ impl Dice {
         for last in (1..items.len()).rev() {
             items.swap(last, self.below(last + 1));
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// A seed must give the same traces after an update of `rand_xoshiro`.
+    #[test]
+    fn the_sequence_is_that_of_splitmix64() {
+        let dice = Dice::new(0);
+        assert_eq!([dice.roll(), dice.roll()], [0xe220_a839_7b1d_cdaf, 0x6e78_9e6a_a1b9_65f4]);
     }
 }

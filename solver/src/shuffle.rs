@@ -5,13 +5,15 @@
 //! same seed gives the same condition.
 
 use lang::ids::{Id, IdVec};
+use rand_xoshiro::SplitMix64;
+use rand_xoshiro::rand_core::{Rng, SeedableRng};
 use vcgen::vc::{Quant, Symbol, SymbolId, Term, Vc, VcSort, VcSortId};
 
 /// Permutes the sorts, symbols and hypotheses of `vc` according to `seed`, and renames the symbols and sorts.
 /// Labels, stages and the meaning of each hypothesis are unchanged.
 #[must_use]
 pub fn shuffled(vc: &Vc, seed: u64) -> Vc {
-    let mut random = Random(seed);
+    let mut random = Random(SplitMix64::seed_from_u64(seed));
     let sorts = Permutation::new(vc.sorts.len(), &mut random);
     let symbols = Permutation::new(vc.symbols.len(), &mut random);
     let sort = |old: VcSort| match old {
@@ -109,21 +111,13 @@ impl Map<'_> {
     }
 }
 
-/// The `SplitMix64` pseudo-random number generator.
-struct Random(u64);
+/// Random choices that depend only on the seed.
+struct Random(SplitMix64);
 
 impl Random {
-    fn next(&mut self) -> u64 {
-        self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
-        let mut mixed = self.0;
-        mixed = (mixed ^ (mixed >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
-        mixed = (mixed ^ (mixed >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
-        mixed ^ (mixed >> 31)
-    }
-
     /// A number below `n`, which must not be zero.
     fn below(&mut self, n: usize) -> usize {
-        usize::try_from(self.next() % (n as u64)).unwrap_or(0)
+        usize::try_from(self.0.next_u64() % (n as u64)).unwrap_or(0)
     }
 
     /// A random four-letter name prefix.

@@ -418,18 +418,7 @@ fn similar(command: &str) -> Option<&'static str> {
 
 /// The Levenshtein distance between two words; only the first 32 characters of `from` count.
 fn distance(from: &str, to: &str) -> usize {
-    let to: Vec<char> = to.chars().collect();
-    let mut row: Vec<usize> = (0..=to.len()).collect();
-    for (line, letter) in from.chars().take(32).enumerate() {
-        let mut diagonal = row[0];
-        row[0] = line + 1;
-        for column in 0..to.len() {
-            let change = diagonal + usize::from(letter != to[column]);
-            diagonal = row[column + 1];
-            row[column + 1] = change.min(diagonal + 1).min(row[column] + 1);
-        }
-    }
-    row[to.len()]
+    strsim::levenshtein(&from.chars().take(32).collect::<String>(), to)
 }
 
 fn bad_escapes(reader: &Reader<'_>, start: usize, quoted: &str) -> Vec<ParseError> {

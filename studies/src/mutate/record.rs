@@ -127,39 +127,22 @@ impl Log {
 
 /// The key of a mutant: a hash of everything that its outcome depends on.
 pub fn key(sources: &SourceMap, mutant: &Mutant, judging: &Judging<'_>) -> String {
-    let mut hash = Fnv::default();
-    hash.add(identity::VERSION);
-    hash.add(&identity::z3_version());
+    let mut hasher = blake3::Hasher::new();
+    // The length prefix makes the boundaries between strings unambiguous.
+    let mut add = |text: &str| {
+        hasher.update(&(text.len() as u64).to_le_bytes()).update(text.as_bytes());
+    };
+    add(identity::VERSION);
+    add(&identity::z3_version());
     let Judging { solving, is_exhaustive } = judging;
     let Solving { limits, rlimit, search, .. } = solving;
-    hash.add(&format!("{limits:?} {rlimit:?} {search:?} {is_exhaustive}"));
+    add(&format!("{limits:?} {rlimit:?} {search:?} {is_exhaustive}"));
     for file in &sources.files {
-        hash.add(&file.text);
+        add(&file.text);
     }
-    hash.add(&mutant.name);
-    hash.add(&mutant.identity());
-    format!("{:032x}", hash.state)
-}
-
-/// The 128-bit FNV-1a hash, which is the same on every machine and with every compiler.
-struct Fnv {
-    state: u128,
-}
-
-impl Default for Fnv {
-    fn default() -> Self {
-        Self { state: 0x6c62_272e_07bb_0142_62b8_2175_6295_c58d }
-    }
-}
-
-impl Fnv {
-    /// Hashes a string with a length prefix, so that string boundaries are unambiguous.
-    fn add(&mut self, text: &str) {
-        for byte in (text.len() as u64).to_le_bytes().into_iter().chain(text.bytes()) {
-            self.state =
-                (self.state ^ u128::from(byte)).wrapping_mul(0x0000_0000_0100_0000_0000_0000_0000_013b);
-        }
-    }
+    add(&mutant.name);
+    add(&mutant.identity());
+    hasher.finalize().to_hex()[..32].to_owned()
 }
 
 #[cfg(test)]
@@ -183,15 +166,5 @@ mod tests {
     #[test]
     fn an_unknown_fate_is_damage() {
         assert_eq!(Known::parse(LINE.replace("survives", "flourishes").as_bytes()).damaged, [1]);
-    }
-
-    #[test]
-    fn the_hash_is_the_published_one() {
-        let mut hash = Fnv::default();
-        for byte in b"a" {
-            hash.state =
-                (hash.state ^ u128::from(*byte)).wrapping_mul(0x0000_0000_0100_0000_0000_0000_0000_013b);
-        }
-        assert_eq!(format!("{:032x}", hash.state), "d228cb696f1a8caf78912b704e4a8964");
     }
 }

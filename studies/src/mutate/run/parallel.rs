@@ -1,10 +1,8 @@
 //! An order-preserving parallel map.
 
-use std::sync::atomic::{AtomicUsize, Ordering};
-use std::sync::{Mutex, PoisonError};
-use std::thread;
-
 use engine::stop::Stop;
+use rayon::ThreadPoolBuilder;
+use rayon::iter::{ParallelBridge, ParallelIterator};
 
 /// The stack size of a worker thread. Only the pages that it touches use memory.
 const STACK_BYTES: usize = 256 << 20;
@@ -17,27 +15,14 @@ pub(super) fn in_parallel<T: Sync, R: Send>(
     stop: &Stop,
     work: impl Fn(&T) -> Option<R> + Sync,
 ) -> Vec<Option<R>> {
-    let results: Vec<Mutex<Option<R>>> = items.iter().map(|_| Mutex::new(None)).collect();
-    let next = AtomicUsize::new(0);
-    let run = || {
-        while !stop.is_set() {
-            let item_idx = next.fetch_add(1, Ordering::Relaxed);
-            let Some(item) = items.get(item_idx) else {
-                return;
-            };
-            let result = work(item);
-            *results[item_idx].lock().unwrap_or_else(PoisonError::into_inner) = result;
-        }
+    let run = |(item_idx, item): (usize, &T)| (item_idx, if stop.is_set() { None } else { work(item) });
+    let n_threads = n_workers.clamp(1, items.len().max(1));
+    let pool = ThreadPoolBuilder::new().num_threads(n_threads).stack_size(STACK_BYTES).build();
+    let mut results: Vec<(usize, Option<R>)> = match pool {
+        // Unlike `par_iter`, a bridge starts the items in order.
+        Ok(pool) => pool.install(|| items.iter().enumerate().par_bridge().map(run).collect()),
+        Err(_) => items.iter().enumerate().map(run).collect(),
     };
-    thread::scope(|scope| {
-        let mut n_started = 0;
-        for _ in 0..n_workers.clamp(1, items.len().max(1)) {
-            let thread = thread::Builder::new().stack_size(STACK_BYTES);
-            n_started += usize::from(thread.spawn_scoped(scope, run).is_ok());
-        }
-        if n_started == 0 {
-            run();
-        }
-    });
-    results.into_iter().map(|result| result.into_inner().unwrap_or_else(PoisonError::into_inner)).collect()
+    results.sort_unstable_by_key(|(item_idx, _)| *item_idx);
+    results.into_iter().map(|(_, result)| result).collect()
 }
