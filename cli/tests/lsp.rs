@@ -6,7 +6,7 @@ use std::process::{Child, ChildStdin, ChildStdout, Command, Stdio};
 use std::thread;
 use std::time::{Duration, Instant};
 
-use lsp_server::{Message, Notification, Request};
+use lsp_server::{Message, Notification, Request, Response};
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 use serde_json::{Value, json};
@@ -35,6 +35,8 @@ struct Editor {
     output: BufReader<ChildStdout>,
     n_requests: i32,
     version: i32,
+    /// The progress messages read so far: the token, and `create`, `begin` or `end`.
+    progress: Vec<(Value, String)>,
 }
 
 impl Editor {
@@ -42,7 +44,8 @@ impl Editor {
         Self::open_at(URI, text, &["--cache", "off"])
     }
 
-    fn open_at(uri: &str, text: &str, caching: &[&str]) -> Self {
+    /// Starts a server, and sends it nothing.
+    fn start(uri: &str, caching: &[&str]) -> Self {
         let mut child = Command::new(env!("CARGO_BIN_EXE_paxprove"))
             .args(["lsp", "--search", "5", "--stdio"])
             .args(caching)
@@ -57,7 +60,11 @@ impl Editor {
         });
         let input = BufWriter::new(child.stdin.take().expect("its input"));
         let output = BufReader::new(child.stdout.take().expect("its output"));
-        let mut editor = Self { uri: uri.to_owned(), child, input, output, n_requests: 0, version: 1 };
+        Self { uri: uri.to_owned(), child, input, output, n_requests: 0, version: 1, progress: Vec::new() }
+    }
+
+    fn open_at(uri: &str, text: &str, caching: &[&str]) -> Self {
+        let mut editor = Self::start(uri, caching);
         let capabilities = json!({ "window": { "workDoneProgress": true } });
         let answer = editor.ask("initialize", json!({ "capabilities": capabilities }));
         assert_eq!(answer["capabilities"]["hoverProvider"], true);
@@ -77,7 +84,15 @@ impl Editor {
     }
 
     fn read(&mut self) -> Message {
-        Message::read(&mut self.output).expect("a message").expect("the server goes on")
+        let message = Message::read(&mut self.output).expect("a message").expect("the server is running");
+        let json = json!(message);
+        let kind = match json["method"].as_str() {
+            Some("window/workDoneProgress/create") => Some("create"),
+            Some("$/progress") => json["params"]["value"]["kind"].as_str().filter(|kind| *kind != "report"),
+            _ => None,
+        };
+        self.progress.extend(kind.map(|kind| (json["params"]["token"].clone(), kind.to_owned())));
+        message
     }
 
     fn ask(&mut self, method: &str, params: Value) -> Value {
@@ -129,10 +144,21 @@ impl Editor {
         self.wait_for("tlaplus/tlaps/currentProofStep", |_| true)
     }
 
+    fn rename(&mut self, (line, character): (u32, u32), name: &str) -> Value {
+        let position = json!({ "line": line, "character": character });
+        let params = json!({ "textDocument": { "uri": URI }, "position": position, "newName": name });
+        self.ask("textDocument/rename", params)
+    }
+
+    /// Sends `exit`, and returns the server's exit code.
+    fn exit(mut self) -> Option<i32> {
+        self.tell("exit", Value::Null);
+        self.child.wait().expect("the server exits").code()
+    }
+
     fn end(mut self) {
         assert_eq!(self.ask("shutdown", Value::Null), Value::Null);
-        self.tell("exit", Value::Null);
-        assert!(self.child.wait().expect("it ends").success());
+        assert_eq!(self.exit(), Some(0));
     }
 }
 
@@ -216,12 +242,9 @@ fn names_are_found_renamed_and_told_of() {
     let hover = editor.at("textDocument/hover", (8, 10));
     assert!(hover["contents"]["value"].as_str().unwrap().contains("VARIABLES x, y"), "{hover}");
     assert!(hover["contents"]["value"].as_str().unwrap().contains("`Int`"), "{hover}");
-    let position = json!({ "line": 4, "character": 1 });
-    let rename =
-        |name: &str| json!({ "textDocument": { "uri": URI }, "position": position, "newName": name });
-    let edits = editor.ask("textDocument/rename", rename("Count"));
+    let edits = editor.rename((4, 1), "Count");
     assert_eq!(edits["changes"][URI].as_array().unwrap().len(), 2, "{edits}");
-    assert!(editor.ask("textDocument/rename", rename("a b"))["error"].is_object());
+    assert!(editor.rename((4, 1), "a b")["error"].is_object());
     let outline = editor.ask("textDocument/documentSymbol", json!({ "textDocument": { "uri": URI } }));
     let names: Vec<&str> =
         outline.as_array().unwrap().iter().map(|it| it["name"].as_str().unwrap()).collect();
@@ -230,6 +253,95 @@ fn names_are_found_renamed_and_told_of() {
     let items = editor.ask("textDocument/completion", place);
     assert!(items.as_array().unwrap().iter().any(|item| item["label"] == "Inv"));
     editor.end();
+}
+
+#[test]
+fn references_include_the_declaration_only_on_request() {
+    let mut editor = Editor::open(COUNTER);
+    for (is_included, expected) in [(true, vec![4, 5]), (false, vec![5])] {
+        let params = json!({
+            "textDocument": { "uri": URI },
+            "position": { "line": 5, "character": 9 },
+            "context": { "includeDeclaration": is_included },
+        });
+        let found = editor.ask("textDocument/references", params);
+        let lines = found.as_array().unwrap().iter().map(|at| at["range"]["start"]["line"].as_u64().unwrap());
+        assert_eq!(lines.collect::<Vec<_>>(), expected, "{found}");
+    }
+    editor.end();
+}
+
+#[test]
+fn rename_rejects_a_name_that_is_taken() {
+    let mut editor = Editor::open(
+        "---- MODULE Counter ----
+EXTENDS Integers
+VARIABLE x
+Some == \\E i \\in Nat : i > x
+All == \\A j \\in Nat : \\E k \\in Nat : k > j
+THEOREM Safe == TRUE
+====
+",
+    );
+    let (x, some, j) = ((2, 9), (3, 0), (4, 10));
+    let taken = [(some, "x"), (some, "All"), (some, "Safe"), (x, "i"), (x, "Nat"), (j, "k"), (j, "x")];
+    for (position, name) in taken {
+        let answer = editor.rename(position, name);
+        let expected = format!("`{name}` is already in use: choose another name");
+        assert_eq!(answer["error"]["message"], expected, "{answer}");
+    }
+    assert!(editor.rename(x, "THEN")["error"].is_object());
+    // The scope of `i` does not overlap that of `j`.
+    for name in ["i", "j", "longer"] {
+        let answer = editor.rename(j, name);
+        assert_eq!(answer["changes"][URI].as_array().map(Vec::len), Some(2), "{answer}");
+    }
+    editor.end();
+}
+
+#[test]
+fn each_progress_token_is_created_begun_and_ended_once() {
+    let mut editor = Editor::open(COUNTER);
+    let document = json!({ "textDocument": { "uri": URI } });
+    // An edit and a cancellation after the proof has finished.
+    let token = editor.wait_for("$/progress", |found| found["value"]["kind"] == "end")["token"].clone();
+    editor.edit(COUNTER);
+    editor.tell("window/workDoneProgress/cancel", json!({ "token": token }));
+    // Proofs that a save, an edit, a cancellation and closing interrupt, unless they finish first.
+    editor.tell("textDocument/didSave", document.clone());
+    editor.tell("textDocument/didSave", document.clone());
+    editor.edit(COUNTER);
+    editor.ask("textDocument/documentSymbol", document.clone());
+    editor.tell("textDocument/didSave", document.clone());
+    let token = editor.wait_for("$/progress", |found| found["value"]["kind"] == "begin")["token"].clone();
+    editor.tell("window/workDoneProgress/cancel", json!({ "token": token }));
+    editor.wait_for("$/progress", |found| found["value"]["kind"] == "end");
+    editor.tell("textDocument/didSave", document.clone());
+    editor.tell("textDocument/didClose", document.clone());
+    editor.ask("textDocument/documentSymbol", document);
+    assert_eq!(editor.progress.len(), 5 * 3, "{:?}", editor.progress);
+    for (token, _) in &editor.progress {
+        let messages = editor.progress.iter().filter(|(other, _)| other == token);
+        let kinds: Vec<&str> = messages.map(|(_, kind)| kind.as_str()).collect();
+        assert_eq!(kinds, ["create", "begin", "end"], "{:?}", editor.progress);
+    }
+    editor.end();
+}
+
+#[test]
+fn exit_without_shutdown_gives_exit_code_1() {
+    assert_eq!(Editor::open(COUNTER).exit(), Some(1));
+    assert_eq!(Editor::start(URI, &["--cache", "off"]).exit(), Some(1));
+}
+
+#[test]
+fn messages_between_shutdown_and_exit_are_tolerated() {
+    let mut editor = Editor::open(COUNTER);
+    assert_eq!(editor.ask("shutdown", Value::Null), Value::Null);
+    // A late response to the server's request for a progress token.
+    editor.send(&Response::new_ok(1.into(), Value::Null).into());
+    assert_eq!(editor.at("textDocument/hover", (8, 10))["error"]["code"], -32600);
+    assert_eq!(editor.exit(), Some(0));
 }
 
 #[test]

@@ -79,5 +79,5 @@ fn always(front: &Front, claim: Span) -> Fix {
     let is_simple = front.sources.text(claim).chars().all(|it| it.is_alphanumeric() || "_!()".contains(it));
     let edits =
         if is_simple { vec![insert(start, "[]")] } else { vec![insert(start, "[]("), insert(end, ")")] };
-    Fix { title: "Claim it of all states, by `[]`".to_owned(), edits }
+    Fix { title: "Add `[]` to state the property as an invariant".to_owned(), edits }
 }

@@ -12,11 +12,13 @@
 mod documents;
 mod findings;
 mod fixes;
+mod lifecycle;
 mod marks;
 mod names;
 mod places;
 mod proofs;
 mod serve;
 
+pub use lifecycle::Ending;
 pub use lsp_server::Connection;
 pub use serve::serve;

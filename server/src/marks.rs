@@ -145,7 +145,8 @@ impl Mark {
         if self.kind == THEOREM {
             // A theorem may depend on any part of the document.
             self.status = Status::Pending;
-            "the text has changed since it was proved".clone_into(&mut self.hover);
+            "the document has changed since the last proof attempt: save it to prove again"
+                .clone_into(&mut self.hover);
         }
         Some(self)
     }
@@ -256,16 +257,16 @@ impl Maker<'_> {
         let (status, reason) = match verdict {
             Some(ObligationVerdict::Proved(_)) => (Status::Proved, None),
             Some(ObligationVerdict::Refuted(_)) => {
-                (Status::Failed, Some("there is a counterexample".to_owned()))
+                (Status::Failed, Some("refuted by a counterexample".to_owned()))
             }
             Some(ObligationVerdict::Blocked { on }) => {
-                (Status::Failed, Some(format!("it rests on {}", on.join(", "))))
+                (Status::Failed, Some(format!("not proved, because it depends on {}", on.join(", "))))
             }
             Some(
                 ObligationVerdict::PossibleCounterexample(_)
                 | ObligationVerdict::Undecided(_)
                 | ObligationVerdict::Failed(_),
-            ) => (Status::Failed, Some("no proof was found".to_owned())),
+            ) => (Status::Failed, Some("not proved".to_owned())),
             None => (Status::Pending, None),
         };
         let claim = self.run.front.sources.text(obligation.span);

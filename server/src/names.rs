@@ -8,6 +8,7 @@ use std::collections::BTreeSet;
 use engine::driver::Front;
 use gen_lsp_types::{CompletionItem, CompletionItemKind, DocumentSymbol, SymbolKind};
 use lang::ast::{self, UnitKind};
+use lang::diag::Checked;
 use lang::print_typed;
 use lang::resolve::{Lost, resolve};
 use lang::resolved::{Expr, ExprKind, Module};
@@ -19,6 +20,8 @@ use crate::places::range;
 
 /// The maximum number of lines of a definition shown on hover.
 const MAX_LINES: usize = 16;
+/// The codes of the diagnostics about a name that is declared twice.
+const CLASH_CODES: [&str; 2] = ["duplicate-name", "two-definitions"];
 
 /// An occurrence of a name.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -34,6 +37,7 @@ struct Use {
 pub(crate) struct Names {
     module: Module,
     uses: BTreeSet<Use>,
+    n_clashes: usize,
 }
 
 /// Whether a character may occur in an identifier.
@@ -49,7 +53,8 @@ pub(crate) fn is_name(text: &str) -> bool {
 impl Names {
     /// Indexes an analysed module, which may have errors.
     pub(crate) fn of(front: &Front) -> Self {
-        let module = resolve(&front.ast, &front.library, Lost::default()).value;
+        let Checked { value: module, diagnostics } = resolve(&front.ast, &front.library, Lost::default());
+        let n_clashes = diagnostics.iter().filter(|found| CLASH_CODES.contains(&found.code.0)).count();
         let mut finder = Finder {
             module: &module,
             sources: &front.sources,
@@ -65,7 +70,12 @@ impl Names {
             finder.add(name, module);
         }
         let uses = finder.uses;
-        Self { module, uses }
+        Self { module, uses, n_clashes }
+    }
+
+    /// The number of declarations whose name is already taken.
+    pub(crate) fn n_clashes(&self) -> usize {
+        self.n_clashes
     }
 
     /// The declaration of the name at a byte offset.
@@ -81,9 +91,9 @@ impl Names {
         self.uses.iter().filter(holds).min_by_key(|found| found.at.end - found.at.start).copied()
     }
 
-    /// All occurrences in the root module of the name at a byte offset, including its declaration.
-    pub(crate) fn same(&self, file: FileId, offset: usize) -> Vec<Span> {
-        let Some(declared) = self.declared(file, offset) else { return Vec::new() };
+    /// The occurrences in the root module, in source order, of the name declared at a span. They include the
+    /// declaration if it is in the root module.
+    pub(crate) fn occurrences(&self, declared: Span) -> Vec<Span> {
         self.uses.iter().filter(|found| found.declared == declared).map(|found| found.at).collect()
     }
 
@@ -242,12 +252,16 @@ fn sort_of(typed: &typed::Module, declared: Span) -> Option<String> {
     let show = |sort| print_typed::sort(&typed.sorts, sort);
     let symbols = typed.constants.iter().chain(typed.variables.iter()).chain(typed.locals.iter());
     if let Some(symbol) = symbols.clone().find(|symbol| symbol.span == declared) {
-        return Some(format!("`{}` is of sort `{}`", symbol.name, show(&symbol.sort)));
+        return Some(format!("`{}` has sort `{}`", symbol.name, show(&symbol.sort)));
     }
     let operator = typed.operators.iter().find(|operator| operator.span == declared)?;
     let params: Vec<String> = operator.params.iter().map(|id| show(&typed.locals[*id].sort)).collect();
-    let of = if params.is_empty() { String::new() } else { format!(" of `{}`", params.join("`, `")) };
-    Some(format!("`{}` is a `{}`{of}", operator.name, show(&operator.body.sort)))
+    let (name, result) = (&operator.name, show(&operator.body.sort));
+    Some(if params.is_empty() {
+        format!("`{name}` has sort `{result}`")
+    } else {
+        format!("`{name}` takes `{}` and returns `{result}`", params.join("`, `"))
+    })
 }
 
 /// The outline of a module's declarations.

@@ -1,6 +1,6 @@
 //! Runs proofs in the background, each in its own thread, while the server handles requests.
 //!
-//! Invariant: each document has at most one running proof; starting a new one cancels the previous one.
+//! Invariant: each document has at most one running proof.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -20,6 +20,7 @@ use engine::words::counted;
 use gen_lsp_types::Diagnostic;
 use report::assumptions::{added_notes, added_suffix};
 use report::{Request, findings};
+use serde::{Deserialize, Serialize};
 
 use crate::documents::Documents;
 use crate::findings::diagnostic;
@@ -31,14 +32,18 @@ const STACK_BYTES: usize = 1 << 30;
 /// Progress is reported once per this many verification conditions.
 const STEP: usize = 8;
 
+/// Identifies a proof, and serves as its progress token. An id is never reused.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct ProofId(pub(crate) i32);
+
 /// A message from a proof thread to the server loop.
 pub(crate) enum News {
     /// The proof has started.
-    Begun { file: PathBuf, version: i32, marks: Vec<Mark> },
+    Begun(Vec<Mark>),
     /// `n_done` of `n_all` verification conditions are done.
-    Done { file: PathBuf, n_done: usize, n_all: usize },
+    Done { n_done: usize, n_all: usize },
     /// The proof has finished.
-    Ended { file: PathBuf, version: i32, result: Result<Proved> },
+    Ended(Result<Proved>),
 }
 
 /// The result of a proof.
@@ -54,14 +59,15 @@ pub(crate) struct Proved {
 /// The running proofs.
 pub(crate) struct Proofs {
     session: Arc<Session>,
-    news: Sender<News>,
-    running: BTreeMap<PathBuf, Stop>,
+    news: Sender<(ProofId, News)>,
+    running: BTreeMap<PathBuf, (ProofId, Stop)>,
+    n_started: i32,
 }
 
 impl Proofs {
     /// Creates an empty set of proofs.
-    pub(crate) fn new(session: Session, news: Sender<News>) -> Self {
-        Self { session: Arc::new(session), news, running: BTreeMap::new() }
+    pub(crate) fn new(session: Session, news: Sender<(ProofId, News)>) -> Self {
+        Self { session: Arc::new(session), news, running: BTreeMap::new(), n_started: 0 }
     }
 
     /// The session, for requests that are answered immediately.
@@ -70,63 +76,71 @@ impl Proofs {
     }
 
     /// Starts proving an open document, on a snapshot of all documents.
-    pub(crate) fn start(&mut self, documents: &Documents, file: &Path) -> Result<()> {
+    pub(crate) fn start(&mut self, documents: &Documents, file: &Path) -> Result<ProofId> {
         self.stop(file);
-        let stop = Stop::default();
-        self.running.insert(file.to_owned(), stop.clone());
+        self.n_started += 1;
+        let (id, stop) = (ProofId(self.n_started), Stop::default());
         let work = Work {
+            id,
+            stop: stop.clone(),
             session: Arc::clone(&self.session),
             documents: documents.clone(),
             file: file.to_owned(),
             news: self.news.clone(),
         };
         let thread = thread::Builder::new().name("proof".to_owned()).stack_size(STACK_BYTES);
-        thread.spawn(move || work.run(&stop)).context("cannot start a thread")?;
-        Ok(())
+        thread.spawn(move || work.run()).context("cannot start a thread")?;
+        self.running.insert(file.to_owned(), (id, stop));
+        Ok(id)
     }
 
-    /// Cancels the proof of a document, if one is running.
-    pub(crate) fn stop(&mut self, file: &Path) {
-        if let Some(stop) = self.running.remove(file) {
-            stop.set(Reason::Asked);
-        }
+    /// Cancels the proof of a document and returns its id, if one is running.
+    pub(crate) fn stop(&mut self, file: &Path) -> Option<ProofId> {
+        let (id, stop) = self.running.remove(file)?;
+        stop.set(Reason::Asked);
+        Some(id)
+    }
+
+    /// The document of a proof, unless the proof has been stopped.
+    pub(crate) fn file(&self, id: ProofId) -> Option<PathBuf> {
+        self.running.iter().find(|(_, (running, _))| *running == id).map(|(file, _)| file.clone())
     }
 }
 
 impl Drop for Proofs {
     fn drop(&mut self) {
-        self.running.values().for_each(|stop| stop.set(Reason::Asked));
+        self.running.values().for_each(|(_, stop)| stop.set(Reason::Asked));
     }
 }
 
 /// One proof.
 struct Work {
+    id: ProofId,
+    stop: Stop,
     session: Arc<Session>,
     documents: Documents,
     file: PathBuf,
-    news: Sender<News>,
+    news: Sender<(ProofId, News)>,
 }
 
 impl Work {
-    fn run(&self, stop: &Stop) {
-        let Some(version) = self.documents.open.get(&self.file).map(|document| document.version) else {
-            return;
-        };
-        let result = self.prove(version, stop);
-        if !stop.is_set() {
-            // The receiver is gone if the editor has disconnected.
-            let _ = self.news.send(News::Ended { file: self.file.clone(), version, result });
-        }
+    fn run(&self) {
+        self.send(News::Ended(self.prove()));
     }
 
-    fn prove(&self, version: i32, stop: &Stop) -> Result<Proved> {
+    fn send(&self, news: News) {
+        // The receiver is gone if the editor has disconnected.
+        let _ = self.news.send((self.id, news));
+    }
+
+    fn prove(&self) -> Result<Proved> {
         let analyse = |until: Until| -> Result<Front> {
-            let (root, beside) = self.documents.around(&self.file).context("the text is not open")?;
+            let (root, beside) = self.documents.around(&self.file).context("the document is not open")?;
             self.session.analyse(root, &beside, until)
         };
         let known = analyse(Until::Typed)?.diagnostics;
         let front = analyse(Until::Obligations)?;
-        let _ = self.news.send(News::Begun { file: self.file.clone(), version, marks: marks::begun(&front) });
+        self.send(News::Begun(marks::begun(&front)));
         let (n_all, n_done) = (AtomicUsize::new(0), AtomicUsize::new(0));
         let tell = |event: Event<'_>| match event {
             Event::Expected(names) => {
@@ -134,14 +148,14 @@ impl Work {
             }
             Event::Done(..) => {
                 let n_done = n_done.fetch_add(1, Ordering::Relaxed) + 1;
-                if n_done % STEP == 0 && !stop.is_set() {
+                if n_done % STEP == 0 {
                     let n_all = n_all.load(Ordering::Relaxed);
-                    let _ = self.news.send(News::Done { file: self.file.clone(), n_done, n_all });
+                    self.send(News::Done { n_done, n_all });
                 }
             }
             Event::Phase(_) | Event::Started(_) | Event::Asked(_) => {}
         };
-        let run = self.session.prove(front, &Selection::default(), stop, &tell)?;
+        let run = self.session.prove(front, &Selection::default(), &self.stop, &tell)?;
         if let Some(answers) = self.session.answers() {
             answers.tidy_up();
         }

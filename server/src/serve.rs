@@ -7,10 +7,11 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
-use anyhow::{Context, Result};
+use anyhow::{Context, Result, ensure};
 use crossbeam_channel::{Receiver, select, unbounded};
 use engine::driver::{Front, Until};
 use engine::session::Session;
+use engine::texts::Text;
 use gen_lsp_types::{
     CodeAction, CodeActionKind, CodeActionParams, CompletionParams, Contents, DefinitionParams, Diagnostic,
     DidChangeTextDocumentParams, DidCloseTextDocumentParams, DidOpenTextDocumentParams,
@@ -19,6 +20,7 @@ use gen_lsp_types::{
     TextDocumentContentChangeEvent, TextDocumentIdentifier, TextDocumentPositionParams, TextEdit,
     WorkspaceEdit,
 };
+use lang::source::Span;
 use lsp_server::{Connection, ErrorCode, Message, Notification, Request, RequestId, Response};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -27,10 +29,11 @@ use serde_json::{Value, json};
 use crate::documents::{Document, Documents, path_of};
 use crate::findings::{diagnostic, location};
 use crate::fixes;
+use crate::lifecycle::{Ending, wait_for_exit, wait_for_initialize};
 use crate::marks::{self, Mark};
 use crate::names::{Names, is_name, outline};
 use crate::places::{Moved, offset, range};
-use crate::proofs::{News, Proofs, Proved};
+use crate::proofs::{News, ProofId, Proofs, Proved};
 
 /// Our own command, and those that the official extension sends to the TLAPS language server.
 const PROVE: &str = "paxprove.prove";
@@ -54,14 +57,14 @@ struct Server<'c> {
     proofs: Proofs,
     /// Whether the editor shows progress.
     shows_progress: bool,
-    n_requests: i32,
 }
 
 /// Serves an editor until it shuts down. `folders` are additional module search paths.
-pub fn serve(connection: &Connection, session: Session, folders: Vec<PathBuf>) -> Result<()> {
-    let (id, params) = connection.initialize_start()?;
-    let server_info = json!({ "name": "paxprove", "version": env!("CARGO_PKG_VERSION") });
-    connection.initialize_finish(id, json!({ "capabilities": capabilities(), "serverInfo": server_info }))?;
+pub fn serve(connection: &Connection, session: Session, folders: Vec<PathBuf>) -> Result<Ending> {
+    let Request { id, params, .. } = match wait_for_initialize(connection)? {
+        Ok(request) => request,
+        Err(ending) => return Ok(ending),
+    };
     let paths = params["initializationOptions"]["moduleSearchPaths"].as_array().into_iter().flatten();
     let folders = folders.into_iter().chain(paths.filter_map(Value::as_str).map(PathBuf::from)).collect();
     let (sender, news) = unbounded();
@@ -71,9 +74,17 @@ pub fn serve(connection: &Connection, session: Session, folders: Vec<PathBuf>) -
         known: BTreeMap::new(),
         proofs: Proofs::new(session, sender),
         shows_progress: params["capabilities"]["window"]["workDoneProgress"] == true,
-        n_requests: 0,
     };
-    server.listen(&news)
+    let server_info = json!({ "name": "paxprove", "version": env!("CARGO_PKG_VERSION") });
+    server
+        .send(Response::new_ok(id, json!({ "capabilities": capabilities(), "serverInfo": server_info })))?;
+    let ending = server.listen(&news)?;
+    // Cancels the running proofs.
+    drop(server);
+    if ending == Ending::Orderly {
+        wait_for_exit(connection)?;
+    }
+    Ok(ending)
 }
 
 fn capabilities() -> Value {
@@ -92,19 +103,22 @@ fn capabilities() -> Value {
 
 /// Deserializes the parameters of a message.
 fn params<T: DeserializeOwned>(params: Value) -> Result<T> {
-    serde_json::from_value(params).context("the message has other parameters than it should have")
+    serde_json::from_value(params).context("the message has invalid parameters")
 }
 
 impl Server<'_> {
-    fn listen(&mut self, news: &Receiver<News>) -> Result<()> {
+    /// Handles messages until the editor sends `shutdown` or `exit`, or disconnects.
+    fn listen(&mut self, news: &Receiver<(ProofId, News)>) -> Result<Ending> {
         loop {
             select! {
                 recv(self.connection.receiver) -> message => match message {
-                    Ok(Message::Request(request)) => {
-                        if self.connection.handle_shutdown(&request)? {
-                            return Ok(());
-                        }
-                        self.answer(request)?;
+                    Ok(Message::Request(request)) if request.method == "shutdown" => {
+                        self.send(Response::new_ok(request.id, Value::Null))?;
+                        return Ok(Ending::Orderly);
+                    }
+                    Ok(Message::Request(request)) => self.answer(request)?,
+                    Ok(Message::Notification(notification)) if notification.method == "exit" => {
+                        return Ok(Ending::ExitWithoutShutdown);
                     }
                     Ok(Message::Notification(notification)) => {
                         if let Err(error) = self.note(notification) {
@@ -114,11 +128,11 @@ impl Server<'_> {
                     }
                     Ok(Message::Response(_)) => {}
                     // The editor disconnected without a shutdown request.
-                    Err(_) => return Ok(()),
+                    Err(_) => return Ok(Ending::Orderly),
                 },
                 recv(news) -> news => {
-                    if let Ok(news) = news {
-                        self.tell(news)?;
+                    if let Ok((id, news)) = news {
+                        self.tell(id, news)?;
                     }
                 }
             }
@@ -126,7 +140,7 @@ impl Server<'_> {
     }
 
     fn send(&self, message: impl Into<Message>) -> Result<()> {
-        self.connection.sender.send(message.into()).context("the editor has gone")
+        self.connection.sender.send(message.into()).context("the editor has disconnected")
     }
 
     fn notify(&self, method: &str, params: impl Serialize) -> Result<()> {
@@ -141,7 +155,7 @@ impl Server<'_> {
             Ok(None) => Response::new_err(
                 id,
                 ErrorCode::MethodNotFound as i32,
-                format!("`{method}` is not answered here"),
+                format!("the method `{method}` is not supported"),
             ),
             Err(error) => Response::new_err(id, ErrorCode::RequestFailed as i32, format!("{error:#}")),
         };
@@ -154,10 +168,7 @@ impl Server<'_> {
                 let given: DefinitionParams = params(given)?;
                 json!(self.definition(&given.text_document_position_params))
             }
-            "textDocument/references" => {
-                let given: ReferenceParams = params(given)?;
-                json!(self.references(&given.text_document_position_params))
-            }
+            "textDocument/references" => json!(self.references(&params(given)?)),
             "textDocument/rename" => json!(self.rename(&params(given)?)?),
             "textDocument/documentSymbol" => {
                 let given: DocumentSymbolParams = params(given)?;
@@ -205,15 +216,14 @@ impl Server<'_> {
             "textDocument/didClose" => {
                 let DidCloseTextDocumentParams { text_document: own } = params(given)?;
                 let path = path_of(&own.uri);
-                self.proofs.stop(&path);
+                self.stop_proof(&path, "the document was closed")?;
                 self.documents.open.remove(&path);
                 self.known.remove(&path);
                 self.publish_these(&path, own.uri, None, Vec::new())
             }
             "window/workDoneProgress/cancel" => {
-                let token = given["token"].as_str().unwrap_or_default();
-                self.proofs.stop(Path::new(token));
-                self.end_progress(Path::new(token), "cancelled")
+                let Some(path) = self.proofs.file(params(given["token"].clone())?) else { return Ok(()) };
+                self.stop_proof(&path, "canceled")
             }
             _ => Ok(()),
         }
@@ -231,8 +241,7 @@ impl Server<'_> {
         document.text = change.text.into();
         document.version = given.text_document.version;
         // The running proof is about an outdated version.
-        self.proofs.stop(&path);
-        self.end_progress(&path, "the text has changed")?;
+        self.stop_proof(&path, "the document has changed")?;
         if let Some(known) = self.known.get_mut(&path) {
             known.found.retain_mut(|found| {
                 let range = moved.apply(found.range);
@@ -284,60 +293,59 @@ impl Server<'_> {
         if !self.documents.open.contains_key(path) {
             return Ok(());
         }
-        self.proofs.start(&self.documents, path)?;
+        self.stop_proof(path, "restarted")?;
+        let id = self.proofs.start(&self.documents, path)?;
         if self.shows_progress {
-            self.n_requests += 1;
-            let id = RequestId::from(self.n_requests);
             let method = "window/workDoneProgress/create".to_owned();
-            self.send(Request::new(id, method, json!({ "token": path })))?;
-            let name = path.file_name().unwrap_or_default().to_string_lossy();
-            let begin = json!({ "kind": "begin", "title": format!("Proving {name}"), "cancellable": true });
-            self.notify("$/progress", json!({ "token": path, "value": begin }))?;
+            self.send(Request::new(RequestId::from(id.0), method, json!({ "token": id })))?;
         }
-        Ok(())
+        let name = path.file_name().unwrap_or_default().to_string_lossy();
+        self.progress(
+            id,
+            &json!({ "kind": "begin", "title": format!("Proving {name}"), "cancellable": true }),
+        )
     }
 
-    fn end_progress(&self, path: &Path, message: &str) -> Result<()> {
+    /// Stops the proof of a document, if there is one, and ends its progress with a message.
+    fn stop_proof(&mut self, path: &Path, message: &str) -> Result<()> {
+        let Some(id) = self.proofs.stop(path) else { return Ok(()) };
+        self.progress(id, &json!({ "kind": "end", "message": message }))
+    }
+
+    fn progress(&self, id: ProofId, value: &Value) -> Result<()> {
         if !self.shows_progress {
             return Ok(());
         }
-        self.notify("$/progress", json!({ "token": path, "value": { "kind": "end", "message": message } }))
+        self.notify("$/progress", json!({ "token": id, "value": value }))
     }
 
-    /// Forwards a message from a proof to the editor, if it is about the current version of the document.
-    fn tell(&mut self, news: News) -> Result<()> {
-        let is_current = |file: &Path, version: i32| {
-            self.documents.open.get(file).is_some_and(|document| document.version == version)
-        };
+    /// Forwards a message from a proof to the editor, unless the proof has been stopped. Every edit stops the
+    /// proof, so a forwarded message is about the current version of the document.
+    fn tell(&mut self, id: ProofId, news: News) -> Result<()> {
+        let Some(file) = self.proofs.file(id) else { return Ok(()) };
         match news {
-            News::Begun { file, version, marks } if is_current(&file, version) => {
+            News::Begun(marks) => {
                 if let Some(known) = self.known.get_mut(&file) {
                     known.marks = marks;
                 }
                 self.publish(&file)
             }
-            News::Ended { file, version, result } if is_current(&file, version) => {
-                let Proved { diagnostics, marks, conclusion } = match result {
-                    Ok(proved) => proved,
-                    Err(error) => {
-                        let message = format!("{error:#}");
-                        self.notify("window/showMessage", json!({ "type": 1, "message": message }))?;
-                        return self.end_progress(&file, "failed");
-                    }
-                };
+            News::Done { n_done, n_all } => {
+                let percentage = (n_done * 100).checked_div(n_all).unwrap_or_default().min(100);
+                let message = format!("{n_done} of {n_all} verification conditions");
+                self.progress(id, &json!({ "kind": "report", "message": message, "percentage": percentage }))
+            }
+            News::Ended(Ok(Proved { diagnostics, marks, conclusion })) => {
                 if let Some(known) = self.known.get_mut(&file) {
                     (known.found, known.marks) = (diagnostics, marks);
                 }
                 self.publish(&file)?;
-                self.end_progress(&file, &conclusion)
+                self.stop_proof(&file, &conclusion)
             }
-            News::Done { file, n_done, n_all } if self.shows_progress => {
-                let percentage = (n_done * 100).checked_div(n_all).unwrap_or_default().min(100);
-                let message = format!("{n_done} of {n_all} conditions");
-                let value = json!({ "kind": "report", "message": message, "percentage": percentage });
-                self.notify("$/progress", json!({ "token": file, "value": value }))
+            News::Ended(Err(error)) => {
+                self.notify("window/showMessage", json!({ "type": 1, "message": format!("{error:#}") }))?;
+                self.stop_proof(&file, "stopped by an error")
             }
-            News::Begun { .. } | News::Ended { .. } | News::Done { .. } => Ok(()),
         }
     }
 
@@ -356,7 +364,7 @@ impl Server<'_> {
                 let details = marks::at(marks, place).map(|mark| mark.details(document.uri));
                 self.notify("tlaplus/tlaps/currentProofStep", [details])
             }
-            other => anyhow::bail!("there is no command `{other}`"),
+            other => anyhow::bail!("unknown command `{other}`"),
         }
     }
 
@@ -377,26 +385,61 @@ impl Server<'_> {
         location(&known.front.sources, &self.documents, declared)
     }
 
-    fn references(&self, at: &TextDocumentPositionParams) -> Option<Vec<Location>> {
-        let (known, offset) = self.place(at)?;
-        let same = known.names.same(known.front.ast.name.span.file, offset);
-        Some(same.iter().filter_map(|span| location(&known.front.sources, &self.documents, *span)).collect())
+    fn references(&self, given: &ReferenceParams) -> Option<Vec<Location>> {
+        let (known, offset) = self.place(&given.text_document_position_params)?;
+        let Some(declared) = known.names.declared(known.front.ast.name.span.file, offset) else {
+            return Some(Vec::new());
+        };
+        let declaration = given.context.include_declaration.then_some(declared);
+        let uses = known.names.occurrences(declared).into_iter().filter(|span| *span != declared);
+        let spans = declaration.into_iter().chain(uses);
+        Some(spans.filter_map(|span| location(&known.front.sources, &self.documents, span)).collect())
     }
 
     fn rename(&self, given: &RenameParams) -> Result<WorkspaceEdit> {
         let at = &given.text_document_position_params;
-        let (known, offset) = self.place(at).context("the text is not open")?;
+        let (known, offset) = self.place(at).context("the document is not open")?;
         let file = known.front.ast.name.span.file;
-        let declared = known.names.declared(file, offset).context("there is no name here")?;
-        anyhow::ensure!(declared.file == file, "this is declared in another module: rename it there");
-        anyhow::ensure!(is_name(&given.new_name), "`{}` is no name", given.new_name);
-        let new_text = &given.new_name;
-        let edit = |span| TextEdit { range: range(&known.front.sources, span), new_text: new_text.clone() };
-        let edits: Vec<TextEdit> = known.names.same(file, offset).into_iter().map(edit).collect();
+        let declared = known.names.declared(file, offset).context("there is no name at this position")?;
+        ensure!(declared.file == file, "this name is declared in another module: rename it there");
+        let new_name = &given.new_name;
+        ensure!(is_name(new_name), "`{new_name}` is not a valid identifier");
+        self.check_new_name(&path_of(&at.text_document.uri), known, declared, new_name)?;
+        let edit = |span| TextEdit { range: range(&known.front.sources, span), new_text: new_name.clone() };
+        let edits: Vec<TextEdit> = known.names.occurrences(declared).into_iter().map(edit).collect();
         Ok(WorkspaceEdit {
             changes: Some([(at.text_document.uri.clone(), edits)].into()),
             ..WorkspaceEdit::default()
         })
+    }
+
+    /// Fails if a new name is reserved, clashes with another declaration, or captures the uses of one. It
+    /// resolves a renamed copy of the document, so that the scope rules are exactly those of the resolver.
+    fn check_new_name(&self, path: &Path, known: &Known, declared: Span, new_name: &str) -> Result<()> {
+        let spans = known.names.occurrences(declared);
+        let source = &known.front.sources.files[declared.file].text;
+        let (mut renamed, mut n_copied, mut new_start) = (String::new(), 0, None);
+        for span in &spans {
+            renamed.push_str(source.get(n_copied..span.start as usize).unwrap_or_default());
+            if *span == declared {
+                new_start = Some(renamed.len());
+            }
+            renamed.push_str(new_name);
+            n_copied = span.end as usize;
+        }
+        renamed.push_str(source.get(n_copied..).unwrap_or_default());
+        let new_start = new_start.context("modules and operator symbols cannot be renamed")?;
+        let (root, beside) = self.documents.around(path).context("the document is not open")?;
+        let front = self.proofs.session().analyse(Text::new(&root.name, &renamed), &beside, Until::Typed)?;
+        let names = Names::of(&front);
+        let (start, end) = (u32::try_from(new_start)?, u32::try_from(new_start + new_name.len())?);
+        let n_occurrences = names.occurrences(Span { file: front.ast.name.span.file, start, end }).len();
+        ensure!(
+            names.n_clashes() <= known.names.n_clashes() && n_occurrences <= spans.len(),
+            "`{new_name}` is already in use: choose another name"
+        );
+        ensure!(n_occurrences > 0, "`{new_name}` is reserved: choose another name");
+        Ok(())
     }
 
     fn hover(&self, at: &TextDocumentPositionParams) -> Option<Hover> {
