@@ -148,6 +148,9 @@ pub fn node_words(tree: &ProofTree, node: NodeId) -> NodeWords {
         "strong induction over the naturals" | "strong induction over finite sets" => {
             (own.title.clone(), "it is proved for each value, assuming it for all smaller ones")
         }
+        "induction over sequences" | "induction over sequences, other variables fixed" => {
+            (own.title.clone(), "it is proved for each sequence, assuming it for shorter ones")
+        }
         "termination" => {
             ("termination".to_owned(), "a recursive definition is well defined only if it terminates")
         }

@@ -91,8 +91,9 @@ fn ci() -> Result<(), Problem> {
 
 /// Accepts the current snapshots and rewrites the baselines. Review the diff before committing it.
 fn bless() -> Result<(), Problem> {
-    cargo(&[&["test"], &ALL[..]].concat(), &[("INSTA_UPDATE", "always"), ("INSTA_FORCE_PASS", "1")])?;
-    baseline("write", false)
+    // A test generates a table of figures from the baselines.
+    baseline("write", false)?;
+    cargo(&[&["test"], &ALL[..]].concat(), &[("INSTA_UPDATE", "always"), ("INSTA_FORCE_PASS", "1")])
 }
 
 /// Builds the `paxprove` binary that the tests use, next to this executable. Any other selection of crates or
