@@ -120,14 +120,30 @@ pub struct Solving<'a> {
     pub cache: Option<&'a Cache>,
     /// The queries that stayed undecided in this run, which are not repeated.
     pub failures: Option<&'a Failures>,
-    /// Given the ids of the obligations that are open after a solver round, returns the positions of those to drop.
-    pub triage: Option<&'a Triage<'a>>,
     /// Receives progress events.
     pub tell: Tell<'a>,
 }
 
-/// See [`Solving::triage`].
-pub type Triage<'a> = dyn Fn(Round, &[&str]) -> Vec<usize> + Sync + 'a;
+/// Given the ids of the obligations that are open after a solver round, returns the positions of those to drop.
+pub type Triage<'a> = dyn Fn(Round, &[&str]) -> Vec<usize> + 'a;
+
+/// The settings and optional services for attempting obligations.
+#[derive(Clone, Copy)]
+pub struct AttemptContext<'a> {
+    /// The solver settings.
+    pub solving: &'a Solving<'a>,
+    /// The cached results of the whole module.
+    pub memo: Option<&'a Memo>,
+    /// Decides which open queries get no larger budget.
+    pub triage: Option<&'a Triage<'a>>,
+}
+
+impl<'a> AttemptContext<'a> {
+    /// A context without a memo or triage.
+    pub fn plain(solving: &'a Solving<'a>) -> Self {
+        Self { solving, memo: None, triage: None }
+    }
+}
 
 impl<'a> Solving<'a> {
     /// One solver with the default limits, and no counterexample search, cache or progress events.
@@ -146,25 +162,33 @@ impl<'a> Solving<'a> {
             dump_smt: None,
             cache: None,
             failures: None,
-            triage: None,
             tell: &unwatched,
         }
     }
 
     /// Discharges verification conditions, and reports progress.
     pub fn discharge<J: Borrow<Job> + Sync>(&self, jobs: &[J]) -> Vec<Option<Discharged>> {
+        self.discharge_with(jobs, None)
+    }
+
+    /// The same, dropping the jobs that `triage` selects between rounds.
+    pub(crate) fn discharge_with<J: Borrow<Job> + Sync>(
+        &self,
+        jobs: &[J],
+        triage: Option<&Triage<'_>>,
+    ) -> Vec<Option<Discharged>> {
         let names: Vec<&str> = jobs.iter().map(|job| job.borrow().id.as_str()).collect();
         (self.tell)(Event::Expected(&names));
         let on_start = |job_idx: usize| (self.tell)(Event::Started(names[job_idx]));
         let on_done =
             |job_idx: usize, done: &Discharged| (self.tell)(Event::Done(names[job_idx], Done::of(done)));
         let make_backend = |worker_idx: usize| self.backends.backend(worker_idx, self.stop);
-        let triage = |round: Round, open: &[usize]| -> Vec<usize> {
+        let by_index = |round: Round, open: &[usize]| -> Vec<usize> {
             let ids: Vec<&str> = open.iter().map(|job_idx| names[*job_idx]).collect();
-            let dropped = self.triage.map(|triage| triage(round, &ids)).unwrap_or_default();
+            let dropped = triage.map(|triage| triage(round, &ids)).unwrap_or_default();
             dropped.into_iter().map(|position| open[position]).collect()
         };
-        let triage = self.triage.map(|_| &triage as &solver::discharge::Triage<'_>);
+        let triage = triage.map(|_| &by_index as &solver::discharge::Triage<'_>);
         let hooks = Hooks { on_start: &on_start, on_done: &on_done, triage };
         discharge(jobs, self.n_workers, self.limits, &make_backend, self.stop.flag(), hooks)
     }
@@ -192,10 +216,11 @@ pub fn attempt(
     decomposition: &Decomposition,
     wanted: &BTreeSet<ObligationIdx>,
     withdrawn: &Withdrawn,
-    (solving, memo): (&Solving<'_>, Option<&Memo>),
+    context: AttemptContext<'_>,
     attempts: &mut BTreeMap<ObligationIdx, Attempt>,
     times: &mut StageTimes,
 ) -> Result<()> {
+    let AttemptContext { solving, memo, .. } = context;
     let mut open: Vec<ObligationIdx> = Vec::new();
     for obligation_idx in wanted {
         if attempts.contains_key(obligation_idx) {
@@ -230,18 +255,17 @@ pub fn attempt(
         open.retain(|idx| !met.contains(idx));
         attempts.extend(met.into_iter().map(|idx| (idx, Attempt::satisfied())));
     }
-    let with = (solving, memo);
     if n_at_a_time(tree, &open) < open.len() {
         // Easy obligations in later batches should not wait for hard ones in earlier batches.
-        open = attempt_in_turn(decomposition, &open, withdrawn, (with, Look::First), attempts, times)?;
+        open = attempt_in_turn(decomposition, &open, withdrawn, context, Pass::First, attempts, times)?;
     }
-    attempt_in_turn(decomposition, &open, withdrawn, (with, Look::Last), attempts, times)?;
+    attempt_in_turn(decomposition, &open, withdrawn, context, Pass::Last, attempts, times)?;
     Ok(())
 }
 
 /// A pass over obligations that are too large to be lowered at once.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Look {
+enum Pass {
     /// The cheap stages only; obligations that they do not prove stay open.
     First,
     /// All stages.
@@ -253,7 +277,8 @@ fn attempt_in_turn(
     decomposition: &Decomposition,
     mut open: &[ObligationIdx],
     withdrawn: &Withdrawn,
-    with: ((&Solving<'_>, Option<&Memo>), Look),
+    context: AttemptContext<'_>,
+    pass: Pass,
     attempts: &mut BTreeMap<ObligationIdx, Attempt>,
     times: &mut StageTimes,
 ) -> Result<Vec<ObligationIdx>> {
@@ -261,7 +286,7 @@ fn attempt_in_turn(
     while !open.is_empty() {
         let (batch, later) = open.split_at(n_at_a_time(&decomposition.tree, open));
         open = later;
-        left.extend(attempt_batch(decomposition, batch, withdrawn, with, attempts, times)?);
+        left.extend(attempt_batch(decomposition, batch, withdrawn, context, pass, attempts, times)?);
     }
     Ok(left)
 }
@@ -283,10 +308,12 @@ fn attempt_batch(
     decomposition: &Decomposition,
     open: &[ObligationIdx],
     withdrawn: &Withdrawn,
-    ((solving, memo), look): ((&Solving<'_>, Option<&Memo>), Look),
+    context: AttemptContext<'_>,
+    pass: Pass,
     attempts: &mut BTreeMap<ObligationIdx, Attempt>,
     times: &mut StageTimes,
 ) -> Result<Vec<ObligationIdx>> {
+    let AttemptContext { solving, memo, triage } = context;
     let tree = &decomposition.tree;
     let offered = |idx: &ObligationIdx| without(tree, *idx, withdrawn);
     (solving.tell)(Event::Phase(Phase::Lower));
@@ -306,10 +333,10 @@ fn attempt_batch(
         job.theorem = job.id.split('.').next().filter(|_| is_needed).map(str::to_owned);
     }
     let is_shortened: Vec<bool> =
-        jobs.iter_mut().map(|job| look == Look::First && keep_cheap_stages(&mut job.vc)).collect();
+        jobs.iter_mut().map(|job| pass == Pass::First && keep_cheap_stages(&mut job.vc)).collect();
     let results = timed(&mut times.solve, || {
         let is_failure_final = |job_idx: usize| is_failure_final(&tree.obligations[open[job_idx]]);
-        answers(&decomposition.program.module.name, &mut jobs, &is_failure_final, solving)
+        answers(&decomposition.program.module.name, &mut jobs, &is_failure_final, solving, triage)
     });
     let mut left = Vec::new();
     for (((&obligation_idx, job), result), is_shortened) in

@@ -77,7 +77,6 @@ impl Session {
             dump_smt: self.options.dump_smt.as_deref(),
             cache: self.answers.as_ref(),
             failures: None,
-            triage: None,
             tell,
         }
     }

@@ -136,7 +136,7 @@ pub fn proved(run: &Run, solving: &Solving<'_>) -> Option<Vec<Proved>> {
 pub fn with_seed(jobs: &mut [Job], seed: u32, solving: &Solving<'_>) -> Option<Vec<Discharged>> {
     let solving = Solving { limits: Limits { seed, ..solving.limits }, ..*solving };
     // A failed trial is not cached, because a real proof may later make the same query.
-    let answered = answers("", jobs, &|_| false, &solving);
+    let answered = answers("", jobs, &|_| false, &solving, None);
     answered.into_iter().map(|answered| answered.discharged).collect()
 }
 

@@ -5,7 +5,7 @@ use std::fmt::Write as _;
 use std::path::Path;
 
 use anyhow::{Context, Result, bail};
-use engine::attempt::{self, Attempt, Finding, attempt};
+use engine::attempt::{AttemptContext, self, Attempt, Finding, attempt};
 use engine::driver::{self, Front, Proof, Run, Until};
 use engine::event::unwatched;
 use engine::exit::ExitStatus;
@@ -144,7 +144,7 @@ fn tried(
     if let Some(decomposition) = &run.front.decomposition {
         let wanted = BTreeSet::from([obligation_idx]);
         let mut times = StageTimes::default();
-        attempt(decomposition, &wanted, &proof.withdrawn, (solving, None), &mut attempts, &mut times)?;
+        attempt(decomposition, &wanted, &proof.withdrawn, AttemptContext::plain(solving), &mut attempts, &mut times)?;
     }
     attempts.remove(&obligation_idx).context("the obligation was not attempted")
 }

@@ -14,7 +14,7 @@ use solver::discharge::{Discharged, Job, NotProved, Outcome};
 use super::entry::Entry;
 use super::spot::Origin;
 use super::{Cache, Known, Mode, locked};
-use crate::attempt::Solving;
+use crate::attempt::{Solving, Triage};
 use crate::event::Done;
 
 /// The result of a job.
@@ -36,9 +36,10 @@ pub fn answers(
     jobs: &mut [Job],
     is_failure_final: &(dyn Fn(usize) -> bool + Sync),
     solving: &Solving<'_>,
+    triage: Option<&Triage<'_>>,
 ) -> Vec<Answered> {
     let Some(cache) = solving.cache else {
-        return solved(jobs, (0..jobs.len()).collect(), solving).into_iter().map(fresh).collect();
+        return solved(jobs, (0..jobs.len()).collect(), solving, triage).into_iter().map(fresh).collect();
     };
     let mut known = recall_all(cache, jobs, solving);
     if cache.mode == Mode::Enforce {
@@ -55,7 +56,7 @@ pub fn answers(
     let is_wanted = |position: &usize| known[*position].1.is_none() || doubted.contains(position);
     let wanted: Vec<usize> = (0..jobs.len()).filter(is_wanted).collect();
     let mut solved: BTreeMap<usize, Option<Discharged>> =
-        wanted.iter().copied().zip(solved(jobs, wanted.clone(), solving)).collect();
+        wanted.iter().copied().zip(solved(jobs, wanted.clone(), solving, triage)).collect();
     let keys: Vec<Key> = known.iter().map(|(key, _)| *key).collect();
     let mut all = Vec::with_capacity(jobs.len());
     for (position, (key, known)) in known.into_iter().enumerate() {
@@ -153,14 +154,14 @@ fn recall_all(cache: &Cache, jobs: &[Job], solving: &Solving<'_>) -> Vec<(Key, O
 }
 
 /// Solves the jobs at the given indices, reusing undecided results from earlier in this run.
-fn solved(jobs: &[Job], positions: Vec<usize>, solving: &Solving<'_>) -> Vec<Option<Discharged>> {
+fn solved(jobs: &[Job], positions: Vec<usize>, solving: &Solving<'_>, triage: Option<&Triage<'_>>) -> Vec<Option<Discharged>> {
     let wanted: Vec<&Job> = positions.into_iter().map(|position| &jobs[position]).collect();
-    let Some(failures) = solving.failures else { return solving.discharge(&wanted) };
+    let Some(failures) = solving.failures else { return solving.discharge_with(&wanted, triage) };
     let seed = solving.limits.seed;
     let mut answers: Vec<Option<Discharged>> = wanted.iter().map(|job| failures.recall(job, seed)).collect();
     let new: Vec<usize> = (0..wanted.len()).filter(|position| answers[*position].is_none()).collect();
     let asked: Vec<&Job> = new.iter().map(|position| wanted[*position]).collect();
-    for (position, answer) in new.into_iter().zip(solving.discharge(&asked)) {
+    for (position, answer) in new.into_iter().zip(solving.discharge_with(&asked, triage)) {
         if let Some(answer) = &answer {
             failures.remember(wanted[position], seed, answer);
         }

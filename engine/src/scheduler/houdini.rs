@@ -16,7 +16,7 @@ use vcgen::obligation::{FoundInvariants, ObligationIdx, ObligationKind, TheoremP
 use super::candidate_filter::filter_candidates;
 use super::helpers::{obligations_of, untried_helpers, used_obligations, withdraw_failed};
 use super::{ProofState, Prover, Results, Tie};
-use crate::attempt::{Finding, attempt};
+use crate::attempt::{AttemptContext, Finding, attempt};
 use crate::event::{Event, Phase};
 use crate::select::Selection;
 use crate::verdict::{Standing, TheoremVerdict};
@@ -144,7 +144,7 @@ impl Houdini<'_, '_> {
         let solving = self.prover.solving;
         while !wanted.is_empty() && !solving.stop.is_set() {
             let Results { attempts, withdrawn, .. } = known;
-            attempt(decomposition, &wanted, withdrawn, (solving, None), attempts, self.prover.times)?;
+            attempt(decomposition, &wanted, withdrawn, AttemptContext::plain(solving), attempts, self.prover.times)?;
             wanted = untried_helpers(decomposition, &Selection::default(), attempts);
             wanted.extend(withdraw_failed(decomposition, attempts, withdrawn));
         }

@@ -12,7 +12,7 @@ use vcgen::obligation::ObligationIdx;
 
 use super::alternatives::choices;
 use super::{ProofState, Prover, Results};
-use crate::attempt::{Finding, Solving, attempt};
+use crate::attempt::{AttemptContext, Finding, Solving, attempt};
 use crate::event::{Event, Phase};
 use crate::select::Selection;
 use crate::verdict::{self, Chosen, Standing, TheoremVerdict};
@@ -51,7 +51,7 @@ pub(super) fn retry(prover: &mut Prover<'_>, state: &mut ProofState, retry: Retr
     let rlimit = solving.rlimit.or(Some(retry.rlimit));
     let retrying = Solving { rlimit, depth: retry.depth, ..*solving };
     let mut proofs = BTreeMap::new();
-    attempt(decomposition, &open, &results.withdrawn, (&retrying, None), &mut proofs, prover.times)?;
+    attempt(decomposition, &open, &results.withdrawn, AttemptContext::plain(&retrying), &mut proofs, prover.times)?;
     proofs.retain(|_, attempt| matches!(attempt.finding, Finding::Proved { .. }));
     if !proofs.is_empty() {
         results.withdrawn.obligations.retain(|idx| !proofs.contains_key(idx));

@@ -4,8 +4,8 @@
 //! similar cost before the budget grows, and a query with a confirmed counterexample is not solved further.
 //! Neither are the other queries of its theorem, nor those of theorems that it blocks.
 
+use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
 use anyhow::Result;
@@ -17,7 +17,7 @@ use vcgen::obligation::{ObligationIdx, Worth};
 use super::Prover;
 use super::alternatives::{best_choice, first_choice, next_choice};
 use super::helpers::{untried_helpers, untried_termination, withdraw_failed};
-use crate::attempt::{Attempt, Solving, Withdrawn, attempt};
+use crate::attempt::{Attempt, AttemptContext, Solving, Withdrawn, attempt};
 use crate::cache::memo::Memo;
 use crate::elsewhere::{self, Others};
 use crate::evidence::Evidence;
@@ -85,10 +85,10 @@ impl<'a> Prover<'a> {
         let searches = std::mem::take(&mut results.searches);
         let triage = Triage {
             refuter: self.refuter(module, decomposition),
-            state: Mutex::new(TriageState { searches, ..TriageState::default() }),
+            state: RefCell::new(TriageState { searches, ..TriageState::default() }),
         };
         let drop_jobs = |round: Round, ids: &[&str]| triage.jobs_to_drop(round, ids);
-        let solving = Solving { triage: triage.refuter.is_some().then_some(&drop_jobs), ..*self.solving };
+        let context = AttemptContext { solving: self.solving, memo, triage: Some(&drop_jobs) };
         let Results { attempts, withdrawn, others, unproved_imports, choice, verdicts, .. } = &mut results;
         *choice = first_choice(decomposition, selection);
         let mut wanted: BTreeSet<ObligationIdx> = verdict::selected_vacuity(decomposition, selection)
@@ -100,14 +100,14 @@ impl<'a> Prover<'a> {
                 wanted.extend(verdict::selected(decomposition, selection, theorem_idx, chosen));
             }
             wanted.extend(untried_termination(decomposition, selection, &wanted, attempts));
-            attempt(decomposition, &wanted, withdrawn, (&solving, memo), attempts, self.times)?;
+            attempt(decomposition, &wanted, withdrawn, context, attempts, self.times)?;
             timed(&mut self.times.others, || {
                 elsewhere::prove(self.front, decomposition, attempts, self.solving, others)
             })?;
             *unproved_imports = elsewhere::unproved(&decomposition.program.module, others);
             *verdicts =
                 verdict::judge(decomposition, selection, attempts, &Evidence::new(), (choice, unproved_imports));
-            if solving.stop.is_set() {
+            if self.solving.stop.is_set() {
                 break;
             }
             wanted = untried_helpers(decomposition, selection, attempts);
@@ -120,7 +120,7 @@ impl<'a> Prover<'a> {
             }
         }
         *choice = best_choice(decomposition, selection, attempts, verdicts, choice.clone());
-        let state = triage.state.into_inner().unwrap_or_else(PoisonError::into_inner);
+        let state = triage.state.into_inner();
         self.times.solve = self.times.solve.saturating_sub(state.time);
         self.times.search += state.time;
         results.searches = state.searches;
@@ -132,7 +132,7 @@ impl<'a> Prover<'a> {
 /// Decides between solver rounds which queries get no larger budget.
 struct Triage<'a> {
     refuter: Option<Refuter<'a>>,
-    state: Mutex<TriageState>,
+    state: RefCell<TriageState>,
 }
 
 #[derive(Default)]
@@ -148,7 +148,7 @@ impl Triage<'_> {
     /// Searches for counterexamples to open queries. Returns the positions of the queries to drop.
     fn jobs_to_drop(&self, round: Round, ids: &[&str]) -> Vec<usize> {
         let Some(refuter) = &self.refuter else { return Vec::new() };
-        let state = &mut *self.state.lock().unwrap_or_else(PoisonError::into_inner);
+        let state = &mut *self.state.borrow_mut();
         let all = &refuter.decomposition.tree.obligations;
         let by_id: BTreeMap<&str, ObligationIdx> = all.iter_enumerated().map(|(idx, it)| (&*it.id, idx)).collect();
         let open: Vec<ObligationIdx> = ids.iter().map(|id| by_id[id]).collect();
@@ -162,7 +162,7 @@ impl Triage<'_> {
         let mut searched = open.clone();
         searched.retain(|idx| !is_hopeless(&state.hopeless, *idx));
         timed(&mut state.time, || refuter.refute_suspects(&mut state.searches, &searched, effort));
-        self.mark_refuted(refuter, state);
+        Self::mark_refuted(refuter, state);
         let mut dropped = Vec::new();
         for (position, idx) in open.into_iter().enumerate() {
             if state.searches.is_refuted(&all[idx]) || is_hopeless(&state.hopeless, idx) {
@@ -175,7 +175,7 @@ impl Triage<'_> {
     }
 
     /// Marks the theorems whose last alternative has a refuted obligation with no fallback.
-    fn mark_refuted(&self, refuter: &Refuter<'_>, state: &mut TriageState) {
+    fn mark_refuted(refuter: &Refuter<'_>, state: &mut TriageState) {
         let tree = &refuter.decomposition.tree;
         let is_decisive = |idx: ObligationIdx| {
             tree.obligations[idx].worth == Worth::Decisive && state.searches.is_refuted(&tree.obligations[idx])
@@ -190,7 +190,7 @@ impl Triage<'_> {
     /// Marks the theorems that a refuted one blocks, so that their fallbacks get small budgets only.
     fn mark_blocked(&self, verdicts: &Verdicts) {
         let Some(refuter) = self.refuter.as_ref().filter(|it| !it.is_exhaustive) else { return };
-        let state = &mut *self.state.lock().unwrap_or_else(PoisonError::into_inner);
+        let state = &mut *self.state.borrow_mut();
         let tree = &refuter.decomposition.tree;
         for (plan, verdict) in tree.theorems.iter().zip(&verdicts.theorems) {
             let Standing::Blocked { on } = &verdict.standing else { continue };
@@ -198,7 +198,7 @@ impl Triage<'_> {
             let mut failed: Vec<ObligationIdx> = blockers.flat_map(|(_, it)| it.needed.iter().copied()).collect();
             failed.retain(|idx| verdicts.obligations.get(idx).is_some_and(has_failed));
             refuter.refute_suspects(&mut state.searches, &failed, Effort::Brief);
-            self.mark_refuted(refuter, state);
+            Self::mark_refuted(refuter, state);
             if on.iter().any(|name| state.hopeless.contains(name)) {
                 state.hopeless.insert(plan.name.clone());
             }

@@ -85,7 +85,7 @@ pub fn holds(program: &Program, obligation: &Obligation, solving: &Solving<'_>) 
 pub(super) fn holds_cached(program: &Program, obligation: &Obligation, solving: &Solving<'_>) -> bool {
     let mut jobs = [Job::new(&obligation.id, condition(program, obligation, solving.rlimit))];
     let solving = Solving { n_workers: 1, tell: &unwatched, ..*solving };
-    let results = answers(&program.module.name, &mut jobs, &|_| true, &solving).into_iter();
+    let results = answers(&program.module.name, &mut jobs, &|_| true, &solving, None).into_iter();
     results.filter_map(|it| it.discharged).any(|it| matches!(it.outcome, Outcome::Proved { .. }))
 }
 

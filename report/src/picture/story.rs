@@ -193,7 +193,7 @@ fn lines(sources: &SourceMap, span: Span) -> Vec<Line> {
 }
 
 fn counterexample(told: Told) -> Counterexample {
-    let Told { instance, before, action, changed, image, why, known, reach, behaviour, itf: _, is_open } =
+    let Told { instance, before, action, changed, image, why, known, reach, behaviour, violation: _, itf: _, is_open } =
         told;
     let reading = |Reading { variable, value, matters }: Reading| (variable, value, matters);
     Counterexample {

@@ -46,7 +46,7 @@ pub struct Hooks<'a> {
 }
 
 /// See [`Hooks::triage`].
-pub type Triage<'a> = dyn Fn(Round, &[usize]) -> Vec<usize> + Sync + 'a;
+pub type Triage<'a> = dyn Fn(Round, &[usize]) -> Vec<usize> + 'a;
 
 impl Hooks<'_> {
     /// No callbacks.
@@ -80,7 +80,8 @@ struct Rounds<'a, J> {
     limits: Limits,
     make_backend: &'a (dyn Fn(usize) -> Box<dyn Backend + Send> + Sync),
     stop: &'a AtomicBool,
-    hooks: Hooks<'a>,
+    on_start: &'a (dyn Fn(usize) + Sync),
+    on_done: &'a (dyn Fn(usize, &Discharged) + Sync),
     has_started: Vec<AtomicBool>,
 }
 
@@ -99,13 +100,14 @@ pub fn discharge<J: Borrow<Job> + Sync>(
     let states = jobs.iter().map(|_| Mutex::new(State::Waiting)).collect();
     let backends = (0..n_workers.clamp(1, jobs.len().max(1))).map(|_| Mutex::new(None)).collect();
     let has_started = jobs.iter().map(|_| AtomicBool::new(false)).collect();
-    let rounds = Rounds { jobs, states, backends, limits, make_backend, stop, hooks, has_started };
+    let Hooks { on_start, on_done, triage } = hooks;
+    let rounds = Rounds { jobs, states, backends, limits, make_backend, stop, on_start, on_done, has_started };
     let all: Vec<usize> = (0..jobs.len()).collect();
-    let mut open = rounds.run_and_triage(&all, Round::Cheap);
+    let mut open = rounds.run_and_triage(&all, Round::Cheap, triage);
     let mut n_at_a_time = FIRST_BATCH_SIZE;
     while !open.is_empty() && !stop.load(Ordering::Relaxed) {
         let (now, later) = rounds.next_batch(&open, n_at_a_time);
-        let hard = rounds.run_and_triage(&now, Round::Moderate);
+        let hard = rounds.run_and_triage(&now, Round::Moderate, triage);
         rounds.run(&hard, Slice { largest: u32::MAX, is_probing: false, shallow: None });
         open = later;
         let hopeless = rounds.hopeless(&now);
@@ -160,13 +162,13 @@ impl<J: Borrow<Job> + Sync> Rounds<'_, J> {
     }
 
     /// Runs a round and lets the caller drop jobs. Returns the jobs that are still open.
-    fn run_and_triage(&self, wanted: &[usize], round: Round) -> Vec<usize> {
+    fn run_and_triage(&self, wanted: &[usize], round: Round, triage: Option<&Triage<'_>>) -> Vec<usize> {
         let slice = match round {
             Round::Cheap => Slice { largest: CHEAP, is_probing: true, shallow: Some(CHEAP) },
             Round::Moderate => Slice { largest: MODERATE, is_probing: false, shallow: Some(SHALLOW) },
         };
         let mut open = self.run(wanted, slice);
-        if let Some(triage) = self.hooks.triage
+        if let Some(triage) = triage
             && !open.is_empty()
             && !self.stop.load(Ordering::Relaxed)
         {
@@ -178,7 +180,7 @@ impl<J: Borrow<Job> + Sync> Rounds<'_, J> {
 
     fn announce_start(&self, job_idx: usize) {
         if !self.has_started[job_idx].swap(true, Ordering::Relaxed) {
-            (self.hooks.on_start)(job_idx);
+            (self.on_start)(job_idx);
         }
     }
 
@@ -195,7 +197,7 @@ impl<J: Borrow<Job> + Sync> Rounds<'_, J> {
             so_far.outcome = Outcome::NotProved(NotProved::Unknown(UnknownReason::Incomplete(reason.to_owned())));
         }
         self.announce_start(job_idx);
-        (self.hooks.on_done)(job_idx, &so_far);
+        (self.on_done)(job_idx, &so_far);
         *state = State::Done(so_far);
         true
     }
@@ -257,7 +259,7 @@ impl<J: Borrow<Job> + Sync> Rounds<'_, J> {
         });
         if let State::Done(done) = &*state {
             self.announce_start(job_idx);
-            (self.hooks.on_done)(job_idx, done);
+            (self.on_done)(job_idx, done);
         }
     }
 }
