@@ -1,5 +1,5 @@
 ---- MODULE alternating_bit ----
-\* Alternating bits, one message and one acknowledgement on their way at most.
+\* Alternating bit protocol, with at most one message and one acknowledgment in transit.
 EXTENDS Integers
 CONSTANTS Data
 VARIABLES sbit, rbit, chan, ack, sent, got

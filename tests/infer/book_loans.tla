@@ -1,6 +1,6 @@
 ---- MODULE book_loans ----
 \* A book is at one branch of the library or in the van, and is lent to one reader at a time.
-\* As one writes it for a model checker: nothing says that nobody is no reader.
+\* Written as for a model checker: no assumption keeps the "nobody" value out of the readers.
 EXTENDS TLC
 CONSTANTS Branch, Book, Reader, Nobody
 VARIABLES shelf, loan, van

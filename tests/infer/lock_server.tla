@@ -1,5 +1,5 @@
 ---- MODULE lock_server ----
-\* A lock service: clients ask, one grant is on its way at a time.
+\* A lock service: clients send requests, and one grant is in transit at a time.
 CONSTANT Client
 VARIABLES held, msgs, holds
 vars == <<held, msgs, holds>>

@@ -1,5 +1,5 @@
 ---- MODULE one_term ----
-\* Votes in one term; who has a quorum leads.
+\* Voting in a single term; a node with a quorum becomes the leader.
 CONSTANTS Server, Quorum
 ASSUME Q == \A P, R \in Quorum : P \cap R # {}
 ASSUME S == Quorum \subseteq SUBSET Server

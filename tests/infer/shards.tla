@@ -1,5 +1,5 @@
 ---- MODULE shards ----
-\* Sharded key-value store: each key has one owner, or is on its way.
+\* Sharded key-value store: each key has one owner, or is in transit.
 CONSTANTS Node, Key, Value
 VARIABLES table, owner, transfer
 vars == <<table, owner, transfer>>

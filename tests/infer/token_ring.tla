@@ -1,5 +1,5 @@
 ---- MODULE token_ring ----
-\* A token that goes around; who has it may work.
+\* A token ring: the node that holds the token may work.
 EXTENDS Naturals
 CONSTANT N
 ASSUME N > 0

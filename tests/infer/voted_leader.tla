@@ -1,5 +1,5 @@
 ---- MODULE voted_leader ----
-\* A leader is voted for and decides; after a protocol that is written in effectively propositional logic.
+\* A leader is elected and decides; after a protocol written in effectively propositional logic.
 CONSTANTS Node, Quorum, Value
 ASSUME \A P, R \in Quorum : \E n \in Node : n \in P /\ n \in R
 ASSUME Quorum \subseteq SUBSET Node
