@@ -14,17 +14,17 @@ fn main() {
     println!("cargo::rerun-if-changed=build.rs");
     println!("cargo::rerun-if-changed=build");
     find_z3::main();
-    match stages() {
+    match hash_stages() {
         Ok(hash) => println!("cargo::rustc-env=PAXPROVE_STAGES={hash}"),
         Err(error) => println!("cannot read the sources of the pipeline stages: {error}"),
     }
 }
 
 /// Hashes the sources of all stages, so that a cached module result is used only by the same program.
-fn stages() -> io::Result<String> {
+fn hash_stages() -> io::Result<String> {
     let mut files = Vec::new();
     for path in STAGES {
-        collect(Path::new(path), &mut files)?;
+        collect_files(Path::new(path), &mut files)?;
     }
     files.sort();
     let mut hasher = blake3::Hasher::new();
@@ -40,7 +40,7 @@ fn stages() -> io::Result<String> {
 
 /// Collects the files under `path`. Tests and benchmarks are skipped, so that changing them does not rebuild
 /// this crate.
-fn collect(path: &Path, files: &mut Vec<PathBuf>) -> io::Result<()> {
+fn collect_files(path: &Path, files: &mut Vec<PathBuf>) -> io::Result<()> {
     if !path.is_dir() {
         println!("cargo::rerun-if-changed={}", path.display());
         files.push(path.to_owned());
@@ -50,7 +50,7 @@ fn collect(path: &Path, files: &mut Vec<PathBuf>) -> io::Result<()> {
         let path = entry?.path();
         let is_left_out = path.file_name().is_some_and(|name| name == "tests" || name == "benches");
         if !is_left_out {
-            collect(&path, files)?;
+            collect_files(&path, files)?;
         }
     }
     Ok(())

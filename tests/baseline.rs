@@ -13,37 +13,39 @@ use engine::solvers::Backends;
 use engine::stop::Stop;
 use solver::backend::{Backend, Check, Limits, SolverError};
 use solver::discharge::Job;
-use studies::baseline::compare::{Comparison, Finding, Kind, Level, Thresholds, compare, wanted};
+use studies::baseline::compare::{
+    Comparison, Finding, Kind, Level, Thresholds, compare, ids_needing_medians,
+};
 use studies::baseline::{Baseline, add_medians, file, observe};
-use tests::edits::{KINDS, Kind as Edit, edited};
-use tests::{here, read, rendered, root, specs, text, z3};
+use tests::edits::{KINDS, Kind as Edit, apply_random_edit};
+use tests::{local_solving, read, read_file, render_run, root, specs, z3};
 use vcgen::vc::{Stage, Vc};
 
 /// Solver settings with the given backends and an optional cache.
 fn solving<'a>(cache: Option<&'a Cache>, backends: &'a dyn Backends, stop: &'a Stop) -> Solving<'a> {
-    Solving { cache, backends, ..here(stop) }
+    Solving { cache, backends, ..local_solving(stop) }
 }
 
-fn observed(name: &str, text: &str, solving: &Solving<'_>) -> (Run, Baseline, BTreeMap<String, Job>) {
+fn observe_module(name: &str, text: &str, solving: &Solving<'_>) -> (Run, Baseline, BTreeMap<String, Job>) {
     let front = read(&format!("{name}.pax"), text, &[root().join("specs")]);
     let run = driver::prove(front, &Selection::default(), solving).expect("no I/O errors");
-    let (baseline, jobs) = observe(&run, solving).unwrap_or_else(|| panic!("{name}: {}", rendered(&run)));
+    let (baseline, jobs) = observe(&run, solving).unwrap_or_else(|| panic!("{name}: {}", render_run(&run)));
     (run, baseline, jobs)
 }
 
 /// Records the baseline of a module, which must be proved.
-fn recorded(name: &str, text: &str, solving: &Solving<'_>) -> Baseline {
-    let (run, mut baseline, jobs) = observed(name, text, solving);
-    assert_eq!(exit(&run), ExitStatus::Proved, "{name}: {}", rendered(&run));
+fn record_baseline(name: &str, text: &str, solving: &Solving<'_>) -> Baseline {
+    let (run, mut baseline, jobs) = observe_module(name, text, solving);
+    assert_eq!(exit(&run), ExitStatus::Proved, "{name}: {}", render_run(&run));
     let all: Vec<String> = jobs.keys().cloned().collect();
     assert!(add_medians(&mut baseline, &all, &jobs, solving), "the run is not interrupted");
     baseline
 }
 
 /// Compares a module with a baseline and returns the exit status and the comparison.
-fn checked(old: &Baseline, name: &str, text: &str, solving: &Solving<'_>) -> (ExitStatus, Comparison) {
-    let (run, mut new, jobs) = observed(name, text, solving);
-    let wanted = wanted(old, &new);
+fn check_against(old: &Baseline, name: &str, text: &str, solving: &Solving<'_>) -> (ExitStatus, Comparison) {
+    let (run, mut new, jobs) = observe_module(name, text, solving);
+    let wanted = ids_needing_medians(old, &new);
     assert!(add_medians(&mut new, &wanted, &jobs, solving), "the run is not interrupted");
     let comparison = compare(old, &new, &Thresholds::default());
     (exit(&run).and(comparison.exit()), comparison)
@@ -57,7 +59,7 @@ fn errors(comparison: &Comparison, kind: Kind) -> Vec<&str> {
 }
 
 /// Applies textual replacements to a module and compares the result with the original's baseline.
-fn after(name: &str, source: &str, changes: &[(&str, &str)]) -> (ExitStatus, Comparison) {
+fn check_after_changes(name: &str, source: &str, changes: &[(&str, &str)]) -> (ExitStatus, Comparison) {
     let stop = Stop::default();
     let solving = solving(None, &|_: usize| z3(), &stop);
     let mut after = source.to_owned();
@@ -66,7 +68,7 @@ fn after(name: &str, source: &str, changes: &[(&str, &str)]) -> (ExitStatus, Com
         assert_ne!(other, after, "{from} occurs");
         after = other;
     }
-    checked(&recorded(name, source, &solving), name, &after, &solving)
+    check_against(&record_baseline(name, source, &solving), name, &after, &solving)
 }
 
 /// A backend that inflates the cost of each query by more than it varies between processors.
@@ -80,15 +82,15 @@ impl Backend for Costlier {
 }
 
 #[test]
-fn the_same_text_costs_the_same() {
-    let source = text(&root().join("tests/mutants/Lock.pax"));
+fn unchanged_source_has_unchanged_cost() {
+    let source = read_file(&root().join("tests/mutants/Lock.pax"));
     let stop = Stop::default();
-    let old = recorded("Lock", &source, &solving(None, &|_: usize| z3(), &stop));
-    let (status, same) = checked(&old, "Lock", &source, &solving(None, &|_: usize| z3(), &stop));
+    let old = record_baseline("Lock", &source, &solving(None, &|_: usize| z3(), &stop));
+    let (status, same) = check_against(&old, "Lock", &source, &solving(None, &|_: usize| z3(), &stop));
     assert_eq!((status, same.findings, same.n_changed), (ExitStatus::Proved, Vec::new(), 0));
     assert!(same.n_same > 0);
     let costlier = |_: usize| -> Box<dyn Backend + Send> { Box::new(Costlier(z3())) };
-    let (status, other) = checked(&old, "Lock", &source, &solving(None, &costlier, &stop));
+    let (status, other) = check_against(&old, "Lock", &source, &solving(None, &costlier, &stop));
     assert_eq!(status, ExitStatus::Regressed);
     assert_eq!(errors(&other, Kind::Inconsistent).len(), same.n_same, "{:?}", other.findings);
 }
@@ -117,8 +119,8 @@ ASSUME Six == \\A u, v, w, x, y, z \\in Node :
 ";
     let stop = Stop::default();
     let solving = solving(None, &|_: usize| z3(), &stop);
-    let old = recorded("Chain", &chain(""), &solving);
-    let (status, comparison) = checked(&old, "Chain", &chain(more), &solving);
+    let old = record_baseline("Chain", &chain(""), &solving);
+    let (status, comparison) = check_against(&old, "Chain", &chain(more), &solving);
     assert_eq!(status, ExitStatus::Regressed, "{comparison:?}");
     assert_eq!(errors(&comparison, Kind::Costlier), ["Long.Link"], "{comparison:?}");
     assert_eq!(errors(&comparison, Kind::Total), [""], "{comparison:?}");
@@ -126,27 +128,28 @@ ASSUME Six == \\A u, v, w, x, y, z \\in Node :
     assert!(comparison.changes[0].ratio > 5.0, "{comparison:?}");
     // A decrease in cost is reported but is not a regression.
     let (status, comparison) =
-        checked(&recorded("Chain", &chain(more), &solving), "Chain", &chain(""), &solving);
+        check_against(&record_baseline("Chain", &chain(more), &solving), "Chain", &chain(""), &solving);
     assert_eq!(status, ExitStatus::Proved, "{comparison:?}");
     assert!(comparison.changes.iter().all(|change| change.ratio < 1.0), "{comparison:?}");
 }
 
 #[test]
-fn what_is_not_claimed_any_more_is_told() {
-    let lock = text(&root().join("tests/mutants/Lock.pax"));
+fn removed_obligations_are_reported() {
+    let lock = read_file(&root().join("tests/mutants/Lock.pax"));
     // Removing the first conjunct renumbers the others.
-    let (status, comparison) = after("Lock", &lock, &[("  /\\ owner \\in Clients \\cup {Nobody}\n", "")]);
+    let (status, comparison) =
+        check_after_changes("Lock", &lock, &[("  /\\ owner \\in Clients \\cup {Nobody}\n", "")]);
     assert_eq!(status, ExitStatus::Regressed, "{comparison:?}");
     let gone =
         ["init", "step.Give", "step.Take", "step.stutter"].map(|path| format!("Invariance.{path}.Inv.1"));
     assert_eq!(errors(&comparison, Kind::Gone), gone, "{comparison:?}");
     // Removing an action.
-    let (status, comparison) = after("Lock", &lock, &[("Take(c) \\/ Give(c)", "Take(c)")]);
+    let (status, comparison) = check_after_changes("Lock", &lock, &[("Take(c) \\/ Give(c)", "Take(c)")]);
     assert_eq!(status, ExitStatus::Regressed, "{comparison:?}");
     assert!(errors(&comparison, Kind::Gone).contains(&"Invariance.step.Give"), "{comparison:?}");
     // Removing a theorem.
     let different = &lock[lock.find("THEOREM Different").unwrap()..lock.find("====").unwrap()];
-    let (status, comparison) = after("Lock", &lock, &[(different, "")]);
+    let (status, comparison) = check_after_changes("Lock", &lock, &[(different, "")]);
     assert_eq!(status, ExitStatus::Regressed, "{comparison:?}");
     assert_eq!(errors(&comparison, Kind::Gone), ["Different"], "{comparison:?}");
 }
@@ -168,9 +171,9 @@ THEOREM Invariance == Spec => []Inv
 ";
 
 #[test]
-fn the_last_of_two_conjuncts_is_missed_though_the_first_has_no_number_then() {
+fn removing_one_of_two_conjuncts_is_reported_despite_renumbering() {
     for (gone, conjunct) in [("  /\\ up >= 0\n", "Inv.1"), ("  /\\ down =< up\n", "Inv.2")] {
-        let (status, comparison) = after("Counter", COUNTER, &[(gone, "")]);
+        let (status, comparison) = check_after_changes("Counter", COUNTER, &[(gone, "")]);
         assert_eq!(status, ExitStatus::Regressed, "{comparison:?}");
         let paths = ["init", "step.Lower", "step.Raise", "step.stutter"];
         let expected: Vec<String> =
@@ -180,7 +183,7 @@ fn the_last_of_two_conjuncts_is_missed_though_the_first_has_no_number_then() {
 }
 
 #[test]
-fn what_is_new_or_split_in_another_way_is_no_regression() {
+fn added_or_regrouped_obligations_are_not_regressions() {
     let cases: [&[(&str, &str)]; 7] = [
         // The conjuncts in another order.
         &[("  /\\ up >= 0\n", ""), ("  /\\ down =< up\n", "  /\\ down =< up\n  /\\ up >= 0\n")],
@@ -200,14 +203,15 @@ fn what_is_new_or_split_in_another_way_is_no_regression() {
         &[("Next == Raise", "Rest == UNCHANGED <<up, down>>\nNext == Rest \\/ Raise")],
     ];
     for changes in cases {
-        let (status, comparison) = after("Counter", COUNTER, changes);
+        let (status, comparison) = check_after_changes("Counter", COUNTER, changes);
         assert_eq!(status, ExitStatus::Proved, "{changes:?}: {comparison:?}");
     }
 }
 
 #[test]
-fn a_proof_that_fails_is_worse_than_a_regression() {
-    let (status, _) = after("Counter", COUNTER, &[("down < up /\\ ", ""), ("  /\\ up >= 0\n", "")]);
+fn not_proved_takes_precedence_over_a_regression() {
+    let (status, _) =
+        check_after_changes("Counter", COUNTER, &[("down < up /\\ ", ""), ("  /\\ up >= 0\n", "")]);
     assert_eq!(status, ExitStatus::Undecided);
 }
 
@@ -215,24 +219,24 @@ fn a_proof_that_fails_is_worse_than_a_regression() {
 fn costs_of_another_solver_are_not_compared() {
     let stop = Stop::default();
     let solving = solving(None, &|_: usize| z3(), &stop);
-    let own = recorded("Chain", &chain(""), &solving);
-    let other = Baseline { solver: "Z3 0.0 (own)".to_owned(), ..own };
-    let (status, comparison) = checked(&other, "Chain", &chain(""), &solving);
+    let baseline = record_baseline("Chain", &chain(""), &solving);
+    let other = Baseline { solver: "Z3 0.0 (own)".to_owned(), ..baseline };
+    let (status, comparison) = check_against(&other, "Chain", &chain(""), &solving);
     assert_eq!((status, comparison.total), (ExitStatus::Proved, None), "{comparison:?}");
     assert_eq!(comparison.changes, []);
     let kinds: Vec<Kind> = comparison.findings.iter().map(|finding| finding.kind).collect();
     assert_eq!(kinds, [Kind::Solver]);
     // Removed obligations are reported regardless of the solver.
     let less = chain("").replace("LEMMA Short", "Short").replace("Short == ", "Short == TRUE \\/ ");
-    let (status, comparison) = checked(&other, "Chain", &less, &solving);
+    let (status, comparison) = check_against(&other, "Chain", &less, &solving);
     assert_eq!(status, ExitStatus::Regressed, "{comparison:?}");
     assert_eq!(errors(&comparison, Kind::Gone), ["Short"]);
 }
 
 #[test]
-fn baselines_of_all_specs_are_there_and_are_written_as_they_are_read() {
+fn every_spec_has_a_baseline_that_round_trips() {
     for (name, path) in specs() {
-        let written = text(&file::usual_path(&path));
+        let written = read_file(&file::default_path(&path));
         let read = file::parse(&written).unwrap_or_else(|problem| panic!("{name}: {problem}"));
         assert_eq!(file::print(&read), written, "{name}");
     }
@@ -240,7 +244,7 @@ fn baselines_of_all_specs_are_there_and_are_written_as_they_are_read() {
 
 /// Statistics of the comparisons after meaning-preserving edits.
 #[derive(Default)]
-struct Tally {
+struct EditStats {
     n_edits: usize,
     n_same: usize,
     n_changed: usize,
@@ -251,25 +255,25 @@ struct Tally {
 }
 
 /// Checks `n_edits` meaning-preserving edits of these specs, cycling through the kinds of edit.
-fn harmless(specs: &[&str], n_edits: usize) -> Tally {
+fn check_harmless_edits(specs: &[&str], n_edits: usize) -> EditStats {
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("baseline");
     let cache = Cache::new(Mode::Rw, &folder).without_hints();
     let stop = Stop::default();
     let solving = solving(Some(&cache), &|_: usize| z3(), &stop);
     let texts: Vec<String> =
-        specs.iter().map(|name| text(&root().join(format!("specs/{name}.pax")))).collect();
+        specs.iter().map(|name| read_file(&root().join(format!("specs/{name}.pax")))).collect();
     let mut baselines: Vec<Option<Baseline>> = vec![None; specs.len()];
-    let mut tally = Tally::default();
+    let mut tally = EditStats::default();
     let mut number = 0;
     while tally.n_edits < n_edits {
         // Covers every pair of spec and kind, even if the two counts share a factor.
         let (spec, kind) = (number % specs.len(), KINDS[number / specs.len() % KINDS.len()]);
         let (name, source) = (specs[spec], &texts[spec]);
-        let changed = edited(source, kind, number as u64);
+        let changed = apply_random_edit(source, kind, number as u64);
         number += 1;
         let Some(changed) = changed else { continue };
-        let baseline = baselines[spec].get_or_insert_with(|| recorded(name, source, &solving));
-        let (status, comparison) = checked(baseline, name, &changed, &solving);
+        let baseline = baselines[spec].get_or_insert_with(|| record_baseline(name, source, &solving));
+        let (status, comparison) = check_against(baseline, name, &changed, &solving);
         tally.n_edits += 1;
         tally.n_same += comparison.n_same;
         tally.n_changed += comparison.n_changed;
@@ -283,7 +287,7 @@ fn harmless(specs: &[&str], n_edits: usize) -> Tally {
         }
         let is_only_layout = !matches!(kind, Edit::Conjuncts);
         if status != ExitStatus::Proved || (is_only_layout && comparison.n_changed > 0) {
-            let told: Vec<String> = comparison
+            let details: Vec<String> = comparison
                 .findings
                 .iter()
                 .filter(|finding| finding.level != Level::Note)
@@ -293,11 +297,11 @@ fn harmless(specs: &[&str], n_edits: usize) -> Tally {
                 "{name}, {kind:?}, number {}: {status:?}, {} changed: {}",
                 number - 1,
                 comparison.n_changed,
-                told.join("; ")
+                details.join("; ")
             ));
         }
     }
-    cache.tidy_up();
+    cache.finish_run();
     tally
 }
 
@@ -306,7 +310,7 @@ fn edits_that_change_nothing_raise_no_alarm() {
     let wanted = std::env::var("PAXPROVE_EDITS").ok().map(|n| n.parse::<usize>().expect("a number"));
     let all = ["paxos", "multipaxos", "multipaxos_preemption", "voting", "lamport_paxos", "consensus"];
     let (specs, n_edits) = wanted.map_or((&["paxos", "voting"][..], 20), |n_edits| (&all[..], n_edits));
-    let tally = harmless(specs, n_edits);
+    let tally = check_harmless_edits(specs, n_edits);
     println!(
         "{} edits: {} queries unchanged, {} changed; {} warnings; worst ratio {:.2}, of totals {:.2}",
         tally.n_edits, tally.n_same, tally.n_changed, tally.n_warnings, tally.worst, tally.worst_total

@@ -8,7 +8,7 @@ use engine::driver::Run;
 use report::html;
 use serde_json::{Value, json};
 use tests::browser::Browser;
-use tests::{Setup, prove, read, request, root, text};
+use tests::{Setup, prove, read, read_file, request, root};
 
 const DESKTOP: (u32, u32) = (1280, 900);
 const PHONE: (u32, u32) = (360, 780);
@@ -21,12 +21,12 @@ fn folder() -> PathBuf {
 
 fn run(path: &str) -> Run {
     let search = Setup { search: Some(Duration::from_secs(2)), ..Setup::default() };
-    let front = read(path, &text(&root().join(path)), &[root().join("specs")]);
+    let front = read(path, &read_file(&root().join(path)), &[root().join("specs")]);
     prove(front, &search)
 }
 
 /// Writes the report for these runs and returns its path and the anchors of the attempted obligations.
-fn page(name: &str, runs: &[Run]) -> (PathBuf, Vec<String>) {
+fn write_page(name: &str, runs: &[Run]) -> (PathBuf, Vec<String>) {
     let file = folder().join(format!("{name}.html"));
     let text = html::render(runs, &request()).expect("a page");
     std::fs::write(&file, text).expect("a file");
@@ -41,16 +41,18 @@ fn page(name: &str, runs: &[Run]) -> (PathBuf, Vec<String>) {
 }
 
 #[test]
-fn every_obligation_can_be_reached_and_nobody_is_asked_for_anything() {
+fn every_obligation_has_an_anchor_and_no_requests_are_made() {
     let Some(mut browser) = Browser::find("anchors", &folder()) else { return };
     let hostile = run("tests/picture/Hostile.pax");
     let both = [run("specs/voting.pax"), run("specs/broken/refinement_node_decides_twice.pax")];
-    for (file, ids) in
-        [page("hostile", &[hostile]), page("both", &both), page("paxos", &[run("specs/paxos.pax")])]
-    {
+    for (file, ids) in [
+        write_page("hostile", &[hostile]),
+        write_page("both", &both),
+        write_page("paxos", &[run("specs/paxos.pax")]),
+    ] {
         browser.load(&file, DESKTOP, false);
         assert!(ids.len() > 10);
-        let lost = browser.ask(&format!(
+        let lost = browser.evaluate(&format!(
             "(async () => {{
                const lost = [];
                for (const id of {}) {{
@@ -71,7 +73,7 @@ fn every_obligation_can_be_reached_and_nobody_is_asked_for_anything() {
         ));
         assert_eq!(lost, json!([]), "{}", file.display());
         // Collapsed sections are filled in when they are opened.
-        let others = browser.ask(
+        let others = browser.evaluate(
             "(async () => {
                const all = Array.from(document.querySelectorAll('.o .others'));
                for (const it of all) it.open = true;
@@ -80,41 +82,41 @@ fn every_obligation_can_be_reached_and_nobody_is_asked_for_anything() {
              })()",
         );
         assert_eq!(others, json!(0));
-        assert_eq!(browser.misdeeds(), Vec::<String>::new(), "{}", file.display());
-        assert_eq!(browser.ask("document.querySelectorAll('img, iframe, script').length"), json!(1));
+        assert_eq!(browser.take_errors(), Vec::<String>::new(), "{}", file.display());
+        assert_eq!(browser.evaluate("document.querySelectorAll('img, iframe, script').length"), json!(1));
     }
 }
 
 #[test]
 fn everything_can_be_done_by_keyboard() {
     let Some(mut browser) = Browser::find("keyboard", &folder()) else { return };
-    let (file, ids) = page("keys", &[run("specs/voting.pax")]);
+    let (file, ids) = write_page("keys", &[run("specs/voting.pax")]);
     browser.load(&file, DESKTOP, false);
     let active = "document.activeElement.id || document.activeElement.textContent";
 
     browser.press("/");
-    assert_eq!(browser.ask(active), json!("filter"));
+    assert_eq!(browser.evaluate(active), json!("filter"));
     for key in ["i", "n", "i", "t"] {
         browser.press(key);
     }
     browser.press("Enter");
     let n = ids.iter().filter(|id| id.to_lowercase().contains("init")).count();
     assert_eq!(
-        browser.ask("document.querySelector('#found').textContent"),
+        browser.evaluate("document.querySelector('#found').textContent"),
         json!(format!("{n} of {} obligations", ids.len()))
     );
-    assert_eq!(browser.ask("document.querySelectorAll('.o:not([hidden])').length"), json!(n));
-    assert_eq!(browser.ask("document.activeElement.closest('.o').checkVisibility()"), json!(true));
+    assert_eq!(browser.evaluate("document.querySelectorAll('.o:not([hidden])').length"), json!(n));
+    assert_eq!(browser.evaluate("document.activeElement.closest('.o').checkVisibility()"), json!(true));
     browser.press("/");
     browser.press("Escape");
-    assert_eq!(browser.ask("document.querySelectorAll('.o[hidden]').length"), json!(0));
+    assert_eq!(browser.evaluate("document.querySelectorAll('.o[hidden]').length"), json!(0));
 
     // The matrix is a single tab stop, and the arrow keys move within it.
     let stops = "Array.from(document.querySelectorAll('[role=grid]')).map((it) => it.querySelectorAll('td a[tabindex=\"0\"]').length)";
     let is_one =
         |stops: &Value| stops.as_array().is_some_and(|all| !all.is_empty() && all.iter().all(|n| *n == 1));
-    assert!(is_one(&browser.ask(stops)));
-    browser.ask("document.querySelector('[role=grid] td a').focus()");
+    assert!(is_one(&browser.evaluate(stops)));
+    browser.evaluate("document.querySelector('[role=grid] td a').focus()");
     let place = "(() => { const cell = document.activeElement.closest('td'); return [cell.parentElement.rowIndex, cell.cellIndex]; })()";
     for (key, expected) in [
         ("ArrowRight", [1, 2]),
@@ -124,71 +126,71 @@ fn everything_can_be_done_by_keyboard() {
         ("ArrowUp", [1, 1]),
     ] {
         browser.press(key);
-        assert_eq!(browser.ask(place), json!(expected), "{key}");
-        assert!(is_one(&browser.ask(stops)), "{key}");
+        assert_eq!(browser.evaluate(place), json!(expected), "{key}");
+        assert!(is_one(&browser.evaluate(stops)), "{key}");
     }
-    let label = browser.ask("document.activeElement.getAttribute('aria-label')");
+    let label = browser.evaluate("document.activeElement.getAttribute('aria-label')");
     assert!(label.as_str().unwrap().starts_with("initial states × "), "{label}");
     browser.press("Enter");
     let panel = "document.querySelector('.inspect:not([hidden]) .goal')?.checkVisibility() ?? false";
-    assert_eq!(browser.ask(panel), json!(true));
+    assert_eq!(browser.evaluate(panel), json!(true));
     browser.press("Escape");
-    assert_eq!(browser.ask(panel), json!(false));
-    assert_eq!(browser.ask(place), json!([1, 1]), "the focus is restored");
+    assert_eq!(browser.evaluate(panel), json!(false));
+    assert_eq!(browser.evaluate(place), json!([1, 1]), "the focus is restored");
 
     // In a graph, focusing a node highlights its neighbors.
-    browser.ask("document.querySelector('.g-node').focus()");
+    browser.evaluate("document.querySelector('.g-node').focus()");
     browser.press("ArrowDown");
-    assert_eq!(browser.ask("document.activeElement.dataset.node"), json!("1"));
-    assert_eq!(browser.ask("document.querySelectorAll('.hot .g-here').length"), json!(1));
+    assert_eq!(browser.evaluate("document.activeElement.dataset.node"), json!("1"));
+    assert_eq!(browser.evaluate("document.querySelectorAll('.hot .g-here').length"), json!(1));
 
     // Every focused element has a visible focus indicator and an accessible name.
-    browser.ask("document.querySelector('.skip').focus()");
+    browser.evaluate("document.querySelector('.skip').focus()");
     let mut bare = Vec::new();
     for _ in 0..40 {
         browser.press("Tab");
-        let told = browser.ask(
+        let offending_html = browser.evaluate(
             "(() => { const it = document.activeElement; const style = getComputedStyle(it);
                const name = it.getAttribute('aria-label') || it.textContent.trim() || it.closest('label')?.textContent;
                const isSeen = style.outlineStyle !== 'none' || it.matches('.g-node');
                return it === document.body || (name && isSeen) ? '' : it.outerHTML.slice(0, 200); })()",
         );
-        bare.extend(told.as_str().filter(|it| !it.is_empty()).map(str::to_owned));
+        bare.extend(offending_html.as_str().filter(|it| !it.is_empty()).map(str::to_owned));
     }
     assert_eq!(bare, Vec::<String>::new());
-    assert_eq!(browser.misdeeds(), Vec::<String>::new());
+    assert_eq!(browser.take_errors(), Vec::<String>::new());
 }
 
 #[test]
-fn a_phone_is_wide_enough() {
+fn the_page_fits_a_phone_screen() {
     let Some(mut browser) = Browser::find("phone", &folder()) else { return };
     let (hostile, broken) =
         (run("tests/picture/Hostile.pax"), run("specs/broken/refinement_node_decides_twice.pax"));
     for (file, _) in [
-        page("phone-hostile", &[hostile]),
-        page("phone-broken", &[broken]),
-        page("phone", &[run("specs/paxos.pax")]),
+        write_page("phone-hostile", &[hostile]),
+        write_page("phone-broken", &[broken]),
+        write_page("phone", &[run("specs/paxos.pax")]),
     ] {
         browser.load(&file, PHONE, false);
         let width = "[innerWidth, document.documentElement.scrollWidth]";
-        assert_eq!(browser.ask(width), json!([360, 360]), "{}", file.display());
-        browser.ask(
+        assert_eq!(browser.evaluate(width), json!([360, 360]), "{}", file.display());
+        browser.evaluate(
             "for (const it of document.querySelectorAll('details')) it.open = true;
              for (const it of document.querySelectorAll('.o > a.n')) it.click();
              document.querySelector('[role=grid] td a').click();",
         );
-        assert_eq!(browser.ask(width), json!([360, 360]), "{}, all open", file.display());
+        assert_eq!(browser.evaluate(width), json!([360, 360]), "{}, all open", file.display());
     }
 }
 
 #[test]
-fn it_can_be_read_without_javascript() {
+fn the_page_is_readable_without_javascript() {
     let Some(mut browser) = Browser::find("plain", &folder()) else { return };
-    let (file, ids) = page("plain", &[run("specs/voting.pax")]);
+    let (file, ids) = write_page("plain", &[run("specs/voting.pax")]);
     browser.call("Emulation.setScriptExecutionDisabled", &json!({"value": true}));
     browser.load(&file, DESKTOP, false);
-    assert_eq!(browser.ask("document.documentElement.className"), json!("plain"));
-    let lost = browser.ask(&format!(
+    assert_eq!(browser.evaluate("document.documentElement.className"), json!("plain"));
+    let lost = browser.evaluate(&format!(
         "{}.filter((id) => {{
            const it = document.getElementById(id);
            for (let up = it; up; up = up.parentElement) if (up.tagName === 'DETAILS') up.open = true;
@@ -199,24 +201,24 @@ fn it_can_be_read_without_javascript() {
         json!(ids)
     ));
     assert_eq!(lost, json!([]));
-    assert_eq!(browser.misdeeds(), Vec::<String>::new());
+    assert_eq!(browser.take_errors(), Vec::<String>::new());
 }
 
 #[test]
-fn light_and_dark_are_the_reader_s_choice() {
+fn the_theme_follows_the_system_and_the_toggle() {
     let Some(mut browser) = Browser::find("theme", &folder()) else { return };
-    let (file, _) = page("theme", &[run("tests/picture/Counter.pax")]);
-    let paper = "getComputedStyle(document.body).backgroundColor";
+    let (file, _) = write_page("theme", &[run("tests/picture/Counter.pax")]);
+    let background = "getComputedStyle(document.body).backgroundColor";
     browser.load(&file, DESKTOP, true);
-    let dark = browser.ask(paper);
+    let dark = browser.evaluate(background);
     browser.load(&file, DESKTOP, false);
-    let light = browser.ask(paper);
+    let light = browser.evaluate(background);
     assert_ne!(dark, light);
     for expected in [&light, &dark, &light] {
-        browser.ask("document.querySelector('#theme').click()");
-        assert_eq!(browser.ask(paper), *expected);
+        browser.evaluate("document.querySelector('#theme').click()");
+        assert_eq!(browser.evaluate(background), *expected);
     }
-    assert_eq!(browser.misdeeds(), Vec::<String>::new());
+    assert_eq!(browser.take_errors(), Vec::<String>::new());
 }
 
 /// Takes screenshots. `cargo xtask screenshots` sets the output folder through `PAXPROVE_SCREENSHOTS`.
@@ -233,13 +235,13 @@ fn photographs_can_be_taken() {
     let target = wanted.unwrap_or_else(folder);
     std::fs::create_dir_all(&target).unwrap();
     for (name, path) in [("proved", proved), ("refuted", broken)] {
-        let (file, _) = page(name, &[run(path)]);
+        let (file, _) = write_page(name, &[run(path)]);
         for (device, size) in [("desktop", DESKTOP), ("phone", (390, 844))] {
             for (mode, is_dark) in [("light", false), ("dark", true)] {
                 browser.load(&file, size, is_dark);
                 for part in ["top", "matrix", "helps", "tree"] {
-                    browser.ask(&format!("document.getElementById('{part}')?.scrollIntoView()"));
-                    let picture = browser.photograph();
+                    browser.evaluate(&format!("document.getElementById('{part}')?.scrollIntoView()"));
+                    let picture = browser.screenshot();
                     assert!(picture.len() > 5_000, "{name} {device} {mode} {part}: an empty page");
                     std::fs::write(target.join(format!("{name}-{device}-{mode}-{part}.png")), picture)
                         .unwrap();

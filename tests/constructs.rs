@@ -8,9 +8,9 @@
 
 use std::fmt::Write as _;
 
-use engine::verdict::Standing;
-use tests::claims::{claims, problems, run};
-use tests::{examples, files, root, text};
+use engine::verdict::TheoremStatus;
+use tests::expectations::{parse_expectations, problems, run};
+use tests::{examples, files, read_file, root};
 
 const BEGIN: &str = "<!-- constructs: written by `cargo xtask bless` from tests/constructs -->\n";
 const END: &str = "<!-- end of constructs -->\n";
@@ -28,7 +28,7 @@ struct Construct {
 fn constructs() -> Vec<Construct> {
     let mut constructs = Vec::new();
     for (_, path) in files(&root().join("tests/constructs"), "md") {
-        let page = text(&path);
+        let page = read_file(&path);
         for group in page.split("\n## ").skip(1) {
             let (heading, sections) = group.split_once("\n### ").expect("constructs below a group");
             let group = heading.lines().next().unwrap_or_default();
@@ -53,14 +53,14 @@ fn constructs() -> Vec<Construct> {
 
 /// The status of a construct: the error codes that reject its example, or the last phase that accepts it.
 fn support_status(construct: &Construct) -> String {
-    let refused = claims(&construct.example).refused;
+    let refused = parse_expectations(&construct.example).refused;
     if !refused.is_empty() {
         let codes: Vec<String> = refused.iter().map(|code| format!("`{code}`")).collect();
         return codes.join(", ");
     }
     let run = run(&construct.example, None);
     let theorems = run.proof.iter().flat_map(|proof| &proof.verdicts.theorems);
-    if theorems.into_iter().any(|verdict| verdict.standing == Standing::Proved) {
+    if theorems.into_iter().any(|verdict| verdict.status == TheoremStatus::Proved) {
         return "supported".to_owned();
     }
     let has_facts = run.front.typed.is_some_and(|typed| !typed.facts.is_empty());
@@ -99,7 +99,7 @@ fn examples_have_their_expected_verdicts() {
 #[test]
 fn the_table_is_up_to_date() {
     let path = root().join("docs/reference/constructs.md");
-    let page = text(&path);
+    let page = read_file(&path);
     let (before, rest) = page.split_once(BEGIN).expect("the start marker");
     let (written, after) = rest.split_once(END).expect("the end marker");
     let table = render_tables(&constructs());

@@ -2,7 +2,7 @@
 //! conditions do not depend on the order in which they are generated.
 
 use engine::driver::Run;
-use tests::{Setup, files, prove, read, root, text};
+use tests::{Setup, files, prove, read, read_file, root};
 use vcgen::lower::lower;
 use vcgen::obligation::Obligation;
 use vcgen::vc::Vc;
@@ -11,7 +11,7 @@ use vcgen::vc::Vc;
 fn costs_do_not_depend_on_the_run() {
     for (name, path) in files(&root().join("tests/golden"), "pax") {
         let [first, again, alone] = [2, 2, 1].map(|n_workers| {
-            let front = read(&format!("{name}.pax"), &text(&path), &[root().join("specs")]);
+            let front = read(&format!("{name}.pax"), &read_file(&path), &[root().join("specs")]);
             costs(&prove(front, &Setup { n_workers, ..Setup::default() }))
         });
         assert!(!first.is_empty(), "{name}");
@@ -21,12 +21,12 @@ fn costs_do_not_depend_on_the_run() {
 }
 
 #[test]
-fn conditions_do_not_depend_on_those_before() {
+fn verification_conditions_do_not_depend_on_lowering_order() {
     let specs = root().join("specs");
     let folders = [specs.clone(), root().join("tests/golden")];
     for (name, path) in folders.iter().flat_map(|folder| files(folder, "pax")) {
         let decomposition = || {
-            let front = read(&format!("{name}.pax"), &text(&path), std::slice::from_ref(&specs));
+            let front = read(&format!("{name}.pax"), &read_file(&path), std::slice::from_ref(&specs));
             front.decomposition.expect("a decomposition")
         };
         let (one, other) = (decomposition(), decomposition());

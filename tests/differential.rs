@@ -8,7 +8,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
-use engine::verdict::Standing;
+use engine::verdict::TheoremStatus;
 use eval::evaluate::{Bounds, Evaluator, Moment};
 use eval::instance::{Choices, Constant, Instance};
 use eval::value::Value;
@@ -24,7 +24,7 @@ const N_FORMULAS_ABOUT_SEQUENCES: u64 = 100;
 const N_SYSTEMS_WITH_SEQUENCES: u64 = 80;
 /// Number of formulas on which the two evaluators are compared, and of valuations for each.
 const N_COMPARED: u64 = 400;
-const N_WORLDS: usize = 20;
+const N_COMPARED_VALUATIONS: usize = 20;
 const RLIMIT: u32 = 60_000;
 /// Valuations tried for each formula and each choice of unspecified values.
 const N_VALUATIONS: usize = 150;
@@ -364,14 +364,14 @@ impl Generator {
 
 /// Values of the variables, and a seed that determines the unspecified values.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
-struct World {
+struct Valuation {
     ints: BTreeMap<usize, i64>,
     sets: [Set; 2],
     functions: [Function; 2],
     open: i64,
 }
 
-impl World {
+impl Valuation {
     /// Returns an unspecified value, as a fixed function of the argument.
     fn open(&self, asked: i64) -> i64 {
         (self.open * 7 + asked * (self.open % 2)).rem_euclid(4)
@@ -539,20 +539,20 @@ impl World {
     }
 }
 
-fn random_world(random: &mut Random, open: i64) -> World {
+fn random_valuation(random: &mut Random, unspecified_seed: i64) -> Valuation {
     let set = |random: &mut Random| -> Set { (0..3).filter(|_| random.below(2) == 0).collect() };
     let sets = [set(random), set(random)];
     let ints = BTreeMap::from([(0, random.small()), (1, random.small())]);
     let function = (0..3).map(|x| (x, random.small())).collect();
-    World { ints, sets, functions: [function, Function::new()], open }
+    Valuation { ints, sets, functions: [function, Function::new()], open: unspecified_seed }
 }
 
 /// Generates a valuation that includes a sequence of up to three numbers.
-fn random_world_with_sequence(random: &mut Random, open: i64) -> World {
-    let mut world = random_world(random, open);
-    world.functions[1] =
+fn random_valuation_with_sequence(random: &mut Random, unspecified_seed: i64) -> Valuation {
+    let mut valuation = random_valuation(random, unspecified_seed);
+    valuation.functions[1] =
         (1..=i64::try_from(random.below(4)).expect("small")).map(|i| (i, random.small())).collect();
-    world
+    valuation
 }
 
 fn is_proved(text: &str) -> bool {
@@ -563,7 +563,7 @@ fn is_proved(text: &str) -> bool {
     assert!(!run.front.has_errors(), "{text}\n{:?}", run.front.diagnostics);
     let verdicts = run.proof.expect("a proof attempt").verdicts;
     assert!(verdicts.internal.is_empty(), "{text}\n{:?}", verdicts.internal);
-    verdicts.theorems.iter().all(|verdict| verdict.standing == Standing::Proved)
+    verdicts.theorems.iter().all(|verdict| verdict.status == TheoremStatus::Proved)
 }
 
 #[test]
@@ -583,10 +583,10 @@ fn check_formulas(n_formulas: u64, sizes: bool) {
         let mut generator = Generator { random, next: 1, sequences: false, sizes };
         let formula = generator.formula(3, &[0, 1]);
         let mut seen = [false; 2];
-        for open in 0..4 {
+        for unspecified_seed in 0..4 {
             for _ in 0..N_VALUATIONS {
-                let mut world = random_world(&mut generator.random, open);
-                seen[usize::from(world.formula(&formula))] = true;
+                let mut valuation = random_valuation(&mut generator.random, unspecified_seed);
+                seen[usize::from(valuation.formula(&formula))] = true;
             }
         }
         for (sign, refuted) in [("", seen[0]), ("~", seen[1])] {
@@ -606,7 +606,7 @@ fn check_formulas(n_formulas: u64, sizes: bool) {
 /// This file's evaluator agrees with that of `eval` wherever the latter returns a value.
 #[test]
 fn evaluators_agree() {
-    let (mut n_told, mut n_asked) = (0, 0);
+    let (mut n_evaluated, mut n_asked) = (0, 0);
     for seed in 1..=N_COMPARED {
         let random = Random(seed.wrapping_mul(0x2545_f491_4f6c_dd1d));
         let sequences = seed % 2 == 0;
@@ -620,23 +620,28 @@ fn evaluators_agree() {
         let front = read("Example.pax", &text, &[]);
         let module = front.typed.expect("sorts");
         let goal = module.facts.iter().find(|fact| fact.name == "Goal").expect("the lemma");
-        for _ in 0..N_WORLDS {
+        for _ in 0..N_COMPARED_VALUATIONS {
             // With an even seed, `CHOOSE` takes the least candidate, as in an instance with default choices.
-            let mut world = random_world_with_sequence(&mut generator.random, 2);
-            let instance = instance(&module, &world);
+            let mut valuation = random_valuation_with_sequence(&mut generator.random, 2);
+            let instance = instance(&module, &valuation);
             let evaluator = Evaluator::new(&module, &instance, Bounds::Strict);
             n_asked += 1;
             if let Ok(truth) = evaluator.formula(&goal.statement, Moment::default()) {
-                n_told += 1;
-                assert_eq!(truth, world.formula(&formula), "seed {seed}\n{text}\n{:?}", instance.constants);
+                n_evaluated += 1;
+                assert_eq!(
+                    truth,
+                    valuation.formula(&formula),
+                    "seed {seed}\n{text}\n{:?}",
+                    instance.constants
+                );
             }
         }
     }
-    assert!(n_told * 2 > n_asked, "{n_told} of {n_asked} were evaluated");
+    assert!(n_evaluated * 2 > n_asked, "{n_evaluated} of {n_asked} were evaluated");
 }
 
 /// Converts a valuation to a finite instance for `eval`.
-fn instance(module: &Module, world: &World) -> Instance {
+fn instance(module: &Module, valuation: &Valuation) -> Instance {
     let set = |set: &Set| Value::set(set.iter().copied().map(Value::Int));
     let function = |function: &Function| {
         Value::function(function.iter().map(|(argument, value)| (Value::Int(*argument), Value::Int(*value))))
@@ -644,12 +649,12 @@ fn instance(module: &Module, world: &World) -> Instance {
     let mut constants = IdVec::new();
     for symbol in &module.constants {
         constants.push(Constant::Value(match symbol.name.as_str() {
-            "a" => Value::Int(world.ints[&0]),
-            "b" => Value::Int(world.ints[&1]),
-            "s" => set(&world.sets[0]),
-            "t" => set(&world.sets[1]),
-            "f" => function(&world.functions[0]),
-            _ => function(&world.functions[1]),
+            "a" => Value::Int(valuation.ints[&0]),
+            "b" => Value::Int(valuation.ints[&1]),
+            "s" => set(&valuation.sets[0]),
+            "t" => set(&valuation.sets[1]),
+            "f" => function(&valuation.functions[0]),
+            _ => function(&valuation.functions[1]),
         }));
     }
     let sizes = module.sorts.uninterpreted.iter().fold(IdVec::new(), |mut sizes, _| {
@@ -708,18 +713,18 @@ fn action(generator: &mut Generator) -> Action {
 
 /// Generates the next-state value of the sequence variable.
 fn sequence_step(generator: &mut Generator, scope: &[usize]) -> Fun {
-    let own = || Fun::Name(1).into();
+    let current = || Fun::Name(1).into();
     match generator.random.below(6) {
-        0 | 1 => Fun::Append(own(), generator.int(1, scope).into()),
-        2 => Fun::Tail(own()),
-        3 => Fun::Part(own(), Int::Lit(1).into(), generator.int(1, scope).into()),
-        4 => Fun::Except(own(), generator.int(0, scope).into(), generator.int(1, scope).into()),
+        0 | 1 => Fun::Append(current(), generator.int(1, scope).into()),
+        2 => Fun::Tail(current()),
+        3 => Fun::Part(current(), Int::Lit(1).into(), generator.int(1, scope).into()),
+        4 => Fun::Except(current(), generator.int(0, scope).into(), generator.int(1, scope).into()),
         _ => Fun::Append(generator.sequence(2, scope).into(), generator.int(0, scope).into()),
     }
 }
 
 /// Whether a state that is reachable in a few steps violates the invariant.
-fn reaches_violation(start: &World, actions: &[Action], invariant: &Bool) -> bool {
+fn reaches_violation(start: &Valuation, actions: &[Action], invariant: &Bool) -> bool {
     let mut seen = BTreeSet::from([start.clone()]);
     let mut level = vec![start.clone()];
     for _ in 0..4 {
@@ -767,9 +772,9 @@ fn systems() {
             1 => Bool::Or(all.into(), generator.formula(2, &[0, 1]).into()),
             _ => Bool::And(all.into(), generator.formula(1, &[0, 1]).into()),
         };
-        let violated = (0..4).any(|open| {
+        let violated = (0..4).any(|unspecified_seed| {
             (0..N_VALUATIONS / 10).any(|_| {
-                let start = random_world(&mut generator.random, open);
+                let start = random_valuation(&mut generator.random, unspecified_seed);
                 start.clone().formula(&invariant) && reaches_violation(&start, &actions, &invariant)
             })
         });
@@ -797,10 +802,10 @@ fn formulas_about_sequences() {
         let mut generator = Generator { random, next: 1, sequences: true, sizes: false };
         let formula = generator.formula(3, &[0, 1]);
         let mut seen = [false; 2];
-        for open in 0..4 {
+        for unspecified_seed in 0..4 {
             for _ in 0..N_VALUATIONS {
-                let mut world = random_world_with_sequence(&mut generator.random, open);
-                seen[usize::from(world.formula(&formula))] = true;
+                let mut valuation = random_valuation_with_sequence(&mut generator.random, unspecified_seed);
+                seen[usize::from(valuation.formula(&formula))] = true;
             }
         }
         for (sign, refuted) in [("", seen[0]), ("~", seen[1])] {
@@ -838,9 +843,9 @@ fn systems_with_sequences() {
             2 => typed,
             _ => Bool::And(all.into(), generator.formula(1, &[0, 1]).into()),
         };
-        let violated = (0..4).any(|open| {
+        let violated = (0..4).any(|unspecified_seed| {
             (0..N_VALUATIONS / 10).any(|_| {
-                let start = random_world_with_sequence(&mut generator.random, open);
+                let start = random_valuation_with_sequence(&mut generator.random, unspecified_seed);
                 start.clone().formula(&invariant) && reaches_violation(&start, &actions, &invariant)
             })
         });

@@ -2,7 +2,7 @@
 
 use engine::exit::ExitStatus;
 use lang::diag::Severity;
-use tests::{examples, files, found_in, root, text};
+use tests::{diagnose_example, examples, files, read_file, root};
 
 /// Diagnostic codes that no small module can demonstrate.
 const WITHOUT_EXAMPLE: &[&str] = &[
@@ -32,7 +32,7 @@ const WITHOUT_EXAMPLE: &[&str] = &[
 fn the_first_example_fails_and_the_second_does_not() {
     let mut problems = Vec::new();
     for (code, path) in files(&root().join("docs/errors"), "md") {
-        let page = text(&path);
+        let page = read_file(&path);
         if !page.lines().next().is_some_and(|heading| heading.starts_with('#') && heading.contains(&code)) {
             problems.push(format!("{code}: the heading does not name the code"));
         }
@@ -43,7 +43,7 @@ fn the_first_example_fails_and_the_second_does_not() {
             }
             continue;
         };
-        let (_, found, status) = found_in(&code, failing);
+        let (_, found, status) = diagnose_example(&code, failing);
         if !found.iter().any(|finding| finding.code.0 == code) {
             problems.push(format!("{code}: the first example gives {found:?}"));
         }
@@ -54,7 +54,7 @@ fn the_first_example_fails_and_the_second_does_not() {
         if has_error && status == ExitStatus::Proved {
             problems.push(format!("{code}: the first example exits with success"));
         }
-        let (_, found, status) = found_in(&code, repaired);
+        let (_, found, status) = diagnose_example(&code, repaired);
         // A corrected example need not state a theorem.
         if !(found.is_empty() && matches!(status, ExitStatus::Proved | ExitStatus::NothingSelected)) {
             problems.push(format!("{code}: the second example gives {found:?}"));

@@ -6,30 +6,38 @@ use std::time::Duration;
 
 use cli::args::ExplanationFormat;
 use cli::commands::Output;
-use cli::commands::explain::told;
 use engine::attempt::Solving;
 use engine::driver::{Until, front};
 use engine::load::load_text;
 use engine::resources::StageTimes;
 use engine::stop::Stop;
-use report::explanation::find::{NotFound, find};
+use report::explanation::find::{LookupError, find_obligation};
 use report::text::Style;
-use tests::{here, request, root, text};
+use tests::{local_solving, read_file, request, root};
 use vcgen::print;
 use vcgen::trail::Rule;
 
 /// Returns the explanation of the obligation that `id` selects, with times removed.
-fn explained(file: &str, id: &str, format: ExplanationFormat, detail: u8) -> Output {
-    let loaded = load_text(file, text(&root().join(file)), &[root().join("specs")]).expect("readable files");
+fn explain_obligation(file: &str, id: &str, format: ExplanationFormat, detail: u8) -> Output {
+    let loaded =
+        load_text(file, read_file(&root().join(file)), &[root().join("specs")]).expect("readable files");
     let front = front(Path::new(file), loaded, StageTimes::default(), Until::Trails);
     assert!(!front.has_errors(), "{file}: {:?}", front.diagnostics);
     let tree = &front.decomposition.as_ref().expect("a decomposition").tree;
-    let obligation_idx = find(tree, id).unwrap_or_else(|problem| panic!("{file}: {id}: {problem:?}"));
+    let obligation_idx =
+        find_obligation(tree, id).unwrap_or_else(|problem| panic!("{file}: {id}: {problem:?}"));
     let stop = Stop::default();
-    let solving = Solving { search: Some(Duration::from_secs(60)), ..here(&stop) };
-    let style = Style { is_coloured: false, detail };
-    let Output { text, status } =
-        told(front, obligation_idx, &solving, &request(), format, style).expect("no I/O errors");
+    let solving = Solving { search: Some(Duration::from_secs(60)), ..local_solving(&stop) };
+    let style = Style { is_colored: false, detail };
+    let Output { text, status } = cli::commands::explain::explain_obligation(
+        front,
+        obligation_idx,
+        &solving,
+        &request(),
+        format,
+        style,
+    )
+    .expect("no I/O errors");
     let timeless = |line: &str| match line.rsplit_once(", ") {
         Some((cost, time)) if line.starts_with("  cost: ") && time.ends_with(" s") => cost.to_owned(),
         _ => line.to_owned(),
@@ -59,9 +67,9 @@ const EXAMPLES: [(&str, &str, &str, u8); 14] = [
 ];
 
 #[test]
-fn obligations_of_each_kind_and_means() {
+fn each_obligation_kind_and_proof_method_is_explained() {
     for (name, file, id, code) in EXAMPLES {
-        let Output { text, status } = explained(file, id, ExplanationFormat::Human, 1);
+        let Output { text, status } = explain_obligation(file, id, ExplanationFormat::Human, 1);
         insta::with_settings!({ snapshot_path => "explanations", prepend_module_to_snapshot => false, omit_expression => true }, {
             insta::assert_snapshot!(name, text);
         });
@@ -70,25 +78,27 @@ fn obligations_of_each_kind_and_means() {
 }
 
 #[test]
-fn more_detail_tells_all_and_cuts_nothing() {
-    let Output { text, .. } = explained(SMALL, "Types.step.Send.TypeOK.1.new", ExplanationFormat::Human, 2);
+fn verbose_output_is_not_truncated() {
+    let Output { text, .. } =
+        explain_obligation(SMALL, "Types.step.Send.TypeOK.1.new", ExplanationFormat::Human, 2);
     assert!(!text.contains("...") && !text.contains("`-v`"), "{text}");
     let Output { text: less, .. } =
-        explained(SMALL, "Types.step.Send.TypeOK.1.new", ExplanationFormat::Human, 1);
+        explain_obligation(SMALL, "Types.step.Send.TypeOK.1.new", ExplanationFormat::Human, 1);
     assert!(text.lines().count() > less.lines().count());
 }
 
 #[test]
-fn programs_are_told_the_same() {
-    let Output { text, .. } = explained(SMALL, "Bound.step.Send.Bounded.old", ExplanationFormat::Json, 1);
-    let told: serde_json::Value = serde_json::from_str(&text).expect("JSON");
-    assert_eq!(told["schema_version"], 1);
-    assert_eq!(told["id"], "Bound.step.Send.Bounded.old");
-    assert_eq!(told["verdict"], "proved");
-    assert_eq!(told["closing"]["means"], "increment");
-    assert_eq!(told["without"][0]["label"], "Bounded");
-    assert_eq!(told["without"][0]["found"], "fails");
-    let steps = told["came_about"]["steps"].as_array().expect("steps");
+fn json_output_contains_the_explanation() {
+    let Output { text, .. } =
+        explain_obligation(SMALL, "Bound.step.Send.Bounded.old", ExplanationFormat::Json, 1);
+    let json: serde_json::Value = serde_json::from_str(&text).expect("JSON");
+    assert_eq!(json["schema_version"], 1);
+    assert_eq!(json["id"], "Bound.step.Send.Bounded.old");
+    assert_eq!(json["verdict"], "proved");
+    assert_eq!(json["closing"]["means"], "increment");
+    assert_eq!(json["without"][0]["label"], "Bounded");
+    assert_eq!(json["without"][0]["found"], "fails");
+    let steps = json["came_about"]["steps"].as_array().expect("steps");
     assert!(steps.iter().any(|step| step["rule"] == "case old: an element of the set before the step"));
     assert_eq!(steps.last().expect("a step")["after"], "TRUE");
 }
@@ -97,13 +107,13 @@ fn programs_are_told_the_same() {
 fn a_trail_ends_in_the_goal() {
     for file in [SMALL, "specs/paxos.pax", "specs/voting.pax", "specs/lamport_paxos.pax"] {
         let loaded =
-            load_text(file, text(&root().join(file)), &[root().join("specs")]).expect("readable files");
+            load_text(file, read_file(&root().join(file)), &[root().join("specs")]).expect("readable files");
         let front = front(Path::new(file), loaded, StageTimes::default(), Until::Trails);
         let decomposition = front.decomposition.expect("a decomposition");
         let mut n_ended = 0;
         for (idx, trail) in &decomposition.tree.trails {
             let obligation = &decomposition.tree.obligations[*idx];
-            let mut goals = trail.moves.iter().filter(|own| !own.rule.is_equation());
+            let mut goals = trail.moves.iter().filter(|trail_move| !trail_move.rule.is_equation());
             let Some(last) = goals.next_back() else { continue };
             let goal = print::formula(&decomposition.program, &obligation.goal);
             let is_last = |rules: &[Rule]| rules.contains(&last.rule);
@@ -124,11 +134,13 @@ fn a_trail_ends_in_the_goal() {
 }
 
 #[test]
-fn what_is_meant_by_several_or_none_is_said() {
-    let loaded = load_text(SMALL, text(&root().join(SMALL)), &[]).expect("readable files");
+fn ambiguous_and_unknown_ids_are_reported() {
+    let loaded = load_text(SMALL, read_file(&root().join(SMALL)), &[]).expect("readable files");
     let front = front(Path::new(SMALL), loaded, StageTimes::default(), Until::Obligations);
     let tree = front.decomposition.expect("a decomposition").tree;
-    assert!(matches!(find(&tree, "Bound.step.Send"), Err(NotFound::Several(_, 2..))));
-    let Err(NotFound::Nothing(near)) = find(&tree, "Bound.step.Sent.Bounded") else { panic!("none") };
+    assert!(matches!(find_obligation(&tree, "Bound.step.Send"), Err(LookupError::Ambiguous(_, 2..))));
+    let Err(LookupError::NoMatch(near)) = find_obligation(&tree, "Bound.step.Sent.Bounded") else {
+        panic!("none")
+    };
     assert!(!near.is_empty() && near.iter().all(|id| id.starts_with("Bound.step.Sen")), "{near:?}");
 }

@@ -9,7 +9,7 @@ use std::fmt::Write as _;
 use std::path::Path;
 
 use studies::baseline::Baseline;
-use tests::{root, text};
+use tests::{read_file, root};
 
 const BEGIN_SPECS: &str =
     "<!-- specs: written by `cargo xtask bless` from the specs and their baselines -->\n";
@@ -38,16 +38,19 @@ struct Figures {
 impl Figures {
     /// Reads the source and the baseline of a spec, such as `adore/sraft`.
     fn read(spec: &str) -> Self {
-        let source = text(&root().join(format!("specs/{spec}.pax")));
-        let baseline_text = text(&root().join(format!("specs/{spec}.baseline")));
+        let source = read_file(&root().join(format!("specs/{spec}.pax")));
+        let baseline_text = read_file(&root().join(format!("specs/{spec}.baseline")));
         let baseline = studies::baseline::file::parse(&baseline_text).expect("a valid baseline");
         let code: Vec<&str> = source
             .lines()
             .map(str::trim)
             .filter(|line| !(line.is_empty() || line.starts_with("(*") || line.starts_with("\\*")))
             .collect();
-        let costs: Vec<u64> =
-            baseline.entries().filter_map(|entry| entry.closed.cost()).map(|cost| cost.usual).collect();
+        let costs: Vec<u64> = baseline
+            .entries()
+            .filter_map(|entry| entry.method.cost())
+            .map(|cost| cost.default_seed_cost)
+            .collect();
         Self {
             lines: code.len(),
             theorems: code.iter().filter(|line| line.starts_with("THEOREM")).count(),
@@ -70,10 +73,10 @@ fn count_conjuncts(baseline: &Baseline) -> usize {
     let formulas: BTreeSet<&str> = baseline
         .theorems
         .iter()
-        .filter(|theorem| theorem.by == "induction")
+        .filter(|theorem| theorem.rule == "induction")
         .flat_map(|theorem| &theorem.entries)
-        .filter_map(|entry| entry.about.as_ref())
-        .filter(|key| key.place == "init")
+        .filter_map(|entry| entry.formula_key.as_ref())
+        .filter(|key| key.action == "init")
         .map(|key| key.formula.as_str())
         .collect();
     formulas.len()
@@ -136,7 +139,7 @@ fn replace_table(page: &str, begin: &str, render: impl Fn(&str) -> String) -> St
 #[test]
 fn the_tables_are_up_to_date() {
     let path = root().join("docs/measurements.md");
-    let page = text(&path);
+    let page = read_file(&path);
     let expected = replace_table(&page, BEGIN_SPECS, |_| render_specs());
     let expected = replace_table(&expected, BEGIN_COMPARISON, render_comparison);
     if std::env::var("INSTA_UPDATE").is_ok_and(|mode| mode == "always") {
@@ -149,7 +152,7 @@ fn the_tables_are_up_to_date() {
 
 #[test]
 fn the_systems_page_lists_exactly_the_proved_specs() {
-    let page = text(&root().join("docs/systems.md"));
+    let page = read_file(&root().join("docs/systems.md"));
     let listed: BTreeSet<String> = page.lines().filter_map(spec_of_row).map(str::to_owned).collect();
     assert_eq!(listed, spec_names(&root().join("specs")));
 }

@@ -1,12 +1,12 @@
 //! Snapshots of the proof tree and the obligations of small modules.
 
 use engine::driver::exit;
-use tests::{Setup, files, prove, read, root, text};
+use tests::{Setup, files, prove, read, read_file, root};
 
 #[test]
 fn the_stages_of_small_modules() {
     for (name, path) in files(&root().join("tests/golden"), "pax") {
-        let front = read(&format!("{name}.pax"), &text(&path), &[]);
+        let front = read(&format!("{name}.pax"), &read_file(&path), &[]);
         assert!(!front.has_errors(), "{name}: {:?}", front.diagnostics);
         let decomposition = front.decomposition.as_ref().expect("a decomposition");
         let shown = format!(

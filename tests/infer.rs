@@ -11,10 +11,10 @@ use engine::attempt::Solving;
 use engine::driver::{Until, exit, read_main};
 use engine::exit::ExitStatus;
 use engine::stop::{Reason, Stop};
-use infer::answer::{Answer, Broken, Found};
+use infer::result::{Falsified, InferenceOutcome, InferenceResult};
 use infer::{Options, infer};
-use tests::stripped::{Stripped, stripped};
-use tests::{Setup, files, here, prove, read, root, specs, text};
+use tests::stripped::{Stripped, strip_invariants};
+use tests::{Setup, files, local_solving, prove, read, read_file, root, specs};
 
 /// A lock that a process takes in one step.
 const LOCK: &str = r#"---- MODULE Lock ----
@@ -30,7 +30,7 @@ THEOREM Safe == Spec => []Mutex
 ===="#;
 
 /// Replaces the lock's theorem with a refinement of a critical section that holds at most one process.
-fn refining(lock: &str) -> String {
+fn with_refinement(lock: &str) -> String {
     let section = r#"---- MODULE Section ----
 CONSTANT People
 VARIABLE inside
@@ -44,10 +44,10 @@ THEOREM Refines == Spec => S!Alone"#;
 }
 
 /// Runs inference on a module.
-fn found(text: &str, stop: &Stop, time: Duration) -> Answer {
+fn run_inference(text: &str, stop: &Stop, time: Duration) -> InferenceResult {
     let front = read("Example.tla", text, &[]);
     assert!(!front.has_errors(), "{:?}", front.diagnostics);
-    let solving = Solving { ..here(stop) };
+    let solving = Solving { ..local_solving(stop) };
     infer(&front, &solving, Options { time, ..Options::default() }, &|_| {}).expect("a property and states")
 }
 
@@ -55,76 +55,79 @@ const MINUTE: Duration = Duration::from_secs(60);
 
 #[test]
 fn a_lock_needs_one_more_conjunct_and_is_proved_with_it() {
-    let answer = found(LOCK, &Stop::default(), MINUTE);
-    let Found::Invariant(invariant) = answer.found else { panic!("{:?}", answer.found) };
+    let answer = run_inference(LOCK, &Stop::default(), MINUTE);
+    let InferenceOutcome::Invariant(invariant) = answer.outcome else { panic!("{:?}", answer.outcome) };
     let texts: Vec<&str> = invariant.conjuncts.iter().map(|conjunct| conjunct.text.as_str()).collect();
     assert_eq!(texts, [r#"\A p \in Proc : ~lock => pc[p] = "idle""#]);
-    let need = invariant.conjuncts[0].need.as_ref().expect("a step that only this conjunct excludes");
-    assert_eq!(need.broken, Broken::Claim("Mutex".to_owned()));
+    let need =
+        invariant.conjuncts[0].justification.as_ref().expect("a step that only this conjunct excludes");
+    assert_eq!(need.falsified, Falsified::Claim("Mutex".to_owned()));
     assert_eq!(need.label.as_ref().expect("a step").action, "Acquire");
     // The prover independently proves the edited module.
-    let run = prove(read("Example.tla", &invariant.change.applied(LOCK), &[]), &Setup::default());
+    let run = prove(read("Example.tla", &invariant.change.apply(LOCK), &[]), &Setup::default());
     assert_eq!(exit(&run), ExitStatus::Proved);
     assert_ne!(exit(&prove(read("Example.tla", LOCK, &[]), &Setup::default())), ExitStatus::Proved);
 }
 
 #[test]
-fn a_false_claim_has_a_behaviour_and_no_invariant() {
+fn a_violated_property_yields_a_trace() {
     let broken = LOCK.replace(r#"pc[p] = "idle" /\ ~lock /\ lock'"#, r#"pc[p] = "idle" /\ lock'"#);
-    let answer = found(&broken, &Stop::default(), MINUTE);
-    let Found::Violation(violation) = answer.found else { panic!("{:?}", answer.found) };
+    let answer = run_inference(&broken, &Stop::default(), MINUTE);
+    let InferenceOutcome::Violation(violation) = answer.outcome else { panic!("{:?}", answer.outcome) };
     assert_eq!(violation.claim, "Mutex");
     assert_eq!(violation.trace.labels.len(), 2);
 }
 
 #[test]
 fn a_refinement_gets_the_invariant_that_its_steps_need() {
-    let text = refining(LOCK);
-    let answer = found(&text, &Stop::default(), MINUTE);
+    let text = with_refinement(LOCK);
+    let answer = run_inference(&text, &Stop::default(), MINUTE);
     assert_eq!(answer.claims, ["S!Alone"]);
-    let Found::Invariant(invariant) = answer.found else { panic!("{:?}", answer.found) };
+    let InferenceOutcome::Invariant(invariant) = answer.outcome else { panic!("{:?}", answer.outcome) };
     assert!(!invariant.conjuncts.is_empty(), "the steps alone do not refine");
-    let need = invariant.conjuncts[0].need.as_ref().expect("a step that only this conjunct excludes");
-    assert_eq!(need.broken, Broken::Claim("S!Alone".to_owned()));
-    let run = prove(read("Example.tla", &invariant.change.applied(&text), &[]), &Setup::default());
+    let need =
+        invariant.conjuncts[0].justification.as_ref().expect("a step that only this conjunct excludes");
+    assert_eq!(need.falsified, Falsified::Claim("S!Alone".to_owned()));
+    let run = prove(read("Example.tla", &invariant.change.apply(&text), &[]), &Setup::default());
     assert_eq!(exit(&run), ExitStatus::Proved);
     assert_ne!(exit(&prove(read("Example.tla", &text, &[]), &Setup::default())), ExitStatus::Proved);
 }
 
 #[test]
-fn a_false_refinement_has_a_behaviour() {
-    let broken = refining(&LOCK.replace(r#"pc[p] = "idle" /\ ~lock /\ lock'"#, r#"pc[p] = "idle" /\ lock'"#));
-    let answer = found(&broken, &Stop::default(), MINUTE);
-    let Found::Violation(violation) = answer.found else { panic!("{:?}", answer.found) };
+fn a_violated_refinement_yields_a_trace() {
+    let broken =
+        with_refinement(&LOCK.replace(r#"pc[p] = "idle" /\ ~lock /\ lock'"#, r#"pc[p] = "idle" /\ lock'"#));
+    let answer = run_inference(&broken, &Stop::default(), MINUTE);
+    let InferenceOutcome::Violation(violation) = answer.outcome else { panic!("{:?}", answer.outcome) };
     assert_eq!(violation.claim, "S!Alone");
     assert_eq!(violation.trace.labels.len(), 2);
 }
 
 #[test]
-fn an_interrupted_search_says_so() {
+fn an_interrupted_search_reports_the_reason() {
     let stop = Stop::default();
     stop.set(Reason::Asked);
     let start = Instant::now();
-    let answer = found(LOCK, &stop, MINUTE);
-    let Found::Partial(partial) = answer.found else { panic!("{:?}", answer.found) };
+    let answer = run_inference(LOCK, &stop, MINUTE);
+    let InferenceOutcome::Partial(partial) = answer.outcome else { panic!("{:?}", answer.outcome) };
     assert_eq!(partial.stopped, Some(Reason::Asked));
     assert!(start.elapsed() < MINUTE / 4, "the search ran for {:?}", start.elapsed());
 }
 
 /// The time limit per spec, if `PAXPROVE_INFER` requests all specs.
-fn wanted() -> Option<Duration> {
+fn requested_time_limit() -> Option<Duration> {
     std::env::var("PAXPROVE_INFER").ok()?.parse().ok().map(Duration::from_secs)
 }
 
 /// A time limit within which even a slow machine finds the expected invariants.
-const PATIENCE: Duration = Duration::from_secs(600);
+const TIME_LIMIT: Duration = Duration::from_secs(600);
 
 #[test]
 fn protocols_get_invariants() {
     println!("\n| protocol | result | conjuncts | seconds |\n| --- | --- | ---: | ---: |");
     for (name, path) in files(&root().join("tests/infer"), "tla") {
         let start = Instant::now();
-        let (result, n_conjuncts) = again(&name, &text(&path), &[], PATIENCE);
+        let (result, n_conjuncts) = summarize_inference(&name, &read_file(&path), &[], TIME_LIMIT);
         println!("| `{name}` | {result} | {n_conjuncts} | {:.1} |", start.elapsed().as_secs_f64());
         assert_eq!(result, "found", "{name}");
     }
@@ -137,9 +140,14 @@ fn specs_get_invariants_again() {
     println!("\n| spec | result | conjuncts | written | seconds |\n| --- | --- | ---: | ---: | ---: |");
     let mut missing = FOUND.to_vec();
     for (name, path) in specs() {
-        let Some(time) = FOUND.contains(&name.as_str()).then_some(PATIENCE).or_else(wanted) else { continue };
+        let Some(time) = FOUND.contains(&name.as_str()).then_some(TIME_LIMIT).or_else(requested_time_limit)
+        else {
+            continue;
+        };
         let folders = [path.parent().expect("a folder").to_owned()];
-        let Some(Stripped { text, n_written }) = stripped(&read(&name, &text(&path), &folders)) else {
+        let Some(Stripped { text, n_removed: n_written }) =
+            strip_invariants(&read(&name, &read_file(&path), &folders))
+        else {
             continue;
         };
         // Keep a copy for debugging.
@@ -147,19 +155,19 @@ fn specs_get_invariants_again() {
             Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("stripped-{}.tla", name.replace('/', "-")));
         std::fs::write(copy, &text).expect("a file");
         let start = Instant::now();
-        let (result, n_conjuncts) = again(&name, &text, &folders, time);
+        let (result, n_conjuncts) = summarize_inference(&name, &text, &folders, time);
         println!(
             "| `{name}` | {result} | {n_conjuncts} | {n_written} | {:.1} |",
             start.elapsed().as_secs_f64()
         );
         assert_ne!(result, "violated", "{name} is true\n{text}");
-        missing.retain(|own| *own != name || result != "found");
+        missing.retain(|expected| *expected != name || result != "found");
     }
     assert!(missing.is_empty(), "no invariant was found for {missing:?}");
 }
 
 #[test]
-fn broken_specs_get_behaviours() {
+fn broken_specs_get_traces() {
     const VIOLATED: [&str; 11] = [
         // Its constants must be chosen by a solver.
         "byzantine_vote_twice",
@@ -181,9 +189,9 @@ fn broken_specs_get_behaviours() {
     let folders = [root().join("specs/broken")];
     for (name, path) in files(&folders[0], "pax") {
         let is_violated = VIOLATED.contains(&name.as_str());
-        let Some(time) = is_violated.then_some(PATIENCE).or_else(wanted) else { continue };
+        let Some(time) = is_violated.then_some(TIME_LIMIT).or_else(requested_time_limit) else { continue };
         let start = Instant::now();
-        let (result, _) = again(&name, &text(&path), &folders, time);
+        let (result, _) = summarize_inference(&name, &read_file(&path), &folders, time);
         println!("| `{name}` | {result} | {:.1} |", start.elapsed().as_secs_f64());
         assert!(!is_violated || result == "violated", "{name}: {result}");
     }
@@ -191,16 +199,17 @@ fn broken_specs_get_behaviours() {
 
 /// Returns the inferred conjuncts for a protocol in `infer/`, if they are proved.
 fn conjuncts(name: &str, options: Options) -> Option<Vec<String>> {
-    let front = read(name, &text(&root().join("tests/infer").join(name)), &[]);
-    let answer = infer(&front, &here(&Stop::default()), options, &|_| {}).expect("a property and states");
-    let Found::Invariant(invariant) = answer.found else { return None };
+    let front = read(name, &read_file(&root().join("tests/infer").join(name)), &[]);
+    let answer =
+        infer(&front, &local_solving(&Stop::default()), options, &|_| {}).expect("a property and states");
+    let InferenceOutcome::Invariant(invariant) = answer.outcome else { return None };
     Some(invariant.conjuncts.into_iter().map(|conjunct| conjunct.text).collect())
 }
 
 #[test]
-fn a_seed_finds_the_same_each_time() {
+fn inference_is_deterministic_for_a_seed() {
     for seed in 1..=2 {
-        let options = Options { seed, time: PATIENCE, ..Options::default() };
+        let options = Options { seed, time: TIME_LIMIT, ..Options::default() };
         let first = conjuncts("two_phase_commit.tla", options).expect("an invariant");
         assert_eq!(conjuncts("two_phase_commit.tla", options), Some(first));
     }
@@ -222,22 +231,25 @@ Init == last \in Nat /\ given = {} /\ twice = FALSE
 Next == last' \in {n \in Nat : n > last} /\ given' = given \cup {last'} /\ twice' = (last' \in given)
 THEOREM Safe == Init /\ [][Next]_<<last, given, twice>> => [](~twice)
 ====";
-    assert_eq!(again("Tickets.tla", tickets, &[], MINUTE), ("found", 1));
-    assert_eq!(again("Tickets.tla", &tickets.replace("n > last", "n >= last"), &[], MINUTE).0, "violated");
+    assert_eq!(summarize_inference("Tickets.tla", tickets, &[], MINUTE), ("found", 1));
+    assert_eq!(
+        summarize_inference("Tickets.tla", &tickets.replace("n > last", "n >= last"), &[], MINUTE).0,
+        "violated"
+    );
 }
 
 /// Runs inference and returns a summary of the result and the number of conjuncts.
-fn again(name: &str, text: &str, folders: &[PathBuf], time: Duration) -> (&'static str, usize) {
+fn summarize_inference(name: &str, text: &str, folders: &[PathBuf], time: Duration) -> (&'static str, usize) {
     let front = read(name, text, folders);
     if front.has_errors() {
         return ("cannot be decomposed", 0);
     }
-    match infer(&front, &here(&Stop::default()), Options { time, ..Options::default() }, &|_| {}) {
-        Ok(answer) => match answer.found {
-            Found::Invariant(found) => ("found", found.conjuncts.len()),
-            Found::Nothing(_) => ("nothing needed", 0),
-            Found::Violation(_) => ("violated", 0),
-            Found::Partial(partial) => ("not found", partial.candidates.len()),
+    match infer(&front, &local_solving(&Stop::default()), Options { time, ..Options::default() }, &|_| {}) {
+        Ok(answer) => match answer.outcome {
+            InferenceOutcome::Invariant(found) => ("found", found.conjuncts.len()),
+            InferenceOutcome::AlreadyProved(_) => ("nothing needed", 0),
+            InferenceOutcome::Violation(_) => ("violated", 0),
+            InferenceOutcome::Partial(partial) => ("not found", partial.candidates.len()),
         },
         // The evaluator cannot enumerate the states.
         Err(_) => ("no states", 0),
@@ -245,28 +257,29 @@ fn again(name: &str, text: &str, folders: &[PathBuf], time: Duration) -> (&'stat
 }
 
 #[test]
-fn the_book_shows_what_is_written() {
+fn the_tutorial_matches_the_inferred_edit() {
     let folder = root().join("docs/tutorial/inferring");
-    let before = text(&folder.join("Token.tla"));
-    let front = read_main(&folder.join("Token.tla"), &engine::options::Wanted::default(), Until::Typed)
+    let before = read_file(&folder.join("Token.tla"));
+    let front = read_main(&folder.join("Token.tla"), &engine::options::ProofRequest::default(), Until::Typed)
         .expect("a file");
     let stop = Stop::default();
-    let answer = infer(&front, &here(&stop), Options::default(), &|_| {}).expect("a property and states");
-    let Found::Invariant(invariant) = answer.found else { panic!("{:?}", answer.found) };
-    assert_eq!(invariant.change.applied(&before), text(&folder.join("proved/Token.tla")));
+    let answer =
+        infer(&front, &local_solving(&stop), Options::default(), &|_| {}).expect("a property and states");
+    let InferenceOutcome::Invariant(invariant) = answer.outcome else { panic!("{:?}", answer.outcome) };
+    assert_eq!(invariant.change.apply(&before), read_file(&folder.join("proved/Token.tla")));
 }
 
 /// Predicates that the module defines but never uses are available to candidate invariants.
 #[test]
-fn unused_predicates_are_words() {
+fn unused_predicates_are_available_to_candidates() {
     let owns = "Owns(p) == pc[p] = \"critical\" /\\ lock\nMutex ==";
-    let answer = found(&LOCK.replace("Mutex ==", owns), &Stop::default(), MINUTE);
+    let answer = run_inference(&LOCK.replace("Mutex ==", owns), &Stop::default(), MINUTE);
     assert!(answer.module.operators.iter().any(|operator| operator.name == "Owns"));
-    assert!(matches!(answer.found, Found::Invariant(_)));
+    assert!(matches!(answer.outcome, InferenceOutcome::Invariant(_)));
 }
 
 #[test]
-fn a_function_on_all_numbers_has_states() {
+fn functions_with_infinite_domains_are_supported() {
     let rounds = r"---- MODULE Rounds ----
 EXTENDS Naturals
 VARIABLE votes
@@ -274,45 +287,48 @@ Init == votes = [r \in Nat |-> 0]
 Next == \E r \in Nat : votes[r] < 2 /\ votes' = [votes EXCEPT ![r] = @ + 1]
 THEOREM Safe == Init /\ [][Next]_votes => [](votes \in [Nat -> 0..1])
 ====";
-    let answer = found(rounds, &Stop::default(), MINUTE);
-    let Found::Violation(violation) = answer.found else { panic!("{:?}", answer.found) };
+    let answer = run_inference(rounds, &Stop::default(), MINUTE);
+    let InferenceOutcome::Violation(violation) = answer.outcome else { panic!("{:?}", answer.outcome) };
     let last = violation.trace.states.last().expect("a state");
     let shown = eval::show::Names::new(&answer.module, &violation.instance).state(last);
     assert_eq!(shown, [r"/\ votes = [[x \in Nat |-> 0] EXCEPT ![0] = 2]"]);
-    assert_eq!(again("Rounds.tla", &rounds.replace("< 2", "< 1"), &[], MINUTE).0, "nothing needed");
+    assert_eq!(
+        summarize_inference("Rounds.tla", &rounds.replace("< 2", "< 1"), &[], MINUTE).0,
+        "nothing needed"
+    );
 }
 
 /// Processes that are compared with strings are instantiated as strings that do not occur in the module.
 #[test]
-fn processes_beside_a_string_have_instances() {
+fn processes_compared_with_strings_are_instantiated() {
     let lock = LOCK.replace("lock = FALSE", r#"lock = "free""#).replace("~lock", r#"lock = "free""#);
     let lock = lock.replace("lock' = TRUE", "lock' = p").replace("lock' = FALSE", r#"lock' = "free""#);
     let lock = lock
         .replace("VARIABLES", r#"ASSUME Proc # {} /\ Proc \cap {"free", "idle", "critical"} = {} VARIABLES"#);
-    assert_eq!(again("Lock.tla", &lock, &[], MINUTE).0, "found");
+    assert_eq!(summarize_inference("Lock.tla", &lock, &[], MINUTE).0, "found");
 }
 
 #[test]
-fn the_initial_predicate_may_say_what_constants_are() {
+fn the_initial_predicate_may_constrain_constants() {
     let lock = LOCK.replace("CONSTANT Proc", "EXTENDS Integers CONSTANT Proc");
     let lock =
         lock.replace("Init ==", r"Init == Proc \subseteq Nat /\ Proc \cap {0, 1} = {} /\ Proc # {} /\");
-    assert_eq!(again("Lock.tla", &lock, &[], MINUTE).0, "found");
+    assert_eq!(summarize_inference("Lock.tla", &lock, &[], MINUTE).0, "found");
 }
 
 #[test]
-fn standard_modules_that_conjuncts_need_come_with_them() {
+fn the_edit_imports_required_standard_modules() {
     let lock = LOCK.replace("lock = FALSE", "lock = <<>>").replace("~lock", "lock = <<>>");
     let lock = lock.replace("lock' = TRUE", "lock' = <<p>>").replace("lock' = FALSE", "lock' = <<>>");
-    let answer = found(&lock, &Stop::default(), MINUTE);
-    let Found::Invariant(invariant) = answer.found else { panic!("{:?}", answer.found) };
+    let answer = run_inference(&lock, &Stop::default(), MINUTE);
+    let InferenceOutcome::Invariant(invariant) = answer.outcome else { panic!("{:?}", answer.outcome) };
     assert!(invariant.change.text.contains("LOCAL INSTANCE Sequences"), "{}", invariant.change.text);
-    let run = prove(read("Example.tla", &invariant.change.applied(&lock), &[]), &Setup::default());
+    let run = prove(read("Example.tla", &invariant.change.apply(&lock), &[]), &Setup::default());
     assert_eq!(exit(&run), ExitStatus::Proved);
 }
 
 #[test]
-fn a_claim_that_lacks_only_an_assumption_is_violated() {
+fn a_property_that_lacks_an_assumption_is_violated() {
     let cell = r"---- MODULE Cell ----
 CONSTANTS Value, None
 VARIABLES cell, full
@@ -320,7 +336,7 @@ Init == cell = None /\ full = FALSE
 Next == cell' \in Value /\ full' = TRUE
 THEOREM Safe == Init /\ [][Next]_<<cell, full>> => [](cell \in Value \cup {None} /\ (full => cell # None))
 ====";
-    assert_eq!(again("Cell.tla", cell, &[], MINUTE).0, "violated");
-    let said = cell.replace("VARIABLES", r"ASSUME None \notin Value VARIABLES");
-    assert_eq!(again("Cell.tla", &said, &[], MINUTE).0, "nothing needed");
+    assert_eq!(summarize_inference("Cell.tla", cell, &[], MINUTE).0, "violated");
+    let with_assumption = cell.replace("VARIABLES", r"ASSUME None \notin Value VARIABLES");
+    assert_eq!(summarize_inference("Cell.tla", &with_assumption, &[], MINUTE).0, "nothing needed");
 }

@@ -18,7 +18,7 @@ use lang::ast::UnitKind;
 use solver::backend::{Answer, Limits};
 use solver::script::Script;
 use tests::untyped::{Untyped, claims as random};
-use tests::{claims, examples, files, read, root, text};
+use tests::{examples, expectations, files, read, read_file, root};
 
 /// Z3 in this process.
 struct InProcess;
@@ -117,7 +117,7 @@ fn confirmed(front: &Front, block: &str) -> BTreeSet<String> {
 
 fn example(block: &str) -> Front {
     let folders = ["stdlib", "tests/soundness/modules", "tests/kernel"].map(|folder| root().join(folder));
-    read("Example.pax", &claims::module(block), &folders)
+    read("Example.pax", &expectations::module(block), &folders)
 }
 
 /// The number of random modules, if the long run is wanted.
@@ -128,8 +128,9 @@ fn long_run() -> Option<u64> {
 #[test]
 fn each_rule_confirms_a_true_theorem_and_not_its_false_twin() {
     let mut problems = Vec::new();
-    for block in examples(&text(&root().join("tests/kernel/rules.md"))) {
-        let (found, expected) = (confirmed(&example(&block), &block), claims::claims(&block));
+    for block in examples(&read_file(&root().join("tests/kernel/rules.md"))) {
+        let (found, expected) =
+            (confirmed(&example(&block), &block), expectations::parse_expectations(&block));
         let unlisted = expected.not_proved.iter().filter(|name| !block.contains(&format!(" {name} ==")));
         assert_eq!(unlisted.count(), 0, "a false variant is missing in\n{block}");
         if found != expected.proved.iter().cloned().collect() {
@@ -141,8 +142,9 @@ fn each_rule_confirms_a_true_theorem_and_not_its_false_twin() {
 
 #[test]
 fn false_theorems_of_the_soundness_suite_are_not_confirmed() {
-    let blocks =
-        files(&root().join("tests/soundness"), "md").into_iter().flat_map(|(_, path)| examples(&text(&path)));
+    let blocks = files(&root().join("tests/soundness"), "md")
+        .into_iter()
+        .flat_map(|(_, path)| examples(&read_file(&path)));
     let (mut n_true, mut n_confirmed, mut problems) = (0, 0, Vec::new());
     // An omitted theorem may be false, and vacuous theorems are true.
     let is_usable = |block: &String| !block.contains("OMITTED") && !block.contains("\\* vacuous");
@@ -152,7 +154,7 @@ fn false_theorems_of_the_soundness_suite_are_not_confirmed() {
             continue;
         }
         let found = confirmed(&example(&block), &block);
-        let proved = claims::claims(&block).proved;
+        let proved = expectations::parse_expectations(&block).proved;
         n_true += proved.len();
         n_confirmed += proved.iter().filter(|name| found.contains(*name)).count();
         let false_ones = block
@@ -173,11 +175,11 @@ fn random_theorems_that_are_confirmed_have_no_counterexample() {
     let n_modules = long_run().unwrap_or(60);
     let mut n_confirmed = 0;
     for seed in 0..n_modules {
-        let claim = if seed % 3 == 0 { random::system(seed) } else { random::claim(seed) };
+        let claim = if seed % 3 == 0 { random::system(seed) } else { random::constant_theorem(seed) };
         let front = example(&claim.text);
         if confirmed(&front, "").contains("Goal") {
             n_confirmed += 1;
-            let look = Untyped::new(&front.ast, &front.library).look("Goal", 200, 4, seed);
+            let look = Untyped::new(&front.ast, &front.library).find_counterexample("Goal", 200, 4, seed);
             assert_eq!(look.refutation, None, "{}", claim.text);
         }
     }

@@ -4,51 +4,53 @@ use std::path::{Path, PathBuf};
 use std::sync::Mutex;
 
 use engine::attempt::Solving;
-use engine::load::{Loaded, load, load_text};
+use engine::load::{LoadedModule, load, load_text};
 use engine::stop::{Reason, Stop};
-use report::mutate::{Outcome, human};
+use report::mutate::{MutationResults, render_text};
 use solver::backend::{Backend, Limits};
-use studies::mutate::run::{Fate, Judged, Judging, Subject, judge, subject};
+use studies::mutate::run::{
+    Fate, MutantResult, MutationOptions, MutationTarget, prepare_target, run_mutants,
+};
 use studies::mutate::{Mutant, Role};
-use tests::{here, root, text, z3};
+use tests::{local_solving, read_file, root, z3};
 
 /// Settings under which the outcome of a mutant depends only on the budget, not on time.
-fn judging(n_workers: usize, stop: &Stop) -> Judging<'_> {
-    let solving = Solving { n_workers, rlimit: Some(1_000_000), ..here(stop) };
-    Judging { solving, is_exhaustive: false }
+fn judging(n_workers: usize, stop: &Stop) -> MutationOptions<'_> {
+    let solving = Solving { n_workers, rlimit: Some(1_000_000), ..local_solving(stop) };
+    MutationOptions { solving, is_exhaustive: false }
 }
 
-fn loaded(name: &str, text: &str) -> Loaded {
+fn load_module(name: &str, text: &str) -> LoadedModule {
     load_text(name, text.to_owned(), &[root().join("specs")]).expect("readable files")
 }
 
-fn lock() -> Loaded {
-    loaded("Lock.pax", &text(&root().join("tests/mutants/Lock.pax")))
+fn lock() -> LoadedModule {
+    load_module("Lock.pax", &read_file(&root().join("tests/mutants/Lock.pax")))
 }
 
 /// Proves a module and generates its mutants.
-fn proved(loaded: Loaded, judging: &Judging<'_>) -> Subject {
-    let subject = subject(Path::new("Lock.pax"), loaded, judging).expect("no I/O errors");
+fn prove_subject(loaded: LoadedModule, judging: &MutationOptions<'_>) -> MutationTarget {
+    let subject = prepare_target(Path::new("Lock.pax"), loaded, judging).expect("no I/O errors");
     assert!(subject.is_proved(), "{:?}", subject.run.front.diagnostics);
     subject
 }
 
-fn all(subject: &Subject) -> Vec<&Mutant> {
+fn all(subject: &MutationTarget) -> Vec<&Mutant> {
     subject.mutants.iter().collect()
 }
 
 /// Returns the outcomes of all mutants, one per line.
-fn fates(subject: &Subject, judging: &Judging<'_>) -> String {
+fn mutant_outcomes(subject: &MutationTarget, judging: &MutationOptions<'_>) -> String {
     let mutants = all(subject);
-    let judged = judge(subject, &mutants, judging, &|_, _| {});
-    let line = |(mutant, judged): (&&Mutant, &Option<Judged>)| {
-        let Judged { fate, because } = judged.as_ref().expect("no interrupt");
+    let judged = run_mutants(subject, &mutants, judging, &|_, _| {});
+    let line = |(mutant, judged): (&&Mutant, &Option<MutantResult>)| {
+        let MutantResult { fate, because } = judged.as_ref().expect("no interrupt");
         let counts = if mutant.is_implied() { " (implied)" } else { "" };
         format!(
             "{} [{}{counts}] {}: {} {because}",
             mutant.name,
             mutant.role.word(),
-            mutant.change(),
+            mutant.describe_change(),
             fate.word()
         )
         .trim_end()
@@ -58,10 +60,10 @@ fn fates(subject: &Subject, judging: &Judging<'_>) -> String {
 }
 
 #[test]
-fn each_mutant_has_its_fate_whoever_judges_it() {
+fn outcomes_do_not_depend_on_the_number_of_workers() {
     let stop = Stop::default();
-    let subject = proved(lock(), &judging(2, &stop));
-    let [together, alone] = [2, 1].map(|n_workers| fates(&subject, &judging(n_workers, &stop)));
+    let subject = prove_subject(lock(), &judging(2, &stop));
+    let [together, alone] = [2, 1].map(|n_workers| mutant_outcomes(&subject, &judging(n_workers, &stop)));
     assert_eq!(together, alone);
     insta::with_settings!({ snapshot_path => "mutants", prepend_module_to_snapshot => false, omit_expression => true }, {
         insta::assert_snapshot!("Lock", together);
@@ -83,33 +85,33 @@ impl Backend for Counting {
 }
 
 #[test]
-fn what_was_answered_before_is_not_asked_again() {
+fn mutants_reuse_solver_results() {
     let stop = Stop::default();
     let asked: &'static Mutex<usize> = Box::leak(Box::default());
     let make_backend = |_: usize| -> Box<dyn Backend + Send> { Box::new(Counting(asked, z3())) };
     let usual = judging(1, &stop);
-    let judging = Judging { solving: Solving { backends: &make_backend, ..usual.solving }, ..usual };
-    let subject = proved(lock(), &judging);
+    let judging = MutationOptions { solving: Solving { backends: &make_backend, ..usual.solving }, ..usual };
+    let subject = prove_subject(lock(), &judging);
     let n_for_spec = std::mem::take(&mut *asked.lock().expect("no panic"));
     assert!(n_for_spec > 0);
     // Most of the invariant reads no variable that `Give` changes.
     let mutants: Vec<&Mutant> =
         subject.mutants.iter().filter(|mutant| mutant.name == "Give.2.drop").collect();
-    let judged = judge(&subject, &mutants, &judging, &|_, _| {});
+    let judged = run_mutants(&subject, &mutants, &judging, &|_, _| {});
     assert_eq!(judged[0].as_ref().map(|judged| judged.fate), Some(Fate::Survives));
     let n_for_mutant = *asked.lock().expect("no panic");
     assert!(n_for_mutant * 4 < n_for_spec, "{n_for_mutant} of {n_for_spec}");
 }
 
 #[test]
-fn the_first_failure_that_decides_is_enough_and_decides_rightly() {
+fn early_exit_gives_the_same_outcomes_as_an_exhaustive_run() {
     let stop = Stop::default();
     let quick = judging(2, &stop);
-    let exhaustive = Judging { is_exhaustive: true, ..quick };
-    let subject = proved(lock(), &quick);
+    let exhaustive = MutationOptions { is_exhaustive: true, ..quick };
+    let subject = prove_subject(lock(), &quick);
     let mutants = all(&subject);
     let [quick, exhaustive] = [quick, exhaustive].map(|judging| {
-        let judged = judge(&subject, &mutants, &judging, &|_, _| {});
+        let judged = run_mutants(&subject, &mutants, &judging, &|_, _| {});
         judged.into_iter().map(|judged| judged.expect("no interrupt").fate).collect::<Vec<Fate>>()
     });
     for ((mutant, quick), exhaustive) in mutants.iter().zip(quick).zip(exhaustive) {
@@ -118,19 +120,19 @@ fn the_first_failure_that_decides_is_enough_and_decides_rightly() {
 }
 
 #[test]
-fn after_an_interrupt_nothing_is_said_of_the_rest() {
+fn an_interrupt_leaves_the_remaining_mutants_without_outcome() {
     let stop = Stop::default();
     let judging = judging(1, &stop);
-    let subject = proved(lock(), &judging);
+    let subject = prove_subject(lock(), &judging);
     let mutants = all(&subject);
-    let judged = judge(&subject, &mutants, &judging, &|place, _| {
+    let judged = run_mutants(&subject, &mutants, &judging, &|place, _| {
         if place == 1 {
             stop.set(Reason::Asked);
         }
     });
     assert_eq!(judged.iter().filter(|judged| judged.is_some()).count(), 2);
-    let outcome = Outcome { subject: &subject, mutants: mutants.into_iter().zip(judged).collect() };
-    assert!(human(&outcome, 1).contains(" not run"));
+    let outcome = MutationResults { subject: &subject, mutants: mutants.into_iter().zip(judged).collect() };
+    assert!(render_text(&outcome, 1).contains(" not run"));
 }
 
 /// Builds a module with one variable.
@@ -141,15 +143,15 @@ fn module(definitions: &str, theorem: &str) -> String {
     )
 }
 
-fn fate_of(text: &str, name: &str) -> Fate {
+fn outcome_of(text: &str, name: &str) -> Fate {
     let stop = Stop::default();
     let judging = judging(1, &stop);
-    let subject = proved(loaded("Example.pax", text), &judging);
+    let subject = prove_subject(load_module("Example.pax", text), &judging);
     let Some(mutant) = subject.mutants.iter().find(|mutant| mutant.name == name) else {
         let names: Vec<&str> = subject.mutants.iter().map(|mutant| mutant.name.as_str()).collect();
         panic!("no `{name}` among {names:?}");
     };
-    judge(&subject, &[mutant], &judging, &|_, _| {}).remove(0).expect("no interrupt").fate
+    run_mutants(&subject, &[mutant], &judging, &|_, _| {}).remove(0).expect("no interrupt").fate
 }
 
 #[test]
@@ -158,24 +160,24 @@ fn a_needed_guard_is_killed_and_another_survives() {
         "Init == x = 0\nNext == x < 10 /\\ x # 5 /\\ x' = x + 1",
         "THEOREM Inv == Spec => [](x \\in 0 .. 10)",
     );
-    assert_eq!(fate_of(&text, "Next.1.drop"), Fate::Undecided);
-    assert_eq!(fate_of(&text, "Next.2.drop"), Fate::Survives);
+    assert_eq!(outcome_of(&text, "Next.1.drop"), Fate::Undecided);
+    assert_eq!(outcome_of(&text, "Next.2.drop"), Fate::Survives);
 }
 
 #[test]
-fn an_action_that_cannot_happen_any_more_is_vacuous() {
+fn a_mutant_that_disables_an_action_is_vacuous() {
     let text = module(
         "Init == x = 0\nNext == x >= 0 /\\ x' = x + 1",
         "THEOREM Inv == Spec => [](x \\in Int /\\ x >= 0)",
     );
-    assert_eq!(fate_of(&text, "Next.1.less"), Fate::Vacuous);
+    assert_eq!(outcome_of(&text, "Next.1.less"), Fate::Vacuous);
 }
 
 #[test]
-fn what_only_strengthens_an_action_or_weakens_the_property_does_not_count() {
+fn stronger_actions_and_weaker_properties_are_implied_mutants() {
     let stop = Stop::default();
     let judging = judging(2, &stop);
-    let subject = proved(lock(), &judging);
+    let subject = prove_subject(lock(), &judging);
     let is_implied = |name: &str| {
         let found = subject.mutants.iter().find(|mutant| mutant.name == name);
         found.unwrap_or_else(|| panic!("no `{name}`")).is_implied()
@@ -196,8 +198,8 @@ fn a_spec_that_is_not_proved_has_no_score() {
     let stop = Stop::default();
     let judging = judging(2, &stop);
     let text = module("Init == x = 0\nNext == x' = x + 1", "THEOREM Inv == Spec => [](x < 3)");
-    let subject =
-        subject(Path::new("Example.pax"), loaded("Example.pax", &text), &judging).expect("no files");
+    let subject = prepare_target(Path::new("Example.pax"), load_module("Example.pax", &text), &judging)
+        .expect("no files");
     assert!(!subject.is_proved());
 }
 
@@ -216,15 +218,15 @@ fn definitions_of_extended_modules_are_mutated_and_those_of_standard_ones_are_no
     std::fs::write(&file, text).expect("a module");
     let stop = Stop::default();
     let judging = judging(1, &stop);
-    let subject = subject(&file, load(&file, &[]).expect("files"), &judging).expect("no I/O errors");
+    let subject = prepare_target(&file, load(&file, &[]).expect("files"), &judging).expect("no I/O errors");
     let definitions: Vec<&str> = subject.mutants.iter().map(|mutant| mutant.definition.as_str()).collect();
     assert!(definitions.contains(&"Near"), "{definitions:?}");
     assert!(definitions.iter().all(|name| ["Near", "Up", "Also"].contains(name)), "{definitions:?}");
 }
 
 /// Returns the name, line and change of each survivor that `docs/mutants.md` lists for a spec.
-fn documented(spec: &str) -> Vec<(String, usize, String)> {
-    let page = text(&root().join("docs/mutants.md"));
+fn documented_survivors(spec: &str) -> Vec<(String, usize, String)> {
+    let page = read_file(&root().join("docs/mutants.md"));
     let chapter = page.split("\n## ").find(|chapter| chapter.lines().next() == Some(spec));
     let rows = chapter
         .unwrap_or_else(|| panic!("no chapter on {spec}"))
@@ -243,22 +245,24 @@ fn documented(spec: &str) -> Vec<(String, usize, String)> {
     .collect()
 }
 
-fn spec(name: &str, judging: &Judging<'_>) -> Subject {
+fn spec(name: &str, judging: &MutationOptions<'_>) -> MutationTarget {
     let file = root().join(format!("specs/{name}.pax"));
-    subject(&file, load(&file, &[]).expect("files"), judging).expect("no I/O errors")
+    prepare_target(&file, load(&file, &[]).expect("files"), judging).expect("no I/O errors")
 }
 
 #[test]
-fn the_document_tells_of_mutants_that_there_are() {
+fn documented_survivors_exist() {
     let stop = Stop::default();
     let judging = judging(2, &stop);
     for name in ["paxos", "multipaxos", "multipaxos_preemption"] {
         let subject = spec(name, &judging);
         assert!(subject.is_proved(), "{name}");
         let sources = &subject.run.front.sources;
-        let place = |mutant: &Mutant| (mutant.name.clone(), sources.line_col(mutant.span).0, mutant.change());
+        let place = |mutant: &Mutant| {
+            (mutant.name.clone(), sources.line_col(mutant.span).0, mutant.describe_change())
+        };
         let known: Vec<_> = subject.mutants.iter().filter(|mutant| !mutant.is_implied()).map(place).collect();
-        for row in documented(name) {
+        for row in documented_survivors(name) {
             assert!(known.contains(&row), "{name}: {row:?}");
         }
     }
@@ -266,7 +270,7 @@ fn the_document_tells_of_mutants_that_there_are() {
 
 /// Covers one action; `cargo xtask survivors` checks all mutants, using the executable.
 #[test]
-fn of_the_mutants_of_one_action_those_survive_that_the_document_lists() {
+fn the_survivors_of_one_action_match_the_documentation() {
     let stop = Stop::default();
     let judging = judging(2, &stop);
     let subject = spec("paxos", &judging);
@@ -276,14 +280,14 @@ fn of_the_mutants_of_one_action_those_survive_that_the_document_lists() {
         .iter()
         .filter(|mutant| is_wanted(&mutant.definition) && !mutant.is_implied())
         .collect();
-    let judged = judge(&subject, &mutants, &judging, &|_, _| {});
+    let judged = run_mutants(&subject, &mutants, &judging, &|_, _| {});
     let survive: Vec<&str> = mutants
         .iter()
         .zip(&judged)
         .filter(|(_, judged)| judged.as_ref().is_some_and(|judged| judged.fate == Fate::Survives))
         .map(|(mutant, _)| mutant.name.as_str())
         .collect();
-    let rows = documented("paxos");
+    let rows = documented_survivors("paxos");
     let listed: Vec<&str> =
         rows.iter().map(|(name, ..)| name.as_str()).filter(|name| name.starts_with("Phase1b.")).collect();
     assert_eq!(survive, listed);

@@ -10,9 +10,9 @@ use lang::typed::{Expr, ExprKind, LocalId};
 use report::graph::{arcs, dot, grid, layered, svg};
 use report::html;
 use report::picture::matrix::{Matrix, matrices};
-use report::picture::tree::{Branch, Leaf};
+use report::picture::tree::{Leaf, TreeNode};
 use report::picture::{Picture, graphs, picture};
-use tests::{Setup, prove, read, request, root, text};
+use tests::{Setup, prove, read, read_file, request, root};
 
 use vcgen::alpha::{self, Key};
 use vcgen::print::SharedPrinter;
@@ -25,7 +25,7 @@ fn run(name: &str, text: &str, setup: &Setup<'_>) -> Run {
 }
 
 fn spec(path: &str) -> (String, String) {
-    (path.to_owned(), text(&root().join(path)))
+    (path.to_owned(), read_file(&root().join(path)))
 }
 
 /// A variety of runs: proved, refuted, undecided, partially selected, and with unsuccessful alternatives.
@@ -46,7 +46,7 @@ fn runs() -> Vec<Run> {
     ]
 }
 
-fn leaves<'a>(branches: &'a [Branch], found: &mut Vec<&'a Leaf>) {
+fn leaves<'a>(branches: &'a [TreeNode], found: &mut Vec<&'a Leaf>) {
     for branch in branches {
         found.extend(&branch.leaf);
         leaves(&branch.children, found);
@@ -60,7 +60,7 @@ fn all_leaves(picture: &Picture) -> Vec<&Leaf> {
 }
 
 /// Returns the ids of all attempted obligations.
-fn tried(run: &Run) -> Vec<&str> {
+fn attempted_ids(run: &Run) -> Vec<&str> {
     let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) else {
         return Vec::new();
     };
@@ -78,9 +78,9 @@ fn each_obligation_that_was_tried_is_a_leaf_once() {
     for run in runs() {
         let picture = picture(&run, &request());
         let found = all_leaves(&picture);
-        assert_eq!(sorted(found.iter().map(|leaf| leaf.id.as_str())), sorted(tried(&run)));
+        assert_eq!(sorted(found.iter().map(|leaf| leaf.id.as_str())), sorted(attempted_ids(&run)));
         for branch in &picture.tree {
-            tallies(branch);
+            assert_tallies(branch);
         }
         for leaf in found {
             let positions = leaf.used.iter().chain(&leaf.others).chain([&leaf.goal, &leaf.source]);
@@ -91,7 +91,7 @@ fn each_obligation_that_was_tried_is_a_leaf_once() {
 }
 
 /// Asserts that the counts and cost of each branch are the sums over its leaves.
-fn tallies(branch: &Branch) {
+fn assert_tallies(branch: &TreeNode) {
     let mut below = Vec::new();
     leaves(std::slice::from_ref(branch), &mut below);
     let mut counted = BTreeMap::new();
@@ -100,7 +100,7 @@ fn tallies(branch: &Branch) {
     }
     assert_eq!(counted, branch.tally, "{}", branch.path);
     assert_eq!(below.iter().map(|leaf| leaf.rlimit).sum::<u64>(), branch.rlimit, "{}", branch.path);
-    branch.children.iter().for_each(tallies);
+    branch.children.iter().for_each(assert_tallies);
 }
 
 #[test]
@@ -135,7 +135,7 @@ fn cells(matrix: &Matrix) -> impl Iterator<Item = &report::picture::matrix::Cell
 }
 
 #[test]
-fn nothing_looks_better_than_it_is() {
+fn success_marks_match_the_verdicts() {
     for run in runs() {
         let picture = picture(&run, &request());
         let verdicts = run.proof.as_ref().map(|proof| &proof.verdicts);
@@ -144,11 +144,11 @@ fn nothing_looks_better_than_it_is() {
         let all = all_leaves(&picture);
         for cell in picture.matrices.iter().flat_map(cells).filter(|cell| cell.is_needed) {
             let is_bad = |id: &String| {
-                all.iter().any(|leaf| leaf.id == *id && leaf.is_needed && leaf.mark.mood() != "good")
+                all.iter().any(|leaf| leaf.id == *id && leaf.is_needed && leaf.mark.css_class() != "good")
             };
             assert_eq!(
                 cell.obligations.iter().any(is_bad),
-                cell.mark.mood() != "good",
+                cell.mark.css_class() != "good",
                 "{:?}",
                 cell.obligations
             );
@@ -157,7 +157,7 @@ fn nothing_looks_better_than_it_is() {
 }
 
 #[test]
-fn conjuncts_help_those_whose_cores_name_them() {
+fn dependency_edges_are_backed_by_unsat_cores() {
     let (name, spec) = spec("specs/voting.pax");
     let run = run(&name, &spec, &Setup::default());
     let picture = picture(&run, &request());
@@ -187,7 +187,7 @@ fn conjuncts_help_those_whose_cores_name_them() {
 
 /// Counts the elements of a page that have this id.
 fn n_ids(page: &str, id: &str) -> usize {
-    page.matches(&format!("id=\"{}\"", report::graph::escaped(id))).count()
+    page.matches(&format!("id=\"{}\"", report::graph::escape_xml(id))).count()
 }
 
 #[test]
@@ -195,7 +195,7 @@ fn each_obligation_has_one_element_on_the_page() {
     let all = runs();
     for run in &all {
         let page = html::render(std::slice::from_ref(run), &request()).unwrap();
-        for id in tried(run) {
+        for id in attempted_ids(run) {
             assert_eq!(n_ids(&page, id), 1, "{id}");
         }
     }
@@ -203,12 +203,12 @@ fn each_obligation_has_one_element_on_the_page() {
     let page = html::render(&all, &request()).unwrap();
     let ids: Vec<&str> = page.split(" id=\"").skip(1).filter_map(|rest| rest.split('"').next()).collect();
     assert_eq!(ids.iter().collect::<BTreeSet<_>>().len(), ids.len(), "duplicate id");
-    let n_tried: usize = all.iter().map(|run| tried(run).len()).sum();
+    let n_tried: usize = all.iter().map(|run| attempted_ids(run).len()).sum();
     assert_eq!(page.matches("<li class=\"o m-").count(), n_tried);
 }
 
 #[test]
-fn a_hostile_module_does_no_harm() {
+fn module_text_is_escaped() {
     let search = Setup { search: Some(Duration::from_secs(2)), ..Setup::default() };
     let run = run("a\"><img src=x onerror=alert(0)>.pax", HOSTILE, &search);
     let page = html::render(std::slice::from_ref(&run), &request()).unwrap();
@@ -223,11 +223,11 @@ fn a_hostile_module_does_no_harm() {
     for rest in page[..script].split('<').skip(1) {
         let name: String =
             rest.chars().take_while(|c| c.is_ascii_alphanumeric() || "/!".contains(*c)).collect();
-        assert!(OWN.contains(&name.trim_start_matches('/')), "<{}", &rest[..rest.len().min(60)]);
+        assert!(KNOWN_ELEMENTS.contains(&name.trim_start_matches('/')), "<{}", &rest[..rest.len().min(60)]);
     }
     let matrices = matrices(&run);
-    let proof = graphs::proof(&run).unwrap();
-    let helps = graphs::helps(&run);
+    let proof = graphs::theorem_graph(&run).unwrap();
+    let helps = graphs::conjunct_graphs(&run);
     let mut drawings: Vec<String> =
         matrices.iter().map(|it| svg(&[grid::draw(it.theorem.clone(), it)])).collect();
     drawings.extend(helps.iter().map(|it| svg(&[arcs::draw("</svg><script>".to_owned(), it)])));
@@ -248,7 +248,7 @@ fn a_hostile_module_does_no_harm() {
 }
 
 /// The HTML and SVG elements that a report uses.
-const OWN: [&str; 56] = [
+const KNOWN_ELEMENTS: [&str; 56] = [
     "!DOCTYPE",
     "html",
     "head",
@@ -308,12 +308,12 @@ const OWN: [&str; 56] = [
 ];
 
 #[test]
-fn a_small_page_is_built_like_this() {
+fn a_small_page_matches_its_snapshots() {
     let run = run("Counter.pax", COUNTER, &Setup::default());
     let page = html::render(std::slice::from_ref(&run), &request()).unwrap();
     insta::with_settings!({prepend_module_to_snapshot => false, snapshot_path => "picture"}, {
         insta::assert_snapshot!("outline", outline(&page));
-        insta::assert_snapshot!("picture", told(&picture(&run, &request())));
+        insta::assert_snapshot!("picture", summarize_picture(&picture(&run, &request())));
     });
 }
 
@@ -329,10 +329,11 @@ fn outline(page: &str) -> String {
             let rest = tag.split_once(&format!(" {name}=\""))?.1;
             Some(format!(" {name}={}", rest.split('"').next()?))
         };
-        let told: String = ["id", "role", "aria-label", "href"].into_iter().filter_map(attribute).collect();
-        if !told.is_empty() {
+        let attributes: String =
+            ["id", "role", "aria-label", "href"].into_iter().filter_map(attribute).collect();
+        if !attributes.is_empty() {
             out.push_str(tag.split(' ').next().unwrap_or_default());
-            out.push_str(&told);
+            out.push_str(&attributes);
             out.push('\n');
         }
     }
@@ -340,7 +341,7 @@ fn outline(page: &str) -> String {
 }
 
 /// Summarizes a picture as text, without costs.
-fn told(picture: &Picture) -> String {
+fn summarize_picture(picture: &Picture) -> String {
     let mut out = format!("{}\n", picture.conclusion.sentence);
     for theorem in &picture.theorems {
         let uses = theorem.uses.join(", ");
@@ -349,13 +350,13 @@ fn told(picture: &Picture) -> String {
     for matrix in &picture.matrices {
         let _ = writeln!(out, "\n{}: {}", matrix.theorem, matrix.columns.join(", "));
         for row in &matrix.rows {
-            let signs = row.cells.iter().map(|cell| cell.as_ref().map_or(".", |cell| cell.mark.sign()));
+            let signs = row.cells.iter().map(|cell| cell.as_ref().map_or(".", |cell| cell.mark.symbol()));
             let _ = writeln!(out, "  {} {}", signs.collect::<Vec<_>>().join(" "), row.name);
         }
     }
     for branch in &picture.tree {
         out.push('\n');
-        tell(branch, 0, &mut out);
+        write_branch(branch, 0, &mut out);
     }
     for assumed in &picture.assumed {
         let _ = writeln!(out, "\n{} {} at {}: {}", assumed.kind, assumed.name, assumed.place, assumed.text);
@@ -363,22 +364,22 @@ fn told(picture: &Picture) -> String {
     out
 }
 
-fn tell(branch: &Branch, level: usize, out: &mut String) {
-    let sign = branch.leaf.as_ref().map_or("", |leaf| leaf.mark.sign());
-    let standing = branch.standing.as_ref().map_or("", |standing| standing.word.as_str());
+fn write_branch(branch: &TreeNode, level: usize, out: &mut String) {
+    let sign = branch.leaf.as_ref().map_or("", |leaf| leaf.mark.symbol());
+    let status = branch.standing.as_ref().map_or("", |status| status.word.as_str());
     let untried = if branch.untried > 0 { format!("({} not tried)", branch.untried) } else { String::new() };
-    let words = [branch.name.as_str(), sign, standing, untried.as_str()].map(str::to_owned);
+    let words = [branch.name.as_str(), sign, status, untried.as_str()].map(str::to_owned);
     let words = words.into_iter().filter(|word| !word.is_empty()).collect::<Vec<_>>().join(" ");
     let _ = writeln!(out, "{:indent$}{words}", "", indent = 2 * level);
     for child in &branch.children {
-        tell(child, level + 1, out);
+        write_branch(child, level + 1, out);
     }
 }
 
 #[test]
-fn many_frames_take_little_room() {
+fn frame_obligations_add_little_to_the_page_size() {
     let n = 24;
-    let run = run("Wide.pax", &wide(n), &Setup::default());
+    let run = run("Wide.pax", &wide_module(n), &Setup::default());
     let picture = picture(&run, &request());
     let n_obligations = all_leaves(&picture).len();
     assert!(n_obligations > n * n, "{n_obligations}");
@@ -439,7 +440,7 @@ fn is_closed(formula: &Expr) -> bool {
 }
 
 /// Builds a module with `n` variables, each with its own action and conjunct.
-fn wide(n: usize) -> String {
+fn wide_module(n: usize) -> String {
     let all =
         |part: &dyn Fn(usize) -> String, between: &str| (1..=n).map(part).collect::<Vec<_>>().join(between);
     let unchanged = |action: usize| {
@@ -463,5 +464,5 @@ fn wide(n: usize) -> String {
 fn the_wide_module_can_be_written() {
     let path = PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join("Wide.pax");
     let n = std::env::var("PAXPROVE_WIDE").ok().and_then(|n| n.parse().ok()).unwrap_or(10);
-    std::fs::write(path, wide(n)).unwrap();
+    std::fs::write(path, wide_module(n)).unwrap();
 }

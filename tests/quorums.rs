@@ -9,25 +9,25 @@ use engine::driver::Run;
 use engine::driver::exit;
 use engine::exit::ExitStatus;
 use engine::verdict::ObligationVerdict;
-use tests::{Setup, answers, files, prove, read, rendered, root, text};
+use tests::{Setup, files, prove, read, read_file, render_run, root, shared_cache};
 
 /// Budget for the obligations of an instantiating module.
 const RLIMIT: u32 = 1_000_000;
 
 /// Selects the theorems of a reconfiguration scheme and the protocol's assumptions about it.
-const OWN: [&str; 3] = ["Reflexive*", "Overlap*", "Safe.assumptions.*"];
+const SCHEME_OBLIGATIONS: [&str; 3] = ["Reflexive*", "Overlap*", "Safe.assumptions.*"];
 
 fn run(folder: &str, name: &str, source: &str, only: &[&str]) -> Run {
     let front = read(name, source, &[root().join("specs").join(folder)]);
-    prove(front, &Setup { only, rlimit: Some(RLIMIT), answers: Some(answers()), ..Setup::default() })
+    prove(front, &Setup { only, rlimit: Some(RLIMIT), cache: Some(shared_cache()), ..Setup::default() })
 }
 
 fn spec(folder: &str, name: &str) -> String {
-    text(&root().join("specs").join(folder).join(format!("{name}.pax")))
+    read_file(&root().join("specs").join(folder).join(format!("{name}.pax")))
 }
 
 /// Returns the names of the instantiated assumptions that are proved, such as `A!Overlap`.
-fn shown(run: &Run) -> BTreeSet<String> {
+fn proved_assumptions(run: &Run) -> BTreeSet<String> {
     let tree = &run.front.decomposition.as_ref().expect("a decomposition").tree;
     let verdicts = &run.proof.as_ref().expect("a proof attempt").verdicts.obligations;
     let proved = verdicts.iter().filter(|(_, verdict)| matches!(verdict, ObligationVerdict::Proved(_)));
@@ -40,30 +40,30 @@ fn shown(run: &Run) -> BTreeSet<String> {
 fn instances_of_adob_inherit_its_safety() {
     for name in ["adob", "benign", "byzantine", "benign_printed"] {
         let run = run("adob", name, &spec("adob", name), &[]);
-        assert_eq!(exit(&run), ExitStatus::Proved, "{name}:\n{}", rendered(&run));
+        assert_eq!(exit(&run), ExitStatus::Proved, "{name}:\n{}", render_run(&run));
     }
 }
 
 #[test]
-fn schemes_show_what_adore_assumes() {
+fn schemes_prove_the_assumptions_of_adore() {
     let assumed: BTreeSet<String> =
         ["A!Root", "A!First", "A!Configurations", "A!Reflexive", "A!Overlap"].map(str::to_owned).into();
     let mut n_schemes = 0;
     for (name, path) in files(&root().join("specs/adore"), "pax") {
         // A module that does not define the reconfiguration relation is a variant of Adore, not a scheme.
-        if !text(&path).contains("A == INSTANCE adore") || !text(&path).contains("R1(c, d) ==") {
+        if !read_file(&path).contains("A == INSTANCE adore") || !read_file(&path).contains("R1(c, d) ==") {
             continue;
         }
         n_schemes += 1;
-        let run = run("adore", &name, &text(&path), &OWN);
-        assert_eq!(exit(&run), ExitStatus::Proved, "{name}:\n{}", rendered(&run));
-        assert!(assumed.is_subset(&shown(&run)), "{name}: {:?}", shown(&run));
+        let run = run("adore", &name, &read_file(&path), &SCHEME_OBLIGATIONS);
+        assert_eq!(exit(&run), ExitStatus::Proved, "{name}:\n{}", render_run(&run));
+        assert!(assumed.is_subset(&proved_assumptions(&run)), "{name}: {:?}", proved_assumptions(&run));
     }
     assert_eq!(n_schemes, 7);
 }
 
 #[test]
-fn quorums_that_are_too_small_show_nothing() {
+fn quorums_that_are_too_small_are_not_proved() {
     let changes = [
         ("adore", "single_node", "c = d \\cup {s} \\/", "\\E t \\in Nid : c = d \\cup {s, t} \\/"),
         ("adore", "single_node", "Cardinality(c) < 2", "Cardinality(c) =< 2"),
@@ -83,21 +83,21 @@ fn quorums_that_are_too_small_show_nothing() {
     for (folder, name, from, to) in changes {
         let source = spec(folder, name);
         assert_eq!(source.matches(from).count(), 1, "{name}: {from}");
-        let run = run(folder, name, &source.replace(from, to), &OWN);
+        let run = run(folder, name, &source.replace(from, to), &SCHEME_OBLIGATIONS);
         let status = exit(&run);
         let is_open = matches!(status, ExitStatus::Undecided | ExitStatus::Refuted);
-        assert!(is_open, "{name} with {to}: {status:?}\n{}", rendered(&run));
+        assert!(is_open, "{name} with {to}: {status:?}\n{}", render_run(&run));
     }
 }
 
 /// A theorem that is not proved in its module is not available to an instance of that module.
 #[test]
-fn what_is_not_proved_is_inherited_by_nobody() {
+fn unproved_theorems_are_not_inherited() {
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("unproved");
     std::fs::create_dir_all(&folder).expect("a folder");
     let adob = spec("adob", "adob").replace("\n  /\\ NotLater(Q, p.time)\n", "\n");
     std::fs::write(folder.join("adob.pax"), adob).expect("a file");
     let front = read("benign", &spec("adob", "benign"), &[folder]);
     let run = prove(front, &Setup { rlimit: Some(200_000), ..Setup::default() });
-    assert_eq!(exit(&run), ExitStatus::Undecided, "{}", rendered(&run));
+    assert_eq!(exit(&run), ExitStatus::Undecided, "{}", render_run(&run));
 }

@@ -6,18 +6,18 @@ use std::fmt::Write as _;
 
 use engine::driver::Run;
 use engine::verdict::ObligationVerdict;
-use tests::confront::{Effort, Tally, confront, never_false};
+use tests::cross_check::{CrossCheckStats, SampleSizes, cross_check, never_false};
 use tests::random_specs::spec;
 use tests::{Setup, prove, read};
-use vcgen::obligation::Means;
+use vcgen::obligation::ClosingMethod;
 
 /// Default number of specs.
 const N_SPECS: u64 = 8;
 const RLIMIT: u32 = 40_000;
-const EFFORT: Effort = Effort { instances: 3, states: 150, reached: 40 };
+const EFFORT: SampleSizes = SampleSizes { instances: 3, states: 150, reached: 40 };
 
 /// Generates the spec of a seed and runs the prover on it.
-fn proved(seed: u64) -> (String, Run) {
+fn prove_spec(seed: u64) -> (String, Run) {
     let spec = spec(seed);
     // Drop the conjuncts that are false in a reachable state, keeping one only occasionally: an unsatisfiable
     // invariant would make every step obligation vacuously true.
@@ -36,14 +36,14 @@ fn proved(seed: u64) -> (String, Run) {
         read("Example.pax", &text, &[]),
         &Setup { rlimit: Some(RLIMIT), n_workers: 1, ..Setup::default() },
     );
-    assert!(!run.front.has_errors(), "seed {seed}\n{text}\n{}", tests::rendered(&run));
+    assert!(!run.front.has_errors(), "seed {seed}\n{text}\n{}", tests::render_run(&run));
     (text, run)
 }
 
 /// Cross-checks the prover's results for one spec with the evaluator.
-fn look(seed: u64) -> Tally {
-    let (text, run) = proved(seed);
-    let mut tally = confront(&run, seed, EFFORT);
+fn cross_check_spec(seed: u64) -> CrossCheckStats {
+    let (text, run) = prove_spec(seed);
+    let mut tally = cross_check(&run, seed, EFFORT);
     for failure in &mut tally.failures {
         let _ = write!(failure, "\nseed {seed}\n{text}");
     }
@@ -51,10 +51,10 @@ fn look(seed: u64) -> Tally {
 }
 
 #[test]
-fn what_is_proved_of_random_specs_is_true_in_small_states() {
+fn proved_claims_of_random_specs_hold_in_small_states() {
     let wanted = std::env::var("PAXPROVE_DIFFERENTIAL").ok().and_then(|n| n.parse::<usize>().ok());
     let first = std::env::var("PAXPROVE_SEED").ok().and_then(|n| n.parse::<u64>().ok()).unwrap_or(1);
-    let mut all = Tally::default();
+    let mut all = CrossCheckStats::default();
     let mut n_specs = 0;
     for seed in first.. {
         let is_done = match wanted {
@@ -65,12 +65,12 @@ fn what_is_proved_of_random_specs_is_true_in_small_states() {
             break;
         }
         n_specs += 1;
-        all.add(look(seed));
+        all.add(cross_check_spec(seed));
         if wanted.is_some() && n_specs % 10 == 0 {
-            println!("{}", figures(n_specs, &all));
+            println!("{}", format_statistics(n_specs, &all));
         }
     }
-    println!("{}", figures(n_specs, &all));
+    println!("{}", format_statistics(n_specs, &all));
     assert!(all.failures.is_empty(), "{}", all.failures.join("\n\n"));
     // Lower rates would mean that the test exercises too little.
     let n_proved: usize = all.proved.values().sum();
@@ -80,20 +80,20 @@ fn what_is_proved_of_random_specs_is_true_in_small_states() {
 
 /// The cross-check detects a prover that reports every obligation as proved.
 #[test]
-fn a_liar_is_found_out() {
+fn an_unsound_prover_is_detected() {
     let mut n_found = 0;
     for seed in 1..=N_SPECS {
-        let (_, mut run) = proved(seed);
+        let (_, mut run) = prove_spec(seed);
         let proof = run.proof.as_mut().expect("a proof attempt");
         for verdict in proof.verdicts.obligations.values_mut() {
-            *verdict = ObligationVerdict::Proved(Means::Z3);
+            *verdict = ObligationVerdict::Proved(ClosingMethod::Z3);
         }
-        n_found += usize::from(!confront(&run, seed, EFFORT).failures.is_empty());
+        n_found += usize::from(!cross_check(&run, seed, EFFORT).failures.is_empty());
     }
     assert!(n_found * 4 > usize::try_from(N_SPECS).expect("small"), "{n_found} of {N_SPECS}");
 }
 
-fn figures(n_specs: u64, tally: &Tally) -> String {
+fn format_statistics(n_specs: u64, tally: &CrossCheckStats) -> String {
     let means: Vec<String> = tally.proved.iter().map(|(means, n)| format!("{n} by {means}")).collect();
     format!(
         "{n_specs} specs, {} obligations: {} proved ({}), {} not; {} theorems proved, {} not\n\
@@ -107,8 +107,8 @@ fn figures(n_specs: u64, tally: &Tally) -> String {
         tally.theorems[1],
         tally.claims,
         tally.checked,
-        tally.never_met,
-        tally.met,
+        tally.never_exercised,
+        tally.n_exercised,
         tally.states,
         tally.steps,
         tally.open_claims[0],

@@ -4,21 +4,21 @@
 use engine::attempt::Solving;
 use engine::driver::{Front, Until, front};
 use engine::load::load_text;
-use engine::recheck::{Opinion, Rechecked, recheck_these, wanted};
+use engine::recheck::{RecheckOutcome, RecheckResults, recheck_formulas, select_rechecks};
 use engine::resources::StageTimes;
 use engine::stop::Stop;
-use tests::{examples, files, here, root, text};
-use vcgen::obligation::{Closed, Means, ObligationIdx, ProofTree};
+use tests::{examples, files, local_solving, read_file, root};
+use vcgen::obligation::{Closed, ClosingMethod, ObligationIdx, ProofTree};
 
 /// Budget for modules that are only checked for disagreements.
 const SMALL: u32 = 50_000;
 
 #[test]
-fn what_is_closed_in_the_specs_is_confirmed() {
+fn closed_obligations_of_the_specs_are_confirmed() {
     for (name, path) in files(&root().join("specs"), "pax") {
-        let front = read(&path.display().to_string(), &text(&path));
+        let front = read(&path.display().to_string(), &read_file(&path));
         let rechecked = recheck(&front, None);
-        let (n_confirmed, n_closed) = rechecked.closed();
+        let (n_confirmed, n_closed) = rechecked.closed_counts();
         assert_eq!(disagreements(&rechecked), "", "{name}");
         let at_least = if ["ado", "consensus", "voting"].contains(&name.as_str()) { 8 } else { 100 };
         assert!(n_closed > at_least, "{name}: only {n_closed} obligations are closed");
@@ -34,12 +34,12 @@ fn what_is_closed_in_the_specs_is_confirmed() {
 }
 
 #[test]
-fn nothing_disagrees_where_decomposition_is_right() {
+fn correct_decompositions_have_no_disagreements() {
     let mut problems = Vec::new();
     let mut counts = (0, 0);
     let pages = files(&root().join("tests/soundness"), "md");
     let of_pages = pages.into_iter().flat_map(|(name, path)| {
-        let blocks = examples(&text(&path)).into_iter().enumerate();
+        let blocks = examples(&read_file(&path)).into_iter().enumerate();
         blocks.map(move |(number, block)| (format!("{name} {number}"), block)).collect::<Vec<_>>()
     });
     for (name, text) in of_pages {
@@ -48,7 +48,7 @@ fn nothing_disagrees_where_decomposition_is_right() {
             continue;
         }
         let rechecked = recheck(&front, Some(SMALL));
-        let (n_confirmed, n_closed) = rechecked.closed();
+        let (n_confirmed, n_closed) = rechecked.closed_counts();
         counts = (counts.0 + n_confirmed, counts.1 + n_closed);
         let found = disagreements(&rechecked);
         if !found.is_empty() {
@@ -75,14 +75,14 @@ THEOREM Spec => []Inv
 ";
 
 #[test]
-fn a_case_that_was_closed_without_a_reason_is_found() {
+fn a_wrongly_closed_case_is_detected() {
     let front = read("M.pax", BROKEN);
     assert_eq!(disagreements(&recheck(&front, None)), "");
-    for means in [Means::Frame, Means::Increment, Means::Rewriting] {
+    for means in [ClosingMethod::Frame, ClosingMethod::Increment, ClosingMethod::Rewriting] {
         for id in ["step.Up.Inv.1", "step.Add.Inv.2.new"] {
             let mut front = read("M.pax", BROKEN);
             let tree = &mut front.decomposition.as_mut().expect("no errors").tree;
-            let false_one = the_case(tree, id);
+            let false_one = find_obligation(tree, id);
             assert!(tree.obligations[false_one].closed.is_none(), "{id} is false");
             tree.obligations[false_one].closed = Some(Closed { means, used: Vec::new() });
             assert_ne!(disagreements(&recheck(&front, None)), "", "{id}");
@@ -91,17 +91,17 @@ fn a_case_that_was_closed_without_a_reason_is_found() {
 }
 
 #[test]
-fn a_case_that_was_forgotten_is_found() {
+fn a_missing_case_is_detected() {
     let mut front = read("M.pax", BROKEN);
     let tree = &mut front.decomposition.as_mut().expect("no errors").tree;
-    let forgotten = the_case(tree, "step.Add.Inv.2.new");
+    let forgotten = find_obligation(tree, "step.Add.Inv.2.new");
     for recheck in &mut tree.rechecks {
         recheck.cases.retain(|(case, _)| *case != forgotten);
     }
     assert_ne!(disagreements(&recheck(&front, None)), "");
 }
 
-fn the_case(tree: &ProofTree, id: &str) -> ObligationIdx {
+fn find_obligation(tree: &ProofTree, id: &str) -> ObligationIdx {
     let mut all = tree.obligations.iter_enumerated();
     all.find(|(_, obligation)| obligation.id.ends_with(id)).expect("the case").0
 }
@@ -111,20 +111,23 @@ fn read(name: &str, text: &str) -> Front {
     front(name.as_ref(), loaded, StageTimes::default(), Until::Rechecks)
 }
 
-fn recheck(front: &Front, rlimit: Option<u32>) -> Rechecked {
+fn recheck(front: &Front, rlimit: Option<u32>) -> RecheckResults {
     let decomposition = front.decomposition.as_ref().expect("no errors");
     let stop = Stop::default();
-    let solving = Solving { rlimit, ..here(&stop) };
-    let wanted = wanted(decomposition, &|_| true);
-    recheck_these(decomposition, &wanted, &solving).expect("no I/O errors")
+    let solving = Solving { rlimit, ..local_solving(&stop) };
+    let wanted = select_rechecks(decomposition, &|_| true);
+    recheck_formulas(decomposition, &wanted, &solving).expect("no I/O errors")
 }
 
 /// Lists the rechecks for which Z3 found a model or reported an error.
-fn disagreements(rechecked: &Rechecked) -> String {
-    let found = rechecked.wholes.iter().filter_map(|whole| match &whole.opinion {
-        Opinion::Disagreement(model) => Some(format!("{}\n{model}", whole.id)),
-        Opinion::Failed(error) => Some(format!("{}: {error}", whole.id)),
-        Opinion::Confirmed | Opinion::ConfirmedRest | Opinion::RestsOn(_) | Opinion::NotConfirmed(_) => None,
+fn disagreements(rechecked: &RecheckResults) -> String {
+    let found = rechecked.formulas.iter().filter_map(|whole| match &whole.outcome {
+        RecheckOutcome::Disagreement(model) => Some(format!("{}\n{model}", whole.id)),
+        RecheckOutcome::Failed(error) => Some(format!("{}: {error}", whole.id)),
+        RecheckOutcome::Confirmed
+        | RecheckOutcome::ConfirmedForOldElements
+        | RecheckOutcome::DependsOn(_)
+        | RecheckOutcome::NotConfirmed(_) => None,
     });
     found.collect::<Vec<_>>().join("\n")
 }

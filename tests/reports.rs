@@ -13,11 +13,11 @@ fn report(module: &str) -> (String, ExitStatus) {
     let text = format!("---- MODULE Example ----\nEXTENDS Integers\n{module}====\n");
     let setup = Setup { search: Some(Duration::from_secs(60)), rlimit: Some(100_000), ..Setup::default() };
     let run = prove(read("Example.pax", &text, &[]), &setup);
-    (render(&run, &request(), Style { is_coloured: false, detail: 1 }), exit(&run))
+    (render(&run, &request(), Style { is_colored: false, detail: 1 }), exit(&run))
 }
 
 /// Asserts that the fragments occur in `text` in the given order.
-fn in_order(text: &str, wanted: &[&str]) {
+fn assert_in_order(text: &str, wanted: &[&str]) {
     let mut from = 0;
     for word in wanted {
         let found = text[from..].find(word);
@@ -34,31 +34,39 @@ Spec == Init /\ [][Up \/ Follow]_<<low, high>>
 ";
 
 #[test]
-fn an_induction_that_fails_refutes_nothing() {
+fn a_counterexample_to_induction_does_not_refute_the_theorem() {
     // True but not inductive: it depends on `low =< high`, which is not stated.
     let (text, status) = report(&format!("{COUNTERS}THEOREM Never == Spec => [](low # 2 \\/ high # 1)\n"));
     assert_eq!(status, ExitStatus::Undecided, "{text}");
     assert!(!text.to_lowercase().contains("refuted"), "{text}");
-    in_order(
+    assert_in_order(
         &text,
-        &["`Up` does not preserve it", "confirmed by the evaluator", "strengthen the invariant", "NOT PROVED"],
+        &[
+            "`Up` does not preserve it",
+            "confirmed by the evaluator",
+            "strengthen the invariant",
+            "NOT PROVED",
+        ],
     );
 }
 
 #[test]
-fn the_step_that_breaks_an_invariant_is_named() {
+fn the_action_that_violates_an_invariant_is_named() {
     let leap = COUNTERS.replace("Spec ==", "Leap == low' = high + 1 /\\ UNCHANGED high\nSpec ==");
     let leap = leap.replace("Up \\/", "Leap \\/ Up \\/");
     let theorems = "THEOREM Typed == Spec => [](low \\in Nat /\\ high \\in Nat)\n\
                     THEOREM Ordered == Spec => [](low =< high)\n";
     let (text, status) = report(&format!("{leap}{theorems}"));
     assert_eq!(status, ExitStatus::Refuted, "{text}");
-    in_order(&text, &["`Leap` does not preserve it", "after 1 step from an initial state", "1. Leap", "REFUTED"]);
+    assert_in_order(
+        &text,
+        &["`Leap` does not preserve it", "after 1 step from an initial state", "1. Leap", "REFUTED"],
+    );
     assert!(!text.contains("strengthen the invariant"), "{text}");
 }
 
 #[test]
-fn what_is_false_at_first_or_of_constants_is_refuted() {
+fn false_initial_and_constant_properties_are_refuted() {
     let (text, status) = report(&format!("{COUNTERS}THEOREM Started == Spec => [](high > 0)\n"));
     assert_eq!(status, ExitStatus::Refuted, "{text}");
     let (text, status) = report("CONSTANT n\nASSUME n \\in Nat\nTHEOREM n > 3\n");
@@ -66,7 +74,7 @@ fn what_is_false_at_first_or_of_constants_is_refuted() {
 }
 
 #[test]
-fn what_cannot_be_evaluated_is_not_confirmed() {
+fn a_counterexample_that_cannot_be_evaluated_is_not_confirmed() {
     let (text, status) = report("Liar[n \\in Nat] == ~Liar[n]\nTHEOREM Paradox == Liar[0] = ~Liar[0]\n");
     assert_eq!(status, ExitStatus::Undecided, "{text}");
     assert!(!text.contains("confirmed by the evaluator"), "{text}");
@@ -88,9 +96,14 @@ fn one_cause_is_shown_in_full() {
     let (text, status) = report(SEVERAL);
     assert_eq!(status, ExitStatus::Refuted, "{text}");
     assert_eq!(text.matches("error[").count(), 1, "{text}");
-    in_order(
+    assert_in_order(
         &text,
-        &["error[not-inductive]", "other findings (`-v` shows details)", "start with `Positive.step.", "REFUTED"],
+        &[
+            "error[not-inductive]",
+            "other findings (`-v` shows details)",
+            "start with `Positive.step.",
+            "REFUTED",
+        ],
     );
 }
 
@@ -101,8 +114,13 @@ fn a_forgotten_variable_is_explained_once() {
     let (text, status) = report(&format!("{forgotten}{theorems}"));
     assert_ne!(status, ExitStatus::Proved, "{text}");
     assert_eq!(text.matches("error[no-next-value]").count(), 1, "{text}");
-    in_order(
+    assert_in_order(
         &text,
-        &["error[no-next-value]: `First`", "other findings (`-v` shows details)", "`Second`", "start with `First`"],
+        &[
+            "error[no-next-value]: `First`",
+            "other findings (`-v` shows details)",
+            "`Second`",
+            "start with `First`",
+        ],
     );
 }

@@ -12,18 +12,19 @@ use engine::select::Selection;
 use engine::stop::Stop;
 use lang::typed::{Expr, ExprKind};
 use solver::cvc5::Cvc5;
-use studies::certify::{Certified, Second, certify, find_cvc5, version};
+use studies::certify::{CrossCheck, CrossCheckOutcome, certify, find_cvc5, version};
 use studies::stability::stability;
-use tests::{here, root, text};
+use tests::{local_solving, read_file, root};
 
 /// Timeout per query. On an idle machine a query takes milliseconds.
 const TIMEOUT: Duration = Duration::from_secs(60);
 
 fn with_run<T>(path: &str, only: &[String], work: impl FnOnce(&mut Run, &Solving<'_>) -> T) -> T {
-    let loaded = load_text(path, text(&root().join(path)), &[root().join("specs")]).expect("readable files");
+    let loaded =
+        load_text(path, read_file(&root().join(path)), &[root().join("specs")]).expect("readable files");
     let front = front(path.as_ref(), loaded, StageTimes::default(), Until::Rechecks);
     let stop = Stop::default();
-    let solving = here(&stop);
+    let solving = local_solving(&stop);
     let mut run = prove(front, &Selection::new(only).expect("globs"), &solving).expect("no I/O errors");
     work(&mut run, &solving)
 }
@@ -47,14 +48,15 @@ fn cvc5_agrees_on_paxos() {
         recheck(run, solving).expect("no I/O errors");
         certify(run, &cvc5, solving).expect("cvc5 runs")
     });
-    let others: Vec<&Certified> = certified.iter().filter(|one| one.second != Second::Agreed).collect();
+    let others: Vec<&CrossCheck> =
+        certified.iter().filter(|one| one.outcome != CrossCheckOutcome::Agreed).collect();
     assert!(others.is_empty(), "{others:?}");
     let n_obligations: usize = certified.iter().map(|one| one.n_obligations).sum();
     assert!(n_obligations > 150, "{n_obligations}");
 }
 
 #[test]
-fn cvc5_has_a_model_of_what_is_false() {
+fn cvc5_disagrees_on_a_false_goal() {
     let Some(cvc5) = cvc5() else { return };
     let only = vec!["Invariance.step.Phase1a.AccInv.2".to_owned()];
     let certified = with_run("specs/paxos.pax", &only, |run, solving| {
@@ -69,11 +71,11 @@ fn cvc5_has_a_model_of_what_is_false() {
         recheck(run, solving).expect("no I/O errors");
         certify(run, &cvc5, solving).expect("cvc5 runs")
     });
-    assert!(certified.iter().any(|one| one.second == Second::Disagreement), "{certified:?}");
+    assert!(certified.iter().any(|one| one.outcome == CrossCheckOutcome::Disagreement), "{certified:?}");
 }
 
 #[test]
-fn trials_are_the_same_each_time() {
+fn stability_trials_are_deterministic() {
     let only = vec!["Invariance.step.Phase1b.*".to_owned()];
     let [first, second] = [(); 2].map(|()| {
         with_run("specs/paxos.pax", &only, |run, solving| stability(run, 2, solving).expect("finished"))

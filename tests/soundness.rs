@@ -4,13 +4,13 @@
 //! Proving a false theorem is the worst possible bug, so each rule of decomposition, rewriting and lowering
 //! has a true theorem that needs it and a similar false one.
 
-use engine::verdict::{Standing, TheoremVerdict};
-use tests::claims::problems;
-use tests::{Setup, examples, files, prove, read, root, text};
+use engine::verdict::{TheoremStatus, TheoremVerdict};
+use tests::expectations::problems;
+use tests::{Setup, examples, files, prove, read, read_file, root};
 
 fn check(chapter: &str) {
     let path = root().join("tests/soundness").join(format!("{chapter}.md"));
-    let page = text(&path);
+    let page = read_file(&path);
     let blocks = examples(&page);
     assert!(!blocks.is_empty(), "{} has no examples", path.display());
     let report: Vec<String> = blocks
@@ -70,7 +70,7 @@ chapters!(
 );
 
 /// Words that paxprove uses in hypothesis labels and obligation ids.
-const WORDS: [&str; 34] = [
+const GENERATED_NAMES: [&str; 34] = [
     "always",
     "any",
     "assumptions",
@@ -109,8 +109,8 @@ const WORDS: [&str; 34] = [
 
 /// Naming an invariant or a theorem with one of these words does not affect the verdict.
 #[test]
-fn names_prove_nothing() {
-    for word in WORDS {
+fn user_names_do_not_affect_verdicts() {
+    for word in GENERATED_NAMES {
         let text = format!(
             "---- MODULE Example ----\nEXTENDS Integers\nVARIABLE x\nSpec == x = 0 /\\ [][x' = x + 1]_x\n\
              {word} == x < 5 /\\ x >= 0\nTHEOREM Small == Spec => []{word}\n\
@@ -121,7 +121,7 @@ fn names_prove_nothing() {
         for text in [text, theorem] {
             let run = prove(read("Example.tla", &text, &[]), &Setup::default());
             let proof = run.proof.as_ref().unwrap_or_else(|| panic!("{:?}\n{text}", run.front.diagnostics));
-            let is_proved = |verdict: &TheoremVerdict| verdict.standing == Standing::Proved;
+            let is_proved = |verdict: &TheoremVerdict| verdict.status == TheoremStatus::Proved;
             assert!(!proof.verdicts.theorems.iter().any(is_proved), "{text}");
         }
     }

@@ -8,18 +8,18 @@ use std::time::Duration;
 use engine::driver::exit;
 use engine::driver::{Proof, Run};
 use engine::exit::ExitStatus;
-use engine::verdict::{ObligationVerdict, Standing, VacuityVerdict};
-use tests::{Setup, answers, files, prove, read, rendered, root, text};
+use engine::verdict::{ObligationVerdict, TheoremStatus, VacuityVerdict};
+use tests::{Setup, files, prove, read, read_file, render_run, root, shared_cache};
 use vcgen::decompose::Decomposition;
 
 /// A small budget: more would not prove false obligations and would slow down the hard ones.
 const BROKEN_RLIMIT: u32 = 400_000;
 
 #[test]
-fn each_broken_spec_is_refuted_where_it_says() {
+fn each_broken_spec_has_the_verdict_in_its_header() {
     let mut problems = Vec::new();
     for (name, path) in files(&root().join("specs/broken"), "pax") {
-        let source = text(&path);
+        let source = read_file(&path);
         let header = |key: &str| {
             let lines = source.lines().filter_map(|line| line.strip_prefix("\\* ")?.strip_prefix(key));
             lines.map(str::trim).collect::<Vec<&str>>()
@@ -41,7 +41,7 @@ fn each_broken_spec_is_refuted_where_it_says() {
             problems.push(format!("{name}: the header names no failure"));
         }
         if run.proof.is_none() {
-            problems.push(format!("{name}: no proof was attempted:\n{}", rendered(&run)));
+            problems.push(format!("{name}: no proof was attempted:\n{}", render_run(&run)));
             continue;
         }
         let status = exit(&run);
@@ -57,7 +57,7 @@ fn each_broken_spec_is_refuted_where_it_says() {
             problems.push(format!("{name}: exits with {status:?}"));
         }
         for id in expected {
-            if !fails(&run, id, verdict == "refuted") {
+            if !is_not_proved(&run, id, verdict == "refuted") {
                 problems.push(format!("{name}: `{id}` is not {verdict}"));
             }
         }
@@ -68,10 +68,10 @@ fn each_broken_spec_is_refuted_where_it_says() {
 fn run(path: &Path, only: &[&str], rlimit: Option<u32>) -> Run {
     // Imported modules are in the spec's folder or in `specs`.
     let beside = path.parent().expect("a folder").to_owned();
-    let front = read(&path.display().to_string(), &text(path), &[beside, root().join("specs")]);
+    let front = read(&path.display().to_string(), &read_file(path), &[beside, root().join("specs")]);
     // A generous limit, so that the search ends only by finding a counterexample or exhausting all sizes.
     let search = rlimit.map(|_| Duration::from_secs(120));
-    prove(front, &Setup { only, rlimit, search, answers: Some(answers()), ..Setup::default() })
+    prove(front, &Setup { only, rlimit, search, cache: Some(shared_cache()), ..Setup::default() })
 }
 
 fn parts(run: &Run) -> (&Proof, &Decomposition) {
@@ -81,7 +81,7 @@ fn parts(run: &Run) -> (&Proof, &Decomposition) {
 
 /// Whether the named obligation (or a part of it) or theorem is not proved, or the named vacuity check finds
 /// a contradiction. With `is_refuted`, an obligation must also have a confirmed counterexample.
-fn fails(run: &Run, name: &str, is_refuted: bool) -> bool {
+fn is_not_proved(run: &Run, name: &str, is_refuted: bool) -> bool {
     let (proof, decomposition) = parts(run);
     let tree = &decomposition.tree;
     if let Some(fact) = name.strip_suffix(".vacuity") {
@@ -95,7 +95,10 @@ fn fails(run: &Run, name: &str, is_refuted: bool) -> bool {
     else {
         return false;
     };
-    if !matches!(verdict.standing, Standing::Failed(_) | Standing::Refuted(_) | Standing::NoProof) {
+    if !matches!(
+        verdict.status,
+        TheoremStatus::NotProved(_) | TheoremStatus::Refuted(_) | TheoremStatus::NoProof
+    ) {
         return false;
     }
     plan.name == name && !is_refuted

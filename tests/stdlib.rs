@@ -3,8 +3,8 @@
 
 use engine::driver::exit;
 use engine::exit::ExitStatus;
-use engine::verdict::Standing;
-use tests::{Setup, answers, files, prove, read, rendered, root, text};
+use engine::verdict::TheoremStatus;
+use tests::{Setup, files, prove, read, read_file, render_run, root, shared_cache};
 
 #[path = "stdlib/values.rs"]
 mod values;
@@ -20,9 +20,9 @@ const WITH_CONSTANTS: [&str; 1] = ["CacheTree"];
 const RLIMIT: u32 = 1_000_000;
 
 #[test]
-fn what_standard_modules_state_is_proved() {
+fn theorems_of_standard_modules_are_proved() {
     for (name, path) in files(&root().join("stdlib"), "pax") {
-        let source = text(&path);
+        let source = read_file(&path);
         let has_theorems = source.lines().any(|line| line.starts_with("THEOREM "));
         assert_eq!(has_theorems, WITH_THEOREMS.contains(&name.as_str()), "{name}");
         if !has_theorems {
@@ -35,9 +35,9 @@ fn what_standard_modules_state_is_proved() {
         let file = path.to_string_lossy();
         let run = prove(
             read(&file, &source, &[]),
-            &Setup { rlimit: Some(RLIMIT), answers: Some(answers()), ..Setup::default() },
+            &Setup { rlimit: Some(RLIMIT), cache: Some(shared_cache()), ..Setup::default() },
         );
-        assert_eq!(exit(&run), ExitStatus::Proved, "{name}:\n{}", rendered(&run));
+        assert_eq!(exit(&run), ExitStatus::Proved, "{name}:\n{}", render_run(&run));
     }
 }
 
@@ -49,18 +49,18 @@ fn theorems_about_finite_sets_may_be_cited() {
         LEMMA Less == \\A Q \\in SUBSET Acceptors : Cardinality(Q) < Cardinality(Acceptors)\n  BY FS_Subset, Finite\n====\n";
     let run = prove(
         read("Example.pax", module, &[root().join("stdlib")]),
-        &Setup { rlimit: Some(RLIMIT), answers: Some(answers()), ..Setup::default() },
+        &Setup { rlimit: Some(RLIMIT), cache: Some(shared_cache()), ..Setup::default() },
     );
     let verdicts = &run.proof.as_ref().expect("a proof attempt").verdicts;
     let plans = &run.front.decomposition.as_ref().expect("a decomposition").tree.theorems;
     for (plan, verdict) in plans.iter().zip(&verdicts.theorems) {
-        assert_eq!(verdict.standing == Standing::Proved, plan.name != "Less", "{}", plan.name);
+        assert_eq!(verdict.status == TheoremStatus::Proved, plan.name != "Less", "{}", plan.name);
     }
 }
 
 /// The quorum assumptions prove a small agreement lemma, but not a variant with a weaker premise.
 #[test]
-fn what_is_assumed_of_quorums_is_used() {
+fn quorum_assumptions_prove_agreement() {
     let module = "---- MODULE Example ----\nEXTENDS QuorumSystems\nCONSTANTS Node, Quorums, Honest, Value\n\
         ASSUME Sets == Quorums \\subseteq SUBSET Node\n\
         ASSUME Meet == HonestlyIntersecting(Quorums, Honest)\n\
@@ -70,18 +70,18 @@ fn what_is_assumed_of_quorums_is_used() {
         (\\A s \\in P \\cap Honest : vote[s] = v) /\\ (\\E s \\in Q \\cap Honest : vote[s] = w) => v = w\n====\n";
     let run = prove(
         read("Example.pax", module, &[]),
-        &Setup { rlimit: Some(RLIMIT), answers: Some(answers()), ..Setup::default() },
+        &Setup { rlimit: Some(RLIMIT), cache: Some(shared_cache()), ..Setup::default() },
     );
     let verdicts = &run.proof.as_ref().expect("a proof attempt").verdicts;
     let plans = &run.front.decomposition.as_ref().expect("a decomposition").tree.theorems;
     for (plan, verdict) in plans.iter().zip(&verdicts.theorems) {
-        assert_eq!(verdict.standing == Standing::Proved, plan.name == "One", "{}", plan.name);
+        assert_eq!(verdict.status == TheoremStatus::Proved, plan.name == "One", "{}", plan.name);
     }
 }
 
 /// The quorum predicates are not trivially true: they are not proved when a needed premise is missing.
 #[test]
-fn quorums_that_need_not_meet_are_no_quorums() {
+fn false_quorum_intersection_properties_are_not_proved() {
     let claims = [
         "\\A S : IsFiniteSet(S) => Intersecting(SizedQuorums(S, 2))",
         "\\A S, T : IsFiniteSet(S) /\\ IsFiniteSet(T) => Crossing(Majorities(S), Majorities(T))",
@@ -97,9 +97,9 @@ fn quorums_that_need_not_meet_are_no_quorums() {
         let module = format!(
             "---- MODULE Example ----\nEXTENDS QuorumSystems\nCONSTANT Node\nLEMMA Claim == {claim}\n====\n"
         );
-        let setup = Setup { rlimit: Some(RLIMIT), answers: Some(answers()), ..Setup::default() };
+        let setup = Setup { rlimit: Some(RLIMIT), cache: Some(shared_cache()), ..Setup::default() };
         let run = prove(read("Example.pax", &module, &[]), &setup);
         assert_ne!(exit(&run), ExitStatus::Proved, "{claim}");
-        assert_ne!(exit(&run), ExitStatus::Usage, "{claim}:\n{}", rendered(&run));
+        assert_ne!(exit(&run), ExitStatus::Usage, "{claim}:\n{}", render_run(&run));
     }
 }

@@ -3,15 +3,15 @@
 
 use std::collections::BTreeMap;
 
-use engine::load::{Loaded, load_from};
+use engine::load::{LoadedModule, load_from};
 use engine::texts::Text;
 use lang::diag::Severity;
 use lang::print;
-use tests::{read, root, text};
+use tests::{read, read_file, root};
 
 /// The cells of each row of the table that is marked `name` on a page of the reference.
 fn rows(page: &str, name: &str) -> Vec<Vec<String>> {
-    let page = text(&root().join("docs/reference").join(page));
+    let page = read_file(&root().join("docs/reference").join(page));
     let table = page.split(&format!("<!-- {name}: ")).nth(1).expect("the table");
     let table = table.split(&format!("<!-- end of {name} -->")).next().expect("its end");
     let rows = table.lines().filter(|line| line.starts_with('|')).skip(2);
@@ -27,13 +27,13 @@ fn code(cell: &str) -> &str {
     cell.split('`').nth(1).unwrap_or_default()
 }
 
-fn load(bytes: Vec<u8>) -> Loaded {
+fn load(bytes: Vec<u8>) -> LoadedModule {
     let text = Text { name: "M.tla".to_owned(), bytes };
     load_from(text, &BTreeMap::new()).expect("an in-memory source")
 }
 
 /// The codes and the help messages of the diagnostics.
-fn codes_and_helps(loaded: &Loaded) -> (Vec<&'static str>, Vec<String>) {
+fn codes_and_helps(loaded: &LoadedModule) -> (Vec<&'static str>, Vec<String>) {
     let found = &loaded.diagnostics;
     (found.iter().map(|it| it.code.0).collect(), found.iter().filter_map(|it| it.help.clone()).collect())
 }
@@ -95,7 +95,7 @@ fn files_are_decoded_as_documented() {
 }
 
 /// Loads a module whose only definition has this body.
-fn defining(body: &str) -> Loaded {
+fn defining(body: &str) -> LoadedModule {
     load(format!("---- MODULE M ----\nA == {body}\n====\n").into_bytes())
 }
 

@@ -1,31 +1,33 @@
 //! Snapshots of rendered diagnostics, including the first example of each page in `docs/errors`.
 
-use engine::verdict::Standing;
-use tests::{Setup, examples, files, found_in, prove, read, rendered, root, shown, text};
+use engine::verdict::TheoremStatus;
+use tests::{
+    Setup, diagnose_example, examples, files, prove, read, read_file, render_diagnostics, render_run, root,
+};
 
 #[test]
-fn each_error_as_it_is_shown() {
+fn each_error_example_matches_its_snapshot() {
     for (code, path) in files(&root().join("docs/errors"), "md") {
-        let Some(example) = examples(&text(&path)).into_iter().next() else {
+        let Some(example) = examples(&read_file(&path)).into_iter().next() else {
             continue;
         };
-        let (front, found, _) = found_in(&code, &example);
+        let (front, found, _) = diagnose_example(&code, &example);
         insta::with_settings!({ snapshot_path => "ui", prepend_module_to_snapshot => false, omit_expression => true }, {
-            insta::assert_snapshot!(code, shown(&front, &found));
+            insta::assert_snapshot!(code, render_diagnostics(&front, &found));
         });
     }
 }
 
 /// One run reports all independent errors, whichever stage finds them, and no follow-on errors.
 #[test]
-fn many_mistakes_at_once() {
+fn independent_errors_are_reported_in_one_run() {
     for (name, n_mistakes) in [("Kinds", 5), ("Syntax", 6)] {
         let file = root().join("tests/ui/mistakes").join(name).with_extension("pax");
-        let run = prove(read(&format!("{name}.pax"), &text(&file), &[]), &Setup::default());
-        assert_eq!(run.front.diagnostics.len(), n_mistakes, "{name}:\n{}", rendered(&run));
+        let run = prove(read(&format!("{name}.pax"), &read_file(&file), &[]), &Setup::default());
+        assert_eq!(run.front.diagnostics.len(), n_mistakes, "{name}:\n{}", render_run(&run));
         assert!(run.front.diagnostics.iter().all(|found| found.help.is_some()), "{name}");
         insta::with_settings!({ snapshot_path => "ui", prepend_module_to_snapshot => false, omit_expression => true }, {
-            insta::assert_snapshot!(format!("mistakes-{name}"), rendered(&run));
+            insta::assert_snapshot!(format!("mistakes-{name}"), render_run(&run));
         });
     }
 }
@@ -35,11 +37,11 @@ fn many_mistakes_at_once() {
 fn maxima_that_do_not_exist() {
     for name in ["EmptySet", "InfiniteSets"] {
         let file = root().join("tests/ui/vacuity").join(name).with_extension("pax");
-        let run = prove(read(&format!("{name}.pax"), &text(&file), &[]), &Setup::default());
+        let run = prove(read(&format!("{name}.pax"), &read_file(&file), &[]), &Setup::default());
         let verdicts = &run.proof.as_ref().expect("a proof attempt").verdicts;
-        assert!(verdicts.theorems.iter().all(|verdict| verdict.standing != Standing::Proved), "{name}");
+        assert!(verdicts.theorems.iter().all(|verdict| verdict.status != TheoremStatus::Proved), "{name}");
         insta::with_settings!({ snapshot_path => "ui", prepend_module_to_snapshot => false, omit_expression => true }, {
-            insta::assert_snapshot!(format!("vacuity-{name}"), rendered(&run));
+            insta::assert_snapshot!(format!("vacuity-{name}"), render_run(&run));
         });
     }
 }

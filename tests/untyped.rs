@@ -7,12 +7,12 @@
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 
-use engine::verdict::Standing;
-use tests::claims::{claims, module};
+use engine::verdict::TheoremStatus;
+use tests::expectations::{module, parse_expectations};
 use tests::untyped::Untyped;
-use tests::untyped::claims::{Claim, claim, instance, system};
+use tests::untyped::claims::{RandomModule, constant_theorem, instance, system};
 use tests::untyped::leaks::leak;
-use tests::{Setup, examples, files, prove, read, rendered, root, text};
+use tests::{Setup, examples, files, prove, read, read_file, render_run, root};
 
 /// Default numbers of random modules.
 const N_CLAIMS: usize = 50;
@@ -34,24 +34,24 @@ fn untyped(text: &str, folders: &[PathBuf]) -> Untyped {
 }
 
 /// Returns the names that follow `mark` in an example's comments.
-fn named<'b>(block: &'b str, mark: &str) -> Vec<&'b str> {
+fn annotated_names<'b>(block: &'b str, mark: &str) -> Vec<&'b str> {
     let lines = block.lines().filter_map(|line| line.strip_prefix("\\* ")?.strip_prefix(mark));
     lines.flat_map(|names| names.split(", ")).collect()
 }
 
 /// The untyped evaluator classifies the true and false examples correctly.
 #[test]
-fn examples_are_what_they_say() {
+fn examples_evaluate_as_annotated() {
     let mut report = Vec::new();
-    for block in examples(&text(&root().join("tests/untyped/examples.md"))) {
+    for block in examples(&read_file(&root().join("tests/untyped/examples.md"))) {
         // No implicit sort assumptions are added here.
         let front = read("Example.pax", &module(&block), &[]);
         let untyped = Untyped::new(&front.ast, &front.library);
         for (mark, is_false) in [("false: ", true), ("true: ", false)] {
-            for theorem in named(&block, mark) {
-                let look = untyped.look(theorem, 300, N_STATES, 1);
-                if look.refutation.is_some() != is_false || look.n_told == 0 {
-                    report.push(format!("{theorem} is {mark}{look:?}"));
+            for theorem in annotated_names(&block, mark) {
+                let search = untyped.find_counterexample(theorem, 300, N_STATES, 1);
+                if search.refutation.is_some() != is_false || search.n_decided == 0 {
+                    report.push(format!("{theorem} is {mark}{search:?}"));
                 }
             }
         }
@@ -62,54 +62,62 @@ fn examples_are_what_they_say() {
 /// No theorem that the soundness suite marks as proved has an untyped counterexample.
 #[test]
 fn chapters_prove_nothing_false() {
-    let (mut n_looked, mut open, mut report) = (0, Vec::new(), Vec::new());
+    let (mut n_checked, mut open, mut report) = (0, Vec::new(), Vec::new());
     for (chapter, path) in files(&root().join("tests/soundness"), "md") {
-        for block in examples(&text(&path)) {
+        for block in examples(&read_file(&path)) {
             let untyped = untyped(&module(&block), &[root().join("tests/soundness/modules")]);
-            for theorem in claims(&block).proved {
-                let look = untyped.look(&theorem, 8, N_STATES, 1);
-                n_looked += 1;
-                if look.n_told == 0 {
-                    open.push(format!("{chapter}.{theorem}: {} models, {:?}", look.n_worlds, look.open));
+            for theorem in parse_expectations(&block).proved {
+                let search = untyped.find_counterexample(&theorem, 8, N_STATES, 1);
+                n_checked += 1;
+                if search.n_decided == 0 {
+                    open.push(format!(
+                        "{chapter}.{theorem}: {} models, {:?}",
+                        search.n_models, search.undecided_reason
+                    ));
                 }
-                if let Some(world) = look.refutation {
-                    report.push(format!("{chapter}: {theorem} is false\n{block}\n{world}"));
+                if let Some(model) = search.refutation {
+                    report.push(format!("{chapter}: {theorem} is false\n{block}\n{model}"));
                 }
             }
         }
     }
     assert!(report.is_empty(), "{}", report.join("\n"));
-    assert!(open.len() * 4 < n_looked, "{} of {n_looked} were not decided:\n{}", open.len(), open.join("\n"));
+    assert!(
+        open.len() * 4 < n_checked,
+        "{} of {n_checked} were not decided:\n{}",
+        open.len(),
+        open.join("\n")
+    );
 }
 
 /// Statistics for random modules.
 #[derive(Default)]
-struct Tally {
+struct RandomStats {
     /// Number of modules with each outcome.
-    ends: BTreeMap<&'static str, usize>,
+    outcomes: BTreeMap<&'static str, usize>,
     /// Theorems that are not proved and false.
     n_refuted: usize,
     /// Proved theorems that the evaluator decided in some model.
-    n_told: usize,
+    n_decided: usize,
     /// Theorems that are proved and false.
     failures: Vec<String>,
 }
 
-impl Tally {
-    fn asked(&self) -> usize {
-        ["proved", "not proved"].iter().filter_map(|end| self.ends.get(end)).sum()
+impl RandomStats {
+    fn n_attempted(&self) -> usize {
+        ["proved", "not proved"].iter().filter_map(|end| self.outcomes.get(end)).sum()
     }
 
     /// Runs the prover on a module, unless it is false even with all sorts assumed, and checks the results
     /// with the evaluator.
-    fn add(&mut self, claim: &Claim, seed: u64) {
-        let end = self.end(claim, seed);
-        *self.ends.entry(end).or_default() += 1;
+    fn add(&mut self, claim: &RandomModule, seed: u64) {
+        let end = self.check_module(claim, seed);
+        *self.outcomes.entry(end).or_default() += 1;
     }
 
-    fn end(&mut self, claim: &Claim, seed: u64) -> &'static str {
+    fn check_module(&mut self, claim: &RandomModule, seed: u64) -> &'static str {
         // One in four such false modules is given to the prover anyway.
-        let sorted = untyped(&claim.sorted, &[]).look("Goal", 30, N_STATES, seed);
+        let sorted = untyped(&claim.sorted, &[]).find_counterexample("Goal", 30, N_STATES, seed);
         if sorted.refutation.is_some() && !seed.is_multiple_of(4) {
             return "false";
         }
@@ -124,18 +132,18 @@ impl Tally {
         let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) else {
             return "without sorts";
         };
-        assert!(proof.verdicts.internal.is_empty(), "seed {seed}\n{}\n{}", claim.text, rendered(&run));
+        assert!(proof.verdicts.internal.is_empty(), "seed {seed}\n{}\n{}", claim.text, render_run(&run));
         let untyped = untyped(&claim.text, &folders);
         let mut is_proved = false;
         for (plan, verdict) in decomposition.tree.theorems.iter().zip(&proof.verdicts.theorems) {
-            is_proved = verdict.standing == Standing::Proved;
-            let n_worlds = if is_proved { 150 } else { 20 };
-            let look = untyped.look(&plan.name, n_worlds, N_STATES, seed);
-            self.n_told += usize::from(is_proved && look.n_told > 0);
-            let Some(world) = look.refutation else { continue };
+            is_proved = verdict.status == TheoremStatus::Proved;
+            let n_models = if is_proved { 150 } else { 20 };
+            let search = untyped.find_counterexample(&plan.name, n_models, N_STATES, seed);
+            self.n_decided += usize::from(is_proved && search.n_decided > 0);
+            let Some(model) = search.refutation else { continue };
             if is_proved {
                 let inner = claim.inner.as_deref().unwrap_or_default();
-                let text = format!("{inner}{}{world}", claim.text);
+                let text = format!("{inner}{}{model}", claim.text);
                 self.failures
                     .push(format!("seed {seed}: `{}` is proved, and false in TLA+\n{text}", plan.name));
             } else {
@@ -147,19 +155,19 @@ impl Tally {
 }
 
 /// Checks random modules until the prover has run on the requested number, and returns statistics.
-fn check(make: fn(u64) -> Claim, n_usual: usize, share: usize) -> String {
+fn check(make: fn(u64) -> RandomModule, n_usual: usize, share: usize) -> String {
     let number = |name: &str| std::env::var(name).ok().and_then(|n| n.parse::<u64>().ok());
     let wanted = number("PAXPROVE_UNTYPED").and_then(|wanted| usize::try_from(wanted).ok());
     let wanted = wanted.map_or(n_usual, |wanted| wanted / share);
     let first = number("PAXPROVE_SEED").unwrap_or(1);
-    let mut tally = Tally::default();
+    let mut tally = RandomStats::default();
     let mut seed = first;
-    while tally.asked() < wanted {
+    while tally.n_attempted() < wanted {
         tally.add(&make(seed), seed);
         seed += 1;
     }
-    let Tally { ends, n_refuted, n_told, failures } = &tally;
-    let figures = format!(
+    let RandomStats { outcomes: ends, n_refuted, n_decided: n_told, failures } = &tally;
+    let statistics = format!(
         "seeds {first} to {}: {ends:?}; of the proved theorems, {n_told} were decided and {} are false; \
          {n_refuted} that are not proved are false",
         seed - 1,
@@ -168,15 +176,15 @@ fn check(make: fn(u64) -> Claim, n_usual: usize, share: usize) -> String {
     assert!(failures.is_empty(), "{}", failures.join("\n"));
     // Lower rates would mean that the test exercises too little.
     let n_proved = ends.get("proved").copied().unwrap_or_default();
-    assert!(n_proved * 6 > tally.asked(), "too little is proved: {ends:?}");
+    assert!(n_proved * 6 > tally.n_attempted(), "too little is proved: {ends:?}");
     assert!(n_told * 2 > n_proved, "{n_told} of {n_proved} were decided");
-    assert!(n_refuted * 8 > tally.asked() - n_proved, "too little is refuted: {n_refuted}, {ends:?}");
-    figures
+    assert!(n_refuted * 8 > tally.n_attempted() - n_proved, "too little is refuted: {n_refuted}, {ends:?}");
+    statistics
 }
 
 #[test]
-fn claims_about_constants() {
-    println!("{}", check(claim, N_CLAIMS, 1));
+fn theorems_about_constants() {
+    println!("{}", check(constant_theorem, N_CLAIMS, 1));
 }
 
 #[test]

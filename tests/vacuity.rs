@@ -1,23 +1,23 @@
 //! Vacuity checks: for each kind of finding, one module that triggers it and one that does not.
 
-use engine::verdict::Standing;
+use engine::verdict::TheoremStatus;
 use lang::diag::Diagnostic;
-use report::vacuity::Looked;
-use studies::vacuity::{Answer, Kind};
-use tests::{Setup, look, prove, read, root, text};
+use report::vacuity::VacuityRun;
+use studies::vacuity::{VacuityKind, VacuityResult};
+use tests::{Setup, prove, prove_and_check_vacuity, read, read_file, root};
 
 /// Builds a module with the variables `x` and `y`.
 fn system(body: &str) -> String {
     format!("---- MODULE Example ----\nEXTENDS Integers, FiniteSets\nVARIABLES x, y\n{body}====\n")
 }
 
-fn looked(module: &str) -> Looked {
-    look(read("Example.pax", module, &[]), &Setup::default())
+fn check_vacuity(module: &str) -> VacuityRun {
+    prove_and_check_vacuity(read("Example.pax", module, &[]), &Setup::default())
 }
 
 /// Returns the code of a finding, the source text under its labels (primary first), and its message.
-fn told(looked: &Looked, finding: &Diagnostic) -> (String, Vec<String>, String) {
-    let sources = &looked.run.front.sources;
+fn summarize_finding(vacuity: &VacuityRun, finding: &Diagnostic) -> (String, Vec<String>, String) {
+    let sources = &vacuity.run.front.sources;
     let mut at = vec![sources.text(finding.primary.span).to_owned()];
     at.extend(finding.secondary.iter().map(|label| sources.text(label.span).to_owned()));
     (finding.code.0.to_owned(), at, finding.message.clone())
@@ -25,9 +25,9 @@ fn told(looked: &Looked, finding: &Diagnostic) -> (String, Vec<String>, String) 
 
 /// Checks a module's exit code, and the code and labeled source text of each finding.
 fn check(module: &str, exit: u8, expected: &[(&str, &[&str])]) {
-    let looked = looked(module);
-    let findings = looked.findings();
-    let found: Vec<_> = findings.iter().map(|finding| told(&looked, finding)).collect();
+    let vacuity = check_vacuity(module);
+    let findings = vacuity.findings();
+    let found: Vec<_> = findings.iter().map(|finding| summarize_finding(&vacuity, finding)).collect();
     let expected: Vec<(String, Vec<String>)> = expected
         .iter()
         .map(|(code, at)| ((*code).to_owned(), at.iter().map(|text| (*text).to_owned()).collect()))
@@ -35,15 +35,15 @@ fn check(module: &str, exit: u8, expected: &[(&str, &[&str])]) {
     let codes: Vec<(String, Vec<String>)> =
         found.iter().map(|(code, at, _)| (code.clone(), at.clone())).collect();
     assert_eq!(codes, expected, "{module}\n{found:#?}");
-    assert_eq!(looked.exit().code(), exit, "{module}\n{:#?}", looked.rows);
+    assert_eq!(vacuity.exit().code(), exit, "{module}\n{:#?}", vacuity.rows);
     assert!(findings.iter().all(|finding| finding.help.is_some()), "{module}");
 }
 
 /// Returns the status of each theorem under `prove`.
-fn standings(module: &str) -> Vec<Standing> {
+fn theorem_statuses(module: &str) -> Vec<TheoremStatus> {
     let run = prove(read("Example.pax", module, &[]), &Setup::default());
     let verdicts = run.proof.expect("a proof attempt").verdicts;
-    verdicts.theorems.into_iter().map(|verdict| verdict.standing).collect()
+    verdicts.theorems.into_iter().map(|verdict| verdict.status).collect()
 }
 
 const MAXIMUM: &str = "Max(S) == CHOOSE m \\in S : \\A n \\in S : n =< m\n";
@@ -55,45 +55,45 @@ fn a_maximum_of_all_sets_contradicts_itself_at_the_empty_set() {
          LEMMA Uses == \\A S \\in SUBSET Nat : Max(S) \\in S\nLEMMA Does == \\A n \\in Nat : n + 1 > n\n"
     ));
     // No lemma counts as proved, whether or not its proof uses the axiom.
-    assert_eq!(standings(&module), [Standing::Vacuous, Standing::Vacuous]);
+    assert_eq!(theorem_statuses(&module), [TheoremStatus::Vacuous, TheoremStatus::Vacuous]);
     check(&module, 7, &[("contradiction", &["Max(S) \\in S"])]);
-    let looked = looked(&module);
-    assert_eq!(looked.findings()[0].message, "`All` contradicts itself");
-    assert_eq!(looked.findings()[0].primary.message, "with S = {}: `Max({}) \\in {}` is false");
+    let vacuity = check_vacuity(&module);
+    assert_eq!(vacuity.findings()[0].message, "`All` contradicts itself");
+    assert_eq!(vacuity.findings()[0].primary.message, "with S = {}: `Max({}) \\in {}` is false");
     // The intended axiom excludes the empty set.
     let meant = module.replace("\\ {}", "\\ {{}}");
-    assert!(looked_at(&meant, Kind::Assumptions).iter().all(|answer| !is_found(answer)));
+    assert!(answers_for(&meant, VacuityKind::Assumptions).iter().all(|answer| !is_found(answer)));
 }
 
 #[test]
 fn a_maximum_that_bounds_all_sets_contradicts_itself_at_the_infinite_ones() {
     let axiom = "AXIOM All == \\A S \\in SUBSET Nat : S # {} => \\A n \\in S : n =< Max(S)\n";
     let module = system(&format!("{MAXIMUM}{axiom}LEMMA Does == \\A n \\in Nat : n + 1 > n\n"));
-    assert_eq!(standings(&module), [Standing::Vacuous]);
-    let looked = looked(&module);
-    let label = &looked.findings()[0].primary.message;
+    assert_eq!(theorem_statuses(&module), [TheoremStatus::Vacuous]);
+    let vacuity = check_vacuity(&module);
+    let label = &vacuity.findings()[0].primary.message;
     assert!(label.starts_with("with S = Nat: "), "{label}");
     let finite = module.replace("S # {}", "IsFiniteSet(S) /\\ S # {}");
-    assert!(looked_at(&finite, Kind::Assumptions).iter().all(|answer| !is_found(answer)));
+    assert!(answers_for(&finite, VacuityKind::Assumptions).iter().all(|answer| !is_found(answer)));
 }
 
 #[test]
 fn a_lemma_that_is_false_of_infinite_sets_is_not_proved() {
     let lemma = "LEMMA All == \\A S \\in SUBSET Nat : S # {} => Max(S) \\in S\n";
-    assert!(!standings(&system(&format!("{MAXIMUM}{lemma}"))).contains(&Standing::Proved));
+    assert!(!theorem_statuses(&system(&format!("{MAXIMUM}{lemma}"))).contains(&TheoremStatus::Proved));
 }
 
 #[test]
-fn an_assumption_that_the_evaluator_knows_to_be_false() {
+fn an_assumption_that_evaluates_to_false() {
     let module = "AXIOM Few == \\A S \\in SUBSET Nat : Cardinality(S) < 2\nLEMMA Does == 1 = 1\n";
-    assert_eq!(standings(&system(module)), [Standing::Vacuous]);
-    let looked = looked(&system(module));
-    assert!(looked.findings()[0].primary.message.ends_with("is false"), "{:?}", looked.findings());
+    assert_eq!(theorem_statuses(&system(module)), [TheoremStatus::Vacuous]);
+    let vacuity = check_vacuity(&system(module));
+    assert!(vacuity.findings()[0].primary.message.ends_with("is false"), "{:?}", vacuity.findings());
     let right = module.replace("< 2", ">= 0");
-    assert_eq!(standings(&system(&right)), [Standing::Proved]);
+    assert_eq!(theorem_statuses(&system(&right)), [TheoremStatus::Proved]);
     // `CHOOSE` may return either value, so the axiom is consistent.
     let chosen = "AXIOM Pick == (CHOOSE n \\in {1, 2} : TRUE) = 2\nLEMMA Does == 1 = 1\n";
-    assert_eq!(standings(&system(chosen)), [Standing::Proved]);
+    assert_eq!(theorem_statuses(&system(chosen)), [TheoremStatus::Proved]);
 }
 
 #[test]
@@ -102,17 +102,17 @@ fn the_smallest_set_of_assumptions_is_named() {
                   ASSUME Both == M > 2 /\\ N > 10\nASSUME Apart == M # N\nASSUME Small == N < 5\n\
                   LEMMA Any == M = N\n====\n";
     check(module, 7, &[("contradiction", &["N > 10", "N < 5"])]);
-    assert_eq!(looked(module).findings()[0].message, "`Both`, `Small` contradict each other");
+    assert_eq!(check_vacuity(module).findings()[0].message, "`Both`, `Small` contradict each other");
 }
 
 #[test]
 fn no_initial_state() {
     let next = "Next == x' = x + 1 /\\ y' = y\nTHEOREM T == Init /\\ [][Next]_<<x, y>> => [](x >= 0)\n";
     let empty = format!("Init == x = 0 /\\ y = x + 1 /\\ y = 2\n{next}");
-    let looked = looked(&system(&empty));
-    let finding = &looked.findings()[0];
+    let vacuity = check_vacuity(&system(&empty));
+    let finding = &vacuity.findings()[0];
     assert_eq!(finding.code.0, "no-initial-state");
-    assert_eq!(standings(&system(&empty)), [Standing::Vacuous]);
+    assert_eq!(theorem_statuses(&system(&empty)), [TheoremStatus::Vacuous]);
     check(&system(&format!("Init == x = 0 /\\ y = x + 1 /\\ y = 1\n{next}")), 0, &[]);
 }
 
@@ -125,9 +125,9 @@ fn a_dead_action_with_the_conjuncts_that_forbid_it() {
         ))
     };
     check(&module("x < 0"), 7, &[("dead-action", &["x < 0", "x >= 0"])]);
-    assert_eq!(standings(&module("x < 0")), [Standing::Vacuous]);
+    assert_eq!(theorem_statuses(&module("x < 0")), [TheoremStatus::Vacuous]);
     check(&module("x > 0"), 0, &[]);
-    assert_eq!(standings(&module("x > 0")), [Standing::Proved]);
+    assert_eq!(theorem_statuses(&module("x > 0")), [TheoremStatus::Proved]);
 }
 
 #[test]
@@ -141,9 +141,9 @@ fn an_action_that_a_definition_forbids() {
         ))
     };
     check(&module(1), 7, &[("dead-action", &["m", "m < 5", "m + 1 >= y", "m < y", "Seen(m)"])]);
-    assert_eq!(standings(&module(1)), [Standing::Vacuous]);
+    assert_eq!(theorem_statuses(&module(1)), [TheoremStatus::Vacuous]);
     check(&module(2), 0, &[]);
-    assert_eq!(standings(&module(2)), [Standing::Proved]);
+    assert_eq!(theorem_statuses(&module(2)), [TheoremStatus::Proved]);
 }
 
 #[test]
@@ -166,8 +166,11 @@ fn an_action_that_assigns_twice_is_dead() {
              THEOREM T == Init /\\ [][Next]_<<x, y>> => [](x >= 0)\n"
         ))
     };
-    let looked = looked(&module("2"));
-    assert_eq!(looked.findings()[0].message, "`next` is never enabled: its conditions contradict each other");
+    let vacuity = check_vacuity(&module("2"));
+    assert_eq!(
+        vacuity.findings()[0].message,
+        "`next` is never enabled: its conditions contradict each other"
+    );
     check(&module("y + 1"), 0, &[]);
 }
 
@@ -211,7 +214,7 @@ fn a_lemma_with_a_premise_that_is_never_true() {
 }
 
 #[test]
-fn a_quantifier_over_nothing() {
+fn a_quantifier_over_an_empty_set() {
     let module = |range: &str| {
         system(&format!(
             "Init == x = 1 /\\ y = 0\nNext == x' = x + 1 /\\ y' = y\n\
@@ -245,9 +248,12 @@ fn hypotheses_that_no_proof_uses() {
         )
     };
     let unused = "ASSUME Other == M \\in Int /\\ M > 3\nLEMMA Twice == N + N > 20\nTHEOREM T == N > 9\n";
-    let looked = looked(&module(unused));
-    let messages: Vec<String> = looked.findings().into_iter().map(|finding| finding.message).collect();
-    assert_eq!(messages, ["assumption `Other` is not used by any proof", "lemma `Twice` is not used by any proof"]);
+    let vacuity = check_vacuity(&module(unused));
+    let messages: Vec<String> = vacuity.findings().into_iter().map(|finding| finding.message).collect();
+    assert_eq!(
+        messages,
+        ["assumption `Other` is not used by any proof", "lemma `Twice` is not used by any proof"]
+    );
     let used = "ASSUME Other == M \\in Int /\\ M > 3\nLEMMA Twice == N + M > 13\nTHEOREM T == N + M > 12\n  BY ONLY Twice\n";
     check(&module(used), 0, &[]);
 }
@@ -293,59 +299,68 @@ fn a_lemma_needs_its_premises() {
 }
 
 #[test]
-fn what_is_not_proved_tells_nothing_of_what_is_used() {
+fn usage_is_unknown_if_a_theorem_is_not_proved() {
     let module = system(
         "Init == x = 0 /\\ y = 0\nNext == x' = x + 1 /\\ y' = y\nTHEOREM T == Init /\\ [][Next]_<<x, y>> => [](x < 9)\n",
     );
-    let looked = looked(&module);
-    assert_eq!(looked.exit().code(), 3);
-    let usage: Vec<Answer> = answers(&looked, Kind::Use);
-    assert!(matches!(usage.as_slice(), [Answer::Unsettled(why)] if why.contains("`T`")), "{usage:?}");
+    let vacuity = check_vacuity(&module);
+    assert_eq!(vacuity.exit().code(), 3);
+    let usage: Vec<VacuityResult> = answers(&vacuity, VacuityKind::Use);
+    assert!(
+        matches!(usage.as_slice(), [VacuityResult::Inconclusive(why)] if why.contains("`T`")),
+        "{usage:?}"
+    );
 }
 
 #[test]
-fn what_the_budget_does_not_settle_is_no_success() {
+fn an_exhausted_budget_is_not_a_success() {
     let module = system(
         "Init == x = 0 /\\ y = 0\nNext == x' = x + 1 /\\ y' = y\n\
          THEOREM T == Init /\\ [][Next]_<<x, y>> => [](x >= 0 /\\ \\A m, n \\in Int : m * n * x # 17 * y + 19 * m \\/ y = 0)\n",
     );
     let setup = Setup { rlimit: Some(1), ..Setup::default() };
-    let looked = look(read("Example.pax", &module, &[]), &setup);
-    assert_eq!(looked.exit().code(), 3, "{:#?}", looked.rows);
-    assert!(answers(&looked, Kind::Redundant).iter().any(|answer| matches!(answer, Answer::Unsettled(_))));
+    let vacuity = prove_and_check_vacuity(read("Example.pax", &module, &[]), &setup);
+    assert_eq!(vacuity.exit().code(), 3, "{:#?}", vacuity.rows);
+    assert!(
+        answers(&vacuity, VacuityKind::Redundant)
+            .iter()
+            .any(|answer| matches!(answer, VacuityResult::Inconclusive(_)))
+    );
 }
 
 #[test]
-fn an_example_that_was_met_settles_a_check() {
+fn a_witness_state_settles_a_check() {
     let module = system(
         "Init == x = 0 /\\ y = 0\nUp == x' = x + 1 /\\ y' = y\nBack == x > 2 /\\ x' = 0 /\\ y' = 1\nNext == Up \\/ Back\n\
          THEOREM T == Init /\\ [][Next]_<<x, y>> => [](x >= 0 /\\ (y > 0 => y = 1))\n",
     );
-    let looked = looked(&module);
-    assert_eq!(answers(&looked, Kind::Action), [Answer::Witnessed, Answer::Witnessed]);
-    assert_eq!(answers(&looked, Kind::Initial), [Answer::Witnessed]);
-    assert_eq!(answers(&looked, Kind::Antecedent), [Answer::Witnessed]);
+    let vacuity = check_vacuity(&module);
+    assert_eq!(answers(&vacuity, VacuityKind::Action), [VacuityResult::Witnessed, VacuityResult::Witnessed]);
+    assert_eq!(answers(&vacuity, VacuityKind::Initial), [VacuityResult::Witnessed]);
+    assert_eq!(answers(&vacuity, VacuityKind::Antecedent), [VacuityResult::Witnessed]);
 }
 
 #[test]
-fn an_empty_selection_is_no_success() {
+fn an_empty_selection_is_not_a_success() {
     let module = system("LEMMA T == 1 = 1\n");
     let setup = Setup { only: &["Nothing"], ..Setup::default() };
-    assert_eq!(look(read("Example.pax", &module, &[]), &setup).exit().code(), 4);
-    assert_eq!(looked("---- MODULE Example ----\nLEMMA T == 1 +\n====\n").exit().code(), 2);
+    assert_eq!(prove_and_check_vacuity(read("Example.pax", &module, &[]), &setup).exit().code(), 4);
+    assert_eq!(check_vacuity("---- MODULE Example ----\nLEMMA T == 1 +\n====\n").exit().code(), 2);
 }
 
 /// Snapshots the vacuity findings for the bundled specs.
 #[test]
-fn remarks_on_the_specs() {
+fn findings_for_the_specs_match_their_snapshots() {
     for name in ["paxos", "multipaxos"] {
         let path = root().join("specs").join(name).with_extension("pax");
-        let looked =
-            look(read(&format!("{name}.pax"), &text(&path), &[root().join("specs")]), &Setup::default());
-        let lines: Vec<String> = looked
+        let vacuity = prove_and_check_vacuity(
+            read(&format!("{name}.pax"), &read_file(&path), &[root().join("specs")]),
+            &Setup::default(),
+        );
+        let lines: Vec<String> = vacuity
             .findings()
             .iter()
-            .map(|finding| report::short::line(&looked.run.front.sources, finding))
+            .map(|finding| report::short::format_diagnostic(&vacuity.run.front.sources, finding))
             .collect();
         insta::with_settings!({ snapshot_path => "vacuity", prepend_module_to_snapshot => false, omit_expression => true }, {
             insta::assert_snapshot!(name, lines.join("\n"));
@@ -353,19 +368,22 @@ fn remarks_on_the_specs() {
     }
 }
 
-fn answers(looked: &Looked, kind: Kind) -> Vec<Answer> {
-    looked.rows.iter().filter(|row| row.kind == kind).map(|row| row.answer.clone()).collect()
+fn answers(vacuity: &VacuityRun, kind: VacuityKind) -> Vec<VacuityResult> {
+    vacuity.rows.iter().filter(|row| row.kind == kind).map(|row| row.result.clone()).collect()
 }
 
-fn looked_at(module: &str, kind: Kind) -> Vec<Answer> {
-    let answers = answers(&looked(module), kind);
+fn answers_for(module: &str, kind: VacuityKind) -> Vec<VacuityResult> {
+    let answers = answers(&check_vacuity(module), kind);
     assert!(!answers.is_empty(), "{module}");
     answers
 }
 
-fn is_found(answer: &Answer) -> bool {
+fn is_found(answer: &VacuityResult) -> bool {
     match answer {
-        Answer::Found(_) | Answer::FoundAlready => true,
-        Answer::Witnessed | Answer::Fine | Answer::NoneFound | Answer::Unsettled(_) => false,
+        VacuityResult::Found(_) | VacuityResult::AlreadyReported => true,
+        VacuityResult::Witnessed
+        | VacuityResult::NonVacuous
+        | VacuityResult::NoneFound
+        | VacuityResult::Inconclusive(_) => false,
     }
 }

@@ -7,12 +7,12 @@ use std::sync::atomic::AtomicBool;
 use std::time::Duration;
 
 use engine::driver::exit;
-use engine::verdict::Standing;
+use engine::verdict::TheoremStatus;
 use solver::backend::{Answer, Backend, SolverError, UnknownReason};
 use solver::model::Model;
 use solver::scripted::Scripted;
 use solver::worker::{Subprocess, WorkerCommand};
-use tests::{Setup, prove, read, rendered, root};
+use tests::{Setup, prove, read, render_run, root};
 
 /// Two theorems, neither of which rewriting alone proves.
 const MODULE: &str = "---- MODULE Example ----
@@ -30,19 +30,18 @@ fn check_answer(answer: &Result<Answer, SolverError>, code: u8) {
         Box::new(Scripted::default().when(|_, stage| stage.tier != u8::MAX, answer.clone()))
     };
     let run = prove(read("Example.pax", MODULE, &[]), &Setup { make_backend: &make, ..Setup::default() });
-    assert_eq!(exit(&run).code(), code, "{answer:?}:\n{}", rendered(&run));
+    assert_eq!(exit(&run).code(), code, "{answer:?}:\n{}", render_run(&run));
     let verdicts = run.proof.expect("a proof attempt").verdicts;
     assert_eq!(verdicts.is_verified(), code == 0);
 }
 
 /// Checks the exit code and the status of each theorem, using Z3.
-fn check(text: &str, only: &[&str], code: u8, standings: &[Standing]) {
+fn check(text: &str, only: &[&str], code: u8, statuses: &[TheoremStatus]) {
     let run = prove(read("Example.pax", text, &[]), &Setup { only, ..Setup::default() });
-    assert_eq!(exit(&run).code(), code, "{text}\n{}", rendered(&run));
+    assert_eq!(exit(&run).code(), code, "{text}\n{}", render_run(&run));
     let verdicts = run.proof.map(|proof| proof.verdicts);
-    let found =
-        verdicts.iter().flat_map(|verdicts| &verdicts.theorems).map(|verdict| verdict.standing.clone());
-    assert_eq!(found.collect::<Vec<_>>(), standings, "{text}");
+    let found = verdicts.iter().flat_map(|verdicts| &verdicts.theorems).map(|verdict| verdict.status.clone());
+    assert_eq!(found.collect::<Vec<_>>(), statuses, "{text}");
     let is_verified = verdicts.is_some_and(|verdicts| verdicts.is_verified());
     assert_eq!(is_verified, code == 0 && only.is_empty(), "{text}");
 }
@@ -51,8 +50,8 @@ fn module(body: &str) -> String {
     format!("---- MODULE Example ----\nEXTENDS Integers\nCONSTANT N\n{body}\n====\n")
 }
 
-fn blocked(on: &str) -> Standing {
-    Standing::Blocked { on: vec![on.to_owned()] }
+fn blocked(on: &str) -> TheoremStatus {
+    TheoremStatus::Blocked { on: vec![on.to_owned()] }
 }
 
 #[test]
@@ -72,7 +71,7 @@ fn unsat_is_the_only_answer_that_proves() {
 }
 
 #[test]
-fn a_question_that_cannot_be_put_proves_nothing() {
+fn a_solver_error_proves_nothing() {
     let spawn = SolverError::Spawn { program: "x".to_owned(), problem: "not found".to_owned() };
     check_answer(&Err(spawn), 3);
     check_answer(&Err(SolverError::IllFormed("x".to_owned())), 70);
@@ -80,7 +79,7 @@ fn a_question_that_cannot_be_put_proves_nothing() {
 }
 
 #[test]
-fn a_core_of_strangers_is_our_mistake() {
+fn unknown_labels_in_a_core_are_an_internal_error() {
     check_answer(&Ok(Answer::Unsat { core: vec!["stranger".to_owned()] }), 70);
 }
 
@@ -92,42 +91,42 @@ fn a_worker_that_dies_proves_nothing() {
             Box::new(Subprocess::new(command.clone(), Arc::new(AtomicBool::new(false))))
         };
         let run = prove(read("Example.pax", MODULE, &[]), &Setup { make_backend: &make, ..Setup::default() });
-        assert_eq!(exit(&run).code(), 3, "{program}:\n{}", rendered(&run));
+        assert_eq!(exit(&run).code(), 3, "{program}:\n{}", render_run(&run));
     }
 }
 
 #[test]
 fn an_interrupted_run_proves_nothing() {
     let run = prove(read("Example.pax", MODULE, &[]), &Setup { is_stopped: true, ..Setup::default() });
-    assert_eq!(exit(&run).code(), 3, "{}", rendered(&run));
+    assert_eq!(exit(&run).code(), 3, "{}", render_run(&run));
 }
 
 #[test]
-fn an_empty_selection_is_no_success() {
-    check(MODULE, &["Nothing"], 4, &[Standing::NotSelected, Standing::NotSelected]);
+fn an_empty_selection_is_not_a_success() {
+    check(MODULE, &["Nothing"], 4, &[TheoremStatus::NotSelected, TheoremStatus::NotSelected]);
 }
 
 #[test]
-fn a_module_without_theorems_is_no_success() {
+fn a_module_without_theorems_is_not_a_success() {
     check(&module("ASSUME N > 3"), &[], 4, &[]);
 }
 
 #[test]
-fn a_part_is_no_whole() {
-    check(MODULE, &["Positive"], 0, &[Standing::Proved, Standing::NotSelected]);
-    check(MODULE, &["Positive*"], 0, &[Standing::Proved, Standing::NotSelected]);
+fn a_partial_selection_does_not_verify_the_module() {
+    check(MODULE, &["Positive"], 0, &[TheoremStatus::Proved, TheoremStatus::NotSelected]);
+    check(MODULE, &["Positive*"], 0, &[TheoremStatus::Proved, TheoremStatus::NotSelected]);
 }
 
 #[test]
-fn what_rests_on_what_was_left_out_is_proved_in_part() {
+fn depending_on_an_unselected_lemma_is_partial() {
     let text = module("ASSUME A == N > 10\nLEMMA First == N > 8\nLEMMA Second == N > 6\n  BY ONLY First");
-    check(&text, &["Second"], 0, &[Standing::NotSelected, Standing::Partial]);
+    check(&text, &["Second"], 0, &[TheoremStatus::NotSelected, TheoremStatus::Partial]);
 }
 
 /// A step can make `Chosen(v)` true. The prover tries the false lemma that it stays false, and must not rely
 /// on that lemma when only one obligation is selected.
 #[test]
-fn a_part_is_not_proved_by_a_guess_that_is_wrong() {
+fn a_selected_obligation_cannot_use_a_false_generated_lemma() {
     let text = r"---- MODULE Example ----
 CONSTANTS Node, Value, Quorum, None
 ASSUME (\A Q \in Quorum : Q \subseteq Node /\ Q # {}) /\ None \notin Value
@@ -140,50 +139,53 @@ THEOREM Never == Spec => [](vote \in [Node -> Value \cup {None}] /\ \A v \in Val
 ";
     let run =
         prove(read("Example.pax", text, &[]), &Setup { only: &["Never.step.next.2"], ..Setup::default() });
-    assert_eq!(exit(&run).code(), 3, "{}", rendered(&run));
+    assert_eq!(exit(&run).code(), 3, "{}", render_run(&run));
 }
 
 #[test]
 fn an_omitted_proof_is_an_assumption() {
-    check(&module("LEMMA First == N > 8\n  PROOF OMITTED"), &[], 3, &[Standing::Assumed]);
+    check(&module("LEMMA First == N > 8\n  PROOF OMITTED"), &[], 3, &[TheoremStatus::Assumed]);
 }
 
 #[test]
-fn what_rests_on_an_omitted_proof_is_blocked() {
+fn depending_on_an_omitted_proof_is_blocked() {
     let text = module(
         "LEMMA First == N > 8\n  PROOF OMITTED\nLEMMA Second == N > 6\nLEMMA Third == N > 4\n  BY ONLY Second",
     );
-    check(&text, &[], 3, &[Standing::Assumed, blocked("First"), blocked("Second")]);
+    check(&text, &[], 3, &[TheoremStatus::Assumed, blocked("First"), blocked("Second")]);
 }
 
 #[test]
-fn what_rests_on_a_failed_lemma_is_blocked() {
+fn depending_on_an_unproved_lemma_is_blocked() {
     let text = module("LEMMA First == N > 8\nLEMMA Second == N > 6");
-    check(&text, &[], 3, &[Standing::Failed(1), blocked("First")]);
+    check(&text, &[], 3, &[TheoremStatus::NotProved(1), blocked("First")]);
 }
 
 #[test]
-fn a_failed_lemma_blocks_only_what_uses_it() {
+fn an_unproved_lemma_blocks_only_its_users() {
     let text = module("ASSUME A == N > 10\nLEMMA First == N > 12\nLEMMA Second == N > 6\n  BY ONLY A");
-    check(&text, &[], 3, &[Standing::Failed(1), Standing::Proved]);
+    check(&text, &[], 3, &[TheoremStatus::NotProved(1), TheoremStatus::Proved]);
 }
 
 #[test]
-fn the_length_that_another_theorem_gives_is_listed() {
+fn a_tuple_length_inferred_from_another_theorem_is_listed() {
     let length = "LEMMA Length == <<N[1]>> \\in {N} \\/ TRUE\nLEMMA First == N[1] \\in Int";
     let run = prove(read("Example.pax", &module(length), &[]), &Setup::default());
     assert_eq!(exit(&run).code(), 0);
-    let assumed = &run.front.typed.as_ref().expect("no errors").assumed_sorts;
-    let of_first = assumed.iter().filter(|own| own.theorems.contains(&1)).map(|own| own.statement.as_str());
+    let assumed = &run.front.typed.as_ref().expect("no errors").implicit_assumptions;
+    let of_first = assumed
+        .iter()
+        .filter(|assumption| assumption.theorems.contains(&1))
+        .map(|assumption| assumption.statement.as_str());
     assert_eq!(of_first.collect::<Vec<_>>(), ["N = <<N[1]>> /\\ N[1] \\in Int"]);
 }
 
 #[test]
-fn a_set_is_not_assumed_to_be_finite_where_that_is_claimed() {
+fn finiteness_is_not_assumed_if_it_is_a_goal_or_contradicted() {
     let counts = "---- MODULE Example ----\nEXTENDS Integers, FiniteSets\nCONSTANT S\nVARIABLE x\n\
                   Spec == x = {} /\\ [][\\E s \\in S : x' = x \\cup {s}]_x\n\
                   THEOREM Few == Spec => [](Cardinality(x) <= Cardinality(S))\n";
-    check(&format!("{counts}====\n"), &[], 0, &[Standing::Proved]);
+    check(&format!("{counts}====\n"), &[], 0, &[TheoremStatus::Proved]);
     let claimed = "THEOREM Finite == IsFiniteSet(S)\n";
     // These assumptions force `S` to be infinite.
     let contradicted = "CONSTANT Less(_, _)\nASSUME S # {} /\\ \\A a \\in S : ~Less(a, a) /\\ \\E b \\in S : Less(a, b)\n\
@@ -191,14 +193,14 @@ fn a_set_is_not_assumed_to_be_finite_where_that_is_claimed() {
     for more in [claimed, contradicted] {
         let end = read("Example.pax", &format!("{counts}{more}====\n"), &[]);
         let run = prove(end, &Setup::default());
-        assert_eq!(exit(&run).code(), 3, "{}", rendered(&run));
+        assert_eq!(exit(&run).code(), 3, "{}", render_run(&run));
         let verdicts = run.proof.expect("a proof attempt").verdicts;
-        assert!(verdicts.theorems.iter().all(|verdict| verdict.standing != Standing::Proved));
+        assert!(verdicts.theorems.iter().all(|verdict| verdict.status != TheoremStatus::Proved));
     }
 }
 
 #[test]
-fn a_constant_may_be_a_value_like_others_unless_the_module_says_that_it_is_none() {
+fn a_constant_may_be_in_a_set_unless_assumed_otherwise() {
     let lock = |more: &str| {
         format!(
             "---- MODULE Example ----\nCONSTANTS Node, Nil\nVARIABLE holder\n{more}\
@@ -208,23 +210,23 @@ fn a_constant_may_be_a_value_like_others_unless_the_module_says_that_it_is_none(
              THEOREM Holds == Spec => [](holder \\in Node \\cup {{Nil}} /\\ Own)\n====\n"
         )
     };
-    check(&lock("ASSUME Nil \\notin Node\n"), &[], 0, &[Standing::Proved]);
-    check(&lock(""), &[], 3, &[Standing::Failed(2)]);
+    check(&lock("ASSUME Nil \\notin Node\n"), &[], 0, &[TheoremStatus::Proved]);
+    check(&lock(""), &[], 3, &[TheoremStatus::NotProved(2)]);
 }
 
 #[test]
 fn contradictory_assumptions_prove_nothing() {
     let text = module("ASSUME A == N > 10\nASSUME B == N < 5\nLEMMA First == N = 7");
-    check(&text, &[], 7, &[Standing::Vacuous]);
+    check(&text, &[], 7, &[TheoremStatus::Vacuous]);
 }
 
 #[test]
-fn a_circle_of_lemmas_is_refused() {
+fn a_cycle_of_lemmas_is_refused() {
     check(&module("LEMMA First == N > 8\n  BY First"), &[], 2, &[]);
 }
 
 #[test]
-fn what_does_not_parse_is_refused() {
+fn a_syntax_error_is_refused() {
     check("---- MODULE Example ----\nLEMMA First == 1 +\n====\n", &[], 2, &[]);
 }
 
@@ -248,27 +250,27 @@ fn a_theorem_of_an_extended_module_counts() {
     let folder = root().join("tests/verdicts");
     let text = "---- MODULE Example ----\nEXTENDS Integers, Wrong\nLEMMA First == 1 + 1 = 2\n====\n";
     let run = prove(read("Example.pax", text, &[folder]), &Setup::default());
-    assert_eq!(exit(&run).code(), 3, "{}", rendered(&run));
+    assert_eq!(exit(&run).code(), 3, "{}", render_run(&run));
 }
 
 #[test]
-fn what_needs_a_recursion_that_may_not_end_is_blocked() {
+fn depending_on_unproved_termination_is_blocked() {
     let ends = "f[n \\in Nat] == IF n = 0 THEN 0 ELSE f[n - 1] + 1\n";
     let does_not_end = "f[n \\in Nat] == IF n = 0 THEN 0 ELSE f[n \\div 1] + 1\n";
     let lemmas = "ASSUME Natural == N \\in Nat\nASSUME Large == f[N] > 3\nLEMMA Two == f[2] = 2\nLEMMA Apart == N + 1 > 0";
-    check(&module(&format!("{ends}{lemmas}")), &[], 0, &[Standing::Proved, Standing::Proved]);
+    check(&module(&format!("{ends}{lemmas}")), &[], 0, &[TheoremStatus::Proved, TheoremStatus::Proved]);
     // The defining equation is contradictory. This must neither make the assumptions vacuous nor prove
     // anything.
     let waits = blocked("f.terminates.1.3");
-    check(&module(&format!("{does_not_end}{lemmas}")), &[], 3, &[waits, Standing::Proved]);
+    check(&module(&format!("{does_not_end}{lemmas}")), &[], 3, &[waits, TheoremStatus::Proved]);
     // An operator without a termination measure has no defining equation. `Same` is true without one, but
     // `f[n]` cannot be shown to be well defined.
     let any = "f[n \\in Nat] == f[n] + 1\nLEMMA Same == \\A n \\in Nat : n = N => f[n] = f[N]\nLEMMA Absurd == FALSE";
-    check(&module(any), &[], 3, &[Standing::Failed(1), Standing::Failed(1)]);
+    check(&module(any), &[], 3, &[TheoremStatus::NotProved(1), TheoremStatus::NotProved(1)]);
 }
 
 #[test]
-fn an_assumption_about_a_recursive_function_says_nothing_of_its_end() {
+fn an_assumption_about_a_recursive_function_cannot_prove_its_termination() {
     // Using the assumption would prove termination and make the assumptions appear contradictory.
     let body = "f[n \\in Nat] == IF n > 0 /\\ f[n - 1] = 0 THEN f[n \\div 1] + 1 ELSE 0\n\
         ASSUME One == \\A n \\in Nat : f[n] = 1\nLEMMA Zero == f[0] = 0";
@@ -276,11 +278,11 @@ fn an_assumption_about_a_recursive_function_says_nothing_of_its_end() {
 }
 
 #[test]
-fn the_end_of_a_recursion_is_looked_at_with_what_uses_it() {
+fn selecting_a_theorem_selects_its_termination_obligations() {
     let body =
         "f[n \\in Nat] == IF n = 0 THEN 0 ELSE f[n \\div 1] + 1\nLEMMA Two == f[2] = 2\nLEMMA Other == N = N";
     let waits = blocked("f.terminates.1.3");
-    check(&module(body), &["Two"], 3, &[waits, Standing::NotSelected]);
+    check(&module(body), &["Two"], 3, &[waits, TheoremStatus::NotSelected]);
 }
 
 /// An induction step assumes the formula for a smaller number, so it can be proved although the formula is
@@ -293,12 +295,12 @@ fn a_proved_induction_step_does_not_disagree_with_a_refuted_lemma() {
     let run = prove(read("Step.pax", text, &[]), &setup);
     let verdicts = run.proof.expect("a proof attempt").verdicts;
     assert_eq!(verdicts.internal, Vec::<String>::new());
-    assert!(matches!(verdicts.theorems[0].standing, Standing::Refuted(_)), "{:?}", verdicts.theorems);
+    assert!(matches!(verdicts.theorems[0].status, TheoremStatus::Refuted(_)), "{:?}", verdicts.theorems);
 }
 
 /// An unsound solver proves one false lemma. The counterexample to the other lemma also refutes that one.
 #[test]
-fn what_is_proved_and_yet_false_in_a_counterexample_is_an_internal_error() {
+fn a_proved_obligation_with_a_counterexample_is_an_internal_error() {
     let text = MODULE.replace("N > 0", "N > 20").replace("N + 1 > 5", "N + 1 > 30");
     let is_about_30 = |vc: &vcgen::vc::Vc, _: &vcgen::vc::Stage| format!("{vc:?}").contains("Int(30)");
     let make = |_| -> Box<dyn Backend + Send> {
@@ -307,11 +309,14 @@ fn what_is_proved_and_yet_false_in_a_counterexample_is_an_internal_error() {
     let search = Some(Duration::from_secs(60));
     let setup = Setup { make_backend: &make, search, ..Setup::default() };
     let run = prove(read("Example.pax", &text, &[]), &setup);
-    assert_eq!(exit(&run).code(), 70, "{}", rendered(&run));
+    assert_eq!(exit(&run).code(), 70, "{}", render_run(&run));
     let parent = PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join("bundle");
     let folder = cli::bundle::write(&parent, &run, None, "{}").expect("a writable folder");
     let problem = fs::read_to_string(folder.join("problem.txt")).expect("a description");
-    assert!(problem.contains("`Apart.1`: proved, but the evaluator found a state that falsifies it"), "{problem}");
+    assert!(
+        problem.contains("`Apart.1`: proved, but the evaluator found a state that falsifies it"),
+        "{problem}"
+    );
     let source = fs::read_to_string(folder.join("sources/0-Example.pax")).expect("the module");
     assert_eq!(source, text);
     assert!(folder.join("conditions/Positive.1.smt2").exists());

@@ -11,10 +11,10 @@ use std::sync::OnceLock;
 
 use clap::{Args, Parser, Subcommand, ValueEnum};
 
-pub use caching::Caching;
-use engine::options::{Options, Wanted};
+pub use caching::CacheOptions;
+use engine::options::{Options, ProofRequest};
 use engine::shard::Shard;
-pub use reporting::{Emit, ReportFormat, Reporting, Schema, SchemaOf};
+pub use reporting::{Emit, ReportFormat, ReportOptions, Schema, SchemaOf};
 
 mod model_check;
 mod reporting;
@@ -173,7 +173,7 @@ pub struct Input {
 
 /// Solver options and the selection of obligations.
 #[derive(Clone, Debug, Args)]
-pub struct Solving {
+pub struct SolverOptions {
     /// Only obligations whose id or theorem name matches; may be repeated
     #[arg(long, value_name = "GLOB")]
     pub only: Vec<String>,
@@ -205,13 +205,13 @@ pub struct Solving {
 
 impl Input {
     /// Converts to the engine's input description, selecting the obligations that match `only`.
-    pub fn wanted(&self, only: &[String]) -> Wanted {
+    pub fn wanted(&self, only: &[String]) -> ProofRequest {
         let Self { files, include, config, invariants } = self.clone();
-        Wanted { files, include, only: only.to_vec(), invariants, config }
+        ProofRequest { files, include, only: only.to_vec(), invariants, config }
     }
 }
 
-impl Solving {
+impl SolverOptions {
     /// Converts to the engine's options.
     pub fn options(&self) -> Options {
         let Self { only: _, jobs, rlimit, timeout, memory, seed, search, strict, dump_smt } = self.clone();
@@ -227,13 +227,13 @@ pub struct Prove {
     pub input: Input,
     /// Solver options.
     #[command(flatten)]
-    pub solving: Solving,
+    pub solving: SolverOptions,
     /// Cache options.
     #[command(flatten)]
-    pub caching: Caching,
+    pub caching: CacheOptions,
     /// Output options.
     #[command(flatten)]
-    pub telling: Telling,
+    pub telling: OutputOptions,
     /// Prove only shard K of N, such as `2/4`; combine the shards with `merge`
     #[arg(
         long,
@@ -333,7 +333,7 @@ pub struct Lsp {
     pub search: u32,
     /// Cache options.
     #[command(flatten)]
-    pub caching: Caching,
+    pub caching: CacheOptions,
 }
 
 /// Arguments of `merge`.
@@ -356,16 +356,16 @@ pub struct Merge {
     pub jobs: Option<u16>,
     /// Output options.
     #[command(flatten)]
-    pub telling: Telling,
+    pub telling: OutputOptions,
 }
 
 /// Output options of `prove` and `merge`: report formats and additional files.
 #[derive(Clone, Debug, Args)]
 #[command(next_help_heading = "Output")]
-pub struct Telling {
+pub struct OutputOptions {
     /// Report formats.
     #[command(flatten)]
-    pub reporting: Reporting,
+    pub reporting: ReportOptions,
     /// Write each counterexample to DIR as an ITF trace
     #[arg(long, value_name = "DIR", hide_short_help = true)]
     pub counterexamples: Option<PathBuf>,
@@ -382,7 +382,7 @@ pub struct Check {
     pub input: Input,
     /// Report formats.
     #[command(flatten)]
-    pub reporting: Reporting,
+    pub reporting: ReportOptions,
 }
 
 /// Arguments of `list`.
@@ -449,7 +449,7 @@ pub struct Explain {
     pub config: Option<PathBuf>,
     /// Solver options.
     #[command(flatten)]
-    pub solving: Solving,
+    pub solving: SolverOptions,
     /// The output format for an obligation
     #[arg(long, value_enum, default_value_t = ExplanationFormat::Human)]
     pub format: ExplanationFormat,
@@ -472,7 +472,7 @@ pub struct Table {
     pub input: Input,
     /// Solver options.
     #[command(flatten)]
-    pub solving: Solving,
+    pub solving: SolverOptions,
 }
 
 /// Arguments of `report`.
@@ -483,10 +483,10 @@ pub struct Report {
     pub input: Input,
     /// Solver options.
     #[command(flatten)]
-    pub solving: Solving,
+    pub solving: SolverOptions,
     /// Cache options.
     #[command(flatten)]
-    pub caching: Caching,
+    pub caching: CacheOptions,
     /// Write the HTML report to this file
     #[arg(long, value_name = "OUT.html")]
     pub html: PathBuf,
@@ -503,10 +503,10 @@ pub struct Graph {
     pub input: Input,
     /// Solver options.
     #[command(flatten)]
-    pub solving: Solving,
+    pub solving: SolverOptions,
     /// Cache options.
     #[command(flatten)]
-    pub caching: Caching,
+    pub caching: CacheOptions,
     /// The graph to draw
     #[arg(long, value_enum, default_value_t = GraphOf::Proof)]
     pub of: GraphOf,
@@ -649,7 +649,7 @@ pub struct Vacuity {
     pub input: Input,
     /// Solver options.
     #[command(flatten)]
-    pub solving: Solving,
+    pub solving: SolverOptions,
     /// The output format
     #[arg(long, value_enum, default_value_t = Format::Human)]
     pub format: Format,
@@ -719,7 +719,7 @@ pub struct Stability {
     pub input: Input,
     /// Solver options.
     #[command(flatten)]
-    pub solving: Solving,
+    pub solving: SolverOptions,
     /// Number of seeds to try, and also of shuffles of names and orders
     #[arg(long, value_name = "N", default_value_t = 5, value_parser = clap::value_parser!(u32).range(1..=1000))]
     pub seeds: u32,
@@ -793,7 +793,7 @@ mod tests {
     }
 
     #[test]
-    fn nothing_said_is_the_usual() {
+    fn defaults_match_the_engine() {
         let solving = Cli::try_parse_from(["paxprove", "a.pax"]).unwrap().prove.solving;
         assert!(solving.only.is_empty());
         assert_eq!(solving.options(), Options::default());

@@ -48,7 +48,7 @@ fn files(run: &Run, rlimit: Option<u32>, report: &str) -> BTreeMap<PathBuf, Stri
         };
         let obligations = decomposition.tree.obligations.iter().filter(is_open);
         obligations.map(|obligation| {
-            (&obligation.id, attempt::condition(&decomposition.program, obligation, rlimit))
+            (&obligation.id, attempt::verification_condition(&decomposition.program, obligation, rlimit))
         })
     });
     for (id, vc) in open {

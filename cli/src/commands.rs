@@ -25,7 +25,7 @@ pub mod table;
 pub mod vacuity;
 pub mod worker;
 
-mod harmless;
+mod sanitize;
 
 use std::io::{self, IsTerminal, Write};
 use std::path::Path;
@@ -34,17 +34,17 @@ use ::report::text::Style;
 use anyhow::Result;
 use engine::exit::ExitStatus;
 use engine::load;
-use engine::words::listed;
+use engine::wording::listed;
 use lang::ast::Module;
 use lang::source::SourceMap;
 
-use harmless::harmless;
+use sanitize::sanitize_for_terminal;
 use tracing_subscriber::fmt::time::uptime;
 use tracing_subscriber::prelude::*;
 
 use crate::args::{Cli, Color, Command, Global};
 use crate::progress::signal;
-use crate::user::User;
+use crate::supervisor::Supervisor;
 
 /// The result of a command.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -59,16 +59,16 @@ pub struct Output {
 pub fn run(cli: Cli) -> ExitStatus {
     // `SIGUSR1` requests a progress report. It must not terminate any of our processes, including solver
     // workers.
-    let _ = signal::noticed();
+    let _ = signal::status_request_flag();
     if let Some(Command::SolveWorker) = cli.command {
         return worker::run();
     }
     if cli.global.verbose > 1 {
         log_to_stderr();
     }
-    let user = User::new(&cli.global);
+    let user = Supervisor::new(&cli.global);
     let waiting = user.clone();
-    waiting.wait_for(move || answer(&cli, &user))
+    waiting.supervise(move || dispatch(&cli, &user))
 }
 
 /// Logs the engine's strategies, searches and decisions, with the seconds since the start.
@@ -80,7 +80,7 @@ fn log_to_stderr() {
 
 /// Runs the command and prints its output. An `Err`, such as an unreadable file or an invalid glob, is a
 /// usage error.
-fn answer(cli: &Cli, user: &User) -> ExitStatus {
+fn dispatch(cli: &Cli, user: &Supervisor) -> ExitStatus {
     let style = style(&cli.global);
     let result = match &cli.command {
         None => prove::run(&cli.prove, style, user),
@@ -109,7 +109,7 @@ fn answer(cli: &Cli, user: &User) -> ExitStatus {
         Some(Command::Man) => pages::man(),
         Some(Command::SolveWorker) => return worker::run(),
     };
-    match result.and_then(|output| write(&output.text).map(|()| output.status)) {
+    match result.and_then(|output| write_stdout(&output.text).map(|()| output.status)) {
         Ok(status) => status,
         Err(error) => {
             // If standard error is not writable either, the exit code still reports the error.
@@ -120,8 +120,8 @@ fn answer(cli: &Cli, user: &User) -> ExitStatus {
 }
 
 /// Prints a note that lists the ignored modules, for commands that handle one module per file.
-fn tell_of_others(file: &Path, sources: &SourceMap, root: &Module) -> io::Result<()> {
-    let others = load::beside(sources, root);
+fn note_ignored_modules(file: &Path, sources: &SourceMap, root: &Module) -> io::Result<()> {
+    let others = load::sibling_module_names(sources, root);
     if others.is_empty() {
         return Ok(());
     }
@@ -130,7 +130,7 @@ fn tell_of_others(file: &Path, sources: &SourceMap, root: &Module) -> io::Result
 }
 
 fn style(global: &Global) -> Style {
-    let is_coloured = match global.color {
+    let is_colored = match global.color {
         Color::Always => true,
         Color::Never => false,
         Color::Auto => {
@@ -138,7 +138,7 @@ fn style(global: &Global) -> Style {
         }
     };
     let detail = if global.quiet { 0 } else { 1 + global.verbose };
-    Style { is_coloured, detail }
+    Style { is_colored, detail }
 }
 
 /// Whether `TERM` is `dumb`, as in some editors, so that escape codes would be printed literally.
@@ -147,9 +147,9 @@ pub(crate) fn is_dumb_terminal() -> bool {
 }
 
 /// Writes to standard output. A closed pipe, as in `paxprove ... | head`, is not an error.
-fn write(text: &str) -> Result<()> {
+fn write_stdout(text: &str) -> Result<()> {
     let mut out = io::stdout().lock();
-    match out.write_all(harmless(text).as_bytes()).and_then(|()| out.flush()) {
+    match out.write_all(sanitize_for_terminal(text).as_bytes()).and_then(|()| out.flush()) {
         Err(error) if error.kind() == io::ErrorKind::BrokenPipe => Ok(()),
         result => Ok(result?),
     }

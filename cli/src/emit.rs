@@ -11,13 +11,13 @@ use std::path::{Path, PathBuf};
 use anyhow::{Context, Result, bail};
 use engine::exit::ExitStatus;
 
-use crate::args::{Emit, ReportFormat, Reporting};
+use crate::args::{Emit, ReportFormat, ReportOptions};
 
 /// The environment variable in which GitHub Actions names the file for a step's summary.
 const STEP_SUMMARY: &str = "GITHUB_STEP_SUMMARY";
 
 /// Fails if two reports have the same destination.
-pub fn demand_different(emits: &[Emit]) -> Result<()> {
+pub fn ensure_distinct_files(emits: &[Emit]) -> Result<()> {
     let mut seen = BTreeSet::new();
     match emits.iter().find(|emit| !seen.insert(&emit.file)) {
         Some(twice) => bail!("two reports would be written to `{}`: use two files", twice.file.display()),
@@ -26,22 +26,22 @@ pub fn demand_different(emits: &[Emit]) -> Result<()> {
 }
 
 /// Writes the `--emit` reports and the GitHub step summary. Errors are printed to standard error.
-pub fn emit_all(reporting: &Reporting, render: impl Fn(ReportFormat) -> Result<String>) -> ExitStatus {
+pub fn emit_all(reporting: &ReportOptions, render: impl Fn(ReportFormat) -> Result<String>) -> ExitStatus {
     let mut status = ExitStatus::Proved;
     for Emit { format, file } in &reporting.emit {
-        status = status.and(told(render(*format).and_then(|text| write(file, &text))));
+        status = status.and(report_error(render(*format).and_then(|text| write(file, &text))));
     }
     let is_for_github = reporting.format == ReportFormat::Github
         || reporting.emit.iter().any(|emit| emit.format == ReportFormat::Github);
     if let Some(file) = std::env::var_os(STEP_SUMMARY).filter(|file| is_for_github && !file.is_empty()) {
         let summary = render(ReportFormat::GithubSummary);
-        status = status.and(told(summary.and_then(|text| append(&PathBuf::from(file), &text))));
+        status = status.and(report_error(summary.and_then(|text| append(&PathBuf::from(file), &text))));
     }
     status
 }
 
 /// Prints the error, if any, and returns the corresponding exit status.
-pub fn told(result: Result<()>) -> ExitStatus {
+pub fn report_error(result: Result<()>) -> ExitStatus {
     let Err(error) = result else { return ExitStatus::Proved };
     // If standard error is not writable either, the exit code still reports the error.
     let _ = writeln!(io::stderr(), "error: {error:#}");
@@ -50,17 +50,21 @@ pub fn told(result: Result<()>) -> ExitStatus {
 
 /// Writes a file atomically by renaming a temporary file, and creates missing parent directories.
 pub fn write(file: &Path, text: &str) -> Result<()> {
-    write_whole(file, text.as_bytes()).with_context(|| format!("cannot write `{}`", file.display()))
+    write_atomically(file, text.as_bytes()).with_context(|| format!("cannot write `{}`", file.display()))
 }
 
-fn write_whole(file: &Path, bytes: &[u8]) -> io::Result<()> {
+fn write_atomically(file: &Path, bytes: &[u8]) -> io::Result<()> {
     // Write through a symbolic link instead of replacing it.
     let target = fs::canonicalize(file).unwrap_or_else(|_| file.to_owned());
     match fs::metadata(&target) {
-        Ok(found) if found.is_dir() => return Err(io::ErrorKind::IsADirectory.into()),
+        Ok(metadata) if metadata.is_dir() => return Err(io::ErrorKind::IsADirectory.into()),
         // A device or pipe cannot be replaced by renaming.
-        Ok(found) if !found.is_file() => return File::options().write(true).open(&target)?.write_all(bytes),
-        Ok(found) if found.permissions().readonly() => return Err(io::ErrorKind::PermissionDenied.into()),
+        Ok(metadata) if !metadata.is_file() => {
+            return File::options().write(true).open(&target)?.write_all(bytes);
+        }
+        Ok(metadata) if metadata.permissions().readonly() => {
+            return Err(io::ErrorKind::PermissionDenied.into());
+        }
         Ok(_) | Err(_) => {}
     }
     let folder = target.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."));
@@ -72,10 +76,10 @@ fn write_whole(file: &Path, bytes: &[u8]) -> io::Result<()> {
         // The usual mode for a new file; the umask still applies.
         builder.permissions(fs::Permissions::from_mode(0o666));
     }
-    let mut whole = builder.tempfile_in(folder)?;
-    whole.write_all(bytes)?;
-    whole.as_file().sync_all()?;
-    whole.persist(&target)?;
+    let mut temporary = builder.tempfile_in(folder)?;
+    temporary.write_all(bytes)?;
+    temporary.as_file().sync_all()?;
+    temporary.persist(&target)?;
     Ok(())
 }
 
@@ -91,7 +95,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_file_is_replaced_whole() {
+    fn a_file_is_replaced_atomically() {
         let folder = tempfile::tempdir().unwrap();
         let file = folder.path().join("new/report.json");
         write(&file, "a longer text").unwrap();
@@ -103,7 +107,7 @@ mod tests {
 
     #[cfg(unix)]
     #[test]
-    fn links_devices_and_rights_stay_as_they_are() {
+    fn links_devices_and_permissions_are_preserved() {
         use std::os::unix::fs::{PermissionsExt, symlink};
         let folder = tempfile::tempdir().unwrap();
         let (file, link) = (folder.path().join("file"), folder.path().join("link"));
@@ -121,7 +125,7 @@ mod tests {
     }
 
     #[test]
-    fn what_cannot_be_written_is_an_error_that_names_it() {
+    fn a_write_error_names_the_file() {
         let folder = tempfile::tempdir().unwrap();
         let message = format!("{:#}", write(folder.path(), "text").unwrap_err());
         assert!(message.starts_with(&format!("cannot write `{}`: ", folder.path().display())), "{message}");
@@ -132,9 +136,9 @@ mod tests {
     }
 
     #[test]
-    fn each_report_has_a_file_of_its_own() {
+    fn reports_need_distinct_files() {
         let emit = |file: &str| Emit { format: ReportFormat::Json, file: PathBuf::from(file) };
-        assert!(demand_different(&[emit("a"), emit("b")]).is_ok());
-        assert!(demand_different(&[emit("a"), emit("b"), emit("a")]).is_err());
+        assert!(ensure_distinct_files(&[emit("a"), emit("b")]).is_ok());
+        assert!(ensure_distinct_files(&[emit("a"), emit("b"), emit("a")]).is_err());
     }
 }

@@ -6,4 +6,4 @@ pub mod commands;
 pub mod emit;
 pub mod progress;
 pub mod prover;
-pub mod user;
+pub mod supervisor;

@@ -9,6 +9,6 @@ use cli::args::Cli;
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 fn main() -> ExitCode {
-    let cli = Cli::from_user();
+    let cli = Cli::parse_or_exit();
     cli::commands::run(cli).into()
 }

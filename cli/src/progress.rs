@@ -18,8 +18,8 @@ use indicatif::{ProgressBar, ProgressStyle};
 
 use crate::args::{Global, ProgressMode};
 use crate::commands::is_dumb_terminal;
-use crate::user::User;
-use board::Board;
+use crate::supervisor::Supervisor;
+use board::StatusBoard;
 use engine::event::{Event, Phase};
 use events::Event as Line;
 
@@ -28,7 +28,7 @@ const TICK: Duration = Duration::from_millis(100);
 
 /// The progress display, after `--progress auto` is resolved.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Form {
+pub enum ProgressForm {
     /// A progress bar.
     Bar,
     /// Periodic status lines.
@@ -39,7 +39,7 @@ pub enum Form {
     None,
 }
 
-impl Form {
+impl ProgressForm {
     /// Returns the display that the user chose, or the one that suits standard error.
     pub fn of(global: &Global) -> Self {
         match global.progress {
@@ -55,8 +55,8 @@ impl Form {
 
 /// Receives the engine's events and displays the progress of the verification conditions.
 #[derive(Debug)]
-pub struct Watcher {
-    shown: Arc<Shown>,
+pub struct ProgressWatcher {
+    state: Arc<ProgressState>,
     ticker: Option<Ticker>,
 }
 
@@ -92,52 +92,52 @@ impl Drop for Ticker {
 
 /// The progress state shared by the watcher, its ticker and the supervising thread.
 #[derive(Debug)]
-pub(crate) struct Shown {
-    board: Mutex<Board>,
+pub(crate) struct ProgressState {
+    board: Mutex<StatusBoard>,
     /// Whether proving is finished and only the report remains.
-    is_over: AtomicBool,
+    is_finished: AtomicBool,
     /// The start of the current stretch of work in paxprove itself, as opposed to a solver or a search.
     busy_since: Mutex<Option<Instant>>,
-    form: Form,
+    form: ProgressForm,
     bar: ProgressBar,
 }
 
-impl Watcher {
+impl ProgressWatcher {
     /// Starts displaying progress.
-    pub fn new(user: &User) -> Self {
+    pub fn new(user: &Supervisor) -> Self {
         let bar = bar(user.form, 0);
-        let board = Mutex::new(Board::new(Instant::now()));
-        let shown = Arc::new(Shown {
+        let board = Mutex::new(StatusBoard::new(Instant::now()));
+        let shown = Arc::new(ProgressState {
             board,
-            is_over: AtomicBool::new(false),
+            is_finished: AtomicBool::new(false),
             busy_since: Mutex::default(),
             form: user.form,
             bar,
         });
-        user.watches(&shown);
-        let asked = signal::noticed();
+        user.set_progress(&shown);
+        let status_requested = signal::status_request_flag();
         let ticking = Arc::clone(&shown);
-        let mut pace = Pace::default();
-        let ticker = Ticker::new(move || ticking.tick(&asked, &mut pace));
-        Self { shown, ticker: Some(ticker) }
+        let mut pace = LineSchedule::default();
+        let ticker = Ticker::new(move || ticking.tick(&status_requested, &mut pace));
+        Self { state: shown, ticker: Some(ticker) }
     }
 
     /// Clears the display and stops updating it.
     pub fn finish(&mut self) {
-        self.shown.is_over.store(true, Ordering::Relaxed);
+        self.state.is_finished.store(true, Ordering::Relaxed);
         self.ticker = None;
-        self.shown.bar.finish_and_clear();
+        self.state.bar.finish_and_clear();
     }
 }
 
-impl Drop for Watcher {
+impl Drop for ProgressWatcher {
     fn drop(&mut self) {
         self.finish();
     }
 }
 
-impl Shown {
-    fn board(&self) -> MutexGuard<'_, Board> {
+impl ProgressState {
+    fn board(&self) -> MutexGuard<'_, StatusBoard> {
         self.board.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
@@ -146,8 +146,8 @@ impl Shown {
     }
 
     /// Whether proving is finished and only the report remains.
-    pub(crate) fn is_over(&self) -> bool {
-        self.is_over.load(Ordering::Relaxed)
+    pub(crate) fn is_finished(&self) -> bool {
+        self.is_finished.load(Ordering::Relaxed)
     }
 
     /// The length of the current stretch of work in paxprove itself.
@@ -156,111 +156,115 @@ impl Shown {
         since.map(|since| since.elapsed())
     }
 
-    fn note_busy(&self, is_busy: bool) {
+    fn set_busy(&self, is_busy: bool) {
         *self.busy_since.lock().unwrap_or_else(PoisonError::into_inner) = is_busy.then(Instant::now);
     }
 
     /// Clears the display and returns a full status report.
-    pub(crate) fn last_words(&self) -> String {
+    pub(crate) fn final_status(&self) -> String {
         self.bar.finish_and_clear();
-        self.board().dump(Instant::now())
+        self.board().status_report(Instant::now())
     }
 
     /// Answers a pending signal, and prints periodic output if it is due.
-    fn tick(&self, asked: &AtomicBool, pace: &mut Pace) {
+    fn tick(&self, status_requested: &AtomicBool, pace: &mut LineSchedule) {
         let now = Instant::now();
-        if asked.swap(false, Ordering::Relaxed) {
-            let dump = self.board().dump(now);
-            self.bar.suspend(|| write(&dump));
+        if status_requested.swap(false, Ordering::Relaxed) {
+            let dump = self.board().status_report(now);
+            self.bar.suspend(|| write_stderr(&dump));
         }
         match self.form {
-            Form::Bar => self.draw(&self.board()),
+            ProgressForm::Bar => self.draw(&self.board()),
             // Release the lock before writing, so that a slow reader does not block the workers.
-            Form::Lines if pace.is_due(self.elapsed(now)) => {
-                let line = self.board().line(now);
-                write(&(line + "\n"));
+            ProgressForm::Lines if pace.is_due(self.elapsed(now)) => {
+                let line = self.board().status_line(now);
+                write_stderr(&(line + "\n"));
             }
-            Form::Json if pace.is_due(self.elapsed(now)) => {
+            ProgressForm::Json if pace.is_due(self.elapsed(now)) => {
                 // Hold the lock while writing, to keep these events ordered with `start` and `done`.
                 let board = self.board();
                 let running = board.running(now).into_iter();
-                write(&running.map(|(name, time)| Line::running(name, time).line()).collect::<String>());
+                write_stderr(
+                    &running.map(|(name, time)| Line::running(name, time).line()).collect::<String>(),
+                );
             }
-            Form::Lines | Form::Json | Form::None => {}
+            ProgressForm::Lines | ProgressForm::Json | ProgressForm::None => {}
         }
     }
 
-    fn draw(&self, board: &Board) {
+    fn draw(&self, board: &StatusBoard) {
         let (n_done, n_expected) = board.counts();
         self.bar.set_length(n_expected as u64);
         self.bar.set_position(n_done as u64);
-        self.bar.set_message(board.message(Instant::now()));
+        self.bar.set_message(board.bar_message(Instant::now()));
     }
 
     /// Updates the board and displays the event under one lock, which keeps the events in order.
-    fn tell(&self, change: impl FnOnce(&mut Board), line: &Line<'_>) {
+    fn publish(&self, change: impl FnOnce(&mut StatusBoard), line: &Line<'_>) {
         let mut board = self.board();
         change(&mut board);
         match self.form {
-            Form::Bar => self.draw(&board),
-            Form::Json => write(&line.line()),
-            Form::Lines | Form::None => {}
+            ProgressForm::Bar => self.draw(&board),
+            ProgressForm::Json => write_stderr(&line.line()),
+            ProgressForm::Lines | ProgressForm::None => {}
         }
     }
 }
 
-impl Watcher {
+impl ProgressWatcher {
     /// Handles an event from the engine.
-    pub fn see(&self, event: Event<'_>) {
+    pub fn on_event(&self, event: Event<'_>) {
         match event {
-            Event::Phase(Phase::Persist) => self.turn_to("retrying obligations that hit the resource limit"),
-            Event::Phase(Phase::Strengthen) => self.turn_to("searching the definitions for invariants"),
+            Event::Phase(Phase::Retry) => {
+                self.start_phase("retrying obligations that hit the resource limit")
+            }
+            Event::Phase(Phase::Strengthen) => self.start_phase("searching the definitions for invariants"),
             Event::Phase(Phase::Lower) => {
-                self.shown.is_over.store(false, Ordering::Relaxed);
-                self.shown.note_busy(true);
+                self.state.is_finished.store(false, Ordering::Relaxed);
+                self.state.set_busy(true);
             }
             Event::Phase(Phase::Search) => {
-                self.turn_to("searching for counterexamples");
-                self.shown.note_busy(false);
+                self.start_phase("searching for counterexamples");
+                self.state.set_busy(false);
             }
-            Event::Phase(Phase::Judge) => self.shown.is_over.store(true, Ordering::Relaxed),
+            Event::Phase(Phase::Judge) => self.state.is_finished.store(true, Ordering::Relaxed),
             Event::Expected(names) => {
-                self.shown.is_over.store(false, Ordering::Relaxed);
-                self.shown.note_busy(false);
+                self.state.is_finished.store(false, Ordering::Relaxed);
+                self.state.set_busy(false);
                 let line = Line::Expect { conditions: names.len() };
-                self.shown.tell(|board| board.expect(names), &line);
+                self.state.publish(|board| board.expect(names), &line);
             }
             Event::Started(obligation) => {
-                let start = |board: &mut Board| board.started(obligation, Instant::now());
-                self.shown.tell(start, &Line::Start { obligation });
+                let start = |board: &mut StatusBoard| board.started(obligation, Instant::now());
+                self.state.publish(start, &Line::Start { obligation });
             }
             Event::Done(obligation, done) => {
-                let change = |board: &mut Board| board.done(obligation, done.time, done.is_cached);
-                self.shown.tell(change, &Line::done(obligation, &done));
+                let change = |board: &mut StatusBoard| board.done(obligation, done.time, done.is_cached);
+                self.state.publish(change, &Line::done(obligation, &done));
             }
             Event::Asked(obligation) => {
                 // The final report shows the time of a cross-check.
-                let change = |board: &mut Board| board.done(obligation, Duration::ZERO, false);
-                self.shown.tell(change, &Line::Asked { obligation });
+                let change = |board: &mut StatusBoard| board.done(obligation, Duration::ZERO, false);
+                self.state.publish(change, &Line::Asked { obligation });
             }
         }
     }
 
     /// Starts a phase that may take a long time.
-    pub fn turn_to(&self, what: &str) {
-        self.shown.is_over.store(false, Ordering::Relaxed);
-        self.shown.note_busy(true);
-        self.shown.tell(|board| board.turn_to(what), &Line::Phase { what });
+    pub fn start_phase(&self, phase: &str) {
+        self.state.is_finished.store(false, Ordering::Relaxed);
+        self.state.set_busy(true);
+        self.state.publish(|board| board.start_phase(phase), &Line::Phase { what: phase });
     }
 }
 
 /// The schedule of status lines: none for a short run, then one every few seconds, at growing intervals.
 #[derive(Clone, Copy, Debug, Default)]
-struct Pace {
+struct LineSchedule {
     last: Option<Duration>,
 }
 
-impl Pace {
+impl LineSchedule {
     /// The delay before the first line.
     const FIRST: Duration = Duration::from_secs(2);
     /// The shortest and the longest time between two lines.
@@ -279,10 +283,10 @@ impl Pace {
 }
 
 /// Creates the progress bar, which is hidden unless `form` asks for a bar.
-fn bar(form: Form, length: usize) -> ProgressBar {
+fn bar(form: ProgressForm, length: usize) -> ProgressBar {
     let bar = match form {
-        Form::Bar => ProgressBar::new(length as u64),
-        Form::Lines | Form::Json | Form::None => ProgressBar::hidden(),
+        ProgressForm::Bar => ProgressBar::new(length as u64),
+        ProgressForm::Lines | ProgressForm::Json | ProgressForm::None => ProgressBar::hidden(),
     };
     if let Ok(style) = ProgressStyle::with_template("{bar:30} {pos}/{len} {msg}") {
         bar.set_style(style);
@@ -291,32 +295,32 @@ fn bar(form: Form, length: usize) -> ProgressBar {
     bar
 }
 
-fn write(text: &str) {
+fn write_stderr(text: &str) {
     let _ = io::stderr().lock().write_all(text.as_bytes());
 }
 
 /// A progress counter for a known number of items other than verification conditions, such as mutants.
 #[derive(Debug)]
-pub struct Counter {
+pub struct ProgressCounter {
     bar: ProgressBar,
-    form: Form,
+    form: ProgressForm,
     _ticker: Ticker,
 }
 
-impl Counter {
+impl ProgressCounter {
     /// The number of items between two status lines.
     const LINE_EVERY: u64 = 25;
 
     /// Creates a counter for `n_all` items.
-    pub fn new(form: Form, n_all: usize) -> Self {
+    pub fn new(form: ProgressForm, n_all: usize) -> Self {
         let bar = bar(form, n_all);
-        let asked = signal::noticed();
+        let status_requested = signal::status_request_flag();
         let (shown, start) = (bar.clone(), Instant::now());
         let ticker = Ticker::new(move || {
-            if asked.swap(false, Ordering::Relaxed) {
+            if status_requested.swap(false, Ordering::Relaxed) {
                 let seconds = start.elapsed().as_secs_f64();
                 let line = format!("paxprove: {} of {n_all} done after {seconds:.1} s\n", shown.position());
-                shown.suspend(|| write(&line));
+                shown.suspend(|| write_stderr(&line));
             }
         });
         Self { bar, form, _ticker: ticker }
@@ -328,11 +332,11 @@ impl Counter {
         self.bar.inc(1);
         let (done, all) = (self.bar.position(), self.bar.length().unwrap_or(0));
         match self.form {
-            Form::Lines if done % Self::LINE_EVERY == 0 || done == all => {
-                write(&format!("{done}/{all} {message}\n"));
+            ProgressForm::Lines if done % Self::LINE_EVERY == 0 || done == all => {
+                write_stderr(&format!("{done}/{all} {message}\n"));
             }
-            Form::Json => write(&Line::Count { done, all, what: message }.line()),
-            Form::Bar | Form::Lines | Form::None => {}
+            ProgressForm::Json => write_stderr(&Line::Count { done, all, what: message }.line()),
+            ProgressForm::Bar | ProgressForm::Lines | ProgressForm::None => {}
         }
     }
 
@@ -347,8 +351,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn lines_come_rarely_and_more_rarely() {
-        let mut pace = Pace::default();
+    fn line_intervals_grow() {
+        let mut pace = LineSchedule::default();
         let due: Vec<u64> = (0..20_000)
             .filter(|tenths| pace.is_due(Duration::from_millis(100 * tenths)))
             .map(|tenths| tenths / 10)

@@ -6,18 +6,18 @@ use engine::options::Options;
 use engine::session::Session;
 use solver::worker::WorkerCommand;
 
-use crate::user::User;
+use crate::supervisor::Supervisor;
 
 /// Creates a session with the given cache, installs the interrupt handler, and applies the time and memory
 /// limits.
-pub fn session(user: &User, options: Options, answers: Option<Cache>) -> Result<Session> {
-    user.may_interrupt()?;
-    user.limit(&options);
-    Ok(Session::new(options, worker()?, answers))
+pub fn session(user: &Supervisor, options: Options, cache: Option<Cache>) -> Result<Session> {
+    user.handle_interrupts()?;
+    user.set_limits(&options);
+    Ok(Session::new(options, worker_command()?, cache))
 }
 
 /// Returns the command that starts a solver worker.
-pub fn worker() -> Result<WorkerCommand> {
+pub fn worker_command() -> Result<WorkerCommand> {
     let program = std::env::current_exe().context("cannot locate the paxprove executable")?;
     Ok(WorkerCommand { program, args: vec!["solve-worker".to_owned()] })
 }

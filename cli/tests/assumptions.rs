@@ -22,11 +22,11 @@ fn prove(folder: &Path, body: &str, options: &[&str]) -> (i32, String) {
 }
 
 #[track_caller]
-fn expect(folder: &Path, body: &str, options: &[&str], code: i32, excerpt: &str) {
-    let (found, text) = prove(folder, body, options);
+fn assert_outcome(folder: &Path, body: &str, options: &[&str], code: i32, excerpt: &str) {
+    let (actual_code, text) = prove(folder, body, options);
     assert!(
-        found == code && text.contains(excerpt),
-        "expected {code} and `{excerpt}` for\n{body}\n{found}: {text}"
+        actual_code == code && text.contains(excerpt),
+        "expected {code} and `{excerpt}` for\n{body}\n{actual_code}: {text}"
     );
 }
 
@@ -34,7 +34,7 @@ const NO_SEARCH: &[&str] = &["--search", "0"];
 const STRICT: &[&str] = &["--search", "0", "--strict"];
 
 /// A theorem that needs `IsFiniteSet(Name)`.
-fn counting(assumption: &str) -> String {
+fn finiteness_module(assumption: &str) -> String {
     format!(
         r"Integers, FiniteSets, Sequences
 CONSTANT Name, Other, f
@@ -46,7 +46,7 @@ THEOREM Counted == Spec => [](IsFiniteSet(free) /\ Cardinality(free) >= 0)"
 }
 
 /// A theorem that needs `None \in Int`.
-fn choosing(assumption: &str) -> String {
+fn choose_module(assumption: &str) -> String {
     format!(
         r"Integers
 CONSTANT Value, Other
@@ -74,11 +74,17 @@ fn finiteness_is_not_assumed_of_a_set_that_may_have_to_be_infinite() {
         // This assumption is ill-sorted, so it is ignored.
         r"ASSUME Name = STRING \cup {1}",
     ] {
-        let (code, text) = prove(&folder, &counting(assumption), NO_SEARCH);
+        let (code, text) = prove(&folder, &finiteness_module(assumption), NO_SEARCH);
         assert!(code == 3 && !text.contains("note: added `ASSUME IsFiniteSet(Name)"), "{assumption}\n{text}");
     }
-    expect(&folder, &counting("ASSUME Name = STRING"), NO_SEARCH, 3, "may contradict the module");
-    let premise = counting("").replace("Spec == ", r"Spec == Name = STRING /\ ");
+    assert_outcome(
+        &folder,
+        &finiteness_module("ASSUME Name = STRING"),
+        NO_SEARCH,
+        3,
+        "may contradict the module",
+    );
+    let premise = finiteness_module("").replace("Spec == ", r"Spec == Name = STRING /\ ");
     assert_ne!(prove(&folder, &premise, NO_SEARCH).0, 0);
     for assumption in [
         "",
@@ -86,9 +92,9 @@ fn finiteness_is_not_assumed_of_a_set_that_may_have_to_be_infinite() {
         r"ASSUME f \in [Name -> Nat] /\ Cardinality(Name) > 100",
         "ASSUME Other \\subseteq SUBSET Name\nASSUME \\A a, b \\in Other : a \\cap b # {}",
     ] {
-        expect(
+        assert_outcome(
             &folder,
-            &counting(assumption),
+            &finiteness_module(assumption),
             NO_SEARCH,
             0,
             "added `ASSUME IsFiniteSet(Name)` for `Counted`",
@@ -97,28 +103,34 @@ fn finiteness_is_not_assumed_of_a_set_that_may_have_to_be_infinite() {
 }
 
 #[test]
-fn a_choice_is_not_assumed_to_be_a_number_if_none_may_be_left() {
+fn choose_is_not_assumed_an_integer_if_it_may_have_no_witness() {
     let folder = folder("choice");
     for assumption in [
         r"ASSUME Value = Int",
         r"ASSUME Other = Int /\ Other \subseteq Value /\ Value \subseteq Int",
         r"ASSUME Value \subseteq Int /\ \A n \in Nat : n \in Value /\ -n \in Value",
     ] {
-        expect(&folder, &choosing(assumption), NO_SEARCH, 3, r"`ASSUME None \in Int`, which may contradict");
+        assert_outcome(
+            &folder,
+            &choose_module(assumption),
+            NO_SEARCH,
+            3,
+            r"`ASSUME None \in Int`, which may contradict",
+        );
     }
     for assumption in [r"ASSUME Value = Nat", r"ASSUME Value \subseteq Int /\ \A v \in Value : v > 0"] {
-        expect(&folder, &choosing(assumption), NO_SEARCH, 0, r"added `ASSUME None \in Int`");
+        assert_outcome(&folder, &choose_module(assumption), NO_SEARCH, 0, r"added `ASSUME None \in Int`");
     }
 }
 
 #[test]
-fn a_sort_is_not_assumed_against_an_assumption() {
+fn a_sort_is_not_assumed_if_it_may_contradict_an_assumption() {
     let folder = folder("sort");
     let module =
         |assumption: &str| format!("Integers\nCONSTANT N, M\nASSUME {assumption}\nTHEOREM T == N + 0 = N");
-    expect(&folder, &module(r"N \notin Int \cup STRING"), NO_SEARCH, 3, "may contradict the module");
-    expect(&folder, &module(r"M \notin Int \cup STRING"), NO_SEARCH, 0, r"added `ASSUME N \in Int`");
-    expect(&folder, &module(r"N \notin Int"), NO_SEARCH, 7, r"added `ASSUME N \in Int`");
+    assert_outcome(&folder, &module(r"N \notin Int \cup STRING"), NO_SEARCH, 3, "may contradict the module");
+    assert_outcome(&folder, &module(r"M \notin Int \cup STRING"), NO_SEARCH, 0, r"added `ASSUME N \in Int`");
+    assert_outcome(&folder, &module(r"N \notin Int"), NO_SEARCH, 7, r"added `ASSUME N \in Int`");
 }
 
 #[test]
@@ -126,10 +138,10 @@ fn sorts_that_assumptions_and_extended_modules_need_are_listed() {
     let folder = folder("indirect");
     let module = "Integers\nCONSTANT N, P\nASSUME P \\in Nat\nASSUME N \\in Int => P = 1\n\
                   THEOREM Uses == P = 1\nTHEOREM Free == 1 = 1";
-    expect(&folder, module, NO_SEARCH, 0, "added `ASSUME N \\in Int` for `Uses`\n");
-    expect(&folder, module, STRICT, 3, "1 of 2 theorems proved");
+    assert_outcome(&folder, module, NO_SEARCH, 0, "added `ASSUME N \\in Int` for `Uses`\n");
+    assert_outcome(&folder, module, STRICT, 3, "1 of 2 theorems proved");
     write_module(&folder, "Base", "Integers\nCONSTANT N\nTHEOREM Inner == N + 0 = N");
-    expect(&folder, "Base\nTHEOREM 1 = 1", NO_SEARCH, 0, r"added `ASSUME N \in Int` for `Inner`");
+    assert_outcome(&folder, "Base\nTHEOREM 1 = 1", NO_SEARCH, 0, r"added `ASSUME N \in Int` for `Inner`");
 }
 
 /// Asserts that a module needs implicit assumptions, and that it is proved with `--strict` once the reported
@@ -174,18 +186,18 @@ fn pasted_assumptions_make_a_strict_proof() {
         let declarations = "Integers\nCONSTANT c, F, G(_), x, y, i, x1\nVARIABLE v";
         expect_pasting_works(&folder, &format!("{declarations}\nTHEOREM T == {theorem}"));
     }
-    expect_pasting_works(&folder, &counting(""));
-    expect_pasting_works(&folder, &choosing(r"ASSUME Value \subseteq Nat"));
-    let records = choosing("")
+    expect_pasting_works(&folder, &finiteness_module(""));
+    expect_pasting_works(&folder, &choose_module(r"ASSUME Value \subseteq Nat"));
+    let records = choose_module("")
         .replace("Value, Other", "Other\nValue == [a : Nat]")
         .replace("x + 0 = x", "x = None \\/ x.a >= 0");
     expect_pasting_works(&folder, &records);
     let naturals = "Naturals\nCONSTANT N\nTHEOREM N + 0 = N";
-    expect(&folder, naturals, STRICT, 3, r"needs `ASSUME N \in Int` (with `EXTENDS Integers`)");
+    assert_outcome(&folder, naturals, STRICT, 3, r"needs `ASSUME N \in Int` (with `EXTENDS Integers`)");
 }
 
 #[test]
-fn strict_takes_nothing_from_a_configuration() {
+fn strict_adds_no_assumptions_from_a_configuration() {
     let folder = folder("configured");
     let config = "SPECIFICATION Spec\nINVARIANT Free\nCONSTANTS Nil = Nil Server = {s1, s2}\n";
     std::fs::write(folder.join("Example.cfg"), config).unwrap();
@@ -199,8 +211,8 @@ Free == owner \in Server => owner # Nil";
     let cache = folder.join("cache");
     let cached = ["--cache", "rw", "--cache-dir", cache.to_str().unwrap()];
     for _ in 0..2 {
-        expect(&folder, module, &cached, 0, r"added `ASSUME Nil \notin Server`");
-        expect(
+        assert_outcome(&folder, module, &cached, 0, r"added `ASSUME Nil \notin Server`");
+        assert_outcome(
             &folder,
             module,
             &[&cached[..], &["--strict"]].concat(),
@@ -218,10 +230,10 @@ fn strict_blocks_only_dependent_theorems_and_is_saved() {
                   LEMMA Needs == N + 0 = N\nLEMMA Free == P >= 0";
     let saved = folder.join("run");
     let saved = saved.to_str().unwrap();
-    expect(&folder, module, &["--strict", "--save", saved], 3, "Free: proved");
+    assert_outcome(&folder, module, &["--strict", "--save", saved], 3, "Free: proved");
     let (code, text) = run(&["merge", saved]);
     assert!(code == 3 && text.contains(r"`Needs` needs `ASSUME N \in Int`"), "{text}");
-    expect(&folder, module, &["--strict", "--only", "Free"], 0, "PARTIAL");
+    assert_outcome(&folder, module, &["--strict", "--only", "Free"], 0, "PARTIAL");
 }
 
 #[test]
@@ -248,7 +260,7 @@ fn every_format_shows_added_assumptions() {
 }
 
 #[test]
-fn only_the_unusable_conjuncts_of_an_assumption_are_left_out() {
+fn only_the_unusable_conjuncts_of_an_assumption_are_ignored() {
     let folder = folder("conjuncts");
     let theorem = |bound: u32| format!("VARIABLE x\nTHEOREM x = N /\\ [][x' = x + 1]_x => [](x > {bound})");
     for assumption in [
@@ -259,14 +271,26 @@ fn only_the_unusable_conjuncts_of_an_assumption_are_left_out() {
     ] {
         write_module(&folder, "Base", &format!("Integers\nCONSTANT N\n{assumption}"));
         for head in [format!("Integers\nCONSTANT N\n{assumption}"), "Base".to_owned()] {
-            expect(&folder, &format!("{head}\n{}", theorem(1)), &[], 0, "a conjunct of");
-            expect(&folder, &format!("{head}\n{}", theorem(2)), &[], 3, "does not refute the theorem");
+            assert_outcome(&folder, &format!("{head}\n{}", theorem(1)), &[], 0, "a conjunct of");
+            assert_outcome(
+                &folder,
+                &format!("{head}\n{}", theorem(2)),
+                &[],
+                3,
+                "does not refute the theorem",
+            );
         }
     }
     // The theorem is true, but only because of the ignored conjunct.
     let needed = "Integers\nCONSTANT N\nASSUME N \\in Nat\nASSUME N > 1 \\/ {N, \"none\"} = {}";
-    expect(&folder, &format!("{needed}\n{}", theorem(1)), &[], 3, "is ignored");
-    expect(&folder, &format!("Integers\nCONSTANT N\nASSUME N \\in Nat\n{}", theorem(1)), &[], 1, "REFUTED");
+    assert_outcome(&folder, &format!("{needed}\n{}", theorem(1)), &[], 3, "is ignored");
+    assert_outcome(
+        &folder,
+        &format!("Integers\nCONSTANT N\nASSUME N \\in Nat\n{}", theorem(1)),
+        &[],
+        1,
+        "REFUTED",
+    );
 }
 
 #[test]
@@ -287,13 +311,13 @@ THEOREM Item \subseteq Item \cup Other"
         r"\A i \in Item : \E n \in Nat : \A m \in Nat : m <= n",
         r"Other \subseteq Item /\ \A a, b \in Item : a # b",
     ] {
-        expect(&folder, &module(axiom), NO_SEARCH, 7, "`Given` can hold only if `Item` is empty");
+        assert_outcome(&folder, &module(axiom), NO_SEARCH, 7, "`Given` can hold only if `Item` is empty");
     }
     for axiom in [
         r"\A S \in SUBSET Offer : IsFiniteSet(S) => \A o \in S : \E b \in Best(S) : b.item = o.item",
         r"Item = {} /\ \A a, b \in Item : a # b",
         r"\A a \in Item, b \in Other : FALSE",
     ] {
-        expect(&folder, &module(axiom), NO_SEARCH, 0, "PROVED");
+        assert_outcome(&folder, &module(axiom), NO_SEARCH, 0, "PROVED");
     }
 }

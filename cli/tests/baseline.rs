@@ -34,7 +34,7 @@ fn paxprove(args: &[&str]) -> (i32, String, String) {
 }
 
 /// Writes a module into a fresh directory, which has no baseline.
-fn module(name: &str, text: &str) -> PathBuf {
+fn write_module(name: &str, text: &str) -> PathBuf {
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("baseline").join(name);
     let _ = std::fs::remove_dir_all(&folder);
     std::fs::create_dir_all(&folder).expect("a folder for tests");
@@ -43,15 +43,15 @@ fn module(name: &str, text: &str) -> PathBuf {
     file
 }
 
-fn of(action: &str, file: &Path, options: &[&str]) -> (i32, String, String) {
+fn run_baseline(action: &str, file: &Path, options: &[&str]) -> (i32, String, String) {
     let file = file.display().to_string();
     paxprove(&[&["baseline", action, &file], options].concat())
 }
 
 #[test]
-fn what_is_written_is_what_a_check_finds() {
-    let file = module("written", SOUND);
-    let (code, text, _) = of("write", &file, &[]);
+fn a_written_baseline_passes_the_check() {
+    let file = write_module("written", SOUND);
+    let (code, text, _) = run_baseline("write", &file, &[]);
     assert_eq!(code, 0, "{text}");
     assert!(text.contains("WRITTEN: ") && text.contains("Example.baseline: "), "{text}");
     let written = std::fs::read_to_string(file.with_extension("baseline")).expect("a baseline");
@@ -59,28 +59,28 @@ fn what_is_written_is_what_a_check_finds() {
     assert!(written.contains("\ntheorem Consistent by implied\n"), "{written}");
     let folder = file.parent().expect("a folder").display().to_string();
     assert!(!written.contains(&folder), "a baseline should contain no paths: {written}");
-    let (code, text, _) = of("check", &file, &[]);
+    let (code, text, _) = run_baseline("check", &file, &[]);
     assert_eq!(code, 0, "{text}");
     assert!(text.contains("AS RECORDED: "), "{text}");
     // A baseline is deterministic: writing it again gives the same file.
-    assert_eq!(of("write", &file, &[]).0, 0);
+    assert_eq!(run_baseline("write", &file, &[]).0, 0);
     assert_eq!(std::fs::read_to_string(file.with_extension("baseline")).expect("a baseline"), written);
 }
 
 #[test]
-fn what_is_gone_fails_a_check_and_is_shown_by_a_diff() {
-    let file = module("gone", SOUND);
-    assert_eq!(of("write", &file, &[]).0, 0);
+fn a_removed_theorem_fails_check_and_appears_in_diff() {
+    let file = write_module("gone", SOUND);
+    assert_eq!(run_baseline("write", &file, &[]).0, 0);
     let other = SOUND.replace("THEOREM Consistent == Spec => [](up - down >= 0)\n", "");
     std::fs::write(&file, other).expect("a module");
-    let (code, text, _) = of("check", &file, &[]);
+    let (code, text, _) = run_baseline("check", &file, &[]);
     assert_eq!(code, 6, "{text}");
     assert!(text.contains("error: missing: `Consistent`"), "{text}");
     assert!(text.contains("paxprove baseline write"), "{text}");
-    let (code, text, _) = of("diff", &file, &[]);
+    let (code, text, _) = run_baseline("diff", &file, &[]);
     assert_eq!(code, 0, "{text}");
     assert!(text.contains("error: missing: `Consistent`"), "{text}");
-    let (code, text, _) = of("check", &file, &["--format", "json"]);
+    let (code, text, _) = run_baseline("check", &file, &["--format", "json"]);
     assert_eq!(code, 6, "{text}");
     let report: serde_json::Value = serde_json::from_str(&text).expect("JSON");
     assert_eq!(report["exit_code"], 6);
@@ -90,27 +90,27 @@ fn what_is_gone_fails_a_check_and_is_shown_by_a_diff() {
 }
 
 #[test]
-fn only_what_is_proved_is_recorded() {
-    let file = module("unproved", &SOUND.replace("down =< up\n", "down < up\n"));
-    let (code, text, _) = of("write", &file, &["--search", "0"]);
+fn only_proved_modules_are_recorded() {
+    let file = write_module("unproved", &SOUND.replace("down =< up\n", "down < up\n"));
+    let (code, text, _) = run_baseline("write", &file, &["--search", "0"]);
     assert_eq!(code, 3, "{text}");
     assert!(text.contains("NOT WRITTEN: "), "{text}");
     assert!(!file.with_extension("baseline").exists());
     // The exit code of a refuted theorem takes precedence over that of a regression.
-    let file = module("fails", SOUND);
-    assert_eq!(of("write", &file, &[]).0, 0);
+    let file = write_module("fails", SOUND);
+    assert_eq!(run_baseline("write", &file, &[]).0, 0);
     std::fs::write(&file, SOUND.replace("down < up /\\", "")).expect("a module");
-    let (code, text, _) = of("check", &file, &[]);
+    let (code, text, _) = run_baseline("check", &file, &[]);
     assert_eq!(code, 1, "{text}");
 }
 
 #[test]
-fn a_missing_or_broken_baseline_is_an_error_of_usage() {
-    let file = module("broken", SOUND);
-    let (code, text, _) = of("check", &file, &[]);
+fn a_missing_or_malformed_baseline_is_a_usage_error() {
+    let file = write_module("broken", SOUND);
+    let (code, text, _) = run_baseline("check", &file, &[]);
     assert_eq!(code, 2, "{text}");
     assert!(text.contains("there is no baseline") && text.contains("baseline write"), "{text}");
-    assert_eq!(of("write", &file, &[]).0, 0);
+    assert_eq!(run_baseline("write", &file, &[]).0, 0);
     let path = file.with_extension("baseline");
     let written = std::fs::read_to_string(&path).expect("a baseline");
     for (from, to, part) in [
@@ -120,22 +120,22 @@ fn a_missing_or_broken_baseline_is_an_error_of_usage() {
         ("rewriting", "magic", "unknown proof method `magic`"),
     ] {
         std::fs::write(&path, written.replacen(from, to, 1)).expect("a baseline");
-        let (code, text, _) = of("check", &file, &[]);
+        let (code, text, _) = run_baseline("check", &file, &[]);
         assert_eq!(code, 2, "{text}");
         assert!(text.contains(part) && text.contains("line "), "{text}");
-        assert_eq!(of("diff", &file, &[]).0, 2);
+        assert_eq!(run_baseline("diff", &file, &[]).0, 2);
     }
     std::fs::write(&path, [0xff, b'\n']).expect("a baseline");
-    assert_eq!(of("check", &file, &[]).0, 2);
+    assert_eq!(run_baseline("check", &file, &[]).0, 2);
 }
 
 #[test]
-fn a_baseline_may_be_elsewhere_and_says_with_which_budget() {
-    let file = module("elsewhere", SOUND);
+fn a_baseline_at_a_custom_path_records_its_budget() {
+    let file = write_module("elsewhere", SOUND);
     let path = file.with_file_name("other").display().to_string();
-    assert_eq!(of("write", &file, &["--baseline", &path, "--rlimit", "123456"]).0, 0);
+    assert_eq!(run_baseline("write", &file, &["--baseline", &path, "--rlimit", "123456"]).0, 0);
     assert!(!file.with_extension("baseline").exists());
-    let (code, text, _) = of("check", &file, &["--baseline", &path]);
+    let (code, text, _) = run_baseline("check", &file, &["--baseline", &path]);
     assert_eq!(code, 0, "{text}");
     assert!(text.contains(", 0 changed"), "the recorded budget should be used: {text}");
     let file = file.display().to_string();

@@ -17,79 +17,79 @@ fn root() -> PathBuf {
 
 /// Extracts the examples of a chapter. An indented line that begins with `paxprove` is a command, and the
 /// fenced blocks after it are its output. An output line that ends in `…` matches as a prefix.
-fn examples(chapter: &str) -> Vec<Example> {
-    let mut found: Vec<Example> = Vec::new();
+fn parse_examples(chapter: &str) -> Vec<Example> {
+    let mut parsed: Vec<Example> = Vec::new();
     let mut is_inside = false;
     for line in chapter.lines() {
         if line.starts_with("```") {
             is_inside = !is_inside;
         } else if is_inside {
-            let example = found.last_mut().expect("a command precedes its output");
+            let example = parsed.last_mut().expect("a command precedes its output");
             example.lines.push(line.to_owned());
         } else if let Some(args) = line.strip_prefix("    paxprove ") {
             let args = args.split_whitespace().map(|arg| arg.trim_matches('\'').to_owned()).collect();
-            found.push(Example { args, lines: Vec::new() });
+            parsed.push(Example { args, lines: Vec::new() });
         }
     }
-    found
+    parsed
 }
 
 #[test]
-fn commands_print_what_the_first_chapter_shows() {
-    runs(include_str!("../../docs/tutorial/first.md"));
+fn first_chapter_matches_the_output() {
+    check_chapter(include_str!("../../docs/tutorial/first.md"));
 }
 
 #[test]
-fn commands_print_what_decomposing_shows() {
-    runs(include_str!("../../docs/tutorial/decomposing.md"));
+fn decomposing_chapter_matches_the_output() {
+    check_chapter(include_str!("../../docs/tutorial/decomposing.md"));
 }
 
 #[test]
-fn commands_print_what_counterexamples_show() {
-    runs(include_str!("../../docs/tutorial/counterexamples.md"));
+fn counterexamples_chapter_matches_the_output() {
+    check_chapter(include_str!("../../docs/tutorial/counterexamples.md"));
 }
 
 #[test]
-fn commands_print_what_inferring_shows() {
-    runs(include_str!("../../docs/tutorial/inferring.md"));
+fn inferring_chapter_matches_the_output() {
+    check_chapter(include_str!("../../docs/tutorial/inferring.md"));
 }
 
 #[test]
-fn commands_print_what_refinement_shows() {
-    runs(include_str!("../../docs/tutorial/refinement.md"));
+fn refinement_chapter_matches_the_output() {
+    check_chapter(include_str!("../../docs/tutorial/refinement.md"));
 }
 
 #[test]
-fn commands_print_what_families_show() {
-    runs(include_str!("../../docs/tutorial/families.md"));
+fn families_chapter_matches_the_output() {
+    check_chapter(include_str!("../../docs/tutorial/families.md"));
 }
 
 #[test]
-fn commands_print_what_pictures_show() {
-    runs(include_str!("../../docs/tutorial/picture.md"));
+fn picture_chapter_matches_the_output() {
+    check_chapter(include_str!("../../docs/tutorial/picture.md"));
 }
 
 #[test]
-fn commands_print_what_reconfiguration_shows() {
-    runs(include_str!("../../docs/tutorial/reconfiguration.md"));
+fn reconfiguration_chapter_matches_the_output() {
+    check_chapter(include_str!("../../docs/tutorial/reconfiguration.md"));
 }
 
 #[test]
-fn commands_print_what_byzantine_replicas_show() {
-    runs(include_str!("../../docs/tutorial/byzantine.md"));
+fn byzantine_chapter_matches_the_output() {
+    check_chapter(include_str!("../../docs/tutorial/byzantine.md"));
 }
 
-fn runs(chapter: &str) {
-    let examples = examples(chapter);
+fn check_chapter(chapter: &str) {
+    let examples = parse_examples(chapter);
     assert!(!examples.is_empty());
     let mut reports: BTreeMap<Vec<String>, String> = BTreeMap::new();
     for Example { args, lines } in examples {
-        let printed = reports.entry(args.clone()).or_insert_with(|| printed(&args));
+        let printed = reports.entry(args.clone()).or_insert_with(|| run_example(&args));
         let mut rest = printed.lines();
         for line in &lines {
-            let is_shown = |own: &str| match line.strip_suffix('…') {
-                Some(beginning) => own.starts_with(beginning),
-                None => own.trim_end() == line,
+            let is_shown = |actual: &str| match line.strip_suffix('…') {
+                Some(beginning) => actual.starts_with(beginning),
+                None => actual.trim_end() == line,
             };
             assert!(rest.any(is_shown), "{args:?} does not print:\n{line}\n\n{printed}");
         }
@@ -97,16 +97,16 @@ fn runs(chapter: &str) {
 }
 
 /// An initially empty cache for all chapters, so that a module that several of them use is proved once.
-static ANSWERS: LazyLock<PathBuf> = LazyLock::new(|| {
+static CACHE_DIR: LazyLock<PathBuf> = LazyLock::new(|| {
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("book");
     let _ = std::fs::remove_dir_all(&folder);
     folder
 });
 
-fn printed(args: &[String]) -> String {
+fn run_example(args: &[String]) -> String {
     let output = Command::new(env!("CARGO_BIN_EXE_paxprove"))
         .env("PAXPROVE_CACHE", "rw")
-        .env("PAXPROVE_CACHE_DIR", &*ANSWERS)
+        .env("PAXPROVE_CACHE_DIR", &*CACHE_DIR)
         .args(args)
         .current_dir(root())
         .output()

@@ -22,17 +22,17 @@ fn paxprove(args: &[&str]) -> Output {
 }
 
 /// Returns the arguments of each `\* run: paxprove ...` command in the header of a spec.
-fn runs(text: &str) -> impl Iterator<Item = Vec<&str>> {
+fn header_commands(text: &str) -> impl Iterator<Item = Vec<&str>> {
     let lines = text.lines().filter_map(|line| line.strip_prefix("\\* run: paxprove "));
     lines.map(|line| line.split_whitespace().collect())
 }
 
 #[test]
-fn the_runs_that_headers_name_are_found() {
-    let mut found = 0;
+fn header_commands_find_a_violation() {
+    let mut n_commands = 0;
     for path in specs() {
         let text = std::fs::read_to_string(&path).expect("a spec");
-        for mut args in runs(&text) {
+        for mut args in header_commands(&text) {
             let name = path.file_name().and_then(|name| name.to_str()).expect("a name");
             assert!(args[1].ends_with(name), "{name}: its header runs another spec");
             // A generous limit, so that the search never times out.
@@ -42,14 +42,14 @@ fn the_runs_that_headers_name_are_found() {
             // `VIOLATED` means that the evaluator has confirmed every step of the trace.
             assert_eq!(output.status.code(), Some(1), "{name}:\n{report}");
             assert!(report.contains("\nVIOLATED: "), "{name}:\n{report}");
-            found += 1;
+            n_commands += 1;
         }
     }
-    assert!(found >= 3, "{found}");
+    assert!(n_commands >= 3, "{n_commands}");
 }
 
 /// Returns the number of steps to the violation that a search finds, if it finds a confirmed one.
-fn steps(path: &Path, search: &[&str]) -> Option<usize> {
+fn steps_to_violation(path: &Path, search: &[&str]) -> Option<usize> {
     let path = path.display().to_string();
     let mut args = vec!["simulate", &path, "-I", "specs", "--integers", "0..1"];
     args.extend(search);
@@ -62,7 +62,7 @@ fn steps(path: &Path, search: &[&str]) -> Option<usize> {
 }
 
 #[test]
-fn a_solver_finds_what_a_search_finds_and_no_later() {
+fn bounded_and_explicit_search_find_traces_of_equal_length() {
     const DEPTH: usize = 7;
     let mut compared = 0;
     for path in specs() {
@@ -71,9 +71,9 @@ fn a_solver_finds_what_a_search_finds_and_no_later() {
         if text.contains("\n\\* verdict: undecided") {
             continue;
         }
-        if let Some(expected) = steps(&path, &["--max-states", "20000", "--depth", "7"]) {
+        if let Some(expected) = steps_to_violation(&path, &["--max-states", "20000", "--depth", "7"]) {
             assert!(expected <= DEPTH);
-            let unrolled = steps(&path, &["--unroll", "7"]);
+            let unrolled = steps_to_violation(&path, &["--unroll", "7"]);
             // Known limitations: with a sum over a set, or a function on all numbers, the solver proposes no
             // trace that the evaluator confirms.
             let limits = ["transfer_account_at_least_once.pax", "sraft_early_reconfig.pax"];
@@ -89,7 +89,7 @@ fn a_solver_finds_what_a_search_finds_and_no_later() {
 }
 
 #[test]
-fn a_claim_is_refuted_that_only_a_state_breaks_in_which_others_are_false() {
+fn an_invariant_is_refuted_even_if_others_are_violated_first() {
     let report = paxprove(&["specs/broken/timeout_lock_slow_clock.pax"]).stdout;
     let report = String::from_utf8(report).expect("text");
     assert!(report.contains("\nExclusion: refuted ("), "{report}");

@@ -35,24 +35,24 @@ LEMMA Sum == \\A a, b \\in Nat : a + b >= a
 
 /// A fault to inject.
 #[derive(Clone, Copy, Debug)]
-enum Harm {
+enum Fault {
     Killed,
-    TwoAtOnce,
+    ConcurrentRuns,
     Truncated,
     Flipped,
     Swapped,
-    SweptMeanwhile,
+    ConcurrentEviction,
     FullDisk,
 }
 
-const HARMS: [Harm; 7] = [
-    Harm::Killed,
-    Harm::TwoAtOnce,
-    Harm::Truncated,
-    Harm::Flipped,
-    Harm::Swapped,
-    Harm::SweptMeanwhile,
-    Harm::FullDisk,
+const FAULTS: [Fault; 7] = [
+    Fault::Killed,
+    Fault::ConcurrentRuns,
+    Fault::Truncated,
+    Fault::Flipped,
+    Fault::Swapped,
+    Fault::ConcurrentEviction,
+    Fault::FullDisk,
 ];
 
 /// A deterministic xorshift random number generator.
@@ -67,9 +67,9 @@ impl Random {
     }
 }
 
-fn start(folder: &Path, answers: &Path, mode: &str) -> Child {
+fn spawn_run(folder: &Path, cache_dir: &Path, mode: &str) -> Child {
     let mut command = Command::new(env!("CARGO_BIN_EXE_paxprove"));
-    command.env("PAXPROVE_CACHE", mode).env("PAXPROVE_CACHE_DIR", answers).current_dir(folder);
+    command.env("PAXPROVE_CACHE", mode).env("PAXPROVE_CACHE_DIR", cache_dir).current_dir(folder);
     command.args(["Example.pax", "--format", "json", "--search", "1", "--bug-dir", "bugs"]);
     command
         .stdin(Stdio::null())
@@ -82,14 +82,14 @@ fn start(folder: &Path, answers: &Path, mode: &str) -> Child {
 /// Waits for a run and returns its exit code and the verdict of each theorem, obligation and vacuity check.
 fn verdicts(run: Child) -> Vec<String> {
     let output = run.wait_with_output().expect("the process exits");
-    let mut said = vec![format!("exit code {:?}", output.status.code())];
+    let mut lines = vec![format!("exit code {:?}", output.status.code())];
     let report: serde_json::Value = serde_json::from_slice(&output.stdout).expect("a report");
     for (list, name) in [("theorems", "name"), ("obligations", "id"), ("vacuity", "id")] {
         for item in report["modules"][0][list].as_array().expect("a list") {
-            said.push(format!("{} {} {}", item[name], item["verdict"], item["means"]));
+            lines.push(format!("{} {} {}", item[name], item["verdict"], item["means"]));
         }
     }
-    said
+    lines
 }
 
 /// Lists the files of all cached solver results and unsat cores.
@@ -101,32 +101,35 @@ fn files(folder: &Path) -> Vec<PathBuf> {
     files
 }
 
-fn harm(harm: Harm, folder: &Path, answers: &Path, random: &mut Random) {
+fn inject_fault(fault: Fault, folder: &Path, cache_dir: &Path, random: &mut Random) {
     let some = |random: &mut Random| {
-        let all = files(answers);
+        let all = files(cache_dir);
         let n_some = 1 + random.below(all.len());
         (0..n_some).map(|_| all[random.below(all.len())].clone()).collect::<Vec<_>>()
     };
-    match harm {
-        Harm::Killed => {
-            let mut run = start(folder, answers, "rw");
+    match fault {
+        Fault::Killed => {
+            let mut run = spawn_run(folder, cache_dir, "rw");
             thread::sleep(Duration::from_millis(random.below(150) as u64));
             run.kill().expect("the process is running");
             run.wait().expect("the process exits");
         }
-        Harm::TwoAtOnce => {
-            let runs =
-                [start(folder, answers, "rw"), start(folder, answers, "rw"), start(folder, answers, "rw")];
+        Fault::ConcurrentRuns => {
+            let runs = [
+                spawn_run(folder, cache_dir, "rw"),
+                spawn_run(folder, cache_dir, "rw"),
+                spawn_run(folder, cache_dir, "rw"),
+            ];
             let [first, second, third] = runs.map(verdicts);
             assert!(first == second && second == third);
         }
-        Harm::Truncated => {
+        Fault::Truncated => {
             for file in some(random) {
                 let text = fs::read(&file).expect("a file");
                 fs::write(&file, &text[..random.below(text.len())]).expect("a file");
             }
         }
-        Harm::Flipped => {
+        Fault::Flipped => {
             for file in some(random) {
                 let mut text = fs::read(&file).expect("a file");
                 if text.is_empty() {
@@ -137,30 +140,30 @@ fn harm(harm: Harm, folder: &Path, answers: &Path, random: &mut Random) {
                 fs::write(&file, &text).expect("a file");
             }
         }
-        Harm::Swapped => {
+        Fault::Swapped => {
             for file in some(random) {
                 let other = some(random).remove(0);
                 fs::copy(other, file).expect("a file");
             }
         }
-        Harm::SweptMeanwhile => {
-            let run = start(folder, answers, "rw");
+        Fault::ConcurrentEviction => {
+            let run = spawn_run(folder, cache_dir, "rw");
             thread::sleep(Duration::from_millis(random.below(60) as u64));
             let mut command = Command::new(env!("CARGO_BIN_EXE_paxprove"));
-            command.env("PAXPROVE_CACHE_DIR", answers).args(["cache", "gc", "--max-size", "0"]);
+            command.env("PAXPROVE_CACHE_DIR", cache_dir).args(["cache", "gc", "--max-size", "0"]);
             assert!(command.output().expect("the program runs").status.success());
             verdicts(run);
         }
-        Harm::FullDisk => {}
+        Fault::FullDisk => {}
     }
 }
 
 /// A tmpfs mount with a size limit. Creating one returns `None` if mounting fails.
-struct Small {
+struct Tmpfs {
     folder: PathBuf,
 }
 
-impl Small {
+impl Tmpfs {
     fn new(folder: PathBuf, kilobytes: usize) -> Option<Self> {
         fs::create_dir_all(&folder).expect("a folder");
         let size = format!("size={kilobytes}k");
@@ -171,43 +174,47 @@ impl Small {
     }
 }
 
-impl Drop for Small {
+impl Drop for Tmpfs {
     fn drop(&mut self) {
         let _ = Command::new("umount").arg(&self.folder).status();
     }
 }
 
 #[test]
-fn no_harm_changes_a_verdict() {
+fn no_fault_changes_a_verdict() {
     let n_trials = std::env::var("PAXPROVE_TRIALS").ok().and_then(|text| text.parse().ok()).unwrap_or(21);
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("harm");
     let _ = fs::remove_dir_all(&folder);
     fs::create_dir_all(&folder).expect("a folder for tests");
     fs::write(folder.join("Example.pax"), MODULE).expect("a module");
-    let expected = verdicts(start(&folder, &folder.join("none"), "off"));
+    let expected = verdicts(spawn_run(&folder, &folder.join("none"), "off"));
     assert!(expected.iter().any(|line| line.contains("refuted")), "{expected:#?}");
     assert!(expected.iter().filter(|line| line.contains("\"proved\" \"Z3\"")).count() >= 5, "{expected:#?}");
 
     let mut random = Random(0x9e37_79b9_7f4a_7c15);
     let mut n_skipped = 0;
     for trial in 0..n_trials {
-        let kind = HARMS[trial % HARMS.len()];
-        let small =
-            matches!(kind, Harm::FullDisk).then(|| Small::new(folder.join("small"), 4 + random.below(60)));
-        if let Some(None) = small {
+        let kind = FAULTS[trial % FAULTS.len()];
+        let tmpfs =
+            matches!(kind, Fault::FullDisk).then(|| Tmpfs::new(folder.join("small"), 4 + random.below(60)));
+        if let Some(None) = tmpfs {
             n_skipped += 1;
             continue;
         }
-        let small = small.flatten();
-        let answers = small.as_ref().map_or_else(|| folder.join("answers"), |small| small.folder.clone());
-        if files(&answers).is_empty() {
-            assert_eq!(verdicts(start(&folder, &answers, "rw")), expected, "trial {trial}, {kind:?}: cold");
+        let tmpfs = tmpfs.flatten();
+        let cache_dir = tmpfs.as_ref().map_or_else(|| folder.join("answers"), |tmpfs| tmpfs.folder.clone());
+        if files(&cache_dir).is_empty() {
+            assert_eq!(
+                verdicts(spawn_run(&folder, &cache_dir, "rw")),
+                expected,
+                "trial {trial}, {kind:?}: cold"
+            );
         }
-        harm(kind, &folder, &answers, &mut random);
-        assert_eq!(verdicts(start(&folder, &answers, "rw")), expected, "trial {trial}, {kind:?}");
+        inject_fault(kind, &folder, &cache_dir, &mut random);
+        assert_eq!(verdicts(spawn_run(&folder, &cache_dir, "rw")), expected, "trial {trial}, {kind:?}");
         // Start some trials with an empty cache, so that faults also interrupt writes.
-        if small.is_none() && random.below(3) == 0 {
-            fs::remove_dir_all(&answers).expect("the cache exists");
+        if tmpfs.is_none() && random.below(3) == 0 {
+            fs::remove_dir_all(&cache_dir).expect("the cache exists");
         }
     }
     println!("{n_trials} trials, {n_skipped} skipped because no tmpfs could be mounted");

@@ -9,28 +9,28 @@ mod program;
 use program::{COUNTER, SOUND, module, paxprove};
 
 /// Runs the program on a module.
-fn on_module(name: &str, text: &str, args: &[&str]) -> (i32, String) {
+fn run_on_module(name: &str, text: &str, args: &[&str]) -> (i32, String) {
     let file = module(name, text);
     program::run(&std::iter::once(file.as_str()).chain(args.iter().copied()).collect::<Vec<_>>())
 }
 
 #[test]
-fn success_is_told_and_only_of_the_whole() {
-    let (code, text) = on_module("whole", SOUND, &[]);
+fn only_a_complete_run_is_reported_as_proved() {
+    let (code, text) = run_on_module("whole", SOUND, &[]);
     assert_eq!(code, 0, "{text}");
     assert!(text.ends_with("\nPROVED: 2 theorems\n"), "{text}");
-    let (code, text) = on_module("part", SOUND, &["--only", "Apart*"]);
+    let (code, text) = run_on_module("part", SOUND, &["--only", "Apart*"]);
     assert_eq!(code, 0, "{text}");
     assert!(text.contains("\nPARTIAL: "), "{text}");
 }
 
 #[test]
-fn usage_errors_end_with_2() {
+fn usage_errors_exit_with_2() {
     for args in [&[][..], &["--no-such-option"], &["/no/such/file.pax"], &["check", "/no/such/file.pax"]] {
         assert_eq!(paxprove(args).status.code(), Some(2), "{args:?}");
     }
-    assert_eq!(on_module("glob", SOUND, &["--only", "a["]).0, 2);
-    assert_eq!(on_module("syntax", "---- MODULE Example ----\nA == (\n====\n", &[]).0, 2);
+    assert_eq!(run_on_module("glob", SOUND, &["--only", "a["]).0, 2);
+    assert_eq!(run_on_module("syntax", "---- MODULE Example ----\nA == (\n====\n", &[]).0, 2);
     assert_eq!(paxprove(&["explain", "no-such-code"]).status.code(), Some(2));
     assert_eq!(paxprove(&["explain", "Inv.1", "/no/such/file.pax"]).status.code(), Some(2));
     assert_eq!(paxprove(&["explain", "Inv.1", "a.pax", "--only", "x"]).status.code(), Some(2));
@@ -41,28 +41,28 @@ fn usage_errors_end_with_2() {
 }
 
 #[test]
-fn a_selection_of_nothing_ends_with_4() {
-    assert_eq!(on_module("nothing", SOUND, &["--only", "Nothing"]).0, 4);
-    assert_eq!(on_module("none", "---- MODULE Example ----\nA == 1\n====\n", &[]).0, 4);
+fn an_empty_selection_exits_with_4() {
+    assert_eq!(run_on_module("nothing", SOUND, &["--only", "Nothing"]).0, 4);
+    assert_eq!(run_on_module("none", "---- MODULE Example ----\nA == 1\n====\n", &[]).0, 4);
 }
 
 #[test]
 fn too_small_a_budget_proves_nothing() {
-    let (code, text) = on_module("budget", SOUND, &["--rlimit", "1"]);
+    let (code, text) = run_on_module("budget", SOUND, &["--rlimit", "1"]);
     assert_eq!(code, 3, "{text}");
     assert!(text.contains("resource limit reached"), "{text}");
 }
 
 #[test]
 fn too_little_memory_proves_nothing() {
-    let (code, text) = on_module("memory", SOUND, &["--memory", "1", "--timeout", "1"]);
+    let (code, text) = run_on_module("memory", SOUND, &["--memory", "1", "--timeout", "1"]);
     assert_eq!(code, 3, "{text}");
 }
 
 #[test]
-fn the_short_form_has_no_times() {
+fn the_short_format_has_no_times() {
     let text = SOUND.replace("N > 0", "N > 20");
-    let (code, text) = on_module("short", &text, &["--format", "short"]);
+    let (code, text) = run_on_module("short", &text, &["--format", "short"]);
     assert_eq!(code, 1, "{text}");
     let file = Path::new(env!("CARGO_TARGET_TMPDIR")).join("short/Example.pax");
     let expected = format!(
@@ -74,12 +74,12 @@ fn the_short_form_has_no_times() {
 }
 
 #[test]
-fn json_says_what_was_looked_at() {
+fn json_reports_whether_the_run_is_complete() {
     for (name, args, complete, verified) in
         [("json-whole", &[][..], true, true), ("json-part", &["--only", "Apart"], false, false)]
     {
         let args: Vec<&str> = ["--format", "json"].iter().chain(args).copied().collect();
-        let (code, text) = on_module(name, SOUND, &args);
+        let (code, text) = run_on_module(name, SOUND, &args);
         assert_eq!(code, 0, "{text}");
         let report: serde_json::Value = serde_json::from_str(&text).unwrap();
         assert_eq!(report["schema_version"], 1);
@@ -102,8 +102,11 @@ fn a_report_is_one_page() {
         let (file, page) = (module(name, text), page.to_str().unwrap());
         let output = paxprove(&["report", &file, "--html", page]);
         assert_eq!(output.status.code(), Some(code));
-        let told = String::from_utf8(output.stdout).unwrap();
-        assert!(told.contains(verdict) && told.ends_with(&format!("the report is in {page}\n")), "{told}");
+        let stdout = String::from_utf8(output.stdout).unwrap();
+        assert!(
+            stdout.contains(verdict) && stdout.ends_with(&format!("the report is in {page}\n")),
+            "{stdout}"
+        );
         let written = std::fs::read_to_string(page).unwrap();
         assert!(written.starts_with("<!DOCTYPE html>") && written.ends_with("</html>\n"), "{written}");
         assert!(written.contains(verdict) && written.contains("id=\"Apart.1\""));
@@ -115,7 +118,7 @@ fn a_report_is_one_page() {
 }
 
 #[test]
-fn drawings_have_three_forms() {
+fn graphs_have_three_formats() {
     let file = module("drawings", SOUND);
     for of in ["proof", "helps", "matrix"] {
         for format in ["svg", "dot", "json"] {
@@ -136,16 +139,16 @@ fn drawings_have_three_forms() {
 }
 
 #[test]
-fn conditions_are_written_where_that_is_asked_for() {
+fn dump_smt_writes_verification_conditions() {
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("smt");
-    let (code, _) = on_module("dump", SOUND, &["--dump-smt", folder.to_str().unwrap()]);
+    let (code, _) = run_on_module("dump", SOUND, &["--dump-smt", folder.to_str().unwrap()]);
     assert_eq!(code, 0);
     let text = std::fs::read_to_string(folder.join("Apart.1.smt2")).unwrap();
     assert!(text.contains("(check-sat)"), "{text}");
 }
 
 #[test]
-fn the_program_says_who_it_is() {
+fn version_and_doctor_succeed() {
     let version = String::from_utf8(paxprove(&["--version"]).stdout).unwrap();
     assert!(version.contains(&format!("(Z3 {})", solver::z3::z3_version())), "{version}");
     let doctor = paxprove(&["doctor"]);
@@ -179,7 +182,7 @@ fn every_stage_can_be_shown() {
 /// An interrupt stops the run early, with the results so far and exit code 3.
 #[cfg(unix)]
 #[test]
-fn an_interrupt_ends_with_3() {
+fn an_interrupt_exits_with_3() {
     use std::io::{BufRead, BufReader};
     use std::time::Duration;
 
@@ -209,12 +212,12 @@ fn an_interrupt_ends_with_3() {
 }
 
 #[test]
-fn mutants_are_judged_once_and_kept() {
+fn mutant_outcomes_are_logged_and_resumed() {
     let file = module("mutants", COUNTER);
-    let kept = Path::new(&file).with_file_name("kept.jsonl");
+    let log = Path::new(&file).with_file_name("kept.jsonl");
     // Remove the log of an earlier test run.
-    let _ = std::fs::remove_file(&kept);
-    let path = kept.to_string_lossy().into_owned();
+    let _ = std::fs::remove_file(&log);
+    let path = log.to_string_lossy().into_owned();
     let mutate = |options: &[&str]| {
         let output = paxprove(&[&["mutate", &file, "--search", "0"], options].concat());
         let text = String::from_utf8(output.stdout).expect("a report is text");
@@ -224,17 +227,17 @@ fn mutants_are_judged_once_and_kept() {
     assert_eq!(code, 0, "{first}");
     assert!(first.contains("Example.pax:5:19: Next.2.drop (action): without `x # 5`\n"), "{first}");
     assert!(!first.contains("Next.1.drop"), "{first}");
-    let lines = std::fs::read_to_string(&kept).expect("the mutant log");
+    let lines = std::fs::read_to_string(&log).expect("the mutant log");
     assert_eq!(lines.lines().count(), mutate(&["--list"]).1.lines().count() - 1);
     assert_eq!(mutate(&["--resume", &path]), (0, first.clone()));
-    assert_eq!(std::fs::read_to_string(&kept).expect("the mutant log"), lines, "no mutant is rechecked");
+    assert_eq!(std::fs::read_to_string(&log).expect("the mutant log"), lines, "no mutant is rechecked");
     // A truncated line is reported, and its mutant is checked again.
-    std::fs::write(&kept, &lines[..lines.len() - 20]).expect("a file");
+    std::fs::write(&log, &lines[..lines.len() - 20]).expect("a file");
     let (code, text) = mutate(&["--resume", &path]);
     assert_eq!(code, 0);
     assert_eq!(text, format!("{path}:{}: skipped a malformed line\n{first}", lines.lines().count()));
-    let mended = std::fs::read_to_string(&kept).expect("the mutant log");
-    assert_eq!(mended.lines().count(), lines.lines().count() + 1);
+    let repaired = std::fs::read_to_string(&log).expect("the mutant log");
+    assert_eq!(repaired.lines().count(), lines.lines().count() + 1);
     assert_eq!(mutate(&["--out", &path]).0, 2, "an existing log should not be overwritten");
     assert_eq!(mutate(&["--min-score", "100"]).0, 6);
     assert_eq!(mutate(&["--only", "Next.1.drop", "--min-score", "100"]).0, 0);
@@ -267,40 +270,41 @@ THEOREM Typed == Init /\\ [][Next]_<<taken, mine>> => []Typing
 ";
 
 #[test]
-fn an_infinite_state_is_shown_as_it_is_written() {
+fn an_infinite_state_is_shown_symbolically() {
     let set = "{<<n, p1>> : n \\in Nat}";
-    let (code, text) = on_module("infinite", TICKETS, &[]);
+    let (code, text) = run_on_module("infinite", TICKETS, &[]);
     assert_eq!(code, 3, "{text}");
     assert!(text.contains(&format!("taken = {set}\n")), "{text}");
     assert!(text.contains("mine[p1]: 0 \u{2192} -1\n"), "{text}");
-    let (code, text) = on_module("infinite", TICKETS, &["--format", "json"]);
+    let (code, text) = run_on_module("infinite", TICKETS, &["--format", "json"]);
     assert_eq!(code, 3, "{text}");
     let report: serde_json::Value = serde_json::from_str(&text).expect("JSON");
     let obligations = report["modules"][0]["obligations"].as_array().expect("a list");
-    let found: Vec<_> =
+    let counterexamples: Vec<_> =
         obligations.iter().map(|one| &one["counterexample"]).filter(|one| !one.is_null()).collect();
-    assert_eq!(found.len(), 1, "{text}");
-    assert_eq!(found[0]["confirmed"], true);
-    let states = &found[0]["itf"]["states"];
+    assert_eq!(counterexamples.len(), 1, "{text}");
+    assert_eq!(counterexamples[0]["confirmed"], true);
+    let states = &counterexamples[0]["itf"]["states"];
     for state in [&states[0], &states[1]] {
         assert_eq!(state["taken"], serde_json::json!({ "#unserializable": set }), "{text}");
     }
 }
 
 #[test]
-fn the_manual_has_a_word_on_each_option() {
+fn the_man_page_describes_each_option() {
     let manual = String::from_utf8(paxprove(&["man"]).stdout).unwrap();
     // Each option is followed by a line with its description.
     let lines: Vec<&str> = manual.lines().collect();
     let options =
         lines.windows(2).filter(|pair| pair[0].contains("\\-\\-") && !pair[0].starts_with("\\fBpaxprove"));
-    let mute: Vec<&str> = options.filter(|pair| pair[1].trim().is_empty()).map(|pair| pair[0]).collect();
-    assert_eq!(mute, Vec::<&str>::new());
+    let undocumented: Vec<&str> =
+        options.filter(|pair| pair[1].trim().is_empty()).map(|pair| pair[0]).collect();
+    assert_eq!(undocumented, Vec::<&str>::new());
     assert!(manual.contains("\\-\\-rlimit"), "{manual}");
 }
 
 #[test]
-fn without_arguments_there_is_help() {
+fn no_arguments_prints_help() {
     // Environment variables count as arguments, so clear them.
     let output = Command::new(env!("CARGO_BIN_EXE_paxprove")).env_clear().output().unwrap();
     assert_eq!(output.status.code(), Some(2));

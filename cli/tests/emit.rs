@@ -6,21 +6,21 @@ mod program;
 use program::{SOUND, WEAK, folder, module, paxprove, run};
 
 #[test]
-fn reports_are_emitted_beside_the_result() {
+fn emit_writes_reports_in_addition_to_standard_output() {
     let target = folder("emitted").join("new");
     let _ = std::fs::remove_dir_all(&target);
     let file = module("emitted", WEAK);
     let at = |name: &str| target.join(name).to_string_lossy().into_owned();
-    let forms = ["human", "short", "json", "jsonl", "github", "github-summary", "sarif", "junit"];
-    let emits: Vec<String> = forms.iter().map(|form| format!("--emit={form}={}", at(form))).collect();
+    let formats = ["human", "short", "json", "jsonl", "github", "github-summary", "sarif", "junit"];
+    let emits: Vec<String> = formats.iter().map(|format| format!("--emit={format}={}", at(format))).collect();
     let args: Vec<&str> =
         [file.as_str(), "--color=always"].into_iter().chain(emits.iter().map(String::as_str)).collect();
-    let (code, shown) = run(&args);
+    let (code, stdout) = run(&args);
     assert_eq!(code, 1);
-    assert!(shown.contains("REFUTED: 0 of 1 theorem proved"), "{shown}");
-    for form in ["short", "github"] {
-        let written = std::fs::read_to_string(at(form)).expect("a file");
-        assert_eq!(written, run(&[&file, "--format", form]).1, "{form}");
+    assert!(stdout.contains("REFUTED: 0 of 1 theorem proved"), "{stdout}");
+    for format in ["short", "github"] {
+        let written = std::fs::read_to_string(at(format)).expect("a file");
+        assert_eq!(written, run(&[&file, "--format", format]).1, "{format}");
     }
     let human = std::fs::read_to_string(at("human")).expect("a file");
     assert!(human.contains("REFUTED") && !human.contains('\u{1b}'), "{human}");
@@ -28,20 +28,20 @@ fn reports_are_emitted_beside_the_result() {
     let row = summary.lines().nth(4).expect("a row");
     assert!(row.starts_with("| Example | REFUTED: 0 of 1 theorem proved | "), "{summary}");
     // No temporary files remain.
-    assert_eq!(std::fs::read_dir(&target).expect("a folder").count(), forms.len());
+    assert_eq!(std::fs::read_dir(&target).expect("a folder").count(), formats.len());
 }
 
 #[test]
-fn a_file_that_cannot_be_written_hides_nothing() {
+fn an_unwritable_file_does_not_suppress_other_reports() {
     for (text, code, word) in [(SOUND, 2, "PROVED"), (WEAK, 2, "REFUTED")] {
         let file = module("unwritable", text);
         let (json, wrong) = (folder("unwritable").join("fine.json"), format!("--emit=sarif={file}/no.sarif"));
         let output = paxprove(&[&file, &wrong, &format!("--emit=json={}", json.display())]);
         assert_eq!(output.status.code(), Some(code));
-        let shown = String::from_utf8_lossy(&output.stdout).into_owned();
-        assert!(shown.contains(word), "{shown}");
-        let told = String::from_utf8_lossy(&output.stderr).into_owned();
-        assert!(told.contains(&format!("cannot write `{file}/no.sarif`")), "{told}");
+        let stdout = String::from_utf8_lossy(&output.stdout).into_owned();
+        assert!(stdout.contains(word), "{stdout}");
+        let stderr = String::from_utf8_lossy(&output.stderr).into_owned();
+        assert!(stderr.contains(&format!("cannot write `{file}/no.sarif`")), "{stderr}");
         assert!(json.exists(), "the other reports should still be written");
         let output = paxprove(&[&file, "--counterexamples", &format!("{file}/folder")]);
         assert!(String::from_utf8_lossy(&output.stdout).contains(word));
@@ -52,7 +52,7 @@ fn a_file_that_cannot_be_written_hides_nothing() {
 }
 
 #[test]
-fn the_summary_of_a_step_is_appended() {
+fn the_github_step_summary_is_appended() {
     let summary = folder("step").join("summary.md");
     std::fs::write(&summary, "before\n").expect("a file");
     let file = module("step", SOUND);

@@ -10,7 +10,7 @@ use program::{folder, run};
 
 /// Writes the module `M` and its configuration into the test's directory. Returns their path without an
 /// extension.
-fn write(name: &str, body: &str, config: &str) -> String {
+fn write_model(name: &str, body: &str, config: &str) -> String {
     let stem = folder(&format!("family-{name}")).join("M").display().to_string();
     let module = format!("---- MODULE M ----\nEXTENDS Integers, FiniteSets, TLC\n{body}\n====\n");
     fs::write(format!("{stem}.tla"), module).expect("a module");
@@ -21,9 +21,10 @@ fn write(name: &str, body: &str, config: &str) -> String {
 
 /// Asserts that the module is proved with the constants `good`, with `listed` in the output, and is not
 /// proved with the constants `bad`.
-fn twins(name: &str, body: &str, [good, bad]: [&str; 2], listed: &str) {
-    let prove =
-        |constants| run(&[&write(name, body, &format!("CONSTANTS {constants}")), "--search", "0", "-q"]);
+fn assert_proved_only_for_good(name: &str, body: &str, [good, bad]: [&str; 2], listed: &str) {
+    let prove = |constants| {
+        run(&[&write_model(name, body, &format!("CONSTANTS {constants}")), "--search", "0", "-q"])
+    };
     let (code, text) = prove(good);
     assert!(code == 0 && text.contains(listed), "{name}: {text}");
     let (code, text) = prove(bad);
@@ -34,17 +35,27 @@ fn twins(name: &str, body: &str, [good, bad]: [&str; 2], listed: &str) {
 fn booleans_strings_and_overrides_keep_their_values() {
     let counter = "CONSTANTS On, Mode\nVARIABLE x\nStep == 1\nUp == 2\nDown == -1\nInit == x = 0\n\
                    Next == x' = IF On /\\ Mode = \"up\" THEN x + Step ELSE -1\nInv == x >= 0";
-    twins("flag", counter, ["On = TRUE Mode = \"up\"", "On = FALSE Mode = \"up\""], "`On = TRUE`");
-    twins("string", counter, ["On = TRUE Mode = \"up\"", "On = TRUE Mode = \"no\""], "`Mode = \"up\"`");
+    assert_proved_only_for_good(
+        "flag",
+        counter,
+        ["On = TRUE Mode = \"up\"", "On = FALSE Mode = \"up\""],
+        "`On = TRUE`",
+    );
+    assert_proved_only_for_good(
+        "string",
+        counter,
+        ["On = TRUE Mode = \"up\"", "On = TRUE Mode = \"no\""],
+        "`Mode = \"up\"`",
+    );
     let [up, down] = ["Up", "Down"].map(|by| format!("On = TRUE Mode = \"up\" Step <- {by}"));
-    twins("override", counter, [&up, &down], "`Step <- Up`");
+    assert_proved_only_for_good("override", counter, [&up, &down], "`Step <- Up`");
 }
 
 #[test]
-fn relations_are_read_off_the_model() {
+fn relations_are_derived_from_the_model() {
     let member =
         "CONSTANTS Node, Boss\nVARIABLE x\nInit == x = Boss\nNext == x' \\in Node\nInv == x \\in Node";
-    twins(
+    assert_proved_only_for_good(
         "member",
         member,
         ["Node = {a, b} Boss = a", "Node = {a, b} Boss = c"],
@@ -52,7 +63,7 @@ fn relations_are_read_off_the_model() {
     );
     let quorums = "CONSTANTS Node, Quorum\nVARIABLE yes\nInit == yes = {}\nNext == yes' \\in SUBSET Node\n\
                    Inv == ~ \\E P, Q \\in Quorum : P \\subseteq yes /\\ Q \\cap yes = {}";
-    twins(
+    assert_proved_only_for_good(
         "quorums",
         quorums,
         ["Node = {a, b} Quorum = {{a}, {a, b}}", "Node = {a, b} Quorum = {{a}, {b}}"],
@@ -61,7 +72,7 @@ fn relations_are_read_off_the_model() {
     let homes = "CONSTANTS Client, Home, c\nVARIABLE at\nAll == {c}\nNear == c :> 1\nFar == c :> 3\n\
                  Init == at = 1\n\
                  Next == \\E k \\in Client : at' = Home[k]\nInv == at \\in 1..2";
-    twins(
+    assert_proved_only_for_good(
         "function",
         homes,
         ["c = c Client <- All Home <- Near", "c = c Client <- All Home <- Far"],
@@ -72,25 +83,35 @@ fn relations_are_read_off_the_model() {
 #[test]
 fn the_weakest_bound_is_listed() {
     let body = "CONSTANT N\nVARIABLE x\nInit == x = 2\nNext == x' \\in 1..N\nInv == x \\in 1..N";
-    twins("bound", body, ["N = 5", "N = 1"], "for any `N`, with `N \\in Int`, `N >= 2`\n");
+    assert_proved_only_for_good(
+        "bound",
+        body,
+        ["N = 5", "N = 1"],
+        "for any `N`, with `N \\in Int`, `N >= 2`\n",
+    );
 }
 
 #[test]
 fn a_number_keeps_its_value_only_if_no_domain_depends_on_it() {
     let guard = "CONSTANT N\nVARIABLE x\nInit == x = 0\nNext == x < N /\\ x' = x + 1\nInv == x < 3";
-    twins("value", guard, ["N = 2", "N = 3"], "`N = 2`");
+    assert_proved_only_for_good("value", guard, ["N = 2", "N = 3"], "`N = 2`");
     let range =
         "CONSTANT N\nVARIABLE x\nUpTo(n) == 0..n\nInit == x = 0\nNext == x' \\in UpTo(N)\nInv == x < 3";
-    assert_eq!(run(&[&write("range", range, "CONSTANT N = 2"), "--search", "0"]).0, 3);
+    assert_eq!(run(&[&write_model("range", range, "CONSTANT N = 2"), "--search", "0"]).0, 3);
 }
 
 #[test]
-fn a_model_value_is_no_number_and_no_string() {
+fn a_model_value_is_neither_a_number_nor_a_string() {
     let numbers = "CONSTANT Nil\nVARIABLE x\nInit == x = Nil\nNext == x' = 1\nInv == x \\in Int";
-    twins("number", numbers, ["Nil = 0", "Nil = Nil"], "PROVED");
+    assert_proved_only_for_good("number", numbers, ["Nil = 0", "Nil = Nil"], "PROVED");
     let strings = "CONSTANT Nil\nVARIABLE x\nInit == x = Nil\nNext == x' = \"a\"\nInv == x # \"b\"";
-    twins("beside-strings", strings, ["Nil = Nil", "Nil = \"b\""], "Nil \\notin");
-    twins("all-strings", &strings.replace("# \"b\"", "\\in STRING"), ["Nil = \"b\"", "Nil = Nil"], "PROVED");
+    assert_proved_only_for_good("beside-strings", strings, ["Nil = Nil", "Nil = \"b\""], "Nil \\notin");
+    assert_proved_only_for_good(
+        "all-strings",
+        &strings.replace("# \"b\"", "\\in STRING"),
+        ["Nil = \"b\"", "Nil = Nil"],
+        "PROVED",
+    );
 }
 
 #[test]
@@ -102,18 +123,23 @@ fn a_theorem_is_not_inherited_across_an_override() {
     let body = "VARIABLE x\nI == INSTANCE Inner\nNone == 0\nOne == 1\nInit == I!Init\nNext == I!Next\n\
                 Inv == x = 0\n\
                 THEOREM Refines == Init /\\ [][Next]_x => I!Spec";
-    twins("inherited", body, ["Step <-[Inner] None", "Step <-[Inner] One"], "`Step <-[Inner] None`");
+    assert_proved_only_for_good(
+        "inherited",
+        body,
+        ["Step <-[Inner] None", "Step <-[Inner] One"],
+        "`Step <-[Inner] None`",
+    );
 }
 
 #[test]
-fn properties_count_beside_theorems() {
+fn properties_are_checked_in_addition_to_theorems() {
     let body = "VARIABLE x\nInit == x = 0\nNext == x' = 1\nInv == x = 0\n\
                 THEOREM Init /\\ [][Next]_x => [](x \\in Nat)";
-    assert_eq!(run(&[&write("beside", body, "")]).0, 1);
+    assert_eq!(run(&[&write_model("beside", body, "")]).0, 1);
 }
 
 #[test]
-fn no_line_is_passed_over() {
+fn no_configuration_line_is_ignored() {
     let body = "VARIABLE x\nInit == x = 0\nNext == x' = x + 1\nInv == x >= 0\nLive == <>(x < 0)";
     for (line, code) in [
         ("", 0),
@@ -122,14 +148,14 @@ fn no_line_is_passed_over() {
         ("CONSTRAINT Smal", 2),
         ("CONSTANT Y = 1 INVARIENT Inv", 2),
     ] {
-        let (actual, text) = run(&[&write("lines", body, line)]);
+        let (actual, text) = run(&[&write_model("lines", body, line)]);
         assert_eq!(actual, code, "{line}: {text}");
     }
 }
 
 #[test]
 fn a_saved_run_carries_its_configuration() {
-    let stem = write(
+    let stem = write_model(
         "saved",
         "CONSTANT On\nVARIABLE x\nInit == x = 0\nNext == On /\\ x' = 1\nInv == x = 0",
         "CONSTANT On = TRUE",
@@ -165,7 +191,7 @@ fn each_row_of_the_outcome_table() {
     let live = format!("{counter}\nLive == <>(x = 7)");
     let undefined = "VARIABLE x\nInit == x = 0\nNext == x' = <<1>>[x + 1]\nInv == x >= 0";
     let unbounded = "VARIABLE x\nInit == x = 0\nNext == x' \\in Nat\nInv == x >= 0";
-    for (body, config, code, says) in [
+    for (body, config, code, excerpt) in [
         (counter, "CONSTANT N = 3", 1, "VIOLATED"),
         (counter, "CONSTANT N = 2", 3, "holds in all 3 states"),
         (&stated, "CONSTANT N = 2", 1, "REFUTED"),
@@ -177,8 +203,8 @@ fn each_row_of_the_outcome_table() {
         (undefined, "", 3, "2 is not in the domain"),
         (unbounded, "", 0, "the model was not checked"),
     ] {
-        let (actual, text) = run(&[&write("outcomes", body, config)]);
-        assert!(actual == code && text.contains(says), "{config}: {text}");
+        let (actual, text) = run(&[&write_model("outcomes", body, config)]);
+        assert!(actual == code && text.contains(excerpt), "{config}: {text}");
     }
 }
 
@@ -186,18 +212,18 @@ fn each_row_of_the_outcome_table() {
 fn without_a_model_check_other_constants_refute_nothing() {
     let body = "CONSTANT N\nVARIABLES x, y\nInit == x = 0 /\\ y = 0\nNext == x' \\in 0..N /\\ y' \\in Nat\n\
                 Inv == x < 3";
-    let (code, text) = run(&[&write("unchecked", body, "CONSTANT N = 2")]);
+    let (code, text) = run(&[&write_model("unchecked", body, "CONSTANT N = 2")]);
     assert!(
         code == 3 && text.contains("with some values of the constants") && !text.contains("REFUTED"),
         "{text}"
     );
-    let (code, text) = run(&["infer", &write("unchecked", body, "CONSTANT N = 2")]);
+    let (code, text) = run(&["infer", &write_model("unchecked", body, "CONSTANT N = 2")]);
     assert!(matches!(code, 0 | 3) && !text.contains("VIOLATED"), "{text}");
     // A configuration that does not assign `N` allows any value.
-    assert_eq!(run(&[&write("unchecked", body, "")]).0, 1);
+    assert_eq!(run(&[&write_model("unchecked", body, "")]).0, 1);
     // A configuration without a specification still defines a model for the module's theorems.
     let stated = "CONSTANT N\nVARIABLE x\nSpec == x = 0 /\\ [][x' \\in 0..N]_x\nTHEOREM Spec => [](x < 3)";
-    let stem = write("unspecified", stated, "");
+    let stem = write_model("unspecified", stated, "");
     for (value, expected) in [(2, 3), (3, 1)] {
         fs::write(format!("{stem}.cfg"), format!("CONSTANT N = {value}")).expect("a configuration");
         let (code, text) = run(&[&stem]);
@@ -214,7 +240,7 @@ fn an_assertion_needs_a_complete_model_check() {
         ("ASSUME Assert(1 < 2, \"odd\")\nNext == x' = x + 1", 0),
     ] {
         let body = format!("VARIABLE x\nInit == x = 0\n{definitions}\nInv == x \\in Nat");
-        let (code, text) = run(&[&write("assertion", &body, "")]);
+        let (code, text) = run(&[&write_model("assertion", &body, "")]);
         let is_reported = text.contains("`Assert` was not checked in all states");
         assert_eq!((code, is_reported), (expected, expected == 3), "{definitions}: {text}");
     }
@@ -230,7 +256,7 @@ fn a_model_that_only_the_checker_accepts_gets_the_last_row() {
     let composed = "VARIABLE x\nInit == x = 0\nNext == (x' = 2) \\cdot (x' = x - 1)";
     for (body, config) in [(replaced.as_str(), "CONSTANT Put <- Set"), (composed, "")] {
         let prove =
-            |invariant| run(&[&write("checker-only", &format!("{body}\nInv == {invariant}"), config)]);
+            |invariant| run(&[&write_model("checker-only", &format!("{body}\nInv == {invariant}"), config)]);
         let (code, text) = prove("x < 2");
         assert!(code == 3 && text.contains("holds in all 2 states of the model"), "{text}");
         assert_eq!(prove("x < 1").0, 1);

@@ -38,7 +38,7 @@ fn the_theorems_of_every_module_count() {
 /// Modules are also looked up in the parent directory, but the spec's directory and the standard modules take
 /// precedence.
 #[test]
-fn a_module_may_lie_in_the_folder_above() {
+fn modules_are_found_in_the_parent_directory() {
     let above = folder("above");
     let inner = above.join("inner");
     let _ = std::fs::remove_dir_all(&inner);
@@ -82,7 +82,7 @@ fn standard_input_is_a_file() {
 /// The properties of a configuration are proved with its overrides applied, and the report lists the
 /// overrides.
 #[test]
-fn a_replaced_definition_is_told_of() {
+fn an_overridden_definition_is_reported() {
     let folder = folder("replaced");
     let file = folder.join("Counter.tla");
     std::fs::write(
@@ -101,7 +101,7 @@ fn a_replaced_definition_is_told_of() {
 /// Model values in a configuration are distinct, and the report lists the theorems that depend on this
 /// assumption.
 #[test]
-fn what_a_configuration_says_of_constants_is_assumed() {
+fn configured_constants_yield_implicit_assumptions() {
     let folder = folder("constants");
     let file = folder.join("Lock.tla");
     let module = "---- MODULE Lock ----\nEXTENDS Naturals\nCONSTANTS Nil, Server, N\nVARIABLE owner\n\
@@ -135,7 +135,7 @@ fn what_a_configuration_says_of_constants_is_assumed() {
 /// A module for model checking often just instantiates the protocol, and its configuration refers to
 /// definitions of that instance.
 #[test]
-fn a_configuration_names_what_an_instance_defines() {
+fn a_configuration_may_name_definitions_of_an_instance() {
     let folder = folder("instance");
     let protocol = "---- MODULE Counter ----\nEXTENDS Naturals\nVARIABLE x\nInit == x = 0\n\
                     Next == x' = x + 1\n\
@@ -151,7 +151,7 @@ fn a_configuration_names_what_an_instance_defines() {
 
 /// `--invariant` replaces the properties of a configuration, but not its specification.
 #[test]
-fn a_configuration_that_fits_nothing_is_an_error_beside_a_named_invariant() {
+fn a_mismatched_configuration_is_an_error_even_with_an_invariant_option() {
     let folder = folder("unfit");
     let file = folder.join("Counter.tla");
     let module = "---- MODULE Counter ----\nEXTENDS Naturals\nVARIABLE x\nInit == x = 0\nNext == x' = x + 1\n\
@@ -168,7 +168,7 @@ fn a_configuration_that_fits_nothing_is_an_error_beside_a_named_invariant() {
 /// Commands that handle all modules of a file find theorems in any of them; the other commands report the
 /// modules that they ignore.
 #[test]
-fn no_module_is_left_out_in_silence() {
+fn no_module_is_silently_ignored() {
     let file = folder("left-out").join("First.tla");
     std::fs::write(&file, THREE.replace("= 3", "= 2")).unwrap();
     let file = file.to_str().unwrap();
@@ -182,7 +182,7 @@ fn no_module_is_left_out_in_silence() {
     }
     for args in [&["infer", file][..], &["mutate", file, "--list"]] {
         let output = command(args).output().unwrap();
-        let said = String::from_utf8_lossy(&output.stderr);
-        assert!(said.contains("`First`") && said.contains("`Second`"), "{args:?}: {said}");
+        let stderr = String::from_utf8_lossy(&output.stderr);
+        assert!(stderr.contains("`First`") && stderr.contains("`Second`"), "{args:?}: {stderr}");
     }
 }

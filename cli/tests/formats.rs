@@ -15,10 +15,10 @@ use program::{COUNTER, SOUND, WEAK, folder, module, run};
 struct Case {
     name: &'static str,
     code: i32,
-    told: BTreeMap<&'static str, String>,
+    reports: BTreeMap<&'static str, String>,
 }
 
-const FORMS: [&str; 5] = ["json", "jsonl", "sarif", "junit", "github"];
+const FORMATS: [&str; 5] = ["json", "jsonl", "sarif", "junit", "github"];
 
 /// Assumptions that contradict each other.
 const VACUOUS: &str = "---- MODULE Example ----
@@ -61,7 +61,7 @@ fn spec(name: &str) -> String {
 /// The runs that every format must be able to report.
 static CASES: LazyLock<Vec<Case>> = LazyLock::new(|| {
     let own = |name: &'static str, text: &str, args: &[&str], code| {
-        told(name, &module(&format!("form-{name}"), text), args, code)
+        run_case(name, &module(&format!("form-{name}"), text), args, code)
     };
     vec![
         own("proved", SOUND, &[], 0),
@@ -73,21 +73,21 @@ static CASES: LazyLock<Vec<Case>> = LazyLock::new(|| {
         own("recheck", WEAK, &["--recheck"], 1),
         own("hard", HARD, &["--rlimit", "1", "--search", "0"], 3),
         own("assumed", ASSUMED, &[], 3),
-        told("inherits", &spec("lamport_paxos"), &[], 0),
+        run_case("inherits", &spec("lamport_paxos"), &[], 0),
     ]
 });
 
 /// Runs a case and reads its report in each format.
-fn told(name: &'static str, file: &str, args: &[&str], code: i32) -> Case {
+fn run_case(name: &'static str, file: &str, args: &[&str], code: i32) -> Case {
     let folder = folder(&format!("told-{name}"));
-    let at = |form: &str| folder.join(form);
-    let emits = FORMS.map(|form| format!("--emit={form}={}", at(form).display()));
+    let at = |format: &str| folder.join(format);
+    let emits = FORMATS.map(|format| format!("--emit={format}={}", at(format).display()));
     let args: Vec<&str> =
         [file, "-q"].iter().chain(args).copied().chain(emits.iter().map(String::as_str)).collect();
-    let (found, text) = run(&args);
-    assert_eq!(found, code, "{name}:\n{text}");
-    let told = FORMS.map(|form| (form, std::fs::read_to_string(at(form)).expect("a report")));
-    Case { name, code, told: told.into() }
+    let (actual_code, text) = run(&args);
+    assert_eq!(actual_code, code, "{name}:\n{text}");
+    let reports = FORMATS.map(|format| (format, std::fs::read_to_string(at(format)).expect("a report")));
+    Case { name, code, reports: reports.into() }
 }
 
 fn json(text: &str) -> Value {
@@ -100,36 +100,36 @@ fn strict_schema(of: &str) -> jsonschema::Validator {
     assert_eq!(code, 0);
     let mut schema = json(&text);
     assert_eq!(schema["$schema"], "https://json-schema.org/draft/2020-12/schema");
-    close(&mut schema);
+    forbid_unknown_properties(&mut schema);
     jsonschema::draft202012::new(&schema).expect("a schema")
 }
 
 /// Forbids additional properties in every object of a schema.
-fn close(schema: &mut Value) {
+fn forbid_unknown_properties(schema: &mut Value) {
     match schema {
         Value::Object(object) => {
-            object.values_mut().for_each(close);
+            object.values_mut().for_each(forbid_unknown_properties);
             if object.get("properties").is_some_and(Value::is_object) {
                 object.entry("additionalProperties").or_insert(Value::Bool(false));
             }
         }
-        Value::Array(items) => items.iter_mut().for_each(close),
+        Value::Array(items) => items.iter_mut().for_each(forbid_unknown_properties),
         Value::Null | Value::Bool(_) | Value::Number(_) | Value::String(_) => {}
     }
 }
 
-fn demand(schema: &jsonschema::Validator, what: &str, value: &Value) {
+fn assert_valid(schema: &jsonschema::Validator, label: &str, value: &Value) {
     let errors: Vec<String> =
         schema.iter_errors(value).map(|error| format!("{}: {error}", error.instance_path())).collect();
-    assert!(errors.is_empty(), "{what}: {errors:#?}\n{value:#}");
+    assert!(errors.is_empty(), "{label}: {errors:#?}\n{value:#}");
 }
 
 #[test]
-fn json_is_as_its_schema_says() {
+fn json_matches_its_schema() {
     let schema = strict_schema("json");
     for case in &*CASES {
-        let report = json(&case.told["json"]);
-        demand(&schema, case.name, &report);
+        let report = json(&case.reports["json"]);
+        assert_valid(&schema, case.name, &report);
         assert_eq!(report["exit_code"], case.code, "{}", case.name);
         let module = &report["modules"][0];
         match case.name {
@@ -155,10 +155,10 @@ fn json_is_as_its_schema_says() {
 
 /// The `jsonl` lines are the parts of the `json` report, in order, and each matches the schema.
 #[test]
-fn lines_of_json_are_the_parts_of_the_whole() {
+fn jsonl_has_the_same_content_as_json() {
     let schema = strict_schema("jsonl");
     for case in &*CASES {
-        let whole = json(&case.told["json"]);
+        let whole = json(&case.reports["json"]);
         let module = &whole["modules"][0];
         let mut expected = Vec::new();
         for (list, of) in [
@@ -184,9 +184,9 @@ fn lines_of_json_are_the_parts_of_the_whole() {
             object.insert("type".to_owned(), of.into());
         }
         expected.extend([of_module, summary]);
-        let mut lines: Vec<Value> = case.told["jsonl"].lines().map(json).collect();
+        let mut lines: Vec<Value> = case.reports["jsonl"].lines().map(json).collect();
         for line in &lines {
-            demand(&schema, case.name, line);
+            assert_valid(&schema, case.name, line);
         }
         // Peak memory may grow between the two reports.
         for last in [&mut lines, &mut expected].into_iter().filter_map(|lines| lines.last_mut()) {
@@ -197,40 +197,40 @@ fn lines_of_json_are_the_parts_of_the_whole() {
 }
 
 #[test]
-fn looking_at_files_has_schemas_too() {
+fn check_reports_match_their_schemas() {
     let (whole, line) = (strict_schema("check-json"), strict_schema("check-jsonl"));
     for (text, n_found, code) in [(SOUND, 0, 0), (BROKEN, 2, 2)] {
         let file = module(&format!("check-{code}"), text);
         let (found, text) = run(&["check", &file, "--format", "json"]);
         assert_eq!(found, code);
         let report = json(&text);
-        demand(&whole, "check", &report);
+        assert_valid(&whole, "check", &report);
         let (found, text) = run(&["check", &file, "--format", "jsonl"]);
         assert_eq!(found, code);
         let lines: Vec<Value> = text.lines().map(json).collect();
         for found in &lines {
-            demand(&line, "check", found);
+            assert_valid(&line, "check", found);
         }
         let types: Vec<&str> = lines.iter().filter_map(|line| line["type"].as_str()).collect();
         assert_eq!(types, [&vec!["diagnostic"; n_found][..], &["file", "summary"]].concat());
         assert_eq!(report["files"][0]["diagnostics"].as_array().map(Vec::len), Some(n_found));
         assert_eq!(lines.last().expect("a summary")["exit_code"], code);
-        for form in ["sarif", "junit", "github", "github-summary"] {
-            assert_eq!(run(&["check", &file, "--format", form]).0, code, "{form}");
+        for format in ["sarif", "junit", "github", "github-summary"] {
+            assert_eq!(run(&["check", &file, "--format", format]).0, code, "{format}");
         }
     }
 }
 
 #[test]
-fn other_commands_have_schemas_too() {
-    let kept = folder("schemas").join("mutants.jsonl");
-    let _ = std::fs::remove_file(&kept);
-    let kept = kept.to_string_lossy().into_owned();
+fn other_reports_match_their_schemas() {
+    let log = folder("schemas").join("mutants.jsonl");
+    let _ = std::fs::remove_file(&log);
+    let log = log.to_string_lossy().into_owned();
     let violated = COUNTER.replace("0 .. 10", "0 .. 4");
     let runs: [(&str, &str, &[&str], i32); 9] = [
         ("vacuity", COUNTER, &["vacuity"], 0),
         ("vacuity", VACUOUS, &["vacuity"], 7),
-        ("mutate", COUNTER, &["mutate", "--search", "0", "--only", "Next.*", "--out", &kept], 0),
+        ("mutate", COUNTER, &["mutate", "--search", "0", "--only", "Next.*", "--out", &log], 0),
         ("mutate", COUNTER, &["mutate", "--list"], 0),
         ("stability", SOUND, &["stability", "--seeds", "1"], 0),
         ("simulate", COUNTER, &["simulate"], 0),
@@ -240,20 +240,20 @@ fn other_commands_have_schemas_too() {
     ];
     for (of, text, args, code) in runs {
         let file = module(&format!("schema-{of}-{code}"), text);
-        let (found, report) = run(&[args, &[&file, "--format", "json"]].concat());
-        assert_eq!(found, code, "{args:?}: {report}");
-        demand(&strict_schema(of), of, &json(&report));
+        let (actual_code, report) = run(&[args, &[&file, "--format", "json"]].concat());
+        assert_eq!(actual_code, code, "{args:?}: {report}");
+        assert_valid(&strict_schema(of), of, &json(&report));
     }
-    let lines = std::fs::read_to_string(&kept).expect("lines");
+    let lines = std::fs::read_to_string(&log).expect("lines");
     let line = strict_schema("mutate-out");
     assert!(lines.lines().count() > 3, "{lines}");
     for text in lines.lines() {
-        demand(&line, "mutate --out", &json(text));
+        assert_valid(&line, "mutate --out", &json(text));
     }
 }
 
 #[test]
-fn certify_has_a_schema_where_there_is_a_second_solver() {
+fn certify_matches_its_schema_if_cvc5_is_installed() {
     let schema = strict_schema("certify");
     let file = module("schema-certify", SOUND);
     let (code, report) = run(&["certify", &file, "--format", "json"]);
@@ -261,7 +261,7 @@ fn certify_has_a_schema_where_there_is_a_second_solver() {
     if report.is_empty() {
         assert_eq!(code, 2);
     } else {
-        demand(&schema, "certify", &json(&report));
+        assert_valid(&schema, "certify", &json(&report));
     }
 }
 
@@ -272,11 +272,11 @@ fn sarif_schema() -> jsonschema::Validator {
 }
 
 #[test]
-fn sarif_is_as_the_standard_says() {
+fn sarif_matches_the_standard_schema() {
     let schema = sarif_schema();
     for case in &*CASES {
-        let log = json(&case.told["sarif"]);
-        demand(&schema, case.name, &log);
+        let log = json(&case.reports["sarif"]);
+        assert_valid(&schema, case.name, &log);
         let run = &log["runs"][0];
         assert_eq!(run["invocations"][0]["exitCode"], case.code, "{}", case.name);
         assert_eq!(run["invocations"][0]["executionSuccessful"], case.code != 2, "{}", case.name);
@@ -290,8 +290,11 @@ fn sarif_is_as_the_standard_says() {
             assert_eq!(rule["id"], result["ruleId"]);
             assert!(rule["help"]["text"].as_str().expect("help").contains("```pax"), "{rule}");
         }
-        let prints: Vec<&Value> = results.iter().map(|result| &result["partialFingerprints"]).collect();
-        assert!(prints.iter().enumerate().all(|(at, print)| !prints[..at].contains(print)), "{prints:?}");
+        let fingerprints: Vec<&Value> = results.iter().map(|result| &result["partialFingerprints"]).collect();
+        assert!(
+            fingerprints.iter().enumerate().all(|(at, print)| !fingerprints[..at].contains(print)),
+            "{fingerprints:?}"
+        );
     }
 }
 
@@ -302,7 +305,7 @@ fn first_result(name: &str, text: &str) -> Value {
 }
 
 #[test]
-fn a_result_stands_at_its_place_and_is_known_again_elsewhere() {
+fn a_sarif_result_has_a_location_and_a_stable_fingerprint() {
     let result = first_result("sarif-place", WEAK);
     let region = &result["locations"][0]["physicalLocation"]["region"];
     // The comment has two characters of two UTF-16 code units each, so the conjunct follows 20 characters but
@@ -339,11 +342,11 @@ THEOREM Positive == Spec => [](x > 0)
 
 /// GitHub code scanning merges results that have the same hash.
 #[test]
-fn results_of_one_rule_and_line_have_hashes_of_their_own() {
+fn results_with_the_same_rule_and_line_have_distinct_hashes() {
     let (_, log) = run(&[&module("sarif-several", SEVERAL), "--format", "sarif"]);
     let log = json(&log);
     let results = log["runs"][0]["results"].as_array().expect("a list");
-    let places: BTreeSet<String> = results
+    let locations: BTreeSet<String> = results
         .iter()
         .map(|it| {
             format!("{} {}", it["ruleId"], it["locations"][0]["physicalLocation"]["region"]["startLine"])
@@ -351,7 +354,7 @@ fn results_of_one_rule_and_line_have_hashes_of_their_own() {
         .collect();
     let hashes: BTreeSet<String> =
         results.iter().map(|it| it["partialFingerprints"]["primaryLocationLineHash"].to_string()).collect();
-    assert_eq!((results.len(), places.len(), hashes.len()), (3, 1, 3), "{log}");
+    assert_eq!((results.len(), locations.len(), hashes.len()), (3, 1, 3), "{log}");
 }
 
 /// An undecided theorem above one that is false.
@@ -364,11 +367,11 @@ THEOREM Wrong == 1 > 2
 ";
 
 #[test]
-fn what_tells_most_is_annotated_first() {
+fn refuted_theorems_are_annotated_first() {
     let file = module("github-mixed", MIXED);
     let (_, text) = run(&[&file, "--format", "github"]);
     let errors = text.lines().filter(|line| line.starts_with("::error"));
-    let titles: Vec<String> = errors.map(|line| parsed(line).1["title"].clone()).collect();
+    let titles: Vec<String> = errors.map(|line| parse_workflow_command(line).1["title"].clone()).collect();
     let are_open = titles[1..].iter().all(|title| title.contains("Open"));
     assert!(titles.len() > 1 && titles[0].contains("Wrong") && are_open, "{text}");
     let (_, summary) = run(&[&file, "--format", "github-summary"]);
@@ -395,7 +398,7 @@ const ELEMENTS: [(&str, Names, Names, Names); 8] = [
     ("skipped", &[], &["type", "message"], &[]),
 ];
 
-fn demand_element(node: roxmltree::Node<'_, '_>) {
+fn assert_valid_element(node: roxmltree::Node<'_, '_>) {
     let name = node.tag_name().name();
     let (_, must, may, within) =
         ELEMENTS.iter().find(|(known, ..)| *known == name).unwrap_or_else(|| panic!("<{name}>"));
@@ -411,27 +414,27 @@ fn demand_element(node: roxmltree::Node<'_, '_>) {
     }
     for child in node.children().filter(roxmltree::Node::is_element) {
         assert!(within.contains(&child.tag_name().name()), "<{}> in <{name}>", child.tag_name().name());
-        demand_element(child);
+        assert_valid_element(child);
     }
 }
 
 #[test]
-fn junit_is_as_build_servers_read_it() {
+fn junit_matches_the_schema_of_build_servers() {
     for case in &*CASES {
-        let text = &case.told["junit"];
+        let text = &case.reports["junit"];
         let document = roxmltree::Document::parse(text).expect("XML");
         let root = document.root_element();
         assert_eq!(root.tag_name().name(), "testsuites");
-        demand_element(root);
+        assert_valid_element(root);
         let count = |name: &str| root.descendants().filter(|node| node.has_tag_name(name)).count();
-        let told = |name: &str| root.attribute(name).and_then(|n| n.parse::<usize>().ok());
-        assert_eq!(told("tests"), Some(count("testcase")), "{}", case.name);
-        assert_eq!(told("failures"), Some(count("failure")), "{}", case.name);
-        assert_eq!(told("errors"), Some(count("error")), "{}", case.name);
+        let declared = |name: &str| root.attribute(name).and_then(|n| n.parse::<usize>().ok());
+        assert_eq!(declared("tests"), Some(count("testcase")), "{}", case.name);
+        assert_eq!(declared("failures"), Some(count("failure")), "{}", case.name);
+        assert_eq!(declared("errors"), Some(count("error")), "{}", case.name);
         // There are failures or errors exactly if the exit code is nonzero.
         assert_eq!(count("failure") + count("error") == 0, case.code == 0, "{}:\n{text}", case.name);
         assert_eq!(count("failure") > 0, matches!(case.code, 1 | 7), "{}:\n{text}", case.name);
-        let whole = json(&case.told["json"]);
+        let whole = json(&case.reports["json"]);
         let obligations = whole["modules"][0]["obligations"].as_array().expect("a list");
         let names: BTreeMap<&str, &str> = root
             .descendants()
@@ -447,7 +450,7 @@ fn junit_is_as_build_servers_read_it() {
 }
 
 /// Parses a GitHub workflow command as the runner does, into its name, properties and message.
-fn parsed(line: &str) -> (String, BTreeMap<String, String>, String) {
+fn parse_workflow_command(line: &str) -> (String, BTreeMap<String, String>, String) {
     let unescaped = |text: &str, pairs: &[(&str, &str)]| {
         pairs.iter().fold(text.to_owned(), |text, (from, to)| text.replace(from, to))
     };
@@ -466,13 +469,13 @@ fn parsed(line: &str) -> (String, BTreeMap<String, String>, String) {
 #[test]
 fn annotations_are_read_back() {
     for case in &*CASES {
-        let text = &case.told["github"];
+        let text = &case.reports["github"];
         assert_eq!(text.is_empty(), case.code == 0, "{}:\n{text}", case.name);
-        let whole = json(&case.told["json"]);
-        let found = whole["modules"][0]["diagnostics"].as_array().expect("a list");
+        let whole = json(&case.reports["json"]);
+        let diagnostics = whole["modules"][0]["diagnostics"].as_array().expect("a list");
         let mut lines = text.lines();
-        for (message, line) in found.iter().zip(&mut lines) {
-            let (command, properties, data) = parsed(line);
+        for (message, line) in diagnostics.iter().zip(&mut lines) {
+            let (command, properties, data) = parse_workflow_command(line);
             assert_eq!(message["severity"], command.as_str());
             assert_eq!(message["file"], properties["file"].as_str());
             assert_eq!(message["line"].to_string(), properties["line"]);
@@ -492,41 +495,41 @@ fn annotations_are_read_back() {
 }
 
 #[test]
-fn names_that_would_end_a_property_do_not() {
+fn delimiters_in_annotation_properties_are_escaped() {
     let folder = folder("a,b: 100%");
     let file = folder.join("Example.pax");
     std::fs::write(&file, BROKEN).expect("a module");
     let (_, text) = run(&["check", file.to_str().expect("a path"), "--format", "github"]);
     for line in text.lines() {
-        assert_eq!(parsed(line).1["file"], file.to_string_lossy());
+        assert_eq!(parse_workflow_command(line).1["file"], file.to_string_lossy());
     }
     assert_eq!(text.lines().count(), 2);
 }
 
 /// The report of a run on several files does not depend on the number of solver processes.
 #[test]
-fn the_same_is_told_of_several_files_whoever_solves() {
+fn reports_on_several_files_do_not_depend_on_the_job_count() {
     let files = [module("same-sound", SOUND), module("same-weak", WEAK), module("same-broken", BROKEN)];
-    let told = |jobs: &str, form: &str| {
+    let report = |jobs: &str, format: &str| {
         let [first, second, third] = &files;
-        let (code, text) = run(&[first, second, third, "-j", jobs, "--format", form]);
+        let (code, text) = run(&[first, second, third, "-j", jobs, "--format", format]);
         assert_eq!(code, 2, "{text}");
         text
     };
-    for form in ["short", "github", "sarif"] {
-        assert_eq!(told("1", form), told("2", form), "{form}");
+    for format in ["short", "github", "sarif"] {
+        assert_eq!(report("1", format), report("2", format), "{format}");
     }
     let untimed = |text: &str| {
         let words = text.split(' ').filter(|word| !word.starts_with("time="));
         words.collect::<Vec<_>>().join(" ")
     };
-    let junit = told("1", "junit");
-    assert_eq!(untimed(&junit), untimed(&told("2", "junit")));
+    let junit = report("1", "junit");
+    assert_eq!(untimed(&junit), untimed(&report("2", "junit")));
     let document = roxmltree::Document::parse(&junit).expect("XML");
     let suites = document.root_element().children().filter(|node| node.has_tag_name("testsuite"));
     let failed: Vec<Option<&str>> = suites.map(|suite| suite.attribute("failures")).collect();
     assert_eq!(failed, [Some("0"), Some("1"), Some("0")]);
-    let lines = told("1", "jsonl");
+    let lines = report("1", "jsonl");
     let ends: Vec<Value> = lines
         .lines()
         .map(json)
@@ -534,6 +537,6 @@ fn the_same_is_told_of_several_files_whoever_solves() {
         .collect();
     let codes: Vec<&Value> = ends.iter().map(|line| &line["exit_code"]).collect();
     assert_eq!(codes, [0, 1, 2, 2]);
-    let rows = told("1", "github-summary");
+    let rows = report("1", "github-summary");
     assert_eq!(rows.lines().filter(|line| line.starts_with("| Example |")).count(), 3, "{rows}");
 }

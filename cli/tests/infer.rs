@@ -25,7 +25,7 @@ Mutex == \A p, q \in Proc : pc[p] = "critical" /\ pc[q] = "critical" => p = q
 const MISSING: &str = r#"\A p \in Proc : ~lock => pc[p] = "idle""#;
 
 /// Writes the module and its configuration into an emptied directory, and returns the module's path.
-fn lock(name: &str, text: &str) -> String {
+fn write_lock_module(name: &str, text: &str) -> String {
     let folder = folder(name);
     for old in fs::read_dir(&folder).expect("a folder").flatten() {
         fs::remove_file(old.path()).expect("a removable file");
@@ -37,20 +37,20 @@ fn lock(name: &str, text: &str) -> String {
 }
 
 #[test]
-fn what_is_written_is_proved_and_what_was_there_is_kept() {
+fn write_produces_a_proved_module_and_a_backup() {
     // Line endings are preserved.
     for (name, text) in [("infer-write", LOCK.to_owned()), ("infer-returns", LOCK.replace('\n', "\r\n"))] {
-        let file = lock(name, &text);
-        let (code, shown) = run(&["infer", &file, "--write"]);
-        assert_eq!(code, 0, "{shown}");
-        assert!(shown.contains(MISSING) && shown.ends_with("PROVED: with 1 more conjunct\n"), "{shown}");
+        let file = write_lock_module(name, &text);
+        let (code, output) = run(&["infer", &file, "--write"]);
+        assert_eq!(code, 0, "{output}");
+        assert!(output.contains(MISSING) && output.ends_with("PROVED: with 1 more conjunct\n"), "{output}");
         assert_eq!(fs::read_to_string(format!("{file}.orig")).expect("a copy"), text);
         let written = fs::read_to_string(&file).expect("the module");
         assert!(written.contains(MISSING));
         assert_eq!(written.matches('\n').count(), written.lines().count());
         assert_eq!(written.contains('\r'), text.contains('\r'));
-        let (code, shown) = run(&[&file]);
-        assert_eq!((code, shown.lines().last()), (0, Some("PROVED: 2 theorems")), "{shown}");
+        let (code, output) = run(&[&file]);
+        assert_eq!((code, output.lines().last()), (0, Some("PROVED: 2 theorems")), "{output}");
         // A second run infers nothing and leaves the module unchanged.
         assert_eq!(run(&["infer", &file, "--write"]).0, 0);
         assert_eq!(fs::read_to_string(&file).expect("the module"), written);
@@ -59,35 +59,35 @@ fn what_is_written_is_proved_and_what_was_there_is_kept() {
 
 /// `--write` turns a property of the configuration into a theorem of the module.
 #[test]
-fn a_property_that_a_configuration_claims_is_proved_too() {
+fn a_configured_property_is_proved_too() {
     let alone = r#"Inside == {p \in Proc : pc[p] = "critical"}
 Alone == Inside = {} /\ [][Inside = {} \/ Inside' = {}]_Inside
 ===="#;
-    let file = lock("infer-property", &LOCK.replace("====", alone));
+    let file = write_lock_module("infer-property", &LOCK.replace("====", alone));
     fs::write(file.replace(".tla", ".cfg"), "SPECIFICATION Spec\nPROPERTY Alone\n").expect("a file");
-    let (code, shown) = run(&["infer", &file, "--write"]);
-    assert_eq!(code, 0, "{shown}");
+    let (code, output) = run(&["infer", &file, "--write"]);
+    assert_eq!(code, 0, "{output}");
     assert!(fs::read_to_string(&file).expect("the module").contains("THEOREM Refines == Spec => Alone\n"));
-    let (code, shown) = run(&[&file]);
-    assert_eq!((code, shown.lines().last()), (0, Some("PROVED: 3 theorems")), "{shown}");
+    let (code, output) = run(&[&file]);
+    assert_eq!((code, output.lines().last()), (0, Some("PROVED: 3 theorems")), "{output}");
 
     // This property is false, but no short trace violates it.
     let counting = LOCK.replace("CONSTANT", "EXTENDS Integers CONSTANT").replace("pc, lock", "pc, lock, n");
     let counting = counting.replace("/\\ lock = FALSE", r"/\ lock = FALSE /\ n = 0");
     let counting = counting.replace("Next ==", r"Next == n' = n + 1 /\");
-    let file = lock(
+    let file = write_lock_module(
         "infer-false-property",
         &counting.replace("====", "Small == n = 0 /\\ [][n * n # 1000 * 1000]_n\n===="),
     );
     let config = "SPECIFICATION Spec\nINVARIANT Mutex\nPROPERTY Small\n";
     fs::write(file.replace(".tla", ".cfg"), config).expect("a file");
-    let (code, shown) = run(&["infer", &file, "--seconds", "5"]);
-    assert!(matches!(code, 1 | 3) && !shown.contains("PROVED"), "{shown}");
+    let (code, output) = run(&["infer", &file, "--seconds", "5"]);
+    assert!(matches!(code, 1 | 3) && !output.contains("PROVED"), "{output}");
 }
 
 #[test]
-fn programs_are_told_the_same() {
-    let file = lock("infer-json", LOCK);
+fn json_and_short_formats_report_the_conjuncts() {
+    let file = write_lock_module("infer-json", LOCK);
     let (code, text) = run(&["infer", &file, "--format", "json"]);
     let report: Value = serde_json::from_str(&text).expect("JSON");
     assert_eq!((code, &report["exit_code"], &report["result"]), (0, &0.into(), &"proved".into()));
@@ -103,20 +103,20 @@ fn programs_are_told_the_same() {
 }
 
 #[test]
-fn a_proof_that_fails_offers_what_it_lacks() {
-    let file = lock("infer-offer", LOCK);
-    let (code, shown) = run(&[&file]);
+fn prove_suggests_the_missing_conjunct() {
+    let file = write_lock_module("infer-offer", LOCK);
+    let (code, output) = run(&[&file]);
     assert_eq!(code, 3);
-    assert!(shown.contains(&format!("it is proved with this conjunct: `{MISSING}`")), "{shown}");
+    assert!(output.contains(&format!("it is proved with this conjunct: `{MISSING}`")), "{output}");
     // `--search 0` also disables the suggestion.
-    let (code, shown) = run(&[&file, "--search", "0"]);
+    let (code, output) = run(&[&file, "--search", "0"]);
     assert_eq!(code, 3);
-    assert!(!shown.contains(MISSING), "{shown}");
+    assert!(!output.contains(MISSING), "{output}");
 }
 
 #[test]
-fn a_module_that_claims_nothing_is_told_what_to_say() {
-    let file = lock("infer-nothing", LOCK);
+fn a_module_without_an_invariant_needs_the_invariant_option() {
+    let file = write_lock_module("infer-nothing", LOCK);
     fs::remove_file(file.replace(".tla", ".cfg")).expect("a configuration");
     assert_eq!(run(&["infer", &file]).0, 2);
     assert_eq!(run(&["infer", &file, "--invariant", "Mutex"]).0, 0);
@@ -125,14 +125,17 @@ fn a_module_that_claims_nothing_is_told_what_to_say() {
 
 #[test]
 fn theorems_that_stay_unproved_are_named() {
-    let file = lock(
+    let file = write_lock_module(
         "infer-others",
-        &LOCK.replace("====", "THEOREM Safe == Spec => []Mutex\nLEMMA Right == Init => ~lock\n\
-                               THEOREM Wrong == Spec => <>lock\n===="),
+        &LOCK.replace(
+            "====",
+            "THEOREM Safe == Spec => []Mutex\nLEMMA Right == Init => ~lock\n\
+                               THEOREM Wrong == Spec => <>lock\n====",
+        ),
     );
-    let (code, shown) = run(&["infer", &file]);
+    let (code, output) = run(&["infer", &file]);
     let last = "PARTIAL: the invariants are proved (with 1 more conjunct), but not `Wrong`; \
                 run `prove` for details\n";
-    assert!(shown.ends_with(last), "{shown}");
+    assert!(output.ends_with(last), "{output}");
     assert_eq!(code, 3);
 }

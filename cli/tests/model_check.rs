@@ -31,12 +31,12 @@ fn guarded() -> String {
     LOCK.replace("GUARD", r"\A d \in Clients : ~ holder[d]")
 }
 
-fn wrong() -> String {
+fn unguarded() -> String {
     LOCK.replace("GUARD", "TRUE")
 }
 
 /// Writes a module into the test's directory.
-fn file(name: &str, text: &str) -> PathBuf {
+fn write_module(name: &str, text: &str) -> PathBuf {
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("simulate").join(name);
     std::fs::create_dir_all(&folder).expect("a folder for tests");
     let file = folder.join("Lock.pax");
@@ -49,7 +49,7 @@ fn simulate(name: &str, text: &str, args: &[&str]) -> (i32, String) {
     let output = Command::new(env!("CARGO_BIN_EXE_paxprove"))
         .env("PAXPROVE_CACHE", "off")
         .arg("simulate")
-        .arg(file(name, text))
+        .arg(write_module(name, text))
         .args(args)
         .stdin(Stdio::null())
         .output()
@@ -59,7 +59,7 @@ fn simulate(name: &str, text: &str, args: &[&str]) -> (i32, String) {
 }
 
 #[test]
-fn a_search_to_the_end_names_what_it_saw() {
+fn an_exhaustive_search_reports_its_instance_and_coverage() {
     let (code, text) = simulate("exhausted", &guarded(), &["--size", "Clients=3"]);
     assert_eq!(code, 0, "{text}");
     for line in [
@@ -69,7 +69,7 @@ fn a_search_to_the_end_names_what_it_saw() {
         "  Never             0           0  never taken",
         "checked: TypeOK.1, TypeOK.2, Exclusive",
     ] {
-        assert!(text.lines().any(|own| own == line), "{line}\n{text}");
+        assert!(text.lines().any(|actual| actual == line), "{line}\n{text}");
     }
     assert!(text.contains("\nNOTHING VIOLATED in any of "), "{text}");
     let (code, plain) = simulate("exhausted", &guarded(), &["--size", "Clients=3", "--no-symmetry"]);
@@ -82,7 +82,7 @@ fn a_search_to_the_end_names_what_it_saw() {
 /// The finite instance needs an extra element for `None`, which is outside `Value`. Records may also be
 /// nested in records of the same sort.
 #[test]
-fn there_is_something_beside_a_set_of_values() {
+fn an_instance_has_an_element_outside_a_constant_set() {
     let text = r#"---- MODULE Lock ----
 CONSTANTS Value, Client
 VARIABLES held, last
@@ -94,14 +94,14 @@ Spec == Init /\ [][(\E c \in Client : Take(c)) \/ Wrap]_<<held, last>>
 THEOREM Spec => [](\A c \in Client : held[c] \in Value \cup {None})
 ====
 "#;
-    let (code, said) = simulate("none", text, &[]);
-    assert_eq!(code, 0, "{said}");
-    assert!(said.contains("Value = {v1, v2}"), "{said}");
+    let (code, output) = simulate("none", text, &[]);
+    assert_eq!(code, 0, "{output}");
+    assert!(output.contains("Value = {v1, v2}"), "{output}");
 }
 
 #[test]
-fn a_violation_is_a_protocol_of_steps() {
-    let (code, text) = simulate("violated", &wrong(), &[]);
+fn a_violation_is_reported_with_a_trace() {
+    let (code, text) = simulate("violated", &unguarded(), &[]);
     assert_eq!(code, 1, "{text}");
     let expected = r"0. Init
      /\ asked = {}
@@ -129,27 +129,27 @@ error[violated]: invariant `Exclusive` is violated after 4 steps
     assert!(text.contains(expected), "{text}");
     assert!(text.ends_with("\nVIOLATED: Exclusive\n"), "{text}");
     // Without symmetry, and by random walks, the verdict is the same.
-    assert_eq!(simulate("violated", &wrong(), &["--no-symmetry", "-j", "1"]).0, 1);
-    assert_eq!(simulate("violated", &wrong(), &["--walks", "200", "--depth", "20"]).0, 1);
+    assert_eq!(simulate("violated", &unguarded(), &["--no-symmetry", "-j", "1"]).0, 1);
+    assert_eq!(simulate("violated", &unguarded(), &["--walks", "200", "--depth", "20"]).0, 1);
     // Only the selected invariant is checked.
-    assert_eq!(simulate("violated", &wrong(), &["--check", "TypeOK", "--depth", "6"]).0, 0);
+    assert_eq!(simulate("violated", &unguarded(), &["--check", "TypeOK", "--depth", "6"]).0, 0);
 }
 
 #[test]
 fn a_solver_finds_a_shortest_trace() {
-    let (code, text) = simulate("solved", &wrong(), &["--unroll", "9"]);
+    let (code, text) = simulate("solved", &unguarded(), &["--unroll", "9"]);
     assert_eq!(code, 1, "{text}");
     // The solver may pick the clients in either order, so their names are not checked.
     assert!(text.contains("error[violated]: invariant `Exclusive` is violated after 4 steps"), "{text}");
     assert!(text.contains("\n3. Ask(c = c") && text.contains("\n4. Grant(c = c"), "{text}");
     assert!(text.ends_with("\nVIOLATED: Exclusive\n"), "{text}");
-    let (_, again) = simulate("solved", &wrong(), &["--unroll", "9"]);
+    let (_, again) = simulate("solved", &unguarded(), &["--unroll", "9"]);
     let without_time = |text: &str| text.lines().filter(|line| !line.ends_with(" s")).collect::<String>();
     assert_eq!(without_time(&text), without_time(&again));
     // At a fixed depth, the trace need not be a shortest one.
-    let (code, text) = simulate("solved", &wrong(), &["--unroll", "6..6"]);
+    let (code, text) = simulate("solved", &unguarded(), &["--unroll", "6..6"]);
     assert!(code == 1 && text.contains("is violated after 6 steps"), "{code} {text}");
-    let (code, text) = simulate("solved", &wrong(), &["--unroll", "9", "--format", "json"]);
+    let (code, text) = simulate("solved", &unguarded(), &["--unroll", "9", "--format", "json"]);
     let report: serde_json::Value = serde_json::from_str(&text).expect("JSON");
     assert!(code == 1 && report["violated"]["confirmed"] == true, "{text}");
     assert_eq!(report["violated"]["actions"].as_array().map(Vec::len), Some(4));
@@ -176,12 +176,12 @@ THEOREM Spec => [](Same /\ Apart /\ Never)
 ";
 
 #[test]
-fn a_solver_reads_values_as_a_search_does() {
-    for (claim, steps) in [("Same", 2), ("Apart", 3)] {
+fn bounded_and_explicit_search_agree_on_values() {
+    for (invariant, steps) in [("Same", 2), ("Apart", 3)] {
         let message = format!("is violated after {steps} steps");
         for search in [&["--depth", "4"][..], &["--unroll", "4"]] {
-            let (code, text) = simulate("kept", KEPT, &[&["--check", claim], search].concat());
-            assert!(code == 1 && text.contains(&message), "{claim} {search:?} {code} {text}");
+            let (code, text) = simulate("kept", KEPT, &[&["--check", invariant], search].concat());
+            assert!(code == 1 && text.contains(&message), "{invariant} {search:?} {code} {text}");
         }
     }
     let (code, text) = simulate("kept", KEPT, &["--check", "Never", "--unroll", "4"]);
@@ -192,13 +192,13 @@ fn a_solver_reads_values_as_a_search_does() {
 }
 
 #[test]
-fn that_a_solver_finds_nothing_is_partial() {
-    let (code, text) = simulate("solved", &wrong(), &["--unroll", "3"]);
+fn a_bounded_search_without_a_violation_is_partial() {
+    let (code, text) = simulate("solved", &unguarded(), &["--unroll", "3"]);
     assert!(
         code == 3 && text.contains("\nPARTIAL: no violation was found in up to 3 steps; "),
         "{code} {text}"
     );
-    let (code, text) = simulate("solved", &wrong(), &["--unroll", "2..3"]);
+    let (code, text) = simulate("solved", &unguarded(), &["--unroll", "2..3"]);
     assert!(
         code == 3 && text.contains("\nPARTIAL: no violation was found after 2 to 3 steps; "),
         "{code} {text}"
@@ -218,7 +218,7 @@ fn that_a_solver_finds_nothing_is_partial() {
 }
 
 #[test]
-fn what_the_evaluator_denies_is_no_violation() {
+fn a_trace_that_the_evaluator_rejects_is_not_a_violation() {
     // The solver restricts `Int` to a few numbers, all less than 9, and proposes `x = 7`, which violates the
     // invariant. The evaluator rejects this trace, because not all integers are less than 9.
     let open = r"---- MODULE Lock ----
@@ -245,7 +245,7 @@ fn limits_make_a_search_partial() {
 }
 
 #[test]
-fn mistakes_are_told_at_their_place() {
+fn errors_are_reported_with_their_location() {
     let forgotten = guarded().replace("/\\ grants' = grants + 1\n", "\n");
     let (code, text) = simulate("forgotten", &forgotten, &[]);
     assert!(
@@ -265,7 +265,7 @@ fn mistakes_are_told_at_their_place() {
 }
 
 #[test]
-fn the_instance_is_what_the_command_line_says() {
+fn the_command_line_determines_the_instance() {
     let (code, text) =
         simulate("given", &guarded(), &["--size", "Clients=4", "--constant", "Clients={c1, c3}"]);
     assert!(code == 0 && text.contains("  Clients = {c1, c3}\n"), "{code} {text}");
@@ -286,9 +286,9 @@ fn the_instance_is_what_the_command_line_says() {
 
 #[test]
 fn traces_are_written_in_the_itf_format() {
-    let path = file("itf", &wrong()).with_extension("itf.json");
+    let path = write_module("itf", &unguarded()).with_extension("itf.json");
     let (code, text) =
-        simulate("itf", &wrong(), &["--format", "itf", "--itf", path.to_str().expect("a path")]);
+        simulate("itf", &unguarded(), &["--format", "itf", "--itf", path.to_str().expect("a path")]);
     assert_eq!(code, 1, "{text}");
     assert_eq!(std::fs::read_to_string(&path).expect("a trace"), text);
     let parsed = itf::trace_from_str::<itf::Value>(&text).expect("the ITF format");
@@ -306,8 +306,8 @@ fn traces_are_written_in_the_itf_format() {
 }
 
 #[test]
-fn json_tells_the_same() {
-    let (code, text) = simulate("json", &wrong(), &["--format", "json"]);
+fn json_reports_the_outcome_and_trace() {
+    let (code, text) = simulate("json", &unguarded(), &["--format", "json"]);
     assert_eq!(code, 1, "{text}");
     let report: serde_json::Value = serde_json::from_str(&text).expect("JSON");
     assert_eq!((&report["end"], &report["exit_code"]), (&"violated".into(), &1.into()));
@@ -328,16 +328,16 @@ fn a_trace_is_drawn() {
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("simulate");
     let picture = folder.join("lock.svg");
     let file = picture.to_str().expect("a path");
-    let (code, text) = simulate("drawn", &wrong(), &["--picture", file]);
+    let (code, text) = simulate("drawn", &unguarded(), &["--picture", file]);
     assert_eq!(code, 1, "{text}");
     let drawn = std::fs::read_to_string(&picture).expect("a picture");
     for part in ["0. Init", "4. Grant", "c = c2", "grants", "class=\"g-changed\""] {
         assert!(drawn.contains(part), "{part}");
     }
-    let (code, text) = simulate("drawn", &wrong(), &["--picture", file, "--draw", "Ask"]);
+    let (code, text) = simulate("drawn", &unguarded(), &["--picture", file, "--draw", "Ask"]);
     assert_eq!(code, 2, "{text}");
     assert!(text.contains("no operator without parameters is named `Ask`"), "{text}");
-    let endless = wrong().replace("THEOREM", "Lost == [n \\in Int |-> n]\nTHEOREM");
+    let endless = unguarded().replace("THEOREM", "Lost == [n \\in Int |-> n]\nTHEOREM");
     let (code, text) = simulate("endless", &endless, &["--picture", file, "--draw", "Lost"]);
     assert_eq!(code, 2, "{text}");
     assert!(text.contains("line 20, column 9: `Lost` cannot be evaluated"), "{text}");
@@ -348,7 +348,7 @@ fn a_trace_is_drawn() {
 
 /// The picture in the tutorial's chapter on Byzantine replicas matches the one that paxprove draws.
 #[test]
-fn the_book_shows_what_is_drawn() {
+fn the_tutorial_picture_is_up_to_date() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
     let picture = Path::new(env!("CARGO_TARGET_TMPDIR")).join("byzantine.svg");
     let args =
@@ -373,13 +373,13 @@ THEOREM Apart == Spec => [](asks # serves)
 ====
 ";
     let hint = r"`ASSUME Client \cap Server = {}`";
-    let (code, said) = simulate("shared", text, &[]);
-    assert_eq!(code, 1, "{said}");
-    assert!(said.contains(hint), "{said}");
+    let (code, output) = simulate("shared", text, &[]);
+    assert_eq!(code, 1, "{output}");
+    assert!(output.contains(hint), "{output}");
     let apart = text.replace("VARIABLES", "ASSUME Client \\cap Server = {}\nVARIABLES");
-    let (code, said) = simulate("apart", &apart, &[]);
-    assert_eq!(code, 0, "{said}");
-    assert!(!said.contains(hint), "{said}");
+    let (code, output) = simulate("apart", &apart, &[]);
+    assert_eq!(code, 0, "{output}");
+    assert!(!output.contains(hint), "{output}");
 }
 
 #[test]
@@ -394,17 +394,14 @@ Spec == x \in Client /\ [][FALSE]_x
 THEOREM Spec => [](x \in Client)
 ====
 ";
-    let (code, said) = simulate("leaders", text, &[]);
-    assert_eq!(code, 2, "{said}");
-    assert!(
-        said.contains("no instance of these sizes satisfies the assumption `Leaders`"),
-        "{said}"
-    );
+    let (code, output) = simulate("leaders", text, &[]);
+    assert_eq!(code, 2, "{output}");
+    assert!(output.contains("no instance of these sizes satisfies the assumption `Leaders`"), "{output}");
 }
 
 /// Model checks a module with the given configuration. The module is ill-sorted: `last` holds `Nil`, records
 /// and numbers.
-fn configured(name: &str, config: &str, args: &[&str]) -> (i32, String) {
+fn simulate_with_config(name: &str, config: &str, args: &[&str]) -> (i32, String) {
     let text = r"---- MODULE Lock ----
 EXTENDS Integers, FiniteSets, TLC
 CONSTANTS Node, Nil, Room
@@ -419,7 +416,7 @@ Fills == <>(inside # {})
 Perms == Permutations(Node)
 ====
 ";
-    std::fs::write(file(name, text).with_extension("cfg"), format!("SPECIFICATION Spec {config}"))
+    std::fs::write(write_module(name, text).with_extension("cfg"), format!("SPECIFICATION Spec {config}"))
         .expect("a configuration");
     simulate(name, text, args)
 }
@@ -427,7 +424,7 @@ Perms == Permutations(Node)
 #[test]
 fn the_configured_model_is_checked() {
     let base = "CONSTANTS Node = {a, b, c} Nil = Nil Room = 2 INVARIANT Few";
-    for (more, args, code, said) in [
+    for (more, args, code, excerpt) in [
         ("CHECK_DEADLOCK FALSE", &[][..], 0, "NOTHING VIOLATED in any of 7 states"),
         ("SYMMETRY Perms", &[], 0, "NOTHING VIOLATED in any of 3 states"),
         ("SYMMETRY Perms", &["--no-symmetry"], 0, "NOTHING VIOLATED in any of 7 states"),
@@ -441,8 +438,8 @@ fn the_configured_model_is_checked() {
         ("PROPERTY Fills", &[], 3, "the liveness of `Fills` was not checked"),
         ("INVARIENT Few", &[], 2, "did you mean `INVARIANT`?"),
     ] {
-        let (found, text) = configured("configured", &format!("{base} {more}"), args);
-        assert!(found == code && text.contains(said), "{more} {args:?}: {found}\n{text}");
+        let (actual_code, text) = simulate_with_config("configured", &format!("{base} {more}"), args);
+        assert!(actual_code == code && text.contains(excerpt), "{more} {args:?}: {actual_code}\n{text}");
     }
 }
 
@@ -451,7 +448,7 @@ fn random_walks_are_the_same_for_the_same_seed() {
     let trace = |seed| {
         simulate(
             "seeded",
-            &wrong(),
+            &unguarded(),
             &["--size", "Clients=5", "--walks", "200", "--seed", seed, "--format", "itf"],
         )
     };

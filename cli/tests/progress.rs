@@ -30,7 +30,7 @@ LEMMA Last == \\A a, b, c \\in Nat : a > 2 /\\ b > 2 => a * a * a + b * b * b # 
 const BUSY: [&str; 6] = ["--rlimit", "4000000000", "-j", "1", "--search", "0"];
 
 /// Starts paxprove on a module that it will not finish.
-fn busy(name: &str, args: &[&str], stderr: Stdio) -> Child {
+fn spawn_busy(name: &str, args: &[&str], stderr: Stdio) -> Child {
     let file = module(name, HARD);
     let args = [&[file.as_str()], &BUSY[..], args].concat();
     command(&args).stdout(Stdio::piped()).stderr(stderr).spawn().expect("the program runs")
@@ -41,7 +41,7 @@ fn pid(child: &Child) -> Pid {
 }
 
 /// Sends `SIGINT` after a delay, and returns the exit code and standard error.
-fn interrupted(child: Child, after: Duration) -> (Option<i32>, String) {
+fn interrupt_after(child: Child, after: Duration) -> (Option<i32>, String) {
     std::thread::sleep(after);
     kill(pid(&child), Signal::SIGINT).expect("the process is running");
     let output = child.wait_with_output().expect("the process exits");
@@ -55,7 +55,7 @@ fn schema() -> jsonschema::Validator {
 }
 
 #[test]
-fn programs_are_told_each_event() {
+fn json_progress_reports_each_event() {
     let schema = schema();
     let output = paxprove(&[&module("events", SOUND), "--progress", "json", "-j", "2", "-q"]);
     assert_eq!(output.status.code(), Some(0));
@@ -85,7 +85,7 @@ fn programs_are_told_each_event() {
 }
 
 #[test]
-fn what_takes_no_time_is_not_watched() {
+fn a_fast_run_prints_no_progress() {
     for args in [&[][..], &["--progress", "lines"], &["-q"], &["--format", "json"]] {
         let output = paxprove(&[&[module("silent", SOUND).as_str()], args].concat());
         assert_eq!(output.status.code(), Some(0));
@@ -94,8 +94,8 @@ fn what_takes_no_time_is_not_watched() {
 }
 
 #[test]
-fn a_log_has_a_line_now_and_then() {
-    let (code, text) = interrupted(busy("lines", &[], Stdio::piped()), Duration::from_millis(5500));
+fn a_log_gets_periodic_progress_lines() {
+    let (code, text) = interrupt_after(spawn_busy("lines", &[], Stdio::piped()), Duration::from_millis(5500));
     assert_eq!(code, Some(3), "{text}");
     let lines: Vec<&str> = text.lines().collect();
     // The second line is due after seven seconds, and a busy machine may take that long to exit.
@@ -103,15 +103,15 @@ fn a_log_has_a_line_now_and_then() {
     assert!(lines[0].starts_with("0 of 3 conditions done after "), "{text}");
     assert!(lines[0].contains("; Hard.direct.1 running for "), "{text}");
     for silent in [&["-q"][..], &["--progress", "none"]] {
-        let child = busy("no-lines", silent, Stdio::piped());
-        assert_eq!(interrupted(child, Duration::from_millis(2500)), (Some(3), String::new()));
+        let child = spawn_busy("no-lines", silent, Stdio::piped());
+        assert_eq!(interrupt_after(child, Duration::from_millis(2500)), (Some(3), String::new()));
     }
 }
 
 #[test]
-fn a_terminal_has_a_bar_with_what_runs() {
+fn a_terminal_shows_a_bar_and_the_running_obligations() {
     let terminal = openpty(None, None).expect("a terminal");
-    let child = busy("bar", &[], Stdio::from(terminal.slave));
+    let child = spawn_busy("bar", &[], Stdio::from(terminal.slave));
     let reader = std::thread::spawn(move || {
         let mut master = std::fs::File::from(terminal.master);
         let (mut text, mut bytes) = (Vec::new(), [0; 4096]);
@@ -121,7 +121,7 @@ fn a_terminal_has_a_bar_with_what_runs() {
         }
         String::from_utf8_lossy(&text).into_owned()
     });
-    let (code, _) = interrupted(child, Duration::from_secs(2));
+    let (code, _) = interrupt_after(child, Duration::from_secs(2));
     assert_eq!(code, Some(3));
     let shown = reader.join().expect("text");
     assert!(shown.contains("proving "), "{shown:?}");
@@ -145,20 +145,23 @@ fn lines_until(lines: &mut impl Iterator<Item = String>, is_wanted: impl Fn(&str
 }
 
 #[test]
-fn whoever_asks_is_told_how_far_it_is() {
-    let mut child = busy("asked", &["--progress", "json"], Stdio::piped());
+fn sigusr1_prints_a_status_report() {
+    let mut child = spawn_busy("asked", &["--progress", "json"], Stdio::piped());
     let stderr = child.stderr.take().expect("a pipe");
     let mut lines = BufReader::new(stderr).lines().map(|line| line.expect("text"));
     lines_until(&mut lines, |line| line.contains("\"start\"") && line.contains("Hard.direct.1"));
     for _ in 0..2 {
         std::thread::sleep(Duration::from_millis(300));
         kill(pid(&child), Signal::SIGUSR1).expect("the process is running");
-        let told = lines_until(&mut lines, |line| line.trim() == "Last.direct.1");
-        let told: Vec<&String> = told.iter().filter(|line| !line.starts_with('{')).collect();
-        assert!(told[0].starts_with("paxprove: ") && told[0].contains("; proving "), "{told:?}");
-        assert!(told[1].starts_with("  running ") && told[1].ends_with(" s  Hard.direct.1"), "{told:?}");
-        assert!(told.iter().any(|line| line.ends_with(" waiting")), "{told:?}");
-        assert!(told.iter().any(|line| line.trim() == "Harder.direct.1"), "{told:?}");
+        let status = lines_until(&mut lines, |line| line.trim() == "Last.direct.1");
+        let status: Vec<&String> = status.iter().filter(|line| !line.starts_with('{')).collect();
+        assert!(status[0].starts_with("paxprove: ") && status[0].contains("; proving "), "{status:?}");
+        assert!(
+            status[1].starts_with("  running ") && status[1].ends_with(" s  Hard.direct.1"),
+            "{status:?}"
+        );
+        assert!(status.iter().any(|line| line.ends_with(" waiting")), "{status:?}");
+        assert!(status.iter().any(|line| line.trim() == "Harder.direct.1"), "{status:?}");
     }
     kill(pid(&child), Signal::SIGINT).expect("the process is running");
     assert_eq!(child.wait().expect("the process exits").code(), Some(3));
@@ -166,7 +169,7 @@ fn whoever_asks_is_told_how_far_it_is() {
 
 /// `SIGUSR1` does not terminate commands that solve no verification conditions directly.
 #[test]
-fn other_commands_survive_the_question() {
+fn other_commands_survive_sigusr1() {
     let file = format!("{}/../specs/paxos.pax", env!("CARGO_MANIFEST_DIR"));
     let args = ["mutate", &file, "--search", "0", "--progress", "json"];
     let mut child =
@@ -176,15 +179,15 @@ fn other_commands_survive_the_question() {
     let first = lines_until(&mut lines, |line| line.contains("\"count\""));
     assert!(schema().is_valid(&serde_json::from_str(&first[0]).expect("JSON")), "{first:?}");
     kill(pid(&child), Signal::SIGUSR1).expect("the process is running");
-    let told = lines_until(&mut lines, |line| !line.starts_with('{'));
-    assert!(told.last().expect("a line").starts_with("paxprove: "), "{told:?}");
+    let status = lines_until(&mut lines, |line| !line.starts_with('{'));
+    assert!(status.last().expect("a line").starts_with("paxprove: "), "{status:?}");
     kill(pid(&child), Signal::SIGINT).expect("the process is running");
     assert!(child.wait().expect("the process exits").code().is_some(), "killed by a signal");
 }
 
 /// Solver processes also survive `SIGUSR1`, which reaches them if it is sent to the process group.
 #[test]
-fn asking_disturbs_nobody() {
+fn solver_processes_survive_sigusr1() {
     let file = format!("{}/../specs/lamport_paxos.pax", env!("CARGO_MANIFEST_DIR"));
     let mut command = command(&[&file, "--progress", "json", "-q"]);
     command.stdout(Stdio::piped()).stderr(Stdio::piped()).process_group(0);

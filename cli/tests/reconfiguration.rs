@@ -34,7 +34,7 @@ fn names(set: &Value) -> Vec<&str> {
 }
 
 impl<'a> Tree<'a> {
-    fn of(state: &'a Value) -> Self {
+    fn from_state(state: &'a Value) -> Self {
         let entries = state["cache"]["#map"].as_array().expect("a function");
         let caches = entries.iter().filter_map(|entry| Some((entry[0].as_str()?, &entry[1]))).collect();
         let mut ancestors: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
@@ -87,13 +87,13 @@ impl<'a> Tree<'a> {
 }
 
 #[test]
-fn trees_are_those_of_the_runs() {
+fn trees_match_the_traces() {
     let commands = CHAPTER.lines().filter_map(|line| line.strip_prefix("    paxprove simulate "));
     let mut drawn = 0;
     for command in commands.filter(|command| !command.ends_with("--unroll 5")) {
         let state = last_state(&format!("simulate {command}"));
         let mut text = String::new();
-        Tree::of(&state).draw("root", "", "", &mut text);
+        Tree::from_state(&state).draw("root", "", "", &mut text);
         assert!(CHAPTER.contains(&text), "{command} ends with:\n{text}");
         drawn += 1;
     }

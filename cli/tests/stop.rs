@@ -15,10 +15,10 @@ mod program;
 use program::{command, folder, run};
 
 /// The deadline for stopping. An idle machine needs at most half a second.
-const AT_ONCE: Duration = Duration::from_secs(5);
+const STOP_DEADLINE: Duration = Duration::from_secs(5);
 
 /// Writes a module that is slow to decompose: each of 200 actions changes each of 200 variables.
-fn large(name: &str) -> String {
+fn write_large_module(name: &str) -> String {
     const N: usize = 200;
     let list = |item: &dyn Fn(usize) -> String, between: &str| {
         (0..N).map(item).collect::<Vec<String>>().join(between)
@@ -40,7 +40,7 @@ fn large(name: &str) -> String {
 }
 
 /// Starts paxprove and waits for its first progress event.
-fn at_work(args: &[&str]) -> Child {
+fn spawn_and_await_progress(args: &[&str]) -> Child {
     let args = [args, &["--progress", "json"]].concat();
     let mut child =
         command(&args).stdout(Stdio::null()).stderr(Stdio::piped()).spawn().expect("the program runs");
@@ -56,22 +56,26 @@ fn at_work(args: &[&str]) -> Child {
 
 #[test]
 fn an_interrupt_ends_decomposition() {
-    let mut child = at_work(&[&large("interrupted")]);
+    let mut child = spawn_and_await_progress(&[&write_large_module("interrupted")]);
     std::thread::sleep(Duration::from_millis(500));
     assert!(child.try_wait().expect("a process").is_none(), "paxprove should still be running");
     let start = Instant::now();
     kill(Pid::from_raw(child.id().try_into().expect("a process id")), Signal::SIGINT).expect("a process");
     assert_eq!(child.wait().expect("the process exits").code(), Some(3));
-    assert!(start.elapsed() < AT_ONCE, "{:?}", start.elapsed());
+    assert!(start.elapsed() < STOP_DEADLINE, "{:?}", start.elapsed());
 }
 
 #[test]
 fn time_and_memory_of_the_program_are_bounded() {
-    let file = large("bounded");
+    let file = write_large_module("bounded");
     for limits in [["--timeout", "1"], ["--memory", "60"]] {
         let start = Instant::now();
         let (code, _) = run(&[&[file.as_str()], &limits[..]].concat());
         assert_eq!(code, 3, "{limits:?}");
-        assert!(start.elapsed() < AT_ONCE + Duration::from_secs(1), "{limits:?}: {:?}", start.elapsed());
+        assert!(
+            start.elapsed() < STOP_DEADLINE + Duration::from_secs(1),
+            "{limits:?}: {:?}",
+            start.elapsed()
+        );
     }
 }

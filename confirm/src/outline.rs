@@ -5,14 +5,14 @@ use std::collections::{BTreeMap, BTreeSet};
 use anyhow::Result;
 use engine::attempt::{Finding, Solving};
 use engine::driver::{self, Proof, Run, Until};
-use engine::load::Loaded;
+use engine::load::LoadedModule;
 use engine::resources::StageTimes;
 use engine::select::Selection;
-use engine::verdict::{Standing, TheoremVerdict};
+use engine::verdict::{TheoremStatus, TheoremVerdict};
 use kernel::certificate::Witness;
 use lang::sort::Sort;
 use lang::source::Span;
-use lang::typed::{self, AssumedAbout, Expr, ExprKind, LocalId};
+use lang::typed::{self, Expr, ExprKind, ImplicitAssumptionKind, LocalId};
 use vcgen::decompose::Decomposition;
 use vcgen::obligation::{ObligationIdx, ObligationKind, Source, TheoremPlan};
 
@@ -74,10 +74,14 @@ fn collect(run: &Run, solving: &Solving<'_>, all: &mut Vec<Outline>) -> Result<(
     let front = &run.front;
     let mut own = Outline { module: front.ast.name.text.clone(), ..Outline::default() };
     if let (Some(proof), Some(decomposition)) = (&run.proof, &front.decomposition) {
-        for module in front.library.iter().filter(|it| proof.others.contains_key(&it.name.text)) {
+        for module in front.library.iter().filter(|it| proof.imports.contains_key(&it.name.text)) {
             if all.iter().all(|known| known.module != module.name.text) {
-                let loaded =
-                    Loaded::of_parsed(front.sources.clone(), module.clone(), front.library.clone(), None);
+                let loaded = LoadedModule::from_parsed(
+                    front.sources.clone(),
+                    module.clone(),
+                    front.library.clone(),
+                    None,
+                );
                 let other = driver::front(&front.file, loaded, StageTimes::default(), Until::Obligations);
                 let quiet = Solving { search: None, dump_smt: None, ..*solving };
                 collect(&driver::prove(other, &Selection::default(), &quiet)?, solving, all)?;
@@ -99,13 +103,13 @@ impl Reader<'_> {
     fn outline(&self, empty: Outline) -> Outline {
         let tree = &self.decomposition.tree;
         let theorems = tree.theorems.iter().zip(&self.proof.verdicts.theorems);
-        let proved =
-            theorems.filter(|(_, verdict)| matches!(verdict.standing, Standing::Proved | Standing::Vacuous));
+        let proved = theorems
+            .filter(|(_, verdict)| matches!(verdict.status, TheoremStatus::Proved | TheoremStatus::Vacuous));
         let assumed = self
             .module
-            .assumed_sorts
+            .implicit_assumptions
             .iter()
-            .filter(|it| it.about != AssumedAbout::Variable && !it.theorems.is_empty());
+            .filter(|it| it.about != ImplicitAssumptionKind::Variable && !it.theorems.is_empty());
         let recursive = self.module.operators.iter().filter(|operator| operator.recursive);
         let measures = |operator: &typed::Operator| {
             let argument = if let ExprKind::Function(binder, _) = &operator.body.kind {
@@ -136,7 +140,7 @@ impl Reader<'_> {
             .flat_map(|it| &it.parts)
             .zip(verdict.ways.iter().copied().chain(std::iter::repeat(0)));
         let inferred = tree
-            .found
+            .generated_invariants
             .iter()
             .filter(|found| found.about.0 == plan.fact && self.proof.attempts.contains_key(&found.whole));
         let attempts =
@@ -147,13 +151,13 @@ impl Reader<'_> {
             method: alternative.map(|it| it.name.clone()).unwrap_or_default(),
             is_temporal: self.is_temporal(statement),
             uses_instance: is_inherited
-                || !engine::elsewhere::used(self.decomposition, &attempts.collect()).is_empty(),
+                || !engine::imported::used_theorems(self.decomposition, &attempts.collect()).is_empty(),
             inferred: inferred.map(|found| found.texts.clone()).collect(),
             measures: self.measures(&leading_variables(statement)),
             cores: verdict.needed.iter().map(|idx| self.core(*idx)).collect(),
             witnesses: parts
                 .filter_map(|(part, way)| {
-                    Some((part.branch.clone(), self.witness(&part.ways.get(way)?.name)?))
+                    Some((part.branch.clone(), self.witness(&part.candidates.get(way)?.name)?))
                 })
                 .collect(),
         }

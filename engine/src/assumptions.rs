@@ -11,23 +11,23 @@ use std::collections::BTreeSet;
 
 use lang::ast::UnitKind;
 use lang::source::Span;
-use lang::typed::{AssumedAbout, AssumedSort, Fact, FactKind, Module};
+use lang::typed::{Fact, FactKind, ImplicitAssumption, ImplicitAssumptionKind, Module};
 use vcgen::decompose::Decomposition;
 use vcgen::expr::conjuncts;
 
 use crate::driver::{Front, Run};
-use crate::verdict::{Standing, Verdicts};
+use crate::verdict::{TheoremStatus, Verdicts};
 
 /// An implicit assumption that some theorems need, and that was not added.
 #[derive(Clone, Debug)]
-pub struct Withheld {
+pub struct WithheldAssumption {
     /// The assumption, with the theorems that need it.
-    pub assumption: AssumedSort,
+    pub assumption: ImplicitAssumption,
     /// The formula of the module that it may contradict; `None` if it is withheld because the run is strict.
     pub conflict: Option<Span>,
 }
 
-impl Withheld {
+impl WithheldAssumption {
     /// The name under which it is listed among the causes of a [`TheoremStatus::Blocked`].
     pub fn name(&self) -> String {
         format!("ASSUME {}", self.assumption.statement)
@@ -35,19 +35,19 @@ impl Withheld {
 }
 
 /// The implicit assumptions about constants that a run has added.
-pub fn added(run: &Run) -> impl Iterator<Item = &AssumedSort> {
+pub fn added_assumptions(run: &Run) -> impl Iterator<Item = &ImplicitAssumption> {
     let decomposition = run.front.decomposition.as_ref().filter(|_| run.proof.is_some());
-    let all = decomposition.into_iter().flat_map(|it| &it.program.module.assumed_sorts);
-    all.filter(|it| it.about != AssumedAbout::Variable)
+    let all = decomposition.into_iter().flat_map(|it| &it.program.module.implicit_assumptions);
+    all.filter(|it| it.about != ImplicitAssumptionKind::Variable)
 }
 
 /// Records which theorems depend on each implicit assumption. Drops the assumptions that none depends on, and
 /// those that the module states word for word.
-pub(crate) fn keep_used(decomposition: &mut Decomposition, verdicts: &Verdicts, front: &Front) {
+pub(crate) fn retain_used_assumptions(decomposition: &mut Decomposition, verdicts: &Verdicts, front: &Front) {
     let module = &decomposition.program.module;
     let stated = stated_texts(module, front);
-    let mut assumed = module.assumed_sorts.clone();
-    for assumption in assumed.iter_mut().filter(|it| it.about != AssumedAbout::Variable) {
+    let mut assumed = module.implicit_assumptions.clone();
+    for assumption in assumed.iter_mut().filter(|it| it.about != ImplicitAssumptionKind::Variable) {
         assumption.theorems = if stated.contains(&without_spaces(&assumption.statement)) {
             Vec::new()
         } else {
@@ -55,21 +55,25 @@ pub(crate) fn keep_used(decomposition: &mut Decomposition, verdicts: &Verdicts, 
         };
     }
     assumed.retain(|it| !it.theorems.is_empty());
-    decomposition.program.module.assumed_sorts = assumed;
+    decomposition.program.module.implicit_assumptions = assumed;
 }
 
 /// The theorems that depend on an implicit assumption.
 fn dependents(
     decomposition: &Decomposition,
     verdicts: &Verdicts,
-    assumption: &AssumedSort,
+    assumption: &ImplicitAssumption,
 ) -> BTreeSet<usize> {
     let facts = &decomposition.program.module.facts;
     // Sort assumptions are part of the meaning of the facts that they list; the others are facts themselves.
     let (mut theorems, mut names) = (BTreeSet::new(), BTreeSet::new());
     match assumption.about {
-        AssumedAbout::Size | AssumedAbout::Value => names.extend([assumption.statement.as_str()]),
-        AssumedAbout::Constant | AssumedAbout::Choice | AssumedAbout::Variable => {
+        ImplicitAssumptionKind::Size | ImplicitAssumptionKind::Value => {
+            names.extend([assumption.statement.as_str()])
+        }
+        ImplicitAssumptionKind::Constant
+        | ImplicitAssumptionKind::Choice
+        | ImplicitAssumptionKind::Variable => {
             for fact_idx in &assumption.theorems {
                 match facts[*fact_idx].kind {
                     FactKind::Theorem => theorems.extend([*fact_idx]),
@@ -81,7 +85,7 @@ fn dependents(
     loop {
         let n_names = names.len();
         for (plan, verdict) in decomposition.tree.theorems.iter().zip(&verdicts.theorems) {
-            let counts = is_proved(&verdict.standing) || verdict.standing == Standing::Vacuous;
+            let counts = is_proved(&verdict.status) || verdict.status == TheoremStatus::Vacuous;
             if counts && verdict.uses.iter().any(|used| names.contains(used.as_str())) {
                 theorems.insert(plan.fact);
                 names.insert(&plan.name);
@@ -93,8 +97,8 @@ fn dependents(
     }
 }
 
-fn is_proved(standing: &Standing) -> bool {
-    matches!(standing, Standing::Proved | Standing::Partial)
+fn is_proved(standing: &TheoremStatus) -> bool {
+    matches!(standing, TheoremStatus::Proved | TheoremStatus::Partial)
 }
 
 /// The source texts of the root module's assumptions and of their conjuncts, without white space.
@@ -134,9 +138,9 @@ pub(crate) fn withhold_conflicting(run: &mut Run) {
         return;
     }
     let Some(typed) = &run.front.typed else { return };
-    let conflicting = added(run).filter_map(|assumption| {
+    let conflicting = added_assumptions(run).filter_map(|assumption| {
         let conflict = consistency::find_conflict(typed, assumption)?;
-        Some(Withheld { assumption: assumption.clone(), conflict: Some(conflict) })
+        Some(WithheldAssumption { assumption: assumption.clone(), conflict: Some(conflict) })
     });
     let conflicting = conflicting.collect();
     withhold(run, conflicting);
@@ -145,13 +149,15 @@ pub(crate) fn withhold_conflicting(run: &mut Run) {
 /// Withholds all added assumptions.
 pub(crate) fn withhold_all(run: &mut Run) {
     withhold_conflicting(run);
-    let all = added(run).map(|it| Withheld { assumption: it.clone(), conflict: None }).collect();
+    let all = added_assumptions(run)
+        .map(|it| WithheldAssumption { assumption: it.clone(), conflict: None })
+        .collect();
     withhold(run, all);
 }
 
 /// Removes assumptions from the list and blocks the proved theorems that depend on them, directly or through
 /// other theorems.
-fn withhold(run: &mut Run, withheld: Vec<Withheld>) {
+fn withhold(run: &mut Run, withheld: Vec<WithheldAssumption>) {
     let (Some(decomposition), Some(proof)) = (&mut run.front.decomposition, &mut run.proof) else { return };
     let mut blocked: BTreeSet<&String> = BTreeSet::new();
     loop {
@@ -159,9 +165,9 @@ fn withhold(run: &mut Run, withheld: Vec<Withheld>) {
         for (plan, verdict) in decomposition.tree.theorems.iter().zip(&mut proof.verdicts.theorems) {
             let direct = withheld.iter().filter(|it| it.assumption.theorems.contains(&plan.fact));
             let indirect = verdict.uses.iter().filter(|used| blocked.contains(used)).cloned();
-            let on: Vec<String> = direct.map(Withheld::name).chain(indirect).collect();
-            if !on.is_empty() && blocked.insert(&plan.name) && is_proved(&verdict.standing) {
-                verdict.standing = Standing::Blocked { on };
+            let on: Vec<String> = direct.map(WithheldAssumption::name).chain(indirect).collect();
+            if !on.is_empty() && blocked.insert(&plan.name) && is_proved(&verdict.status) {
+                verdict.status = TheoremStatus::Blocked { on };
             }
         }
         if blocked.len() == n_blocked {
@@ -170,10 +176,10 @@ fn withhold(run: &mut Run, withheld: Vec<Withheld>) {
     }
     let is_selected = |fact_idx: &usize| {
         let mut theorems = decomposition.tree.theorems.iter().zip(&proof.verdicts.theorems);
-        theorems.any(|(plan, verdict)| plan.fact == *fact_idx && verdict.standing != Standing::NotSelected)
+        theorems.any(|(plan, verdict)| plan.fact == *fact_idx && verdict.status != TheoremStatus::NotSelected)
     };
     for mut entry in withheld {
-        decomposition.program.module.assumed_sorts.retain(|it| *it != entry.assumption);
+        decomposition.program.module.implicit_assumptions.retain(|it| *it != entry.assumption);
         if let Some(outcome) = &mut run.model {
             outcome.assumptions.retain(|statement| *statement != entry.assumption.statement);
         }
@@ -186,15 +192,15 @@ fn withhold(run: &mut Run, withheld: Vec<Withheld>) {
 
 /// Records in a strict run the assumptions with which the `lenient` run of the same module proves more
 /// theorems.
-pub(crate) fn suggest(strict: &mut Run, lenient: &Run) {
+pub(crate) fn suggest_assumptions(strict: &mut Run, lenient: &Run) {
     let (before, after) = (proved_facts(strict), proved_facts(lenient));
     let Some(proof) = &mut strict.proof else { return };
-    for assumption in added(lenient) {
+    for assumption in added_assumptions(lenient) {
         let mut assumption = assumption.clone();
         assumption.theorems.retain(|fact_idx| after.contains(fact_idx) && !before.contains(fact_idx));
         let is_new = proof.withheld.iter().all(|known| known.assumption.statement != assumption.statement);
         if is_new && !assumption.theorems.is_empty() {
-            proof.withheld.push(Withheld { assumption, conflict: None });
+            proof.withheld.push(WithheldAssumption { assumption, conflict: None });
         }
     }
 }
@@ -204,5 +210,5 @@ fn proved_facts(run: &Run) -> BTreeSet<usize> {
         return BTreeSet::new();
     };
     let theorems = decomposition.tree.theorems.iter().zip(&proof.verdicts.theorems);
-    theorems.filter(|(_, verdict)| is_proved(&verdict.standing)).map(|(plan, _)| plan.fact).collect()
+    theorems.filter(|(_, verdict)| is_proved(&verdict.status)).map(|(plan, _)| plan.fact).collect()
 }

@@ -15,16 +15,16 @@ use solver::backend::{Limits, SolverError, UnknownReason};
 use solver::discharge::{CHEAP, Discharged, Hooks, Job, NotProved, Outcome, Round, discharge};
 use vcgen::decompose::Decomposition;
 use vcgen::obligation::{
-    Closed, Hypothesis, Means, Obligation, ObligationIdx, ObligationKind, ProofTree, Source, Worth,
+    Closed, ClosingMethod, Effort, Hypothesis, Obligation, ObligationIdx, ObligationKind, ProofTree, Source,
 };
 use vcgen::program::Program;
 use vcgen::vc::{Stage, Vc};
 
 use crate::cache::Cache;
-use crate::cache::asking::answers;
-use crate::cache::failures::Failures;
+use crate::cache::failures::UndecidedCache;
+use crate::cache::lookup::resolve_jobs;
 use crate::cache::memo::Memo;
-use crate::event::{Done, Event, Phase, Tell, unwatched};
+use crate::event::{Event, Phase, QueryDone, Tell, unwatched};
 use crate::resources::{StageTimes, timed};
 use crate::solvers::Backends;
 use crate::stop::Stop;
@@ -64,7 +64,7 @@ impl Attempt {
     }
 
     /// The attempt for an obligation that was skipped for the given reason.
-    fn untried(why: String) -> Self {
+    fn skipped(why: String) -> Self {
         let finding = Finding::Unknown(UnknownReason::Incomplete(why));
         Self { finding, rlimit: 0, time: Duration::ZERO, n_stages: 0, tier: None }
     }
@@ -76,7 +76,7 @@ pub enum Finding {
     /// It does.
     Proved {
         /// The method that proved it.
-        means: Means,
+        means: ClosingMethod,
         /// The unsat core, as hypothesis labels.
         core: Vec<String>,
     },
@@ -109,9 +109,9 @@ pub struct Solving<'a> {
     /// The time limit of each counterexample search; `None` disables the search.
     pub search: Option<Duration>,
     /// Whether the strategies that decompose the module again are enabled, such as Houdini and written proofs.
-    pub strengthens: bool,
+    pub may_redecompose: bool,
     /// Whether obligations that hit the resource limit are retried with other solver settings.
-    pub persists: bool,
+    pub may_retry: bool,
     /// Whether no implicit assumption is added.
     pub is_strict: bool,
     /// The folder to which queries are written as SMT-LIB, if any.
@@ -119,9 +119,9 @@ pub struct Solving<'a> {
     /// The cache of solver results, if enabled.
     pub cache: Option<&'a Cache>,
     /// The queries that stayed undecided in this run, which are not repeated.
-    pub failures: Option<&'a Failures>,
+    pub failures: Option<&'a UndecidedCache>,
     /// Receives progress events.
-    pub tell: Tell<'a>,
+    pub on_event: Tell<'a>,
 }
 
 /// Given the ids of the obligations that are open after a solver round, returns the positions of those to drop.
@@ -156,13 +156,13 @@ impl<'a> Solving<'a> {
             backends,
             stop,
             search: None,
-            strengthens: true,
-            persists: true,
+            may_redecompose: true,
+            may_retry: true,
             is_strict: false,
             dump_smt: None,
             cache: None,
             failures: None,
-            tell: &unwatched,
+            on_event: &unwatched,
         }
     }
 
@@ -178,10 +178,11 @@ impl<'a> Solving<'a> {
         triage: Option<&Triage<'_>>,
     ) -> Vec<Option<Discharged>> {
         let names: Vec<&str> = jobs.iter().map(|job| job.borrow().id.as_str()).collect();
-        (self.tell)(Event::Expected(&names));
-        let on_start = |job_idx: usize| (self.tell)(Event::Started(names[job_idx]));
-        let on_done =
-            |job_idx: usize, done: &Discharged| (self.tell)(Event::Done(names[job_idx], Done::of(done)));
+        (self.on_event)(Event::Expected(&names));
+        let on_start = |job_idx: usize| (self.on_event)(Event::Started(names[job_idx]));
+        let on_done = |job_idx: usize, done: &Discharged| {
+            (self.on_event)(Event::Done(names[job_idx], QueryDone::solved(done)))
+        };
         let make_backend = |worker_idx: usize| self.backends.backend(worker_idx, self.stop);
         let by_index = |round: Round, open: &[usize]| -> Vec<usize> {
             let ids: Vec<&str> = open.iter().map(|job_idx| names[*job_idx]).collect();
@@ -194,9 +195,9 @@ impl<'a> Solving<'a> {
     }
 
     /// Reports progress for a result that needed no solver.
-    pub fn tell_known(&self, obligation: &str, done: Done<'_>) {
-        (self.tell)(Event::Expected(&[obligation]));
-        (self.tell)(Event::Done(obligation, done));
+    pub fn report_known(&self, obligation: &str, done: QueryDone<'_>) {
+        (self.on_event)(Event::Expected(&[obligation]));
+        (self.on_event)(Event::Done(obligation, done));
     }
 }
 
@@ -230,36 +231,36 @@ pub fn attempt(
         if let Some(closed) = &obligation.closed {
             attempts.insert(*obligation_idx, Attempt::closed(closed));
         } else if let Some(why) = decomposition.tree.too_large.get(obligation_idx) {
-            attempts.insert(*obligation_idx, Attempt::untried(why.tell(&decomposition.program)));
+            attempts.insert(*obligation_idx, Attempt::skipped(why.describe(&decomposition.program)));
         } else {
             open.push(*obligation_idx);
         }
     }
     let tree = &decomposition.tree;
-    let offered = |idx: &ObligationIdx| without(tree, *idx, withdrawn);
+    let offered = |idx: &ObligationIdx| without_withdrawn(tree, *idx, withdrawn);
     if let (Some(memo), None) = (memo, solving.dump_smt) {
         let n_open = open.len();
-        open.retain(|idx| match memo.recall(&tree.obligations[*idx], &offered(idx)) {
+        open.retain(|idx| match memo.look_up(&tree.obligations[*idx], &offered(idx)) {
             Some(known) => {
-                solving.tell_known(&tree.obligations[*idx].id, Done::kept(&known));
-                let found = of_result(&Vc::default(), Some(known));
+                solving.report_known(&tree.obligations[*idx].id, QueryDone::cached(&known));
+                let found = attempt_from_result(&Vc::default(), Some(known));
                 attempts.insert(*idx, or_waiting(tree, *idx, withdrawn, found));
                 false
             }
             None => true,
         });
-        solving.cache.inspect(|cache| cache.count_kept(n_open - open.len()));
+        solving.cache.inspect(|cache| cache.count_hits(n_open - open.len()));
     }
     if solving.dump_smt.is_none() {
-        let met = witness::met(decomposition, &open, solving.stop);
+        let met = witness::witnessed_checks(decomposition, &open, solving.stop);
         open.retain(|idx| !met.contains(idx));
         attempts.extend(met.into_iter().map(|idx| (idx, Attempt::satisfied())));
     }
-    if n_at_a_time(tree, &open) < open.len() {
+    if batch_size(tree, &open) < open.len() {
         // Easy obligations in later batches should not wait for hard ones in earlier batches.
-        open = attempt_in_turn(decomposition, &open, withdrawn, context, Pass::First, attempts, times)?;
+        open = attempt_in_batches(decomposition, &open, withdrawn, context, Pass::First, attempts, times)?;
     }
-    attempt_in_turn(decomposition, &open, withdrawn, context, Pass::Last, attempts, times)?;
+    attempt_in_batches(decomposition, &open, withdrawn, context, Pass::Last, attempts, times)?;
     Ok(())
 }
 
@@ -273,7 +274,7 @@ enum Pass {
 }
 
 /// Attempts obligations in batches that fit in memory. Returns those that stay open.
-fn attempt_in_turn(
+fn attempt_in_batches(
     decomposition: &Decomposition,
     mut open: &[ObligationIdx],
     withdrawn: &Withdrawn,
@@ -284,7 +285,7 @@ fn attempt_in_turn(
 ) -> Result<Vec<ObligationIdx>> {
     let mut left = Vec::new();
     while !open.is_empty() {
-        let (batch, later) = open.split_at(n_at_a_time(&decomposition.tree, open));
+        let (batch, later) = open.split_at(batch_size(&decomposition.tree, open));
         open = later;
         left.extend(attempt_batch(decomposition, batch, withdrawn, context, pass, attempts, times)?);
     }
@@ -292,10 +293,10 @@ fn attempt_in_turn(
 }
 
 /// The size of the next batch: as many obligations as fit in memory, and at least one.
-fn n_at_a_time(tree: &ProofTree, open: &[ObligationIdx]) -> usize {
+fn batch_size(tree: &ProofTree, open: &[ObligationIdx]) -> usize {
     let mut n_left = MAX_PARTS_AT_A_TIME;
     let fits = |idx: &&ObligationIdx| {
-        let n_parts = tree.obligations[**idx].n_parts();
+        let n_parts = tree.obligations[**idx].n_nodes();
         let fits = n_parts <= n_left;
         n_left = n_left.saturating_sub(n_parts);
         fits
@@ -315,18 +316,18 @@ fn attempt_batch(
 ) -> Result<Vec<ObligationIdx>> {
     let AttemptContext { solving, memo, triage } = context;
     let tree = &decomposition.tree;
-    let offered = |idx: &ObligationIdx| without(tree, *idx, withdrawn);
-    (solving.tell)(Event::Phase(Phase::Lower));
+    let offered = |idx: &ObligationIdx| without_withdrawn(tree, *idx, withdrawn);
+    (solving.on_event)(Event::Phase(Phase::Lower));
     let lowered = timed(&mut times.lower, || {
         let open: Vec<_> = open.iter().map(offered).collect();
-        jobs(&decomposition.program, &open, solving)
+        lower_all(&decomposition.program, &open, solving)
     });
     let Some(mut jobs) = lowered else {
-        attempts.extend(open.iter().map(|idx| (*idx, of_result(&Vc::default(), None))));
+        attempts.extend(open.iter().map(|idx| (*idx, attempt_from_result(&Vc::default(), None))));
         return Ok(Vec::new());
     };
     if let Some(folder) = solving.dump_smt {
-        dump(folder, "", &jobs)?;
+        dump_queries(folder, "", &jobs)?;
     }
     for (job, idx) in jobs.iter_mut().zip(open) {
         let is_needed = !is_failure_final(&tree.obligations[*idx]);
@@ -336,7 +337,7 @@ fn attempt_batch(
         jobs.iter_mut().map(|job| pass == Pass::First && keep_cheap_stages(&mut job.vc)).collect();
     let results = timed(&mut times.solve, || {
         let is_failure_final = |job_idx: usize| is_failure_final(&tree.obligations[open[job_idx]]);
-        answers(&decomposition.program.module.name, &mut jobs, &is_failure_final, solving, triage)
+        resolve_jobs(&decomposition.program.module.name, &mut jobs, &is_failure_final, solving, triage)
     });
     let mut left = Vec::new();
     for (((&obligation_idx, job), result), is_shortened) in
@@ -347,10 +348,10 @@ fn attempt_batch(
             left.push(obligation_idx);
             continue;
         }
-        if let (Some(memo), Some(lasting)) = (memo, &result.lasting) {
-            memo.remember(&tree.obligations[obligation_idx], &offered(&obligation_idx), lasting);
+        if let (Some(memo), Some(lasting)) = (memo, &result.cacheable) {
+            memo.insert(&tree.obligations[obligation_idx], &offered(&obligation_idx), lasting);
         }
-        let found = of_result(&job.vc, result.discharged);
+        let found = attempt_from_result(&job.vc, result.discharged);
         attempts.insert(obligation_idx, or_waiting(tree, obligation_idx, withdrawn, found));
     }
     Ok(left)
@@ -380,14 +381,14 @@ fn or_waiting(
 
 /// Whether the obligation is allowed to fail: it is a guess, or a vacuity check.
 fn is_failure_final(obligation: &Obligation) -> bool {
-    match obligation.worth {
-        Worth::Guess | Worth::Tentative | Worth::Likely => true,
-        Worth::Decisive => obligation.kind == ObligationKind::Vacuity,
+    match obligation.effort {
+        Effort::Guess | Effort::Tentative | Effort::Likely => true,
+        Effort::Decisive => obligation.kind == ObligationKind::Vacuity,
     }
 }
 
 /// Lowers obligations in parallel, keeping their order. Returns `None` if the run was cancelled.
-pub fn jobs(
+pub fn lower_all(
     program: &Program,
     obligations: &[Cow<'_, Obligation>],
     solving: &Solving<'_>,
@@ -402,7 +403,7 @@ pub fn jobs(
                     let job = |obligation: &Cow<'_, Obligation>| {
                         let is_wanted = !solving.stop.is_set();
                         is_wanted.then(|| {
-                            let vc = condition(&program, obligation, solving.rlimit);
+                            let vc = verification_condition(&program, obligation, solving.rlimit);
                             Job::new(&obligation.id, with_depth(vc, solving.depth))
                         })
                     };
@@ -419,7 +420,7 @@ pub fn jobs(
 }
 
 /// The obligation without the hypotheses that depend on `withdrawn` obligations.
-pub fn without<'a>(
+pub fn without_withdrawn<'a>(
     tree: &'a ProofTree,
     obligation_idx: ObligationIdx,
     withdrawn: &Withdrawn,
@@ -444,7 +445,7 @@ pub fn without<'a>(
 }
 
 /// The condition of an obligation, with the budgets of this run.
-pub fn condition(program: &Program, obligation: &Obligation, rlimit: Option<u32>) -> Vc {
+pub fn verification_condition(program: &Program, obligation: &Obligation, rlimit: Option<u32>) -> Vc {
     let mut vc = vcgen::lower::lower(program, obligation);
     let largest = vc.stages.iter().map(|stage| stage.rlimit).max().unwrap_or(1).max(1);
     let cap = match (&obligation.kind, rlimit) {
@@ -472,13 +473,13 @@ fn with_depth(mut vc: Vc, depth: Option<u8>) -> Vc {
 }
 
 /// Converts a solver result to an attempt.
-pub fn of_result(vc: &Vc, result: Option<Discharged>) -> Attempt {
+pub fn attempt_from_result(vc: &Vc, result: Option<Discharged>) -> Attempt {
     let Some(discharged) = result else {
         let finding = Finding::Unknown(UnknownReason::Interrupted);
         return Attempt { finding, rlimit: 0, time: Duration::ZERO, n_stages: 0, tier: None };
     };
     let finding = match discharged.outcome {
-        Outcome::Proved { core } => Finding::Proved { means: Means::Z3, core },
+        Outcome::Proved { core } => Finding::Proved { means: ClosingMethod::Z3, core },
         Outcome::NotProved(NotProved::Satisfiable(model)) => {
             Finding::PossibleCounterexample { model: model.display(vc).to_string() }
         }
@@ -495,7 +496,7 @@ pub fn of_result(vc: &Vc, result: Option<Discharged>) -> Attempt {
 }
 
 /// Writes each query to a file that is named by `prefix` and the obligation id.
-pub fn dump(folder: &Path, prefix: &str, jobs: &[Job]) -> Result<()> {
+pub fn dump_queries(folder: &Path, prefix: &str, jobs: &[Job]) -> Result<()> {
     fs::create_dir_all(folder).with_context(|| format!("cannot create `{}`", folder.display()))?;
     for job in jobs {
         let Some(stage) = job.vc.stages.last() else {

@@ -12,14 +12,14 @@
 //! have enabled; it never proves anything.
 
 pub mod archive;
-pub mod asking;
 pub mod entry;
 pub mod failures;
 pub mod folder;
+pub mod lookup;
 pub mod memo;
 #[cfg(feature = "shared-cache")]
 pub mod shared;
-pub mod spot;
+pub mod spot_check;
 #[cfg(any(test, not(feature = "shared-cache")))]
 pub mod unshared;
 
@@ -34,13 +34,13 @@ use anyhow::Result;
 use solver::canonical::Key;
 use solver::discharge::{Discharged, Job, NotProved, Outcome};
 
-use crate::words::counted;
+use crate::wording::counted;
 use entry::Entry;
-use folder::Folder;
-use memo::{Identity, Memo};
+use folder::CacheFolder;
+use memo::{Memo, MemoKey};
 #[cfg(feature = "shared-cache")]
 use shared::Shared;
-use spot::{Origin, Spot};
+use spot_check::{Origin, SpotChecker};
 #[cfg(not(feature = "shared-cache"))]
 use unshared::Shared;
 
@@ -79,10 +79,10 @@ pub const SAMPLE: u8 = 10;
 #[derive(Debug)]
 pub struct Cache {
     mode: Mode,
-    folder: Folder,
+    folder: CacheFolder,
     /// The cache shared with other users and machines, if any.
     shared: Option<Shared>,
-    spot: Spot,
+    spot_checker: SpotChecker,
     /// The percentage of cache hits that are solved again in [`Mode::Verify`].
     sample: u8,
     /// Whether previous unsat cores are tried first, and results obtained that way are accepted. False when
@@ -94,19 +94,19 @@ pub struct Cache {
     record: Option<Mutex<BTreeMap<Key, Entry>>>,
     /// The results fetched from the shared cache. They are written to the local folder at the end of the run,
     /// unless one of them proved wrong.
-    taken: Mutex<BTreeMap<Key, Entry>>,
-    n_kept: AtomicUsize,
+    fetched: Mutex<BTreeMap<Key, Entry>>,
+    n_hits: AtomicUsize,
     n_solved: AtomicUsize,
     n_confirmed: AtomicUsize,
-    n_given: AtomicUsize,
+    n_uploaded: AtomicUsize,
     has_written: AtomicBool,
-    is_deceived: AtomicBool,
-    troubles: Mutex<Troubles>,
+    is_shared_distrusted: AtomicBool,
+    problems: Mutex<CacheProblems>,
 }
 
 /// Descriptions of the problems that the cache encountered.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Troubles {
+pub struct CacheProblems {
     /// Entries that could not be used.
     pub damaged: Vec<String>,
     /// The first write error, if any.
@@ -117,7 +117,7 @@ pub struct Troubles {
 
 /// A cache hit.
 #[derive(Clone, Debug)]
-struct Known {
+struct CacheHit {
     discharged: Discharged,
     origin: Origin,
 }
@@ -127,21 +127,21 @@ impl Cache {
     pub fn new(mode: Mode, root: &Path) -> Self {
         Self {
             mode,
-            folder: Folder::new(root),
+            folder: CacheFolder::new(root),
             shared: None,
-            spot: Spot::new(spot::SAMPLE),
+            spot_checker: SpotChecker::new(spot_check::SAMPLE),
             sample: SAMPLE,
             has_hints: true,
             runs: BTreeMap::new(),
             record: None,
-            taken: Mutex::default(),
-            n_kept: AtomicUsize::new(0),
+            fetched: Mutex::default(),
+            n_hits: AtomicUsize::new(0),
             n_solved: AtomicUsize::new(0),
             n_confirmed: AtomicUsize::new(0),
-            n_given: AtomicUsize::new(0),
+            n_uploaded: AtomicUsize::new(0),
             has_written: AtomicBool::new(false),
-            is_deceived: AtomicBool::new(false),
-            troubles: Mutex::default(),
+            is_shared_distrusted: AtomicBool::new(false),
+            problems: Mutex::default(),
         }
     }
 
@@ -159,8 +159,8 @@ impl Cache {
     /// Sets the percentage of spot checks on results from a shared cache, whether fetched in this run or an
     /// earlier one.
     #[must_use]
-    pub fn with_spot(self, percent: u8) -> Self {
-        Self { spot: Spot::new(percent), ..self }
+    pub fn with_spot_checks(self, percent: u8) -> Self {
+        Self { spot_checker: SpotChecker::new(percent), ..self }
     }
 
     /// Adds a shared cache. If it is writable, hints are disabled, because other users could not reproduce a
@@ -172,7 +172,7 @@ impl Cache {
     }
 
     /// Opens the shared cache at `url` and adds it.
-    pub fn sharing(self, url: &str, mode: SharedMode) -> Result<Self> {
+    pub fn open_shared(self, url: &str, mode: SharedMode) -> Result<Self> {
         Ok(self.with_shared(Shared::open(url, mode)?))
     }
 
@@ -201,17 +201,17 @@ impl Cache {
 
     /// The number of results from the cache, and the number from the solver.
     pub fn counts(&self) -> (usize, usize) {
-        (self.n_kept.load(Ordering::Relaxed), self.n_solved.load(Ordering::Relaxed))
+        (self.n_hits.load(Ordering::Relaxed), self.n_solved.load(Ordering::Relaxed))
     }
 
     /// The problems so far.
-    pub fn troubles(&self) -> Troubles {
-        locked(&self.troubles).clone()
+    pub fn problems(&self) -> CacheProblems {
+        locked(&self.problems).clone()
     }
 
     /// Renders the text for standard error: warnings and, if `has_counts`, hit statistics.
-    pub fn told(&self, has_counts: bool) -> String {
-        let Troubles { damaged, unwritable, disagreements: _ } = self.troubles();
+    pub fn render_summary(&self, has_counts: bool) -> String {
+        let CacheProblems { damaged, unwritable, disagreements: _ } = self.problems();
         let mut text = String::new();
         if let Some(first) = damaged.first() {
             let n = damaged.len();
@@ -220,7 +220,7 @@ impl Cache {
         if let Some(problem) = unwritable {
             let _ = writeln!(text, "warning: cannot write to the cache: {problem}");
         }
-        if let Some(problem) = self.shared.as_ref().and_then(Shared::trouble) {
+        if let Some(problem) = self.shared.as_ref().and_then(Shared::failure_summary) {
             let _ = writeln!(text, "warning: {problem}");
         }
         if has_counts {
@@ -229,8 +229,8 @@ impl Cache {
         }
         if has_counts && self.shared.is_some() {
             let [n_confirmed, n_given] =
-                [&self.n_confirmed, &self.n_given].map(|it| it.load(Ordering::Relaxed));
-            let taken = counted(locked(&self.taken).len(), "result");
+                [&self.n_confirmed, &self.n_uploaded].map(|it| it.load(Ordering::Relaxed));
+            let taken = counted(locked(&self.fetched).len(), "result");
             let _ =
                 writeln!(text, "shared cache: {taken} fetched, {n_confirmed} verified, {n_given} uploaded");
         }
@@ -239,47 +239,47 @@ impl Cache {
 
     /// Takes the disagreements between cache and solver, so that each is reported once.
     pub fn take_disagreements(&self) -> Vec<String> {
-        std::mem::take(&mut locked(&self.troubles).disagreements)
+        std::mem::take(&mut locked(&self.problems).disagreements)
     }
 
     /// Whether the cache probably holds the results for this file.
     pub fn has_seen(&self, file: &Path) -> bool {
-        self.reads() && !self.folder.hint(&of_file(file)).is_empty()
+        self.reads() && !self.folder.hint(&file_hint_name(file)).is_empty()
     }
 
     /// Records that the cache holds the results for this file.
-    pub fn note_seen(&self, file: &Path) {
-        let is_news = self.has_written.load(Ordering::Relaxed) || !locked(&self.taken).is_empty();
-        if self.writes() && is_news && !self.has_seen(file) {
-            let noted = self.folder.keep_hint(&of_file(file), &[file.display().to_string()]);
-            self.note_write(noted);
+    pub fn mark_seen(&self, file: &Path) {
+        let has_new_results = self.has_written.load(Ordering::Relaxed) || !locked(&self.fetched).is_empty();
+        if self.writes() && has_new_results && !self.has_seen(file) {
+            let noted = self.folder.store_hint(&file_hint_name(file), &[file.display().to_string()]);
+            self.record_write(noted);
         }
     }
 
     /// Whether a result from the shared cache was found to be wrong, in which case none of its results is
     /// trusted.
-    pub fn is_deceived(&self) -> bool {
-        self.is_deceived.load(Ordering::Relaxed)
+    pub fn is_shared_distrusted(&self) -> bool {
+        self.is_shared_distrusted.load(Ordering::Relaxed)
     }
 
     /// Finishes a run: stores the results fetched from the shared cache and, if anything was written, evicts
     /// old entries, at most once a day.
-    pub fn tidy_up(&self) {
-        if self.writes() && self.is_deceived() {
-            self.note_write(self.folder.remove_shared());
+    pub fn finish_run(&self) {
+        if self.writes() && self.is_shared_distrusted() {
+            self.record_write(self.folder.remove_shared());
         } else if self.writes() {
-            for entry in locked(&self.taken).values() {
-                self.note_write(self.folder.keep(entry));
+            for entry in locked(&self.fetched).values() {
+                self.record_write(self.folder.store_entry(entry));
             }
         }
-        if self.writes() && self.has_written.load(Ordering::Relaxed) && self.folder.is_due() {
-            let swept = self.folder.sweep(MAX_AGE, MAX_BYTES).map(|_| ());
-            self.note_write(swept);
+        if self.writes() && self.has_written.load(Ordering::Relaxed) && self.folder.is_eviction_due() {
+            let swept = self.folder.evict(MAX_AGE, MAX_BYTES).map(|_| ());
+            self.record_write(swept);
         }
     }
 
     /// Loads the memo of a whole module. Returns `None` if results must be looked up individually.
-    pub fn memo(&self, identity: &Identity<'_>) -> Option<Memo> {
+    pub fn memo(&self, identity: &MemoKey<'_>) -> Option<Memo> {
         let is_used = match self.mode {
             Mode::Off | Mode::Verify => false,
             Mode::Read | Mode::Rw | Mode::Enforce => self.record.is_none() && self.runs.is_empty(),
@@ -287,11 +287,11 @@ impl Cache {
         let name = identity.name();
         is_used.then(|| {
             let known = self.folder.memo(&name).and_then(|text| match text {
-                Some(text) => Memo::of_text(&text, &name),
+                Some(text) => Memo::parse_results(&text, &name),
                 None => Ok(BTreeMap::new()),
             });
             let known = known.unwrap_or_else(|problem| {
-                locked(&self.troubles).damaged.push(problem);
+                locked(&self.problems).damaged.push(problem);
                 BTreeMap::new()
             });
             Memo::new(name, known)
@@ -299,10 +299,10 @@ impl Cache {
     }
 
     /// Writes a module's memo, if it has new results.
-    pub fn keep_memo(&self, memo: &Memo) {
-        if let (true, Some(text)) = (self.writes() && !self.is_deceived(), memo.text()) {
-            let kept = text.map_err(std::io::Error::other);
-            self.note_write(kept.and_then(|text| self.folder.keep_memo(memo.name(), &text)));
+    pub fn store_memo(&self, memo: &Memo) {
+        if let (true, Some(text)) = (self.writes() && !self.is_shared_distrusted(), memo.to_bytes()) {
+            let serialized = text.map_err(std::io::Error::other);
+            self.record_write(serialized.and_then(|text| self.folder.store_memo(memo.name(), &text)));
         }
     }
 
@@ -312,8 +312,8 @@ impl Cache {
     }
 
     /// Adds to the count of cache hits.
-    pub fn count_kept(&self, n_answers: usize) {
-        self.n_kept.fetch_add(n_answers, Ordering::Relaxed);
+    pub fn count_hits(&self, n_answers: usize) {
+        self.n_hits.fetch_add(n_answers, Ordering::Relaxed);
     }
 
     fn reads(&self) -> bool {
@@ -331,101 +331,104 @@ impl Cache {
     }
 
     /// Looks up a job in the saved runs and the local folder.
-    fn recall(&self, key: Key, job: &Job) -> Option<Known> {
+    fn look_up(&self, key: Key, job: &Job) -> Option<CacheHit> {
         if let Some(entry) = self.runs.get(&key) {
-            let discharged = entry.clone().discharged(&job.vc).ok()?;
-            return Some(Known { discharged, origin: Origin::Here });
+            let discharged = entry.clone().into_discharged(&job.vc).ok()?;
+            return Some(CacheHit { discharged, origin: Origin::Local });
         }
         if !self.reads() {
             return None;
         }
-        let found = self.folder.answer(key).and_then(|found| {
+        let found = self.folder.load_entry(key).and_then(|found| {
             let usable = found.filter(|entry| self.has_hints || !entry.had_hint);
             let known = |entry: Entry| {
-                let origin = if entry.is_shared { Origin::SharedBefore } else { Origin::Here };
-                entry.discharged(&job.vc).map(|discharged| Known { discharged, origin })
+                let origin = if entry.is_shared { Origin::SharedBefore } else { Origin::Local };
+                entry.into_discharged(&job.vc).map(|discharged| CacheHit { discharged, origin })
             };
             usable.map(known).transpose()
         });
         match found {
             Ok(Some(known)) => {
                 if self.writes() {
-                    self.folder.note_use(key);
+                    self.folder.touch(key);
                 }
                 Some(known)
             }
             Ok(None) => None,
             Err(problem) => {
-                locked(&self.troubles).damaged.push(problem);
+                locked(&self.problems).damaged.push(problem);
                 None
             }
         }
     }
 
     /// Looks up in the shared cache the jobs that missed locally.
-    fn ask_others(
+    fn look_up_shared(
         &self,
         jobs: &[Job],
         is_failure_final: &(dyn Fn(usize) -> bool + Sync),
-        known: &mut [(Key, Option<Known>)],
+        known: &mut [(Key, Option<CacheHit>)],
     ) {
-        let Some(shared) = self.shared.as_ref().filter(|_| self.reads() && !self.is_deceived()) else {
+        let Some(shared) = self.shared.as_ref().filter(|_| self.reads() && !self.is_shared_distrusted())
+        else {
             return;
         };
         let missing = known.iter().filter(|(_, known)| known.is_none()).map(|(key, _)| *key);
-        let found = shared.answers(&missing.collect::<BTreeSet<Key>>());
+        let found = shared.fetch(&missing.collect::<BTreeSet<Key>>());
         for (position, (key, known)) in known.iter_mut().enumerate() {
             let Some(Ok(entry)) = found.get(key).filter(|_| known.is_none()) else { continue };
             // Skip results that depend on a hint, which cannot be verified, and results that should never
             // have been cached.
-            let entry = entry.clone().lasting(is_failure_final(position)).filter(|entry| !entry.had_hint);
+            let entry =
+                entry.clone().into_cacheable(is_failure_final(position)).filter(|entry| !entry.had_hint);
             let Some(entry) = entry.map(|entry| Entry { is_shared: true, ..entry }) else { continue };
-            match entry.clone().discharged(&jobs[position].vc) {
+            match entry.clone().into_discharged(&jobs[position].vc) {
                 Ok(discharged) => {
-                    locked(&self.taken).insert(*key, entry);
-                    *known = Some(Known { discharged, origin: Origin::SharedNow });
+                    locked(&self.fetched).insert(*key, entry);
+                    *known = Some(CacheHit { discharged, origin: Origin::SharedNow });
                 }
                 Err(problem) => {
-                    locked(&self.troubles).damaged.push(format!("shared cache entry {key}: {problem}"));
+                    locked(&self.problems).damaged.push(format!("shared cache entry {key}: {problem}"));
                 }
             }
         }
-        locked(&self.troubles).damaged.extend(found.into_values().filter_map(Result::err));
+        locked(&self.problems).damaged.extend(found.into_values().filter_map(Result::err));
     }
 
     /// The indices of the cache hits that are solved again as a check.
-    fn doubted(&self, known: &[(Key, Option<Known>)]) -> BTreeSet<usize> {
+    fn hits_to_verify(&self, known: &[(Key, Option<CacheHit>)]) -> BTreeSet<usize> {
         let all = known.iter().enumerate();
         let all = all.filter_map(|(position, (key, known))| Some((position, *key, known.as_ref()?.origin)));
         let all: Vec<(usize, Key, Origin)> = all.collect();
         let sample =
             all.iter().filter(|(_, key, _)| self.is_in_sample(*key)).map(|(position, _, _)| *position);
-        sample.chain(self.spot.choose(&all)).collect()
+        sample.chain(self.spot_checker.choose(&all)).collect()
     }
 
     /// Writes a cacheable solver result to the local folder, with its hint, if any.
-    fn keep(&self, entry: &Entry, hint: Option<(&str, &[String])>) {
-        let mut kept = self.folder.keep(entry);
-        if let (Ok(()), Some((name, labels))) = (&kept, hint) {
-            kept = self.folder.keep_hint(name, labels);
+    fn store(&self, entry: &Entry, hint: Option<(&str, &[String])>) {
+        let mut written = self.folder.store_entry(entry);
+        if let (Ok(()), Some((name, labels))) = (&written, hint) {
+            written = self.folder.store_hint(name, labels);
         }
-        self.note_write(kept);
+        self.record_write(written);
     }
 
     /// Uploads solver results to the shared cache.
-    fn give(&self, entries: &[Entry]) {
-        let writable = self.shared.as_ref().filter(|shared| shared.may_write() && !self.is_deceived());
+    fn upload(&self, entries: &[Entry]) {
+        let writable =
+            self.shared.as_ref().filter(|shared| shared.may_write() && !self.is_shared_distrusted());
         if let Some(shared) = writable {
-            self.n_given.fetch_add(shared.keep(entries), Ordering::Relaxed);
+            self.n_uploaded.fetch_add(shared.upload(entries), Ordering::Relaxed);
         }
     }
 
-    fn note_write(&self, written: std::io::Result<()>) {
+    fn record_write(&self, written: std::io::Result<()>) {
         match written {
             Ok(()) => self.has_written.store(true, Ordering::Relaxed),
             Err(error) => {
                 let problem = || format!("{}: {error}", self.folder.path().display());
-                locked(&self.troubles).unwritable.get_or_insert_with(problem);
+                locked(&self.problems).unwritable.get_or_insert_with(problem);
             }
         }
     }
@@ -436,18 +439,18 @@ impl Cache {
     }
 
     /// Checks a cached result against a fresh solver result.
-    fn compare(&self, job: &Job, key: Key, known: &Known, solved: &Discharged) {
+    fn compare(&self, job: &Job, key: Key, hit: &CacheHit, solved: &Discharged) {
         let [is_proved, is_proved_again] =
-            [&known.discharged, solved].map(|it| says(&Entry::new(key, &job.vc, it)));
+            [&hit.discharged, solved].map(|it| deterministic_verdict(&Entry::new(key, &job.vc, it)));
         let (Some(is_proved), Some(is_proved_again)) = (is_proved, is_proved_again) else { return };
-        if known.discharged.had_hint && is_proved && !has_model(solved) {
+        if hit.discharged.had_hint && is_proved && !has_model(solved) {
             // Without the same hint the solver may legitimately give up.
             return;
         }
-        let is_shared = known.origin != Origin::Here;
+        let is_shared = hit.origin != Origin::Local;
         if is_proved == is_proved_again {
             if is_shared {
-                self.confirm(key, &Entry::new(key, &job.vc, &known.discharged));
+                self.confirm(key, &Entry::new(key, &job.vc, &hit.discharged));
             }
             return;
         }
@@ -459,19 +462,19 @@ impl Cache {
             word(is_proved),
             word(is_proved_again)
         );
-        locked(&self.troubles).disagreements.push(problem);
+        locked(&self.problems).disagreements.push(problem);
         if is_shared {
-            self.is_deceived.store(true, Ordering::Relaxed);
-            self.shared.iter().for_each(Shared::leave);
+            self.is_shared_distrusted.store(true, Ordering::Relaxed);
+            self.shared.iter().for_each(Shared::disable);
         }
     }
 
     /// Records that the solver confirmed a result from a shared cache.
-    fn confirm(&self, key: Key, own: &Entry) {
+    fn confirm(&self, key: Key, entry: &Entry) {
         self.n_confirmed.fetch_add(1, Ordering::Relaxed);
-        match locked(&self.taken).get_mut(&key) {
+        match locked(&self.fetched).get_mut(&key) {
             Some(taken) => taken.is_shared = false,
-            None if self.writes() => self.note_write(self.folder.keep(own)),
+            None if self.writes() => self.record_write(self.folder.store_entry(entry)),
             None => {}
         }
     }
@@ -479,9 +482,9 @@ impl Cache {
 
 /// Whether an entry proves its condition. Returns `None` if the result is not deterministic, such as a
 /// timeout.
-fn says(entry: &Entry) -> Option<bool> {
+fn deterministic_verdict(entry: &Entry) -> Option<bool> {
     let is_proved = entry.is_proved();
-    entry.clone().lasting(true).map(|_| is_proved)
+    entry.clone().into_cacheable(true).map(|_| is_proved)
 }
 
 fn has_model(discharged: &Discharged) -> bool {
@@ -493,14 +496,14 @@ fn locked<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
 }
 
 /// The name under which a file is recorded among the hints.
-fn of_file(file: &Path) -> String {
+fn file_hint_name(file: &Path) -> String {
     let whole = std::fs::canonicalize(file).unwrap_or_else(|_| file.to_owned());
     format!("file {}", whole.display())
 }
 
 /// The user's default cache folder, following the XDG convention. Returns `None` if the environment names
 /// neither a cache folder nor a home folder.
-pub fn usual_folder() -> Option<PathBuf> {
+pub fn default_folder() -> Option<PathBuf> {
     let variable = |name: &str| std::env::var_os(name).map(PathBuf::from).filter(|path| path.is_absolute());
     let caches = variable("XDG_CACHE_HOME").or_else(|| Some(variable("HOME")?.join(".cache")));
     caches.map(|folder| folder.join("paxprove"))

@@ -13,8 +13,8 @@ use lang::diag::{Checked, Code, Diagnostic, Severity};
 use lang::read;
 use lang::source::{FileId, Span};
 
-use crate::load::{Loaded, has_theorem};
-use crate::words::listed;
+use crate::load::{LoadedModule, has_theorem};
+use crate::wording::listed;
 
 /// The extensions of modules, in the order in which they are tried.
 const MODULE_EXTENSIONS: [&str; 2] = ["tla", "pax"];
@@ -39,22 +39,24 @@ pub fn module_path(argument: &Path) -> PathBuf {
     } else {
         argument.to_owned()
     };
-    let mut candidates = MODULE_EXTENSIONS.iter().map(|extension| append(&stem, extension));
+    let mut candidates = MODULE_EXTENSIONS.iter().map(|extension| append_extension(&stem, extension));
     candidates.find(|path| path.is_file()).unwrap_or_else(|| argument.to_owned())
 }
 
 /// Sets [`LoadedModule::configuration`] for the module in `file`; `explicit` is the argument of `--config`.
-pub fn attach(loaded: &mut Loaded, file: &Path, explicit: Option<&Path>) {
+pub fn attach(loaded: &mut LoadedModule, file: &Path, explicit: Option<&Path>) {
     let path = match explicit {
-        Some(path) if !path.exists() && append(path, "cfg").is_file() => Some(append(path, "cfg")),
+        Some(path) if !path.exists() && append_extension(path, "cfg").is_file() => {
+            Some(append_extension(path, "cfg"))
+        }
         Some(path) => Some(path.to_owned()),
         None => Some(file.with_extension("cfg")).filter(|path| path.is_file()),
     };
-    let found = match path {
+    let configuration = match path {
         Some(path) => Some(read_file(loaded, &path)),
         None => read_embedded(loaded),
     };
-    let Some((id, parsed)) = found else {
+    let Some((id, parsed)) = configuration else {
         loaded.diagnostics.extend(other_configurations(loaded, file));
         return;
     };
@@ -64,7 +66,7 @@ pub fn attach(loaded: &mut Loaded, file: &Path, explicit: Option<&Path>) {
 }
 
 /// Parses a configuration file, or the configuration inside a module's file.
-fn read_file(loaded: &mut Loaded, path: &Path) -> (FileId, Checked<Config>) {
+fn read_file(loaded: &mut LoadedModule, path: &Path) -> (FileId, Checked<Config>) {
     let name = path.display().to_string();
     let read = match fs::read(path) {
         Ok(bytes) => read::read(&mut loaded.sources, &name, &bytes),
@@ -81,7 +83,7 @@ fn read_file(loaded: &mut Loaded, path: &Path) -> (FileId, Checked<Config>) {
 
 /// Parses the configuration inside the module's file. The file is added to the sources again, so that the
 /// file id of a span distinguishes the module from its configuration.
-fn read_embedded(loaded: &mut Loaded) -> Option<(FileId, Checked<Config>)> {
+fn read_embedded(loaded: &mut LoadedModule) -> Option<(FileId, Checked<Config>)> {
     let source = loaded.sources.files[loaded.root.span.file].clone();
     config::embedded(loaded.root.span.file, &source.text, &loaded.root.name.text)?;
     let id = loaded.sources.add(source.name, source.text.clone());
@@ -90,21 +92,21 @@ fn read_embedded(loaded: &mut Loaded) -> Option<(FileId, Checked<Config>)> {
 
 /// A note that lists the configurations in the directory of a module that has none. Those that belong to
 /// other modules are listed only if the module has nothing to prove.
-fn other_configurations(loaded: &Loaded, file: &Path) -> Option<Diagnostic> {
+fn other_configurations(loaded: &LoadedModule, file: &Path) -> Option<Diagnostic> {
     let folder = file.parent().filter(|_| file.is_file())?;
     let entries = fs::read_dir(if folder.as_os_str().is_empty() { Path::new(".") } else { folder }).ok()?;
     let mut paths: Vec<PathBuf> = entries.flatten().map(|entry| folder.join(entry.file_name())).collect();
     paths.retain(|path| has_extension(path, "cfg"));
     paths.sort();
-    let (orphans, owned): (Vec<_>, Vec<_>) = paths.into_iter().partition(|path| module_path(path) == *path);
-    let help = match (orphans.first(), owned.first()) {
+    let (orphans, paired): (Vec<_>, Vec<_>) = paths.into_iter().partition(|path| module_path(path) == *path);
+    let help = match (orphans.first(), paired.first()) {
         (Some(first), _) => format!("choose one with `--config {}`", first.display()),
         (None, Some(first)) if !has_theorem(&loaded.root) => {
             format!("each belongs to another module: try `paxprove {}`", first.display())
         }
         (None, _) => return None,
     };
-    let paths = if orphans.is_empty() { owned } else { orphans };
+    let paths = if orphans.is_empty() { paired } else { orphans };
     let names: Vec<String> = paths.iter().map(|path| path.display().to_string()).collect();
     let message = format!("no configuration is used, but the module's directory contains {}", listed(&names));
     let note = Diagnostic::error(Code("other-configurations"), message, loaded.root.name.span, "").help(help);
@@ -125,7 +127,7 @@ fn is_module(path: &Path) -> bool {
 }
 
 /// The path with one more extension.
-fn append(path: &Path, extension: &str) -> PathBuf {
+fn append_extension(path: &Path, extension: &str) -> PathBuf {
     let mut name = path.as_os_str().to_owned();
     name.push(format!(".{extension}"));
     name.into()

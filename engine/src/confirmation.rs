@@ -1,7 +1,7 @@
 //! The kernel's result for a module, as reports show it.
 
 use crate::exit::ExitStatus;
-use crate::words::counted;
+use crate::wording::counted;
 
 /// Which theorems of a module the kernel confirmed.
 #[derive(Clone, Debug, Default)]

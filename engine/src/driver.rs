@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 
 use anyhow::Result;
 use lang::ast;
-use lang::check::{Apart, Refused};
+use lang::check::{PartiallyChecked, RejectedFact};
 use lang::diag::{Code, Diagnostic, Severity};
 use lang::source::SourceMap;
 use lang::typed::{self, FactKind};
@@ -18,22 +18,22 @@ use vcgen::decompose::{self, Decomposition, Extras, Guidance};
 use vcgen::graph;
 use vcgen::obligation::ObligationIdx;
 
-use crate::assumptions::{self as implicit_assumptions, Withheld};
+use crate::assumptions::{self as implicit_assumptions, WithheldAssumption};
 use crate::attempt::{Attempt, Solving, Withdrawn};
 use crate::cache::Cache;
 use crate::configuration;
 use crate::confirmation::Confirmation;
-use crate::elsewhere::Others;
 use crate::event::{Event, Phase};
 use crate::evidence::Evidence;
-use crate::evidence::cross::disagreements;
+use crate::evidence::cross_check::find_disagreements;
 use crate::exit::ExitStatus;
-use crate::load::{self, Loaded};
+use crate::imported::ImportedModules;
+use crate::load::{self, LoadedModule};
 use crate::model::assumptions::{self, Strength};
 use crate::model::outcome::ModelOutcome;
 use crate::model::{self, ConfiguredModel};
-use crate::options::Wanted;
-use crate::recheck::Rechecked;
+use crate::options::ProofRequest;
+use crate::recheck::RecheckResults;
 use crate::resources::{StageTimes, timed};
 use crate::scheduler::{self, ProofState, Results};
 use crate::select::Selection;
@@ -98,11 +98,11 @@ pub struct Proof {
     /// The helper obligations that the last attempts could not use.
     pub withdrawn: Withdrawn,
     /// The results for the imported modules whose theorems are used.
-    pub others: Others,
+    pub imports: ImportedModules,
     /// The implicit assumptions that theorems need and that were not added.
-    pub withheld: Vec<Withheld>,
+    pub withheld: Vec<WithheldAssumption>,
     /// The result of rechecking decomposition, if requested.
-    pub recheck: Option<Rechecked>,
+    pub recheck: Option<RecheckResults>,
     /// The kernel's result, if it was asked for.
     pub kernel: Option<Confirmation>,
 }
@@ -142,25 +142,25 @@ pub enum Until {
 
 /// Reads a module from a file and takes it as far as `until`. An error means that a file cannot be read.
 pub fn read(file: &Path, include: &[PathBuf], until: Until) -> Result<Front> {
-    read_main(file, &Wanted { include: include.to_vec(), ..Wanted::default() }, until)
+    read_main(file, &ProofRequest { include: include.to_vec(), ..ProofRequest::default() }, until)
 }
 
 /// Loads the main module of a file with the theorems of its configuration and of `--invariant`.
-pub fn load_main(file: &Path, wanted: &Wanted) -> Result<Loaded> {
+pub fn load_main(file: &Path, wanted: &ProofRequest) -> Result<LoadedModule> {
     let mut loaded = load::load_configured(file, &wanted.include, wanted.config.as_deref())?;
     model::prepare(&mut loaded, &wanted.invariants);
     Ok(loaded)
 }
 
 /// Reads the main module of a file as [`load_main`] does, and takes it as far as `until`.
-pub fn read_main(file: &Path, wanted: &Wanted, until: Until) -> Result<Front> {
+pub fn read_main(file: &Path, wanted: &ProofRequest, until: Until) -> Result<Front> {
     let mut times = StageTimes::default();
     let loaded = timed(&mut times.parse, || load_main(file, wanted))?;
     Ok(front(&configuration::module_path(file), loaded, times, until))
 }
 
 /// The same with each module of a file that has theorems; the main one comes first, and only it has a configuration.
-pub fn read_all(file: &Path, wanted: &Wanted, until: Until) -> Result<Vec<Front>> {
+pub fn read_all(file: &Path, wanted: &ProofRequest, until: Until) -> Result<Vec<Front>> {
     let file = &load::find_module(file)?;
     let mut times = StageTimes::default();
     let mut loaded = timed(&mut times.parse, || load::load_all(file, &wanted.include))?;
@@ -168,14 +168,14 @@ pub fn read_all(file: &Path, wanted: &Wanted, until: Until) -> Result<Vec<Front>
         configuration::attach(main, file, wanted.config.as_deref());
         model::prepare(main, &wanted.invariants);
     }
-    load::without_claims(&mut loaded);
+    load::drop_main_without_theorems(&mut loaded);
     Ok(loaded.into_iter().map(|loaded| front(file, loaded, std::mem::take(&mut times), until)).collect())
 }
 
 /// The same, without those modules of a file in which nothing is selected while something is in another.
 pub fn read_selected(
     file: &Path,
-    wanted: &Wanted,
+    wanted: &ProofRequest,
     selection: &Selection,
     until: Until,
 ) -> Result<Vec<Front>> {
@@ -195,12 +195,12 @@ pub fn read_selected(
 pub fn assume_configured(front: &mut Front, strength: Strength) -> bool {
     let (Some(typed), Some(model)) = (&mut front.typed, &mut front.model) else { return false };
     model.strength = strength;
-    assumptions::assume(typed, model, strength)
+    assumptions::add_model_assumptions(typed, model, strength)
 }
 
 /// Takes a module that was parsed as far as `until`.
-pub fn front(file: &Path, loaded: Loaded, mut times: StageTimes, until: Until) -> Front {
-    let Loaded { sources, root, library, mut diagnostics, lost, configuration: _, mut model } = loaded;
+pub fn front(file: &Path, loaded: LoadedModule, mut times: StageTimes, until: Until) -> Front {
+    let LoadedModule { sources, root, library, mut diagnostics, lost, configuration: _, mut model } = loaded;
     model.take_if(|_| has_errors(&diagnostics));
     let mut decomposition = None;
     // Each stage continues with the parts that have no error, so that one run reports all errors.
@@ -208,11 +208,11 @@ pub fn front(file: &Path, loaded: Loaded, mut times: StageTimes, until: Until) -
         resolve::Options { bindings: model::bindings(model.as_ref()), ..resolve::Options::default() };
     let resolved = timed(&mut times.resolve, || resolve::resolve_with(&root, &library, lost, &options));
     diagnostics.extend(resolved.diagnostics);
-    let Apart { checked, refused } = timed(&mut times.check, || {
+    let PartiallyChecked { checked, rejected: refused } = timed(&mut times.check, || {
         if has_errors(&diagnostics) {
-            Apart { checked: check::check_sorts(&resolved.value), refused: Vec::new() }
+            PartiallyChecked { checked: check::check_sorts(&resolved.value), rejected: Vec::new() }
         } else {
-            check::check_apart(&resolved.value)
+            check::check_isolating_errors(&resolved.value)
         }
     });
     diagnostics.extend(checked.diagnostics);
@@ -222,13 +222,14 @@ pub fn front(file: &Path, loaded: Loaded, mut times: StageTimes, until: Until) -
     }
     let mut typed = (!has_errors(&diagnostics)).then_some(checked.value);
     if let (Some(typed), Some(model)) = (&mut typed, &model) {
-        assumptions::assume(typed, model, model.strength);
+        assumptions::add_model_assumptions(typed, model, model.strength);
     }
     let extras =
         Extras { rechecks: matches!(until, Until::Rechecks | Until::Trails), trails: until == Until::Trails };
     if let (Some(typed), true) = (&typed, until != Until::Typed) {
         let guidance = Guidance::default();
-        let decomposed = timed(&mut times.decompose, || decompose::decompose_again(typed, extras, &guidance));
+        let decomposed =
+            timed(&mut times.decompose, || decompose::decompose_with_guidance(typed, extras, &guidance));
         diagnostics.extend(decomposed.diagnostics);
         decomposition = (!has_errors(&diagnostics)).then_some(decomposed.value);
         if let Some(decomposition) = &mut decomposition {
@@ -289,7 +290,7 @@ fn check_and_prove(front: Front, selection: &Selection, solving: &Solving<'_>) -
 pub fn check_model(mut front: Front, solving: &Solving<'_>) -> Run {
     let model = front.model.clone().map(|model| {
         let check = timed(&mut front.times.search, || model.check(solving));
-        ModelOutcome::of_check(&front, &model, check)
+        ModelOutcome::from_check(&front, &model, check)
     });
     Run { front, proof: None, model }
 }
@@ -302,7 +303,7 @@ fn origin_note(root: &ast::Module, sources: &SourceMap) -> Option<String> {
         .filter(|unit| matches!(unit.kind, ast::UnitKind::Theorem(_)) && unit.span.file != root.span.file);
     let mut names: Vec<String> = added.map(|unit| sources.files[unit.span.file].name.clone()).collect();
     names.dedup();
-    (!names.is_empty()).then(|| format!("the properties come from {}", crate::words::listed(&names)))
+    (!names.is_empty()).then(|| format!("the properties come from {}", crate::wording::listed(&names)))
 }
 
 /// Runs the scheduler, explains contradictions, and collects internal errors.
@@ -313,17 +314,18 @@ fn prove_theorems(mut front: Front, selection: &Selection, solving: &Solving<'_>
     let mut times = front.times;
     let ProofState { module, strength, mut decomposition, mut results } =
         scheduler::prove(&front, module, decomposition, selection, solving, &mut times)?;
-    let contradictions = contradiction::explain(&decomposition, &module, &mut results.attempts, solving);
-    results.judge(&decomposition, &selection.within(&decomposition.tree));
-    let Results { attempts, withdrawn, others, evidence, mut verdicts, .. } = results;
-    verdicts.internal.extend(disagreements(&decomposition, &verdicts, &evidence));
+    let contradictions =
+        contradiction::explain_contradictions(&decomposition, &module, &mut results.attempts, solving);
+    results.judge(&decomposition, &selection.for_tree(&decomposition.tree));
+    let Results { attempts, withdrawn, imports: others, evidence, mut verdicts, .. } = results;
+    verdicts.internal.extend(find_disagreements(&decomposition, &verdicts, &evidence));
     front.times = times;
     front.typed = Some(module);
     if let Some((model, strength)) = front.model.as_mut().zip(strength) {
         model.strength = strength;
     }
-    (solving.tell)(Event::Phase(Phase::Judge));
-    implicit_assumptions::keep_used(&mut decomposition, &verdicts, &front);
+    (solving.on_event)(Event::Phase(Phase::Judge));
+    implicit_assumptions::retain_used_assumptions(&mut decomposition, &verdicts, &front);
     verdicts.internal.extend(skipped_theorems(&decomposition));
     verdicts.internal.extend(solving.cache.map(Cache::take_disagreements).unwrap_or_default());
     let elsewhere =
@@ -335,7 +337,7 @@ fn prove_theorems(mut front: Front, selection: &Selection, solving: &Solving<'_>
         evidence,
         contradictions,
         withdrawn,
-        others,
+        imports: others,
         withheld: Vec::new(),
         recheck: None,
         kernel: None,
@@ -348,7 +350,7 @@ fn prove_theorems(mut front: Front, selection: &Selection, solving: &Solving<'_>
 fn lost_facts(
     resolved: &resolved::Module,
     typed: &typed::Module,
-    refused: &[Refused],
+    refused: &[RejectedFact],
 ) -> Vec<Diagnostic> {
     let is_refused =
         |position: usize| refused.iter().any(|refused| refused.fact == position && !refused.is_partial);

@@ -17,7 +17,7 @@ pub enum Event<'a> {
     /// A solver has started on the query of this obligation.
     Started(&'a str),
     /// The query of this obligation has a result.
-    Done(&'a str, Done<'a>),
+    Done(&'a str, QueryDone<'a>),
     /// A second solver has cross-checked this obligation.
     Asked(&'a str),
 }
@@ -30,7 +30,7 @@ pub enum Phase {
     /// The module's definitions are searched for auxiliary invariants.
     Strengthen,
     /// Nearly proved theorems are retried with a larger budget.
-    Persist,
+    Retry,
     /// Counterexamples to unproved obligations are searched for.
     Search,
     /// Solving is over, and the verdicts are computed.
@@ -39,7 +39,7 @@ pub enum Phase {
 
 /// The result of one query, as reported to an observer.
 #[derive(Clone, Copy, Debug)]
-pub struct Done<'a> {
+pub struct QueryDone<'a> {
     /// Whether the verification condition was proved.
     pub outcome: &'a Outcome,
     /// Resource units of all stages.
@@ -50,16 +50,16 @@ pub struct Done<'a> {
     pub is_cached: bool,
 }
 
-impl<'a> Done<'a> {
+impl<'a> QueryDone<'a> {
     /// The result of a query that was just solved.
-    pub fn of(discharged: &'a Discharged) -> Self {
+    pub fn solved(discharged: &'a Discharged) -> Self {
         let Discharged { outcome, stages: _, had_hint: _, rlimit_total, time_total } = discharged;
         Self { outcome, rlimit: *rlimit_total, time: *time_total, is_cached: false }
     }
 
     /// The result of a query that was found in the cache.
-    pub fn kept(discharged: &'a Discharged) -> Self {
-        Self { is_cached: true, ..Self::of(discharged) }
+    pub fn cached(discharged: &'a Discharged) -> Self {
+        Self { is_cached: true, ..Self::solved(discharged) }
     }
 }
 

@@ -1,8 +1,8 @@
 //! Counterexamples to obligations that the solver did not prove: the results of search and replay.
 
-pub mod cross;
+pub mod cross_check;
 mod reachability;
-pub mod seek;
+pub mod search;
 
 use std::collections::BTreeMap;
 
@@ -10,26 +10,26 @@ use eval::instance::Instance;
 use eval::replay::Counterexample;
 use eval::search::Trace;
 use lang::source::Span;
-use refute::Size;
+use refute::InstanceSize;
 use vcgen::obligation::ObligationIdx;
 
 /// The counterexample search for each obligation that was examined.
-pub type Evidence = BTreeMap<ObligationIdx, Search>;
+pub type Evidence = BTreeMap<ObligationIdx, CounterexampleSearch>;
 
 /// The result and the extent of a search for a counterexample.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Search {
+pub struct CounterexampleSearch {
     /// The result.
-    pub found: Found,
+    pub finding: SearchFinding,
     /// The largest instance size that was searched exhaustively, if any.
-    pub tried: Option<Size>,
+    pub largest_size: Option<InstanceSize>,
     /// Whether all sizes were searched before the budget ran out.
     pub is_complete: bool,
 }
 
 /// The result of a counterexample search.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Found {
+pub enum SearchFinding {
     /// A counterexample that the evaluator replayed and confirmed.
     Refuted(Box<Refutation>),
     /// A candidate counterexample that could be evaluated only in part.
@@ -37,10 +37,10 @@ pub enum Found {
         /// The states.
         counterexample: Box<Counterexample>,
         /// The parts that could not be evaluated.
-        open: Vec<Open>,
+        open: Vec<UnevaluatedPart>,
     },
     /// No counterexample was found.
-    Nothing,
+    NotFound,
 }
 
 /// A counterexample that the evaluator confirmed.
@@ -50,30 +50,30 @@ pub struct Refutation {
     pub counterexample: Counterexample,
     /// Whether such a state is reachable in its finite instance; `None` if the property is not about
     /// behaviors.
-    pub reach: Option<Reach>,
+    pub reach: Option<Reachability>,
     /// Whether the theorem itself is false. Otherwise only this proof attempt is refuted, since a
     /// counterexample to induction need not be reachable.
-    pub is_of_theorem: bool,
+    pub refutes_theorem: bool,
 }
 
 /// A part of a candidate counterexample that could not be evaluated.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Open {
+pub struct UnevaluatedPart {
     /// The role of the formula in the counterexample, for messages.
     pub part: &'static str,
     /// The reason why it could not be evaluated.
-    pub why: String,
+    pub reason: String,
     /// The location of the expression.
     pub span: Span,
 }
 
 /// A trace from an initial state to a violation, in a finite instance.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Behaviour {
+pub struct ViolatingTrace {
     /// The finite instance.
     pub instance: Instance,
     /// Whether the instance differs from that of the counterexample to induction.
-    pub is_other: bool,
+    pub is_other_instance: bool,
     /// The states and steps.
     pub trace: Trace,
 }
@@ -81,21 +81,21 @@ pub struct Behaviour {
 /// Whether the property that a counterexample falsifies is also violated in a reachable state, either in the
 /// counterexample's finite instance or in a default small one.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Reach {
+pub enum Reachability {
     /// The evaluator confirmed a trace that violates the property.
-    Violated(Box<Behaviour>),
+    Violated(Box<ViolatingTrace>),
     /// The evaluator confirmed that the counterexample's pre-state is reachable, so the property is false.
     Reached {
         /// The number of steps from an initial state.
         n_steps: usize,
     },
     /// No reachable state violates it, with numbers restricted to those of the instance.
-    Never {
+    Unreachable {
         /// The number of reachable states, up to symmetry.
         n_states: usize,
     },
     /// No violation was found within the budget.
-    NotMet {
+    BudgetExhausted {
         /// The number of visited states, up to symmetry.
         n_states: usize,
         /// The largest distance of a visited state from an initial state.

@@ -69,7 +69,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_most_severe_wins() {
+    fn the_most_severe_status_wins() {
         let by_severity: Vec<u8> = ExitStatus::ALL.iter().rev().map(|status| status.code()).collect();
         assert_eq!(by_severity, [70, 2, 1, 3, 7, 6, 4, 0]);
         for (index, less) in ExitStatus::ALL.iter().enumerate() {

@@ -14,21 +14,21 @@ use std::path::{Path, PathBuf};
 use anyhow::{Result, ensure};
 use lang::ast;
 use lang::diag::{Checked, Code, Diagnostic, Severity};
-use lang::resolve::Lost;
+use lang::resolve::UnparsedNames;
 use lang::source::{FileId, SourceMap, Span};
 use lang::{parse, pluscal, read};
 
 use crate::configuration::{self, Configuration};
 use crate::model::ConfiguredModel;
 use crate::stdlib;
-use crate::texts::{Folders, Text, Texts};
+use crate::texts::{SearchPath, SourceProvider, Text};
 
-mod lost;
 mod official;
+mod recovery;
 
 /// A parsed module with all the modules that it extends or instantiates.
 #[derive(Clone, Debug)]
-pub struct Loaded {
+pub struct LoadedModule {
     /// All source files that were read.
     pub sources: SourceMap,
     /// The root module.
@@ -38,16 +38,16 @@ pub struct Loaded {
     /// The diagnostics from reading and parsing.
     pub diagnostics: Vec<Diagnostic>,
     /// The names that unparsed source may have declared.
-    pub lost: Lost,
+    pub lost: UnparsedNames,
     /// Its TLC configuration, if one was looked for and found.
     pub configuration: Option<Configuration>,
     /// The model of that configuration, after [`crate::model::prepare`].
     pub model: Option<ConfiguredModel>,
 }
 
-impl Loaded {
+impl LoadedModule {
     /// Wraps modules that were parsed without errors and may have been modified since.
-    pub fn of_parsed(
+    pub fn from_parsed(
         sources: SourceMap,
         root: ast::Module,
         library: Vec<ast::Module>,
@@ -58,7 +58,7 @@ impl Loaded {
             root,
             library,
             diagnostics: Vec::new(),
-            lost: Lost::default(),
+            lost: UnparsedNames::default(),
             configuration: None,
             model,
         }
@@ -67,7 +67,7 @@ impl Loaded {
 
 /// Reads the module that a command-line argument names (see [`configuration::module_path`]) with its
 /// configuration. `config` is the argument of `--config`.
-pub fn load_configured(argument: &Path, include: &[PathBuf], config: Option<&Path>) -> Result<Loaded> {
+pub fn load_configured(argument: &Path, include: &[PathBuf], config: Option<&Path>) -> Result<LoadedModule> {
     let file = find_module(argument)?;
     let mut loaded = load(&file, include)?;
     configuration::attach(&mut loaded, &file, config);
@@ -86,17 +86,17 @@ pub fn find_module(argument: &Path) -> Result<PathBuf> {
 }
 
 /// Loads the main module of a file: the one with the file's name, or else the first.
-pub fn load(file: &Path, include: &[PathBuf]) -> Result<Loaded> {
-    Ok(File::open(file, include).main())
+pub fn load(file: &Path, include: &[PathBuf]) -> Result<LoadedModule> {
+    Ok(ParsedFile::open(file, include).main())
 }
 
 /// Reads the main module of a file, and each other module in it that has theorems.
-pub fn load_all(file: &Path, include: &[PathBuf]) -> Result<Vec<Loaded>> {
-    Ok(File::open(file, include).all())
+pub fn load_all(file: &Path, include: &[PathBuf]) -> Result<Vec<LoadedModule>> {
+    Ok(ParsedFile::open(file, include).load_all_modules())
 }
 
 /// The names of the other modules in the file of `root` that have theorems.
-pub fn beside(sources: &SourceMap, root: &ast::Module) -> Vec<String> {
+pub fn sibling_module_names(sources: &SourceMap, root: &ast::Module) -> Vec<String> {
     let file = root.span.file;
     let modules = parse::parse_all(file, &sources.files[file].text).value;
     let others = modules.into_iter().filter(|module| module.span != root.span);
@@ -105,13 +105,14 @@ pub fn beside(sources: &SourceMap, root: &ast::Module) -> Vec<String> {
 
 /// Drops the main module if it has nothing to prove and another module of its file does. The file's
 /// diagnostics move to that module.
-pub(crate) fn without_claims(loaded: &mut Vec<Loaded>) {
+pub(crate) fn drop_main_without_theorems(loaded: &mut Vec<LoadedModule>) {
     let [main, next, ..] = loaded.as_mut_slice() else { return };
-    let is_error = |found: &Diagnostic| found.severity == Severity::Error;
+    let is_error = |diagnostic: &Diagnostic| diagnostic.severity == Severity::Error;
     if has_theorem(&main.root) || main.configuration.is_some() || main.diagnostics.iter().any(is_error) {
         return;
     }
-    let of_file = main.diagnostics.iter().filter(|found| found.primary.span.file == next.root.span.file);
+    let of_file =
+        main.diagnostics.iter().filter(|diagnostic| diagnostic.primary.span.file == next.root.span.file);
     next.diagnostics.extend(of_file.cloned());
     loaded.remove(0);
 }
@@ -126,34 +127,34 @@ fn is_theorem(unit: &ast::Unit) -> bool {
 }
 
 /// Parses an in-memory source. The modules that it refers to are looked up in `folders`.
-pub fn load_text(name: &str, text: String, folders: &[PathBuf]) -> Result<Loaded> {
-    load_from(Text { name: name.to_owned(), bytes: text.into_bytes() }, &Folders(folders.to_vec()))
+pub fn load_text(name: &str, text: String, folders: &[PathBuf]) -> Result<LoadedModule> {
+    load_from(Text { name: name.to_owned(), bytes: text.into_bytes() }, &SearchPath(folders.to_vec()))
 }
 
 /// Parses a source. The modules that it refers to are looked up in `texts`.
-pub fn load_from(root: Text, texts: &dyn Texts) -> Result<Loaded> {
-    Ok(File::read(root, Place::Texts(texts), None).main())
+pub fn load_from(root: Text, texts: &dyn SourceProvider) -> Result<LoadedModule> {
+    Ok(ParsedFile::read(root, ModuleLookup::Texts(texts), None).main())
 }
 
 /// A source file with its parsed modules.
-struct File<'t> {
+struct ParsedFile<'t> {
     sources: SourceMap,
     modules: Vec<ast::Module>,
     /// The index of the main module.
     main: usize,
     /// The diagnostics for the whole file.
     diagnostics: Vec<Diagnostic>,
-    texts: Place<'t>,
+    texts: ModuleLookup<'t>,
 }
 
 /// The place where referenced modules are looked up.
-enum Place<'t> {
-    Folders(Folders),
-    Texts(&'t dyn Texts),
+enum ModuleLookup<'t> {
+    Folders(SearchPath),
+    Texts(&'t dyn SourceProvider),
 }
 
-impl Place<'_> {
-    fn texts(&self) -> &dyn Texts {
+impl ModuleLookup<'_> {
+    fn texts(&self) -> &dyn SourceProvider {
         match self {
             Self::Folders(folders) => folders,
             Self::Texts(texts) => *texts,
@@ -161,15 +162,15 @@ impl Place<'_> {
     }
 }
 
-impl<'t> File<'t> {
+impl<'t> ParsedFile<'t> {
     fn open(file: &Path, include: &[PathBuf]) -> Self {
         let folder = file.parent().unwrap_or(Path::new("")).to_owned();
         let folders = std::iter::once(folder).chain(include.iter().cloned()).collect();
-        let place = Place::Folders(Folders(folders));
+        let lookup = ModuleLookup::Folders(SearchPath(folders));
         // Standard input has no file name to compare with the module's name.
         let stem = file.file_stem().and_then(|stem| stem.to_str()).filter(|stem| *stem != "-");
-        match Text::of_file(file) {
-            Ok(text) => Self::read(text, place, stem),
+        match Text::from_file(file) {
+            Ok(text) => Self::read(text, lookup, stem),
             Err(error) => {
                 let mut sources = SourceMap::default();
                 let read = read::unreadable(
@@ -177,19 +178,24 @@ impl<'t> File<'t> {
                     &file.display().to_string(),
                     &error.root_cause().to_string(),
                 );
-                Self::parsed(sources, read, place, stem)
+                Self::from_source(sources, read, lookup, stem)
             }
         }
     }
 
-    fn read(text: Text, place: Place<'t>, stem: Option<&str>) -> Self {
+    fn read(text: Text, lookup: ModuleLookup<'t>, stem: Option<&str>) -> Self {
         let Text { name, bytes } = text;
         let mut sources = SourceMap::default();
         let read = read::read(&mut sources, &name, &bytes);
-        Self::parsed(sources, read, place, stem)
+        Self::from_source(sources, read, lookup, stem)
     }
 
-    fn parsed(sources: SourceMap, read: Checked<FileId>, place: Place<'t>, stem: Option<&str>) -> Self {
+    fn from_source(
+        sources: SourceMap,
+        read: Checked<FileId>,
+        lookup: ModuleLookup<'t>,
+        stem: Option<&str>,
+    ) -> Self {
         let Checked { value: mut modules, mut diagnostics } = parse(&sources, read);
         if let ([only], Some(stem)) = (modules.as_mut_slice(), stem)
             && only.name.text.is_empty()
@@ -201,80 +207,81 @@ impl<'t> File<'t> {
         let main = named.unwrap_or(0);
         let name = &modules[main].name;
         if let (None, Some(stem), false) = (named, stem, name.text.is_empty()) {
-            diagnostics.push(unlike(name, stem));
+            diagnostics.push(name_mismatch_warning(name, stem));
         }
-        Self { sources, modules, main, diagnostics, texts: place }
+        Self { sources, modules, main, diagnostics, texts: lookup }
     }
 
-    fn main(&self) -> Loaded {
-        self.loaded(self.main)
+    fn main(&self) -> LoadedModule {
+        self.load_module(self.main)
     }
 
-    fn all(&self) -> Vec<Loaded> {
-        let others = (0..self.modules.len()).filter(|position| self.has_own_run(*position));
-        std::iter::once(self.main).chain(others).map(|position| self.loaded(position)).collect()
+    fn load_all_modules(&self) -> Vec<LoadedModule> {
+        let others = (0..self.modules.len()).filter(|position| self.has_separate_run(*position));
+        std::iter::once(self.main).chain(others).map(|position| self.load_module(position)).collect()
     }
 
     /// Whether a module other than the main one gets a separate run.
-    fn has_own_run(&self, position: usize) -> bool {
+    fn has_separate_run(&self, position: usize) -> bool {
         position != self.main && self.modules[position].units.iter().any(is_theorem)
     }
 
     /// Loads the module at `position` with all the modules that it refers to.
-    fn loaded(&self, position: usize) -> Loaded {
+    fn load_module(&self, position: usize) -> LoadedModule {
         let mut sources = self.sources.clone();
         let root = self.modules[position].clone();
         // The modules of this file that the run uses.
-        let mut own = vec![position];
+        let mut used_modules = vec![position];
         let mut library = Vec::new();
         let mut diagnostics = Vec::new();
-        let mut lost = Lost::default();
+        let mut lost = UnparsedNames::default();
         let mut seen = BTreeSet::from([root.name.text.clone()]);
-        let mut wanted = root.referenced();
-        wanted.reverse();
-        while let Some(name) = wanted.pop() {
+        let mut pending = root.referenced_modules();
+        pending.reverse();
+        while let Some(name) = pending.pop() {
             if !seen.insert(name.clone()) {
                 continue;
             }
             let within = self.modules.iter().position(|module| module.name.text == name);
-            let elsewhere = elsewhere(&mut sources, &name, self.texts.texts(), within.is_none());
-            let module = match (elsewhere, within) {
+            let external = load_external_module(&mut sources, &name, self.texts.texts(), within.is_none());
+            let module = match (external, within) {
                 (Some(found), _) => {
-                    lost::collect(&sources, &found, &mut lost);
+                    recovery::collect_unparsed_names(&sources, &found, &mut lost);
                     diagnostics.extend(found.diagnostics);
                     found.value
                 }
                 (None, Some(position)) => {
-                    own.push(position);
+                    used_modules.push(position);
                     self.modules[position].clone()
                 }
                 (None, None) => continue,
             };
-            wanted.extend(module.referenced().into_iter().rev());
+            pending.extend(module.referenced_modules().into_iter().rev());
             library.push(module);
         }
-        let of_file = self.diagnostics.iter().filter(|found| self.concerns(found, position, &own));
+        let of_file =
+            self.diagnostics.iter().filter(|found| self.is_reported_with(found, position, &used_modules));
         let of_file: Vec<Diagnostic> = of_file.cloned().collect();
         lost.any |= of_file.iter().any(|found| found.code == pluscal::UNTRANSLATED);
-        for position in own {
+        for position in used_modules {
             let value = self.modules[position].clone();
-            let within = of_file.iter().filter(|found| holds(value.span, found.primary.span));
+            let within = of_file.iter().filter(|found| span_contains(value.span, found.primary.span));
             let diagnostics = within.cloned().collect();
-            lost::collect(&sources, &Checked { value, diagnostics }, &mut lost);
+            recovery::collect_unparsed_names(&sources, &Checked { value, diagnostics }, &mut lost);
         }
         diagnostics.splice(0..0, of_file);
-        Loaded { sources, root, library, diagnostics, lost, configuration: None, model: None }
+        LoadedModule { sources, root, library, diagnostics, lost, configuration: None, model: None }
     }
 
     /// Whether a diagnostic of the file is reported with the module at `position`, whose run uses the modules
     /// in `used_modules`. A diagnostic that belongs to no module with a separate run is reported with the
     /// main module.
-    fn concerns(&self, found: &Diagnostic, position: usize, own: &[usize]) -> bool {
-        let at = found.primary.span;
-        let module = self.modules.iter().position(|module| holds(module.span, at));
+    fn is_reported_with(&self, diagnostic: &Diagnostic, position: usize, used_modules: &[usize]) -> bool {
+        let at = diagnostic.primary.span;
+        let module = self.modules.iter().position(|module| span_contains(module.span, at));
         match module {
-            Some(module) if own.contains(&module) => true,
-            Some(module) => position == self.main && !self.has_own_run(module),
+            Some(module) if used_modules.contains(&module) => true,
+            Some(module) => position == self.main && !self.has_separate_run(module),
             None => position == self.main,
         }
     }
@@ -286,7 +293,7 @@ fn parse(sources: &SourceMap, read: Checked<FileId>) -> Checked<Vec<ast::Module>
     let text = sources.files[file].text.clone();
     let parsed = parse::parse_all(file, &text);
     let modules = parsed.value;
-    let is_unreadable = diagnostics.iter().any(|found| found.severity == Severity::Error);
+    let is_unreadable = diagnostics.iter().any(|diagnostic| diagnostic.severity == Severity::Error);
     if !is_unreadable {
         diagnostics.extend(parsed.diagnostics);
         let declares = |variable: &str| modules.iter().any(|module| declares(module, variable));
@@ -303,15 +310,15 @@ fn declares(module: &ast::Module, variable: &str) -> bool {
         .any(|unit| matches!(&unit.kind, ast::UnitKind::Variables(names) if names.iter().any(is_it)))
 }
 
-fn holds(outer: Span, inner: Span) -> bool {
+fn span_contains(outer: Span, inner: Span) -> bool {
     outer.file == inner.file && outer.start <= inner.start && inner.end <= outer.end
 }
 
 /// Loads a module from a separate file or from the standard library.
-fn elsewhere(
+fn load_external_module(
     sources: &mut SourceMap,
     name: &str,
-    texts: &dyn Texts,
+    texts: &dyn SourceProvider,
     may_be_standard: bool,
 ) -> Option<Checked<ast::Module>> {
     let standard = |sources: &mut SourceMap| {
@@ -319,7 +326,7 @@ fn elsewhere(
         Some(sources.add(format!("stdlib/{name}.pax"), text))
     };
     let found = match texts.read(name) {
-        Ok(None) if may_be_standard && stdlib::module(name).is_none() => texts.read_above(name),
+        Ok(None) if may_be_standard && stdlib::module(name).is_none() => texts.read_from_parent(name),
         found => found,
     };
     let mut read = match found {
@@ -328,14 +335,16 @@ fn elsewhere(
         Ok(None) => return None,
         Err(error) => read::unreadable(sources, name, &error.root_cause().to_string()),
     };
-    if official::is_official(name, &sources.files[read.value].text)
+    if official::is_official_stub(name, &sources.files[read.value].text)
         && let Some(file) = standard(sources)
     {
-        let message = format!("using the built-in `{name}`, because this file is only the official stub of that module");
+        let message = format!(
+            "using the built-in `{name}`, because this file is only the official stub of that module"
+        );
         let at = Span { file: read.value, start: 0, end: 0 };
         read = Checked {
             value: file,
-            diagnostics: vec![taken(message, at, "remove the file, since it is not needed")],
+            diagnostics: vec![standard_module_note(message, at, "remove the file, since it is not needed")],
         };
     }
     let file = read.value;
@@ -346,7 +355,11 @@ fn elsewhere(
     module.standard = standard == Some(&*sources.files[file].text);
     if standard.is_some() && !module.standard {
         let message = format!("this `{name}` shadows the standard module of the same name");
-        diagnostics.push(taken(message, module.name.span, "rename the module, unless this is intended"));
+        diagnostics.push(standard_module_note(
+            message,
+            module.name.span,
+            "rename the module, unless this is intended",
+        ));
     }
     Some(Checked { value: module, diagnostics })
 }
@@ -360,16 +373,21 @@ pub fn add_standard(name: &str, sources: &mut SourceMap, library: &mut Vec<ast::
 }
 
 /// A note that says which of two modules with the same name is used.
-fn taken(message: String, at: Span, help: &str) -> Diagnostic {
+fn standard_module_note(message: String, at: Span, help: &str) -> Diagnostic {
     let note = Diagnostic::error(Code("standard-module"), message, at, "").help(help);
     Diagnostic { severity: Severity::Note, ..note }
 }
 
 /// A warning that a module's name differs from its file name, so that other modules cannot find it.
-fn unlike(module: &ast::Name, stem: &str) -> Diagnostic {
+fn name_mismatch_warning(module: &ast::Name, stem: &str) -> Diagnostic {
     let name = &module.text;
     let message = format!("the module `{name}` does not match its file name `{stem}`");
-    Diagnostic::error(Code("module-name"), message, module.span, "other modules look for a file with this name")
-        .help(format!("rename the file to `{name}.tla`"))
-        .warning()
+    Diagnostic::error(
+        Code("module-name"),
+        message,
+        module.span,
+        "other modules look for a file with this name",
+    )
+    .help(format!("rename the file to `{name}.tla`"))
+    .warning()
 }

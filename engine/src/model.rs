@@ -27,13 +27,13 @@ use self::assumptions::Strength;
 use self::family::Family;
 use crate::attempt::Solving;
 use crate::configuration::Configuration;
-use crate::load::Loaded;
-use crate::words::{counted, grouped};
+use crate::load::LoadedModule;
+use crate::wording::{counted, grouped};
 
 /// A configured model; cheap to clone. Clones share the model check and the evaluated assumptions.
 #[derive(Clone, Debug)]
 pub struct ConfiguredModel {
-    shared: Arc<Shared>,
+    shared: Arc<SharedModel>,
     /// The assumptions that a proof starts with.
     pub(crate) strength: Strength,
     /// Whether the module still has the behaviors of the model; a mutant does not.
@@ -41,9 +41,9 @@ pub struct ConfiguredModel {
 }
 
 #[derive(Debug)]
-struct Shared {
+struct SharedModel {
     configuration: Configuration,
-    spec: Spec,
+    spec: ParsedSpec,
     family: Family,
     /// Why there is no model to check, such as a constant without a value.
     unavailable: Option<String>,
@@ -53,7 +53,7 @@ struct Shared {
 
 /// The module as it was read, without the theorems of its configuration.
 #[derive(Clone, Debug)]
-struct Spec {
+struct ParsedSpec {
     sources: SourceMap,
     root: ast::Module,
     library: Vec<ast::Module>,
@@ -124,7 +124,7 @@ impl ModelCheck {
 
 /// Adds the properties of a module's configuration to it as theorems, and sets [`LoadedModule::model`].
 /// `invariants` are those of `--invariant`, which replace the properties of the configuration.
-pub fn prepare(loaded: &mut Loaded, invariants: &[String]) {
+pub fn prepare(loaded: &mut LoadedModule, invariants: &[String]) {
     let mut config = loaded.configuration.as_ref().map(|it| it.config.clone()).unwrap_or_default();
     if !invariants.is_empty() {
         let text = format!("INVARIANTS {}", invariants.join(" "));
@@ -135,13 +135,13 @@ pub fn prepare(loaded: &mut Loaded, invariants: &[String]) {
     let has_errors = loaded.diagnostics.iter().any(|found| found.severity == Severity::Error);
     if let (Some(configuration), false) = (loaded.configuration.clone(), has_errors) {
         let unavailable = backend::validate(loaded, &config);
-        let spec = Spec {
+        let spec = ParsedSpec {
             sources: loaded.sources.clone(),
             root: loaded.root.clone(),
             library: loaded.library.clone(),
         };
-        let shared = Shared {
-            family: Family::of(&spec, &config),
+        let shared = SharedModel {
+            family: Family::new(&spec, &config),
             configuration: Configuration { config: config.clone(), ..configuration },
             spec,
             unavailable,
@@ -195,7 +195,7 @@ impl ConfiguredModel {
         if !self.is_original {
             return ModelCheck::not_checked("the module was changed".to_owned());
         }
-        let Shared { configuration, spec, unavailable, check, .. } = &*self.shared;
+        let SharedModel { configuration, spec, unavailable, check, .. } = &*self.shared;
         let run = || match unavailable {
             Some(reason) => ModelCheck::not_checked(reason.clone()),
             None => backend::check(spec, &configuration.config, solving),

@@ -5,7 +5,7 @@ use checker::{Model, Named, Settings, Task, Value};
 use lang::ast;
 use lang::config::{self, Config, Replacement};
 use lang::diag::{Code, Diagnostic, Severity};
-use lang::resolve::{self, Lost, Purpose};
+use lang::resolve::{self, Purpose, UnparsedNames};
 use lang::resolved;
 use lang::source::SourceMap;
 
@@ -48,7 +48,7 @@ pub fn prepare(
         bindings: &config.bindings,
         ..Default::default()
     };
-    let resolved = resolve::resolve_with(root, &library, Lost::default(), &options);
+    let resolved = resolve::resolve_with(root, &library, UnparsedNames::default(), &options);
     if resolved.has_errors() {
         return Err(resolved
             .diagnostics

@@ -9,7 +9,7 @@ use solver::backend::Limits;
 
 /// The modules to load and the parts of them to prove.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Wanted {
+pub struct ProofRequest {
     /// The modules, as the user named them.
     pub files: Vec<PathBuf>,
     /// Additional directories that are searched for referenced modules.

@@ -13,36 +13,36 @@ use anyhow::Result;
 use solver::backend::{SolverError, UnknownReason};
 use solver::discharge::{Discharged, Job, NotProved, Outcome};
 use vcgen::decompose::{ACROSS, Decomposition};
-use vcgen::lower::{hypothesis_of, says_all};
+use vcgen::lower::{hypothesis_of, is_complete_encoding};
 use vcgen::obligation::{Obligation, ObligationIdx, Recheck};
 use vcgen::vc::Vc;
 
-use crate::attempt::{Solving, dump, jobs};
+use crate::attempt::{Solving, dump_queries, lower_all};
 use crate::driver::Run;
 use crate::resources::timed;
-use crate::words::reason_text;
+use crate::wording::reason_text;
 
 /// The default for the largest budget of a stage. It is small because confirmations are found early.
 const BUDGET: u32 = 1_000_000;
 
 /// The results of rechecking a module.
 #[derive(Clone, Debug)]
-pub struct Rechecked {
+pub struct RecheckResults {
     /// One entry for each split formula with at least one attempted case.
-    pub wholes: Vec<WholeChecked>,
+    pub formulas: Vec<RecheckedFormula>,
     /// The total wall time.
     pub time: Duration,
 }
 
 /// The result of rechecking one formula.
 #[derive(Clone, Debug)]
-pub struct WholeChecked {
+pub struct RecheckedFormula {
     /// The path of the proof tree node above its cases.
     pub id: String,
     /// The cases that decomposition closed without the solver.
     pub closed: Vec<ObligationIdx>,
     /// The solver's result.
-    pub opinion: Opinion,
+    pub outcome: RecheckOutcome,
     /// The unsat core, as hypothesis labels, if the formula is confirmed in full or for the old elements.
     pub core: Vec<String>,
     /// Resource units of all stages.
@@ -53,15 +53,15 @@ pub struct WholeChecked {
 
 /// The solver's result for a formula that decomposition split.
 #[derive(Clone, Debug)]
-pub enum Opinion {
+pub enum RecheckOutcome {
     /// The original formula follows from the cases that were left open.
     Confirmed,
     /// It follows for all elements except those that the step adds to a set. This covers the cases that
     /// decomposition closed.
-    ConfirmedRest,
+    ConfirmedForOldElements,
     /// It follows if operators change across the step as decomposition assumes. The lemma that states this,
     /// whose id is given, is not confirmed.
-    RestsOn(String),
+    DependsOn(String),
     /// The solver neither proved nor refuted it.
     NotConfirmed(UnknownReason),
     /// It does not follow, as this model shows.
@@ -70,36 +70,36 @@ pub enum Opinion {
     Failed(SolverError),
 }
 
-impl Rechecked {
+impl RecheckResults {
     /// The number of confirmed obligations among those that decomposition closed, and the total of the
     /// latter.
-    pub fn closed(&self) -> (usize, usize) {
-        let count = |is_wanted: &dyn Fn(&WholeChecked) -> bool| {
-            self.wholes.iter().filter(|whole| is_wanted(whole)).map(|whole| whole.closed.len()).sum()
+    pub fn closed_counts(&self) -> (usize, usize) {
+        let count = |is_wanted: &dyn Fn(&RecheckedFormula) -> bool| {
+            self.formulas.iter().filter(|whole| is_wanted(whole)).map(|whole| whole.closed.len()).sum()
         };
-        let is_confirmed = |whole: &WholeChecked| match whole.opinion {
-            Opinion::Confirmed | Opinion::ConfirmedRest => true,
-            Opinion::RestsOn(_)
-            | Opinion::NotConfirmed(_)
-            | Opinion::Disagreement(_)
-            | Opinion::Failed(_) => false,
+        let is_confirmed = |whole: &RecheckedFormula| match whole.outcome {
+            RecheckOutcome::Confirmed | RecheckOutcome::ConfirmedForOldElements => true,
+            RecheckOutcome::DependsOn(_)
+            | RecheckOutcome::NotConfirmed(_)
+            | RecheckOutcome::Disagreement(_)
+            | RecheckOutcome::Failed(_) => false,
         };
         (count(&is_confirmed), count(&|_| true))
     }
 
     /// Resource units of all formulas.
     pub fn rlimit(&self) -> u64 {
-        self.wholes.iter().map(|whole| whole.rlimit).sum()
+        self.formulas.iter().map(|whole| whole.rlimit).sum()
     }
 }
 
-impl Opinion {
+impl RecheckOutcome {
     /// The result's keyword in reports, and an optional explanation.
-    pub fn words(&self) -> (&'static str, Option<String>) {
+    pub fn keyword_and_detail(&self) -> (&'static str, Option<String>) {
         match self {
             Self::Confirmed => ("confirmed", None),
-            Self::ConfirmedRest => ("confirmed-of-old", None),
-            Self::RestsOn(claim) => ("not-confirmed", Some(format!("it depends on `{claim}`"))),
+            Self::ConfirmedForOldElements => ("confirmed-of-old", None),
+            Self::DependsOn(claim) => ("not-confirmed", Some(format!("it depends on `{claim}`"))),
             Self::NotConfirmed(reason) => ("not-confirmed", Some(reason_text(reason))),
             Self::Disagreement(model) => ("disagreement", Some(model.clone())),
             Self::Failed(error) => ("failed", Some(error.to_string())),
@@ -107,10 +107,10 @@ impl Opinion {
     }
 }
 
-impl WholeChecked {
+impl RecheckedFormula {
     /// Whether the solver confirmed the whole formula.
     pub fn is_confirmed(&self) -> bool {
-        matches!(self.opinion, Opinion::Confirmed)
+        matches!(self.outcome, RecheckOutcome::Confirmed)
     }
 }
 
@@ -120,16 +120,19 @@ pub fn recheck(run: &mut Run, solving: &Solving<'_>) -> Result<()> {
         return Ok(());
     };
     let is_tried = |case: ObligationIdx| proof.attempts.contains_key(&case);
-    let wanted = wanted(decomposition, &is_tried);
-    let rechecked = recheck_these(decomposition, &wanted, solving)?;
-    for whole in &rechecked.wholes {
-        match &whole.opinion {
-            Opinion::Confirmed | Opinion::ConfirmedRest | Opinion::RestsOn(_) | Opinion::NotConfirmed(_) => {}
-            Opinion::Disagreement(model) => proof.verdicts.internal.push(format!(
+    let wanted = select_rechecks(decomposition, &is_tried);
+    let rechecked = recheck_formulas(decomposition, &wanted, solving)?;
+    for whole in &rechecked.formulas {
+        match &whole.outcome {
+            RecheckOutcome::Confirmed
+            | RecheckOutcome::ConfirmedForOldElements
+            | RecheckOutcome::DependsOn(_)
+            | RecheckOutcome::NotConfirmed(_) => {}
+            RecheckOutcome::Disagreement(model) => proof.verdicts.internal.push(format!(
                 "decomposition split `{}` into cases that do not imply it:\n{model}",
                 whole.id
             )),
-            Opinion::Failed(error) => proof.verdicts.internal.push(format!("`{}`: {error}", whole.id)),
+            RecheckOutcome::Failed(error) => proof.verdicts.internal.push(format!("`{}`: {error}", whole.id)),
         }
     }
     proof.recheck = Some(rechecked);
@@ -138,7 +141,7 @@ pub fn recheck(run: &mut Run, solving: &Solving<'_>) -> Result<()> {
 
 /// Selects the formulas to recheck: those with a wanted case that were split or partly closed, and the lemmas
 /// about operators across steps that these depend on.
-pub fn wanted<'a>(
+pub fn select_rechecks<'a>(
     decomposition: &'a Decomposition,
     is_wanted: &dyn Fn(ObligationIdx) -> bool,
 ) -> Vec<&'a Recheck> {
@@ -154,7 +157,7 @@ pub fn wanted<'a>(
     for recheck in all.iter().rev() {
         if has_wanted(recheck) || needed.contains(&recheck.whole.id) {
             let labels = recheck.whole.hypotheses.iter().map(|hypothesis| hypothesis.label.as_str());
-            needed.extend(labels.filter_map(claim_of));
+            needed.extend(labels.filter_map(operator_lemma_id));
             wanted.push(recheck);
         }
     }
@@ -163,111 +166,124 @@ pub fn wanted<'a>(
 }
 
 /// The id of the operator lemma that a hypothesis states, if it has the label of such a lemma.
-fn claim_of(label: &str) -> Option<String> {
+fn operator_lemma_id(label: &str) -> Option<String> {
     hypothesis_of(label).strip_prefix(ACROSS).map(str::to_owned)
 }
 
 /// Rechecks these formulas. One that is not confirmed in full is retried without the elements that the step
 /// adds, provided that decomposition closed only cases about the old elements.
-pub fn recheck_these(
+pub fn recheck_formulas(
     decomposition: &Decomposition,
     wanted: &[&Recheck],
     solving: &Solving<'_>,
-) -> Result<Rechecked> {
+) -> Result<RecheckResults> {
     let mut time = Duration::ZERO;
-    let wholes = timed(&mut time, || -> Result<Vec<WholeChecked>> {
+    let wholes = timed(&mut time, || -> Result<Vec<RecheckedFormula>> {
         let tree = &decomposition.tree;
         let obligations: Vec<Cow<'_, Obligation>> =
             wanted.iter().map(|recheck| Cow::Owned(recheck.obligation(tree))).collect();
         let mut unconfirmed: BTreeSet<String> = BTreeSet::new();
         let mut wholes = Vec::new();
-        for (recheck, result) in wanted.iter().zip(ask(decomposition, &obligations, "recheck.", solving)?) {
+        for (recheck, result) in
+            wanted.iter().zip(solve_obligations(decomposition, &obligations, "recheck.", solving)?)
+        {
             let is_closed = |case: &ObligationIdx| tree.obligations[*case].closed.is_some();
             let closed = recheck.cases.iter().map(|(case, _)| *case).filter(is_closed).collect();
-            let whole = of_result(result, &recheck.whole, closed, &unconfirmed);
+            let whole = interpret_result(result, &recheck.whole, closed, &unconfirmed);
             if !whole.is_confirmed() {
                 unconfirmed.insert(whole.id.clone());
             }
             wholes.push(whole);
         }
         let open: Vec<usize> = (0..wholes.len())
-            .filter(|idx| matches!(wholes[*idx].opinion, Opinion::NotConfirmed(_)))
+            .filter(|idx| matches!(wholes[*idx].outcome, RecheckOutcome::NotConfirmed(_)))
             .filter(|idx| wanted[*idx].rest.is_some())
             .collect();
         let rests: Vec<Cow<'_, Obligation>> =
             open.iter().filter_map(|idx| wanted[*idx].rest(tree)).map(Cow::Owned).collect();
-        for (idx, result) in open.into_iter().zip(ask(decomposition, &rests, "recheck.rest.", solving)?) {
+        for (idx, result) in
+            open.into_iter().zip(solve_obligations(decomposition, &rests, "recheck.rest.", solving)?)
+        {
             let whole = &mut wholes[idx];
-            let rest = of_result(result, &wanted[idx].whole, Vec::new(), &unconfirmed);
+            let rest = interpret_result(result, &wanted[idx].whole, Vec::new(), &unconfirmed);
             whole.rlimit += rest.rlimit;
             whole.time += rest.time;
-            match rest.opinion {
-                Opinion::Confirmed => {
-                    whole.opinion = Opinion::ConfirmedRest;
+            match rest.outcome {
+                RecheckOutcome::Confirmed => {
+                    whole.outcome = RecheckOutcome::ConfirmedForOldElements;
                     whole.core = rest.core;
                 }
-                Opinion::Disagreement(_) | Opinion::Failed(_) => whole.opinion = rest.opinion,
-                Opinion::ConfirmedRest | Opinion::RestsOn(_) | Opinion::NotConfirmed(_) => {}
+                RecheckOutcome::Disagreement(_) | RecheckOutcome::Failed(_) => whole.outcome = rest.outcome,
+                RecheckOutcome::ConfirmedForOldElements
+                | RecheckOutcome::DependsOn(_)
+                | RecheckOutcome::NotConfirmed(_) => {}
             }
         }
         Ok(wholes)
     })?;
-    Ok(Rechecked { wholes, time })
+    Ok(RecheckResults { formulas: wholes, time })
 }
 
 /// Sends obligations to the solver, and returns the query and the result of each.
-fn ask(
+fn solve_obligations(
     decomposition: &Decomposition,
     obligations: &[Cow<'_, Obligation>],
     prefix: &str,
     solving: &Solving<'_>,
 ) -> Result<Vec<(Job, Option<Discharged>)>> {
-    let Some(mut jobs) = jobs(&decomposition.program, obligations, solving) else {
-        let unasked = |obligation: &Cow<'_, Obligation>| (Job::new(&obligation.id, Vc::default()), None);
-        return Ok(obligations.iter().map(unasked).collect());
+    let Some(mut jobs) = lower_all(&decomposition.program, obligations, solving) else {
+        let empty_job = |obligation: &Cow<'_, Obligation>| (Job::new(&obligation.id, Vc::default()), None);
+        return Ok(obligations.iter().map(empty_job).collect());
     };
     if solving.rlimit.is_none() {
         let stages = jobs.iter_mut().flat_map(|job| &mut job.vc.stages);
         stages.for_each(|stage| stage.rlimit = stage.rlimit.min(BUDGET));
     }
     if let Some(folder) = solving.dump_smt {
-        dump(folder, prefix, &jobs)?;
+        dump_queries(folder, prefix, &jobs)?;
     }
     let results = solving.discharge(&jobs);
     Ok(jobs.into_iter().zip(results).collect())
 }
 
-fn of_result(
+fn interpret_result(
     (job, result): (Job, Option<Discharged>),
     obligation: &Obligation,
     closed: Vec<ObligationIdx>,
     unconfirmed: &BTreeSet<String>,
-) -> WholeChecked {
+) -> RecheckedFormula {
     let id = job.id;
     let Some(discharged) = result else {
-        let opinion = Opinion::NotConfirmed(UnknownReason::Interrupted);
-        return WholeChecked { id, closed, opinion, core: Vec::new(), rlimit: 0, time: Duration::ZERO };
+        let opinion = RecheckOutcome::NotConfirmed(UnknownReason::Interrupted);
+        return RecheckedFormula {
+            id,
+            closed,
+            outcome: opinion,
+            core: Vec::new(),
+            rlimit: 0,
+            time: Duration::ZERO,
+        };
     };
     let mut found_core = Vec::new();
     let opinion = match discharged.outcome {
         Outcome::Proved { core } => {
             found_core.clone_from(&core);
-            let used = core.iter().filter_map(|label| claim_of(label));
+            let used = core.iter().filter_map(|label| operator_lemma_id(label));
             used.into_iter()
                 .find(|claim| unconfirmed.contains(claim))
-                .map_or(Opinion::Confirmed, Opinion::RestsOn)
+                .map_or(RecheckOutcome::Confirmed, RecheckOutcome::DependsOn)
         }
-        Outcome::NotProved(NotProved::Satisfiable(_)) if !says_all(obligation) => {
+        Outcome::NotProved(NotProved::Satisfiable(_)) if !is_complete_encoding(obligation) => {
             let why = "the solver found a model, but it may be spurious: cardinalities, lengths, and \
                 functions outside their domains are only partly axiomatized";
-            Opinion::NotConfirmed(UnknownReason::Incomplete(why.to_owned()))
+            RecheckOutcome::NotConfirmed(UnknownReason::Incomplete(why.to_owned()))
         }
         Outcome::NotProved(NotProved::Satisfiable(model)) => {
-            Opinion::Disagreement(model.display(&job.vc).to_string())
+            RecheckOutcome::Disagreement(model.display(&job.vc).to_string())
         }
-        Outcome::NotProved(NotProved::Unknown(reason)) => Opinion::NotConfirmed(reason),
-        Outcome::NotProved(NotProved::Failed(error)) => Opinion::Failed(error),
+        Outcome::NotProved(NotProved::Unknown(reason)) => RecheckOutcome::NotConfirmed(reason),
+        Outcome::NotProved(NotProved::Failed(error)) => RecheckOutcome::Failed(error),
     };
     let (rlimit, time) = (discharged.rlimit_total, discharged.time_total);
-    WholeChecked { id, closed, opinion, core: found_core, rlimit, time }
+    RecheckedFormula { id, closed, outcome: opinion, core: found_core, rlimit, time }
 }

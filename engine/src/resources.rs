@@ -22,14 +22,14 @@ pub struct StageTimes {
     /// Searching for counterexamples and replaying them.
     pub search: Duration,
     /// All stages of the modules whose theorems are imported.
-    pub others: Duration,
+    pub imported: Duration,
 }
 
 impl StageTimes {
     /// All stages together.
     pub fn total(&self) -> Duration {
-        let own = self.parse + self.resolve + self.check + self.decompose + self.lower + self.solve;
-        own + self.search + self.others
+        let pipeline = self.parse + self.resolve + self.check + self.decompose + self.lower + self.solve;
+        pipeline + self.search + self.imported
     }
 }
 

@@ -16,15 +16,15 @@ use solver::canonical::{ENCODING, Key, solver_build};
 use crate::cache::entry::{self, Entry};
 use crate::driver::{Run, load_main};
 use crate::identity;
-use crate::options::{Options, Wanted};
+use crate::options::{Options, ProofRequest};
 use crate::shard::{Shard, Shards};
 
 /// A saved run, or one shard of it.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Saved {
+pub struct SavedRun {
     /// The parameters, which all shards of one proof share.
-    pub asked: Asked,
+    pub asked: RunParameters,
     /// The shard that was run.
     pub shard: Shard,
     /// All solver results.
@@ -34,7 +34,7 @@ pub struct Saved {
 /// The inputs and options of a run, with the versions of the program and the solver.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Asked {
+pub struct RunParameters {
     /// The version of the program.
     pub tool: String,
     /// The solver build and the version of the encoding.
@@ -66,11 +66,11 @@ pub struct Asked {
     pub strict: bool,
 }
 
-impl Asked {
+impl RunParameters {
     /// The parameters of these runs.
-    pub fn new(runs: &[Run], wanted: &Wanted, options: &Options) -> Self {
+    pub fn new(runs: &[Run], wanted: &ProofRequest, options: &Options) -> Self {
         let Options { jobs: _, rlimit, timeout, memory, seed, search, dump_smt: _, is_strict } = options;
-        let file = |run: &Run| (run.front.file.clone(), texts(&run.front.sources));
+        let file = |run: &Run| (run.front.file.clone(), hash_sources(&run.front.sources));
         // The modules of one file are adjacent, and the main one represents them all.
         let mut files: Vec<_> = runs.iter().map(file).collect();
         files.dedup_by(|next, main| next.0 == main.0);
@@ -92,7 +92,7 @@ impl Asked {
     }
 
     /// The request and options that repeat the run.
-    pub fn again(&self, jobs: Option<u16>) -> (Wanted, Options) {
+    pub fn to_request(&self, jobs: Option<u16>) -> (ProofRequest, Options) {
         let files = self.files.iter().map(|(file, _)| file.clone()).collect();
         let options = Options {
             jobs,
@@ -105,16 +105,16 @@ impl Asked {
             is_strict: self.strict,
         };
         let Self { include, only, invariants, config, .. } = self.clone();
-        (Wanted { files, include, only, invariants, config }, options)
+        (ProofRequest { files, include, only, invariants, config }, options)
     }
 
     /// Returns an error if the sources differ from those of the saved run.
-    pub fn expect_same_texts(&self) -> Result<()> {
-        let (wanted, _) = self.again(None);
+    pub fn ensure_same_sources(&self) -> Result<()> {
+        let (wanted, _) = self.to_request(None);
         for (file, hash) in &self.files {
             let loaded = load_main(file, &wanted)?;
             ensure!(
-                *hash == texts(&loaded.sources),
+                *hash == hash_sources(&loaded.sources),
                 "`{}` or a module that it extends has changed since these runs were saved: prove it again, \
                  or check out the sources that the runs used",
                 file.display()
@@ -125,7 +125,7 @@ impl Asked {
 }
 
 /// Hashes the contents of all source files, without their names.
-pub fn texts(sources: &SourceMap) -> String {
+pub fn hash_sources(sources: &SourceMap) -> String {
     let mut hasher = blake3::Hasher::new();
     for file in &sources.files {
         hasher.update(&(file.text.len() as u64).to_le_bytes());
@@ -135,20 +135,21 @@ pub fn texts(sources: &SourceMap) -> String {
 }
 
 /// The header of a saved run. The digit is the format version.
-const RUN: &str = "paxprove-run-1";
+const MAGIC: &str = "paxprove-run-1";
 
-impl Saved {
+impl SavedRun {
     /// Writes the run into a file.
     pub fn write(&self, path: &Path) -> Result<()> {
-        let text = entry::sealed(RUN, &serde_json::to_vec(self)?);
-        crate::cache::folder::write(path, &text).with_context(|| format!("cannot write `{}`", path.display()))
+        let text = entry::add_checksum(MAGIC, &serde_json::to_vec(self)?);
+        crate::cache::folder::write_atomically(path, &text)
+            .with_context(|| format!("cannot write `{}`", path.display()))
     }
 
     /// Reads a run from a file.
     pub fn read(path: &Path) -> Result<Self> {
         let text = fs::read(path).with_context(|| format!("cannot read `{}`", path.display()))?;
         let read = || -> Result<Self, String> {
-            serde_json::from_slice(entry::opened(RUN, &text)?)
+            serde_json::from_slice(entry::verify_checksum(MAGIC, &text)?)
                 .map_err(|error| format!("its contents are malformed: {error}"))
         };
         read().map_err(|problem| {
@@ -159,23 +160,23 @@ impl Saved {
 
 /// The result of merging saved runs.
 #[derive(Clone, Debug)]
-pub struct Together {
+pub struct MergedRuns {
     /// Their common parameters.
-    pub asked: Asked,
+    pub parameters: RunParameters,
     /// The shards that are present, if some are missing.
     pub shards: Option<Shards>,
     /// All their solver results.
-    pub answers: BTreeMap<Key, Entry>,
+    pub results: BTreeMap<Key, Entry>,
 }
 
 /// Merges saved runs. Returns an error unless they are distinct shards of the same proof.
-pub fn together(runs: Vec<(PathBuf, Saved)>) -> Result<Together> {
+pub fn merge_runs(runs: Vec<(PathBuf, SavedRun)>) -> Result<MergedRuns> {
     let Some((first_path, first)) = runs.first().cloned() else { bail!("there are no runs to merge") };
     let count = first.shard.count();
     let mut taken = BTreeSet::new();
     let mut answers: BTreeMap<Key, Entry> = BTreeMap::new();
     for (path, run) in runs {
-        if let Some(what) = difference(&first.asked, &run.asked) {
+        if let Some(what) = first_difference(&first.asked, &run.asked) {
             bail!("`{}` and `{}` differ in {what}", first_path.display(), path.display());
         }
         ensure!(
@@ -195,12 +196,12 @@ pub fn together(runs: Vec<(PathBuf, Saved)>) -> Result<Together> {
         }
     }
     let is_whole = u32::try_from(taken.len()) == Ok(count);
-    let shards = (!is_whole).then_some(Shards { count, taken });
-    Ok(Together { asked: first.asked, shards, answers })
+    let shards = (!is_whole).then_some(Shards { count, indices: taken });
+    Ok(MergedRuns { parameters: first.asked, shards, results: answers })
 }
 
 /// Describes the first parameter in which two runs differ, if any.
-fn difference(one: &Asked, other: &Asked) -> Option<&'static str> {
+fn first_difference(one: &RunParameters, other: &RunParameters) -> Option<&'static str> {
     let differ = [
         ("the program's version", one.tool != other.tool),
         ("the solver", one.solver != other.solver),
@@ -222,8 +223,8 @@ mod tests {
     use crate::cache::entry::Answer;
     use vcgen::vc::Vc;
 
-    fn run(shard: &str, seed: u32, answers: Vec<Answer>) -> (PathBuf, Saved) {
-        let asked = Asked {
+    fn run(shard: &str, seed: u32, answers: Vec<Answer>) -> (PathBuf, SavedRun) {
+        let asked = RunParameters {
             tool: "1".to_owned(),
             solver: "2".to_owned(),
             files: vec![(PathBuf::from("a.pax"), "3".to_owned())],
@@ -239,20 +240,20 @@ mod tests {
             strict: false,
         };
         let key = Key::of(&Vc::default(), 0);
-        let answers = answers.into_iter().map(|answer| Entry::made(key, answer)).collect();
-        (PathBuf::from(shard), Saved { asked, shard: shard.parse().unwrap(), answers })
+        let answers = answers.into_iter().map(|answer| Entry::for_test(key, answer)).collect();
+        (PathBuf::from(shard), SavedRun { asked, shard: shard.parse().unwrap(), answers })
     }
 
-    fn problem(runs: Vec<(PathBuf, Saved)>) -> String {
-        together(runs).unwrap_err().to_string()
+    fn problem(runs: Vec<(PathBuf, SavedRun)>) -> String {
+        merge_runs(runs).unwrap_err().to_string()
     }
 
     #[test]
-    fn only_what_belongs_together_is_put_together() {
+    fn only_shards_of_one_proof_are_merged() {
         let (one, two) = (run("1/2", 0, Vec::new()), run("2/2", 0, Vec::new()));
-        assert_eq!(together(vec![one.clone(), two.clone()]).unwrap().shards, None);
-        let missing = together(vec![two.clone()]).unwrap().shards;
-        assert_eq!(missing, Some(Shards { count: 2, taken: BTreeSet::from([2]) }));
+        assert_eq!(merge_runs(vec![one.clone(), two.clone()]).unwrap().shards, None);
+        let missing = merge_runs(vec![two.clone()]).unwrap().shards;
+        assert_eq!(missing, Some(Shards { count: 2, indices: BTreeSet::from([2]) }));
         assert_eq!(problem(Vec::new()), "there are no runs to merge");
         assert_eq!(problem(vec![one.clone(), one.clone()]), "shard 1/2 is given twice: `1/2`");
         assert_eq!(
@@ -272,11 +273,11 @@ mod tests {
     }
 
     #[test]
-    fn a_proof_comes_before_a_failure() {
+    fn a_proof_is_preferred_to_an_unknown_result() {
         let proved = || vec![Answer::Proved { core: Vec::new() }];
         let failed = || vec![Answer::Unknown(solver::backend::UnknownReason::Timeout)];
         for (one, two) in [(proved(), failed()), (failed(), proved())] {
-            let answers = together(vec![run("1/2", 0, one), run("2/2", 0, two)]).unwrap().answers;
+            let answers = merge_runs(vec![run("1/2", 0, one), run("2/2", 0, two)]).unwrap().results;
             assert!(answers.values().all(Entry::is_proved));
         }
     }

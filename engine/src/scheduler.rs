@@ -17,21 +17,21 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use anyhow::Result;
-use lang::typed::{AssumedAbout, Module};
+use lang::typed::{ImplicitAssumptionKind, Module};
 use vcgen::budget::Budget;
 use vcgen::decompose::{Decomposition, Extras, Guidance, decompose_within};
 
 use crate::attempt::Solving;
-use crate::cache::failures::Failures;
-use crate::cache::memo::Identity;
+use crate::cache::failures::UndecidedCache;
+use crate::cache::memo::MemoKey;
 use crate::driver::Front;
 use crate::event::{Event, Phase};
-use crate::evidence::seek::Effort;
+use crate::evidence::search::SearchEffort;
 use crate::model::assumptions::Strength;
 use crate::resources::{StageTimes, timed};
-use crate::saved::texts;
+use crate::saved::hash_sources;
 use crate::select::Selection;
-use crate::verdict::{Standing, Verdicts};
+use crate::verdict::{TheoremStatus, Verdicts};
 pub(crate) use solve::Results;
 
 /// A named way to make progress on the theorems that are not proved.
@@ -44,13 +44,22 @@ struct Strategy {
 const STRATEGIES: [Strategy; 10] = [
     Strategy { name: "written proofs", apply: written_proofs::follow },
     Strategy { name: "implicit assumptions", apply: assumptions::add_implicit },
-    Strategy { name: "short trace search", apply: |prover, state| prover.search(state, Effort::Brief) },
-    Strategy { name: "counterexample search", apply: |prover, state| prover.search(state, Effort::Moderate) },
-    Strategy { name: "breadth-first SMT", apply: |prover, state| retry::retry(prover, state, retry::SHALLOW) },
+    Strategy { name: "short trace search", apply: |prover, state| prover.search(state, SearchEffort::Brief) },
+    Strategy {
+        name: "counterexample search",
+        apply: |prover, state| prover.search(state, SearchEffort::Moderate),
+    },
+    Strategy {
+        name: "breadth-first SMT",
+        apply: |prover, state| retry::retry(prover, state, retry::SHALLOW),
+    },
     Strategy { name: "Houdini", apply: houdini::strengthen },
     Strategy { name: "narrower family", apply: assumptions::narrow_family },
-    Strategy { name: "breadth-first SMT", apply: |prover, state| retry::retry(prover, state, retry::SHALLOW) },
-    Strategy { name: "full search", apply: |prover, state| prover.search(state, Effort::Full) },
+    Strategy {
+        name: "breadth-first SMT",
+        apply: |prover, state| retry::retry(prover, state, retry::SHALLOW),
+    },
+    Strategy { name: "full search", apply: |prover, state| prover.search(state, SearchEffort::Full) },
     Strategy { name: "double-budget SMT", apply: |prover, state| retry::retry(prover, state, retry::DOUBLE) },
 ];
 
@@ -91,20 +100,23 @@ impl ProofState {
 
     /// The number of theorems that are proved as far as they are selected.
     fn n_proved(&self) -> usize {
-        self.theorems(|status| matches!(status, Standing::Proved | Standing::Partial)).len()
+        self.theorems(|status| matches!(status, TheoremStatus::Proved | TheoremStatus::Partial)).len()
     }
 
     /// The theorems with a matching status, as indices of their facts.
-    fn theorems(&self, is_wanted: fn(&Standing) -> bool) -> BTreeSet<usize> {
+    fn theorems(&self, is_wanted: fn(&TheoremStatus) -> bool) -> BTreeSet<usize> {
         let theorems = self.decomposition.tree.theorems.iter().zip(&self.results.verdicts.theorems);
-        theorems.filter(|(_, verdict)| is_wanted(&verdict.standing)).map(|(plan, _)| plan.fact).collect()
+        theorems.filter(|(_, verdict)| is_wanted(&verdict.status)).map(|(plan, _)| plan.fact).collect()
     }
 }
 
 /// Whether some theorem has an obligation that is not proved, or depends on such a theorem.
 pub(crate) fn has_open_theorem(verdicts: &Verdicts) -> bool {
     verdicts.theorems.iter().any(|it| {
-        matches!(it.standing, Standing::Failed(_) | Standing::Refuted(_) | Standing::Blocked { .. })
+        matches!(
+            it.status,
+            TheoremStatus::NotProved(_) | TheoremStatus::Refuted(_) | TheoremStatus::Blocked { .. }
+        )
     })
 }
 
@@ -126,13 +138,13 @@ pub(crate) fn prove(
     solving: &Solving<'_>,
     times: &mut StageTimes,
 ) -> Result<ProofState> {
-    let failures = Failures::default();
+    let failures = UndecidedCache::default();
     let solving = &Solving { failures: Some(&failures), ..*solving };
     let mut prover = Prover { front, selection, solving, times };
     let mut state = prover.first_pass(module, decomposition)?;
     for Strategy { name, apply } in &STRATEGIES {
         let n_proved = state.n_proved();
-        if solving.stop.is_set() || n_proved == state.theorems(|it| *it != Standing::NotSelected).len() {
+        if solving.stop.is_set() || n_proved == state.theorems(|it| *it != TheoremStatus::NotSelected).len() {
             break;
         }
         tracing::info!(n_proved, "strategy: {name}");
@@ -150,10 +162,10 @@ impl Prover<'_> {
         let cache = self.solving.cache.filter(|_| !is_reduced);
         let memo = cache.and_then(|cache| {
             // The same sources have other obligations under other assumptions about the model.
-            let assumed = decomposition.program.module.assumed_sorts.iter();
-            let assumed = assumed.filter(|it| it.about == AssumedAbout::Value);
-            cache.memo(&Identity {
-                texts: &assumed.fold(texts(&self.front.sources), |all, it| all + "\n" + &it.statement),
+            let assumed = decomposition.program.module.implicit_assumptions.iter();
+            let assumed = assumed.filter(|it| it.about == ImplicitAssumptionKind::Value);
+            cache.memo(&MemoKey {
+                texts: &assumed.fold(hash_sources(&self.front.sources), |all, it| all + "\n" + &it.statement),
                 module: &decomposition.program.module.name,
                 rlimit: self.solving.rlimit,
                 seed: self.solving.limits.seed,
@@ -162,7 +174,7 @@ impl Prover<'_> {
         });
         let results = self.solve(&module, &decomposition, Results::default(), memo.as_ref())?;
         if let Some((cache, memo)) = cache.zip(memo) {
-            cache.keep_memo(&memo);
+            cache.store_memo(&memo);
         }
         let strength = self.front.model.as_ref().map(|model| model.strength);
         Ok(ProofState { module, strength, decomposition, results })
@@ -183,7 +195,7 @@ impl Prover<'_> {
     ) -> Result<ProofState> {
         decomposition.tree.notes.clone_from(&current.decomposition.tree.notes);
         // The proofs of imported modules do not depend on the variant.
-        let known = Results { others: current.results.others.clone(), ..known };
+        let known = Results { imports: current.results.imports.clone(), ..known };
         let results = self.solve(&module, &decomposition, known, None)?;
         Ok(ProofState { module, strength: current.strength, decomposition, results })
     }
@@ -201,12 +213,14 @@ impl Prover<'_> {
 
     /// Searches for counterexamples to the obligations that are not proved, and for traces that reach them.
     #[expect(clippy::unnecessary_wraps, reason = "has the signature of a strategy")]
-    fn search(&mut self, state: &mut ProofState, effort: Effort) -> Result<()> {
+    fn search(&mut self, state: &mut ProofState, effort: SearchEffort) -> Result<()> {
         let ProofState { module, decomposition, results, .. } = state;
         let Some(refuter) = self.refuter(module, decomposition) else { return Ok(()) };
-        (self.solving.tell)(Event::Phase(Phase::Search));
-        timed(&mut self.times.search, || refuter.refute_theorems(&mut results.searches, &results.verdicts, effort));
-        results.judge(decomposition, &self.selection.within(&decomposition.tree));
+        (self.solving.on_event)(Event::Phase(Phase::Search));
+        timed(&mut self.times.search, || {
+            refuter.refute_theorems(&mut results.searches, &results.verdicts, effort)
+        });
+        results.judge(decomposition, &self.selection.for_tree(&decomposition.tree));
         Ok(())
     }
 }

@@ -14,7 +14,7 @@ pub struct Selection {
     /// The selected shards; `None` for all.
     shards: Option<Shards>,
     /// The ids of the obligations in these shards, once the proof tree is known.
-    own: BTreeSet<String>,
+    shard_ids: BTreeSet<String>,
 }
 
 impl Selection {
@@ -32,9 +32,9 @@ impl Selection {
 
     /// Assigns the obligations of a proof tree to shards. Until then, the shards are empty.
     #[must_use]
-    pub fn within(&self, tree: &ProofTree) -> Self {
-        let own = self.shards.as_ref().map(|shards| shards.own(tree)).unwrap_or_default();
-        Self { own, ..self.clone() }
+    pub fn for_tree(&self, tree: &ProofTree) -> Self {
+        let own = self.shards.as_ref().map(|shards| shards.included_ids(tree)).unwrap_or_default();
+        Self { shard_ids: own, ..self.clone() }
     }
 
     /// Whether nothing is left out.
@@ -43,13 +43,13 @@ impl Selection {
     }
 
     /// Whether some shards are left out.
-    pub fn is_of_shards(&self) -> bool {
+    pub fn is_sharded(&self) -> bool {
         self.shards.is_some()
     }
 
     /// Whether an obligation of a theorem is selected.
     pub fn selects(&self, obligation: &str, theorem: Option<&str>) -> bool {
-        (self.shards.is_none() || self.own.contains(obligation)) && self.may_use(obligation, theorem)
+        (self.shards.is_none() || self.shard_ids.contains(obligation)) && self.may_use(obligation, theorem)
     }
 
     /// Whether an obligation may be attempted when another one uses it, regardless of its shard.
@@ -86,7 +86,7 @@ mod tests {
     }
 
     #[test]
-    fn a_star_reaches_over_dots() {
+    fn a_star_matches_dots() {
         assert!(selection(&["Inv.*.1"]).selects("Inv.step.A.1", None));
         assert!(!selection(&["Inv.*.1"]).selects("Inv.step.A.2", None));
     }
@@ -105,7 +105,7 @@ mod tests {
     }
 
     #[test]
-    fn a_broken_glob_is_an_error() {
+    fn an_invalid_glob_is_an_error() {
         assert!(Selection::new(&["a[".to_owned()]).is_err());
     }
 }

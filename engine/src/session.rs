@@ -22,30 +22,30 @@ use crate::load::load_from;
 use crate::options::Options;
 use crate::resources::{StageTimes, timed};
 use crate::select::Selection;
-use crate::solvers::Solvers;
+use crate::solvers::SolverPool;
 use crate::stop::Stop;
-use crate::texts::{Text, Texts};
+use crate::texts::{SourceProvider, Text};
 use crate::{configuration, model};
 
 /// The options, solver processes and cache that several proofs share.
 #[derive(Debug)]
 pub struct Session {
     options: Options,
-    solvers: Solvers,
-    answers: Option<Cache>,
+    solvers: SolverPool,
+    cache: Option<Cache>,
 }
 
 impl Session {
     /// Creates a session without starting any process. `worker` is the command for a solver process: a
     /// program that calls [`solver::worker::serve`] on its standard input and output.
     pub fn new(options: Options, worker: WorkerCommand, answers: Option<Cache>) -> Self {
-        Self { options, solvers: Solvers::new(worker), answers }
+        Self { options, solvers: SolverPool::new(worker), cache: answers }
     }
 
     /// Runs the front end on a module up to `until`, without a solver. Problems in the module become
     /// diagnostics; an error means that a source exists but cannot be read. The properties of its TLC
     /// configuration count as theorems.
-    pub fn analyse(&self, root: Text, others: &dyn Texts, until: Until) -> Result<Front> {
+    pub fn analyse(&self, root: Text, others: &dyn SourceProvider, until: Until) -> Result<Front> {
         let mut times = StageTimes::default();
         let name = root.name.clone();
         let mut loaded = timed(&mut times.parse, || load_from(root, others))?;
@@ -70,14 +70,14 @@ impl Session {
             stop,
             search: self.options.search_time(),
             depth: None,
-            strengthens: true,
+            may_redecompose: true,
             // An explicit `--rlimit` is never exceeded.
-            persists: self.options.rlimit.is_none(),
+            may_retry: self.options.rlimit.is_none(),
             is_strict: self.options.is_strict,
             dump_smt: self.options.dump_smt.as_deref(),
-            cache: self.answers.as_ref(),
+            cache: self.cache.as_ref(),
             failures: None,
-            tell,
+            on_event: tell,
         }
     }
 
@@ -87,7 +87,7 @@ impl Session {
     }
 
     /// The cache of solver results, if there is one.
-    pub fn answers(&self) -> Option<&Cache> {
-        self.answers.as_ref()
+    pub fn cache(&self) -> Option<&Cache> {
+        self.cache.as_ref()
     }
 }

@@ -75,29 +75,29 @@ pub struct Shards {
     /// The total number of shards.
     pub count: u32,
     /// The shards in the subset, counted from one.
-    pub taken: BTreeSet<u32>,
+    pub indices: BTreeSet<u32>,
 }
 
 impl Shards {
     /// The subset with one shard; `None` if the run is not sharded.
     pub fn one(shard: Shard) -> Option<Self> {
-        (shard.count > 1).then(|| Self { count: shard.count, taken: BTreeSet::from([shard.index]) })
+        (shard.count > 1).then(|| Self { count: shard.count, indices: BTreeSet::from([shard.index]) })
     }
 
     /// The ids of the obligations in these shards, vacuity checks included. Helper lemmas belong to no
     /// alternative of a theorem and so to no shard: they are attempted wherever they are used.
-    pub fn own(&self, tree: &ProofTree) -> BTreeSet<String> {
-        self.choose(tree, true)
+    pub fn included_ids(&self, tree: &ProofTree) -> BTreeSet<String> {
+        self.filter_ids(tree, true)
     }
 
     /// The ids of the obligations in the other shards.
-    pub fn others(&self, tree: &ProofTree) -> BTreeSet<String> {
-        self.choose(tree, false)
+    pub fn excluded_ids(&self, tree: &ProofTree) -> BTreeSet<String> {
+        self.filter_ids(tree, false)
     }
 
-    fn choose(&self, tree: &ProofTree, is_own: bool) -> BTreeSet<String> {
-        let is_wanted = |group: &str| self.taken.contains(&shard_of(group, self.count)) == is_own;
-        let wanted = groups(tree).into_iter().filter(|(_, group)| is_wanted(group));
+    fn filter_ids(&self, tree: &ProofTree, is_included: bool) -> BTreeSet<String> {
+        let is_wanted = |group: &str| self.indices.contains(&shard_of(group, self.count)) == is_included;
+        let wanted = shard_groups(tree).into_iter().filter(|(_, group)| is_wanted(group));
         wanted.map(|(obligation_idx, _)| tree.obligations[obligation_idx].id.clone()).collect()
     }
 }
@@ -111,10 +111,10 @@ fn shard_of(name: &str, count: u32) -> u32 {
 
 /// The name that is hashed to assign each obligation to a shard. An obligation that is a fallback for another
 /// has the same name as that one.
-fn groups(tree: &ProofTree) -> BTreeMap<ObligationIdx, String> {
+fn shard_groups(tree: &ProofTree) -> BTreeMap<ObligationIdx, String> {
     let mut groups = BTreeMap::new();
     for plan in &tree.theorems {
-        of_theorem(tree, plan, &mut groups);
+        group_theorem(tree, plan, &mut groups);
     }
     for check in &tree.vacuity {
         groups.insert(check.obligation, tree.obligations[check.obligation].id.clone());
@@ -122,17 +122,17 @@ fn groups(tree: &ProofTree) -> BTreeMap<ObligationIdx, String> {
     groups
 }
 
-fn of_theorem(tree: &ProofTree, plan: &TheoremPlan, groups: &mut BTreeMap<ObligationIdx, String>) {
+fn group_theorem(tree: &ProofTree, plan: &TheoremPlan, groups: &mut BTreeMap<ObligationIdx, String>) {
     let by_itself = |idx: &ObligationIdx| (*idx, tree.obligations[*idx].id.clone());
     let [alternative] = plan.alternatives.as_slice() else {
-        let all = plan.alternatives.iter().flat_map(Alternative::all);
+        let all = plan.alternatives.iter().flat_map(Alternative::all_obligations);
         groups.extend(all.map(|idx| (idx, plan.name.clone())));
         return;
     };
     groups.extend(alternative.obligations.iter().map(by_itself));
     for part in &alternative.parts {
         let name = format!("{} {}", plan.name, part.branch);
-        let all = part.ways.iter().flat_map(|way| &way.obligations);
+        let all = part.candidates.iter().flat_map(|way| &way.obligations);
         groups.extend(all.map(|idx| (*idx, name.clone())));
     }
 }

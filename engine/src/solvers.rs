@@ -24,44 +24,44 @@ impl<F: Fn(usize) -> Box<dyn Backend + Send> + Sync> Backends for F {
 /// A pool that starts solver processes and reuses idle ones. Reuse is safe because a result does not depend
 /// on a process's earlier queries.
 #[derive(Clone, Debug)]
-pub struct Solvers {
+pub struct SolverPool {
     command: WorkerCommand,
     idle: Arc<Mutex<Vec<Subprocess>>>,
 }
 
 /// A process borrowed from the pool, to which it returns when dropped.
-struct Lent {
+struct PooledProcess {
     process: Option<Subprocess>,
     stop: Stop,
-    solvers: Solvers,
+    solvers: SolverPool,
 }
 
-impl Backend for Lent {
+impl Backend for PooledProcess {
     fn check(&mut self, vc: &Vc, stage: &Stage, limits: Limits) -> Result<Check, SolverError> {
-        self.process.get_or_insert_with(|| self.solvers.process(&self.stop)).check(vc, stage, limits)
+        self.process.get_or_insert_with(|| self.solvers.new_process(&self.stop)).check(vc, stage, limits)
     }
 }
 
-impl Drop for Lent {
+impl Drop for PooledProcess {
     fn drop(&mut self) {
         if let Some(process) = self.process.take() {
-            self.solvers.give_back(process);
+            self.solvers.release(process);
         }
     }
 }
 
-impl Backends for Solvers {
+impl Backends for SolverPool {
     fn backend(&self, _worker_idx: usize, stop: &Stop) -> Box<dyn Backend + Send> {
         let idle = self.idle.lock().unwrap_or_else(PoisonError::into_inner).pop();
         let process = idle.map(|mut process| {
-            process.end_with(Arc::clone(stop.flag()));
+            process.set_stop_flag(Arc::clone(stop.flag()));
             process
         });
-        Box::new(Lent { process, stop: stop.clone(), solvers: self.clone() })
+        Box::new(PooledProcess { process, stop: stop.clone(), solvers: self.clone() })
     }
 }
 
-impl Solvers {
+impl SolverPool {
     /// An empty pool whose processes `command` starts. The command must call [`solver::worker::serve`].
     pub fn new(command: WorkerCommand) -> Self {
         Self { command, idle: Arc::default() }
@@ -73,19 +73,19 @@ impl Solvers {
         for _ in 0..n_processes {
             let solvers = self.clone();
             thread::spawn(move || {
-                let mut process = solvers.process(&Stop::default());
+                let mut process = solvers.new_process(&Stop::default());
                 if process.warm_up().is_ok() {
-                    solvers.give_back(process);
+                    solvers.release(process);
                 }
             });
         }
     }
 
-    fn give_back(&self, process: Subprocess) {
+    fn release(&self, process: Subprocess) {
         self.idle.lock().unwrap_or_else(PoisonError::into_inner).push(process);
     }
 
-    fn process(&self, stop: &Stop) -> Subprocess {
+    fn new_process(&self, stop: &Stop) -> Subprocess {
         Subprocess::new(self.command.clone(), Arc::clone(stop.flag()))
     }
 }

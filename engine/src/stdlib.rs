@@ -41,7 +41,7 @@ mod tests {
 
     /// `include_dir!` tracks changed files but not added ones, which a stale build would lack.
     #[test]
-    fn the_folders_are_embedded_whole() {
+    fn all_files_are_embedded() {
         for (folder, extension, embedded) in
             [("../stdlib", "pax", modules()), ("../docs/errors", "md", error_codes())]
         {
@@ -57,7 +57,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_not_there_is_none() {
+    fn an_unknown_name_is_none() {
         assert!(module("../Cargo").is_none());
         assert!(error_page("no-such-code").is_none());
     }

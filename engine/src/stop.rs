@@ -54,7 +54,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn copies_are_one_flag_and_the_first_reason_stays() {
+    fn clones_share_the_flag_and_the_first_reason_is_kept() {
         let stop = Stop::default();
         let copy = stop.clone();
         assert!(!stop.is_set());

@@ -8,13 +8,13 @@ use std::{fs, io};
 use anyhow::{Context, Result};
 
 /// A provider of module sources, such as the file system, an editor's buffers or a map.
-pub trait Texts {
+pub trait SourceProvider {
     /// The source of a module, or `None` if there is no such module. An error means that it exists but cannot
     /// be read.
     fn read(&self, module: &str) -> Result<Option<Text>>;
 
     /// Like [`Self::read`], in the parent directory, which is searched last.
-    fn read_above(&self, _module: &str) -> Result<Option<Text>> {
+    fn read_from_parent(&self, _module: &str) -> Result<Option<Text>> {
         Ok(None)
     }
 }
@@ -35,7 +35,7 @@ impl Text {
     }
 
     /// Reads a file; `-` is standard input.
-    pub fn of_file(file: &Path) -> Result<Self> {
+    pub fn from_file(file: &Path) -> Result<Self> {
         if file == Path::new("-") {
             let mut bytes = Vec::new();
             io::stdin().lock().read_to_end(&mut bytes).context("cannot read standard input")?;
@@ -49,22 +49,22 @@ impl Text {
 /// A search path of directories with `.pax` or `.tla` files named after their modules. The first match wins,
 /// and the first directory is that of the root module.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Folders(pub Vec<PathBuf>);
+pub struct SearchPath(pub Vec<PathBuf>);
 
-impl Texts for Folders {
+impl SourceProvider for SearchPath {
     fn read(&self, module: &str) -> Result<Option<Text>> {
         let names = ["pax", "tla"].map(|extension| format!("{module}.{extension}"));
         let mut paths = self.0.iter().flat_map(|folder| names.iter().map(|name| folder.join(name)));
-        paths.find(|path| path.is_file()).map(|path| Text::of_file(&path)).transpose()
+        paths.find(|path| path.is_file()).map(|path| Text::from_file(&path)).transpose()
     }
 
-    fn read_above(&self, module: &str) -> Result<Option<Text>> {
-        Self(self.0.first().map(|folder| above(folder)).into_iter().collect()).read(module)
+    fn read_from_parent(&self, module: &str) -> Result<Option<Text>> {
+        Self(self.0.first().map(|folder| parent_folder(folder)).into_iter().collect()).read(module)
     }
 }
 
 /// The parent of a directory.
-pub fn above(folder: &Path) -> PathBuf {
+pub fn parent_folder(folder: &Path) -> PathBuf {
     match folder.parent() {
         Some(above) if folder.file_name().is_some() => above.to_owned(),
         _ => folder.join(".."),
@@ -72,7 +72,7 @@ pub fn above(folder: &Path) -> PathBuf {
 }
 
 /// In-memory sources, by module name.
-impl Texts for BTreeMap<String, String> {
+impl SourceProvider for BTreeMap<String, String> {
     fn read(&self, module: &str) -> Result<Option<Text>> {
         Ok(self.get(module).map(|text| Text::new(&format!("{module}.tla"), text)))
     }

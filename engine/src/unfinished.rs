@@ -8,10 +8,10 @@ use solver::backend::UnknownReason;
 use vcgen::obligation::{ObligationIdx, ProofTree};
 
 use crate::attempt::{Attempt, Finding};
-use crate::words::{counted, listed};
+use crate::wording::{counted, listed};
 
 /// The maximum number of obligations that the message lists.
-const N_NAMED: usize = 10;
+const MAX_LISTED: usize = 10;
 
 /// A run that was stopped before all obligations were attempted.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -24,7 +24,7 @@ pub struct Unfinished {
 
 impl Unfinished {
     /// Collects the interrupted attempts; `None` if there are none.
-    pub fn of(tree: &ProofTree, attempts: &BTreeMap<ObligationIdx, Attempt>) -> Option<Self> {
+    pub fn from_attempts(tree: &ProofTree, attempts: &BTreeMap<ObligationIdx, Attempt>) -> Option<Self> {
         let open = attempts.iter().filter(|(idx, _)| tree.obligations[**idx].closed.is_none());
         let (untried, tried): (Vec<_>, Vec<_>) = open.partition(|(_, attempt)| is_untried(attempt));
         let untried: Vec<String> =
@@ -41,7 +41,7 @@ pub fn is_untried(attempt: &Attempt) -> bool {
 impl fmt::Display for Unfinished {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self { n_tried, untried } = self;
-        let named = &untried[..untried.len().min(N_NAMED)];
+        let named = &untried[..untried.len().min(MAX_LISTED)];
         let all = counted(n_tried + untried.len(), "obligation");
         write!(f, "stopped: {n_tried} of {all} were attempted; not attempted: {}", listed(named))?;
         match untried.len() - named.len() {
@@ -56,10 +56,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_first_that_were_not_tried_are_named() {
+    fn the_first_unattempted_obligations_are_listed() {
         let untried = |n: usize| (1..=n).map(|number| format!("T.{number}")).collect();
         let two = Unfinished { n_tried: 1, untried: untried(2) };
-        assert_eq!(two.to_string(), "stopped: 1 of 3 obligations were attempted; not attempted: `T.1`, `T.2`");
+        assert_eq!(
+            two.to_string(),
+            "stopped: 1 of 3 obligations were attempted; not attempted: `T.1`, `T.2`"
+        );
         let many = Unfinished { n_tried: 0, untried: untried(12) };
         assert!(many.to_string().ends_with("`T.10` and 2 more"), "{many}");
     }

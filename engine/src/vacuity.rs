@@ -1,7 +1,7 @@
 //! Vacuity checks, which are part of every run, because anything follows from unsatisfiable premises.
 
 pub mod contradiction;
-pub mod instance;
+pub mod instantiation;
 pub mod solve;
 pub(crate) mod witness;
 

@@ -12,21 +12,21 @@ use eval::replay::Counterexample;
 use lang::typed::FactKind;
 use solver::backend::{SolverError, UnknownReason};
 use vcgen::decompose::Decomposition;
-use vcgen::graph::{Claim, ProofGraph};
+use vcgen::graph::{ProofGraph, ProofNode};
 use vcgen::lower::GOAL;
 use vcgen::obligation::{
-    Alternative, Hypothesis, Means, NodeId, ObligationIdx, ObligationKind, Part, ProofTree, Source,
+    Alternative, ClosingMethod, Hypothesis, NodeId, ObligationIdx, ObligationKind, Part, ProofTree, Source,
     TheoremPlan, VacuitySubject,
 };
 
 use crate::attempt::{Attempt, Finding};
-use crate::evidence::{Evidence, Found, Open, Refutation, Search};
+use crate::evidence::{CounterexampleSearch, Evidence, Refutation, SearchFinding, UnevaluatedPart};
 use crate::exit::ExitStatus;
 use crate::select::Selection;
 use crate::unfinished::Unfinished;
 
 /// The label prefixes of the hypotheses that lowering adds.
-const OWN_LABELS: [&str; 2] = ["definition:", "background:"];
+const GENERATED_LABELS: [&str; 2] = ["definition:", "background:"];
 
 /// The verdicts for a module.
 #[derive(Clone, Debug, Default)]
@@ -55,7 +55,7 @@ pub struct Verdicts {
 #[derive(Clone, Debug, PartialEq)]
 pub enum ObligationVerdict {
     /// It is proved, and so are all its dependencies.
-    Proved(Means),
+    Proved(ClosingMethod),
     /// Its proof depends on something that is not proved.
     Blocked {
         /// The names of its direct dependencies that are unproved or blocked.
@@ -64,7 +64,7 @@ pub enum ObligationVerdict {
     /// The evaluator confirmed a counterexample. The theorem may still be true.
     Refuted(Box<Refutation>),
     /// The solver or the search found a counterexample that the evaluator could not confirm.
-    PossibleCounterexample(Possible),
+    PossibleCounterexample(UnconfirmedCounterexample),
     /// Neither a proof nor a counterexample was found.
     Undecided(UnknownReason),
     /// The solver could not be queried.
@@ -73,18 +73,18 @@ pub enum ObligationVerdict {
 
 /// An unconfirmed counterexample.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Possible {
+pub enum UnconfirmedCounterexample {
     /// The solver's model, rendered as text.
     Model(String),
     /// The states that the search found, and the parts that could not be evaluated.
-    States(Box<Counterexample>, Vec<Open>),
+    States(Box<Counterexample>, Vec<UnevaluatedPart>),
 }
 
 /// The verdict on a theorem, with the obligations and facts that it is based on.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct TheoremVerdict {
     /// Whether the theorem is proved.
-    pub standing: Standing,
+    pub status: TheoremStatus,
     /// The index of the alternative that the verdict is about; `None` if no obligation was attempted.
     pub alternative: Option<usize>,
     /// The index of the chosen way for each part of that alternative.
@@ -99,7 +99,7 @@ pub struct TheoremVerdict {
 
 /// The status of a theorem.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Standing {
+pub enum TheoremStatus {
     /// It is proved, and so are all its dependencies.
     Proved,
     /// Its selected obligations are proved, but others, or one of its dependencies, were not selected.
@@ -107,7 +107,7 @@ pub enum Standing {
     /// It is false, as the counterexamples to this number of its obligations show.
     Refuted(usize),
     /// This number of its obligations are not proved, and it is not known to be false.
-    Failed(usize),
+    NotProved(usize),
     /// No proof rule applies to it.
     NoProof,
     /// Its proof depends on something that is not proved.
@@ -140,18 +140,18 @@ pub enum VacuityVerdict {
 }
 
 /// The chosen alternative of each theorem.
-pub type Choice = Vec<Chosen>;
+pub type AlternativeChoices = Vec<ChosenAlternative>;
 
 /// A proof alternative of a theorem, with a way to simulate each of its parts.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Chosen {
+pub struct ChosenAlternative {
     /// The index of the alternative.
     pub alternative: usize,
     /// For each part, the index of the way.
     pub ways: Vec<usize>,
 }
 
-impl Chosen {
+impl ChosenAlternative {
     /// Chooses for each part of an alternative the first way with a selected obligation, or else the first
     /// way.
     pub fn first_ways(
@@ -175,17 +175,17 @@ pub fn next_way(
     from: usize,
 ) -> Option<usize> {
     let is_selected = |idx: &ObligationIdx| selection.selects(&tree.obligations[*idx].id, Some(&plan.name));
-    (from..part.ways.len()).find(|way| part.ways[*way].obligations.iter().any(is_selected))
+    (from..part.candidates.len()).find(|way| part.candidates[*way].obligations.iter().any(is_selected))
 }
 
 /// The selected obligations of a theorem's chosen alternative. If only some of them are selected, the result
 /// also includes the theorem's helper lemmas that the selection names. Otherwise helper lemmas, which belong
 /// to no alternative, are attempted only where they are used.
-pub fn selected(
+pub fn selected_obligations(
     decomposition: &Decomposition,
     selection: &Selection,
     theorem_idx: usize,
-    chosen: &Chosen,
+    chosen: &ChosenAlternative,
 ) -> BTreeSet<ObligationIdx> {
     let tree = &decomposition.tree;
     let plan = &tree.theorems[theorem_idx];
@@ -194,17 +194,18 @@ pub fn selected(
     };
     let id = |obligation_idx: ObligationIdx| &tree.obligations[obligation_idx].id;
     let is_selected = |idx: &ObligationIdx| selection.selects(id(*idx), Some(&plan.name));
-    let mut selected: BTreeSet<ObligationIdx> = alternative.with(&chosen.ways).filter(is_selected).collect();
-    if alternative.with(&chosen.ways).all(|idx| selected.contains(&idx)) {
+    let mut selected: BTreeSet<ObligationIdx> =
+        alternative.obligations_with(&chosen.ways).filter(is_selected).collect();
+    if alternative.obligations_with(&chosen.ways).all(|idx| selected.contains(&idx)) {
         return selected;
     }
     let in_alternatives: BTreeSet<ObligationIdx> =
-        plan.alternatives.iter().flat_map(Alternative::all).collect();
+        plan.alternatives.iter().flat_map(Alternative::all_obligations).collect();
     let helpers = tree.obligations.iter_enumerated().filter(|(idx, obligation)| {
         obligation.kind != ObligationKind::Vacuity
             && !in_alternatives.contains(idx)
             && selection.selects(&obligation.id, None)
-            && root(tree, obligation.node) == root(tree, plan.node)
+            && root_node(tree, obligation.node) == root_node(tree, plan.node)
     });
     selected.extend(helpers.map(|(idx, _)| idx));
     selected
@@ -223,20 +224,24 @@ pub fn is_selected_with_owner(
     if matches!(obligation.kind, ObligationKind::Termination { .. } | ObligationKind::Continuity { .. }) {
         return true;
     }
-    let owner = tree.theorems.iter().find(|plan| root(tree, plan.node) == root(tree, obligation.node));
+    let owner =
+        tree.theorems.iter().find(|plan| root_node(tree, plan.node) == root_node(tree, obligation.node));
     // The well-definedness of an assumption belongs to every theorem that uses the assumption.
     if owner.is_none() && obligation.undefined.is_some() {
         return true;
     }
     let name = owner.map(|plan| plan.name.as_str());
     let is_helper = || {
-        !owner.iter().flat_map(|plan| &plan.alternatives).any(|it| it.all().any(|idx| idx == obligation_idx))
+        !owner
+            .iter()
+            .flat_map(|plan| &plan.alternatives)
+            .any(|it| it.all_obligations().any(|idx| idx == obligation_idx))
     };
     selection.selects(&obligation.id, name) || (selection.may_use(&obligation.id, name) && is_helper())
 }
 
 /// The root of the subtree that contains `node`.
-pub fn root(tree: &ProofTree, mut node: NodeId) -> NodeId {
+pub fn root_node(tree: &ProofTree, mut node: NodeId) -> NodeId {
     while let Some(parent) = tree.nodes[node].parent {
         node = parent;
     }
@@ -251,8 +256,8 @@ pub fn selected_vacuity(decomposition: &Decomposition, selection: &Selection) ->
     let taken: LazyCell<BTreeSet<&str>, _> = LazyCell::new(|| {
         let is_taken = |(theorem_idx, plan): &(usize, &TheoremPlan)| {
             (0..plan.alternatives.len()).any(|alternative| {
-                let chosen = Chosen::first_ways(tree, selection, plan, alternative);
-                !selected(decomposition, selection, *theorem_idx, &chosen).is_empty()
+                let chosen = ChosenAlternative::first_ways(tree, selection, plan, alternative);
+                !selected_obligations(decomposition, selection, *theorem_idx, &chosen).is_empty()
             })
         };
         let theorems = tree.theorems.iter().enumerate().filter(is_taken);
@@ -262,7 +267,7 @@ pub fn selected_vacuity(decomposition: &Decomposition, selection: &Selection) ->
         selection.selects(&tree.obligations[check.obligation].id, None)
             || match &check.subject {
                 // Each check is assigned to a shard independently of its theorem.
-                _ if selection.is_of_shards() => false,
+                _ if selection.is_sharded() => false,
                 VacuitySubject::Assumptions => !taken.is_empty(),
                 VacuitySubject::Action { theorem, .. } | VacuitySubject::Initial { theorem } => {
                     taken.contains(theorem.as_str())
@@ -274,76 +279,76 @@ pub fn selected_vacuity(decomposition: &Decomposition, selection: &Selection) ->
 
 /// Computes the verdicts for a module from the attempts at its obligations, the chosen alternatives, and the
 /// set of imported theorems that are not proved.
-pub fn judge(
+pub fn compute_verdicts(
     decomposition: &Decomposition,
     selection: &Selection,
     attempts: &BTreeMap<ObligationIdx, Attempt>,
     evidence: &Evidence,
-    (choice, unproved_elsewhere): (&Choice, &BTreeSet<usize>),
+    (choice, unproved_elsewhere): (&AlternativeChoices, &BTreeSet<usize>),
 ) -> Verdicts {
-    let mut judge = Judge {
+    let mut judge = VerdictBuilder {
         decomposition,
         selection,
         attempts,
         evidence,
         choice,
-        unproved_elsewhere,
+        unproved_imports: unproved_elsewhere,
         graph: ProofGraph::default(),
         internal: BTreeSet::new(),
     };
-    judge.link();
+    judge.build_graph();
     judge.verdicts()
 }
 
-struct Judge<'a> {
+struct VerdictBuilder<'a> {
     decomposition: &'a Decomposition,
     selection: &'a Selection,
     attempts: &'a BTreeMap<ObligationIdx, Attempt>,
     evidence: &'a Evidence,
-    choice: &'a Choice,
+    choice: &'a AlternativeChoices,
     /// The imported theorems that are not proved in their modules.
-    unproved_elsewhere: &'a BTreeSet<usize>,
+    unproved_imports: &'a BTreeSet<usize>,
     graph: ProofGraph,
     internal: BTreeSet<String>,
 }
 
 /// The dependency graph node for the source of a hypothesis. Definitions need no proof and have none.
-fn claim_of(source: &Source) -> Option<Claim> {
+fn claim_of(source: &Source) -> Option<ProofNode> {
     match source {
-        Source::Fact(fact_idx) => Some(Claim::Fact(*fact_idx)),
-        Source::Obligation(used) => Some(Claim::Obligation(*used)),
-        Source::Inherited(position) => Some(Claim::Inherited(*position)),
+        Source::Fact(fact_idx) => Some(ProofNode::Fact(*fact_idx)),
+        Source::Obligation(used) => Some(ProofNode::Obligation(*used)),
+        Source::Inherited(position) => Some(ProofNode::Inherited(*position)),
         Source::Definition(_) => None,
     }
 }
 
-impl Judge<'_> {
+impl VerdictBuilder<'_> {
     /// Builds the dependency graph: a proof depends on its unsat core, and a theorem on its required
     /// obligations.
-    fn link(&mut self) {
+    fn build_graph(&mut self) {
         for (obligation_idx, attempt) in self.attempts {
             let Finding::Proved { core, .. } = &attempt.finding else {
                 continue;
             };
             let obligation = &self.decomposition.tree.obligations[*obligation_idx];
-            for used in obligation.rests_on.iter().filter_map(claim_of) {
-                self.graph.add_use(Claim::Obligation(*obligation_idx), used);
+            for used in obligation.dependencies.iter().filter_map(claim_of) {
+                self.graph.add_use(ProofNode::Obligation(*obligation_idx), used);
             }
             for label in core {
                 for used in self.claims_of(*obligation_idx, label) {
-                    self.graph.add_use(Claim::Obligation(*obligation_idx), used);
+                    self.graph.add_use(ProofNode::Obligation(*obligation_idx), used);
                 }
             }
         }
         for (theorem_idx, plan) in self.decomposition.tree.theorems.iter().enumerate() {
             for obligation_idx in self.required(theorem_idx) {
-                self.graph.add_use(Claim::Fact(plan.fact), Claim::Obligation(obligation_idx));
+                self.graph.add_use(ProofNode::Fact(plan.fact), ProofNode::Obligation(obligation_idx));
             }
         }
     }
 
     /// The dependencies of the hypothesis with this label.
-    fn claims_of(&mut self, obligation_idx: ObligationIdx, label: &str) -> Vec<Claim> {
+    fn claims_of(&mut self, obligation_idx: ObligationIdx, label: &str) -> Vec<ProofNode> {
         let obligation = &self.decomposition.tree.obligations[obligation_idx];
         let label = vcgen::lower::hypothesis_of(label);
         // Labels are unique. If two were equal, the proof would conservatively depend on both hypotheses.
@@ -352,7 +357,7 @@ impl Judge<'_> {
         if !named.is_empty() {
             return named.iter().flat_map(|hypothesis| &hypothesis.sources).filter_map(claim_of).collect();
         }
-        if label != GOAL && !OWN_LABELS.iter().any(|own| label.starts_with(own)) {
+        if label != GOAL && !GENERATED_LABELS.iter().any(|prefix| label.starts_with(prefix)) {
             self.internal.insert(format!(
                 "the proof of `{}` uses `{label}`, which is not one of its hypotheses",
                 obligation.id
@@ -362,24 +367,24 @@ impl Judge<'_> {
     }
 
     fn selected(&self, theorem_idx: usize) -> BTreeSet<ObligationIdx> {
-        selected(self.decomposition, self.selection, theorem_idx, &self.choice[theorem_idx])
+        selected_obligations(self.decomposition, self.selection, theorem_idx, &self.choice[theorem_idx])
     }
 
     /// Whether all obligations of the chosen alternative are selected.
-    fn is_whole(&self, theorem_idx: usize) -> bool {
+    fn is_fully_selected(&self, theorem_idx: usize) -> bool {
         let plan = &self.decomposition.tree.theorems[theorem_idx];
         let selected = self.selected(theorem_idx);
         let chosen = &self.choice[theorem_idx];
-        plan.alternatives
-            .get(chosen.alternative)
-            .is_none_or(|alternative| alternative.with(&chosen.ways).all(|idx| selected.contains(&idx)))
+        plan.alternatives.get(chosen.alternative).is_none_or(|alternative| {
+            alternative.obligations_with(&chosen.ways).all(|idx| selected.contains(&idx))
+        })
     }
 
     /// The obligations that the chosen alternative requires. Continuity lemmas count only where a proof uses
     /// them, unless individual obligations were selected, in which case all selected ones count.
     fn required(&self, theorem_idx: usize) -> BTreeSet<ObligationIdx> {
         let mut required = self.selected(theorem_idx);
-        if self.is_whole(theorem_idx) {
+        if self.is_fully_selected(theorem_idx) {
             required.retain(|obligation_idx| !self.is_helper(*obligation_idx));
         }
         required
@@ -398,7 +403,7 @@ impl Judge<'_> {
         }
     }
 
-    fn is_found_proved(&self, obligation_idx: ObligationIdx) -> bool {
+    fn has_proof(&self, obligation_idx: ObligationIdx) -> bool {
         self.attempts
             .get(&obligation_idx)
             .is_some_and(|attempt| matches!(attempt.finding, Finding::Proved { .. }))
@@ -406,31 +411,32 @@ impl Judge<'_> {
 
     /// Whether a counterexample to an obligation shows that its theorem is false.
     fn refutes_theorem(&self, obligation_idx: ObligationIdx) -> bool {
-        let found = self.evidence.get(&obligation_idx).map(|search| &search.found);
-        !self.is_found_proved(obligation_idx)
-            && matches!(found, Some(Found::Refuted(refutation)) if refutation.is_of_theorem)
+        let found = self.evidence.get(&obligation_idx).map(|search| &search.finding);
+        !self.has_proof(obligation_idx)
+            && matches!(found, Some(SearchFinding::Refuted(refutation)) if refutation.refutes_theorem)
     }
 
     /// The graph nodes that are known to be unproved: unsuccessful attempts, and theorems without a proof.
-    fn unproved(&self) -> BTreeSet<Claim> {
+    fn unproved(&self) -> BTreeSet<ProofNode> {
         let tree = &self.decomposition.tree;
-        let failed = self.attempts.keys().filter(|obligation_idx| !self.is_found_proved(**obligation_idx));
-        let mut unproved: BTreeSet<Claim> = failed.map(|failed| Claim::Obligation(*failed)).collect();
-        unproved.extend(self.unproved_elsewhere.iter().map(|position| Claim::Inherited(*position)));
+        let failed = self.attempts.keys().filter(|obligation_idx| !self.has_proof(**obligation_idx));
+        let mut unproved: BTreeSet<ProofNode> = failed.map(|failed| ProofNode::Obligation(*failed)).collect();
+        unproved.extend(self.unproved_imports.iter().map(|position| ProofNode::Inherited(*position)));
         let planned: BTreeSet<usize> = tree.theorems.iter().map(|plan| plan.fact).collect();
         for (fact_idx, fact) in self.decomposition.program.module.facts.iter().enumerate() {
             match fact.kind {
                 FactKind::Assumption | FactKind::Axiom => {}
                 FactKind::Theorem if planned.contains(&fact_idx) => {}
                 FactKind::Theorem => {
-                    unproved.insert(Claim::Fact(fact_idx));
+                    unproved.insert(ProofNode::Fact(fact_idx));
                 }
             }
         }
         for plan in &tree.theorems {
-            let has_no_proof = plan.alternatives.iter().all(|alternative| alternative.all().next().is_none());
+            let has_no_proof =
+                plan.alternatives.iter().all(|alternative| alternative.all_obligations().next().is_none());
             if plan.omitted || has_no_proof {
-                unproved.insert(Claim::Fact(plan.fact));
+                unproved.insert(ProofNode::Fact(plan.fact));
             }
         }
         if self.selection.is_everything() {
@@ -440,18 +446,18 @@ impl Judge<'_> {
         unproved
     }
 
-    fn untried(&self) -> impl Iterator<Item = Claim> {
+    fn untried(&self) -> impl Iterator<Item = ProofNode> {
         let all = self.decomposition.tree.obligations.ids();
-        all.filter(|obligation_idx| !self.attempts.contains_key(obligation_idx)).map(Claim::Obligation)
+        all.filter(|obligation_idx| !self.attempts.contains_key(obligation_idx)).map(ProofNode::Obligation)
     }
 
     /// The obligations that were not attempted, and the partly selected theorems that are not in `unproved`.
-    fn unchecked(&self, unproved: &BTreeSet<Claim>) -> BTreeSet<Claim> {
+    fn unchecked(&self, unproved: &BTreeSet<ProofNode>) -> BTreeSet<ProofNode> {
         let tree = &self.decomposition.tree;
-        let mut unchecked: BTreeSet<Claim> = self.untried().collect();
+        let mut unchecked: BTreeSet<ProofNode> = self.untried().collect();
         for (theorem_idx, plan) in tree.theorems.iter().enumerate() {
-            let claim = Claim::Fact(plan.fact);
-            if !unproved.contains(&claim) && !self.is_whole(theorem_idx) {
+            let claim = ProofNode::Fact(plan.fact);
+            if !unproved.contains(&claim) && !self.is_fully_selected(theorem_idx) {
                 unchecked.insert(claim);
             }
         }
@@ -461,7 +467,7 @@ impl Judge<'_> {
     /// The theorems with contradictory premises. Contradictory assumptions make all theorems vacuous: the
     /// module has no model, and the assumptions in an unsat core are only one of the solver's possible
     /// choices.
-    fn vacuous(&self, vacuity: &[VacuityVerdict]) -> BTreeSet<Claim> {
+    fn vacuous(&self, vacuity: &[VacuityVerdict]) -> BTreeSet<ProofNode> {
         let tree = &self.decomposition.tree;
         let mut vacuous = BTreeSet::new();
         for (check, verdict) in tree.vacuity.iter().zip(vacuity) {
@@ -477,7 +483,7 @@ impl Judge<'_> {
                     plan.name == *theorem
                 }
             };
-            vacuous.extend(tree.theorems.iter().filter(is_concerned).map(|plan| Claim::Fact(plan.fact)));
+            vacuous.extend(tree.theorems.iter().filter(is_concerned).map(|plan| ProofNode::Fact(plan.fact)));
         }
         vacuous
     }
@@ -510,17 +516,17 @@ impl Judge<'_> {
             .collect()
     }
 
-    fn name(&self, claim: Claim) -> String {
+    fn name(&self, claim: ProofNode) -> String {
         match claim {
-            Claim::Fact(fact_idx) => self.decomposition.program.module.facts[fact_idx].name.clone(),
-            Claim::Inherited(position) => self.decomposition.program.module.inherited[position].name(),
-            Claim::Obligation(obligation_idx) => {
+            ProofNode::Fact(fact_idx) => self.decomposition.program.module.facts[fact_idx].name.clone(),
+            ProofNode::Inherited(position) => self.decomposition.program.module.inherited[position].name(),
+            ProofNode::Obligation(obligation_idx) => {
                 self.decomposition.tree.obligations[obligation_idx].id.clone()
             }
         }
     }
 
-    fn names<'c>(&self, claims: impl IntoIterator<Item = &'c Claim>) -> Vec<String> {
+    fn names<'c>(&self, claims: impl IntoIterator<Item = &'c ProofNode>) -> Vec<String> {
         claims.into_iter().map(|claim| self.name(*claim)).collect()
     }
 
@@ -534,9 +540,9 @@ impl Judge<'_> {
         let vacuous = self.graph.blocked(&vacuous_roots);
         let mut obligations = BTreeMap::new();
         for (obligation_idx, attempt) in self.attempts {
-            let on = blocked.get(&Claim::Obligation(*obligation_idx)).map(|on| self.names(on));
+            let on = blocked.get(&ProofNode::Obligation(*obligation_idx)).map(|on| self.names(on));
             if let Finding::Failed(error) = &attempt.finding
-                && is_our_mistake(error)
+                && is_internal_error(error)
             {
                 let id = &self.decomposition.tree.obligations[*obligation_idx].id;
                 self.internal.insert(format!("`{id}`: {error}"));
@@ -546,42 +552,42 @@ impl Judge<'_> {
         }
         let mut theorems = Vec::new();
         for (theorem_idx, plan) in self.decomposition.tree.theorems.iter().enumerate() {
-            let claim = Claim::Fact(plan.fact);
+            let claim = ProofNode::Fact(plan.fact);
             let tried = self.selected(theorem_idx);
             let required = self.required(theorem_idx);
-            let n_failed = required.iter().filter(|idx| !self.is_found_proved(**idx)).count();
+            let n_failed = required.iter().filter(|idx| !self.has_proof(**idx)).count();
             let n_refuted = required.iter().filter(|idx| self.refutes_theorem(**idx)).count();
             let mut on: BTreeSet<String> = BTreeSet::new();
             for obligation_idx in &required {
-                if let Some(claims) = blocked.get(&Claim::Obligation(*obligation_idx)) {
+                if let Some(claims) = blocked.get(&ProofNode::Obligation(*obligation_idx)) {
                     on.extend(self.names(claims));
                 }
             }
             let standing = if tried.is_empty() && !self.selection.selects_theorem(&plan.name) {
-                Standing::NotSelected
+                TheoremStatus::NotSelected
             } else if plan.omitted {
-                Standing::Assumed
+                TheoremStatus::Assumed
             } else if unproved.contains(&claim) {
-                Standing::NoProof
+                TheoremStatus::NoProof
             } else if tried.is_empty() {
-                Standing::NotSelected
+                TheoremStatus::NotSelected
             } else if n_refuted > 0 {
-                Standing::Refuted(n_refuted)
+                TheoremStatus::Refuted(n_refuted)
             } else if n_failed > 0 {
-                Standing::Failed(n_failed)
+                TheoremStatus::NotProved(n_failed)
             } else if !on.is_empty() || blocked.contains_key(&claim) {
-                Standing::Blocked { on: on.into_iter().collect() }
+                TheoremStatus::Blocked { on: on.into_iter().collect() }
             } else if vacuous_roots.contains(&claim) || vacuous.contains_key(&claim) {
-                Standing::Vacuous
+                TheoremStatus::Vacuous
             } else if unchecked.contains(&claim) || partial.contains_key(&claim) {
-                Standing::Partial
+                TheoremStatus::Partial
             } else {
-                Standing::Proved
+                TheoremStatus::Proved
             };
             let needed = self.needed(required);
             let uses = self.uses(&needed);
             theorems.push(TheoremVerdict {
-                standing,
+                status: standing,
                 alternative: (!tried.is_empty()).then_some(self.choice[theorem_idx].alternative),
                 ways: self.choice[theorem_idx].ways.clone(),
                 tried: tried.union(&needed).copied().collect(),
@@ -603,16 +609,17 @@ impl Judge<'_> {
         let is_partial = !self.selection.is_everything()
             && (n_selected_vacuity < vacuity.len()
                 || (0..theorems.len()).any(|theorem_idx| {
-                    theorems[theorem_idx].standing == Standing::NotSelected || !self.is_whole(theorem_idx)
+                    theorems[theorem_idx].status == TheoremStatus::NotSelected
+                        || !self.is_fully_selected(theorem_idx)
                 }));
         Verdicts {
-            may_be_empty: self.selection.is_of_shards(),
+            may_be_empty: self.selection.is_sharded(),
             n_selected: n_selected_theorems + n_selected_vacuity,
             has_theorem: tree.theorems.iter().any(|plan| plan.root),
             obligations,
             theorems,
             vacuity,
-            unfinished: Unfinished::of(tree, self.attempts),
+            unfinished: Unfinished::from_attempts(tree, self.attempts),
             internal: self.internal.into_iter().collect(),
             is_partial,
         }
@@ -628,8 +635,8 @@ impl Judge<'_> {
             }
             for claim in self.used_by(obligation_idx) {
                 match claim {
-                    Claim::Obligation(used) => todo.push(used),
-                    Claim::Fact(_) | Claim::Inherited(_) => {}
+                    ProofNode::Obligation(used) => todo.push(used),
+                    ProofNode::Fact(_) | ProofNode::Inherited(_) => {}
                 }
             }
         }
@@ -637,15 +644,15 @@ impl Judge<'_> {
     }
 
     fn uses(&mut self, needed: &BTreeSet<ObligationIdx>) -> BTreeSet<String> {
-        let claims: BTreeSet<Claim> = needed.iter().flat_map(|idx| self.used_by(*idx)).collect();
+        let claims: BTreeSet<ProofNode> = needed.iter().flat_map(|idx| self.used_by(*idx)).collect();
         let facts = claims.into_iter().filter(|claim| match claim {
-            Claim::Fact(_) | Claim::Inherited(_) => true,
-            Claim::Obligation(_) => false,
+            ProofNode::Fact(_) | ProofNode::Inherited(_) => true,
+            ProofNode::Obligation(_) => false,
         });
         facts.map(|claim| self.name(claim)).collect()
     }
 
-    fn used_by(&mut self, obligation_idx: ObligationIdx) -> Vec<Claim> {
+    fn used_by(&mut self, obligation_idx: ObligationIdx) -> Vec<ProofNode> {
         let core = match self.attempts.get(&obligation_idx).map(|attempt| &attempt.finding) {
             Some(Finding::Proved { core, .. }) => core,
             Some(Finding::PossibleCounterexample { .. } | Finding::Unknown(_) | Finding::Failed(_))
@@ -653,8 +660,8 @@ impl Judge<'_> {
                 return Vec::new();
             }
         };
-        let rests_on = &self.decomposition.tree.obligations[obligation_idx].rests_on;
-        let mut used: Vec<Claim> = rests_on.iter().filter_map(claim_of).collect();
+        let rests_on = &self.decomposition.tree.obligations[obligation_idx].dependencies;
+        let mut used: Vec<ProofNode> = rests_on.iter().filter_map(claim_of).collect();
         used.extend(core.iter().flat_map(|label| self.claims_of(obligation_idx, label)));
         used
     }
@@ -662,42 +669,46 @@ impl Judge<'_> {
 
 fn obligation_verdict(
     attempt: &Attempt,
-    search: Option<&Search>,
+    search: Option<&CounterexampleSearch>,
     on: Option<Vec<String>>,
 ) -> ObligationVerdict {
-    match (&attempt.finding, on, search.map(|search| &search.found)) {
+    match (&attempt.finding, on, search.map(|search| &search.finding)) {
         (Finding::Proved { means, .. }, None, _) => ObligationVerdict::Proved(*means),
         (Finding::Proved { .. }, Some(on), _) => ObligationVerdict::Blocked { on },
-        (_, _, Some(Found::Refuted(refutation))) => ObligationVerdict::Refuted(refutation.clone()),
-        (_, _, Some(Found::Possible { counterexample, open })) => {
-            let states = Possible::States(counterexample.clone(), open.clone());
+        (_, _, Some(SearchFinding::Refuted(refutation))) => ObligationVerdict::Refuted(refutation.clone()),
+        (_, _, Some(SearchFinding::Possible { counterexample, open })) => {
+            let states = UnconfirmedCounterexample::States(counterexample.clone(), open.clone());
             ObligationVerdict::PossibleCounterexample(states)
         }
-        (Finding::PossibleCounterexample { model }, _, Some(Found::Nothing) | None) => {
-            ObligationVerdict::PossibleCounterexample(Possible::Model(model.clone()))
+        (Finding::PossibleCounterexample { model }, _, Some(SearchFinding::NotFound) | None) => {
+            ObligationVerdict::PossibleCounterexample(UnconfirmedCounterexample::Model(model.clone()))
         }
-        (Finding::Unknown(reason), _, Some(Found::Nothing) | None) => {
+        (Finding::Unknown(reason), _, Some(SearchFinding::NotFound) | None) => {
             ObligationVerdict::Undecided(reason.clone())
         }
-        (Finding::Failed(error), _, Some(Found::Nothing) | None) => ObligationVerdict::Failed(error.clone()),
+        (Finding::Failed(error), _, Some(SearchFinding::NotFound) | None) => {
+            ObligationVerdict::Failed(error.clone())
+        }
     }
 }
 
 /// Whether a solver error indicates a bug in this program, as opposed to an unavailable solver or result.
-fn is_our_mistake(error: &SolverError) -> bool {
+fn is_internal_error(error: &SolverError) -> bool {
     match error {
         SolverError::IllFormed(_) | SolverError::WrongVersion { .. } | SolverError::Internal(_) => true,
         SolverError::Spawn { .. } | SolverError::NotKept => false,
     }
 }
 
-impl Standing {
+impl TheoremStatus {
     /// The contribution of a theorem with this status to the exit code.
     pub fn exit(&self) -> ExitStatus {
         match self {
             // A theorem that the user excluded does not affect the exit code.
             Self::Proved | Self::Partial | Self::NotSelected => ExitStatus::Proved,
-            Self::Failed(_) | Self::NoProof | Self::Blocked { .. } | Self::Assumed => ExitStatus::Undecided,
+            Self::NotProved(_) | Self::NoProof | Self::Blocked { .. } | Self::Assumed => {
+                ExitStatus::Undecided
+            }
             Self::Refuted(_) => ExitStatus::Refuted,
             Self::Vacuous => ExitStatus::Vacuous,
         }
@@ -710,7 +721,7 @@ impl Verdicts {
         let internal = if self.internal.is_empty() { ExitStatus::Proved } else { ExitStatus::Internal };
         let is_empty = (self.n_selected == 0 && !self.may_be_empty) || !self.has_theorem;
         let selection = if is_empty { ExitStatus::NothingSelected } else { ExitStatus::Proved };
-        let theorems = self.theorems.iter().map(|verdict| verdict.standing.exit());
+        let theorems = self.theorems.iter().map(|verdict| verdict.status.exit());
         let vacuity = self.vacuity.iter().map(|verdict| match verdict {
             VacuityVerdict::NoneFound | VacuityVerdict::NotSelected => ExitStatus::Proved,
             VacuityVerdict::Contradictory { .. } => ExitStatus::Vacuous,
@@ -728,6 +739,6 @@ impl Verdicts {
     pub fn is_verified(&self) -> bool {
         self.is_complete()
             && self.exit() == ExitStatus::Proved
-            && self.theorems.iter().all(|verdict| verdict.standing == Standing::Proved)
+            && self.theorems.iter().all(|verdict| verdict.status == TheoremStatus::Proved)
     }
 }

@@ -28,7 +28,7 @@ impl Env {
 
     /// Extends the environment with a variable whose value is undefined.
     #[must_use]
-    pub fn without(&self, local: LocalId) -> Self {
+    pub fn with_undefined(&self, local: LocalId) -> Self {
         Self(Some(Arc::new(Binding { local, value: None, outer: self.clone() })))
     }
 
@@ -38,7 +38,7 @@ impl Env {
     }
 
     /// The bindings that are defined and not shadowed.
-    pub fn names(&self) -> Vec<(LocalId, Value)> {
+    pub fn visible_bindings(&self) -> Vec<(LocalId, Value)> {
         let mut names: Vec<(LocalId, Option<&Value>)> = Vec::new();
         for (local, value) in self.bindings() {
             if !names.iter().any(|(known, _)| *known == local) {

@@ -10,10 +10,9 @@
 //! evaluated eagerly, but a stuck argument matters only where the body uses it, because TLA+ defines
 //! application by substitution.
 
-pub mod behaviours;
-mod binders;
 mod choice;
 mod enabled;
+mod enumerate;
 mod equality;
 mod formulas;
 mod fragment;
@@ -21,11 +20,12 @@ mod integers;
 mod lazy;
 mod members;
 mod narrow;
+mod quantifiers;
 mod sets;
 mod sizes;
+pub mod temporal;
 mod terms;
-mod tried;
-mod walk;
+mod traverse;
 
 use std::cell::{Cell, OnceCell, RefCell};
 use std::collections::BTreeSet;
@@ -38,10 +38,10 @@ use lang::typed::{Expr, ExprKind, LocalId, Module, OperatorId, Time, VariableId}
 
 use self::fragment::Fragment;
 use self::integers::Hull;
-use self::lazy::{Closure, Val};
+use self::lazy::{Closure, LazyValue};
 use crate::hash::FastHash;
 use crate::instance::Instance;
-use crate::successors::{Enabling, Reads};
+use crate::successors::{EnabledQuery, Reads};
 use crate::value::{State, Value};
 
 /// How quantifiers over infinite sets are interpreted.
@@ -66,14 +66,14 @@ pub struct Moment<'s> {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Stuck {
     /// The reason.
-    pub why: Why,
+    pub reason: StuckReason,
     /// The location of the expression that caused it.
     pub span: Span,
 }
 
 /// The reason why evaluation is stuck.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, thiserror::Error)]
-pub enum Why {
+pub enum StuckReason {
     /// The expression ranges over infinitely many values, and the sampled ones do not decide it.
     #[error("it ranges over infinitely many values")]
     Infinite,
@@ -93,10 +93,10 @@ pub enum Why {
 }
 
 /// A cache keyed by expression address. It holds each expression so that its address cannot be reused.
-type Known<K, T> = IndexMap<K, (Expr, T)>;
+type ExprCache<K, T> = IndexMap<K, (Expr, T)>;
 
 /// The cached analyses of quantifiers, keyed by address and number of remaining binders.
-type Fragments = Known<(usize, usize), Option<Rc<Fragment>>>;
+type Fragments = ExprCache<(usize, usize), Option<Rc<Fragment>>>;
 
 /// Evaluates the expressions of a module on an instance.
 pub struct Evaluator<'m> {
@@ -105,18 +105,18 @@ pub struct Evaluator<'m> {
     bounds: Bounds,
     /// Whether some record sort has two shapes with the same field names.
     is_confusable: bool,
-    noted: RefCell<BTreeSet<Span>>,
+    bounded_spans: RefCell<BTreeSet<Span>>,
     /// An empty environment, kept to reuse its allocation.
-    spare: RefCell<Vec<Option<Val>>>,
+    spare: RefCell<Vec<Option<LazyValue>>>,
     /// The free locals of each expression.
-    free: RefCell<Known<usize, Rc<[LocalId]>>>,
+    free: RefCell<ExprCache<usize, Rc<[LocalId]>>>,
     /// The cached analyses of quantifiers over integers.
     fragments: RefCell<Fragments>,
     /// The range of the integers that occur in constants.
     constants: Option<Hull>,
     /// The variables that each operator reads, and the analyzed `ENABLED` actions by address.
     reads: OnceCell<Reads>,
-    actions: RefCell<Known<usize, Rc<Enabling>>>,
+    actions: RefCell<ExprCache<usize, Rc<EnabledQuery>>>,
     /// The number of values tried and operators applied for the current top-level expression.
     n_steps: Cell<u64>,
     /// The nesting depth of `ENABLED`: evaluating an action in a next state may reach another `ENABLED`.
@@ -133,7 +133,7 @@ impl<'m> Evaluator<'m> {
             instance,
             bounds,
             is_confusable: equality::is_confusable(module),
-            noted: RefCell::default(),
+            bounded_spans: RefCell::default(),
             spare: RefCell::default(),
             free: RefCell::default(),
             fragments: RefCell::default(),
@@ -144,7 +144,7 @@ impl<'m> Evaluator<'m> {
             n_actions: Cell::new(0),
             is_over: &|| false,
         };
-        evaluator.constants = integers::of_constants(&evaluator);
+        evaluator.constants = integers::constants_hull(&evaluator);
         evaluator
     }
 
@@ -202,23 +202,23 @@ impl<'m> Evaluator<'m> {
     ) -> Option<Vec<Value>> {
         self.run(moment, |run| {
             run.bind_all(names);
-            run.watched = Some((quantifier.address(), None));
+            run.witness_request = Some((quantifier.address(), None));
             run.truth(quantifier).ok()?;
-            run.watched.take()?.1
+            run.witness_request.take()?.1
         })
     }
 
     /// A member of `S` that falsifies `S \subseteq T` or `S \in SUBSET T`.
-    pub fn stranger(&self, e: &Expr, names: &[(LocalId, Value)], moment: Moment<'_>) -> Option<Value> {
+    pub fn missing_element(&self, e: &Expr, names: &[(LocalId, Value)], moment: Moment<'_>) -> Option<Value> {
         self.run(moment, |run| {
             run.bind_all(names);
-            run.stranger(e)
+            run.missing_element(e)
         })
     }
 
     /// The locations where [`Bounds::Bounded`] has mattered so far, in order and without duplicates.
     pub fn bounded_at(&self) -> Vec<Span> {
-        self.noted.borrow().iter().copied().collect()
+        self.bounded_spans.borrow().iter().copied().collect()
     }
 
     /// The module.
@@ -251,18 +251,18 @@ impl<'m> Evaluator<'m> {
     /// stuck in strict mode.
     pub(crate) fn bounded(&self, span: Span) -> Result<(), Stuck> {
         if self.is_strict() {
-            return stuck(Why::Infinite, span);
+            return stuck(StuckReason::Infinite, span);
         }
-        self.noted.borrow_mut().insert(span);
+        self.bounded_spans.borrow_mut().insert(span);
         Ok(())
     }
 
     /// Counts one step against the budget.
     pub(crate) fn charge(&self, span: Span) -> Result<(), Stuck> {
         let n_steps = self.n_steps.get() + 1;
-        let gives_up = n_steps.is_multiple_of(PATIENCE) && (self.is_over)();
+        let gives_up = n_steps.is_multiple_of(POLL_INTERVAL) && (self.is_over)();
         self.n_steps.set(if gives_up { n_steps + MAX_STEPS } else { n_steps });
-        if self.is_exhausted() { stuck(Why::TooLarge, span) } else { Ok(()) }
+        if self.is_exhausted() { stuck(StuckReason::TooLarge, span) } else { Ok(()) }
     }
 
     /// Whether the step budget of the current expression is used up.
@@ -270,7 +270,7 @@ impl<'m> Evaluator<'m> {
         self.n_steps.get() > MAX_STEPS
     }
 
-    fn run<R>(&self, moment: Moment<'_>, evaluate: impl FnOnce(&mut Run<'_>) -> R) -> R {
+    fn run<R>(&self, moment: Moment<'_>, evaluate: impl FnOnce(&mut Evaluation<'_>) -> R) -> R {
         // Evaluation on behalf of `ENABLED` shares the budget of the enclosing expression.
         if self.n_actions.get() == 0 {
             self.n_steps.set(0);
@@ -278,12 +278,12 @@ impl<'m> Evaluator<'m> {
         let mut env = self.spare.take();
         env.resize(self.module.locals.len(), None);
         let states = [moment.now.map(|state| &**state), moment.next.map(|state| &**state)];
-        let mut run = Run {
+        let mut run = Evaluation {
             evaluator: self,
             module: self.module,
             instance: self.instance,
             states,
-            shifted: false,
+            under_prime: false,
             env,
             bound: Vec::new(),
             n_calls: 0,
@@ -292,7 +292,7 @@ impl<'m> Evaluator<'m> {
             fragments: IndexMap::new(),
             with_families: None,
             hull: None,
-            watched: None,
+            witness_request: None,
         };
         let result = evaluate(&mut run);
         for local in std::mem::take(&mut run.bound) {
@@ -304,22 +304,22 @@ impl<'m> Evaluator<'m> {
 }
 
 /// The state of the evaluation of one top-level expression.
-struct Run<'e> {
+struct Evaluation<'e> {
     evaluator: &'e Evaluator<'e>,
     module: &'e Module,
     instance: &'e Instance,
     states: [Option<&'e IdVec<VariableId, Value>>; 2],
     /// Whether evaluation is under a prime, so that unprimed variables refer to the next state.
-    shifted: bool,
+    under_prime: bool,
     /// The environment: the binding of each local in scope.
-    env: Vec<Option<Val>>,
+    env: Vec<Option<LazyValue>>,
     /// The locals that are bound, for fast cleanup: a module may have thousands that are not.
     bound: Vec<LocalId>,
     /// The current recursion depth.
     n_calls: u32,
     /// Memoized applications of recursive or costly operators. Without it, a chain of `LET` definitions that
     /// each use the previous one twice would take exponential time.
-    memo: IndexMap<(OperatorId, bool, Vec<Value>), Result<Val, Stuck>>,
+    memo: IndexMap<(OperatorId, bool, Vec<Value>), Result<LazyValue, Stuck>>,
     /// Memoized applications of predicates, in the current states.
     truths: IndexMap<(OperatorId, bool, Vec<Value>), bool, FastHash>,
     /// The cached analyses of quantifiers, for states in which a variable is a set with families.
@@ -327,21 +327,21 @@ struct Run<'e> {
     /// Whether a variable is a set with families; computed on demand.
     with_families: Option<bool>,
     /// The range of the integers in the states and constants, if it is finite; computed on demand.
-    hull: Option<Result<Hull, Endless>>,
+    hull: Option<Result<Hull, ContainsInfiniteSet>>,
     /// The address of the quantifier whose witness is requested, and the witness once found.
-    watched: Option<(usize, Option<Vec<Value>>)>,
+    witness_request: Option<(usize, Option<Vec<Value>>)>,
 }
 
 /// Indicates that a value in the states or constants contains an infinite set.
 #[derive(Clone, Copy, Debug)]
-struct Endless;
+struct ContainsInfiniteSet;
 
 /// The maximum recursion depth.
 const MAX_CALLS: u32 = 5_000;
 /// The step budget of one expression, in values tried and operators applied.
 const MAX_STEPS: u64 = 20_000_000;
 /// The number of steps between cancellation checks.
-const PATIENCE: u64 = 1 << 14;
+const POLL_INTERVAL: u64 = 1 << 14;
 /// An operator application that takes more steps than this is memoized.
 const COSTLY_STEPS: u64 = 1_000;
 /// The maximum number of elements of a materialized set.
@@ -350,13 +350,13 @@ const MAX_ELEMENTS: usize = 1 << 16;
 pub(crate) const RED_ZONE: usize = 256 * 1024;
 pub(crate) const MORE_STACK: usize = 4 * 1024 * 1024;
 
-fn stuck<R>(why: Why, span: Span) -> Result<R, Stuck> {
-    Err(Stuck { why, span })
+fn stuck<R>(why: StuckReason, span: Span) -> Result<R, Stuck> {
+    Err(Stuck { reason: why, span })
 }
 
-impl<'e> Run<'e> {
+impl<'e> Evaluation<'e> {
     /// Binds a local to a value, and returns its previous binding.
-    fn bind(&mut self, local: LocalId, val: Val) -> Option<Val> {
+    fn bind(&mut self, local: LocalId, val: LazyValue) -> Option<LazyValue> {
         let before = self.env.get_mut(local.index())?.replace(val);
         if before.is_none() {
             self.bound.push(local);
@@ -367,12 +367,12 @@ impl<'e> Run<'e> {
     /// Binds locals for the rest of the evaluation.
     fn bind_all(&mut self, names: &[(LocalId, Value)]) {
         for (local, value) in names {
-            self.bind(*local, Val::Is(value.clone()));
+            self.bind(*local, LazyValue::Plain(value.clone()));
         }
     }
 
     /// Undoes [`Evaluation::bind`].
-    fn unbind(&mut self, local: LocalId, before: Option<Val>) {
+    fn unbind(&mut self, local: LocalId, before: Option<LazyValue>) {
         if before.is_none() && self.bound.last() == Some(&local) {
             self.bound.pop();
         }
@@ -388,7 +388,7 @@ impl<'e> Run<'e> {
 
     /// The state that `time` refers to, taking an enclosing prime into account.
     fn state(&self, time: Time) -> Option<&'e IdVec<VariableId, Value>> {
-        match (time, self.shifted) {
+        match (time, self.under_prime) {
             (Time::Now, false) => self.states[0],
             (Time::Next, false) | (Time::Now, true) => self.states[1],
             (Time::Next, true) => None,
@@ -396,15 +396,15 @@ impl<'e> Run<'e> {
     }
 
     /// Runs `evaluate` under a prime if `shifted`, and unprimed otherwise.
-    fn shifted<R>(&mut self, shifted: bool, evaluate: impl FnOnce(&mut Self) -> R) -> R {
-        let before = std::mem::replace(&mut self.shifted, shifted);
+    fn under_prime<R>(&mut self, shifted: bool, evaluate: impl FnOnce(&mut Self) -> R) -> R {
+        let before = std::mem::replace(&mut self.under_prime, shifted);
         let result = evaluate(self);
-        self.shifted = before;
+        self.under_prime = before;
         result
     }
 
     /// Applies an operator: evaluates its body with the parameters bound to the arguments.
-    fn apply<R: Outcome>(
+    fn apply<R: EvaluationOutput>(
         &mut self,
         (operator, args, time): (OperatorId, &[Expr], Time),
         span: Span,
@@ -412,26 +412,27 @@ impl<'e> Run<'e> {
     ) -> Result<R, Stuck> {
         self.step(span)?;
         let definition = &self.module.operators[operator];
-        let shifted = self.shifted || time == Time::Next;
-        if time == Time::Next && self.shifted {
-            return stuck(Why::NoState, span);
+        let shifted = self.under_prime || time == Time::Next;
+        if time == Time::Next && self.under_prime {
+            return stuck(StuckReason::NoState, span);
         }
-        let vals: Vec<Val> = args.iter().map(|arg| self.eval(arg).unwrap_or_else(Val::Open)).collect();
+        let vals: Vec<LazyValue> =
+            args.iter().map(|arg| self.eval(arg).unwrap_or_else(LazyValue::Stuck)).collect();
         if definition.recursive {
             return self.recur(operator, vals, shifted, span).and_then(|val| R::from_val(self, val, span));
         }
-        if let Some(known) = self.recalled(operator, &vals, shifted) {
+        if let Some(known) = self.memoized(operator, &vals, shifted) {
             return known.and_then(|val| R::from_val(self, val, span));
         }
         let n_steps = self.evaluator.n_steps.get();
         let key = self.truth_key(operator, &vals, shifted);
         if let Some(known) = key.as_ref().and_then(|key| self.truths.get(key)) {
-            return R::from_val(self, Val::Is(Value::Bool(*known)), span);
+            return R::from_val(self, LazyValue::Plain(Value::Bool(*known)), span);
         }
-        let before: Vec<Option<Val>> =
+        let before: Vec<Option<LazyValue>> =
             definition.params.iter().zip(&vals).map(|(param, val)| self.bind(*param, val.clone())).collect();
         let result = stacker::maybe_grow(RED_ZONE, MORE_STACK, || {
-            self.shifted(shifted, |this| evaluate(this, &definition.body))
+            self.under_prime(shifted, |this| evaluate(this, &definition.body))
         });
         for (param, before) in definition.params.iter().zip(before) {
             self.unbind(*param, before);
@@ -441,7 +442,7 @@ impl<'e> Run<'e> {
         {
             self.truths.insert(key, truth);
         } else if self.evaluator.n_steps.get() - n_steps > COSTLY_STEPS
-            && self.watched.is_none()
+            && self.witness_request.is_none()
             && let Some(args) = values(&vals)
             && let Ok(result) = &result
         {
@@ -451,8 +452,13 @@ impl<'e> Run<'e> {
     }
 
     /// The memoized result of a costly application, if any.
-    fn recalled(&self, operator: OperatorId, vals: &[Val], shifted: bool) -> Option<Result<Val, Stuck>> {
-        if self.memo.is_empty() || self.watched.is_some() {
+    fn memoized(
+        &self,
+        operator: OperatorId,
+        vals: &[LazyValue],
+        shifted: bool,
+    ) -> Option<Result<LazyValue, Stuck>> {
+        if self.memo.is_empty() || self.witness_request.is_some() {
             return None;
         }
         self.memo.get(&(operator, shifted, values(vals)?)).cloned()
@@ -464,11 +470,12 @@ impl<'e> Run<'e> {
     fn truth_key(
         &self,
         operator: OperatorId,
-        vals: &[Val],
+        vals: &[LazyValue],
         shifted: bool,
     ) -> Option<(OperatorId, bool, Vec<Value>)> {
         let body = &self.module.operators[operator].body;
-        if vals.is_empty() || self.watched.is_some() || !matches!(body.kind, ExprKind::Quantifier(..)) {
+        if vals.is_empty() || self.witness_request.is_some() || !matches!(body.kind, ExprKind::Quantifier(..))
+        {
             return None;
         }
         Some((operator, shifted, values(vals)?))
@@ -478,16 +485,16 @@ impl<'e> Run<'e> {
     fn recur(
         &mut self,
         operator: OperatorId,
-        args: Vec<Val>,
+        args: Vec<LazyValue>,
         shifted: bool,
         span: Span,
-    ) -> Result<Val, Stuck> {
+    ) -> Result<LazyValue, Stuck> {
         let definition = &self.module.operators[operator];
         let plain: Option<Vec<Value>> = args
             .iter()
             .map(|arg| match arg {
-                Val::Is(value) => Some(value.clone()),
-                Val::Lazy(_) | Val::Open(_) => None,
+                LazyValue::Plain(value) => Some(value.clone()),
+                LazyValue::Lazy(_) | LazyValue::Stuck(_) => None,
             })
             .collect();
         let key = plain.map(|args| (operator, shifted, args));
@@ -495,14 +502,14 @@ impl<'e> Run<'e> {
             return known.clone();
         }
         if self.n_calls >= MAX_CALLS {
-            return stuck(Why::TooLarge, span);
+            return stuck(StuckReason::TooLarge, span);
         }
-        let before: Vec<Option<Val>> =
+        let before: Vec<Option<LazyValue>> =
             definition.params.iter().zip(args).map(|(param, arg)| self.bind(*param, arg)).collect();
         self.n_calls += 1;
         let result = stacker::maybe_grow(RED_ZONE, MORE_STACK, || {
             // A recursively defined function must stay lazy, because its values depend on each other.
-            self.shifted(shifted, |this| this.deferred(&definition.body))
+            self.under_prime(shifted, |this| this.eval_deferred(&definition.body))
         });
         self.n_calls -= 1;
         for (param, before) in definition.params.iter().zip(before) {
@@ -518,17 +525,17 @@ impl<'e> Run<'e> {
     fn enter<R>(
         &mut self,
         closure: &Closure,
-        vals: impl IntoIterator<Item = Val>,
+        vals: impl IntoIterator<Item = LazyValue>,
         evaluate: impl FnOnce(&mut Self) -> R,
     ) -> R {
         let names = closure.captured.iter().cloned().chain(closure.locals.iter().copied().zip(vals));
-        self.with(names, |this| this.shifted(closure.shifted, evaluate))
+        self.with(names, |this| this.under_prime(closure.under_prime, evaluate))
     }
 
     /// Runs `evaluate` with additional bindings.
     fn with<R>(
         &mut self,
-        names: impl IntoIterator<Item = (LocalId, Val)>,
+        names: impl IntoIterator<Item = (LocalId, LazyValue)>,
         evaluate: impl FnOnce(&mut Self) -> R,
     ) -> R {
         let before: Vec<_> = names.into_iter().map(|(local, val)| (local, self.bind(local, val))).collect();
@@ -540,12 +547,12 @@ impl<'e> Run<'e> {
     }
 
     /// Builds a closure for `body`, capturing its free locals.
-    fn close(&self, locals: Vec<LocalId>, body: &Expr) -> Closure {
+    fn make_closure(&self, locals: Vec<LocalId>, body: &Expr) -> Closure {
         let free = self.evaluator.free_locals(body);
         let captured = free.iter().filter(|local| !locals.contains(local)).filter_map(|local| {
             self.env.get(local.index()).and_then(Option::as_ref).map(|val| (*local, val.clone()))
         });
-        Closure { captured: captured.collect(), body: body.clone(), shifted: self.shifted, locals }
+        Closure { captured: captured.collect(), body: body.clone(), under_prime: self.under_prime, locals }
     }
 
     /// See [`Evaluator::bounded`].
@@ -555,45 +562,49 @@ impl<'e> Run<'e> {
 }
 
 /// The result type of an evaluation: a Boolean or a general value.
-trait Outcome: Sized {
+trait EvaluationOutput: Sized {
     /// Converts a value to this type.
-    fn from_val(run: &mut Run<'_>, val: Val, span: Span) -> Result<Self, Stuck>;
+    fn from_val(run: &mut Evaluation<'_>, val: LazyValue, span: Span) -> Result<Self, Stuck>;
     /// The result as a Boolean, if it is one.
     fn truth(&self) -> Option<bool>;
     /// The result as a general value.
-    fn val(&self) -> Val;
+    fn val(&self) -> LazyValue;
 }
 
-impl Outcome for bool {
-    fn from_val(run: &mut Run<'_>, val: Val, span: Span) -> Result<Self, Stuck> {
-        if let Value::Bool(truth) = run.force(val, span)? { Ok(truth) } else { stuck(Why::Unspecified, span) }
+impl EvaluationOutput for bool {
+    fn from_val(run: &mut Evaluation<'_>, val: LazyValue, span: Span) -> Result<Self, Stuck> {
+        if let Value::Bool(truth) = run.force(val, span)? {
+            Ok(truth)
+        } else {
+            stuck(StuckReason::Unspecified, span)
+        }
     }
 
     fn truth(&self) -> Option<bool> {
         Some(*self)
     }
 
-    fn val(&self) -> Val {
-        Val::Is(Value::Bool(*self))
+    fn val(&self) -> LazyValue {
+        LazyValue::Plain(Value::Bool(*self))
     }
 }
 
-impl Outcome for Val {
-    fn from_val(_: &mut Run<'_>, val: Val, _: Span) -> Result<Self, Stuck> {
+impl EvaluationOutput for LazyValue {
+    fn from_val(_: &mut Evaluation<'_>, val: LazyValue, _: Span) -> Result<Self, Stuck> {
         Ok(val)
     }
 
     fn truth(&self) -> Option<bool> {
-        if let Self::Is(Value::Bool(truth)) = self { Some(*truth) } else { None }
+        if let Self::Plain(Value::Bool(truth)) = self { Some(*truth) } else { None }
     }
 
-    fn val(&self) -> Val {
+    fn val(&self) -> LazyValue {
         self.clone()
     }
 }
 
 /// The arguments as plain values, or `None` if any is lazy or stuck.
-fn values(vals: &[Val]) -> Option<Vec<Value>> {
-    let value = |val: &Val| if let Val::Is(value) = val { Some(value.clone()) } else { None };
+fn values(vals: &[LazyValue]) -> Option<Vec<Value>> {
+    let value = |val: &LazyValue| if let LazyValue::Plain(value) = val { Some(value.clone()) } else { None };
     vals.iter().map(value).collect()
 }

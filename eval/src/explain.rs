@@ -9,7 +9,7 @@ use lang::print_typed;
 use lang::source::Span;
 use lang::typed::{Binder, Expr, ExprKind, LocalId, Module, Quantifier, Time};
 
-use crate::evaluate::{Evaluator, Moment, Stuck, Why};
+use crate::evaluate::{Evaluator, Moment, Stuck, StuckReason};
 use crate::show::Names;
 use crate::value::Value;
 
@@ -23,11 +23,11 @@ pub struct Reason {
     /// Its source location.
     pub span: Span,
     /// Its truth value, or the reason why it cannot be evaluated.
-    pub truth: Result<bool, Why>,
+    pub truth: Result<bool, StuckReason>,
     /// The variables bound at this node, with the values that decide the formula.
     pub bound: Vec<(String, String)>,
     /// The values of its terms.
-    pub readings: Vec<Reading>,
+    pub term_values: Vec<TermValue>,
     /// The explanations of the subformulas that decide it.
     pub parts: Vec<Reason>,
 }
@@ -61,7 +61,7 @@ pub enum Role {
 
 /// A term and its value.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Reading {
+pub struct TermValue {
     /// The text of the term.
     pub text: String,
     /// Its value, unless it cannot be evaluated.
@@ -85,7 +85,7 @@ pub struct Explainer<'e, 'm> {
 
 /// The context of a subformula: the values of bound variables, and the states.
 #[derive(Clone)]
-struct Place<'s> {
+struct Scope<'s> {
     locals: Vec<(LocalId, Value)>,
     moment: Moment<'s>,
     other: Option<Moment<'s>>,
@@ -112,73 +112,73 @@ impl<'e, 'm> Explainer<'e, 'm> {
 
     /// Explains the truth value of a formula whose free variables have the given values.
     pub fn explain_with(&self, formula: &Expr, names: &[(LocalId, Value)], moment: Moment<'_>) -> Reason {
-        let place = Place { locals: names.to_vec(), moment, other: self.other, depth: 0 };
-        self.reason(Role::Claim, formula, &place)
+        let scope = Scope { locals: names.to_vec(), moment, other: self.other, depth: 0 };
+        self.explain_node(Role::Claim, formula, &scope)
     }
 
-    fn truth(&self, e: &Expr, place: &Place<'_>) -> Result<bool, Stuck> {
-        self.evaluator.formula_with(e, &place.locals, place.moment)
+    fn truth(&self, e: &Expr, scope: &Scope<'_>) -> Result<bool, Stuck> {
+        self.evaluator.formula_with(e, &scope.locals, scope.moment)
     }
 
-    fn reason(&self, role: Role, e: &Expr, place: &Place<'_>) -> Reason {
-        let truth = self.truth(e, place).map_err(|stuck| stuck.why);
+    fn explain_node(&self, role: Role, e: &Expr, scope: &Scope<'_>) -> Reason {
+        let truth = self.truth(e, scope).map_err(|stuck| stuck.reason);
         let mut reason = Reason {
             role,
             text: print_typed::expr(self.module, e),
             span: e.span,
             truth,
             bound: Vec::new(),
-            readings: Vec::new(),
+            term_values: Vec::new(),
             parts: Vec::new(),
         };
-        if place.depth >= MAX_DEPTH {
+        if scope.depth >= MAX_DEPTH {
             return reason;
         }
-        let place = &Place { depth: place.depth + 1, ..place.clone() };
+        let scope = &Scope { depth: scope.depth + 1, ..scope.clone() };
         match (&e.kind, truth) {
-            (ExprKind::Not(a), _) => reason.parts.push(self.reason(Role::Negated, a, place)),
+            (ExprKind::Not(a), _) => reason.parts.push(self.explain_node(Role::Negated, a, scope)),
             (ExprKind::And(items), truth) => {
                 // Show the deciding conjunct: a false one, or else one that is stuck.
-                self.items(items, truth, false, Role::Conjunct, place, &mut reason.parts);
+                self.explain_operands(items, truth, false, Role::Conjunct, scope, &mut reason.parts);
             }
             (ExprKind::Or(items), truth) => {
-                self.items(items, truth, true, Role::Disjunct, place, &mut reason.parts);
+                self.explain_operands(items, truth, true, Role::Disjunct, scope, &mut reason.parts);
             }
             (ExprKind::Implies(a, b), Ok(true)) => {
-                let premise = self.truth(a, place) == Ok(false);
+                let premise = self.truth(a, scope) == Ok(false);
                 let (role, part) = if premise { (Role::Premise, a) } else { (Role::Conclusion, b) };
-                reason.parts.push(self.reason(role, part, place));
+                reason.parts.push(self.explain_node(role, part, scope));
             }
             (ExprKind::Implies(a, b), _) => {
-                reason.parts.push(self.reason(Role::Premise, a, place));
-                reason.parts.push(self.reason(Role::Conclusion, b, place));
+                reason.parts.push(self.explain_node(Role::Premise, a, scope));
+                reason.parts.push(self.explain_node(Role::Conclusion, b, scope));
             }
             (ExprKind::Iff(a, b), _) => {
-                reason.parts.push(self.reason(Role::Side, a, place));
-                reason.parts.push(self.reason(Role::Side, b, place));
+                reason.parts.push(self.explain_node(Role::Side, a, scope));
+                reason.parts.push(self.explain_node(Role::Side, b, scope));
             }
             (ExprKind::If(condition, then, otherwise), _) => {
-                let branch = match self.truth(condition, place) {
+                let branch = match self.truth(condition, scope) {
                     Ok(true) => Some(then),
                     Ok(false) => Some(otherwise),
                     Err(_) => None,
                 };
-                reason.parts.push(self.reason(Role::Condition, condition, place));
-                reason.parts.extend(branch.map(|branch| self.reason(Role::Branch, branch, place)));
+                reason.parts.push(self.explain_node(Role::Condition, condition, scope));
+                reason.parts.extend(branch.map(|branch| self.explain_node(Role::Branch, branch, scope)));
             }
             (ExprKind::Quantifier(quantifier, binders, body), Ok(truth)) => {
                 if truth == (*quantifier == Quantifier::Exists) {
-                    self.instance(e, binders, body, place, &mut reason);
+                    self.explain_witness(e, binders, body, scope, &mut reason);
                 } else {
                     let domains = binders.iter().filter_map(|binder| binder.domain.as_ref());
-                    reason.readings.extend(domains.filter_map(|domain| self.reading(domain, place)));
+                    reason.term_values.extend(domains.filter_map(|domain| self.term_value(domain, scope)));
                 }
             }
             (ExprKind::Apply(operator, args, time), _) => {
                 let definition = &self.module.operators[*operator];
-                let mut locals = place.locals.clone();
+                let mut locals = scope.locals.clone();
                 for (param, arg) in definition.params.iter().zip(args) {
-                    match self.evaluator.value_with(arg, &place.locals, place.moment) {
+                    match self.evaluator.value_with(arg, &scope.locals, scope.moment) {
                         Ok(value) => {
                             let name = self.names.local(*param).to_owned();
                             reason.bound.push((name, self.names.value(&value)));
@@ -188,91 +188,102 @@ impl<'e, 'm> Explainer<'e, 'm> {
                         Err(_) => return reason,
                     }
                 }
-                let inner = Place {
+                let inner = Scope {
                     locals,
-                    moment: shifted_moment(place.moment, *time),
-                    other: place.other.map(|other| shifted_moment(other, *time)),
-                    depth: place.depth,
+                    moment: shifted_moment(scope.moment, *time),
+                    other: scope.other.map(|other| shifted_moment(other, *time)),
+                    depth: scope.depth,
                 };
                 let role = Role::Definition(definition.name.clone());
-                reason.parts.push(self.reason(role, &definition.body, &inner));
+                reason.parts.push(self.explain_node(role, &definition.body, &inner));
             }
             (ExprKind::ActionBox(action, subscript), _) => {
-                reason.parts.push(self.reason(Role::Disjunct(1), action, place));
-                reason.readings.extend(self.reading(subscript, place));
+                reason.parts.push(self.explain_node(Role::Disjunct(1), action, scope));
+                reason.term_values.extend(self.term_value(subscript, scope));
             }
-            (ExprKind::Unchanged(a), _) => self.changed(a, place, &mut reason.readings),
+            (ExprKind::Unchanged(a), _) => self.add_changed_values(a, scope, &mut reason.term_values),
             (ExprKind::Equal(a, b) | ExprKind::Compare(_, a, b), _) => {
-                reason.readings.extend([a, b].into_iter().filter_map(|side| self.reading(side, place)));
+                reason.term_values.extend([a, b].into_iter().filter_map(|side| self.term_value(side, scope)));
             }
             (ExprKind::In(a, set) | ExprKind::SubsetEq(a, set), _) => {
-                reason.readings.extend([a, set].into_iter().filter_map(|side| self.reading(side, place)));
+                reason
+                    .term_values
+                    .extend([a, set].into_iter().filter_map(|side| self.term_value(side, scope)));
                 if truth == Ok(false) {
-                    reason.bound.extend(self.stranger(e, place));
+                    reason.bound.extend(self.missing_element(e, scope));
                 }
             }
-            _ => reason.readings.extend(self.reading(e, place)),
+            _ => reason.term_values.extend(self.term_value(e, scope)),
         }
         reason
     }
 
     /// Explains the operands that decide a conjunction or disjunction.
-    fn items(
+    fn explain_operands(
         &self,
         items: &[Expr],
-        truth: Result<bool, Why>,
+        truth: Result<bool, StuckReason>,
         deciding: bool,
         role: fn(usize) -> Role,
-        place: &Place<'_>,
+        scope: &Scope<'_>,
         parts: &mut Vec<Reason>,
     ) {
         let chosen: Vec<(usize, &Expr)> = match truth {
             Ok(truth) if truth == deciding => {
                 let mut items = items.iter().enumerate();
-                items.find(|(_, item)| self.truth(item, place) == Ok(deciding)).into_iter().collect()
+                items.find(|(_, item)| self.truth(item, scope) == Ok(deciding)).into_iter().collect()
             }
             // A false disjunction needs all its operands; a true conjunction needs no explanation.
             Ok(false) => items.iter().enumerate().take(MAX_PARTS).collect(),
             Ok(true) => Vec::new(),
             Err(_) => {
                 let mut items = items.iter().enumerate();
-                items.find(|(_, item)| self.truth(item, place).is_err()).into_iter().collect()
+                items.find(|(_, item)| self.truth(item, scope).is_err()).into_iter().collect()
             }
         };
-        parts.extend(chosen.into_iter().map(|(position, item)| self.reason(role(position + 1), item, place)));
+        parts.extend(
+            chosen.into_iter().map(|(position, item)| self.explain_node(role(position + 1), item, scope)),
+        );
     }
 
     /// Adds the witness or counterexample that decides a quantifier, with an explanation of the body.
-    fn instance(&self, e: &Expr, binders: &[Binder], body: &Expr, place: &Place<'_>, reason: &mut Reason) {
-        let Some(values) = self.evaluator.witness(e, &place.locals, place.moment) else { return };
-        let mut locals = place.locals.clone();
+    fn explain_witness(
+        &self,
+        e: &Expr,
+        binders: &[Binder],
+        body: &Expr,
+        scope: &Scope<'_>,
+        reason: &mut Reason,
+    ) {
+        let Some(values) = self.evaluator.witness(e, &scope.locals, scope.moment) else { return };
+        let mut locals = scope.locals.clone();
         for (binder, value) in binders.iter().zip(values) {
             reason.bound.push((self.names.local(binder.local).to_owned(), self.names.value(&value)));
             locals.push((binder.local, value));
         }
-        let inner = Place { locals, ..place.clone() };
-        reason.parts.push(self.reason(Role::Instance, body, &inner));
+        let inner = Scope { locals, ..scope.clone() };
+        reason.parts.push(self.explain_node(Role::Instance, body, &inner));
     }
 
     /// An element of the left set that is not in the right one, if one can be found.
-    fn stranger(&self, e: &Expr, place: &Place<'_>) -> Option<(String, String)> {
-        let stranger = self.evaluator.stranger(e, &place.locals, place.moment)?;
-        Some(("element".to_owned(), self.names.value(&stranger)))
+    fn missing_element(&self, e: &Expr, scope: &Scope<'_>) -> Option<(String, String)> {
+        let element = self.evaluator.missing_element(e, &scope.locals, scope.moment)?;
+        Some(("element".to_owned(), self.names.value(&element)))
     }
 
     /// Adds the components of a tuple whose values changed in the step.
-    fn changed(&self, e: &Expr, place: &Place<'_>, into: &mut Vec<Reading>) {
+    fn add_changed_values(&self, e: &Expr, scope: &Scope<'_>, into: &mut Vec<TermValue>) {
         if let ExprKind::Tuple(items) = &e.kind {
             for item in items {
-                self.changed(item, place, into);
+                self.add_changed_values(item, scope, into);
             }
             return;
         }
-        let after = Moment { now: place.moment.next, next: None };
-        let before = self.evaluator.value_with(e, &place.locals, place.moment).ok();
-        let after = self.evaluator.value_with(e, &place.locals, after).ok();
+        let after = Moment { now: scope.moment.next, next: None };
+        let before = self.evaluator.value_with(e, &scope.locals, scope.moment).ok();
+        let after = self.evaluator.value_with(e, &scope.locals, after).ok();
         if before != after {
-            into.push(Reading {
+            into.push(TermValue {
                 text: print_typed::expr(self.module, e),
                 value: after.map(|value| self.names.value(&value)),
                 before: before.map(|value| self.names.value(&value)),
@@ -282,16 +293,16 @@ impl<'e, 'm> Explainer<'e, 'm> {
 
     /// Evaluates a term for display. Returns `None` for a literal.
     #[expect(clippy::wildcard_enum_match_arm, reason = "all other terms are worth showing")]
-    fn reading(&self, e: &Expr, place: &Place<'_>) -> Option<Reading> {
+    fn term_value(&self, e: &Expr, scope: &Scope<'_>) -> Option<TermValue> {
         match &e.kind {
             ExprKind::Bool(_) | ExprKind::Int(_) | ExprKind::Str(_) | ExprKind::Builtin(_) => return None,
             ExprKind::Negate(a) if matches!(a.kind, ExprKind::Int(_)) => return None,
             _ => {}
         }
-        let value = self.evaluator.value_with(e, &place.locals, place.moment).ok();
-        let before = place.other.and_then(|other| self.evaluator.value_with(e, &place.locals, other).ok());
+        let value = self.evaluator.value_with(e, &scope.locals, scope.moment).ok();
+        let before = scope.other.and_then(|other| self.evaluator.value_with(e, &scope.locals, other).ok());
         let before = before.filter(|before| value.as_ref().is_some_and(|value| value != before));
-        Some(Reading {
+        Some(TermValue {
             text: print_typed::expr(self.module, e),
             value: value.map(|value| self.names.value(&value)),
             before: before.map(|value| self.names.value(&value)),
@@ -347,7 +358,7 @@ impl Reason {
             let _ = write!(line, ", with {}", bound.join(", "));
         }
         lines.push(line);
-        for reading in &self.readings {
+        for reading in &self.term_values {
             let mut line = " ".repeat(2 * indent + 2);
             let value = reading.value.as_deref().unwrap_or("?");
             let _ = write!(line, "{} = {value}", reading.text);

@@ -4,8 +4,8 @@
 //! instance that satisfies the assumptions is therefore a legitimate special case.
 
 mod candidates;
-mod drawn;
 mod enumerate;
+mod random;
 
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
@@ -16,8 +16,8 @@ use lang::typed::ConstantId;
 
 use crate::value::Value;
 
-pub use drawn::{SUPPLY, drawn, roomy};
-pub use enumerate::{Found, Sizes, instances, instances_until};
+pub use enumerate::{EnumeratedInstance, Sizes, instances, instances_until};
+pub use random::{N_FRESH_IDS, instance_with_fresh_ids, random_instance};
 
 /// A finite instance of a module.
 #[derive(Clone, Debug, PartialEq)]
@@ -58,5 +58,5 @@ pub struct Choices {
     pub seed: u64,
     /// The value of a `CHOOSE` without a witness, by sort. TLA+ leaves it unspecified, so any value is
     /// legitimate. For a sort without an entry, evaluation is stuck.
-    pub of_nothing: BTreeMap<Sort, Value>,
+    pub without_witness: BTreeMap<Sort, Value>,
 }

@@ -15,7 +15,6 @@
 //! [`evaluate::Bounds::Bounded`] relaxes this, and it records where it did.
 #![warn(clippy::disallowed_methods)]
 
-pub mod behaviour;
 pub mod compiled;
 mod dice;
 pub mod env;
@@ -27,6 +26,7 @@ pub mod instance;
 pub mod replay;
 pub mod search;
 pub mod show;
+pub mod specification;
 pub mod substitute;
 pub mod successors;
 pub mod value;

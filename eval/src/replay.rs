@@ -7,10 +7,10 @@
 use lang::print_typed;
 use lang::typed::{Expr, ExprKind, Fact, FactKind, Module};
 
-use crate::behaviour::{self, Behaviour};
-use crate::evaluate::behaviours::View;
+use crate::evaluate::temporal::TemporalPart;
 use crate::evaluate::{Bounds, Evaluator, Moment, Stuck};
 use crate::instance::Instance;
+use crate::specification::{self, SafetySpec};
 use crate::value::State;
 
 /// A candidate counterexample: an instance with up to two states.
@@ -40,7 +40,7 @@ pub enum Subject {
 
 /// The role of a formula in a counterexample.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Part {
+pub enum FormulaRole {
     /// An assumption or axiom, which must be true.
     Assumption,
     /// A hypothesis about the first state, which must be true.
@@ -60,16 +60,16 @@ pub enum Replay {
         falsified: Vec<Expr>,
     },
     /// The candidate is rejected: a formula does not have the required truth value.
-    Denied {
+    Rejected {
         /// The role of that formula.
-        part: Part,
+        part: FormulaRole,
         /// The first such formula.
         formula: Expr,
     },
     /// No formula rejects the candidate, but some could not be evaluated.
-    Open {
+    Undecided {
         /// The role of each such formula, and why it is stuck.
-        stuck: Vec<(Part, Stuck)>,
+        stuck: Vec<(FormulaRole, Stuck)>,
     },
 }
 
@@ -80,48 +80,49 @@ pub fn replay(module: &Module, fact: usize, subject: Subject, counterexample: &C
     let step = Moment { now: counterexample.before.as_ref(), next: counterexample.after.as_ref() };
     let after = Moment { now: counterexample.after.as_ref(), next: None };
     let theorem = &module.facts[fact];
-    let claim = behaviour::claim(module, theorem);
-    let mut judge = Judge { evaluator, stuck: Vec::new(), denied: None };
+    let claim = specification::invariance_claim(module, theorem);
+    let mut replayer = Replayer { evaluator, stuck: Vec::new(), rejected: None };
     for assumption in module.facts.iter().filter(|other| is_assumed(other)) {
-        judge.wants_true(Part::Assumption, &assumption.statement, Moment::default());
+        replayer.require_true(FormulaRole::Assumption, &assumption.statement, Moment::default());
     }
-    if let Some(refinement) = behaviour::refinement(module, theorem).filter(|_| claim.is_none()) {
-        let view = if subject == Subject::Initiation { View::First } else { View::Step };
+    if let Some(refinement) = specification::refinement(module, theorem).filter(|_| claim.is_none()) {
+        let view =
+            if subject == Subject::Initiation { TemporalPart::InitialState } else { TemporalPart::Step };
         match view {
-            View::First => {
-                for formula in &refinement.behaviour.init {
-                    judge.wants_true(Part::Before, formula, now);
+            TemporalPart::InitialState => {
+                for formula in &refinement.spec.init {
+                    replayer.require_true(FormulaRole::Before, formula, now);
                 }
             }
-            View::Step => {
-                for formula in &earlier_invariants(module, fact, &refinement.behaviour) {
-                    judge.wants_true(Part::Before, formula, now);
+            TemporalPart::Step => {
+                for formula in &earlier_invariants(module, fact, &refinement.spec) {
+                    replayer.require_true(FormulaRole::Before, formula, now);
                 }
-                judge.wants_step(&refinement.behaviour, step);
+                replayer.require_step(&refinement.spec, step);
             }
         }
         let conclusion = refinement.conclusion;
-        let found = judge.evaluator.seen(&conclusion, view, step);
-        return judge.conclude(vec![(conclusion, found)]);
+        let found = replayer.evaluator.temporal_part(&conclusion, view, step);
+        return replayer.conclude(vec![(conclusion, found)]);
     }
     let (claimed, at) = match (claim, subject) {
         (Some(claim), Subject::Initiation) => {
-            for formula in &claim.behaviour.init {
-                judge.wants_true(Part::Before, formula, now);
+            for formula in &claim.spec.init {
+                replayer.require_true(FormulaRole::Before, formula, now);
             }
             (claim.invariants, now)
         }
         (Some(claim), Subject::Consecution) => {
-            let earlier = earlier_invariants(module, fact, &claim.behaviour);
+            let earlier = earlier_invariants(module, fact, &claim.spec);
             for formula in claim.invariants.iter().chain(&earlier) {
-                judge.wants_true(Part::Before, formula, now);
+                replayer.require_true(FormulaRole::Before, formula, now);
             }
-            judge.wants_step(&claim.behaviour, step);
+            replayer.require_step(&claim.spec, step);
             (claim.invariants, after)
         }
         (Some(claim), Subject::Simulation | Subject::Implication) => {
-            for formula in &earlier_invariants(module, fact, &claim.behaviour) {
-                judge.wants_true(Part::Before, formula, now);
+            for formula in &earlier_invariants(module, fact, &claim.spec) {
+                replayer.require_true(FormulaRole::Before, formula, now);
             }
             (claim.invariants, now)
         }
@@ -130,41 +131,41 @@ pub fn replay(module: &Module, fact: usize, subject: Subject, counterexample: &C
     let found = claimed
         .into_iter()
         .map(|formula| {
-            let truth = judge.evaluator.formula(&formula, at);
+            let truth = replayer.evaluator.formula(&formula, at);
             (formula, truth)
         })
         .collect();
-    judge.conclude(found)
+    replayer.conclude(found)
 }
 
-struct Judge<'m> {
+struct Replayer<'m> {
     evaluator: Evaluator<'m>,
-    stuck: Vec<(Part, Stuck)>,
-    denied: Option<(Part, Expr)>,
+    stuck: Vec<(FormulaRole, Stuck)>,
+    rejected: Option<(FormulaRole, Expr)>,
 }
 
-impl Judge<'_> {
-    fn wants_true(&mut self, part: Part, formula: &Expr, moment: Moment<'_>) {
+impl Replayer<'_> {
+    fn require_true(&mut self, part: FormulaRole, formula: &Expr, moment: Moment<'_>) {
         match self.evaluator.formula(formula, moment) {
             Ok(true) => {}
             Ok(false) => {
-                self.denied.get_or_insert_with(|| (part, formula.clone()));
+                self.rejected.get_or_insert_with(|| (part, formula.clone()));
             }
             Err(stuck) => self.stuck.push((part, stuck)),
         }
     }
 
-    fn wants_step(&mut self, behaviour: &Behaviour, step: Moment<'_>) {
-        for (action, subscript) in &behaviour.next {
+    fn require_step(&mut self, spec: &SafetySpec, step: Moment<'_>) {
+        for (action, subscript) in &spec.next {
             let boxed = ExprKind::ActionBox(action.clone(), subscript.clone());
-            self.wants_true(Part::Step, &Expr::new(boxed, action.sort.clone(), action.span), step);
+            self.require_true(FormulaRole::Step, &Expr::new(boxed, action.sort.clone(), action.span), step);
         }
     }
 
     /// Computes the result from the truth value of each conclusion.
     fn conclude(mut self, claimed: Vec<(Expr, Result<bool, Stuck>)>) -> Replay {
-        if let Some((part, formula)) = self.denied {
-            return Replay::Denied { part, formula };
+        if let Some((part, formula)) = self.rejected {
+            return Replay::Rejected { part, formula };
         }
         let mut falsified = Vec::new();
         let mut stuck = Vec::new();
@@ -173,7 +174,7 @@ impl Judge<'_> {
             match truth {
                 Ok(true) => {}
                 Ok(false) => falsified.push(formula),
-                Err(why) => stuck.push((Part::Claim, why)),
+                Err(why) => stuck.push((FormulaRole::Claim, why)),
             }
         }
         // One false conjunct suffices, even if others are stuck.
@@ -181,8 +182,8 @@ impl Judge<'_> {
             self.stuck.append(&mut stuck);
         }
         match (self.stuck.is_empty(), falsified.is_empty(), first) {
-            (false, _, _) => Replay::Open { stuck: self.stuck },
-            (true, true, Some(formula)) => Replay::Denied { part: Part::Claim, formula },
+            (false, _, _) => Replay::Undecided { stuck: self.stuck },
+            (true, true, Some(formula)) => Replay::Rejected { part: FormulaRole::Claim, formula },
             (true, _, _) => Replay::Confirmed { falsified },
         }
     }
@@ -198,18 +199,18 @@ fn is_assumed(fact: &Fact) -> bool {
 
 /// The invariants that earlier theorems state for the same specification. Those with `ENABLED` are omitted:
 /// there is no proof rule for it, so no proof depends on them.
-pub fn earlier_invariants(module: &Module, fact: usize, of: &Behaviour) -> Vec<Expr> {
-    let wanted = text(module, of);
+pub fn earlier_invariants(module: &Module, fact: usize, of: &SafetySpec) -> Vec<Expr> {
+    let wanted = spec_text(module, of);
     let earlier = module.facts[..fact].iter().filter(|earlier| !is_assumed(earlier));
-    let claims = earlier.filter_map(|earlier| behaviour::claim(module, earlier));
+    let claims = earlier.filter_map(|earlier| specification::invariance_claim(module, earlier));
     claims
-        .filter(|claim| text(module, &claim.behaviour) == wanted)
+        .filter(|claim| spec_text(module, &claim.spec) == wanted)
         .flat_map(|claim| claim.invariants)
-        .filter(|invariant| !behaviour::asks_what_is_enabled(module, invariant))
+        .filter(|invariant| !specification::mentions_enabled(module, invariant))
         .collect()
 }
 
-fn text(module: &Module, of: &Behaviour) -> (Vec<String>, Vec<(String, String)>) {
+fn spec_text(module: &Module, of: &SafetySpec) -> (Vec<String>, Vec<(String, String)>) {
     let print = |expr: &Expr| print_typed::expr(module, expr);
     let steps = of.next.iter().map(|(action, subscript)| (print(action), print(subscript)));
     (of.init.iter().map(print).collect(), steps.collect())

@@ -11,6 +11,7 @@
 
 mod breadth;
 mod confirm;
+pub mod instance_samples;
 mod novelty;
 mod predicates;
 mod reach;
@@ -19,7 +20,6 @@ mod sample;
 mod swarm;
 pub mod symmetry;
 mod visited;
-pub mod worlds;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -28,16 +28,16 @@ use lang::typed::Expr;
 
 use crate::evaluate::Stuck;
 use crate::instance::Instance;
-use crate::successors::{Label, Stepper, Steps, Trouble};
+use crate::successors::{Label, SpecPlan, Stepper, SuccessorError};
 use crate::value::State;
 
 pub use breadth::search;
 pub use checker::Limit;
-pub use confirm::{Confirmation, confirm, confirm_until};
+pub use confirm::{Confirmation, confirm_trace, confirm_trace_until};
 pub use predicates::{conjuncts, default_predicates};
-pub use reach::{Reach, is_reachable};
+pub use reach::{Reachability, search_reachability};
 pub use refines::{violating_step, violating_walk};
-pub use sample::{Sample, sample};
+pub use sample::{Sample, sample_states};
 pub use swarm::Swarm;
 pub use visited::Visited;
 
@@ -54,9 +54,9 @@ pub struct Predicate {
 
 /// The input of a search.
 #[derive(Clone, Copy)]
-pub struct Task<'a> {
+pub struct SearchTask<'a> {
     /// The specification.
-    pub steps: &'a Steps<'a>,
+    pub steps: &'a SpecPlan<'a>,
     /// The instance.
     pub instance: &'a Instance,
     /// The predicates to check in each state.
@@ -76,7 +76,7 @@ pub struct Limits<'a> {
 
 /// How a search ended.
 #[derive(Clone, Debug)]
-pub enum End {
+pub enum SearchEnd {
     /// Every reachable state was visited.
     Exhausted,
     /// The search stopped at a limit.
@@ -91,7 +91,7 @@ pub enum End {
     /// The initial states, or the successors of a state, could not be computed.
     Failed {
         /// The error.
-        trouble: Trouble,
+        trouble: SuccessorError,
         /// The trace to that state; empty if the initial states could not be computed.
         trace: Trace,
     },
@@ -106,16 +106,16 @@ pub struct Trace {
     pub labels: Vec<Label>,
 }
 
-impl<'a> Task<'a> {
+impl<'a> SearchTask<'a> {
     /// Creates a task without predicates.
-    pub fn unchecked(steps: &'a Steps<'a>, instance: &'a Instance) -> Self {
+    pub fn unchecked(steps: &'a SpecPlan<'a>, instance: &'a Instance) -> Self {
         Self { steps, instance, predicates: &[] }
     }
 }
 
 impl Trace {
     /// Builds a trace by labeling the steps between these states. Returns `None` if some pair is not a step.
-    pub fn through(stepper: &Stepper<'_>, states: Vec<State>) -> Option<Self> {
+    pub fn from_states(stepper: &Stepper<'_>, states: Vec<State>) -> Option<Self> {
         let label = |pair: &[State]| Some(stepper.steps().label(&stepper.step_to(&pair[0], &pair[1])?));
         let labels = states.windows(2).map(label).collect::<Option<_>>()?;
         Some(Self { states, labels })
@@ -124,9 +124,9 @@ impl Trace {
 
 /// The result of a breadth-first search.
 #[derive(Clone, Debug)]
-pub struct Found {
+pub struct SearchResult {
     /// How it ended.
-    pub end: End,
+    pub end: SearchEnd,
     /// The number of states visited, up to symmetry.
     pub states: usize,
     /// The number of transitions taken.
@@ -136,7 +136,7 @@ pub struct Found {
     /// A trace to a deadlock, if one was found.
     pub deadlock: Option<Trace>,
     /// The predicates that could not be evaluated in some state, by index, with the reason.
-    pub unsettled: BTreeMap<usize, Stuck>,
+    pub undecided: BTreeMap<usize, Stuck>,
     /// The locations at which an infinite set was restricted to the instance's integers.
     pub bounded: BTreeSet<Span>,
     /// The number of permutations used for symmetry reduction.

@@ -10,7 +10,7 @@ use lang::sort::SortId;
 use lang::typed::{LocalId, Module};
 
 use crate::instance::{Constant, Instance};
-use crate::value::{Families, Infinite, Sparse, State, Value};
+use crate::value::{Families, InfiniteSet, Sparse, State, Value};
 
 /// Prints values, using a name for each element of an instance.
 #[derive(Clone, Debug)]
@@ -30,7 +30,7 @@ impl<'m> Names<'m> {
             let constants = module.constants.iter().zip(&instance.constants);
             let named: Vec<(u32, &str)> = constants
                 .filter_map(|(symbol, constant)| match constant {
-                    Constant::Value(Value::Element(own, element)) if *own == sort => {
+                    Constant::Value(Value::Element(entry, element)) if *entry == sort => {
                         Some((*element, symbol.name.as_str()))
                     }
                     Constant::Value(_) | Constant::Operator { .. } => None,
@@ -48,19 +48,19 @@ impl<'m> Names<'m> {
                 })
                 .unwrap_or_default();
             let mut next = numbered.into_iter();
-            let own = (0..*size).map(|element| {
-                let constant = named.iter().find(|(own, _)| *own == element);
+            let entry = (0..*size).map(|element| {
+                let constant = named.iter().find(|(entry, _)| *entry == element);
                 constant.map(|(_, name)| (*name).to_owned()).or_else(|| next.next()).unwrap_or_default()
             });
-            let own: Vec<String> = own.collect();
-            taken.extend(own.iter().cloned());
-            elements.push(own);
+            let entry: Vec<String> = entry.collect();
+            taken.extend(entry.iter().cloned());
+            elements.push(entry);
         }
         Self { module, elements }
     }
 
     /// Creates a printer with the given element names.
-    pub fn given(module: &'m Module, elements: IdVec<SortId, Vec<String>>) -> Self {
+    pub fn with_element_names(module: &'m Module, elements: IdVec<SortId, Vec<String>>) -> Self {
         Self { module, elements }
     }
 
@@ -135,19 +135,19 @@ impl<'m> Names<'m> {
             Value::Element(sort, element) => out.push_str(&self.element(*sort, *element)),
             Value::Set(items) => {
                 out.push('{');
-                self.list(items.iter(), out);
+                self.write_list(items.iter(), out);
                 out.push('}');
             }
-            Value::Whole(Infinite::Nat) => out.push_str("Nat"),
-            Value::Whole(Infinite::Int) => out.push_str("Int"),
-            Value::Whole(Infinite::Str) => out.push_str("STRING"),
-            Value::Families(set) => self.families(set, out),
-            Value::Sparse(own) => out.push_str(&self.sparse(own)),
+            Value::Infinite(InfiniteSet::Nat) => out.push_str("Nat"),
+            Value::Infinite(InfiniteSet::Int) => out.push_str("Int"),
+            Value::Infinite(InfiniteSet::Str) => out.push_str("STRING"),
+            Value::Families(set) => self.write_families(set, out),
+            Value::Sparse(function) => out.push_str(&self.sparse(function)),
             Value::Function(entries) => {
                 let is_sequence = entries.iter().zip(1_i64..).all(|((at, _), i)| *at == Value::Int(i));
                 if is_sequence {
                     out.push_str("<<");
-                    self.list(entries.iter().map(|(_, value)| value), out);
+                    self.write_list(entries.iter().map(|(_, value)| value), out);
                     out.push_str(">>");
                     return;
                 }
@@ -184,24 +184,27 @@ impl<'m> Names<'m> {
     }
 
     fn sparse(&self, function: &Sparse) -> String {
-        let usual =
-            format!("[x \\in {} |-> {}]", self.value(&function.domain()), self.value(function.usual()));
+        let usual = format!(
+            "[x \\in {} |-> {}]",
+            self.value(&function.domain()),
+            self.value(function.default_value())
+        );
         let one = |(at, value)| format!("![{}] = {}", self.value(at), self.value(value));
         let exceptions: Vec<String> = function.exceptions().iter().map(one).collect();
         if exceptions.is_empty() { usual } else { format!("[{usual} EXCEPT {}]", exceptions.join(", ")) }
     }
 
     /// Writes an infinite set, such as `{<<0, 1>>} \cup {<<a, n>> : n \in Nat}`.
-    fn families(&self, set: &Families, out: &mut String) {
+    fn write_families(&self, set: &Families, out: &mut String) {
         if !set.others().is_empty() {
             out.push('{');
-            self.list(set.others().iter(), out);
+            self.write_list(set.others().iter(), out);
             out.push_str("} \\cup ");
         }
         for (position, family) in set.families().iter().enumerate() {
             out.push_str(if position == 0 { "{" } else { " \\cup {" });
-            let number = self.number();
-            self.write_with(family.pattern(), Some((family.place(), number)), out);
+            let number = self.index_name();
+            self.write_with(family.pattern(), Some((family.path(), number)), out);
             let least = family.least();
             let _ = match least.cmp(&0) {
                 Ordering::Equal => write!(out, " : {number} \\in Nat}}"),
@@ -212,7 +215,7 @@ impl<'m> Names<'m> {
     }
 
     /// A name for an integer variable that is not declared in the module.
-    fn number(&self) -> &'static str {
+    fn index_name(&self) -> &'static str {
         let is_taken = |name: &str| {
             self.module.constants.iter().any(|symbol| symbol.name == name)
                 || self.module.variables.iter().any(|symbol| symbol.name == name)
@@ -222,7 +225,7 @@ impl<'m> Names<'m> {
         ["n", "i", "k", "number"].into_iter().find(|name| !is_taken(name)).unwrap_or("the_number")
     }
 
-    fn list<'v>(&self, items: impl Iterator<Item = &'v Value>, out: &mut String) {
+    fn write_list<'v>(&self, items: impl Iterator<Item = &'v Value>, out: &mut String) {
         for (position, item) in items.enumerate() {
             out.push_str(if position == 0 { "" } else { ", " });
             self.write(item, out);

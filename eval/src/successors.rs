@@ -19,23 +19,23 @@ use lang::ids::IdVec;
 use lang::source::Span;
 use lang::typed::{Expr, ExprKind, LocalId, Module, Time, VariableId};
 
-use crate::behaviour::Behaviour;
 use crate::env::Env;
 use crate::evaluate::Stuck;
+use crate::specification::SafetySpec;
 use crate::value::{State, Value};
 
 pub use plan::{Action, ActionId};
 pub use walk::Stepper;
 
-pub(crate) use enabled::Enabling;
+pub(crate) use enabled::EnabledQuery;
 pub use reads::{Reads, Variables};
 
 /// A specification, prepared for computing initial states and successors.
 #[derive(Debug)]
-pub struct Steps<'m> {
+pub struct SpecPlan<'m> {
     module: &'m Module,
-    init: plan::Step,
-    next: plan::Step,
+    init: plan::Plan,
+    next: plan::Plan,
     formulas: (Expr, Expr),
     init_span: Span,
     next_span: Span,
@@ -51,9 +51,9 @@ pub struct Transition {
     /// The innermost named subaction that allows the step.
     pub action: ActionId,
     /// The variables in scope on entry to that subaction.
-    at: Env,
+    action_env: Env,
     /// The values chosen for variables bound by `\E`.
-    taken: Env,
+    witnesses: Env,
 }
 
 /// The description of a step: the action, its arguments, and other chosen values.
@@ -71,9 +71,9 @@ pub struct Label {
 
 /// An error in computing initial states or successors.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum Trouble {
+pub enum SuccessorError {
     /// A subexpression cannot be evaluated.
-    #[error("{}", .0.why)]
+    #[error("{}", .0.reason)]
     Stuck(Stuck),
     /// A variable is not assigned a value.
     #[error("a variable is not assigned a value")]
@@ -87,17 +87,17 @@ pub enum Trouble {
     },
 }
 
-impl From<Stuck> for Trouble {
+impl From<Stuck> for SuccessorError {
     fn from(stuck: Stuck) -> Self {
         Self::Stuck(stuck)
     }
 }
 
-impl<'m> Steps<'m> {
+impl<'m> SpecPlan<'m> {
     /// Builds the execution plans of a specification.
-    pub fn new(module: &'m Module, behaviour: &Behaviour) -> Self {
+    pub fn new(module: &'m Module, spec: &SafetySpec) -> Self {
         let reads = Reads::new(module);
-        let (init, next) = formulas(module, behaviour);
+        let (init, next) = formulas(module, spec);
         let mut initial = plan::Planner::new(module, &reads, Time::Now, "Init", init.span);
         let init_plan = initial.plan(&init);
         let mut following = plan::Planner::new(module, &reads, Time::Next, "Next", next.span);
@@ -128,9 +128,9 @@ impl<'m> Steps<'m> {
     pub fn label(&self, transition: &Transition) -> Label {
         let action = &self.actions[transition.action];
         let name = |local: LocalId| self.module.locals[local].name.clone();
-        let with_values = |local: &LocalId| Some((name(*local), transition.at.get(*local)?.clone()));
+        let with_values = |local: &LocalId| Some((name(*local), transition.action_env.get(*local)?.clone()));
         let args: Vec<(String, Value)> = action.params.iter().filter_map(with_values).collect();
-        let taken = transition.taken.iter().map(|(local, value)| (name(local), value.clone()));
+        let taken = transition.witnesses.iter().map(|(local, value)| (name(local), value.clone()));
         // Omit chosen values that already appear as arguments.
         let mut taken: Vec<(String, Value)> = taken.filter(|pair| !args.contains(pair)).collect();
         taken.reverse();
@@ -140,15 +140,15 @@ impl<'m> Steps<'m> {
 
 /// Converts a specification to an initial predicate and a next-state action. The action may omit stuttering
 /// steps.
-pub fn formulas(module: &Module, behaviour: &Behaviour) -> (Expr, Expr) {
-    let init = conjunction(&behaviour.init, behaviour);
+pub fn formulas(module: &Module, spec: &SafetySpec) -> (Expr, Expr) {
+    let init = conjunction(&spec.init, spec);
     let next: Vec<Expr> =
-        behaviour.next.iter().map(|(action, subscript)| step(module, action, subscript)).collect();
-    (init, conjunction(&next, behaviour))
+        spec.next.iter().map(|(action, subscript)| step_formula(module, action, subscript)).collect();
+    (init, conjunction(&next, spec))
 }
 
 /// Builds `[A]_v`, or just `A` if `v` covers all variables, since the other steps are then stuttering steps.
-fn step(module: &Module, action: &Expr, subscript: &Expr) -> Expr {
+fn step_formula(module: &Module, action: &Expr, subscript: &Expr) -> Expr {
     let kept = plan::variables_of(module, subscript).unwrap_or_default();
     if module.variables.ids().all(|variable| kept.contains(&variable)) {
         return action.clone();
@@ -157,11 +157,11 @@ fn step(module: &Module, action: &Expr, subscript: &Expr) -> Expr {
     Expr::new(kind, action.sort.clone(), action.span)
 }
 
-fn conjunction(items: &[Expr], behaviour: &Behaviour) -> Expr {
+fn conjunction(items: &[Expr], spec: &SafetySpec) -> Expr {
     if let [only] = items {
         return only.clone();
     }
-    let span = items.first().or(behaviour.next.first().map(|(action, _)| action)).map(|item| item.span);
+    let span = items.first().or(spec.next.first().map(|(action, _)| action)).map(|item| item.span);
     let sort = lang::sort::Sort::Bool;
     let span = span.unwrap_or(Span { file: lang::ids::Id::from_index(0), start: 0, end: 0 });
     if items.is_empty() {

@@ -30,7 +30,7 @@ pub enum Value {
     /// A finite set, ascending.
     Set(Arc<[Value]>),
     /// `Nat`, `Int` or `STRING`.
-    Whole(Infinite),
+    Infinite(InfiniteSet),
     /// An infinite set of tuples or records in which one integer component is unbounded.
     Families(Arc<Families>),
     /// A function with a finite domain: arguments and values, ascending by argument. A sequence is a function
@@ -46,7 +46,7 @@ pub enum Value {
 
 /// The built-in infinite sets.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum Infinite {
+pub enum InfiniteSet {
     /// `Nat`
     Nat,
     /// `Int`
@@ -55,7 +55,7 @@ pub enum Infinite {
     Str,
 }
 
-impl Infinite {
+impl InfiniteSet {
     /// Whether the set contains a value.
     pub fn contains(self, value: &Value) -> bool {
         matches!(
@@ -77,7 +77,7 @@ impl Value {
                 items.iter().all(Self::is_finite)
             }
             Self::Function(pairs) => pairs.iter().all(|(key, value)| key.is_finite() && value.is_finite()),
-            Self::Whole(_) | Self::Families(_) | Self::Sparse(_) => false,
+            Self::Infinite(_) | Self::Families(_) | Self::Sparse(_) => false,
         }
     }
 

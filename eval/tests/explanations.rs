@@ -34,7 +34,7 @@ fn a_conjunction_is_false_by_its_first_false_conjunct() {
 }
 
 #[test]
-fn a_quantifier_is_false_for_a_counterwitness() {
+fn a_false_quantifier_shows_a_counterexample() {
     check(
         "\\A m \\in msgs : m.type = \"2b\" => m.bal = 0",
         &[
@@ -49,7 +49,7 @@ fn a_quantifier_is_false_for_a_counterwitness() {
 }
 
 #[test]
-fn a_definition_is_opened() {
+fn a_definition_is_unfolded() {
     check(
         "\\A a \\in A, b \\in Nat : ~Voted(a, V1, b)",
         &[
@@ -63,7 +63,7 @@ fn a_definition_is_opened() {
 }
 
 #[test]
-fn a_set_is_no_part_for_a_stranger() {
+fn a_false_inclusion_shows_a_missing_element() {
     check(
         "seq \\in Seq(Int) /\\ {m.bal : m \\in msgs} \\in SUBSET (0 .. 1)",
         &[
@@ -76,7 +76,7 @@ fn a_set_is_no_part_for_a_stranger() {
 }
 
 #[test]
-fn what_has_changed() {
+fn changed_values_are_shown() {
     check(
         "UNCHANGED <<x, n, seq>>",
         &["UNCHANGED <<x, n, seq>> is false", "  x = 2, before: 1", "  seq = <<>>, before: <<5, 1, 3>>"],
@@ -84,7 +84,7 @@ fn what_has_changed() {
 }
 
 #[test]
-fn what_is_open() {
+fn stuck_formulas_are_explained() {
     check(
         "x = 1 /\\ seq[9] = 1",
         &[

@@ -4,7 +4,7 @@
 
 use std::collections::BTreeMap;
 
-use eval::evaluate::{Bounds, Evaluator, Moment, Stuck, Why};
+use eval::evaluate::{Bounds, Evaluator, Moment, Stuck, StuckReason};
 use eval::instance::Choices;
 use eval::show::Names;
 use eval::value::Value;
@@ -20,12 +20,12 @@ fn shown(world: &World, bounds: Bounds, position: usize) -> String {
     let moment = Moment { now: Some(&world.states[0]), next: Some(&world.states[1]) };
     match evaluator.value(&world.body(position), moment) {
         Ok(value) => Names::new(&world.module, &world.instance).value(&value),
-        Err(Stuck { why, .. }) => match why {
-            Why::Infinite => "infinite",
-            Why::Unspecified => "unspecified",
-            Why::TooLarge => "too large",
-            Why::NoState => "no state",
-            Why::Temporal => "temporal",
+        Err(Stuck { reason: why, .. }) => match why {
+            StuckReason::Infinite => "infinite",
+            StuckReason::Unspecified => "unspecified",
+            StuckReason::TooLarge => "too large",
+            StuckReason::NoState => "no state",
+            StuckReason::Temporal => "temporal",
         }
         .to_owned(),
     }
@@ -49,7 +49,7 @@ fn check(table: &[(&str, &str)]) {
 }
 
 #[test]
-fn a_formula_leaves_few_of_infinitely_many_values() {
+fn the_body_narrows_an_infinite_domain() {
     check(&[
         (r"\E l \in Seq(Nat) : {<<>>, <<9, 9, 9, 9>>} = {<<>>} \cup {l}", "TRUE"),
         (r"\E l \in Seq(Nat) : {<<1>>, <<2, 3>>} = {<<>>} \cup {l}", "FALSE"),
@@ -84,7 +84,7 @@ fn logic() {
 }
 
 #[test]
-fn stuck_parts_spread_only_as_far_as_they_matter() {
+fn stuck_operands_propagate_only_if_needed() {
     check(&[
         ("FALSE /\\ seq[9] = 1", "FALSE"),
         ("seq[9] = 1 /\\ FALSE", "FALSE"),
@@ -175,7 +175,7 @@ fn sets() {
 }
 
 #[test]
-fn sets_that_are_not_written_out() {
+fn lazy_sets() {
     check(&[
         ("{1, 2} \\in SUBSET Nat", "TRUE"),
         ("{1, -2} \\in SUBSET Nat", "FALSE"),
@@ -456,7 +456,7 @@ fn quantified_integers() {
 }
 
 #[test]
-fn quantified_integers_that_stay_open() {
+fn undecided_integer_quantifiers() {
     check(&[
         ("\\A k \\in Nat : k * k # 50", "infinite"),
         ("\\E k \\in Nat : k * k = 50", "infinite"),
@@ -555,7 +555,7 @@ fn enabled() {
 }
 
 #[test]
-fn enabled_of_what_is_named() {
+fn enabled_of_named_actions() {
     check(&[
         ("LET Step(d) == x' = x + d IN ENABLED Step(1)", "TRUE"),
         ("LET Step(d) == x' = x + d /\\ d > 5 IN ENABLED Step(1)", "FALSE"),
@@ -580,7 +580,7 @@ fn enabled_of_what_is_named() {
 }
 
 #[test]
-fn enabled_steps_that_change_something() {
+fn enabled_non_stuttering_steps() {
     check(&[
         ("<<x' = 2>>_x", "TRUE"),
         ("<<x' = 2>>_msgs", "TRUE"),
@@ -605,12 +605,13 @@ fn enabled_steps_that_change_something() {
 fn enabled_without_states() {
     let world = world(&["ENABLED (UNCHANGED x)", "ENABLED (x' = 3)", "ENABLED (x' = x)"], Choices::default());
     let evaluator = Evaluator::new(&world.module, &world.instance, Bounds::Strict);
-    let answers = [0, 1, 2].map(|n| evaluator.formula(&world.body(n), Moment::default()).map_err(|e| e.why));
-    assert_eq!(answers, [Err(Why::NoState), Ok(true), Err(Why::NoState)]);
+    let answers =
+        [0, 1, 2].map(|n| evaluator.formula(&world.body(n), Moment::default()).map_err(|e| e.reason));
+    assert_eq!(answers, [Err(StuckReason::NoState), Ok(true), Err(StuckReason::NoState)]);
 }
 
 #[test]
-fn enabled_where_integers_are_those_of_the_instance() {
+fn enabled_with_bounded_integers() {
     let world = world(&["ENABLED (\\E i \\in Nat : x' = i /\\ i < 0)"], Choices::default());
     let evaluator = Evaluator::new(&world.module, &world.instance, Bounds::Bounded);
     let moment = Moment { now: Some(&world.states[0]), next: None };

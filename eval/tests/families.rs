@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use eval::evaluate::{Bounds, Evaluator, Moment, Stuck, Why};
+use eval::evaluate::{Bounds, Evaluator, Moment, Stuck, StuckReason};
 use eval::instance::Choices;
 use eval::value::{State, Value};
 use lang::ids::IdVec;
@@ -95,7 +95,8 @@ fn families_are_quantified_over_like_numbers() {
             assert_eq!(a, b, "{here}\n{there}");
             if *a { n_true += 1 } else { n_false += 1 }
         }
-        let is_open = |truth: &Result<bool, Stuck>| matches!(truth, Err(Stuck { why: Why::Infinite, .. }));
+        let is_open =
+            |truth: &Result<bool, Stuck>| matches!(truth, Err(Stuck { reason: StuckReason::Infinite, .. }));
         assert!(!is_open(&a) && !is_open(&b), "{here} {a:?}\n{there} {b:?}");
     }
     assert!(n_true > 50 && n_false > 50, "{n_true} true, {n_false} false");
@@ -141,21 +142,21 @@ fn variables_hold_families() {
         evaluator.value(&world.body(position), Moment { now: Some(state), next: Some(&infinite) })
     };
     let truth = |truth: bool| Ok(Value::Bool(truth));
-    let why = |value: Result<Value, Stuck>| value.map_err(|stuck| stuck.why);
+    let why = |value: Result<Value, Stuck>| value.map_err(|stuck| stuck.reason);
     for _ in 0..2 {
         let finite = |position| why(value(position, &world.states[0]));
         let lasting = |position| why(value(position, &infinite));
         assert_eq!((finite(1), lasting(1)), (truth(false), truth(true)));
         assert_eq!((finite(2), lasting(2)), (truth(false), truth(false)));
         assert_eq!((finite(3), lasting(3)), (truth(false), truth(true)));
-        assert_eq!((finite(4), lasting(4)), (Ok(Value::Int(1)), Err(Why::Unspecified)));
+        assert_eq!((finite(4), lasting(4)), (Ok(Value::Int(1)), Err(StuckReason::Unspecified)));
         assert_eq!((finite(5), lasting(5)), (truth(true), truth(true)));
         assert_eq!((finite(6), lasting(6)), (truth(true), truth(false)));
         assert_eq!((finite(7), lasting(7)), (truth(true), truth(false)));
         assert_eq!((finite(8), lasting(8)), (truth(false), truth(true)));
         assert_eq!((finite(9), lasting(9)), (Ok(Value::Int(2)), Ok(Value::Int(4))));
-        assert_eq!((finite(10), lasting(10)), (truth(true), Err(Why::Infinite)));
-        assert_eq!((finite(11), lasting(11)), (Err(Why::Unspecified), Err(Why::Unspecified)));
+        assert_eq!((finite(10), lasting(10)), (truth(true), Err(StuckReason::Infinite)));
+        assert_eq!((finite(11), lasting(11)), (Err(StuckReason::Unspecified), Err(StuckReason::Unspecified)));
         assert_eq!((finite(12), lasting(12)), (truth(false), truth(true)));
     }
 }

@@ -546,7 +546,7 @@ fn compare(seed: u64, n_formulas: usize, size: u32) -> (usize, Vec<String>) {
 }
 
 #[test]
-fn quantifiers_over_integers_mean_what_they_mean_where_numbers_end_late() {
+fn integer_quantifiers_agree_with_a_large_finite_range() {
     let (mut n_compared, mut wrong) = (0, Vec::new());
     for (seed, size) in [(1, 2), (2, 2), (3, 2), (4, 2), (5, 3), (6, 3)] {
         let (n, differences) = compare(seed, 150, size);

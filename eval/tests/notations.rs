@@ -212,7 +212,7 @@ fn compare(seed: u64, n_formulas: usize, size: u32) -> (usize, Vec<String>) {
 }
 
 #[test]
-fn what_is_said_of_a_set_does_not_depend_on_how_it_is_written() {
+fn set_predicates_do_not_depend_on_notation() {
     let (mut n_both, mut wrong) = (0, Vec::new());
     for seed in 1..=12 {
         for size in 0..=2 {

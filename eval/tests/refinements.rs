@@ -1,18 +1,18 @@
 //! Tests of refinements: their initial-state and step parts, the abstract image of a step, and the replay of
 //! counterexamples.
 
-use eval::behaviour;
-use eval::evaluate::behaviours::View;
-use eval::evaluate::{Bounds, Evaluator, Moment, Stuck, Why};
-use eval::image::{Image, image};
+use eval::evaluate::temporal::TemporalPart;
+use eval::evaluate::{Bounds, Evaluator, Moment, Stuck, StuckReason};
+use eval::image::{Image, abstract_image};
 use eval::instance::{Choices, Instance};
-use eval::replay::{Counterexample, Part, Replay, Subject, replay};
+use eval::replay::{Counterexample, FormulaRole, Replay, Subject, replay};
+use eval::specification;
 use eval::value::{State, Value};
 use lang::ast;
 use lang::check::check_sorts;
 use lang::ids::IdVec;
 use lang::parse::parse;
-use lang::resolve::{Lost, resolve};
+use lang::resolve::{UnparsedNames, resolve};
 use lang::source::SourceMap;
 use lang::typed::{Expr, Fact, Module};
 
@@ -59,7 +59,7 @@ impl World {
         };
         let library: Vec<ast::Module> = LIBRARY.iter().map(&mut standard).collect();
         let parsed = parse(sources.add("test", TEXT), TEXT);
-        let resolved = resolve(&parsed.value, &library, Lost::default());
+        let resolved = resolve(&parsed.value, &library, UnparsedNames::default());
         let checked = check_sorts(&resolved.value);
         let problems = [parsed.diagnostics, resolved.diagnostics, checked.diagnostics].concat();
         assert_eq!(problems, Vec::new());
@@ -77,21 +77,21 @@ impl World {
     }
 
     fn conclusion(&self, theorem: &str) -> Expr {
-        behaviour::refinement(&self.module, self.fact(theorem)).expect("a refinement").conclusion
+        specification::refinement(&self.module, self.fact(theorem)).expect("a refinement").conclusion
     }
 
-    fn seen(&self, theorem: &str, view: View, states: [(i64, i64); 2]) -> Result<bool, Stuck> {
+    fn seen(&self, theorem: &str, view: TemporalPart, states: [(i64, i64); 2]) -> Result<bool, Stuck> {
         let [before, after] = states.map(state);
         let evaluator = Evaluator::new(&self.module, &self.instance, Bounds::Strict);
         let moment = Moment { now: Some(&before), next: Some(&after) };
-        evaluator.seen(&self.conclusion(theorem), view, moment)
+        evaluator.temporal_part(&self.conclusion(theorem), view, moment)
     }
 
     fn image(&self, theorem: &str, states: [(i64, i64); 2]) -> Option<Image> {
         let [before, after] = states.map(state);
         let evaluator = Evaluator::new(&self.module, &self.instance, Bounds::Strict);
         let moment = Moment { now: Some(&before), next: Some(&after) };
-        image(&self.module, &evaluator, &self.conclusion(theorem), moment)
+        abstract_image(&self.module, &evaluator, &self.conclusion(theorem), moment)
     }
 
     /// `confirmed`, or the role of the formula that rejects the candidate.
@@ -112,14 +112,14 @@ impl World {
                 assert_eq!(falsified.len(), 1, "{theorem}");
                 "confirmed".to_owned()
             }
-            Replay::Denied { part, .. } => match part {
-                Part::Assumption => "assumption",
-                Part::Before => "before",
-                Part::Step => "step",
-                Part::Claim => "claim",
+            Replay::Rejected { part, .. } => match part {
+                FormulaRole::Assumption => "assumption",
+                FormulaRole::Before => "before",
+                FormulaRole::Step => "step",
+                FormulaRole::Claim => "claim",
             }
             .to_owned(),
-            Replay::Open { stuck } => format!("open: {stuck:?}"),
+            Replay::Undecided { stuck } => format!("open: {stuck:?}"),
         }
     }
 }
@@ -136,21 +136,21 @@ fn state((x, y): (i64, i64)) -> State {
 fn the_form_of_a_refinement() {
     let world = World::new();
     for theorem in ["Refines", "Outside", "Inside"] {
-        let found = behaviour::refinement(&world.module, world.fact(theorem)).expect(theorem);
-        assert_eq!((found.behaviour.init.len(), found.behaviour.next.len()), (1, 1), "{theorem}");
-        assert!(behaviour::claim(&world.module, world.fact(theorem)).is_none(), "{theorem}");
+        let found = specification::refinement(&world.module, world.fact(theorem)).expect(theorem);
+        assert_eq!((found.spec.init.len(), found.spec.next.len()), (1, 1), "{theorem}");
+        assert!(specification::invariance_claim(&world.module, world.fact(theorem)).is_none(), "{theorem}");
     }
-    assert!(behaviour::refinement(&world.module, world.fact("Formula")).is_none());
-    assert!(behaviour::specification(&world.module, world.fact("Formula")).is_none());
+    assert!(specification::refinement(&world.module, world.fact("Formula")).is_none());
+    assert!(specification::specification(&world.module, world.fact("Formula")).is_none());
     for theorem in ["Low", "Refines", "Outside"] {
-        assert!(behaviour::specification(&world.module, world.fact(theorem)).is_some(), "{theorem}");
+        assert!(specification::specification(&world.module, world.fact(theorem)).is_some(), "{theorem}");
     }
 }
 
 #[test]
-fn what_is_said_of_a_first_state() {
+fn the_initial_state_part_of_a_refinement() {
     let world = World::new();
-    let seen = |theorem, x| world.seen(theorem, View::First, [(x, 0), (9, 9)]);
+    let seen = |theorem, x| world.seen(theorem, TemporalPart::InitialState, [(x, 0), (9, 9)]);
     assert_eq!(seen("Refines", 0), Ok(true));
     assert_eq!(seen("Refines", 1), Ok(false));
     for theorem in ["Outside", "Inside"] {
@@ -159,9 +159,9 @@ fn what_is_said_of_a_first_state() {
 }
 
 #[test]
-fn what_is_said_of_a_step() {
+fn the_step_part_of_a_refinement() {
     let world = World::new();
-    let seen = |theorem, before, after| world.seen(theorem, View::Step, [before, after]);
+    let seen = |theorem, before, after| world.seen(theorem, TemporalPart::Step, [before, after]);
     assert_eq!(seen("Refines", (0, 0), (1, 0)), Ok(true));
     assert_eq!(seen("Refines", (2, 0), (0, 1)), Ok(true));
     // The step is a stuttering step of the abstract specification.
@@ -175,11 +175,11 @@ fn what_is_said_of_a_step() {
 }
 
 #[test]
-fn what_speaks_of_all_states_is_stuck() {
+fn other_temporal_formulas_are_stuck() {
     let world = World::new();
-    for view in [View::First, View::Step] {
+    for view in [TemporalPart::InitialState, TemporalPart::Step] {
         let found = world.seen("Low", view, [(0, 0), (1, 0)]);
-        assert!(matches!(found, Err(Stuck { why: Why::Temporal, .. })), "{found:?}");
+        assert!(matches!(found, Err(Stuck { reason: StuckReason::Temporal, .. })), "{found:?}");
     }
 }
 
@@ -193,10 +193,10 @@ fn the_image_of_a_step() {
     let [watched] = found.components.as_slice() else { panic!("{:?}", found.components) };
     assert_eq!((&watched.before, &watched.after), (&Some(Value::Int(2)), &Some(Value::Int(1))));
     let refusals: Vec<(&str, usize)> =
-        found.refusals.iter().map(|refusal| (refusal.action.as_str(), refusal.number)).collect();
+        found.mismatches.iter().map(|refusal| (refusal.action.as_str(), refusal.number)).collect();
     // `Up` is enabled but leads to 3; `Reset` is enabled for 2 but leads to 0.
     assert_eq!(refusals, [("I!Up", 2), ("I!Reset", 2)]);
-    let arguments: Vec<&Value> = found.refusals[1].arguments.iter().map(|(_, value)| value).collect();
+    let arguments: Vec<&Value> = found.mismatches[1].arguments.iter().map(|(_, value)| value).collect();
     assert_eq!(arguments.first(), Some(&&Value::Int(2)));
 }
 

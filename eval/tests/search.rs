@@ -4,24 +4,24 @@ use std::collections::BTreeSet;
 use std::fmt::Write as _;
 use std::sync::Arc;
 
-use eval::behaviour::{self, Behaviour};
 use eval::compiled::Generator;
-use eval::evaluate::Why;
+use eval::evaluate::StuckReason;
 use eval::instance::{Instance, Sizes, instances};
-use eval::replay::{Counterexample, Part, Replay, Subject, earlier_invariants, replay};
+use eval::replay::{Counterexample, FormulaRole, Replay, Subject, earlier_invariants, replay};
 use eval::search::symmetry::Symmetry;
 use eval::search::{
-    Confirmation, End, Found, Limit, Limits, Predicate, Reach, Swarm, Task, Trace, Visited, confirm,
-    default_predicates, is_reachable, search,
+    Confirmation, Limit, Limits, Predicate, Reachability, SearchEnd, SearchResult, SearchTask, Swarm, Trace,
+    Visited, confirm_trace, default_predicates, search, search_reachability,
 };
 use eval::show::Names;
-use eval::successors::{Label, Stepper, Steps, Transition, Trouble};
+use eval::specification::{self, SafetySpec};
+use eval::successors::{Label, SpecPlan, Stepper, SuccessorError, Transition};
 use eval::value::Value;
 use lang::ast;
 use lang::check::check_sorts;
 use lang::ids::IdVec;
 use lang::parse::parse;
-use lang::resolve::{Lost, resolve};
+use lang::resolve::{UnparsedNames, resolve};
 use lang::source::{SourceMap, Span};
 use lang::typed::Module;
 
@@ -42,7 +42,7 @@ fn module(text: &str) -> Module {
     };
     let library: Vec<ast::Module> = LIBRARY.iter().map(&mut standard).collect();
     let parsed = parse(sources.add("test", text), text);
-    let resolved = resolve(&parsed.value, &library, Lost::default());
+    let resolved = resolve(&parsed.value, &library, UnparsedNames::default());
     let checked = check_sorts(&resolved.value);
     let problems = [parsed.diagnostics, resolved.diagnostics, checked.diagnostics].concat();
     assert_eq!(problems, Vec::new(), "{text}");
@@ -57,13 +57,13 @@ fn small(body: &str) -> Module {
 /// A module, its specification, and its first instance.
 struct World {
     module: Module,
-    behaviour: Behaviour,
+    behaviour: SafetySpec,
     instance: Instance,
 }
 
 impl World {
     fn new(module: Module, size: impl Fn(&str) -> u32, integers: std::ops::RangeInclusive<i64>) -> Self {
-        let behaviour = behaviour::of_module(&module).expect("a behaviour");
+        let behaviour = specification::main_spec(&module).expect("a behaviour");
         let mut sizes = Sizes::all(&module, 2, integers);
         for (sort, (name, _)) in module.sorts.uninterpreted.iter_enumerated() {
             sizes.members[sort] = size(name);
@@ -89,16 +89,16 @@ impl World {
         Symmetry::of(&self.module, &self.instance, &formulas)
     }
 
-    fn search(&self, symmetry: &Symmetry, n_threads: usize) -> Found {
-        let steps = Steps::new(&self.module, &self.behaviour);
+    fn search(&self, symmetry: &Symmetry, n_threads: usize) -> SearchResult {
+        let steps = SpecPlan::new(&self.module, &self.behaviour);
         let predicates = default_predicates(&self.module, &self.behaviour);
-        let task = Task { steps: &steps, instance: &self.instance, predicates: &predicates };
+        let task = SearchTask { steps: &steps, instance: &self.instance, predicates: &predicates };
         search(task, symmetry, LIMITS, n_threads)
     }
 
     /// The next states of the only initial state, as text, with the steps to them.
-    fn steps(&self) -> Result<Vec<String>, Trouble> {
-        let steps = Steps::new(&self.module, &self.behaviour);
+    fn steps(&self) -> Result<Vec<String>, SuccessorError> {
+        let steps = SpecPlan::new(&self.module, &self.behaviour);
         let stepper = Stepper::new(&steps, &self.instance);
         let initial = stepper.initial()?;
         assert_eq!(initial.len(), 1, "{initial:?}");
@@ -110,7 +110,7 @@ impl World {
             }
         })?;
         // Compiled code has the same successors, or leaves the state to the interpreter.
-        let mut generator = Generator::new(Task::unchecked(&steps, &self.instance), &Symmetry::none());
+        let mut generator = Generator::new(SearchTask::unchecked(&steps, &self.instance), &Symmetry::none());
         let compiled = generator.successors(Some(&initial[0]), &|| false)?;
         assert_eq!(BTreeSet::from_iter(&compiled), found.iter().map(|step| &step.state).collect());
         Ok(found
@@ -134,7 +134,7 @@ fn shown(names: &Names<'_>, label: &Label) -> String {
 const LIMITS: Limits<'_> = Limits { states: 1_000_000, depth: usize::MAX, stop: &|| None };
 
 /// The steps of a module with the variables `x` and `y`, both 0 at first.
-fn steps(next: &str) -> Result<Vec<String>, Trouble> {
+fn steps(next: &str) -> Result<Vec<String>, SuccessorError> {
     let text = format!(
         "VARIABLES x, y\nInit == x = 0 /\\ y = 0\n{next}\nTHEOREM Init /\\ [][Next]_<<x, y>> => [](x \\in Int /\\ y \\in Int)"
     );
@@ -142,7 +142,7 @@ fn steps(next: &str) -> Result<Vec<String>, Trouble> {
 }
 
 #[test]
-fn actions_are_read_as_ways_to_step() {
+fn actions_generate_successors() {
     let table: &[(&str, &[&str])] = &[
         // Guards, and the order of conjuncts.
         ("Next == x = 0 /\\ x' = 1 /\\ y' = 2", &["Next: /\\ x = 1 /\\ y = 2"]),
@@ -210,7 +210,7 @@ fn actions_are_read_as_ways_to_step() {
 }
 
 #[test]
-fn a_variable_without_a_value_is_an_error_at_its_place() {
+fn an_unassigned_variable_is_an_error_with_a_location() {
     let table = [
         ("Next == x' = 1", "y", false),
         ("A == x' = 1\nNext == A \\/ (x' = 1 /\\ y' = 1)", "y", false),
@@ -223,7 +223,7 @@ fn a_variable_without_a_value_is_an_error_at_its_place() {
             "VARIABLES x, y\nInit == x = 0 /\\ y = 0\n{next}\nTHEOREM Init /\\ [][Next]_<<x, y>> => [](x + y >= 0)"
         ));
         match world.steps() {
-            Err(Trouble::NotAssigned { variable: found, read_at, .. }) => {
+            Err(SuccessorError::NotAssigned { variable: found, read_at, .. }) => {
                 assert_eq!(world.module.variables[found].name, variable, "{next}");
                 assert_eq!(read_at.is_some(), is_read, "{next}");
             }
@@ -237,11 +237,11 @@ fn a_subscript_that_leaves_variables_out_lets_them_change_in_any_way() {
     let world = World::small(
         "VARIABLES x, y\nInit == x = 0 /\\ y = 0\nNext == x' = 1 - x /\\ y' = y\nTHEOREM Init /\\ [][Next]_x => [](x + y >= 0)",
     );
-    assert!(matches!(world.steps(), Err(Trouble::NotAssigned { .. })));
+    assert!(matches!(world.steps(), Err(SuccessorError::NotAssigned { .. })));
 }
 
 #[test]
-fn a_step_that_is_none_of_a_box_waits_for_its_subscript() {
+fn a_stuttering_branch_waits_for_its_subscript() {
     // `y` is assigned last, and `[A]_y` depends on it.
     let table: &[(&str, &[&str])] = &[
         ("Next == x' = 1 /\\ ~[x' = 3]_y /\\ y' = y", &[]),
@@ -257,7 +257,7 @@ fn a_step_that_is_none_of_a_box_waits_for_its_subscript() {
 }
 
 #[test]
-fn whether_an_action_is_enabled_may_be_asked_in_actions_and_of_states() {
+fn enabled_works_in_actions_and_state_predicates() {
     let table: &[(&str, &[&str])] = &[
         ("A == x' = 1 /\\ x = 0\nNext == ENABLED A /\\ x' = 2 /\\ y' = y", &["Next: /\\ x = 2 /\\ y = 0"]),
         ("A == x' = 1 /\\ x = 1\nNext == ENABLED A /\\ x' = 2 /\\ y' = y", &[]),
@@ -277,16 +277,16 @@ fn whether_an_action_is_enabled_may_be_asked_in_actions_and_of_states() {
         ));
         let found = world.search(&world.symmetry(), 1);
         match found.end {
-            End::Violated { predicate, trace } => {
+            SearchEnd::Violated { predicate, trace } => {
                 let predicates = default_predicates(&world.module, &world.behaviour);
-                let steps = Steps::new(&world.module, &world.behaviour);
-                let task = Task { steps: &steps, instance: &world.instance, predicates: &predicates };
-                let confirmation = confirm(task, &world.behaviour, &trace, &predicates[predicate]);
+                let steps = SpecPlan::new(&world.module, &world.behaviour);
+                let task = SearchTask { steps: &steps, instance: &world.instance, predicates: &predicates };
+                let confirmation = confirm_trace(task, &world.behaviour, &trace, &predicates[predicate]);
                 assert_eq!(confirmation, Confirmation::Confirmed, "{invariant}");
                 Some(trace.states.len())
             }
-            End::Exhausted => None,
-            other @ (End::Limited(_) | End::Failed { .. }) => panic!("{invariant}: {other:?}"),
+            SearchEnd::Exhausted => None,
+            other @ (SearchEnd::Limited(_) | SearchEnd::Failed { .. }) => panic!("{invariant}: {other:?}"),
         }
     };
     assert_eq!(found(2, "ENABLED Next"), Some(3));
@@ -297,7 +297,7 @@ fn whether_an_action_is_enabled_may_be_asked_in_actions_and_of_states() {
 }
 
 #[test]
-fn a_counterexample_to_what_is_enabled_is_replayed() {
+fn a_counterexample_to_enabled_is_replayed() {
     let world = World::small(
         "VARIABLE x\nInit == x = 0\nNext == x < 2 /\\ x' = x + 1\nInv == ENABLED Next\n\
          THEOREM Init /\\ [][Next]_x => []Inv\nTHEOREM Init /\\ [][Next]_x => [](x < 2)\nTHEOREM Init /\\ [][Next]_x => [](x < 3)",
@@ -315,14 +315,17 @@ fn a_counterexample_to_what_is_enabled_is_replayed() {
         replay(&world.module, 0, Subject::Consecution, &counterexample)
     };
     assert!(matches!(replay_of(1, 2), Replay::Confirmed { .. }));
-    assert!(matches!(replay_of(0, 1), Replay::Denied { part: Part::Claim, .. }));
-    assert!(matches!(replay_of(2, 3), Replay::Denied { part: Part::Before, .. }));
+    assert!(matches!(replay_of(0, 1), Replay::Rejected { part: FormulaRole::Claim, .. }));
+    assert!(matches!(replay_of(2, 3), Replay::Rejected { part: FormulaRole::Before, .. }));
 }
 
 #[test]
-fn what_has_no_value_is_told() {
+fn undefined_expressions_are_reported() {
     let stuck = steps("Next == x' = (1 \\div x) /\\ y' = 0");
-    assert!(matches!(&stuck, Err(Trouble::Stuck(stuck)) if stuck.why == Why::Unspecified), "{stuck:?}");
+    assert!(
+        matches!(&stuck, Err(SuccessorError::Stuck(stuck)) if stuck.reason == StuckReason::Unspecified),
+        "{stuck:?}"
+    );
 }
 
 #[test]
@@ -331,7 +334,7 @@ fn initial_states_come_from_the_initial_predicate() {
         "VARIABLES x, f\nTypeOK == x \\in 0..2 /\\ f \\in [{1, 2} -> BOOLEAN]\nInit == TypeOK /\\ x # 1 /\\ (f[1] \\/ x = 2)\n\
          Next == UNCHANGED <<x, f>>\nTHEOREM Init /\\ [][Next]_<<x, f>> => []TypeOK",
     );
-    let steps = Steps::new(&world.module, &world.behaviour);
+    let steps = SpecPlan::new(&world.module, &world.behaviour);
     let stepper = Stepper::new(&steps, &world.instance);
     assert_eq!(stepper.initial().unwrap().len(), 6);
     assert_eq!(stepper.bounded_at(), BTreeSet::<Span>::new());
@@ -358,27 +361,27 @@ fn die_hard_has_sixteen_states_and_a_shortest_solution_of_six_steps() {
     let world = World::small(DIE_HARD);
     for n_threads in [1, 2, 3] {
         let found = world.search(&Symmetry::none(), n_threads);
-        assert!(matches!(found.end, End::Exhausted), "{:?}", found.end);
+        assert!(matches!(found.end, SearchEnd::Exhausted), "{:?}", found.end);
         assert_eq!((found.states, found.transitions, found.deadlock.is_none()), (16, 96, true));
     }
     let world = World::small(&format!("{DIE_HARD}\nTHEOREM Init /\\ [][Next]_vars => [](big # 4)"));
     let found = world.search(&Symmetry::none(), 2);
-    let End::Violated { predicate, trace } = found.end else { panic!("{:?}", found.end) };
+    let SearchEnd::Violated { predicate, trace } = found.end else { panic!("{:?}", found.end) };
     assert_eq!(trace.labels.len(), 6);
     assert_confirmed(&world, &trace, predicate);
 }
 
 /// The strict evaluator confirms a trace, and rejects it if its states are out of order.
 fn assert_confirmed(world: &World, trace: &Trace, predicate: usize) {
-    let steps = Steps::new(&world.module, &world.behaviour);
+    let steps = SpecPlan::new(&world.module, &world.behaviour);
     let predicates = default_predicates(&world.module, &world.behaviour);
-    let task = Task { steps: &steps, instance: &world.instance, predicates: &predicates };
-    let confirmed = confirm(task, &world.behaviour, trace, &predicates[predicate]);
+    let task = SearchTask { steps: &steps, instance: &world.instance, predicates: &predicates };
+    let confirmed = confirm_trace(task, &world.behaviour, trace, &predicates[predicate]);
     assert_eq!(confirmed, Confirmation::Confirmed);
     let mut shuffled = trace.clone();
     shuffled.states.reverse();
-    let denied = confirm(task, &world.behaviour, &shuffled, &predicates[predicate]);
-    assert!(matches!(denied, Confirmation::Denied(_)), "{denied:?}");
+    let denied = confirm_trace(task, &world.behaviour, &shuffled, &predicates[predicate]);
+    assert!(matches!(denied, Confirmation::Rejected(_)), "{denied:?}");
 }
 
 const TWO_PHASE: &str = r#"
@@ -442,11 +445,11 @@ fn two_phase_commit_has_the_states_that_are_known() {
     // TLC finds 288 distinct states for three resource managers, and 80 up to symmetry.
     let world = World::new(small(TWO_PHASE), |_| 3, 0..=2);
     let all = world.search(&Symmetry::none(), 2);
-    assert!(matches!(all.end, End::Exhausted), "{:?}", all.end);
+    assert!(matches!(all.end, SearchEnd::Exhausted), "{:?}", all.end);
     assert_eq!((all.states, all.transitions), (288, 1145));
     let symmetry = world.symmetry();
     let reduced = world.search(&symmetry, 2);
-    assert!(matches!(reduced.end, End::Exhausted), "{:?}", reduced.end);
+    assert!(matches!(reduced.end, SearchEnd::Exhausted), "{:?}", reduced.end);
     assert_eq!((reduced.permutations, reduced.states, reduced.depth), (6, 80, all.depth));
     let bounded: Vec<Span> = all.bounded.into_iter().collect();
     assert_eq!(bounded, []);
@@ -457,7 +460,7 @@ fn symmetry_keeps_verdicts_and_the_length_of_traces() {
     let claim = r#"THEOREM Wrong == Init /\ [][Next]_vars => [](\A r \in RM : rmState[r] # "committed")"#;
     let world = World::new(small(&format!("{TWO_PHASE}\n{claim}")), |_| 3, 0..=2);
     let [plain, reduced] = [Symmetry::none(), world.symmetry()].map(|symmetry| world.search(&symmetry, 2));
-    let (End::Violated { trace, predicate }, End::Violated { trace: other, predicate: same }) =
+    let (SearchEnd::Violated { trace, predicate }, SearchEnd::Violated { trace: other, predicate: same }) =
         (plain.end, reduced.end)
     else {
         panic!("violated in both")
@@ -503,7 +506,7 @@ fn a_choose_that_can_tell_elements_apart_ends_symmetry() {
 }
 
 #[test]
-fn limits_and_deadlocks_are_told() {
+fn limits_and_deadlocks_are_reported() {
     let world = World::small(
         "VARIABLE x\nInit == x = 0\nNext == x < 9 /\\ x' = x + 1\nTHEOREM Init /\\ [][Next]_x => [](x < 20)",
     );
@@ -513,62 +516,65 @@ fn limits_and_deadlocks_are_told() {
     let world = World::small(
         "VARIABLE x\nInit == x = 0\nNext == x' = x + 1\nTHEOREM Init /\\ [][Next]_x => [](x >= 0)",
     );
-    let steps = Steps::new(&world.module, &world.behaviour);
+    let steps = SpecPlan::new(&world.module, &world.behaviour);
     let predicates = default_predicates(&world.module, &world.behaviour);
-    let task = Task { steps: &steps, instance: &world.instance, predicates: &predicates };
+    let task = SearchTask { steps: &steps, instance: &world.instance, predicates: &predicates };
     for (limits, limit, states) in [
         (Limits { depth: 3, ..LIMITS }, Limit::Depth, Some(4)),
         (Limits { states: 5, ..LIMITS }, Limit::States, Some(5)),
         (Limits { stop: &|| Some(Limit::Time), ..LIMITS }, Limit::Time, None),
     ] {
         let found = search(task, &Symmetry::none(), limits, 1);
-        assert!(matches!(found.end, End::Limited(found) if found == limit), "{:?}", found.end);
+        assert!(matches!(found.end, SearchEnd::Limited(found) if found == limit), "{:?}", found.end);
         // The time is polled every few thousand evaluation steps, not at a particular state.
         assert!(states.is_none_or(|states| found.states == states), "{}", found.states);
     }
 }
 
 #[test]
-fn what_is_false_only_because_numbers_end_is_no_violation() {
+fn bounded_integers_cause_no_spurious_violation() {
     let world = World::small(
         "VARIABLE x\nInit == x = 0\nNext == x < 9 /\\ x' = x + 1\n\
          THEOREM Init /\\ [][Next]_x => [](\\E n \\in Nat : n > x)",
     );
     let found = world.search(&Symmetry::none(), 1);
-    assert!(!matches!(found.end, End::Violated { .. }), "{:?}", found.end);
+    assert!(!matches!(found.end, SearchEnd::Violated { .. }), "{:?}", found.end);
 }
 
 #[test]
 fn reachable_states_are_found_within_their_distance() {
     let world = World::new(small(TWO_PHASE), |_| 2, 0..=2);
-    let steps = Steps::new(&world.module, &world.behaviour);
-    let mut generator = Generator::new(Task::unchecked(&steps, &world.instance), &Symmetry::none());
+    let steps = SpecPlan::new(&world.module, &world.behaviour);
+    let mut generator = Generator::new(SearchTask::unchecked(&steps, &world.instance), &Symmetry::none());
     let mut state = generator.successors(None, &|| false).unwrap().remove(0);
     for _ in 0..3 {
         state = generator.successors(Some(&state), &|| false).unwrap().remove(0);
     }
-    let reach =
-        |depth| is_reachable(&world.module, &world.behaviour, &world.instance, &state, depth, &|_| false);
-    assert!(matches!(reach(9), Reach::Reached { steps } if steps <= 3), "{:?}", reach(9));
-    assert!(matches!(reach(0), Reach::NotWithin { steps: 0, is_all: false, .. }));
+    let reach = |depth| {
+        search_reachability(&world.module, &world.behaviour, &world.instance, &state, depth, &|_| false)
+    };
+    assert!(matches!(reach(9), Reachability::Reached { steps } if steps <= 3), "{:?}", reach(9));
+    assert!(matches!(reach(0), Reachability::NotWithin { steps: 0, is_all: false, .. }));
     let mut unreachable = eval::value::State::clone(&state);
     let values = Arc::make_mut(&mut unreachable);
     values[lang::ids::Id::from_index(1)] = Value::Str("committed".into());
-    let reach = is_reachable(&world.module, &world.behaviour, &world.instance, &unreachable, 99, &|_| false);
-    assert!(matches!(reach, Reach::NotWithin { is_all: true, .. }), "{reach:?}");
-    let reach = is_reachable(&world.module, &world.behaviour, &world.instance, &unreachable, 99, &|_| true);
-    assert!(matches!(reach, Reach::GaveUp { .. }), "{reach:?}");
+    let reach =
+        search_reachability(&world.module, &world.behaviour, &world.instance, &unreachable, 99, &|_| false);
+    assert!(matches!(reach, Reachability::NotWithin { is_all: true, .. }), "{reach:?}");
+    let reach =
+        search_reachability(&world.module, &world.behaviour, &world.instance, &unreachable, 99, &|_| true);
+    assert!(matches!(reach, Reachability::GaveUp { .. }), "{reach:?}");
 }
 
 #[test]
-fn a_step_that_is_one_only_because_numbers_end_reaches_nothing() {
+fn bounded_integers_cause_no_spurious_reachability() {
     let world = World::small(
         "VARIABLE x\nInit == x = 0\nNext == ~ (\\E n \\in Nat : n > x + 5) /\\ x' = 1\nTHEOREM Init /\\ [][Next]_x => [](x \\in Nat)",
     );
     let mut state = eval::value::State::default();
     Arc::make_mut(&mut state).push(Value::Int(1));
-    let reach = is_reachable(&world.module, &world.behaviour, &world.instance, &state, 9, &|_| false);
-    assert!(!matches!(reach, Reach::Reached { .. }), "{reach:?}");
+    let reach = search_reachability(&world.module, &world.behaviour, &world.instance, &state, 9, &|_| false);
+    assert!(!matches!(reach, Reachability::Reached { .. }), "{reach:?}");
 }
 
 /// The constants of the first instance of a module, and how many instances there are.
@@ -577,7 +583,7 @@ fn constants(body: &str, size: u32) -> (Vec<String>, usize) {
     let sizes = Sizes::all(&module, size, 0..=2);
     let mut all = instances(&module, &sizes).take(1000);
     let first = all.next().map(|found| {
-        assert_eq!(found.unsettled, Vec::<usize>::new(), "{body}");
+        assert_eq!(found.undecided, Vec::<usize>::new(), "{body}");
         let names = Names::new(&module, &found.instance);
         let constants = module.constants.iter().zip(&found.instance.constants);
         constants
@@ -631,10 +637,10 @@ fn a_swarm_gets_past_an_action_that_undoes_all() {
     let world = World::small(
         "VARIABLE x\nInit == x = 0\nUp == x < 20 /\\ x' = x + 1\nReset == x' = 0\nNext == Up \\/ Reset",
     );
-    let steps = Steps::new(&world.module, &world.behaviour);
-    let mut swarm = Swarm::new(Task::unchecked(&steps, &world.instance), 0);
+    let steps = SpecPlan::new(&world.module, &world.behaviour);
+    let mut swarm = Swarm::new(SearchTask::unchecked(&steps, &world.instance), 0);
     swarm.grow(1_000, &|| false);
-    assert!(swarm.is_spent());
+    assert!(swarm.is_saturated());
     assert_eq!(swarm.states().len(), 21);
     assert_eq!(swarm.trace(20).expect("a behaviour").labels.len(), 20);
 }
@@ -653,8 +659,8 @@ fn only_infinite_values_and_late_assignments_need_the_interpreter() {
         (r"Next == x' > x /\ x' \in 0..2", false),
     ] {
         let world = counter(definitions);
-        let steps = Steps::new(&world.module, &world.behaviour);
-        let mut generator = Generator::new(Task::unchecked(&steps, &world.instance), &Symmetry::none());
+        let steps = SpecPlan::new(&world.module, &world.behaviour);
+        let mut generator = Generator::new(SearchTask::unchecked(&steps, &world.instance), &Symmetry::none());
         let initial = generator.successors(None, &|| false).unwrap();
         assert!(!generator.successors(initial.first(), &|| false).unwrap().is_empty(), "{definitions}");
         assert_eq!(generator.n_interpreted() == 0, is_compiled, "{definitions}");
@@ -666,10 +672,10 @@ fn only_infinite_values_and_late_assignments_need_the_interpreter() {
 fn a_swarm_needs_only_some_successors_and_draws_from_infinite_sets() {
     for next in [r"\E a, b, c, d \in 1..1000 : x' = a + b + c + d", r"\E s \in Seq(Nat) : x' = x + Len(s)"] {
         let world = counter(&format!("Next == {next}"));
-        let steps = Steps::new(&world.module, &world.behaviour);
-        let mut swarm = Swarm::new(Task::unchecked(&steps, &world.instance), 0);
+        let steps = SpecPlan::new(&world.module, &world.behaviour);
+        let mut swarm = Swarm::new(SearchTask::unchecked(&steps, &world.instance), 0);
         swarm.grow(50, &|| false);
-        assert!(swarm.states().len() >= 50 && swarm.trouble.is_none(), "{next}");
+        assert!(swarm.states().len() >= 50 && swarm.error.is_none(), "{next}");
     }
 }
 
@@ -679,9 +685,10 @@ fn a_swarm_finds_the_first_false_predicate() {
     let world = counter(
         "Next == x < 5 /\\ x' = x + 1\nTHEOREM Init /\\ [][Next]_x => [](x < 4 /\\ \\A n \\in Nat : n + 2 # x)",
     );
-    let steps = Steps::new(&world.module, &world.behaviour);
+    let steps = SpecPlan::new(&world.module, &world.behaviour);
     let predicates = default_predicates(&world.module, &world.behaviour);
-    let mut swarm = Swarm::new(Task { steps: &steps, instance: &world.instance, predicates: &predicates }, 0);
+    let mut swarm =
+        Swarm::new(SearchTask { steps: &steps, instance: &world.instance, predicates: &predicates }, 0);
     swarm.grow(6, &|| false);
     assert_eq!(
         [1, 2, 4].map(|position| swarm.false_predicate(position, &|| false)),
@@ -692,9 +699,10 @@ fn a_swarm_finds_the_first_false_predicate() {
 #[test]
 fn visited_states_are_those_of_the_breadth_first_search() {
     let world = World::new(small(TWO_PHASE), |_| 4, 0..=2);
-    let steps = Steps::new(&world.module, &world.behaviour);
+    let steps = SpecPlan::new(&world.module, &world.behaviour);
     let count = |symmetry: Symmetry| {
-        let mut visited = Visited::new(Generator::new(Task::unchecked(&steps, &world.instance), &symmetry));
+        let mut visited =
+            Visited::new(Generator::new(SearchTask::unchecked(&steps, &world.instance), &symmetry));
         visited.add_initial(usize::MAX, &|| false).unwrap();
         let mut position = 0;
         while position < visited.len() {

@@ -8,7 +8,7 @@ use crate::vocabulary::roles::Role;
 
 /// A universally quantified variable of a candidate. Its domain may mention earlier bound variables.
 #[derive(Clone, Debug)]
-pub(crate) struct Name {
+pub(crate) struct BoundVariable {
     pub(crate) local: LocalId,
     pub(crate) set: Expr,
     pub(crate) role: Role,
@@ -17,7 +17,7 @@ pub(crate) struct Name {
 /// A universally quantified disjunction of literals that may be an invariant.
 #[derive(Clone, Debug)]
 pub(crate) struct Candidate {
-    pub(crate) names: Vec<Name>,
+    pub(crate) bound_variables: Vec<BoundVariable>,
     /// The atoms, each with its sign (`true` for a positive literal).
     pub(crate) literals: Vec<(Expr, bool)>,
     /// A measure of syntactic size; cheaper candidates are preferred.
@@ -31,10 +31,10 @@ impl Candidate {
         let literal = |(atom, sign): &(Expr, bool)| if *sign { atom.clone() } else { not(atom) };
         let mut outer: Vec<Expr> = self.literals.iter().map(literal).collect();
         let mut inner = None;
-        for Name { local, set, .. } in self.names.iter().rev() {
-            let own = outer.extract_if(.., |literal| mentions_free(literal, *local));
+        for BoundVariable { local, set, .. } in self.bound_variables.iter().rev() {
+            let dependent = outer.extract_if(.., |literal| mentions_free(literal, *local));
             let binder = Binder { local: *local, domain: Some(set.clone()) };
-            inner = Some(for_all(&[binder], or(own.chain(inner), span)));
+            inner = Some(for_all(&[binder], or(dependent.chain(inner), span)));
         }
         or(outer.into_iter().chain(inner), span)
     }

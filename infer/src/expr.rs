@@ -5,7 +5,7 @@ use lang::sort::Sort;
 use lang::typed::{Expr, ExprKind as K, LocalId, Module, Time};
 
 /// Builds a reference to a bound variable.
-pub(crate) fn name(module: &Module, local: LocalId) -> Expr {
+pub(crate) fn local_expr(module: &Module, local: LocalId) -> Expr {
     let symbol = &module.locals[local];
     Expr::new(K::Local(local), symbol.sort.clone(), symbol.span)
 }
@@ -16,7 +16,7 @@ pub(crate) fn formula(kind: K, near: &Expr) -> Expr {
 }
 
 /// Builds an access to a record field or tuple component.
-pub(crate) fn part(module: &Module, whole: &Expr, at: usize) -> Expr {
+pub(crate) fn project(module: &Module, whole: &Expr, at: usize) -> Expr {
     let make = if matches!(whole.sort, Sort::Tuple(_)) { K::Component } else { K::Field };
     Expr::new(make(whole.clone(), at), part_sorts(module, &whole.sort).swap_remove(at), whole.span)
 }
@@ -38,7 +38,7 @@ pub(crate) fn is_scalar(sort: &Sort) -> bool {
 }
 
 /// Unfolds a call to a nonrecursive operator. Any other expression is returned unchanged.
-pub(crate) fn opened(module: &Module, e: &Expr) -> Expr {
+pub(crate) fn unfold_call(module: &Module, e: &Expr) -> Expr {
     let K::Apply(id, args, Time::Now) = &e.kind else { return e.clone() };
     let operator = &module.operators[*id];
     if operator.recursive {

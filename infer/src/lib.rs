@@ -15,10 +15,11 @@
 
 mod candidate;
 mod choose;
-mod examples;
 mod expr;
+mod justify;
 mod merge;
 mod pool;
+mod pretty;
 mod proof;
 mod protocol;
 mod search;
@@ -28,10 +29,9 @@ mod states;
 mod typing;
 mod violation;
 mod vocabulary;
-mod wording;
 
-pub mod answer;
-pub mod text;
+pub mod edit;
+pub mod result;
 
-pub use answer::{Answer, Conjunct, Found, Partial, Violation};
+pub use result::{Conjunct, InferenceOutcome, InferenceResult, PartialResult, Violation};
 pub use search::{Options, infer};

@@ -8,7 +8,7 @@ use lang::print_typed::expr as print;
 use lang::sort::Sort;
 use lang::typed::{Expr, ExprKind as K, Module};
 
-use crate::candidate::{Candidate, Name};
+use crate::candidate::{BoundVariable, Candidate};
 use crate::expr::{formula, is_literal};
 
 /// A candidate that replaces one or more of the selected candidates.
@@ -16,27 +16,29 @@ use crate::expr::{formula, is_literal};
 pub(crate) struct Merged {
     pub(crate) candidate: Candidate,
     /// The indices of the candidates that it replaces.
-    pub(crate) of: Vec<usize>,
+    pub(crate) sources: Vec<usize>,
 }
 
 /// Merges candidates until no two can be merged, preserving their order.
-pub(crate) fn merged(module: &Module, chosen: &[&Candidate]) -> Vec<Merged> {
-    let single =
-        |(position, own): (usize, &&Candidate)| Merged { candidate: (*own).clone(), of: vec![position] };
+pub(crate) fn merge_candidates(module: &Module, chosen: &[&Candidate]) -> Vec<Merged> {
+    let single = |(position, entry): (usize, &&Candidate)| Merged {
+        candidate: (*entry).clone(),
+        sources: vec![position],
+    };
     let mut all: Vec<Merged> = chosen.iter().enumerate().map(single).collect();
     // A merged candidate may in turn be mergeable with another one.
     loop {
         let n_before = all.len();
-        for own in std::mem::take(&mut all) {
+        for entry in std::mem::take(&mut all) {
             match all
                 .iter_mut()
-                .find_map(|known| Some((both(module, &known.candidate, &own.candidate)?, known)))
+                .find_map(|known| Some((merge_pair(module, &known.candidate, &entry.candidate)?, known)))
             {
                 Some((both, known)) => {
                     known.candidate = both;
-                    known.of.extend(own.of);
+                    known.sources.extend(entry.sources);
                 }
-                None => all.push(own),
+                None => all.push(entry),
             }
         }
         if all.len() == n_before {
@@ -46,33 +48,35 @@ pub(crate) fn merged(module: &Module, chosen: &[&Candidate]) -> Vec<Merged> {
 }
 
 /// Merges two candidates if they differ only in the value that one term is compared with.
-fn both(module: &Module, one: &Candidate, other: &Candidate) -> Option<Candidate> {
-    let head = |name: &Name| (name.local, print(module, &name.set));
-    if one.names.iter().map(head).ne(other.names.iter().map(head))
+fn merge_pair(module: &Module, one: &Candidate, other: &Candidate) -> Option<Candidate> {
+    let head = |name: &BoundVariable| (name.local, print(module, &name.set));
+    if one.bound_variables.iter().map(head).ne(other.bound_variables.iter().map(head))
         || one.literals.len() != other.literals.len()
     {
         return None;
     }
     let text = |(literal, sign): &(Expr, bool)| (print(module, literal), *sign);
     let others: Vec<_> = other.literals.iter().map(text).collect();
-    let own: Vec<_> = one.literals.iter().map(text).collect();
-    let [left] = (0..own.len()).filter(|at| !others.contains(&own[*at])).collect::<Vec<_>>()[..] else {
+    let literals: Vec<_> = one.literals.iter().map(text).collect();
+    let [left] = (0..literals.len()).filter(|at| !others.contains(&literals[*at])).collect::<Vec<_>>()[..]
+    else {
         return None;
     };
-    let [right] = (0..own.len()).filter(|at| !own.contains(&others[*at])).collect::<Vec<_>>()[..] else {
+    let [right] = (0..literals.len()).filter(|at| !literals.contains(&others[*at])).collect::<Vec<_>>()[..]
+    else {
         return None;
     };
     let ((left_is, left_sign), (right_is, right_sign)) = (&one.literals[left], &other.literals[right]);
     if *left_sign || *right_sign {
         return None;
     }
-    let mut found = one.clone();
-    found.literals[left].0 = cases(module, left_is, right_is)?;
-    Some(found)
+    let mut combined = one.clone();
+    combined.literals[left].0 = merge_values(module, left_is, right_is)?;
+    Some(combined)
 }
 
 /// Combines `x = "a"` and `x = "b"` into `x \in {"a", "b"}`.
-fn cases(module: &Module, one: &Expr, other: &Expr) -> Option<Expr> {
+fn merge_values(module: &Module, one: &Expr, other: &Expr) -> Option<Expr> {
     let parts = |literal: &Expr| match &literal.kind {
         K::Equal(term, value) if is_literal(value) => Some((term.clone(), vec![value.clone()])),
         K::In(term, set) => {

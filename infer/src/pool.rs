@@ -11,18 +11,18 @@ use eval::value::{State, Value};
 use indexmap::IndexMap;
 use lang::ids::{Id, define_id};
 use lang::typed::Expr;
-use refute::Case;
+use refute::StepExample;
 
-use crate::answer::Violation;
 use crate::candidate::Candidate;
+use crate::result::Violation;
 use crate::separate::{Clause, Language, Separator};
-use crate::states::{Explorer, STACK_BYTES, WorldId, Worlds};
+use crate::states::{Explorer, InstanceSet, STACK_BYTES, WorldId};
 
 /// The initial and the maximum number of sample states of the first instance.
 const FIRST_STATES: usize = 400;
 const MAX_STATES: usize = 25_600;
 /// The number of states explored from a state that is presumed reachable.
-const FOLLOWING: usize = 40;
+const PRESUMED_SUCCESSORS: usize = 40;
 
 define_id! {
     /// The index of a candidate in the pool.
@@ -32,12 +32,12 @@ define_id! {
 /// The generated candidates and the sample states.
 pub(crate) struct Pool<'a> {
     explorer: Explorer<'a>,
-    worlds: &'a Worlds,
+    instance_set: &'a InstanceSet,
     /// The random walks of each instance.
     swarms: Vec<Swarm<'a>>,
     n_states: usize,
     separator: Separator<'a>,
-    made: IndexMap<Clause, (Candidate, Expr)>,
+    candidates: IndexMap<Clause, (Candidate, Expr)>,
     alive: BTreeSet<CandidateId>,
     /// A violation of a property, if a walk has found one.
     pub(crate) violation: Option<Box<Violation>>,
@@ -45,37 +45,48 @@ pub(crate) struct Pool<'a> {
 
 impl<'a> Pool<'a> {
     /// Creates a pool without candidates and samples the first states.
-    pub(crate) fn new(explorer: Explorer<'a>, worlds: &'a Worlds, separator: Separator<'a>) -> Self {
+    pub(crate) fn new(explorer: Explorer<'a>, worlds: &'a InstanceSet, separator: Separator<'a>) -> Self {
         let swarms = worlds
             .instances
             .iter()
             .map(|instance| Swarm::new(explorer.task(instance), explorer.options.seed))
             .collect();
         let (made, alive, violation) = Default::default();
-        let mut pool = Self { explorer, worlds, swarms, n_states: 0, separator, made, alive, violation };
+        let mut pool = Self {
+            explorer,
+            instance_set: worlds,
+            swarms,
+            n_states: 0,
+            separator,
+            candidates: made,
+            alive,
+            violation,
+        };
         pool.grow_to(FIRST_STATES);
         pool
     }
 
     /// The states that the walks have reached.
-    pub(crate) fn reached(&self) -> Vec<(WorldId, &State)> {
-        let swarms = self.worlds.instances.ids().zip(&self.swarms);
-        swarms.flat_map(|(world, own)| own.states().map(move |state| (world, state))).collect()
+    pub(crate) fn reached_states(&self) -> Vec<(WorldId, &State)> {
+        let swarms = self.instance_set.instances.ids().zip(&self.swarms);
+        swarms
+            .flat_map(|(instance_id, swarm)| swarm.states().map(move |state| (instance_id, state)))
+            .collect()
     }
 
     /// The name of a variable that holds a function with an infinite domain, which circuits cannot represent.
-    pub(crate) fn endless(&self) -> Option<String> {
+    pub(crate) fn infinite_function(&self) -> Option<String> {
         let first = self.swarms.first()?.states().next()?;
-        let (id, _) = first.iter_enumerated().find(|(_, value)| is_endless(value))?;
+        let (id, _) = first.iter_enumerated().find(|(_, value)| has_infinite_function(value))?;
         Some(self.explorer.module.variables[id].name.clone())
     }
 
     pub(crate) fn candidate(&self, id: CandidateId) -> &Candidate {
-        &self.made[id.index()].0
+        &self.candidates[id.index()].0
     }
 
     pub(crate) fn formula(&self, id: CandidateId) -> &Expr {
-        &self.made[id.index()].1
+        &self.candidates[id.index()].1
     }
 
     /// The candidates that are neither falsified nor banned.
@@ -84,14 +95,14 @@ impl<'a> Pool<'a> {
     }
 
     /// Switches to another clause language.
-    pub(crate) fn speak(&mut self, language: Language) {
-        self.separator.speak(language);
+    pub(crate) fn set_language(&mut self, language: Language) {
+        self.separator.set_language(language);
     }
 
     /// Discards a candidate and prevents it from being generated again.
     pub(crate) fn ban(&mut self, id: CandidateId) {
         if self.alive.remove(&id) {
-            self.separator.ban(self.made.keys()[id.index()].clone());
+            self.separator.ban(self.candidates.keys()[id.index()].clone());
         }
     }
 
@@ -104,25 +115,25 @@ impl<'a> Pool<'a> {
     /// live one, or else a new one if the language has any.
     pub(crate) fn exclude(
         &mut self,
-        world: WorldId,
-        case: &Case,
+        instance_id: WorldId,
+        case: &StepExample,
         held: &[CandidateId],
     ) -> Option<CandidateId> {
         let state = &case.before;
         let mut known: Vec<CandidateId> =
             self.alive.iter().copied().filter(|id| !held.contains(id)).collect();
         known.sort_by_key(|id| self.candidate(*id).cost);
-        let clauses = known.iter().filter_map(|id| Some(self.made.get_index(id.index())?.0));
-        if let Some(position) = self.separator.first_false(world, state, clauses) {
+        let clauses = known.iter().filter_map(|id| Some(self.candidates.get_index(id.index())?.0));
+        if let Some(position) = self.separator.first_false(instance_id, state, clauses) {
             return Some(known[position]);
         }
         // When many candidates are generated, most are not invariants, and more states are the cheapest way
         // to find out.
-        if self.made.len().pow(2) > self.n_states {
+        if self.candidates.len().pow(2) > self.n_states {
             self.grow();
         }
-        let (clause, candidate) = self.separator.separate(world, state, &case.alike)?;
-        let entry = self.made.entry(clause);
+        let (clause, candidate) = self.separator.separate(instance_id, state, &case.variations)?;
+        let entry = self.candidates.entry(clause);
         let id = CandidateId::from_index(entry.index());
         let formula = candidate.formula(self.explorer.protocol.next.span);
         entry.or_insert((candidate, formula));
@@ -137,15 +148,15 @@ impl<'a> Pool<'a> {
     /// Presumes a state reachable because no invariant of the current language excludes it; the same then
     /// holds for its successors. If one of these states falsifies a property, returns its index: this
     /// language cannot prove it.
-    pub(crate) fn presume(&mut self, world: WorldId, state: State) -> Option<usize> {
-        let mut swarm = self.swarms[world.index()].restarted(state, self.explorer.options.seed);
-        let broken = self.explorer.walk(&mut swarm, FOLLOWING);
+    pub(crate) fn presume_reachable(&mut self, instance_id: WorldId, state: State) -> Option<usize> {
+        let mut swarm = self.swarms[instance_id.index()].restarted(state, self.explorer.options.seed);
+        let violated = self.explorer.walk(&mut swarm, PRESUMED_SUCCESSORS);
         let n_good = self.separator.n_good();
-        swarm.states().for_each(|state| self.separator.allow(world, state, false));
-        if broken.is_none() {
+        swarm.states().for_each(|state| self.separator.add_good_state(instance_id, state, false));
+        if violated.is_none() {
             self.drop_false(n_good);
         }
-        broken.map(|(_, claim)| claim)
+        violated.map(|(_, claim)| claim)
     }
 
     /// Doubles the number of sample states.
@@ -161,42 +172,48 @@ impl<'a> Pool<'a> {
         }
         self.n_states = n_states;
         let n_good = self.separator.n_good();
-        let (explorer, worlds) = (self.explorer, self.worlds);
+        let (explorer, worlds) = (self.explorer, self.instance_set);
         let walked: Vec<_> = thread::scope(|scope| {
-            let threads = worlds.instances.ids().zip(self.swarms.iter_mut()).map(|(world, swarm)| {
+            let threads = worlds.instances.ids().zip(self.swarms.iter_mut()).map(|(instance_id, swarm)| {
                 let n_known = swarm.states().len();
                 thread::Builder::new().stack_size(STACK_BYTES).spawn_scoped(scope, move || {
-                    (n_known, explorer.walk(swarm, n_states / worlds.fewer[world]))
+                    (n_known, explorer.walk(swarm, n_states / worlds.sample_divisors[instance_id]))
                 })
             });
             let threads: Vec<_> = threads.collect();
             threads
                 .into_iter()
-                .map(|own| own.expect("a thread starts").join().unwrap_or_else(|panic| resume_unwind(panic)))
+                .map(|handle| {
+                    handle.expect("a thread starts").join().unwrap_or_else(|panic| resume_unwind(panic))
+                })
                 .collect()
         });
-        for (world, (n_known, broken)) in worlds.instances.ids().zip(walked) {
-            let swarm = &self.swarms[world.index()];
-            if let (Some((state, claim)), None) = (broken, &self.violation) {
-                self.violation = self.explorer.walked_into(swarm, state, claim);
+        for (instance_id, (n_known, violated)) in worlds.instances.ids().zip(walked) {
+            let swarm = &self.swarms[instance_id.index()];
+            if let (Some((state, claim)), None) = (violated, &self.violation) {
+                self.violation = self.explorer.violation_from_walk(swarm, state, claim);
             }
-            swarm.states().skip(n_known).for_each(|state| self.separator.allow(world, state, true));
+            swarm
+                .states()
+                .skip(n_known)
+                .for_each(|state| self.separator.add_good_state(instance_id, state, true));
         }
         self.drop_false(n_good);
     }
 
     fn drop_false(&mut self, n_good: usize) {
         self.alive.retain(|id| {
-            self.explorer.stop.is_set() || self.separator.holds_since(&self.made.keys()[id.index()], n_good)
+            self.explorer.stop.is_set()
+                || self.separator.holds_since(&self.candidates.keys()[id.index()], n_good)
         });
     }
 }
 
-fn is_endless(value: &Value) -> bool {
+fn has_infinite_function(value: &Value) -> bool {
     if let Value::Function(entries) = value {
-        entries.iter().any(|(_, value)| is_endless(value))
+        entries.iter().any(|(_, value)| has_infinite_function(value))
     } else if let Value::Record(_, _, items) | Value::Tuple(items) = value {
-        items.iter().any(is_endless)
+        items.iter().any(has_infinite_function)
     } else {
         matches!(value, Value::Sparse(_))
     }

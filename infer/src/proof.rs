@@ -5,10 +5,10 @@ use std::collections::BTreeSet;
 use anyhow::Result;
 use engine::attempt::Solving;
 use engine::driver::{self, Front, Run, Until};
-use engine::load::{Loaded, add_standard};
+use engine::load::{LoadedModule, add_standard};
 use engine::resources::StageTimes;
 use engine::select::{Selection, glob_of};
-use engine::verdict::{ObligationVerdict, Standing, VacuityVerdict};
+use engine::verdict::{ObligationVerdict, TheoremStatus, VacuityVerdict};
 use indexmap::IndexSet;
 use lang::diag::Severity;
 use lang::source::{SourceMap, Span};
@@ -16,16 +16,16 @@ use lang::typed::FactKind;
 use lang::{ast, parse};
 use vcgen::obligation::{ObligationIdx, ObligationKind, VacuitySubject};
 
-use crate::text::Change;
+use crate::edit::ModuleEdit;
 
 /// The budget, in resource units, for an attempt that is likely to fail.
-const BRIEF: u32 = 300_000;
+const BRIEF_RLIMIT: u32 = 300_000;
 /// The budget for conjuncts that have no counterexample on any small instance.
-const FULL: u32 = 2_000_000;
+const FULL_RLIMIT: u32 = 2_000_000;
 
 /// The operators of each standard module that a conjunct may use although the user's module does not import
 /// them.
-const STANDARD: [(&str, &[&str]); 4] = [
+const STANDARD_OPERATORS: [(&str, &[&str]); 4] = [
     ("Naturals", &["Nat", "..", "+", "<", "=<", ">", ">="]),
     ("Integers", &["Int", "-", "-."]),
     ("Sequences", &["Seq", "Len"]),
@@ -50,47 +50,51 @@ pub(crate) enum Effort {
 
 /// The unproved part of an edited module.
 #[derive(Debug)]
-pub(crate) struct Missing {
+pub(crate) struct ProofGaps {
     /// The indices of the conjuncts that were not proved.
-    pub(crate) failed: BTreeSet<usize>,
+    pub(crate) unproved_conjuncts: BTreeSet<usize>,
     /// The ids of the unproved obligations, or the error messages if the edited module was rejected.
     pub(crate) open: Vec<String>,
     /// Actions that are never enabled and other contradictory premises, which make a proof vacuous.
-    pub(crate) dead: Vec<String>,
+    pub(crate) dead_actions: Vec<String>,
 }
 
-impl Missing {
+impl ProofGaps {
     /// The standard modules that define operators mentioned in the error messages.
-    pub(crate) fn modules(&self) -> Vec<&'static str> {
+    pub(crate) fn missing_modules(&self) -> Vec<&'static str> {
         let is_unknown = |word: &&str| self.open.iter().any(|error| error.contains(&format!("`{word}`")));
-        STANDARD.iter().filter(|(_, words)| words.iter().any(is_unknown)).map(|(name, _)| *name).collect()
+        STANDARD_OPERATORS
+            .iter()
+            .filter(|(_, words)| words.iter().any(is_unknown))
+            .map(|(name, _)| *name)
+            .collect()
     }
 
     /// Whether everything is proved, but vacuously. Different conjuncts would not help.
-    pub(crate) fn is_hollow(&self) -> bool {
-        self.open.is_empty() && !self.dead.is_empty()
+    pub(crate) fn is_vacuous(&self) -> bool {
+        self.open.is_empty() && !self.dead_actions.is_empty()
     }
 }
 
 impl Prover<'_> {
-    fn trying(&self, effort: Effort) -> Self {
-        let rlimit = Some(if effort == Effort::Brief { BRIEF } else { FULL });
+    fn with_effort(&self, effort: Effort) -> Self {
+        let rlimit = Some(if effort == Effort::Brief { BRIEF_RLIMIT } else { FULL_RLIMIT });
         Self { solving: Solving { rlimit, ..self.solving }, ..*self }
     }
 
     /// Proves the unedited module, strengthening it with the predicates that it defines.
-    pub(crate) fn as_it_is(&self, theorems: &[String], effort: Effort) -> Result<Option<Run>> {
+    pub(crate) fn prove_unchanged(&self, theorems: &[String], effort: Effort) -> Result<Option<Run>> {
         let Front { sources, ast, .. } = self.front;
-        let run = self.trying(effort).prove(sources, ast, theorems, true)?;
+        let run = self.with_effort(effort).prove(sources, ast, theorems, true)?;
         Ok(is_proved(&run, theorems).then_some(run))
     }
 
     /// Proves the module with an edit applied.
-    pub(crate) fn with(&self, change: &Change, effort: Effort) -> Result<Result<Run, Missing>> {
+    pub(crate) fn prove_edited(&self, change: &ModuleEdit, effort: Effort) -> Result<Result<Run, ProofGaps>> {
         let Front { sources, ast, .. } = self.front;
         let mut sources = sources.clone();
         let old = &sources.files[ast.span.file];
-        let (name, text) = (old.name.clone(), change.applied(&old.text));
+        let (name, text) = (old.name.clone(), change.apply(&old.text));
         let file = sources.add(name, text.as_str());
         let mut modules = parse::parse_all(file, &text).value;
         let position = modules.iter().position(|module| module.name.text == ast.name.text).unwrap_or(0);
@@ -98,24 +102,29 @@ impl Prover<'_> {
         if let Some(model) = &self.front.model {
             model.add_theorems(&mut root);
         }
-        let run = self.trying(effort).prove(&sources, &root, &change.theorems, false)?;
+        let run = self.with_effort(effort).prove(&sources, &root, &change.theorems, false)?;
         // A single property of the TLC configuration may be rejected regardless of the edit.
         let is_refused = run.front.has_errors() && (run.proof.is_none() || !self.front.has_errors());
         let open = if is_refused {
-            let errors = run.front.diagnostics.iter().filter(|found| found.severity == Severity::Error);
-            errors.map(|found| (found.message.clone(), found.primary.span)).collect()
+            let errors =
+                run.front.diagnostics.iter().filter(|diagnostic| diagnostic.severity == Severity::Error);
+            errors.map(|diagnostic| (diagnostic.message.clone(), diagnostic.primary.span)).collect()
         } else if is_proved(&run, &change.theorems) {
             return Ok(Ok(run));
         } else {
-            unproved(&run)
+            unproved_obligations(&run)
         };
         let of_conjunct = |span: Span| {
-            let holds = |place: &std::ops::Range<usize>| place.contains(&(span.start as usize));
-            change.places.iter().position(holds).filter(|_| span.file == file)
+            let holds = |range: &std::ops::Range<usize>| range.contains(&(span.start as usize));
+            change.conjunct_ranges.iter().position(holds).filter(|_| span.file == file)
         };
         let failed = open.iter().filter_map(|(_, span)| of_conjunct(*span)).collect();
-        let dead = dead(&run);
-        Ok(Err(Missing { failed, open: open.into_iter().map(|(id, _)| id).collect(), dead }))
+        let dead = contradictory_premises(&run);
+        Ok(Err(ProofGaps {
+            unproved_conjuncts: failed,
+            open: open.into_iter().map(|(id, _)| id).collect(),
+            dead_actions: dead,
+        }))
     }
 
     /// Proves `theorems` and, if that succeeds and `wants_all` is set, the module's other theorems.
@@ -128,8 +137,8 @@ impl Prover<'_> {
     ) -> Result<Run> {
         let run = self.prove_only(sources, root, theorems, strengthens)?;
         let facts = run.front.typed.iter().flat_map(|module| &module.facts);
-        let own = facts.filter(|fact| fact.root && fact.kind == FactKind::Theorem);
-        let all: Vec<String> = own.map(|fact| fact.name.clone()).collect();
+        let root_theorems = facts.filter(|fact| fact.root && fact.kind == FactKind::Theorem);
+        let all: Vec<String> = root_theorems.map(|fact| fact.name.clone()).collect();
         if !self.wants_all || !is_proved(&run, theorems) || is_proved(&run, &all) {
             return Ok(run);
         }
@@ -146,18 +155,21 @@ impl Prover<'_> {
     ) -> Result<Run> {
         let mut wanted = theorems.to_vec();
         let (mut sources, mut library) = (sources.clone(), self.front.library.clone());
-        for (name, _) in STANDARD {
+        for (name, _) in STANDARD_OPERATORS {
             add_standard(name, &mut sources, &mut library);
         }
         loop {
             let (sources, root, library) = (sources.clone(), root.clone(), library.clone());
-            let loaded = Loaded::of_parsed(sources, root, library, self.front.model.clone());
+            let loaded = LoadedModule::from_parsed(sources, root, library, self.front.model.clone());
             let front = driver::front(&self.front.file, loaded, StageTimes::default(), Until::Obligations);
             let globs: Vec<String> = wanted.iter().map(|name| glob_of(name)).collect();
             let selection = Selection::new(&globs)?;
-            let run =
-                driver::prove(front, &selection, &Solving { search: None, strengthens, ..self.solving })?;
-            let more = left_out(&run, &wanted);
+            let run = driver::prove(
+                front,
+                &selection,
+                &Solving { search: None, may_redecompose: strengthens, ..self.solving },
+            )?;
+            let more = missing_dependencies(&run, &wanted);
             if more.is_empty() {
                 return Ok(run);
             }
@@ -168,12 +180,12 @@ impl Prover<'_> {
 
 /// The theorems outside `wanted` that the wanted proofs depend on: imported theorems, and theorems about
 /// other specifications.
-fn left_out(run: &Run, wanted: &[String]) -> BTreeSet<String> {
+fn missing_dependencies(run: &Run, wanted: &[String]) -> BTreeSet<String> {
     let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) else {
         return BTreeSet::new();
     };
     let plans = &decomposition.tree.theorems;
-    let partial = proof.verdicts.theorems.iter().filter(|verdict| verdict.standing == Standing::Partial);
+    let partial = proof.verdicts.theorems.iter().filter(|verdict| verdict.status == TheoremStatus::Partial);
     let used = partial.flat_map(|verdict| &verdict.uses);
     let used = used.filter(|name| !wanted.contains(name) && plans.iter().any(|plan| plan.name == **name));
     used.cloned().collect()
@@ -184,17 +196,17 @@ fn is_proved(run: &Run, theorems: &[String]) -> bool {
     let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) else { return false };
     let verdicts = decomposition.tree.theorems.iter().zip(&proof.verdicts.theorems);
     let is_proved = |name: &String| {
-        verdicts.clone().any(|(plan, verdict)| plan.name == *name && verdict.standing == Standing::Proved)
+        verdicts.clone().any(|(plan, verdict)| plan.name == *name && verdict.status == TheoremStatus::Proved)
     };
     proof.verdicts.internal.is_empty() && theorems.iter().all(is_proved)
 }
 
 /// The ids and spans of the needed obligations that are not proved, except those that are merely blocked.
-fn unproved(run: &Run) -> Vec<(String, Span)> {
+fn unproved_obligations(run: &Run) -> Vec<(String, Span)> {
     let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) else {
         return Vec::new();
     };
-    let mut found = Vec::new();
+    let mut obligations = Vec::new();
     let needed = driver::needed(proof);
     for (idx, verdict) in &proof.verdicts.obligations {
         let has_failed = match verdict {
@@ -207,20 +219,20 @@ fn unproved(run: &Run) -> Vec<(String, Span)> {
         let obligation = &decomposition.tree.obligations[*idx];
         // A vacuity check is expected to be unprovable.
         if has_failed && obligation.kind != ObligationKind::Vacuity && needed.contains(idx) {
-            found.push((obligation.id.clone(), conjunct_span(run, *idx).unwrap_or(obligation.span)));
+            obligations.push((obligation.id.clone(), conjunct_span(run, *idx).unwrap_or(obligation.span)));
         }
     }
-    found
+    obligations
 }
 
 /// Describes the actions and other premises that the vacuity checks found contradictory.
-fn dead(run: &Run) -> Vec<String> {
+fn contradictory_premises(run: &Run) -> Vec<String> {
     let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) else {
         return Vec::new();
     };
     let checks = decomposition.tree.vacuity.iter().zip(&proof.verdicts.vacuity);
-    let hollow = checks.filter(|(_, verdict)| matches!(verdict, VacuityVerdict::Contradictory { .. }));
-    let subjects = hollow.map(|(check, _)| match &check.subject {
+    let contradictory = checks.filter(|(_, verdict)| matches!(verdict, VacuityVerdict::Contradictory { .. }));
+    let subjects = contradictory.map(|(check, _)| match &check.subject {
         VacuitySubject::Action { branch, .. } => branch.clone(),
         VacuitySubject::Assumptions => "the assumptions".to_owned(),
         VacuitySubject::Initial { .. } => "the initial states".to_owned(),

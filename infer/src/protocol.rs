@@ -3,22 +3,23 @@
 
 use std::collections::BTreeSet;
 
-use eval::behaviour::{self, Behaviour, Claim, Refinement};
 use eval::search::{Predicate, conjuncts};
+use eval::specification::{self, InvarianceClaim, Refinement, SafetySpec};
 use eval::successors::{Reads, formulas};
 use lang::print_typed::expr as print;
 use lang::sort::Sort;
 use lang::typed::{
-    Binder, Expr, ExprKind as K, Fact, FactKind, Module, Quantifier, Time, apart, is_about_states,
+    Binder, Expr, ExprKind as K, Fact, FactKind, Module, Quantifier, Time, distinct_constants,
+    mentions_variables,
 };
 use vcgen::expr::{and, equal, free_locals, is_in, not, quantifier};
 
-use crate::expr::opened;
+use crate::expr::unfold_call;
 
 /// A specification with the properties to prove about it.
 #[derive(Clone, Debug)]
 pub(crate) struct Protocol {
-    pub(crate) behaviour: Behaviour,
+    pub(crate) behaviour: SafetySpec,
     pub(crate) init: Expr,
     pub(crate) next: Expr,
     /// The specification as the module names it, such as `Spec`.
@@ -31,52 +32,54 @@ pub(crate) struct Protocol {
     pub(crate) claims: Vec<Predicate>,
     /// For each refinement, its text and the formula that every step must satisfy: `[Next]_vars` of the
     /// abstract specification.
-    pub(crate) refined: Vec<(String, Expr)>,
+    pub(crate) step_claims: Vec<(String, Expr)>,
     /// The implicit assumption that model values are distinct, where the module does not state it.
-    pub(crate) unsaid: Option<Expr>,
+    pub(crate) implicit_assumption: Option<Expr>,
     /// The refinements as the theorems state them.
     pub(crate) refinements: Vec<Refinement>,
 }
 
 /// The content of one theorem: a specification with its state and step properties.
-struct Claimed {
-    behaviour: Behaviour,
+struct TheoremClaims {
+    behaviour: SafetySpec,
     invariants: Vec<Expr>,
     refined: Vec<(String, Expr)>,
     refinement: Option<Refinement>,
 }
 
-impl Claimed {
-    fn by(module: &Module, fact: &Fact) -> Option<Self> {
+impl TheoremClaims {
+    fn from_fact(module: &Module, fact: &Fact) -> Option<Self> {
         if !fact.root || fact.kind != FactKind::Theorem || premise(module, fact).is_none() {
             return None;
         }
-        if let Some(Claim { behaviour, invariants }) = behaviour::claim(module, fact) {
+        if let Some(InvarianceClaim { spec: behaviour, invariants }) =
+            specification::invariance_claim(module, fact)
+        {
             return Some(Self { behaviour, invariants, refined: Vec::new(), refinement: None });
         }
-        let refinement = behaviour::refinement(module, fact)?;
+        let refinement = specification::refinement(module, fact)?;
         let name = print(module, &refinement.conclusion);
-        let (binders, specification) = for_all(&refinement.conclusion);
-        let steps = behaviour::behaviour(module, &opened(module, specification))?.next;
+        let (binders, specification) = split_for_all(&refinement.conclusion);
+        let steps = specification::parse_spec(module, &unfold_call(module, specification))?.next;
         let steps = steps.into_iter().map(|(action, subscript)| {
             let span = action.span;
             let step = Expr::new(K::ActionBox(action, subscript), Sort::Bool, span);
             (name.clone(), quantifier(Quantifier::Forall, binders.to_vec(), step))
         });
         let refined = steps.collect();
-        let behaviour = refinement.behaviour.clone();
+        let behaviour = refinement.spec.clone();
         Some(Self { behaviour, invariants: Vec::new(), refined, refinement: Some(refinement) })
     }
 }
 
 /// Collects the properties of the specification in the module's last theorem of the form `Spec => []P` or
 /// `Spec => M!Spec`.
-pub(crate) fn protocol(module: &Module) -> Option<Protocol> {
+pub(crate) fn extract_protocol(module: &Module) -> Option<Protocol> {
     let (last, claimed) = module
         .facts
         .iter()
         .rev()
-        .find_map(|fact| Claimed::by(module, fact).map(|claimed| (fact, claimed)))?;
+        .find_map(|fact| TheoremClaims::from_fact(module, fact).map(|claimed| (fact, claimed)))?;
     let behaviour = claimed.behaviour;
     let name = premise(module, last)?;
     let (init, next) = formulas(module, &behaviour);
@@ -88,8 +91,8 @@ pub(crate) fn protocol(module: &Module) -> Option<Protocol> {
         theorems: Vec::new(),
         written: Vec::new(),
         claims: Vec::new(),
-        refined: Vec::new(),
-        unsaid: unsaid(module),
+        step_claims: Vec::new(),
+        implicit_assumption: distinctness_assumption(module),
         refinements: Vec::new(),
     };
     let mut known = BTreeSet::new();
@@ -97,12 +100,12 @@ pub(crate) fn protocol(module: &Module) -> Option<Protocol> {
         if premise(module, fact).as_ref() != Some(&found.name) {
             continue;
         }
-        let Some(claimed) = Claimed::by(module, fact) else { continue };
+        let Some(claimed) = TheoremClaims::from_fact(module, fact) else { continue };
         found.theorems.push(position);
-        found.refined.extend(claimed.refined);
+        found.step_claims.extend(claimed.refined);
         found.refinements.extend(claimed.refinement);
         for invariant in &claimed.invariants {
-            for part in parts(invariant) {
+            for part in flatten_conjunction(invariant) {
                 if known.insert(print(module, part)) {
                     found.written.push(part.clone());
                     found.claims.extend(conjuncts(module, &fact.name, part));
@@ -115,16 +118,16 @@ pub(crate) fn protocol(module: &Module) -> Option<Protocol> {
 
 impl Protocol {
     /// The text of each property, for reports.
-    pub(crate) fn told(&self, module: &Module) -> Vec<String> {
-        let mut told: Vec<String> = self.written.iter().map(|claim| print(module, claim)).collect();
-        told.extend(self.refined.iter().map(|(name, _)| name.clone()));
-        told.dedup();
-        told
+    pub(crate) fn claim_texts(&self, module: &Module) -> Vec<String> {
+        let mut texts: Vec<String> = self.written.iter().map(|claim| print(module, claim)).collect();
+        texts.extend(self.step_claims.iter().map(|(name, _)| name.clone()));
+        texts.dedup();
+        texts
     }
 
     /// Whether the module has state predicates or theorems, besides the specification and its properties,
     /// that could help a proof.
-    pub(crate) fn leaves_out_some(&self, module: &Module) -> bool {
+    pub(crate) fn has_unused_facts(&self, module: &Module) -> bool {
         let mut used = BTreeSet::new();
         let mut work: Vec<&Expr> =
             self.theorems.iter().map(|position| &module.facts[*position].statement).collect();
@@ -136,8 +139,8 @@ impl Protocol {
             }
             e.for_each_child(&mut |child| work.push(child));
         }
-        let is_unused = |own: &Expr| matches!(own.kind, K::Apply(id, ..) if !used.contains(&id));
-        let about_states = module.facts.iter().filter(|fact| is_about_states(module, &fact.statement));
+        let is_unused = |predicate: &Expr| matches!(predicate.kind, K::Apply(id, ..) if !used.contains(&id));
+        let about_states = module.facts.iter().filter(|fact| mentions_variables(module, &fact.statement));
         state_predicates(module).iter().any(is_unused)
             || about_states.count() > self.theorems.len()
             || !module.inherited.is_empty()
@@ -151,14 +154,14 @@ impl Protocol {
     }
 }
 
-fn unsaid(module: &Module) -> Option<Expr> {
-    let said = |pair| {
+fn distinctness_assumption(module: &Module) -> Option<Expr> {
+    let distinct = |pair| {
         let constant =
             |id| Expr::new(K::Constant(id), module.constants[id].sort.clone(), module.constants[id].span);
         let [one, other] = <[_; 2]>::from(pair).map(constant);
         not(&if one.sort == other.sort { equal(&one, &other) } else { is_in(&one, &other) })
     };
-    let all: Vec<Expr> = apart(module).into_iter().map(said).collect();
+    let all: Vec<Expr> = distinct_constants(module).into_iter().map(distinct).collect();
     let span = all.first()?.span;
     Some(and(all, span))
 }
@@ -166,21 +169,22 @@ fn unsaid(module: &Module) -> Option<Expr> {
 /// A reference to each state predicate without parameters that the module defines.
 pub(crate) fn state_predicates(module: &Module) -> Vec<Expr> {
     let reads = Reads::new(module);
-    let own = module.operators.iter_enumerated().filter(|(_, operator)| {
+    let predicates = module.operators.iter_enumerated().filter(|(_, operator)| {
         operator.params.is_empty()
             && operator.body.sort == Sort::Bool
             && !operator.name.contains(['.', '!'])
             && !reads.of(&operator.body, Time::Now).is_empty()
             && reads.of(&operator.body, Time::Next).is_empty()
-            && !behaviour::is_temporal(module, &operator.body)
+            && !specification::is_temporal(module, &operator.body)
     });
-    own.map(|(id, operator)| Expr::new(K::Apply(id, Vec::new(), Time::Now), Sort::Bool, operator.span))
+    predicates
+        .map(|(id, operator)| Expr::new(K::Apply(id, Vec::new(), Time::Now), Sort::Bool, operator.span))
         .collect()
 }
 
 /// Whether a formula is a type constraint: `x \in S` or `x \subseteq S` for a variable `x`.
-pub(crate) fn is_place(formula: &Expr) -> bool {
-    matches!(&formula.kind, K::In(place, _) | K::SubsetEq(place, _) if matches!(place.kind, K::Variable(..)))
+pub(crate) fn is_type_constraint(formula: &Expr) -> bool {
+    matches!(&formula.kind, K::In(element, _) | K::SubsetEq(element, _) if matches!(element.kind, K::Variable(..)))
 }
 
 /// The text of a theorem's premise (the left side of `=>`), unless it mentions bound variables.
@@ -191,12 +195,12 @@ fn premise(module: &Module, fact: &Fact) -> Option<String> {
     {
         statement = &module.operators[*operator].body;
     }
-    let K::Implies(premise, _) = &for_all(statement).1.kind else { return None };
+    let K::Implies(premise, _) = &split_for_all(statement).1.kind else { return None };
     free_locals(premise).is_empty().then(|| print(module, premise))
 }
 
 /// Splits a formula into its outermost universal binders and its body.
-fn for_all(formula: &Expr) -> (&[Binder], &Expr) {
+fn split_for_all(formula: &Expr) -> (&[Binder], &Expr) {
     if let K::Quantifier(Quantifier::Forall, binders, body) = &formula.kind {
         (binders, body)
     } else {
@@ -204,6 +208,10 @@ fn for_all(formula: &Expr) -> (&[Binder], &Expr) {
     }
 }
 
-fn parts(formula: &Expr) -> Vec<&Expr> {
-    if let K::And(items) = &formula.kind { items.iter().flat_map(parts).collect() } else { vec![formula] }
+fn flatten_conjunction(formula: &Expr) -> Vec<&Expr> {
+    if let K::And(items) = &formula.kind {
+        items.iter().flat_map(flatten_conjunction).collect()
+    } else {
+        vec![formula]
+    }
 }

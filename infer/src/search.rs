@@ -14,34 +14,34 @@ use engine::driver::Front;
 use engine::model::outcome::ModelOutcome;
 use engine::stop::{Reason, Stop};
 use eval::search::conjuncts;
-use eval::successors::Steps;
+use eval::successors::SpecPlan;
 use lang::typed::{Expr, FactKind};
-use refute::{OneStep, StepOf};
+use refute::{StepProblem, StepSolver};
 use solver::backend::Limits;
 
-use crate::answer::{Answer, Found, Partial};
 use crate::choose::{Chooser, Claims};
 use crate::pool::Pool;
 use crate::proof::{Effort, Prover};
-use crate::protocol::protocol;
+use crate::protocol::extract_protocol;
+use crate::result::{InferenceOutcome, InferenceResult, PartialResult};
 use crate::separate::{Language, Separator};
-use crate::stage::{Bench, Ending};
-use crate::states::{Explorer, STACK_BYTES, WorldId, Worlds};
-use crate::typing::typing;
-use crate::violation::Searched;
-use crate::vocabulary::unused::{predicates, with_uses};
-use crate::vocabulary::{Vocabulary, vocabulary};
+use crate::stage::{StageContext, StageOutcome};
+use crate::states::{Explorer, InstanceSet, STACK_BYTES, WorldId};
+use crate::typing::infer_type_invariant;
+use crate::violation::ViolationSearch;
+use crate::vocabulary::unused::{usable_predicates, with_synthetic_uses};
+use crate::vocabulary::{Vocabulary, extract_vocabulary};
 
 /// The interval at which the deadline and the interrupt flag are polled.
-const TICK: Duration = Duration::from_millis(20);
+const POLL_INTERVAL: Duration = Duration::from_millis(20);
 /// The time limit for one verification condition. It is short because other conjuncts can be tried instead.
-const CONDITION: Duration = Duration::from_secs(5);
+const QUERY_TIMEOUT: Duration = Duration::from_secs(5);
 /// The first breadth-first search for a violation is limited to `FIRST_STATES` states and to the total time
 /// divided by `SHARE_FOR_VIOLATIONS`. A search without a state limit runs after the last stage.
 const FIRST_STATES: usize = 1_000;
 const SHARE_FOR_VIOLATIONS: u32 = 20;
 /// The delay after which a second thread searches for violations far from the initial states.
-const BEFORE_DOUBT: Duration = Duration::from_secs(2);
+const DEEP_SEARCH_DELAY: Duration = Duration::from_secs(2);
 
 /// The clause language of each stage, from least to most expressive.
 const STAGES: [Language; 3] = [
@@ -81,44 +81,44 @@ pub fn infer(
     front: &Front,
     solving: &Solving<'_>,
     options: Options,
-    tell: &(dyn Fn(&str) + Sync),
-) -> Result<Answer> {
+    report_progress: &(dyn Fn(&str) + Sync),
+) -> Result<InferenceResult> {
     let deadline = Instant::now() + options.time;
     let stop = Stop::default();
     let (done, is_done) = mpsc::channel::<()>();
-    let (own, user) = (&stop, solving.stop);
+    let (inference_stop, user) = (&stop, solving.stop);
     thread::scope(|scope| {
         scope.spawn(move || {
-            while is_done.recv_timeout(TICK) == Err(RecvTimeoutError::Timeout) {
+            while is_done.recv_timeout(POLL_INTERVAL) == Err(RecvTimeoutError::Timeout) {
                 let is_late = (Instant::now() >= deadline).then_some(Reason::Time);
                 if let Some(reason) = user.reason().or(is_late) {
-                    own.set(reason);
+                    inference_stop.set(reason);
                     break;
                 }
             }
         });
-        let timeout = solving.limits.timeout.min(CONDITION);
+        let timeout = solving.limits.timeout.min(QUERY_TIMEOUT);
         let limits = Limits { timeout, ..solving.limits };
         let prover = Prover {
             front,
             solving: Solving { stop: &stop, limits, ..*solving },
             wants_all: !options.is_tried,
         };
-        let answer = answer(prover, options, (&stop, deadline), tell);
+        let answer = run_inference(prover, options, (&stop, deadline), report_progress);
         drop(done);
         answer
     })
 }
 
-fn answer(
+fn run_inference(
     prover: Prover<'_>,
     options: Options,
     (stop, deadline): (&Stop, Instant),
     tell: &(dyn Fn(&str) + Sync),
-) -> Result<Answer> {
+) -> Result<InferenceResult> {
     let Some(typed) = &prover.front.typed else { bail!("the module has errors") };
-    let (mut module, unused) = with_uses(prover.front, typed);
-    let Some(mut protocol) = protocol(&module) else {
+    let (mut module, unused) = with_synthetic_uses(prover.front, typed);
+    let Some(mut protocol) = extract_protocol(&module) else {
         bail!(
             "`{}` has no invariant to prove: add `THEOREM Spec => []Safe`, or use `--invariant`",
             typed.name
@@ -126,184 +126,215 @@ fn answer(
     };
     // An `ASSUME` that the TLC configuration violates must not be written into the module.
     if let Some(model) = &prover.front.model {
-        protocol.unsaid.take_if(|assumed| {
+        protocol.implicit_assumption.take_if(|assumed| {
             let has_values = model.family().has_values();
             has_values && model.evaluate(&[lang::print_typed::expr(&module, assumed)]) != [Some(true)]
         });
     }
-    let mut spoken = vec![protocol.next.clone()];
-    spoken.extend(unused);
-    spoken.extend(protocol.claims.iter().map(|claim| claim.formula.clone()));
-    spoken.extend(protocol.refined.iter().map(|(_, step)| step.clone()));
-    spoken.extend(predicates(prover.front, &module, &protocol));
+    let mut phrase_sources = vec![protocol.next.clone()];
+    phrase_sources.extend(unused);
+    phrase_sources.extend(protocol.claims.iter().map(|claim| claim.formula.clone()));
+    phrase_sources.extend(protocol.step_claims.iter().map(|(_, step)| step.clone()));
+    phrase_sources.extend(usable_predicates(prover.front, &module, &protocol));
     let assumed =
         module.facts.iter().filter(|fact| fact.kind != FactKind::Theorem).map(|fact| &fact.statement);
-    let silent: Vec<Expr> = assumed.chain([&protocol.init]).cloned().collect();
-    let vocabulary = vocabulary(&mut module, &spoken, &silent);
-    let claims = protocol.told(&module);
+    let other_sources: Vec<Expr> = assumed.chain([&protocol.init]).cloned().collect();
+    let vocabulary = extract_vocabulary(&mut module, &phrase_sources, &other_sources);
+    let claims = protocol.claim_texts(&module);
     let found = {
-        let steps = Steps::new(&module, &protocol.behaviour);
+        let steps = SpecPlan::new(&module, &protocol.behaviour);
         let n_workers = prover.solving.n_workers;
         let explorer =
             Explorer { module: &module, protocol: &protocol, steps: &steps, options, stop, n_workers };
-        Search { prover, explorer, deadline, tell }.run(&vocabulary)?
+        Inference { prover, explorer, deadline, report_progress: tell }.run(&vocabulary)?
     };
     let model = prover
         .front
         .model
         .as_ref()
-        .map(|model| ModelOutcome::of_check(prover.front, model, model.check(&prover.solving)));
-    Ok(Answer { module, claims, found, model })
+        .map(|model| ModelOutcome::from_check(prover.front, model, model.check(&prover.solving)));
+    Ok(InferenceResult { module, claims, outcome: found, model })
 }
 
 /// One run of inference on a module.
-struct Search<'a> {
+struct Inference<'a> {
     prover: Prover<'a>,
     explorer: Explorer<'a>,
     deadline: Instant,
-    tell: &'a (dyn Fn(&str) + Sync),
+    report_progress: &'a (dyn Fn(&str) + Sync),
 }
 
-impl Search<'_> {
-    fn run(&self, vocabulary: &Vocabulary) -> Result<Found> {
-        let Self { prover, explorer, tell, .. } = *self;
+impl Inference<'_> {
+    fn run(&self, vocabulary: &Vocabulary) -> Result<InferenceOutcome> {
+        let Self { prover, explorer, report_progress: tell, .. } = *self;
         let Explorer { options, stop, .. } = explorer;
         tell("sampling reachable states");
-        let worlds = explorer.worlds(&prover.front.sources);
+        let worlds = explorer.pick_instances(&prover.front.sources);
         let natural = worlds.as_ref().ok().and_then(|worlds| worlds.instances.iter().next().cloned());
         let search = || match worlds {
-            Ok(worlds) => self.conjuncts(vocabulary, &worlds),
-            Err(no_states) => self.as_it_is(Effort::Full)?.ok_or(no_states),
+            Ok(worlds) => self.infer_conjuncts(vocabulary, &worlds),
+            Err(no_states) => self.prove_unchanged(Effort::Full)?.ok_or(no_states),
         };
         if options.is_tried {
             return search();
         }
-        let near = |instance| explorer.violation(instance, FIRST_STATES, options.time / SHARE_FOR_VIOLATIONS);
-        if let Some(Searched::Violated(violation)) = natural.as_ref().map(near) {
-            return Ok(Found::Violation(violation));
+        let near =
+            |instance| explorer.search_violation(instance, FIRST_STATES, options.time / SHARE_FOR_VIOLATIONS);
+        if let Some(ViolationSearch::Violated(violation)) = natural.as_ref().map(near) {
+            return Ok(InferenceOutcome::Violation(violation));
         }
         // The longer the search for an invariant takes, the more likely it is that a property is violated.
         let (searching, search_ends) = mpsc::channel::<()>();
-        let (doubting, doubt_ends) = mpsc::channel::<()>();
-        let doubt = move || {
-            let _ = search_ends.recv_timeout(BEFORE_DOUBT);
-            let violation = explorer.far_violation(natural.as_ref());
+        let (deep_search_running, deep_search_ends) = mpsc::channel::<()>();
+        let deep_search = move || {
+            let _ = search_ends.recv_timeout(DEEP_SEARCH_DELAY);
+            let violation = explorer.deep_violation(natural.as_ref());
             stop.set(Reason::Time);
-            drop(doubting);
+            drop(deep_search_running);
             violation
         };
         thread::scope(|scope| {
-            let doubt = thread::Builder::new().stack_size(STACK_BYTES).spawn_scoped(scope, doubt)?;
-            let found = search();
-            let patience = match &found {
-                Ok(Found::Partial(partial)) if partial.is_too_large || partial.endless.is_some() => {
+            let deep_search =
+                thread::Builder::new().stack_size(STACK_BYTES).spawn_scoped(scope, deep_search)?;
+            let outcome = search();
+            let grace_period = match &outcome {
+                Ok(InferenceOutcome::Partial(partial))
+                    if partial.is_too_large || partial.infinite_function.is_some() =>
+                {
                     options.time
                 }
-                Ok(Found::Partial(_)) | Err(_) => options.time / SHARE_FOR_VIOLATIONS,
-                Ok(Found::Nothing(_) | Found::Invariant(_) | Found::Violation(_)) => Duration::ZERO,
+                Ok(InferenceOutcome::Partial(_)) | Err(_) => options.time / SHARE_FOR_VIOLATIONS,
+                Ok(
+                    InferenceOutcome::AlreadyProved(_)
+                    | InferenceOutcome::Invariant(_)
+                    | InferenceOutcome::Violation(_),
+                ) => Duration::ZERO,
             };
             drop(searching);
-            let _ = doubt_ends.recv_timeout(patience);
+            let _ = deep_search_ends.recv_timeout(grace_period);
             stop.set(Reason::Time);
-            let violation = doubt.join().unwrap_or_else(|panic| resume_unwind(panic));
-            violation.map_or(found, |violation| Ok(Found::Violation(violation)))
+            let violation = deep_search.join().unwrap_or_else(|panic| resume_unwind(panic));
+            violation.map_or(outcome, |violation| Ok(InferenceOutcome::Violation(violation)))
         })
     }
 
     /// Searches for conjuncts, starting with the circuit of the first instance only.
-    fn conjuncts(&self, vocabulary: &Vocabulary, worlds: &Worlds) -> Result<Found> {
-        let Some(first) = worlds.instances.ids().next() else { return Ok(self.partial(Partial::default())) };
-        let Self { prover, explorer, tell, deadline, .. } = *self;
+    fn infer_conjuncts(&self, vocabulary: &Vocabulary, worlds: &InstanceSet) -> Result<InferenceOutcome> {
+        let Some(first) = worlds.instances.ids().next() else {
+            return Ok(self.partial_outcome(PartialResult::default()));
+        };
+        let Self { prover, explorer, report_progress: tell, deadline, .. } = *self;
         let Explorer { module, protocol, stop, .. } = explorer;
         let is_over = || stop.is_set();
         let pool =
             Pool::new(explorer, worlds, Separator::new(module, vocabulary, &worlds.instances, &is_over));
         if let Some(violation) = pool.violation {
-            return Ok(Found::Violation(violation));
+            return Ok(InferenceOutcome::Violation(violation));
         }
-        let best = Partial { n_states: pool.reached().len(), endless: pool.endless(), ..Partial::default() };
-        if best.endless.is_some() {
-            return Ok(self.as_it_is(Effort::Full)?.unwrap_or_else(|| self.partial(best)));
+        let best = PartialResult {
+            n_states: pool.reached_states().len(),
+            infinite_function: pool.infinite_function(),
+            ..PartialResult::default()
+        };
+        if best.infinite_function.is_some() {
+            return Ok(self.prove_unchanged(Effort::Full)?.unwrap_or_else(|| self.partial_outcome(best)));
         }
-        let typing = &typing(module, protocol, vocabulary, (worlds, &pool.reached()));
+        let typing = &infer_type_invariant(module, protocol, vocabulary, (worlds, &pool.reached_states()));
         let mut claims = protocol.claims.clone();
         claims.extend(typing.added.iter().flat_map(|added| conjuncts(module, "typing", added)));
         let claims: &[Expr] = &claims.into_iter().map(|claim| claim.formula).collect::<Vec<_>>();
         let circuit = &|world: WorldId| {
             let (instance, next) = (&worlds.instances[world], &protocol.next);
-            let of = StepOf { module, instance, typing: &typing.places, next, is_exhaustive: true };
-            let step = OneStep::new(&of, (stop.flag(), deadline), &is_over);
+            let of = StepProblem { module, instance, typing: &typing.constraints, next, is_exhaustive: true };
+            let step = StepSolver::new(&of, (stop.flag(), deadline), &is_over);
             (!step.is_incomplete()).then_some((world, step))
         };
         let Some(step) = circuit(first) else {
-            return Ok(self
-                .as_it_is(Effort::Full)?
-                .unwrap_or_else(|| self.partial(Partial { is_too_large: !is_over(), ..best })));
+            return Ok(self.prove_unchanged(Effort::Full)?.unwrap_or_else(|| {
+                self.partial_outcome(PartialResult { is_too_large: !is_over(), ..best })
+            }));
         };
         let mut chooser = Chooser::new(
             pool,
-            Claims { init: &protocol.init, of_states: claims, of_steps: &protocol.refined },
+            Claims { init: &protocol.init, of_states: claims, of_steps: &protocol.step_claims },
             step,
         );
-        let is_inductive = chooser.claims().all(|claim| chooser.breach(claim, &[]).is_none());
+        let is_inductive = chooser.claims().all(|claim| chooser.find_counterexample(claim, &[]).is_none());
         // If the properties are already inductive, no conjunct is missing, but an assumption may be.
         let is_asked = is_inductive && !explorer.options.is_tried;
         if is_asked
-            && let Some(violation) = explorer.where_alike(explorer.options.time / SHARE_FOR_VIOLATIONS)
+            && let Some(violation) =
+                explorer.violation_without_distinctness(explorer.options.time / SHARE_FOR_VIOLATIONS)
         {
-            return Ok(Found::Violation(violation));
+            return Ok(InferenceOutcome::Violation(violation));
         }
         // An unsuccessful proof is slow, so skip it if the properties are not inductive and the module has no
         // other facts that could help.
-        if (is_inductive || protocol.leaves_out_some(module))
-            && let Some(found) = self.as_it_is(if is_inductive { Effort::Full } else { Effort::Brief })?
+        if (is_inductive || protocol.has_unused_facts(module))
+            && let Some(outcome) =
+                self.prove_unchanged(if is_inductive { Effort::Full } else { Effort::Brief })?
         {
-            return Ok(found);
+            return Ok(outcome);
         }
-        self.stages(
-            Bench { prover, explorer, tell, vocabulary, typing, claims, worlds, circuit, chooser, best },
+        self.run_stages(
+            StageContext {
+                prover,
+                explorer,
+                report_progress: tell,
+                vocabulary,
+                typing,
+                claims,
+                instance_set: worlds,
+                circuit,
+                chooser,
+                best,
+            },
             first,
         )
     }
 
     /// Tries to prove the unedited module.
-    fn as_it_is(&self, effort: Effort) -> Result<Option<Found>> {
+    fn prove_unchanged(&self, effort: Effort) -> Result<Option<InferenceOutcome>> {
         let Explorer { module, protocol, options, .. } = self.explorer;
         if options.is_tried {
             return Ok(None);
         }
-        (self.tell)("proving the module without new conjuncts");
+        (self.report_progress)("proving the module without new conjuncts");
         let facts: Vec<String> =
             protocol.theorems.iter().map(|position| module.facts[*position].name.clone()).collect();
-        Ok(self.prover.as_it_is(&facts, effort)?.map(|run| Found::Nothing(Box::new(run))))
+        Ok(self
+            .prover
+            .prove_unchanged(&facts, effort)?
+            .map(|run| InferenceOutcome::AlreadyProved(Box::new(run))))
     }
 
     /// Runs the stages. If none finds a proof, searches the first instance for a violation.
-    fn stages(&self, mut bench: Bench<'_>, first: WorldId) -> Result<Found> {
+    fn run_stages(&self, mut context: StageContext<'_>, first: WorldId) -> Result<InferenceOutcome> {
         let Options { n_names, n_literals, time, .. } = self.explorer.options;
-        bench.note_breach();
-        for (number, own) in STAGES.into_iter().enumerate() {
-            (self.tell)(&format!("inferring conjuncts, stage {} of {}", number + 1, STAGES.len()));
-            let (n_names, n_literals) = (own.n_names.min(n_names), own.n_literals.min(n_literals));
-            bench.chooser.pool.speak(Language { n_names, n_literals, ..own });
-            match bench.stage()? {
-                Ending::Proved(invariant) => return Ok(Found::Invariant(invariant)),
-                Ending::Hollow => return Ok(self.partial(bench.best)),
-                Ending::Nothing if bench.chooser.pool.is_over() => break,
-                Ending::Nothing => bench.chooser.pool.grow(),
+        context.record_induction_failure();
+        for (number, language) in STAGES.into_iter().enumerate() {
+            (self.report_progress)(&format!("inferring conjuncts, stage {} of {}", number + 1, STAGES.len()));
+            let (n_names, n_literals) = (language.n_names.min(n_names), language.n_literals.min(n_literals));
+            context.chooser.pool.set_language(Language { n_names, n_literals, ..language });
+            match context.run_stage()? {
+                StageOutcome::Proved(invariant) => return Ok(InferenceOutcome::Invariant(invariant)),
+                StageOutcome::Vacuous => return Ok(self.partial_outcome(context.best)),
+                StageOutcome::NotFound if context.chooser.pool.is_over() => break,
+                StageOutcome::NotFound => context.chooser.pool.grow(),
             }
         }
-        let best = Partial { n_states: bench.chooser.pool.reached().len(), ..bench.best };
-        (self.tell)("searching for a violation");
-        let search = || self.explorer.violation(&bench.worlds.instances[first], usize::MAX, time);
-        Ok(match bench.chooser.pool.violation.map_or_else(search, Searched::Violated) {
-            Searched::Violated(violation) => Found::Violation(violation),
-            Searched::All => self.partial(Partial { is_all: true, ..best }),
-            Searched::Some => self.partial(best),
+        let best = PartialResult { n_states: context.chooser.pool.reached_states().len(), ..context.best };
+        (self.report_progress)("searching for a violation");
+        let search =
+            || self.explorer.search_violation(&context.instance_set.instances[first], usize::MAX, time);
+        Ok(match context.chooser.pool.violation.map_or_else(search, ViolationSearch::Violated) {
+            ViolationSearch::Violated(violation) => InferenceOutcome::Violation(violation),
+            ViolationSearch::Exhausted => self.partial_outcome(PartialResult { is_exhaustive: true, ..best }),
+            ViolationSearch::Incomplete => self.partial_outcome(best),
         })
     }
 
-    fn partial(&self, best: Partial) -> Found {
-        Found::Partial(Box::new(Partial { stopped: self.explorer.stop.reason(), ..best }))
+    fn partial_outcome(&self, best: PartialResult) -> InferenceOutcome {
+        InferenceOutcome::Partial(Box::new(PartialResult { stopped: self.explorer.stop.reason(), ..best }))
     }
 }

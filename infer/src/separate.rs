@@ -10,10 +10,10 @@
 
 mod atoms;
 mod cover;
+mod evaluate;
 mod grammar;
+mod intern;
 mod terms;
-mod truths;
-mod values;
 
 use std::collections::BTreeSet;
 
@@ -28,20 +28,20 @@ use crate::candidate::Candidate;
 use crate::expr::is_scalar;
 use crate::states::WorldId;
 use crate::vocabulary::Vocabulary;
-use cover::{Limits, NoCover, cover};
+use cover::{CoverLimits, NoCover, cheapest_cover};
+use evaluate::{InternedState, TermEvaluator};
 use grammar::Grammar;
 pub(crate) use terms::Clause;
 use terms::{Literal, Term, Terms};
-use truths::{Seen, Truths};
 
 /// The cost penalty for a clause that does not also exclude the variations of the bad state.
-const BESIDE_THE_POINT: u32 = 3;
+const OVERFIT_PENALTY: u32 = 3;
 
 /// The cost of a literal, in addition to that of its atom.
-const LITERAL: u32 = 2;
+const LITERAL_COST: u32 = 2;
 /// The maximum number of bound variables of a clause whose domain depends on the state, and the maximum
 /// number of cases of a bad state per scope.
-const MAX_OF_STATE: usize = 2;
+const MAX_STATE_DOMAINS: usize = 2;
 const MAX_CASES: usize = 200;
 
 /// The limits on the clauses of one stage.
@@ -59,7 +59,7 @@ pub(crate) struct Language {
 /// A list of bound variables, with the search state for clauses over them.
 #[derive(Debug, Default)]
 struct Scope {
-    names: Vec<Term>,
+    bound_variables: Vec<Term>,
     cost: u32,
     /// The available literals; `None` until a bad state has values for the bound variables.
     literals: Option<Vec<Literal>>,
@@ -75,11 +75,11 @@ struct Scope {
 /// Learns clauses that separate a bad state from the good states.
 pub(crate) struct Separator<'m> {
     grammar: Grammar<'m>,
-    truths: Truths<'m>,
+    evaluator: TermEvaluator<'m>,
     language: Language,
     scopes: Vec<Scope>,
     /// The good states, each with whether it is known to be reachable.
-    good: Vec<(Seen, bool)>,
+    good: Vec<(InternedState, bool)>,
     /// Indices into `good`, in move-to-front order: the state that last falsified a clause is first.
     order: Vec<usize>,
     banned: Vec<Clause>,
@@ -95,15 +95,15 @@ impl<'m> Separator<'m> {
         is_over: &'m dyn Fn() -> bool,
     ) -> Self {
         let (grammar, truths) =
-            (Grammar::new(Terms::new(module, vocabulary)), Truths::new(module, instances));
+            (Grammar::new(Terms::new(module, vocabulary)), TermEvaluator::new(module, instances));
         let (language, scopes, good, order, banned) = Default::default();
-        Self { grammar, truths, language, scopes, good, order, banned, is_over }
+        Self { grammar, evaluator: truths, language, scopes, good, order, banned, is_over }
     }
 
     /// Adds a good state, which either was reached (`is_reached`) or cannot be excluded in this language.
-    pub(crate) fn allow(&mut self, world: WorldId, state: &State, is_reached: bool) {
+    pub(crate) fn add_good_state(&mut self, instance_id: WorldId, state: &State, is_reached: bool) {
         self.order.push(self.good.len());
-        self.good.push((self.truths.see(world, state), is_reached));
+        self.good.push((self.evaluator.intern_state(instance_id, state), is_reached));
         // Consecutive states of a walk are similar, so shuffle them.
         let last = self.order.len() - 1;
         self.order.swap(last, last - last.wrapping_mul(0x9e37_79b9) / 64 % (last / 2 + 1));
@@ -118,18 +118,18 @@ impl<'m> Separator<'m> {
     pub(crate) fn holds_since(&mut self, clause: &Clause, n_good: usize) -> bool {
         self.good[n_good..]
             .iter()
-            .all(|(seen, _)| !self.truths.look(&self.grammar.terms, seen).violates(clause))
+            .all(|(interned, _)| !self.evaluator.view(&self.grammar.terms, interned).violates(clause))
     }
 
     /// The index of the first clause that is false in a state.
     pub(crate) fn first_false<'c>(
         &mut self,
-        world: WorldId,
+        instance_id: WorldId,
         state: &State,
         mut clauses: impl Iterator<Item = &'c Clause>,
     ) -> Option<usize> {
-        let seen = self.truths.see(world, state);
-        clauses.position(|clause| self.truths.look(&self.grammar.terms, &seen).violates(clause))
+        let interned = self.evaluator.intern_state(instance_id, state);
+        clauses.position(|clause| self.evaluator.view(&self.grammar.terms, &interned).violates(clause))
     }
 
     /// Prevents this clause, and any that extends it, from being returned.
@@ -138,7 +138,7 @@ impl<'m> Separator<'m> {
     }
 
     /// Switches to another language, and forgets the bans and presumed states of the previous one.
-    pub(crate) fn speak(&mut self, language: Language) {
+    pub(crate) fn set_language(&mut self, language: Language) {
         let mut all: Vec<_> = std::mem::take(&mut self.good).into_iter().map(Some).collect();
         self.good = self
             .order
@@ -153,13 +153,15 @@ impl<'m> Separator<'m> {
         self.scopes.clear();
         let mut open: BTreeSet<(u32, Vec<Term>)> = BTreeSet::from([(0, Vec::new())]);
         while let Some((cost, names)) = open.pop_first().filter(|_| self.scopes.len() < language.n_scopes) {
-            for name in
-                if names.len() < language.n_names { self.grammar.next_names(&names) } else { Vec::new() }
-            {
+            for name in if names.len() < language.n_names {
+                self.grammar.next_bound_variables(&names)
+            } else {
+                Vec::new()
+            } {
                 let terms = &self.grammar.terms;
                 let longer = [&names[..], &[name]].concat();
-                let n_of_state = longer.iter().filter(|own| terms[**own].reads_state).count();
-                if n_of_state <= MAX_OF_STATE && longer.is_sorted_by_key(|own| terms.node(*own).1) {
+                let n_of_state = longer.iter().filter(|term| terms[**term].reads_state).count();
+                if n_of_state <= MAX_STATE_DOMAINS && longer.is_sorted_by_key(|term| terms.node(*term).1) {
                     open.insert((
                         cost + 1
                             + u32::from(terms[name].reads_state || !is_scalar(&terms[name].sort))
@@ -168,7 +170,7 @@ impl<'m> Separator<'m> {
                     ));
                 }
             }
-            self.scopes.push(Scope { names, cost, ..Scope::default() });
+            self.scopes.push(Scope { bound_variables: names, cost, ..Scope::default() });
         }
     }
 
@@ -176,7 +178,9 @@ impl<'m> Separator<'m> {
     fn drop_equal_domains(&mut self) {
         let mut known = BTreeSet::new();
         for set in std::mem::take(&mut self.grammar.domains) {
-            let value = |(seen, _): &(Seen, bool)| self.truths.look(&self.grammar.terms, seen).value(set);
+            let value = |(interned, _): &(InternedState, bool)| {
+                self.evaluator.view(&self.grammar.terms, interned).value(set)
+            };
             let values: Vec<_> = self.good.iter().map(value).collect();
             if known.insert((self.grammar.element(set), values)) {
                 self.grammar.domains.push(set);
@@ -191,26 +195,29 @@ impl<'m> Separator<'m> {
     /// cause, so it may cost slightly more.
     pub(crate) fn separate(
         &mut self,
-        world: WorldId,
+        instance_id: WorldId,
         bad: &State,
-        alike: &[State],
+        variations: &[State],
     ) -> Option<(Clause, Candidate)> {
-        let bad: Vec<Seen> =
-            [bad].into_iter().chain(alike).map(|state| self.truths.see(world, state)).collect();
+        let bad: Vec<InternedState> = [bad]
+            .into_iter()
+            .chain(variations)
+            .map(|state| self.evaluator.intern_state(instance_id, state))
+            .collect();
         let mut cases: Vec<Option<[IndexSet<usize>; 2]>> = vec![None; self.scopes.len()];
-        let turns = (0..=self.language.cost + BESIDE_THE_POINT)
-            .flat_map(|cost| [(0, cost), (1, cost.saturating_sub(BESIDE_THE_POINT))]);
+        let turns = (0..=self.language.cost + OVERFIT_PENALTY)
+            .flat_map(|cost| [(0, cost), (1, cost.saturating_sub(OVERFIT_PENALTY))]);
         for (turn, cost) in turns {
             for (scope, cases) in cases.iter_mut().enumerate() {
                 // A clause needs several literals to relate several bound variables.
-                let Scope { names, cost: of_names, .. } = &self.scopes[scope];
-                let least = of_names + LITERAL * u32::try_from(names.len().clamp(1, 3)).unwrap_or(0);
+                let Scope { bound_variables: names, cost: scope_cost, .. } = &self.scopes[scope];
+                let least = scope_cost + LITERAL_COST * u32::try_from(names.len().clamp(1, 3)).unwrap_or(0);
                 if !(least..=self.language.cost).contains(&cost) {
                     continue;
                 }
-                for case in &cases.get_or_insert_with(|| self.cases(scope, &bad))[turn] {
-                    if let Some(clause) = self.clause(scope, *case, cost) {
-                        let candidate = self.grammar.terms.candidate(&clause, cost);
+                for case in &cases.get_or_insert_with(|| self.record_cases(scope, &bad))[turn] {
+                    if let Some(clause) = self.find_clause(scope, *case, cost) {
+                        let candidate = self.grammar.terms.to_candidate(&clause, cost);
                         return Some((clause, candidate));
                     }
                 }
@@ -225,23 +232,23 @@ impl<'m> Separator<'m> {
     /// Records the distinct cases of the bad state `all[0]` for a scope. Returns two sets of indices into the
     /// scope's cases: one for the literals that are false in all of `all`, and one for those that are false
     /// in `all[0]`.
-    fn cases(&mut self, scope: usize, all: &[Seen]) -> [IndexSet<usize>; 2] {
-        let (bad, alike) = (&all[0], &all[1..]);
-        let Scope { names, literals, costs, cases, .. } = &mut self.scopes[scope];
+    fn record_cases(&mut self, scope: usize, all: &[InternedState]) -> [IndexSet<usize>; 2] {
+        let (bad, variations) = (&all[0], &all[1..]);
+        let Scope { bound_variables: names, literals, costs, cases, .. } = &mut self.scopes[scope];
         let mut found = [IndexSet::new(), IndexSet::new()];
-        let no_values = Clause { names: names.clone(), literals: Vec::new() };
-        if !self.truths.look(&self.grammar.terms, bad).violates(&no_values) {
+        let no_values = Clause { bound_variables: names.clone(), literals: Vec::new() };
+        if !self.evaluator.view(&self.grammar.terms, bad).violates(&no_values) {
             return found;
         }
         let literals = literals.get_or_insert_with(|| {
             let all = self.grammar.literals(names, self.language.n_atoms);
-            costs.extend(all.iter().map(|(_, cost)| LITERAL + cost));
+            costs.extend(all.iter().map(|(_, cost)| LITERAL_COST + cost));
             all.into_iter().map(|(literal, _)| literal).collect()
         });
         let mut rows = Vec::new();
-        self.truths.look(&self.grammar.terms, bad).cases(names, 0, &mut |look| {
+        self.evaluator.view(&self.grammar.terms, bad).for_each_case(names, 0, &mut |view| {
             if rows.len() < MAX_CASES {
-                rows.push((look.names(), look.row(literals, false)));
+                rows.push((view.assignment(), view.row(literals, false)));
             }
         });
         let mut position = |row: Vec<u64>| {
@@ -249,13 +256,15 @@ impl<'m> Separator<'m> {
             (entry.index(), *entry.or_insert(0) < u32::MAX)
         };
         for (values, mut row) in rows {
-            let (own, true) = position(row.clone()) else { continue };
-            found[1].insert(own);
-            let is_in_all = alike.iter().all(|other| {
-                let mut look = self.truths.look(&self.grammar.terms, other);
-                let has_them = look.give(names, values);
+            let (entry_value, true) = position(row.clone()) else { continue };
+            found[1].insert(entry_value);
+            let is_in_all = variations.iter().all(|other| {
+                let mut view = self.evaluator.view(&self.grammar.terms, other);
+                let has_them = view.assign(names, values);
                 if has_them {
-                    row.iter_mut().zip(look.row(literals, false)).for_each(|(own, other)| *own &= other);
+                    row.iter_mut()
+                        .zip(view.row(literals, false))
+                        .for_each(|(entry_value, other)| *entry_value &= other);
                 }
                 has_them
             });
@@ -265,33 +274,36 @@ impl<'m> Separator<'m> {
     }
 
     /// Finds a clause of at most this cost that is false in the given case of a bad state.
-    fn clause(&mut self, scope: usize, case: usize, cost: u32) -> Option<Clause> {
-        let Scope { names, literals, costs, rows, cases, cost: of_names } = &mut self.scopes[scope];
+    fn find_clause(&mut self, scope: usize, case: usize, cost: u32) -> Option<Clause> {
+        let Scope { bound_variables: names, literals, costs, rows, cases, cost: scope_cost } =
+            &mut self.scopes[scope];
         let (literals, (allowed, least)) = (literals.as_ref()?, cases.get_index_mut(case)?);
         let literal = |at: &usize| literals[*at];
         let is_banned = |chosen: &[usize]| {
-            let mut own = self.banned.iter().filter(|clause| clause.names == *names);
-            own.any(|clause| clause.literals.iter().all(|part| chosen.iter().any(|at| literal(at) == *part)))
+            let mut bans = self.banned.iter().filter(|clause| clause.bound_variables == *names);
+            bans.any(|clause| clause.literals.iter().all(|part| chosen.iter().any(|at| literal(at) == *part)))
         };
-        let limits = Limits {
+        let limits = CoverLimits {
             costs,
-            cost: cost - *of_names,
+            cost: cost - *scope_cost,
             n_literals: self.language.n_literals,
             is_banned: &is_banned,
         };
         while *least <= cost && !(self.is_over)() {
-            match cover(rows, allowed, limits) {
+            match cheapest_cover(rows, allowed, limits) {
                 Err(NoCover::AtAll) => *least = u32::MAX,
                 Err(NoCover::WithinLimits) => *least = cost + 1,
                 Ok(chosen) => {
-                    let clause =
-                        Clause { names: names.clone(), literals: chosen.iter().map(literal).collect() };
+                    let clause = Clause {
+                        bound_variables: names.clone(),
+                        literals: chosen.iter().map(literal).collect(),
+                    };
                     let refuting = self.order.iter().enumerate().find_map(|(position, state)| {
-                        let mut look = self.truths.look(&self.grammar.terms, &self.good[*state].0);
-                        look.violates(&clause).then(|| (position, look.row(literals, true)))
+                        let mut view = self.evaluator.view(&self.grammar.terms, &self.good[*state].0);
+                        view.violates(&clause).then(|| (position, view.row(literals, true)))
                     });
                     let Some((position, row)) = refuting else {
-                        if self.grammar.terms.uses_all_names(&clause) {
+                        if self.grammar.terms.uses_all_bound_variables(&clause) {
                             return Some(clause);
                         }
                         // The clause has an unused bound variable, so it was already found in a smaller scope

@@ -17,7 +17,7 @@ use lang::ids::{IdVec, define_id};
 use lang::sort::Sort;
 use lang::typed::{Expr, LocalId, Module, Symbol, VariableId};
 
-use flow::Flow;
+use flow::FlowAnalysis;
 use roles::{Role, Roles};
 
 /// The maximum number of bound variables in a conjunct, including those of nested quantifiers.
@@ -34,7 +34,7 @@ pub(crate) struct Word {
     pub(crate) body: Expr,
     pub(crate) params: Vec<(LocalId, Role)>,
     pub(crate) role: Role,
-    pub(crate) usage: Usage,
+    pub(crate) kind: WordKind,
     /// The variables that it reads.
     pub(crate) variables: Vec<VariableId>,
     /// A measure of syntactic size.
@@ -43,7 +43,7 @@ pub(crate) struct Word {
 
 /// The kind of a word.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Usage {
+pub(crate) enum WordKind {
     /// A literal value: a string, a number, or a constant such as `None`.
     Literal,
     /// A constant set that bound variables range over.
@@ -56,7 +56,7 @@ pub(crate) enum Usage {
 
 /// A record constructor in the module. It maps the index of each field to its value, if that is a literal.
 #[derive(Clone, Debug)]
-pub(crate) struct Form {
+pub(crate) struct RecordForm {
     pub(crate) role: Role,
     pub(crate) fields: BTreeMap<usize, Option<WordId>>,
 }
@@ -65,7 +65,7 @@ pub(crate) struct Form {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Vocabulary {
     pub(crate) words: IdVec<WordId, Word>,
-    pub(crate) forms: Vec<Form>,
+    pub(crate) forms: Vec<RecordForm>,
     pub(crate) roles: Roles,
     pub(crate) variables: IdVec<VariableId, Role>,
     /// The roles of numbers that are operands of `+` or `-`.
@@ -74,41 +74,45 @@ pub(crate) struct Vocabulary {
     pub(crate) sequences: BTreeSet<Role>,
     pub(crate) partial: BTreeSet<Role>,
     /// The names that the module gives to bound variables of each role.
-    pub(crate) written: BTreeMap<Role, Vec<String>>,
+    pub(crate) binder_names: BTreeMap<Role, Vec<String>>,
     /// Whether the module uses `Cardinality` or `IsFiniteSet`.
-    pub(crate) has_sizes: bool,
+    pub(crate) uses_cardinality: bool,
     /// The bound variables reserved for conjuncts, by sort and slot.
-    pub(crate) names: BTreeMap<Sort, [LocalId; N_SLOTS]>,
+    pub(crate) bound_variables: BTreeMap<Sort, [LocalId; N_SLOTS]>,
 }
 
 /// Extracts the vocabulary. Predicates and terms come from `phrase_sources` only; everything else also comes
 /// from `other_sources`. Adds the bound variables that it needs to the module.
-pub(crate) fn vocabulary(module: &mut Module, spoken: &[Expr], silent: &[Expr]) -> Vocabulary {
-    let mut flow = Flow::new(module);
-    for (formulas, is_spoken) in [(spoken, true), (silent, false)] {
+pub(crate) fn extract_vocabulary(
+    module: &mut Module,
+    phrase_sources: &[Expr],
+    other_sources: &[Expr],
+) -> Vocabulary {
+    let mut flow = FlowAnalysis::new(module);
+    for (formulas, collects_phrases) in [(phrase_sources, true), (other_sources, false)] {
         for formula in formulas {
-            flow.read(formula, is_spoken);
+            flow.analyze(formula, collects_phrases);
         }
     }
-    let notes = flow.notes;
-    let mut found = words::of(module, notes);
+    let notes = flow.facts;
+    let mut extracted = words::build_vocabulary(module, notes);
     let symbols = module.variables.iter().map(|symbol| (&symbol.sort, symbol.span));
     let mut sorts = BTreeMap::new();
-    for (sort, span) in symbols.chain(found.words.iter().map(|word| (&word.body.sort, word.body.span))) {
+    for (sort, span) in symbols.chain(extracted.words.iter().map(|word| (&word.body.sort, word.body.span))) {
         module.sorts.visit(sort, &mut |part| sorts.extend([(part.clone(), span)]));
     }
     for (sort, span) in sorts {
         // These placeholder names cannot clash with the module's. Readable names are chosen when a conjunct
         // is printed.
         let name = |slot| module.locals.push(Symbol { name: format!("#{slot}"), sort: sort.clone(), span });
-        found.names.insert(sort.clone(), std::array::from_fn(name));
+        extracted.bound_variables.insert(sort.clone(), std::array::from_fn(name));
     }
-    found
+    extracted
 }
 
 impl Vocabulary {
     /// The words of one kind.
-    pub(crate) fn all(&self, usage: Usage) -> impl Iterator<Item = (WordId, &Word)> {
-        self.words.iter_enumerated().filter(move |(_, word)| word.usage == usage)
+    pub(crate) fn words_of_kind(&self, usage: WordKind) -> impl Iterator<Item = (WordId, &Word)> {
+        self.words.iter_enumerated().filter(move |(_, word)| word.kind == usage)
     }
 }

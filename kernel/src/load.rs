@@ -9,7 +9,7 @@ use lang::ast::{self, UnitKind};
 use lang::config::Binding;
 use lang::diag::{Diagnostic, Severity};
 use lang::parse::parse;
-use lang::resolve::{Lost, Options, resolve, resolve_with};
+use lang::resolve::{Options, UnparsedNames, resolve, resolve_with};
 use lang::resolved::{DefId, Module};
 use lang::source::{FileId, SourceMap};
 
@@ -95,7 +95,7 @@ pub(crate) fn load(
     let resolved = resolve_with(
         &root,
         &library,
-        Lost::default(),
+        UnparsedNames::default(),
         &Options { bindings: &bindings, ..Options::default() },
     );
     diagnostics.extend(resolved.diagnostics);
@@ -137,5 +137,5 @@ pub(crate) fn axioms() -> Module {
         include_str!("../../stdlib/FiniteSets.pax"),
     ];
     let library = standard.map(|text| ast::Module { standard: true, ..parsed(text) });
-    resolve(&parsed(crate::AXIOMS), &library, Lost::default()).value
+    resolve(&parsed(crate::AXIOMS), &library, UnparsedNames::default()).value
 }

@@ -4,25 +4,25 @@
 //! Only the definitions that facts depend on must be well sorted. Any other definition without parameters is
 //! kept if it is well sorted, and dropped otherwise.
 
-mod apart;
+mod booleans;
 mod conjuncts;
+mod degenerate_sorts;
 mod emit;
-mod endless;
 mod errors;
 mod fields;
 mod functions;
 mod infer;
-mod needs;
-mod said;
-mod steps;
-mod truths;
+mod isolate;
+mod proof_steps;
+mod sort_assumptions;
 mod unify;
+mod unsupported;
 
 use std::collections::BTreeSet;
 
-pub use self::apart::{Apart, Refused, check_apart};
 use self::emit::Emit;
 use self::infer::{Infer, InstanceId};
+pub use self::isolate::{PartiallyChecked, RejectedFact, check_isolating_errors};
 use self::unify::SortVar;
 use crate::diag::{Checked, Diagnostic};
 use crate::ids::{Id, IdVec};
@@ -33,30 +33,31 @@ use crate::typed;
 /// Infers the sorts of a module. An erroneous expression fits any sort. A fact of another module that depends
 /// on an unsupported construct is dropped.
 pub fn check_sorts(module: &resolved::Module) -> Checked<typed::Module> {
-    let needs::Needs { mut diagnostics, kept, broken } = needs::needs(module);
+    let unsupported::FactSelection { mut diagnostics, kept, has_errors: broken } =
+        unsupported::select_facts(module);
     let kept_facts = || kept.iter().map(|position| &module.facts[*position]);
     let mut infer = Infer::new(module, broken);
     let mut reached = vec![false; module.defs.len()];
     for fact in kept_facts() {
-        reach(&fact.statement, &mut reached);
+        mark_mentioned(&fact.statement, &mut reached);
     }
-    close(module, &mut reached);
+    mark_dependencies(module, &mut reached);
     define_all(&mut infer, &reached);
     let facts: Vec<InstanceId> = kept_facts().map(|fact| infer.fact(&fact.statement)).collect();
-    infer.settle();
-    if infer.is_broken() {
+    infer.solve_constraints();
+    if infer.has_errors() {
         // An unresolved sort may be a consequence of an earlier error, so it is not reported.
-        let errors = infer.errors.drain(..).filter(|error| !(broken && error.is_of_ignorance()));
+        let errors = infer.errors.drain(..).filter(|error| !(broken && error.is_underconstrained()));
         diagnostics.extend(errors.map(Diagnostic::from));
         diagnostics.sort_by_key(Diagnostic::sort_key);
         return Checked { value: Emit::new(infer).finish(Vec::new()), diagnostics };
     }
-    let (assumed_sorts, errors) = said::assumed(&infer, &kept);
+    let (assumed_sorts, errors) = sort_assumptions::implicit_assumptions(&infer, &kept);
     diagnostics.extend(errors);
-    let spoken_of = said::spoken_of(&infer, &kept);
-    let (infer, extra) = add_unneeded(infer, &spoken_of, &mut reached);
+    let theorem_sorts = sort_assumptions::theorem_sorts(&infer, &kept);
+    let (infer, extra) = add_unused_definitions(infer, &theorem_sorts, &mut reached);
     let proofs: Vec<_> = kept_facts().map(|fact| &fact.steps).collect();
-    let (infer, walks) = steps::add_steps(infer, &proofs, reached);
+    let (infer, walks) = proof_steps::add_steps(infer, &proofs, reached);
     let mut emit = Emit::new(infer);
     let statements: Vec<typed::Expr> =
         kept_facts().zip(facts).map(|(fact, id)| emit.body(&fact.statement, id)).collect();
@@ -67,21 +68,24 @@ pub fn check_sorts(module: &resolved::Module) -> Checked<typed::Module> {
         name: fact.name.clone(),
         kind: fact.kind,
         statement,
-        proof: proof(&fact.proof, &kept, &emit),
-        steps: fact
-            .steps
-            .filter_map(&mut |step| Some(emit.body(&step.formula, *walks.get(&steps::place(step))?))),
+        proof: typed_proof(&fact.proof, &kept, &emit),
+        steps: fact.steps.filter_map(&mut |step| {
+            Some(emit.body(&step.formula, *walks.get(&proof_steps::step_key(step))?))
+        }),
         root: fact.root,
         span: fact.span,
     });
     let facts = facts.collect();
     let inherited =
-        module.inherited.iter().filter_map(|inherited| self::inherited(inherited, &emit)).collect();
-    Checked { value: typed::Module { inherited, assumed_sorts, ..emit.finish(facts) }, diagnostics }
+        module.inherited.iter().filter_map(|inherited| typed_inherited(inherited, &emit)).collect();
+    Checked {
+        value: typed::Module { inherited, implicit_assumptions: assumed_sorts, ..emit.finish(facts) },
+        diagnostics,
+    }
 }
 
 /// The typed form of a fact of an instantiated module, if it is well sorted.
-fn inherited(inherited: &resolved::Inherited, emit: &Emit<'_>) -> Option<typed::Inherited> {
+fn typed_inherited(inherited: &resolved::Inherited, emit: &Emit<'_>) -> Option<typed::Inherited> {
     let resolved::Inherited { prefix, module, fact, kind, def, span } = inherited;
     let operator = emit.operators_of(*def).next()?;
     let (prefix, module, fact) = (prefix.clone(), module.clone(), fact.clone());
@@ -89,19 +93,19 @@ fn inherited(inherited: &resolved::Inherited, emit: &Emit<'_>) -> Option<typed::
 }
 
 /// Marks the definitions that an expression mentions.
-fn reach(expr: &Expr, reached: &mut [bool]) {
+fn mark_mentioned(expr: &Expr, reached: &mut [bool]) {
     if let ExprKind::Apply(def, _, _) = expr.kind {
         reached[def.index()] = true;
     }
-    expr.kind.for_each_child(|child| reach(child, reached));
+    expr.kind.for_each_child(|child| mark_mentioned(child, reached));
 }
 
 /// Closes the marked definitions under dependency. One pass suffices: bodies mention only earlier
 /// definitions.
-fn close(module: &resolved::Module, reached: &mut [bool]) {
+fn mark_dependencies(module: &resolved::Module, reached: &mut [bool]) {
     for (def, definition) in module.defs.iter_enumerated().rev() {
         if reached[def.index()] {
-            reach(&definition.body, reached);
+            mark_mentioned(&definition.body, reached);
         }
     }
 }
@@ -120,18 +124,18 @@ fn define_all(infer: &mut Infer<'_>, reached: &[bool]) {
 /// definitions come last, and may not merge two such sorts either:
 /// `Permutations(Node) \cup Permutations(Value)`, written for a model checker, does not mean that nodes are
 /// values.
-fn add_unneeded<'a>(
+fn add_unused_definitions<'a>(
     infer: Infer<'a>,
-    spoken_of: &[SortVar],
+    theorem_sorts: &[SortVar],
     reached: &mut Vec<bool>,
 ) -> (Infer<'a>, Vec<(DefId, InstanceId)>) {
     let defs: &IdVec<DefId, resolved::Def> = &infer.module.defs;
     let unneeded: Vec<DefId> = defs
         .iter_enumerated()
         .filter(|(def, definition)| {
-            let says_something = !matches!(definition.body.kind, ExprKind::Error);
+            let has_body = !matches!(definition.body.kind, ExprKind::Error);
             definition.params.is_empty()
-                && says_something
+                && has_body
                 && !reached[def.index()]
                 && !infer.module.of_steps.contains(def)
         })
@@ -139,27 +143,27 @@ fn add_unneeded<'a>(
         .collect();
     let is_constant = |def: &DefId| defs[*def].body.level == Level::Constant;
     let (of_constants, others): (Vec<DefId>, Vec<DefId>) = unneeded.into_iter().partition(is_constant);
-    let (infer, mut all) = add_as_can_be(infer, &others, (spoken_of, true), reached);
-    let (infer, more) = add_as_can_be(infer, &of_constants, (spoken_of, false), reached);
+    let (infer, mut all) = add_well_sorted(infer, &others, (theorem_sorts, true), reached);
+    let (infer, more) = add_well_sorted(infer, &of_constants, (theorem_sorts, false), reached);
     all.extend(more);
     all.sort_by_key(|(def, _)| *def);
     (infer, all)
 }
 
 /// Adds the definitions that are well sorted: all at once if possible, else one by one.
-fn add_as_can_be<'a>(
+fn add_well_sorted<'a>(
     mut infer: Infer<'a>,
     defs: &[DefId],
     sorts: (&[SortVar], bool),
     reached: &mut Vec<bool>,
 ) -> (Infer<'a>, Vec<(DefId, InstanceId)>) {
-    if let Some((attempt, added, marks)) = attempt(&infer, defs, sorts, reached) {
+    if let Some((attempt, added, marks)) = try_add_definitions(&infer, defs, sorts, reached) {
         *reached = marks;
         return (attempt, added);
     }
     let mut all = Vec::new();
     for def in defs {
-        if let Some((next, added, marks)) = attempt(&infer, &[*def], sorts, reached) {
+        if let Some((next, added, marks)) = try_add_definitions(&infer, &[*def], sorts, reached) {
             infer = next;
             *reached = marks;
             all.extend(added);
@@ -170,14 +174,14 @@ fn add_as_can_be<'a>(
 
 type Attempt<'a> = (Infer<'a>, Vec<(DefId, InstanceId)>, Vec<bool>);
 
-fn attempt<'a>(
+fn try_add_definitions<'a>(
     infer: &Infer<'a>,
     defs: &[DefId],
-    (spoken_of, may_merge): (&[SortVar], bool),
+    (theorem_sorts, may_merge): (&[SortVar], bool),
     reached: &[bool],
 ) -> Option<Attempt<'a>> {
     let n_sorts = |infer: &Infer<'_>| {
-        spoken_of.iter().map(|sort| infer.store.root(*sort)).collect::<BTreeSet<SortVar>>().len()
+        theorem_sorts.iter().map(|sort| infer.store.root(*sort)).collect::<BTreeSet<SortVar>>().len()
     };
     let n_before = n_sorts(infer);
     let mut infer = infer.clone();
@@ -185,17 +189,17 @@ fn attempt<'a>(
     for def in defs {
         reached[def.index()] = true;
     }
-    close(infer.module, &mut reached);
+    mark_dependencies(infer.module, &mut reached);
     define_all(&mut infer, &reached);
     let added = defs.iter().map(|def| (*def, infer.root_instance(*def))).collect();
-    infer.settle();
-    let narrows = spoken_of.iter().any(|sort| said::is_of_few(&infer.store, *sort));
+    infer.solve_constraints();
+    let narrows = theorem_sorts.iter().any(|sort| sort_assumptions::is_boolean_sort(&infer.store, *sort));
     let merges = !may_merge && n_sorts(&infer) < n_before;
-    (!infer.is_broken() && !narrows && !merges).then_some((infer, added, reached))
+    (!infer.has_errors() && !narrows && !merges).then_some((infer, added, reached))
 }
 
 /// The typed form of a proof, with citations renumbered as positions in `kept`, which holds all cited facts.
-fn proof(proof: &resolved::Proof, kept: &[usize], emit: &Emit<'_>) -> typed::Proof {
+fn typed_proof(proof: &resolved::Proof, kept: &[usize], emit: &Emit<'_>) -> typed::Proof {
     match proof {
         resolved::Proof::None => typed::Proof::None,
         resolved::Proof::Omitted(span) => typed::Proof::Omitted(*span),

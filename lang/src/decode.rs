@@ -20,12 +20,12 @@ pub struct Decoded {
     /// The text, without a byte order mark.
     pub text: String,
     /// The encoding, if it was guessed.
-    pub guessed: Option<Guess>,
+    pub guessed: Option<GuessedEncoding>,
 }
 
 /// An encoding that was guessed, because no byte order mark identifies it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Guess {
+pub enum GuessedEncoding {
     /// ISO 8859-1, which has no printable characters from 128 to 159.
     Latin1,
     /// Latin-1 with quotes, dashes and some letters in the range 128 to 159.
@@ -65,15 +65,15 @@ fn utf8(bytes: &[u8]) -> Decoded {
             continue;
         }
         let is_printable = part.invalid().iter().any(|byte| (0x80..0xA0).contains(byte));
-        let is_windows = is_printable || guessed == Some(Guess::Windows1252);
-        guessed = Some(if is_windows { Guess::Windows1252 } else { Guess::Latin1 });
+        let is_windows = is_printable || guessed == Some(GuessedEncoding::Windows1252);
+        guessed = Some(if is_windows { GuessedEncoding::Windows1252 } else { GuessedEncoding::Latin1 });
         let (letters, _): (Cow<'_, str>, bool) = WINDOWS_1252.decode_without_bom_handling(part.invalid());
         text.push_str(&letters);
     }
     Decoded { text, guessed }
 }
 
-impl Guess {
+impl GuessedEncoding {
     /// The note that reports the guessed encoding of `file`.
     pub fn note(self, file: FileId) -> Diagnostic {
         let name = match self {
@@ -93,7 +93,7 @@ mod tests {
 
     const TEXT: &str = "---- MODULE M ----\n\\* Café ∈ “x”\n====\n";
 
-    fn text(bytes: &[u8]) -> (String, Option<Guess>) {
+    fn text(bytes: &[u8]) -> (String, Option<GuessedEncoding>) {
         let decoded = decode(bytes).unwrap();
         (decoded.text, decoded.guessed)
     }
@@ -121,9 +121,9 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_utf8_is_guessed() {
-        let latin = Some(Guess::Latin1);
-        let windows = Some(Guess::Windows1252);
+    fn other_encodings_are_guessed() {
+        let latin = Some(GuessedEncoding::Latin1);
+        let windows = Some(GuessedEncoding::Windows1252);
         assert_eq!(text(b"caf\xE9 cr\xE8me"), ("café crème".to_owned(), latin));
         assert_eq!(text(b"caf\xE9 \x93x\x94"), ("café “x”".to_owned(), windows));
         assert_eq!(text("é ∈ ".as_bytes()), ("é ∈ ".to_owned(), None));
@@ -134,7 +134,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_text_is_refused() {
+    fn binary_files_are_rejected() {
         for bytes in [&b"\x7fELF\0\0\0"[..], b"a\0\0\0", b"\xFF\xFE\x00\xD8a\0", b"\xFF\xFEa\0b"] {
             assert_eq!(decode(bytes), None, "{bytes:?}");
         }

@@ -8,7 +8,7 @@
 pub mod ast;
 pub mod check;
 pub mod config;
-pub mod copied;
+pub mod copied_text;
 pub mod decode;
 pub mod diag;
 pub mod ids;

@@ -4,7 +4,7 @@
 
 /// A suggestion for replacing `written`, phrased to follow the word "write"; `None` if it is not in the
 /// table.
-pub(crate) fn instead_of(written: &str) -> Option<String> {
+pub(crate) fn tla_equivalent(written: &str) -> Option<String> {
     let meant = match written {
         "&&" | "and" | "AND" | "\\wedge" => "/\\",
         "||" | "or" | "OR" | "\\vee" => "\\/",

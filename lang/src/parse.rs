@@ -19,7 +19,7 @@ use crate::ast::{
     self, Expr, ExprKind, Name, Proof, ProofKind, ProofStep, ProofStepKind, Statement, canonical,
 };
 use crate::diag::{Checked, Diagnostic};
-use crate::notation::instead_of;
+use crate::notation::tla_equivalent;
 use crate::source::{FileId, LINE_ENDS, Span};
 
 mod build;
@@ -57,7 +57,7 @@ pub(crate) use lexer::comment_length;
 
 use build::{Builder, Item};
 use token::{Kind, Token};
-use units::Part;
+use units::ModulePart;
 
 /// Maximum nesting depth of modules.
 const MAX_MODULES: u32 = 50;
@@ -167,8 +167,10 @@ impl Parser<'_, '_> {
         let mut begun = false;
         for part in units::split(self.tokens, self.partners, first..range.end) {
             match part {
-                Part::Declaration { tokens, steps } => self.declaration(&tokens, &steps, begun, &mut module),
-                Part::Module(range) => self.inner(range, depth + 1, &mut module),
+                ModulePart::Declaration { tokens, steps } => {
+                    self.declaration(&tokens, &steps, begun, &mut module)
+                }
+                ModulePart::Module(range) => self.inner(range, depth + 1, &mut module),
             }
             begun = true;
         }
@@ -396,12 +398,12 @@ fn suggest_tla_notation(tokens: &[Token<'_>], start: u32) -> Option<String> {
     let written: Vec<&Token<'_>> = tokens.iter().filter(|token| !token.text.is_empty()).collect();
     let at = written.iter().position(|token| token.start == start)?;
     let pair = |first: usize| match written.get(first..first + 2)? {
-        [one, two] if one.end == two.start && two.text == "=" => instead_of(&format!("{}=", one.text)),
+        [one, two] if one.end == two.start && two.text == "=" => tla_equivalent(&format!("{}=", one.text)),
         _ => None,
     };
     let before = || {
         let word = written[at.checked_sub(1)?];
-        if word.kind == Kind::Name { instead_of(word.text) } else { pair(at.checked_sub(2)?) }
+        if word.kind == Kind::Name { tla_equivalent(word.text) } else { pair(at.checked_sub(2)?) }
     };
     let several = || {
         let is_listed = |token: &&&Token<'_>| matches!(token.kind, Kind::Name | Kind::Comma);
@@ -410,7 +412,7 @@ fn suggest_tla_notation(tokens: &[Token<'_>], start: u32) -> Option<String> {
         let is_it = written[at].kind == Kind::Comma && n_listed > 0 && head.text == "UNCHANGED";
         is_it.then(|| "`UNCHANGED <<x, y>>` for several variables".to_owned())
     };
-    pair(at).or_else(|| instead_of(written[at].text)).or_else(before).or_else(several)
+    pair(at).or_else(|| tla_equivalent(written[at].text)).or_else(before).or_else(several)
 }
 
 /// A short description of the expected tokens.

@@ -13,7 +13,7 @@ use crate::typed::{
 
 /// Precedence levels: an expression of lower precedence than its context is parenthesized.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Strength {
+enum Precedence {
     /// Quantifiers, `IF`, `CHOOSE`: these extend as far to the right as possible.
     Open,
     /// `=>`, `<=>`, `~>`
@@ -49,7 +49,7 @@ pub fn expr(module: &Module, e: &Expr) -> String {
 pub fn expr_naming(module: &Module, local: &dyn Fn(LocalId) -> String, e: &Expr) -> String {
     let names = Names { module, local };
     let mut out = String::new();
-    write(&names, e, Strength::Open, &mut out);
+    write(&names, e, Precedence::Open, &mut out);
     out
 }
 
@@ -114,11 +114,11 @@ pub fn module(module: &Module) -> String {
     out
 }
 
-fn write(names: &Names<'_>, e: &Expr, around: Strength, out: &mut String) {
+fn write(names: &Names<'_>, e: &Expr, around: Precedence, out: &mut String) {
     let strength = strength(&e.kind);
     // A junction inside a junction is of the other kind, for which TLA+ requires parentheses.
     let parens =
-        strength < around || (strength == around && !matches!(strength, Strength::Open | Strength::Atom));
+        strength < around || (strength == around && !matches!(strength, Precedence::Open | Precedence::Atom));
     if parens {
         out.push('(');
     }
@@ -129,37 +129,37 @@ fn write(names: &Names<'_>, e: &Expr, around: Strength, out: &mut String) {
 }
 
 #[expect(clippy::wildcard_enum_match_arm, reason = "names and brackets are treated the same")]
-fn strength(kind: &ExprKind) -> Strength {
+fn strength(kind: &ExprKind) -> Precedence {
     match kind {
-        ExprKind::Quantifier(..) | ExprKind::Choose(..) | ExprKind::If(..) => Strength::Open,
-        ExprKind::Implies(..) | ExprKind::Iff(..) | ExprKind::Temporal("~>", _) => Strength::Implication,
-        ExprKind::And(_) | ExprKind::Or(_) => Strength::Junction,
+        ExprKind::Quantifier(..) | ExprKind::Choose(..) | ExprKind::If(..) => Precedence::Open,
+        ExprKind::Implies(..) | ExprKind::Iff(..) | ExprKind::Temporal("~>", _) => Precedence::Implication,
+        ExprKind::And(_) | ExprKind::Or(_) => Precedence::Junction,
         ExprKind::Not(inner) => match inner.kind {
-            ExprKind::Equal(..) | ExprKind::In(..) => Strength::Relation,
-            _ => Strength::Negation,
+            ExprKind::Equal(..) | ExprKind::In(..) => Precedence::Relation,
+            _ => Precedence::Negation,
         },
         ExprKind::Always(_) | ExprKind::Temporal("<>" | "ENABLED", _) | ExprKind::Unchanged(_) => {
-            Strength::Negation
+            Precedence::Negation
         }
         ExprKind::Equal(..) | ExprKind::In(..) | ExprKind::SubsetEq(..) | ExprKind::Compare(..) => {
-            Strength::Relation
+            Precedence::Relation
         }
         ExprKind::Union(..)
         | ExprKind::Intersect(..)
         | ExprKind::Minus(..)
         | ExprKind::Range(..)
-        | ExprKind::Arithmetic(Arithmetic::Add | Arithmetic::Subtract, ..) => Strength::Sum,
-        ExprKind::Arithmetic(..) | ExprKind::Product(_) | ExprKind::Negate(_) => Strength::Product,
-        ExprKind::Powerset(_) | ExprKind::BigUnion(_) | ExprKind::Domain(_) => Strength::Prefix,
-        _ => Strength::Atom,
+        | ExprKind::Arithmetic(Arithmetic::Add | Arithmetic::Subtract, ..) => Precedence::Sum,
+        ExprKind::Arithmetic(..) | ExprKind::Product(_) | ExprKind::Negate(_) => Precedence::Product,
+        ExprKind::Powerset(_) | ExprKind::BigUnion(_) | ExprKind::Domain(_) => Precedence::Prefix,
+        _ => Precedence::Atom,
     }
 }
 
 fn list(names: &Names<'_>, items: &[Expr], out: &mut String) {
-    separated(names, items, ", ", Strength::Open, out);
+    separated(names, items, ", ", Precedence::Open, out);
 }
 
-fn separated(names: &Names<'_>, items: &[Expr], separator: &str, around: Strength, out: &mut String) {
+fn separated(names: &Names<'_>, items: &[Expr], separator: &str, around: Precedence, out: &mut String) {
     for (position, item) in items.iter().enumerate() {
         if position > 0 {
             out.push_str(separator);
@@ -168,7 +168,7 @@ fn separated(names: &Names<'_>, items: &[Expr], separator: &str, around: Strengt
     }
 }
 
-fn infix(names: &Names<'_>, a: &Expr, operator: &str, b: &Expr, around: Strength, out: &mut String) {
+fn infix(names: &Names<'_>, a: &Expr, operator: &str, b: &Expr, around: Precedence, out: &mut String) {
     write(names, a, around, out);
     let _ = write!(out, " {operator} ");
     write(names, b, around, out);
@@ -178,7 +178,7 @@ fn binder(names: &Names<'_>, binder: &Binder, out: &mut String) {
     out.push_str(&(names.local)(binder.local));
     if let Some(domain) = &binder.domain {
         out.push_str(" \\in ");
-        write(names, domain, Strength::Relation, out);
+        write(names, domain, Precedence::Relation, out);
     }
 }
 
@@ -203,7 +203,7 @@ fn applied(names: &Names<'_>, name: &str, args: &[Expr], out: &mut String) {
 fn fields(names: &Names<'_>, e: &Expr, shape: usize, values: &[Expr], arrow: &str, out: &mut String) {
     let sort = if let Sort::Set(element) = &e.sort { element.as_ref() } else { &e.sort };
     let record = if let Sort::Record(id) = sort { Some(&names.module.sorts.records[*id]) } else { None };
-    let own = record.and_then(|record| {
+    let shape_fields = record.and_then(|record| {
         let positions = record.shapes.get(shape)?;
         Some(
             positions
@@ -213,12 +213,12 @@ fn fields(names: &Names<'_>, e: &Expr, shape: usize, values: &[Expr], arrow: &st
         )
     });
     out.push('[');
-    for (position, (name, value)) in own.into_iter().flatten().zip(values).enumerate() {
+    for (position, (name, value)) in shape_fields.into_iter().flatten().zip(values).enumerate() {
         if position > 0 {
             out.push_str(", ");
         }
         let _ = write!(out, "{name} {arrow} ");
-        write(names, value, Strength::Open, out);
+        write(names, value, Precedence::Open, out);
     }
     out.push(']');
 }
@@ -251,25 +251,25 @@ fn write_kind(names: &Names<'_>, e: &Expr, out: &mut String) {
             prime(*time, out);
         }
         ExprKind::Not(inner) => match &inner.kind {
-            ExprKind::Equal(a, b) => infix(names, a, "#", b, Strength::Relation, out),
-            ExprKind::In(a, b) => infix(names, a, "\\notin", b, Strength::Relation, out),
+            ExprKind::Equal(a, b) => infix(names, a, "#", b, Precedence::Relation, out),
+            ExprKind::In(a, b) => infix(names, a, "\\notin", b, Precedence::Relation, out),
             _ => {
                 out.push('~');
-                write(names, inner, Strength::Prefix, out);
+                write(names, inner, Precedence::Prefix, out);
             }
         },
-        ExprKind::And(items) => separated(names, items, " /\\ ", Strength::Junction, out),
-        ExprKind::Or(items) => separated(names, items, " \\/ ", Strength::Junction, out),
-        ExprKind::Implies(a, b) => infix(names, a, "=>", b, Strength::Implication, out),
-        ExprKind::Iff(a, b) => infix(names, a, "<=>", b, Strength::Implication, out),
-        ExprKind::Equal(a, b) => infix(names, a, "=", b, Strength::Relation, out),
+        ExprKind::And(items) => separated(names, items, " /\\ ", Precedence::Junction, out),
+        ExprKind::Or(items) => separated(names, items, " \\/ ", Precedence::Junction, out),
+        ExprKind::Implies(a, b) => infix(names, a, "=>", b, Precedence::Implication, out),
+        ExprKind::Iff(a, b) => infix(names, a, "<=>", b, Precedence::Implication, out),
+        ExprKind::Equal(a, b) => infix(names, a, "=", b, Precedence::Relation, out),
         ExprKind::If(c, a, b) => {
             out.push_str("IF ");
-            write(names, c, Strength::Open, out);
+            write(names, c, Precedence::Open, out);
             out.push_str(" THEN ");
-            write(names, a, Strength::Open, out);
+            write(names, a, Precedence::Open, out);
             out.push_str(" ELSE ");
-            write(names, b, Strength::Open, out);
+            write(names, b, Precedence::Open, out);
         }
         ExprKind::Quantifier(quantifier, all, body) => {
             out.push_str(match quantifier {
@@ -278,16 +278,16 @@ fn write_kind(names: &Names<'_>, e: &Expr, out: &mut String) {
             });
             binders(names, all, out);
             out.push_str(" : ");
-            write(names, body, Strength::Open, out);
+            write(names, body, Precedence::Open, out);
         }
         ExprKind::Choose(one, body) => {
             out.push_str("CHOOSE ");
             binder(names, one, out);
             out.push_str(" : ");
-            write(names, body, Strength::Open, out);
+            write(names, body, Precedence::Open, out);
         }
-        ExprKind::In(a, b) => infix(names, a, "\\in", b, Strength::Relation, out),
-        ExprKind::SubsetEq(a, b) => infix(names, a, "\\subseteq", b, Strength::Relation, out),
+        ExprKind::In(a, b) => infix(names, a, "\\in", b, Precedence::Relation, out),
+        ExprKind::SubsetEq(a, b) => infix(names, a, "\\subseteq", b, Precedence::Relation, out),
         ExprKind::SetEnum(items) => {
             out.push('{');
             list(names, items, out);
@@ -297,22 +297,22 @@ fn write_kind(names: &Names<'_>, e: &Expr, out: &mut String) {
             out.push('{');
             binder(names, one, out);
             out.push_str(" : ");
-            write(names, body, Strength::Open, out);
+            write(names, body, Precedence::Open, out);
             out.push('}');
         }
         ExprKind::SetMap(element, all) => {
             out.push('{');
-            write(names, element, Strength::Implication, out);
+            write(names, element, Precedence::Implication, out);
             out.push_str(" : ");
             binders(names, all, out);
             out.push('}');
         }
-        ExprKind::Union(a, b) => infix(names, a, "\\cup", b, Strength::Sum, out),
-        ExprKind::Intersect(a, b) => infix(names, a, "\\cap", b, Strength::Sum, out),
-        ExprKind::Minus(a, b) => infix(names, a, "\\", b, Strength::Sum, out),
-        ExprKind::Powerset(a) => prefix(names, "SUBSET ", a, Strength::Prefix, out),
-        ExprKind::BigUnion(a) => prefix(names, "UNION ", a, Strength::Prefix, out),
-        ExprKind::Range(a, b) => infix(names, a, "..", b, Strength::Sum, out),
+        ExprKind::Union(a, b) => infix(names, a, "\\cup", b, Precedence::Sum, out),
+        ExprKind::Intersect(a, b) => infix(names, a, "\\cap", b, Precedence::Sum, out),
+        ExprKind::Minus(a, b) => infix(names, a, "\\", b, Precedence::Sum, out),
+        ExprKind::Powerset(a) => prefix(names, "SUBSET ", a, Precedence::Prefix, out),
+        ExprKind::BigUnion(a) => prefix(names, "UNION ", a, Precedence::Prefix, out),
+        ExprKind::Range(a, b) => infix(names, a, "..", b, Precedence::Sum, out),
         ExprKind::Builtin(set) => out.push_str(match set {
             BuiltinSet::Nat => "Nat",
             BuiltinSet::Int => "Int",
@@ -322,21 +322,21 @@ fn write_kind(names: &Names<'_>, e: &Expr, out: &mut String) {
         ExprKind::RecordSet(_, shape, values) => fields(names, e, *shape, values, ":", out),
         ExprKind::FunctionSet(a, b) => {
             out.push('[');
-            infix(names, a, "->", b, Strength::Implication, out);
+            infix(names, a, "->", b, Precedence::Implication, out);
             out.push(']');
         }
-        ExprKind::Product(items) => separated(names, items, " \\X ", Strength::Product, out),
+        ExprKind::Product(items) => separated(names, items, " \\X ", Precedence::Product, out),
         ExprKind::Record(_, shape, values) => fields(names, e, *shape, values, "|->", out),
         ExprKind::Field(record, position) => {
-            write(names, record, Strength::Atom, out);
+            write(names, record, Precedence::Atom, out);
             out.push('.');
             out.push_str(field_name(names, record, *position));
         }
         ExprKind::FieldUpdate(record, position, value) => {
             out.push('[');
-            write(names, record, Strength::Atom, out);
+            write(names, record, Precedence::Atom, out);
             let _ = write!(out, " EXCEPT !.{} = ", field_name(names, record, *position));
-            write(names, value, Strength::Open, out);
+            write(names, value, Precedence::Open, out);
             out.push(']');
         }
         ExprKind::Tuple(items) | ExprKind::Sequence(items) => {
@@ -345,32 +345,32 @@ fn write_kind(names: &Names<'_>, e: &Expr, out: &mut String) {
             out.push_str(">>");
         }
         ExprKind::Component(tuple, position) => {
-            write(names, tuple, Strength::Atom, out);
+            write(names, tuple, Precedence::Atom, out);
             let _ = write!(out, "[{}]", position + 1);
         }
         ExprKind::Function(one, body) => {
             out.push('[');
             binder(names, one, out);
             out.push_str(" |-> ");
-            write(names, body, Strength::Open, out);
+            write(names, body, Precedence::Open, out);
             out.push(']');
         }
         ExprKind::Index(function, argument) => {
-            write(names, function, Strength::Atom, out);
+            write(names, function, Precedence::Atom, out);
             out.push('[');
             match &argument.kind {
                 ExprKind::Tuple(items) => list(names, items, out),
-                _ => write(names, argument, Strength::Open, out),
+                _ => write(names, argument, Precedence::Open, out),
             }
             out.push(']');
         }
         ExprKind::Except(function, argument, value) => {
             out.push('[');
-            write(names, function, Strength::Atom, out);
+            write(names, function, Precedence::Atom, out);
             out.push_str(" EXCEPT ![");
-            write(names, argument, Strength::Open, out);
+            write(names, argument, Precedence::Open, out);
             out.push_str("] = ");
-            write(names, value, Strength::Open, out);
+            write(names, value, Precedence::Open, out);
             out.push(']');
         }
         ExprKind::IsFinite(a) => applied(names, "IsFiniteSet", std::slice::from_ref(a), out),
@@ -378,34 +378,34 @@ fn write_kind(names: &Names<'_>, e: &Expr, out: &mut String) {
         ExprKind::Len(a) => applied(names, "Len", std::slice::from_ref(a), out),
         ExprKind::SequenceSet(a) => applied(names, "Seq", std::slice::from_ref(a), out),
         ExprKind::IsSequence(a) => applied(names, "IsSequence", std::slice::from_ref(a), out),
-        ExprKind::Domain(a) => prefix(names, "DOMAIN ", a, Strength::Prefix, out),
+        ExprKind::Domain(a) => prefix(names, "DOMAIN ", a, Precedence::Prefix, out),
         ExprKind::Arithmetic(operator, a, b) => {
             let (symbol, around) = match operator {
-                Arithmetic::Add => ("+", Strength::Sum),
-                Arithmetic::Subtract => ("-", Strength::Sum),
-                Arithmetic::Multiply => ("*", Strength::Product),
-                Arithmetic::Divide => ("\\div", Strength::Product),
-                Arithmetic::Modulo => ("%", Strength::Product),
-                Arithmetic::Power => ("^", Strength::Atom),
+                Arithmetic::Add => ("+", Precedence::Sum),
+                Arithmetic::Subtract => ("-", Precedence::Sum),
+                Arithmetic::Multiply => ("*", Precedence::Product),
+                Arithmetic::Divide => ("\\div", Precedence::Product),
+                Arithmetic::Modulo => ("%", Precedence::Product),
+                Arithmetic::Power => ("^", Precedence::Atom),
             };
             infix(names, a, symbol, b, around, out);
         }
-        ExprKind::Negate(a) => prefix(names, "-", a, Strength::Prefix, out),
+        ExprKind::Negate(a) => prefix(names, "-", a, Precedence::Prefix, out),
         ExprKind::Compare(operator, a, b) => {
             let symbol = match operator {
                 Comparison::Less => "<",
                 Comparison::LessEqual => "=<",
             };
-            infix(names, a, symbol, b, Strength::Relation, out);
+            infix(names, a, symbol, b, Precedence::Relation, out);
         }
-        ExprKind::Unchanged(a) => prefix(names, "UNCHANGED ", a, Strength::Prefix, out),
+        ExprKind::Unchanged(a) => prefix(names, "UNCHANGED ", a, Precedence::Prefix, out),
         ExprKind::ActionBox(action, subscript) => {
             out.push('[');
-            write(names, action, Strength::Open, out);
+            write(names, action, Precedence::Open, out);
             out.push_str("]_");
-            write(names, subscript, Strength::Atom, out);
+            write(names, subscript, Precedence::Atom, out);
         }
-        ExprKind::Always(a) => prefix(names, "[]", a, Strength::Prefix, out),
+        ExprKind::Always(a) => prefix(names, "[]", a, Precedence::Prefix, out),
         ExprKind::Temporal(name, operands) => temporal(names, name, operands, out),
     }
 }
@@ -417,28 +417,28 @@ fn prime(time: Time, out: &mut String) {
     }
 }
 
-fn prefix(names: &Names<'_>, symbol: &str, operand: &Expr, around: Strength, out: &mut String) {
+fn prefix(names: &Names<'_>, symbol: &str, operand: &Expr, around: Precedence, out: &mut String) {
     out.push_str(symbol);
     write(names, operand, around, out);
 }
 
 fn temporal(names: &Names<'_>, name: &str, operands: &[Expr], out: &mut String) {
     match (name, operands) {
-        ("~>", [a, b]) => infix(names, a, "~>", b, Strength::Implication, out),
-        ("<>", [a]) => prefix(names, "<>", a, Strength::Prefix, out),
-        ("ENABLED", [a]) => prefix(names, "ENABLED ", a, Strength::Prefix, out),
+        ("~>", [a, b]) => infix(names, a, "~>", b, Precedence::Implication, out),
+        ("<>", [a]) => prefix(names, "<>", a, Precedence::Prefix, out),
+        ("ENABLED", [a]) => prefix(names, "ENABLED ", a, Precedence::Prefix, out),
         ("WF" | "SF", [action, subscript]) => {
             let _ = write!(out, "{name}_");
-            write(names, subscript, Strength::Atom, out);
+            write(names, subscript, Precedence::Atom, out);
             out.push('(');
-            write(names, action, Strength::Open, out);
+            write(names, action, Precedence::Open, out);
             out.push(')');
         }
         ("<<A>>_v", [action, subscript]) => {
             out.push_str("<<");
-            write(names, action, Strength::Open, out);
+            write(names, action, Precedence::Open, out);
             out.push_str(">>_");
-            write(names, subscript, Strength::Atom, out);
+            write(names, subscript, Precedence::Atom, out);
         }
         _ => applied(names, name, operands, out),
     }

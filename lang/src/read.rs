@@ -4,14 +4,14 @@
 
 use crate::diag::{Checked, Code, Diagnostic};
 use crate::source::{FileId, SourceMap, Span};
-use crate::{copied, decode};
+use crate::{copied_text, decode};
 
 /// Adds a file to `sources`; if its bytes are not text, it is added as empty, with an error.
 pub fn read(sources: &mut SourceMap, name: &str, bytes: &[u8]) -> Checked<FileId> {
     let Some(decoded) = decode::decode(bytes) else {
         return unreadable(sources, name, "it is not a text file");
     };
-    let mended = copied::mend(&decoded.text);
+    let mended = copied_text::repair(&decoded.text);
     let notes = |file| mended.iter().flat_map(move |mended| mended.notes(file));
     let text = mended.as_ref().map_or(&decoded.text, |mended| &mended.text);
     let file = sources.add(name, text.as_str());

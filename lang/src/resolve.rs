@@ -9,18 +9,18 @@ mod desugar;
 mod errors;
 mod exclusive;
 mod expr;
+mod extract;
 mod instance;
 mod modules;
 mod names;
 mod overrides;
-mod parts;
 mod path;
 mod prime;
+mod proof_steps;
 mod recursion;
 mod reorder;
 mod scope;
 mod select;
-mod steps;
 mod template;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -29,11 +29,11 @@ use std::rc::Rc;
 use indexmap::{IndexMap, IndexSet};
 
 use self::errors::ResolveError;
-pub use self::names::Lost;
+pub use self::names::UnparsedNames;
 use self::overrides::Overrides;
 use self::prime::unsupported;
 use self::recursion::Recursion;
-use self::scope::{Entry, Meaning, Role, Scope};
+use self::scope::{Entry, Meaning, ResolutionRole, Scope};
 use self::template::Templates;
 use crate::ast;
 use crate::config::Binding;
@@ -49,7 +49,7 @@ use crate::typed::{FactKind, Quantifier, Strategy, Time};
 
 /// Resolves a module together with all modules that it extends or instantiates. These are looked up in
 /// `library`; `lost` lists the names that unparsable declarations may have declared.
-pub fn resolve(root: &ast::Module, library: &[ast::Module], lost: Lost) -> Checked<Module> {
+pub fn resolve(root: &ast::Module, library: &[ast::Module], lost: UnparsedNames) -> Checked<Module> {
     resolve_with(root, library, lost, &Options::default())
 }
 
@@ -79,14 +79,14 @@ pub struct Options<'a> {
 pub fn resolve_with(
     root: &ast::Module,
     library: &[ast::Module],
-    lost: Lost,
+    lost: UnparsedNames,
     options: &Options<'_>,
 ) -> Checked<Module> {
-    let run = |lost: Lost, plan: Option<_>| {
+    let run = |lost: UnparsedNames, plan: Option<_>| {
         let mut errors = Vec::new();
-        let modules = modules::order(root, library, &mut errors);
+        let modules = modules::dependency_order(root, library, &mut errors);
         let (purpose, followed) = (options.purpose, options.followed.clone());
-        let mut ctx = Ctx { followed, purpose, ..Ctx::new(root, library, lost, errors) };
+        let mut ctx = Resolver { followed, purpose, ..Resolver::new(root, library, lost, errors) };
         if let Some(plan) = plan {
             ctx.declare_stubs(plan);
         }
@@ -116,7 +116,7 @@ pub fn resolve_with(
 }
 
 /// The state of one resolution pass.
-struct Ctx<'a> {
+struct Resolver<'a> {
     out: Module,
     /// For each local, whether it is a parameter.
     is_param: Vec<bool>,
@@ -141,7 +141,7 @@ struct Ctx<'a> {
     /// Unresolved names that have already been reported.
     reported: IndexSet<String>,
     /// Names that unparsable text may have declared.
-    lost: Lost,
+    lost: UnparsedNames,
     /// The index of each named fact, including those declared later.
     fact_names: IndexMap<String, usize>,
     /// The name and span of every definition in the current module.
@@ -165,8 +165,13 @@ struct Ctx<'a> {
     first_scopes: IndexMap<&'a str, usize>,
 }
 
-impl<'a> Ctx<'a> {
-    fn new(root: &'a ast::Module, library: &'a [ast::Module], lost: Lost, errors: Vec<ResolveError>) -> Self {
+impl<'a> Resolver<'a> {
+    fn new(
+        root: &'a ast::Module,
+        library: &'a [ast::Module],
+        lost: UnparsedNames,
+        errors: Vec<ResolveError>,
+    ) -> Self {
         let mut by_name: IndexMap<&str, &ast::Module> = IndexMap::new();
         for module in library {
             by_name.entry(module.name.text.as_str()).or_insert(module);
@@ -187,7 +192,7 @@ impl<'a> Ctx<'a> {
                 names: BTreeMap::new(),
             },
             is_param: Vec::new(),
-            scope: Scope::new(0, Role::Own { facts: false }, String::new()),
+            scope: Scope::new(0, ResolutionRole::Direct { facts: false }, String::new()),
             suspended: Vec::new(),
             finished: IndexMap::new(),
             next_scope: 1,
@@ -285,7 +290,7 @@ impl<'a> Ctx<'a> {
         if let Some(done) = self.owned.get(module.name.text.as_str()).copied() {
             let Some(scope) = self.finished.get(&done) else { return };
             let mut scope = scope.with_bound(Vec::new());
-            scope.role = Role::Own { facts: true };
+            scope.role = ResolutionRole::Direct { facts: true };
             let outer = std::mem::replace(&mut self.scope, scope);
             for unit in &module.units {
                 match &unit.kind {
@@ -306,12 +311,12 @@ impl<'a> Ctx<'a> {
             self.finished.insert(done, scope);
             return;
         }
-        let scope = self.new_scope(Role::Own { facts: true }, String::new());
+        let scope = self.new_scope(ResolutionRole::Direct { facts: true }, String::new());
         let id = self.in_scope(scope, module);
         self.owned.insert(module.name.text.as_str(), id);
     }
 
-    fn new_scope(&mut self, role: Role, prefix: String) -> Scope<'a> {
+    fn new_scope(&mut self, role: ResolutionRole, prefix: String) -> Scope<'a> {
         self.next_scope += 1;
         Scope::new(self.next_scope, role, prefix)
     }
@@ -326,8 +331,8 @@ impl<'a> Ctx<'a> {
         self.open_modules.push(module);
         let at = std::mem::take(&mut self.at);
         let defining = std::mem::take(&mut self.defining);
-        let own_names = module.units.iter().filter_map(defined_name).collect();
-        let defined = std::mem::replace(&mut self.defined, own_names);
+        let defined_names = module.units.iter().filter_map(defined_name).collect();
+        let defined = std::mem::replace(&mut self.defined, defined_names);
         self.inherit(module);
         self.module(module);
         self.defined = defined;
@@ -434,7 +439,7 @@ impl<'a> Ctx<'a> {
                         ..declared.name.clone()
                     };
                     if !self.declare_override(&definition, unit.local) {
-                        self.announce(declared, unit.local);
+                        self.declare_recursive(declared, unit.local);
                     }
                 }
             }
@@ -465,7 +470,7 @@ impl<'a> Ctx<'a> {
                 && self.scope.get(&name.text).is_none()
                 && !self.fact_names.contains_key(&name.text)
             {
-                self.unknown(name, name.span);
+                self.report_unknown_name(name, name.span);
             }
         }
     }
@@ -485,7 +490,7 @@ impl<'a> Ctx<'a> {
     /// Resolves `Op(a, b) == body`; `owner` is the prefix of its full name. Also returns whether it was
     /// declared `RECURSIVE`.
     fn operator(&mut self, def: &'a ast::OperatorDef, owner: &str) -> (Meaning, bool) {
-        let announced = self.announced(&def.name, def.params.len());
+        let announced = self.declared_placeholder(&def.name, def.params.len());
         let full_name = format!("{owner}{}", def.name.text);
         if def.params.iter().any(|param| param.arity > 0) {
             return (self.template(def, full_name, announced), announced.is_some());
@@ -499,7 +504,7 @@ impl<'a> Ctx<'a> {
         self.defining.pop();
         self.scope.leave(mark);
         let meaning = self.define(full_name, params, body, def.name.span, inner, announced);
-        self.remember(&meaning, &def.params, &def.body, bound);
+        self.record_source(&meaning, &def.params, &def.body, bound);
         (meaning, announced.is_some())
     }
 
@@ -513,12 +518,12 @@ impl<'a> Ctx<'a> {
     /// Resolves `f[x \in S] == body` as an operator without parameters. Also returns whether it was declared
     /// `RECURSIVE`.
     fn function(&mut self, def: &'a ast::FunctionDef, owner: &str) -> (Meaning, bool) {
-        let announced = self.announced(&def.name, 0);
+        let announced = self.declared_placeholder(&def.name, 0);
         let full_name = format!("{owner}{}", def.name.text);
         let inner = self.out.defs.len();
         let mark = self.scope.enter();
         let placeholder = announced.unwrap_or_else(|| self.placeholder(&def.name));
-        self.scope.hide(&def.name.text, Meaning::Def { id: placeholder, captured: Vec::new(), arity: 0 });
+        self.scope.shadow(&def.name.text, Meaning::Def { id: placeholder, captured: Vec::new(), arity: 0 });
         self.defining.push(full_name.clone());
         let body = self.function_literal(&def.bounds, &def.body, def.name.span.to(def.body.span));
         self.defining.pop();
@@ -532,21 +537,21 @@ impl<'a> Ctx<'a> {
     fn define(
         &mut self,
         name: String,
-        own: Vec<LocalId>,
+        declared_params: Vec<LocalId>,
         body: Expr,
         span: Span,
         inner: usize,
         placeholder: Option<DefId>,
     ) -> Meaning {
-        let arity = own.len();
-        let captured = prime::free_locals(&body, &own);
+        let arity = declared_params.len();
+        let captured = prime::free_locals(&body, &declared_params);
         let fresh: Vec<LocalId> = captured.iter().map(|&local| self.copy_as_param(local)).collect();
         let renaming = captured
             .iter()
             .zip(&fresh)
             .map(|(&from, &to)| (from, Expr::new(ExprKind::Local(to, Time::Now), Level::Constant, span)));
         let body = if captured.is_empty() { body } else { self.substitute(&body, &renaming.collect()) };
-        let params: Vec<LocalId> = fresh.into_iter().chain(own).collect();
+        let params: Vec<LocalId> = fresh.into_iter().chain(declared_params).collect();
         let primed = self.primed_params(&body, &params);
         let mentioned = prime::free_locals(&body, &[]);
         let drops_arguments = placeholder.is_none() && !self.is_model_checking();
@@ -575,11 +580,17 @@ impl<'a> Ctx<'a> {
         let statement = self.expr(&assume.body);
         self.defining.pop();
         if !self.has_facts() {
-            let place = assume.body.span;
-            return self.formula(kind, assume.name.as_ref(), (statement, place), inner, unit);
+            let body_span = assume.body.span;
+            return self.declare_named_formula(
+                kind,
+                assume.name.as_ref(),
+                (statement, body_span),
+                inner,
+                unit,
+            );
         }
         self.at_most(&statement, Level::Constant, "an assumption");
-        self.no_placeholder(&statement);
+        self.reject_placeholders(&statement);
         let span = assume.name.as_ref().map_or(assume.body.span, |name| name.span);
         let root = self.is_root();
         let fact = Fact { name, kind, statement, proof: Proof::None, steps: Steps::default(), root, span };
@@ -596,16 +607,22 @@ impl<'a> Ctx<'a> {
         let outermost = if is_followed { self.steps_of(theorem, &statement) } else { Vec::new() };
         self.scope.leave(mark);
         self.defining.pop();
-        let place = match &theorem.statement {
+        let statement_span = match &theorem.statement {
             ast::Statement::Formula(formula) => formula.span,
             ast::Statement::AssumeProve(sequent) => sequent.span,
         };
         if !self.has_facts() {
-            return self.formula(FactKind::Theorem, theorem.name.as_ref(), (statement, place), inner, unit);
+            return self.declare_named_formula(
+                FactKind::Theorem,
+                theorem.name.as_ref(),
+                (statement, statement_span),
+                inner,
+                unit,
+            );
         }
-        self.no_placeholder(&statement);
+        self.reject_placeholders(&statement);
         let proof = self.proof(&theorem.proof);
-        let span = theorem.name.as_ref().map_or(place, |name| name.span);
+        let span = theorem.name.as_ref().map_or(statement_span, |name| name.span);
         let root = self.is_root();
         let steps = Steps { n_assumed, outermost };
         let fact = Fact { name, kind: FactKind::Theorem, statement, proof, steps, root, span };
@@ -614,7 +631,7 @@ impl<'a> Ctx<'a> {
 
     /// Whether the assumptions and theorems of the current module become facts.
     fn has_facts(&self) -> bool {
-        matches!(self.scope.role, Role::Own { facts: true })
+        matches!(self.scope.role, ResolutionRole::Direct { facts: true })
     }
 
     /// Whether the current module is the root module.
@@ -624,27 +641,27 @@ impl<'a> Ctx<'a> {
 
     /// Declares an assumption or theorem that does not become a fact: its name denotes the formula, which is
     /// not assumed to hold.
-    fn formula(
+    fn declare_named_formula(
         &mut self,
         kind: FactKind,
         name: Option<&ast::Name>,
-        (statement, place): (Expr, Span),
+        (statement, statement_span): (Expr, Span),
         inner: usize,
         unit: &ast::Unit,
     ) {
         let (fact, span) = match name {
             Some(name) => (name.text.clone(), name.span),
             // Even unnamed assumptions of an instance are needed, because its theorems depend on them.
-            None if kind != FactKind::Theorem && matches!(self.scope.role, Role::Instance(_)) => {
+            None if kind != FactKind::Theorem && matches!(self.scope.role, ResolutionRole::Instance(_)) => {
                 let prefix = &self.scope.prefix;
                 let n_own = self.out.inherited.iter().filter(|known| known.prefix == *prefix).count();
-                (format!("ASSUME@{}", n_own + 1), place)
+                (format!("ASSUME@{}", n_own + 1), statement_span)
             }
             None => return,
         };
         let full_name = format!("{}{fact}", self.scope.prefix);
         let meaning = self.define(full_name, Vec::new(), statement, span, inner, None);
-        if let (Meaning::Def { id, captured, .. }, Role::Instance(_), Some(module)) =
+        if let (Meaning::Def { id, captured, .. }, ResolutionRole::Instance(_), Some(module)) =
             (&meaning, &self.scope.role, self.open_modules.last())
         {
             let (prefix, module) = (self.scope.prefix.clone(), module.name.text.clone());
@@ -786,7 +803,7 @@ impl<'a> Ctx<'a> {
                 };
                 for fact in facts {
                     if let ast::Cited::Expr(fact) = fact {
-                        self.hint(fact, &mut hints);
+                        self.resolve_cited_item(fact, &mut hints);
                     }
                 }
                 for def in defs {
@@ -801,11 +818,11 @@ impl<'a> Ctx<'a> {
 
     /// Resolves one cited item between `BY` and `DEF`.
     #[expect(clippy::wildcard_enum_match_arm, reason = "everything but a name is rejected")]
-    fn hint(&mut self, hint: &'a ast::Expr, hints: &mut Hints) {
+    fn resolve_cited_item(&mut self, hint: &'a ast::Expr, hints: &mut Hints) {
         let (name, args) = match hint.kind.as_ref() {
             ast::ExprKind::Name(name) => (name, &[][..]),
             ast::ExprKind::Apply { operator, args } => (operator, args.as_slice()),
-            ast::ExprKind::Paren(inner) => return self.hint(inner, hints),
+            ast::ExprKind::Paren(inner) => return self.resolve_cited_item(inner, hints),
             ast::ExprKind::Error => return,
             ast::ExprKind::Path(_) => {
                 self.errors.push(ResolveError::CitedInstance { name: print::expr(hint), at: hint.span });
@@ -830,7 +847,7 @@ impl<'a> Ctx<'a> {
             Some(_) | None => {
                 let is_fact =
                     |meaning: &Meaning| matches!(meaning, Meaning::Fact(_) | Meaning::Pragma { .. });
-                let similar = self.scope.similar(&name.text, is_fact);
+                let similar = self.scope.closest_name(&name.text, is_fact);
                 self.errors.push(ResolveError::UnknownFact {
                     name: name.text.clone(),
                     at: name.span,
@@ -846,7 +863,7 @@ impl<'a> Ctx<'a> {
         let meaning = match cited.kind.as_ref() {
             ast::ExprKind::Name(name) => {
                 let Some(entry) = self.scope.get(&name.text) else {
-                    self.unknown(name, name.span);
+                    self.report_unknown_name(name, name.span);
                     return;
                 };
                 entry.meaning.clone()

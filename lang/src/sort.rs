@@ -51,14 +51,14 @@ pub const FURTHER: &str = "...";
 
 impl RecordSort {
     /// The position of [`FURTHER`], if the sort includes values whose set of fields is unknown.
-    pub fn further(&self) -> Option<usize> {
+    pub fn unnamed_field(&self) -> Option<usize> {
         self.fields.iter().position(|field| field.name == FURTHER)
     }
 
     /// Whether the sort includes values of which no field is known. This happens if a constant shares the
     /// sort with records of several shapes; each shape then also occurs with further fields.
     pub fn holds_anything(&self) -> bool {
-        self.further().is_some() && self.shapes.len() > 2
+        self.unnamed_field().is_some() && self.shapes.len() > 2
     }
 }
 

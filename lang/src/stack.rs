@@ -7,6 +7,6 @@ const RED_ZONE: usize = 1 << 20;
 const SEGMENT_SIZE: usize = 16 << 20;
 
 /// Runs `work`, which may recurse deeply, on a new stack segment if necessary.
-pub(crate) fn deeper<T>(work: impl FnOnce() -> T) -> T {
+pub(crate) fn with_stack_growth<T>(work: impl FnOnce() -> T) -> T {
     stacker::maybe_grow(RED_ZONE, SEGMENT_SIZE, work)
 }

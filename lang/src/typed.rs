@@ -8,7 +8,7 @@
 //! - `EXCEPT` has one step, with `@` replaced; tuple patterns are components of a fresh local;
 //! - `\A x, y \in S` has one [`Binder`] for each name.
 
-mod apart;
+mod model_values;
 mod summary;
 mod walk;
 
@@ -22,7 +22,7 @@ use crate::resolved::DefId;
 use crate::sort::{RecordId, Sort, SortTable};
 use crate::source::Span;
 use crate::steps::Steps;
-pub use apart::{apart, is_about_states};
+pub use model_values::{distinct_constants, mentions_variables};
 pub use summary::Form;
 use summary::Summary;
 
@@ -63,9 +63,9 @@ pub struct Module {
     /// Assumptions and theorems of instantiated modules, as formulas.
     pub inherited: Vec<Inherited>,
     /// The implicit assumptions.
-    pub assumed_sorts: Vec<AssumedSort>,
+    pub implicit_assumptions: Vec<ImplicitAssumption>,
     /// The conjuncts of the module's assumptions that are missing from [`Module::facts`].
-    pub left_out: Vec<LeftOut>,
+    pub left_out: Vec<DroppedConjunct>,
     /// Whether a configuration fixes or restricts constants, so that an action may legitimately never be
     /// enabled.
     pub may_disable_actions: bool,
@@ -74,11 +74,11 @@ pub struct Module {
 /// An implicit assumption about a constant, or a type premise about a variable in the states that a lemma
 /// mentions.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct AssumedSort {
+pub struct ImplicitAssumption {
     /// The name of the constant or variable, or of the definition that contains the `CHOOSE`.
     pub name: String,
     /// The kind of assumption.
-    pub about: AssumedAbout,
+    pub about: ImplicitAssumptionKind,
     /// The assumption as the user would write it: `N \in Int`.
     pub statement: String,
     /// The facts that depend on it, as positions in [`Module::facts`]. After a proof, these are theorems
@@ -88,7 +88,7 @@ pub struct AssumedSort {
 
 /// The kinds of implicit assumption.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum AssumedAbout {
+pub enum ImplicitAssumptionKind {
     /// A constant belongs to its inferred sort.
     Constant,
     /// A variable belongs to its inferred sort.
@@ -104,7 +104,7 @@ pub enum AssumedAbout {
 /// A conjunct of an assumption that proofs cannot use: it is ill sorted, or contains an unsupported
 /// construct.
 #[derive(Clone, Debug)]
-pub struct LeftOut {
+pub struct DroppedConjunct {
     /// The name of the assumption.
     pub fact: String,
     /// The constants that the conjunct mentions, through definitions.
@@ -275,22 +275,22 @@ impl Expr {
     }
     /// Whether `local` may occur, free or bound. There are false positives, but no false negatives.
     pub fn may_mention(&self, local: LocalId) -> bool {
-        self.summary.may_mention(Summary::name(local))
+        self.summary.may_mention(Summary::local_bit(local))
     }
     /// Like [`Expr::may_mention`], for any of the locals in a mask from [`Expr::local_mask`].
     pub fn may_mention_any(&self, names: u64) -> bool {
         self.summary.may_mention(names)
     }
     /// A one-word Bloom filter of these locals.
-    pub fn names(locals: impl IntoIterator<Item = LocalId>) -> u64 {
-        locals.into_iter().fold(0, |names, local| names | Summary::name(local))
+    pub fn local_mask(locals: impl IntoIterator<Item = LocalId>) -> u64 {
+        locals.into_iter().fold(0, |names, local| names | Summary::local_bit(local))
     }
     /// Whether the expression or a subexpression has that form.
     pub fn has(&self, form: Form) -> bool {
         self.summary.has(form)
     }
     /// The number of nodes as a tree, saturating at `u32::MAX`. A shared node counts once per occurrence.
-    pub fn n_parts(&self) -> u32 {
+    pub fn n_nodes(&self) -> u32 {
         self.summary.n_parts()
     }
     /// A hash of the expression, cached in the node. There is one slot, so all callers must pass the same

@@ -10,7 +10,7 @@ use lang::check::check_sorts;
 use lang::diag::{Diagnostic, Label};
 use lang::parse::parse;
 use lang::print_typed;
-use lang::resolve::{Lost, resolve};
+use lang::resolve::{UnparsedNames, resolve};
 use lang::source::SourceMap;
 use lang::typed;
 
@@ -50,7 +50,7 @@ fn front(body: &str, others: &[&str]) -> Front {
     };
     let file = sources.add("test", text.as_str());
     let parsed = parse(file, &text);
-    let resolved = resolve(&parsed.value, &library, Lost::default());
+    let resolved = resolve(&parsed.value, &library, UnparsedNames::default());
     let checked = check_sorts(&resolved.value);
     let mut diagnostics = parsed.diagnostics;
     diagnostics.extend(resolved.diagnostics);
@@ -83,7 +83,7 @@ fn typed(body: &str, expected: &[&str]) {
 // ---- names ----
 
 #[test]
-fn unknown_names_are_reported_once_with_a_proposal() {
+fn unknown_names_are_reported_once_with_a_suggestion() {
     errors(
         "CONSTANT Acceptors\nLEMMA L == \\A a \\in Acceptor : a \\in Acceptor",
         &["unknown-name: Acceptor"],
@@ -107,7 +107,7 @@ fn arithmetic_needs_its_module() {
 }
 
 #[test]
-fn integers_bring_what_naturals_bring() {
+fn integers_include_the_operators_of_naturals() {
     typed(
         "LEMMA L == -1 < 0 /\\ 7 \\div 2 = 3 /\\ 7 % 2 = 1 /\\ 2 \\in 1..3 /\\ -1 \\in Int",
         &["-1 < 0 /\\ 7 \\div 2 = 3 /\\ 7 % 2 = 1 /\\ 2 \\in 1 .. 3 /\\ -1 \\in Int"],
@@ -115,7 +115,7 @@ fn integers_bring_what_naturals_bring() {
 }
 
 #[test]
-fn names_have_one_meaning() {
+fn duplicate_names_are_errors() {
     errors("CONSTANT C\nVARIABLE C", &["duplicate-name: C"]);
     errors("VARIABLE x\nLEMMA L == \\A x \\in {1} : x = 1", &["duplicate-name: x"]);
     errors("LEMMA L == [a |-> 1, a |-> 2] = [a |-> 1]", &["duplicate-name: a"]);
@@ -124,13 +124,13 @@ fn names_have_one_meaning() {
 }
 
 #[test]
-fn what_is_used_has_a_meaning() {
+fn used_names_must_be_defined() {
     typed("A == 1\nLEMMA L == TRUE\nUSE L, TRUE\nHIDE DEF A", &[]);
     errors("USE DEF Missing", &["unknown-name: Missing"]);
 }
 
 #[test]
-fn what_is_announced_is_defined_beside_the_announcement() {
+fn recursive_declarations_are_defined_in_the_same_scope() {
     typed("RECURSIVE f\nf[n \\in {1}] == n\nLEMMA L == f[1] = 1", &[]);
     errors(
         "RECURSIVE r\nA(x) == LET r == x IN r\nLEMMA L == A(1) = 1",
@@ -186,7 +186,7 @@ fn of_two_definitions_the_first_counts() {
 }
 
 #[test]
-fn modules_are_found_and_do_not_go_in_circles() {
+fn missing_and_cyclic_modules_are_errors() {
     errors("---- MODULE M ----\nEXTENDS Nowhere\n====", &["unknown-module: Nowhere"]);
     let one = "---- MODULE One ----\nEXTENDS Root\n====";
     let root = "---- MODULE Root ----\nEXTENDS One\n====";
@@ -206,7 +206,7 @@ fn facts_of_extended_modules_come_first() {
 // ---- sugar ----
 
 #[test]
-fn let_definitions_capture_what_they_use() {
+fn let_definitions_capture_parameters() {
     typed(
         "Max(S) == LET B == {x + 1 : x \\in S} IN CHOOSE b \\in B : TRUE\nLEMMA L == Max({1}) = 2",
         &["Max.B(S : Set(Int)) : Set(Int) ==", "CHOOSE b \\in Max.B(S) : TRUE"],
@@ -214,7 +214,7 @@ fn let_definitions_capture_what_they_use() {
 }
 
 #[test]
-fn let_definitions_capture_bound_names_too() {
+fn let_definitions_capture_bound_variables() {
     typed(
         "LEMMA L == \\A x \\in {1} : LET Plus(y) == x + y IN Plus(1) = 2",
         &["L.Plus(x : Int, y : Int) : Int ==", "\\A x \\in {1} : L.Plus(x, 1) = 2"],
@@ -293,7 +293,7 @@ fn an_operator_makes_sequences_of_several_sorts() {
 }
 
 #[test]
-fn tuples_are_no_sequences() {
+fn tuples_are_not_sequences() {
     errors("LEMMA L == \\A p \\in Nat \\X Nat : Len(p) = 2", &["sort-mismatch: p"]);
     errors("LEMMA L == <<1, TRUE>> \\in Seq(Nat)", &["sort-mismatch: Seq(Nat)"]);
     errors("VARIABLE q\nLEMMA L == q \\in Seq(Nat) /\\ q = <<1, TRUE>>", &["sort-mismatch: <<1, TRUE>>"]);
@@ -328,7 +328,7 @@ fn assume_prove_is_a_formula() {
 }
 
 #[test]
-fn what_is_outside_the_fragment_is_refused_where_a_theorem_needs_it() {
+fn unsupported_constructs_are_errors_only_if_a_theorem_needs_them() {
     errors(
         "LEMMA L == 340282366920938463463374607431768211456 > 0",
         &["unsupported-construct: 340282366920938463463374607431768211456"],
@@ -341,7 +341,7 @@ fn what_is_outside_the_fragment_is_refused_where_a_theorem_needs_it() {
 }
 
 #[test]
-fn an_error_tells_the_way_from_the_theorem() {
+fn an_error_shows_the_path_from_the_theorem() {
     let front = front("VARIABLE x\nF == \\EE y : y = x\nG == F /\\ x = 1\nLEMMA L == x = 2 => G", &[]);
     let [error] = front.diagnostics.as_slice() else { panic!("{:?}", listed(&front)) };
     assert_eq!(error.notes, ["needed by `L` through `G`, `F`"]);
@@ -399,7 +399,7 @@ fn definitions_may_mention_each_other() {
 }
 
 #[test]
-fn what_is_announced_is_defined_as_announced() {
+fn recursive_definitions_match_their_declarations() {
     errors("RECURSIVE F(_)\nLEMMA L == F(0) = F(0)", &["unknown-name: F(0) = F(0)"]);
     errors("RECURSIVE F(_)\nLEMMA L == TRUE", &["unknown-name: F"]);
     errors("RECURSIVE F(_)\nF(a, b) == F(a)\nLEMMA L == TRUE", &["arity-mismatch: F"]);
@@ -461,7 +461,7 @@ fn doubling_definitions_stay_within_bounds() {
 }
 
 #[test]
-fn broken_texts_are_no_crash() {
+fn malformed_texts_do_not_crash() {
     let text = messages("LEMMA L == TypeOK => \\A m \\in msgs : m.type = \"1b\" => m.bal =< maxBal[m.from]");
     let words: Vec<&str> = text.split(' ').collect();
     for left_out in 0..words.len() {
@@ -549,7 +549,7 @@ fn constant_operators_have_sorts() {
 }
 
 #[test]
-fn what_nothing_is_known_of_needs_no_sort() {
+fn unconstrained_values_need_no_sort() {
     typed("LEMMA L == {} = {}", &["{} = {}"]);
 }
 
@@ -569,7 +569,7 @@ fn operators_at_one_sort_are_one_operator() {
 }
 
 #[test]
-fn only_what_facts_need_must_have_sorts() {
+fn only_used_definitions_must_be_well_sorted() {
     typed("Broken == 1 + TRUE\nUnused(x) == x + {}\nFine == 1\nLEMMA L == TRUE", &["Fine : Int =="]);
 }
 
@@ -587,7 +587,7 @@ fn mismatches_name_both_places() {
 }
 
 #[test]
-fn the_guilty_branch_is_shown() {
+fn the_ill_sorted_branch_is_shown() {
     errors("LEMMA L == 1 = IF TRUE THEN 2 ELSE \"three\"", &["sort-mismatch: \"three\""]);
 }
 
@@ -597,7 +597,7 @@ fn several_errors_are_reported_in_one_run() {
 }
 
 #[test]
-fn what_is_broken_causes_no_further_errors() {
+fn errors_do_not_cascade() {
     errors(
         "Op == Missing + 1\nLEMMA L == Op = TRUE /\\ Missing = 1 /\\ 1 \\in Missing",
         &["unknown-name: Missing"],
@@ -696,7 +696,7 @@ fn sending_a_message_adds_no_shape() {
 }
 
 #[test]
-fn records_that_never_meet_but_are_alike_have_one_sort() {
+fn structurally_equal_records_have_one_sort() {
     let text = messages(
         "Slotted(D) == {d.slot : d \\in D}
          LEMMA A == \\A D \\in SUBSET [slot : Slots, bal : Nat, val : Values] : Slotted(D) \\subseteq Slots
@@ -788,7 +788,7 @@ const CODES: &[&str] = &[
 ];
 
 #[test]
-fn pages_show_what_they_say() {
+fn error_page_examples_have_their_codes() {
     let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/errors");
     for code in CODES {
         #[expect(clippy::disallowed_methods, reason = "a test may read the pages that it checks")]
@@ -804,7 +804,7 @@ fn pages_show_what_they_say() {
 }
 
 #[test]
-fn a_module_that_is_not_found_is_told_once() {
+fn a_missing_module_is_reported_once() {
     errors(
         "---- MODULE Test ----\nEXTENDS Integers, Missing\nA == Foo + Bar(1)\nV == INSTANCE Missing\nB == V!Foo\n====",
         &["unknown-module: Missing"],
@@ -823,7 +823,7 @@ fn modules_do_not_instantiate_themselves() {
 }
 
 #[test]
-fn what_stands_for_a_constant_does_not_change() {
+fn the_substitute_for_a_constant_must_be_constant() {
     let inner = "---- MODULE Inner ----\nCONSTANTS c, Op(_)\nVARIABLE v\nA == v' = Op(c)\n====\n";
     let module = |rest: &str| format!("---- MODULE Test ----\nEXTENDS Integers\n{inner}{rest}\n====");
     let neg = "Neg(a) == -a\nVARIABLE x\n";
@@ -862,13 +862,13 @@ fn an_operator_is_made_once_for_each_list_of_operators() {
 }
 
 #[test]
-fn a_template_is_looked_at_even_if_nobody_uses_it() {
+fn an_unused_template_is_checked() {
     errors("Map(F(_), S) == {F(e, Foo) : e \\in S}", &["arity-mismatch: F(e, Foo)"]);
     errors("Map(F(_), S) == {F(Foo) : e \\in S}", &["unknown-name: Foo"]);
 }
 
 #[test]
-fn sort_errors_are_told_beside_others_and_consequences_are_not() {
+fn sort_errors_are_reported_with_other_errors_without_cascading() {
     errors(
         "VARIABLE x\nA == Foo + 1\nB == x = 1 /\\ x = \"a\"\nC == A.f + 1\nLEMMA L == B /\\ C > 1",
         &["unknown-name: Foo", "sort-mismatch: \"a\""],

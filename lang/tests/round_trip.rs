@@ -67,7 +67,7 @@ fn nowhere() -> Span {
 }
 
 /// Generates a tree from bytes.
-struct Grower<'b> {
+struct TreeGenerator<'b> {
     bytes: std::slice::Iter<'b, u8>,
     /// The nesting depth.
     depth: u32,
@@ -75,7 +75,7 @@ struct Grower<'b> {
     in_case: bool,
 }
 
-impl Grower<'_> {
+impl TreeGenerator<'_> {
     /// A choice among `n`; the first, once the bytes are used up.
     fn choose(&mut self, n: usize) -> usize {
         self.bytes.next().map_or(0, |byte| usize::from(*byte) % n)
@@ -635,12 +635,12 @@ fn bare(module: &Module) -> String {
 }
 
 #[test]
-fn random_modules_come_back() {
+fn random_modules_round_trip() {
     // The seed is fixed; set `PROPTEST_CASES=100000` to generate more trees.
     let rng_seed = RngSeed::Fixed(1);
     let config = ProptestConfig { failure_persistence: None, rng_seed, ..ProptestConfig::default() };
     proptest::proptest!(config, |(bytes in vec(any::<u8>(), 0..400))| {
-        let module = Grower { bytes: bytes.iter(), depth: 0, in_case: false }.module(0);
+        let module = TreeGenerator { bytes: bytes.iter(), depth: 0, in_case: false }.module(0);
         let printed = print::module(&module);
         let parsed = parse(FileId::from_index(0), &printed);
         proptest::prop_assert_eq!(parsed.diagnostics, Vec::new(), "{}", printed);

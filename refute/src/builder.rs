@@ -12,18 +12,18 @@ use lang::typed::{ConstantId, Expr, LocalId, Module, VariableId};
 
 use crate::choose::Choice;
 use crate::circuit::{Circuit, Lit, Truth};
-use crate::families::Possible;
+use crate::families::PossibleFamily;
 use crate::reads::{Dependencies, Reads};
 use crate::value::{Atom, Node, V, Values};
 
 /// The size bounds of one round of the counterexample search.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Size {
+pub struct InstanceSize {
     /// The number of elements of an uninterpreted sort for which some constant is a set of sets, such as
     /// quorums. Each constant of the sort itself adds one element, up to three.
     pub elements: u32,
     /// The number of elements of every other uninterpreted sort.
-    pub few: u32,
+    pub other_elements: u32,
     /// The highest integer that an unknown may take; the lowest is -1.
     pub highest: i64,
     /// The number of slots of an unknown set. A set with too many possible elements to give each a guard is
@@ -64,7 +64,7 @@ pub(crate) struct Moment {
 
 /// A constant operator with a fixed interpretation: a table of entries and a default value.
 #[derive(Clone, Debug)]
-pub(crate) struct Known {
+pub(crate) struct FixedOperator {
     pub(crate) entries: Vec<(Vec<V>, V)>,
     pub(crate) otherwise: V,
 }
@@ -76,7 +76,7 @@ pub(crate) type Table = IndexMap<(ConstantId, Vec<V>), V>;
 #[allow(clippy::struct_excessive_bools, reason = "the flags are independent")]
 pub(crate) struct Builder<'m> {
     pub(crate) module: &'m Module,
-    pub(crate) size: Size,
+    pub(crate) size: InstanceSize,
     /// The integers that an unknown may take, ascending.
     pub(crate) integers: Vec<i64>,
     pub(crate) strings: IndexSet<Arc<str>>,
@@ -86,7 +86,7 @@ pub(crate) struct Builder<'m> {
     pub(crate) constants: IdVec<ConstantId, Option<V>>,
     pub(crate) tables: Table,
     /// The constant operators with a fixed interpretation.
-    pub(crate) operators: IndexMap<ConstantId, Known>,
+    pub(crate) operators: IndexMap<ConstantId, FixedOperator>,
     /// The number of elements of each sort, if an instance fixes it. Overrides `size`.
     pub(crate) sizes: Option<IdVec<SortId, u32>>,
     pub(crate) now: IdVec<VariableId, Option<V>>,
@@ -99,15 +99,15 @@ pub(crate) struct Builder<'m> {
     /// Whether variables are read in the next state.
     pub(crate) is_primed: bool,
     pub(crate) closures: Vec<Closure>,
-    pub(crate) truths_known: IndexMap<Key, Truth, FastHash>,
-    pub(crate) values_known: IndexMap<Key, V, FastHash>,
-    pub(crate) equal_known: IndexMap<(V, V), Truth, FastHash>,
-    pub(crate) member_known: IndexMap<(V, V), Truth, FastHash>,
+    pub(crate) truth_cache: IndexMap<Key, Truth, FastHash>,
+    pub(crate) value_cache: IndexMap<Key, V, FastHash>,
+    pub(crate) equality_cache: IndexMap<(V, V), Truth, FastHash>,
+    pub(crate) membership_cache: IndexMap<(V, V), Truth, FastHash>,
     pub(crate) dependencies: Dependencies,
     /// The addresses of formulas about the pre-state that the unknowns satisfy by construction.
-    pub(crate) granted: IndexSet<usize, FastHash>,
+    pub(crate) true_by_construction: IndexSet<usize, FastHash>,
     pub(crate) choices: Vec<Choice>,
-    pub(crate) of_nothing: IndexMap<Sort, V>,
+    pub(crate) witnessless_choices: IndexMap<Sort, V>,
     /// The presence guards that minimization tries to make false, most important last.
     pub(crate) presence: Vec<Lit>,
     /// The guards of the cases of unknown scalars, each with its cost for minimization.
@@ -121,7 +121,7 @@ pub(crate) struct Builder<'m> {
     /// Whether sets may contain infinite families (see `families.rs`).
     pub(crate) has_families: bool,
     /// The families that sets may contain.
-    pub(crate) families: Vec<Possible>,
+    pub(crate) families: Vec<PossibleFamily>,
     /// Whether `Nat` and `Int` expand only to the integers that an unknown may take, rather than to the wider
     /// range of quantifiers.
     pub(crate) is_choosing: bool,
@@ -142,7 +142,7 @@ impl<'m> Builder<'m> {
     /// Creates a builder in which no constant or variable has a value yet.
     pub(crate) fn new(
         module: &'m Module,
-        size: Size,
+        size: InstanceSize,
         literals: &Literals,
         is_over: &'m dyn Fn() -> bool,
     ) -> Self {
@@ -177,14 +177,14 @@ impl<'m> Builder<'m> {
             n_versions: 0,
             is_primed: false,
             closures: Vec::new(),
-            truths_known: IndexMap::default(),
-            values_known: IndexMap::default(),
-            equal_known: IndexMap::default(),
-            member_known: IndexMap::default(),
+            truth_cache: IndexMap::default(),
+            value_cache: IndexMap::default(),
+            equality_cache: IndexMap::default(),
+            membership_cache: IndexMap::default(),
             dependencies: Dependencies::default(),
-            granted: IndexSet::default(),
+            true_by_construction: IndexSet::default(),
             choices: Vec::new(),
-            of_nothing: IndexMap::new(),
+            witnessless_choices: IndexMap::new(),
             presence: Vec::new(),
             ranks: Vec::new(),
             is_state: false,
@@ -241,7 +241,7 @@ impl<'m> Builder<'m> {
         let constants = || self.module.constants.iter().map(|symbol| &symbol.sort);
         let has_families = constants().any(|sort| *sort == families);
         let named = u32::try_from(constants().filter(|sort| **sort == element).count()).unwrap_or(0);
-        let n = if has_families { self.size.elements } else { self.size.few };
+        let n = if has_families { self.size.elements } else { self.size.other_elements };
         n.saturating_add(named.min(3))
     }
 

@@ -8,7 +8,7 @@ use lang::typed::{Binder, Expr};
 
 use crate::builder::Builder;
 use crate::circuit::{Lit, Truth};
-use crate::express::Want;
+use crate::evaluate::Polarity;
 use crate::value::V;
 
 /// One evaluation of a `CHOOSE`.
@@ -33,7 +33,7 @@ impl Builder<'_> {
         }
         let mut candidates: Vec<(V, Truth)> = Vec::with_capacity(items.len());
         for (item, present) in items {
-            let holds = self.with(binder.local, item, |this| this.formula(body, Want::BOTH));
+            let holds = self.with(binder.local, item, |this| this.formula(body, Polarity::BOTH));
             let holds = self.circuit.meet(present, holds);
             if holds.no != Lit::TRUE {
                 candidates.push((item, holds));
@@ -65,7 +65,7 @@ impl Builder<'_> {
         let mut cases: Vec<(Lit, V)> =
             guards.into_iter().zip(&candidates).map(|(guard, (value, _))| (guard, *value)).collect();
         if none != Lit::FALSE {
-            cases.push((none, self.of_nothing(sort)));
+            cases.push((none, self.witnessless_choice(sort)));
         }
         let chosen = self.select(&cases, total);
         if candidates.len() > 1 {
@@ -75,23 +75,23 @@ impl Builder<'_> {
     }
 
     /// The value of a `CHOOSE` of this sort that has no witness.
-    pub(crate) fn of_nothing(&mut self, sort: &Sort) -> V {
-        if let Some(known) = self.of_nothing.get(sort) {
+    pub(crate) fn witnessless_choice(&mut self, sort: &Sort) -> V {
+        if let Some(known) = self.witnessless_choices.get(sort) {
             return *known;
         }
         // The value is part of the instance, so minimization should prefer small ones.
         let outer = std::mem::replace(&mut self.is_state, true);
         let value = self.fresh_of_sort(sort, 1);
         self.is_state = outer;
-        self.of_nothing.insert(sort.clone(), value);
+        self.witnessless_choices.insert(sort.clone(), value);
         value
     }
 
     /// Returns a clause stating that two choices are equal if their candidate sets are equal.
     pub(crate) fn make_consistent(&mut self, left: usize, right: usize) -> Vec<Lit> {
         let (left, right) = (self.choices[left].clone(), self.choices[right].clone());
-        let left_set = self.listed(left.candidates);
-        let right_set = self.listed(right.candidates);
+        let left_set = self.explicit_set(left.candidates);
+        let right_set = self.explicit_set(right.candidates);
         let same_set = self.equal(left_set, right_set);
         let same = self.equal(left.chosen, right.chosen);
         vec![same_set.no, same.yes]

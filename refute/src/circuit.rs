@@ -190,7 +190,7 @@ impl Circuit {
     }
 
     /// The equivalence of two literals.
-    pub(crate) fn same(&mut self, left: Lit, right: Lit) -> Lit {
+    pub(crate) fn equivalent(&mut self, left: Lit, right: Lit) -> Lit {
         if left == right {
             return Lit::TRUE;
         }
@@ -230,7 +230,7 @@ impl Circuit {
     /// Three-valued equivalence.
     pub(crate) fn iff(&mut self, left: Truth, right: Truth) -> Truth {
         if left.is_total() && right.is_total() {
-            return Truth::total(self.same(left.yes, right.yes));
+            return Truth::total(self.equivalent(left.yes, right.yes));
         }
         let yes = [self.both(left.yes, right.yes), self.both(left.no, right.no)];
         let no = [self.both(left.yes, right.no), self.both(left.no, right.yes)];
@@ -271,7 +271,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_unknown_stays_so_unless_the_rest_decides() {
+    fn unknown_propagates_unless_another_operand_decides() {
         let mut circuit = Circuit::new();
         assert_eq!(circuit.all(&[Truth::UNKNOWN, Truth::FALSE]), Truth::FALSE);
         assert_eq!(circuit.all(&[Truth::UNKNOWN, Truth::TRUE]), Truth::UNKNOWN);

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use eval::instance::{Choices, Constant, Instance};
-use eval::value::{Infinite, State, Value};
+use eval::value::{InfiniteSet, State, Value};
 use lang::ids::IdVec;
 use lang::typed::{ConstantId, VariableId};
 
@@ -49,9 +49,9 @@ impl Builder<'_> {
                 Some(Value::function(found))
             }
             Node::Listed(items) => self.decode_items(model, &items),
-            Node::Naturals => Some(Value::Whole(Infinite::Nat)),
-            Node::Integers => Some(Value::Whole(Infinite::Int)),
-            Node::Strings => Some(Value::Whole(Infinite::Str)),
+            Node::Naturals => Some(Value::Infinite(InfiniteSet::Nat)),
+            Node::Integers => Some(Value::Infinite(InfiniteSet::Int)),
+            Node::Strings => Some(Value::Infinite(InfiniteSet::Str)),
             Node::Powerset(_)
             | Node::Functions(..)
             | Node::Records(..)
@@ -143,8 +143,8 @@ impl Builder<'_> {
         let after = self.next.clone();
         let before = if has_states || has_step { Some(self.decode_state(model, &before)?) } else { None };
         let after = if has_step { Some(self.decode_state(model, &after)?) } else { None };
-        let before = before.map(|state| self.lifted(model, state));
-        let after = after.map(|state| self.lifted(model, state));
+        let before = before.map(|state| self.lift_to_families(model, state));
+        let after = after.map(|state| self.lift_to_families(model, state));
         Some(Counterexample { instance, before, after })
     }
 
@@ -157,9 +157,9 @@ impl Builder<'_> {
                 choices.table.entry(candidates).or_insert(chosen);
             }
         }
-        for (sort, value) in self.of_nothing.clone() {
+        for (sort, value) in self.witnessless_choices.clone() {
             if let Some(value) = self.decode(model, value) {
-                choices.of_nothing.insert(sort, value);
+                choices.without_witness.insert(sort, value);
             }
         }
     }

@@ -17,20 +17,20 @@ use lang::typed::Module;
 
 use crate::builder::Builder;
 use crate::circuit::{Lit, Truth};
-use crate::question::Question;
+use crate::query::CounterexampleQuery;
 use crate::reads::Dependencies;
 use crate::sat::Model;
 use crate::value::{Atom, Node, V};
 
 /// A family that a set may contain.
 #[derive(Clone, Debug)]
-pub(crate) struct Possible {
+pub(crate) struct PossibleFamily {
     /// Holds if the set contains the family.
     pub(crate) guard: Lit,
     /// The element that serves as the family's pattern.
     pub(crate) element: V,
     /// The index of the component or field that ranges over the naturals.
-    pub(crate) place: usize,
+    pub(crate) component: usize,
     /// The member with the greatest number.
     last: Option<V>,
 }
@@ -47,9 +47,9 @@ impl Builder<'_> {
     ) {
         let numbers = self.family_numbers();
         let mut guards = Vec::new();
-        for (place, has_place) in self.places(element) {
+        for (place, has_place) in self.integer_components(element) {
             let guard = self.circuit.input();
-            self.note_presence(guard);
+            self.record_presence(guard);
             self.circuit.clauses.push(vec![!guard, present]);
             self.circuit.clauses.push(vec![!guard, has_place]);
             guards.push(guard);
@@ -61,7 +61,7 @@ impl Builder<'_> {
                 items.push((member, Truth::total(guard)));
                 last = Some(member);
             }
-            self.families.push(Possible { guard, element, place, last });
+            self.families.push(PossibleFamily { guard, element, component: place, last });
         }
         self.circuit.at_most_one(&guards);
     }
@@ -92,7 +92,7 @@ impl Builder<'_> {
     }
 
     /// The integer components or fields of a value, each with the guard under which the value has it.
-    fn places(&self, value: V) -> Vec<(usize, Lit)> {
+    fn integer_components(&self, value: V) -> Vec<(usize, Lit)> {
         let is_number = |part: V| match self.node(part) {
             Node::Scalar(cases, _) => matches!(cases.first(), Some((Atom::Int(_), _))),
             _ => false,
@@ -136,9 +136,9 @@ impl Builder<'_> {
 
     /// Lifts a decoded state to infinite sets: a set that contains all sampled members of a family in the
     /// model gets the whole family.
-    pub(crate) fn lifted(&mut self, model: &Model, state: State) -> State {
+    pub(crate) fn lift_to_families(&mut self, model: &Model, state: State) -> State {
         let mut families = Vec::new();
-        for Possible { guard, element, place, .. } in self.families.clone() {
+        for PossibleFamily { guard, element, component: place, .. } in self.families.clone() {
             if !model.holds(guard) {
                 continue;
             }
@@ -175,7 +175,7 @@ impl Builder<'_> {
 
 /// Whether the query reads a variable that can hold families: a set of tuples or records with an integer
 /// component.
-pub(crate) fn may_matter(question: &Question<'_>) -> bool {
+pub(crate) fn families_may_matter(question: &CounterexampleQuery<'_>) -> bool {
     let module: &Module = question.module;
     let mut dependencies = Dependencies::default();
     let formulas = question.before.iter().chain(&question.step).chain([&question.goal]);

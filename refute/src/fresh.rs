@@ -10,7 +10,7 @@ use crate::value::{Atom, Node, V};
 
 /// An unknown subset gets one presence guard per possible composite element if there are at most this many
 /// elements per slot. Otherwise it gets slots.
-const LISTED_ONE_BY_ONE: usize = 4;
+const MAX_LISTED_PER_SLOT: usize = 4;
 /// The corresponding limit in exhaustive mode, where it is independent of the number of slots.
 pub(crate) const MAX_LISTED: usize = 700;
 /// The maximum nesting depth of recursive record sorts.
@@ -25,21 +25,21 @@ impl Builder<'_> {
         let node = match sort {
             Sort::Bool => {
                 let items = [false, true].map(|value| self.truth(Truth::constant(value)));
-                return self.listed(items.into_iter().map(|item| (item, Truth::TRUE)).collect());
+                return self.explicit_set(items.into_iter().map(|item| (item, Truth::TRUE)).collect());
             }
             Sort::Int => Node::Integers,
             Sort::Str => Node::Strings,
             Sort::Uninterpreted(id) => {
                 let elements = self.elements(*id);
                 let items = self.constants_present(elements);
-                return self.listed(items);
+                return self.explicit_set(items);
             }
             Sort::Set(of) => Node::Powerset(self.universe(of)),
             Sort::Function(from, to) => Node::Functions(self.universe(from), self.universe(to)),
             Sort::Tuple(sorts) => Node::Product(sorts.iter().map(|sort| self.universe(sort)).collect()),
             Sort::Record(id) => {
                 if self.outer.iter().filter(|outer| *outer == id).count() >= MAX_DEPTH {
-                    return self.listed(Vec::new());
+                    return self.explicit_set(Vec::new());
                 }
                 self.outer.push(*id);
                 let record = self.module.sorts.records[*id].clone();
@@ -55,7 +55,7 @@ impl Builder<'_> {
                 self.outer.pop();
                 return match all {
                     Some(all) => all,
-                    None => self.listed(Vec::new()),
+                    None => self.explicit_set(Vec::new()),
                 };
             }
         };
@@ -67,7 +67,7 @@ impl Builder<'_> {
         match sort {
             Sort::Bool => {
                 let input = self.circuit.input();
-                self.note_presence(input);
+                self.record_presence(input);
                 self.truth(Truth::total(input))
             }
             Sort::Function(from, to) => self.fresh_function(from, to, level),
@@ -96,7 +96,7 @@ impl Builder<'_> {
         let mut entries: Vec<(V, Truth, V)> = Vec::with_capacity(keys.len());
         for key in keys {
             let present = self.circuit.input();
-            self.note_presence(present);
+            self.record_presence(present);
             if !is_scalar {
                 for (other, other_present, _) in entries.clone() {
                     let same = self.equal(key, other);
@@ -118,7 +118,7 @@ impl Builder<'_> {
     }
 
     /// Records a presence guard, which minimization will try to make false.
-    pub(crate) fn note_presence(&mut self, guard: Lit) {
+    pub(crate) fn record_presence(&mut self, guard: Lit) {
         if self.is_state && guard != Lit::TRUE {
             self.presence.push(guard);
         }
@@ -135,7 +135,7 @@ impl Builder<'_> {
                     // A partial expansion is not used for one guard per element.
                     let is_bounded = !self.has_families && self.is_bounded(of);
                     let is_whole = is_exact || is_scalar || is_bounded;
-                    let most = if self.is_exhaustive { MAX_LISTED } else { LISTED_ONE_BY_ONE * n };
+                    let most = if self.is_exhaustive { MAX_LISTED } else { MAX_LISTED_PER_SLOT * n };
                     (is_whole && (is_scalar || items.len() <= most)).then_some(items)
                 }
                 None => None,
@@ -145,17 +145,17 @@ impl Builder<'_> {
             let mut kept = Vec::with_capacity(items.len());
             for (item, present) in items {
                 let chosen = self.circuit.input();
-                self.note_presence(chosen);
+                self.record_presence(chosen);
                 kept.push((item, self.circuit.meet(present, Truth::total(chosen))));
             }
-            return (self.listed(kept), Truth::TRUE);
+            return (self.explicit_set(kept), Truth::TRUE);
         }
         let mut items = Vec::with_capacity(n);
         let mut parts = Vec::with_capacity(n);
         let mut before = Lit::TRUE;
         for _ in 0..n {
             let present = self.circuit.input();
-            self.note_presence(present);
+            self.record_presence(present);
             // Slots are filled in order.
             self.circuit.clauses.push(vec![!present, before]);
             before = present;
@@ -171,7 +171,7 @@ impl Builder<'_> {
         }
         self.order_slots(&slots);
         let inside = self.circuit.all(&parts);
-        (self.listed(items), inside)
+        (self.explicit_set(items), inside)
     }
 
     /// Whether the expansion of the set covers every value that an unknown may take, even if the set is
@@ -255,7 +255,7 @@ impl Builder<'_> {
                 let mut parts = Vec::with_capacity(longest);
                 for position in 1..=longest {
                     let present = self.circuit.or(lengths[position..].iter().copied());
-                    self.note_presence(present);
+                    self.record_presence(present);
                     let (value, inside) = self.fresh_member(of, level + 1);
                     parts.push(self.circuit.any(&[Truth::total(!present), inside]));
                     let key = self.integer(i64::try_from(position).unwrap_or(i64::MAX));
@@ -361,7 +361,7 @@ impl Builder<'_> {
     /// Evaluates `F(args)` for a constant operator, with one unknown result for each tuple of arguments.
     pub(crate) fn constant_apply(&mut self, id: lang::typed::ConstantId, args: &[V], sort: &Sort) -> V {
         if let Some(known) = self.operators.get(&id).cloned() {
-            return self.known_apply(&known, args);
+            return self.apply_fixed_operator(&known, args);
         }
         let mut rows: Vec<(Lit, Vec<V>)> = vec![(Lit::TRUE, Vec::new())];
         let mut total = true;

@@ -14,7 +14,7 @@ impl Builder<'_> {
     /// `DOMAIN f`
     pub(crate) fn domain(&mut self, function: V) -> V {
         let Node::Function(entries) = self.node(function).clone() else { return self.undefined() };
-        self.listed(entries.iter().map(|(key, present, _)| (*key, *present)).collect())
+        self.explicit_set(entries.iter().map(|(key, present, _)| (*key, *present)).collect())
     }
 
     /// `f[argument]`
@@ -221,7 +221,7 @@ impl Builder<'_> {
             let below = self.compare(Comparison::LessEqual, value, high);
             items.push((value, self.circuit.meet(above, below)));
         }
-        self.listed(items)
+        self.explicit_set(items)
     }
 }
 

@@ -10,17 +10,17 @@
 mod builder;
 mod choose;
 mod circuit;
+mod concrete;
 mod decode;
-mod express;
+mod evaluate;
+mod fallback;
 mod families;
 mod fresh;
 mod functions;
-mod given;
+mod history_order;
 mod merge;
 mod one_step;
-mod order;
-mod plain;
-mod question;
+mod query;
 mod reads;
 mod replay;
 mod sat;
@@ -34,9 +34,11 @@ mod unroll;
 mod value;
 mod vary;
 
-pub use builder::Size;
-pub use one_step::{Case, Gate, OneStep, StepOf};
-pub use question::{Budget, Outcome, Question, Why};
-pub use replay::{failing, replay};
+pub use builder::InstanceSize;
+pub use one_step::{Gate, StepExample, StepProblem, StepSolver};
+pub use query::{CounterexampleQuery, GiveUpReason, SearchBudget, SearchOutcome};
+pub use replay::{rejecting_formula, replay};
 pub use search::refute;
-pub use unroll::{Behaviours, Bound, Ending, On, Run, Unrolled, unroll};
+pub use unroll::{
+    InstanceScope, TransitionSystem, UnrollEnd, UnrollLimits, UnrollResult, ViolatingTrace, unroll,
+};

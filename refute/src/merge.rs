@@ -219,7 +219,7 @@ impl Builder<'_> {
             let item = self.select(&parts, true);
             merged.push((item, present));
         }
-        self.listed(merged)
+        self.explicit_set(merged)
     }
 
     /// `left = right`.
@@ -234,7 +234,7 @@ impl Builder<'_> {
             return Truth::TRUE;
         }
         let key = if left < right { (left, right) } else { (right, left) };
-        if let Some(known) = self.equal_known.get(&key) {
+        if let Some(known) = self.equality_cache.get(&key) {
             return *known;
         }
         let truth = match (self.node(left).clone(), self.node(right).clone()) {
@@ -302,7 +302,7 @@ impl Builder<'_> {
                 self.circuit.meet(there, back)
             }
         };
-        self.equal_known.insert(key, truth);
+        self.equality_cache.insert(key, truth);
         truth
     }
 
@@ -387,7 +387,7 @@ impl Builder<'_> {
                 // A lazy set can be stored in a state only if its elements can be enumerated exactly.
                 match self.expand(value) {
                     Some((items, true)) => {
-                        let listed = self.listed(items);
+                        let listed = self.explicit_set(items);
                         self.defined(listed)
                     }
                     Some((_, false)) | None => Lit::FALSE,

@@ -13,12 +13,12 @@ use indexmap::IndexMap;
 use lang::ids::IdVec;
 use lang::typed::{Expr, Module};
 
-use crate::builder::{Builder, Size};
+use crate::builder::{Builder, InstanceSize};
 use crate::circuit::{Lit, Truth};
-use crate::express::Want;
-use crate::sat::{Answer, Model, Sat, Watch};
+use crate::evaluate::Polarity;
+use crate::sat::{Model, Sat, SatResult, StopCondition};
 use crate::search::literals_among;
-use crate::vary::varied;
+use crate::vary::vary_model;
 
 /// The number of slots of an unknown set.
 const SLOTS: usize = 16;
@@ -26,11 +26,11 @@ const SLOTS: usize = 16;
 const FEW_SLOTS: usize = 6;
 const INNER_SLOTS: usize = 3;
 /// The conflict budget of each attempt to remove part of a state.
-const WITHOUT: u64 = 100;
+const MINIMIZE_CONFLICTS: u64 = 100;
 
 /// The step that [`StepSolver`] encodes.
 #[derive(Clone, Debug)]
-pub struct StepOf<'m> {
+pub struct StepProblem<'m> {
     /// The module that declares the operators, bound variables, constants and variables.
     pub module: &'m Module,
     /// The finite instance: values of constants, sizes of sorts and range of integers.
@@ -57,69 +57,77 @@ impl std::ops::Not for Gate {
 
 /// A step that satisfies a query.
 #[derive(Clone, Debug)]
-pub struct Case {
+pub struct StepExample {
     /// The pre-state.
     pub before: State,
     /// The post-state.
     pub after: State,
     /// Variants of the pre-state that differ only in parts on which the step does not depend.
-    pub alike: Vec<State>,
+    pub variations: Vec<State>,
 }
 
 /// The circuit of one step, with an incremental SAT solver for queries about it.
-pub struct OneStep<'a> {
+pub struct StepSolver<'a> {
     builder: Builder<'a>,
     sat: Sat<'a>,
-    watch: Watch<'a>,
+    watch: StopCondition<'a>,
     /// The constraints on the pre-state and on the step.
     typed: Lit,
     step: Lit,
     /// The number of gates that encode the two states.
     n_gates_of_states: usize,
     /// The activation literal of each literal that a query has assumed.
-    switches: IndexMap<Lit, Lit>,
+    activation_literals: IndexMap<Lit, Lit>,
 }
 
-impl std::fmt::Debug for OneStep<'_> {
+impl std::fmt::Debug for StepSolver<'_> {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.debug_struct("OneStep").field("n_gates", &self.builder.circuit.len()).finish_non_exhaustive()
     }
 }
 
-impl<'a> OneStep<'a> {
+impl<'a> StepSolver<'a> {
     /// Builds the circuit. After `deadline`, or once `stop` is set, every query is inconclusive; `is_over`
     /// reports the same condition during circuit construction.
     pub fn new(
-        of: &StepOf<'a>,
+        of: &StepProblem<'a>,
         (stop, deadline): (&'a AtomicBool, Instant),
         is_over: &'a dyn Fn() -> bool,
     ) -> Self {
-        let StepOf { module, instance, typing, next, is_exhaustive } = *of;
+        let StepProblem { module, instance, typing, next, is_exhaustive } = *of;
         let literals = literals_among(module, typing.iter().chain([next]).cloned().collect());
         let highest = *instance.integers.end();
-        let size = Size {
+        let size = InstanceSize {
             elements: 0,
-            few: 0,
+            other_elements: 0,
             highest,
             slots: if is_exhaustive { FEW_SLOTS } else { SLOTS },
             inner_slots: if is_exhaustive { INNER_SLOTS } else { SLOTS },
         };
         let mut builder = Builder::new(module, size, &literals, is_over);
         builder.is_state = true;
-        builder.fix(instance);
+        builder.fix_instance(instance);
         builder.is_exhaustive = is_exhaustive;
         let mut typed = vec![builder.make_variables(typing)];
-        typed.extend(typing.iter().map(|formula| builder.formula(formula, Want::YES).yes));
+        typed.extend(typing.iter().map(|formula| builder.formula(formula, Polarity::YES).yes));
         let typed = builder.circuit.and(typed);
         let is_step = builder.step(next);
         let mut settled = IdVec::new();
         for value in &builder.next.clone() {
-            settled.push(value.map(|value| builder.settled(value)));
+            settled.push(value.map(|value| builder.compact(value)));
         }
         builder.set_next(settled);
-        let watch = Watch::new(stop, deadline);
+        let watch = StopCondition::new(stop, deadline);
         let (sat, n_gates_of_states) = (Sat::new(watch.clone()), builder.circuit.len());
-        Self { builder, sat, watch, typed, step: is_step, n_gates_of_states, switches: IndexMap::new() }
+        Self {
+            builder,
+            sat,
+            watch,
+            typed,
+            step: is_step,
+            n_gates_of_states,
+            activation_literals: IndexMap::new(),
+        }
     }
 
     /// Whether construction hit the time or size limit. If so, query results are meaningless.
@@ -130,13 +138,13 @@ impl<'a> OneStep<'a> {
     /// Encodes a formula about the pre-state or the step.
     pub fn before(&mut self, formula: &Expr) -> Gate {
         self.builder.keep_alive.push(formula.clone());
-        Gate(self.builder.formula(formula, Want::BOTH))
+        Gate(self.builder.formula(formula, Polarity::BOTH))
     }
 
     /// Encodes a formula about the post-state.
     pub fn after(&mut self, formula: &Expr) -> Gate {
         self.builder.keep_alive.push(formula.clone());
-        Gate(self.builder.primed(|builder| builder.formula(formula, Want::BOTH)))
+        Gate(self.builder.primed(|builder| builder.formula(formula, Polarity::BOTH)))
     }
 
     /// The gate stating that the next-state relation holds between the two states.
@@ -151,28 +159,28 @@ impl<'a> OneStep<'a> {
     }
 
     /// Resets the SAT solver, because clauses from earlier queries slow down unrelated ones.
-    pub fn forget(&mut self) {
+    pub fn reset_solver(&mut self) {
         self.sat = Sat::new(self.watch.clone());
-        self.switches.clear();
+        self.activation_literals.clear();
     }
 
     /// Whether the assumed gates are jointly satisfiable. Returns `None` if that is not decided within
     /// `conflicts` conflicts.
-    pub fn is_possible(&mut self, assumed: &[Gate], conflicts: u64) -> Option<bool> {
+    pub fn is_satisfiable(&mut self, assumed: &[Gate], conflicts: u64) -> Option<bool> {
         // Converting an oversized circuit to clauses would take longer than building it did.
         if self.is_incomplete() {
             return None;
         }
-        let switches = self.switches(assumed);
+        let switches = self.activation_literals(assumed);
         match self.sat.solve(&self.builder.circuit, &switches, conflicts) {
-            Answer::Satisfiable => Some(true),
-            Answer::Unsatisfiable => Some(false),
-            Answer::Unknown => None,
+            SatResult::Satisfiable => Some(true),
+            SatResult::Unsatisfiable => Some(false),
+            SatResult::Unknown => None,
         }
     }
 
-    fn switches(&mut self, assumed: &[Gate]) -> Vec<Lit> {
-        let Self { builder: Builder { circuit, .. }, sat, switches, typed, .. } = self;
+    fn activation_literals(&mut self, assumed: &[Gate]) -> Vec<Lit> {
+        let Self { builder: Builder { circuit, .. }, sat, activation_literals: switches, typed, .. } = self;
         let switch = |lit: Lit| {
             *switches.entry(lit).or_insert_with(|| {
                 let switch = circuit.input();
@@ -184,8 +192,8 @@ impl<'a> OneStep<'a> {
     }
 
     /// Whether an assumed gate is in the unsat core of the last query.
-    pub fn is_reason(&mut self, item: Gate) -> bool {
-        let Some(switch) = self.switches.get(&item.0.yes) else { return false };
+    pub fn is_in_core(&mut self, item: Gate) -> bool {
+        let Some(switch) = self.activation_literals.get(&item.0.yes) else { return false };
         let lit = self.sat.literal(&self.builder.circuit, *switch);
         self.sat.core_contains(lit)
     }
@@ -197,7 +205,7 @@ impl<'a> OneStep<'a> {
 
     /// Returns a model of the last query, `assumed`, with sets and sequences minimized. `reasons` are the
     /// gates that make the model interesting; the variants in [`StepExample::variations`] keep them true.
-    pub fn small_case(&mut self, assumed: &[Gate], reasons: &[Gate]) -> Option<Case> {
+    pub fn minimal_example(&mut self, assumed: &[Gate], reasons: &[Gate]) -> Option<StepExample> {
         let small = self.small_model(assumed);
         let (before, after) = self.decoded(&small)?;
         let Builder { circuit, presence, now, .. } = &self.builder;
@@ -205,14 +213,14 @@ impl<'a> OneStep<'a> {
         let n_gates = reasons.iter().map(|lit| lit.gate() + 1).fold(self.n_gates_of_states, usize::max);
         let model = Model::of(circuit, n_gates, |input| small.values.get(input) == Some(&true));
         let (others, now) =
-            (varied(circuit, &model, &reasons, presence, self.n_gates_of_states), now.clone());
+            (vary_model(circuit, &model, &reasons, presence, self.n_gates_of_states), now.clone());
         let alike = others.iter().filter_map(|other| self.builder.decode_state(other, &now)).collect();
-        Some(Case { before, after, alike })
+        Some(StepExample { before, after, variations: alike })
     }
 
     fn small_model(&mut self, assumed: &[Gate]) -> Model {
         let mut model = self.model();
-        let mut fixed = self.switches(assumed);
+        let mut fixed = self.activation_literals(assumed);
         let mut present = self.builder.presence.clone();
         // The number of guards to drop at once. Usually almost all can be dropped.
         let mut n_tried = present.len();
@@ -224,7 +232,7 @@ impl<'a> OneStep<'a> {
             n_tried = n_tried.min(present.len() / 4).max(1);
             let without = present.iter().rev().take(n_tried).map(|guard| !*guard);
             let without: Vec<Lit> = fixed.iter().copied().chain(without).collect();
-            if self.sat.solve(&self.builder.circuit, &without, WITHOUT) == Answer::Satisfiable {
+            if self.sat.solve(&self.builder.circuit, &without, MINIMIZE_CONFLICTS) == SatResult::Satisfiable {
                 model = self.model();
                 fixed = without;
                 present.truncate(present.len() - n_tried);

@@ -5,16 +5,16 @@ use lang::typed::Expr;
 
 use eval::replay::Counterexample;
 
-use crate::question::Question;
+use crate::query::CounterexampleQuery;
 
 /// Whether the candidate satisfies all hypotheses of the query and falsifies its goal, under TLA+ semantics.
-pub fn replay(question: &Question<'_>, candidate: &Counterexample) -> bool {
-    failing(question, candidate, Bounds::Strict).is_none()
+pub fn replay(question: &CounterexampleQuery<'_>, candidate: &Counterexample) -> bool {
+    rejecting_formula(question, candidate, Bounds::Strict).is_none()
 }
 
 /// The first formula on which the evaluator rejects the candidate, with the reason.
-pub fn failing<'q>(
-    question: &'q Question<'_>,
+pub fn rejecting_formula<'q>(
+    question: &'q CounterexampleQuery<'_>,
     candidate: &Counterexample,
     bounds: Bounds,
 ) -> Option<(&'q Expr, String)> {
@@ -25,7 +25,7 @@ pub fn failing<'q>(
     {
         Ok(truth) if truth == wanted => None,
         Ok(truth) => Some((formula, format!("it is {truth}"))),
-        Err(stuck) => Some((formula, format!("{}, at {:?}", stuck.why, stuck.span))),
+        Err(stuck) => Some((formula, format!("{}, at {:?}", stuck.reason, stuck.span))),
     };
     let failing = question
         .assumptions

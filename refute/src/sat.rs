@@ -19,7 +19,7 @@ const LONGEST_CLAUSE: usize = 6;
 
 /// The result of a SAT query.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Answer {
+pub(crate) enum SatResult {
     /// There is a model.
     Satisfiable,
     /// There is no model.
@@ -30,19 +30,19 @@ pub(crate) enum Answer {
 
 /// The stop condition, which the solver polls frequently.
 #[derive(Clone, Debug)]
-pub(crate) struct Watch<'a> {
+pub(crate) struct StopCondition<'a> {
     stop: &'a AtomicBool,
     deadline: Instant,
     conflicts_left: Cell<i64>,
-    n_asked: Cell<u32>,
+    n_polls: Cell<u32>,
     is_over: Cell<bool>,
 }
 
-impl<'a> Watch<'a> {
+impl<'a> StopCondition<'a> {
     /// Gives up at `deadline`, or as soon as `stop` is set.
     pub(crate) fn new(stop: &'a AtomicBool, deadline: Instant) -> Self {
         let forever = Cell::new(i64::MAX);
-        Self { stop, deadline, conflicts_left: forever, n_asked: Cell::new(0), is_over: Cell::new(false) }
+        Self { stop, deadline, conflicts_left: forever, n_polls: Cell::new(0), is_over: Cell::new(false) }
     }
 
     /// Whether time is up.
@@ -52,16 +52,16 @@ impl<'a> Watch<'a> {
 
     /// A cheap `is_over` for inner loops, which reads the clock only occasionally. Once it returns true, both
     /// methods keep returning true.
-    fn is_over_by_a_glance(&self) -> bool {
-        self.n_asked.set(self.n_asked.get().wrapping_add(1));
-        if self.n_asked.get().is_multiple_of(256) {
+    fn is_over_approximately(&self) -> bool {
+        self.n_polls.set(self.n_polls.get().wrapping_add(1));
+        if self.n_polls.get().is_multiple_of(256) {
             self.is_over.set(self.is_over());
         }
         self.is_over.get()
     }
 }
 
-impl Callbacks for Watch<'_> {
+impl Callbacks for StopCondition<'_> {
     fn on_new_clause(&mut self, _clause: &[batsat::Lit], kind: batsat::ClauseKind) {
         if kind == batsat::ClauseKind::Learnt {
             self.conflicts_left.set(self.conflicts_left.get() - 1);
@@ -69,27 +69,27 @@ impl Callbacks for Watch<'_> {
     }
 
     fn stop(&self) -> bool {
-        self.is_over_by_a_glance() || self.conflicts_left.get() <= 0
+        self.is_over_approximately() || self.conflicts_left.get() <= 0
     }
 }
 
 /// An incremental SAT solver for constraints on the gates of a circuit.
 pub(crate) struct Sat<'a> {
-    solver: Solver<Watch<'a>>,
+    solver: Solver<StopCondition<'a>>,
     /// For each gate, its variable and the polarities of its definition that have been emitted.
     gates: Vec<Option<(batsat::Var, [bool; 2])>>,
     /// The gates that have been inlined into clauses once. A gate that is used again gets a variable.
-    spelt_out: BTreeSet<usize>,
+    inlined: BTreeSet<usize>,
     n_clauses_seen: usize,
 }
 
 impl<'a> Sat<'a> {
     /// Creates a solver without constraints.
-    pub(crate) fn new(watch: Watch<'a>) -> Self {
+    pub(crate) fn new(watch: StopCondition<'a>) -> Self {
         Self {
             solver: Solver::new(SolverOpts::default(), watch),
             gates: Vec::new(),
-            spelt_out: BTreeSet::new(),
+            inlined: BTreeSet::new(),
             n_clauses_seen: 0,
         }
     }
@@ -127,7 +127,7 @@ impl<'a> Sat<'a> {
     /// Asserts that `lit` or one of `others` holds. The instances of a quantified disjunction become clauses
     /// directly, without a variable for each.
     pub(crate) fn require_unless(&mut self, circuit: &Circuit, others: &mut Vec<Lit>, lit: Lit) {
-        if self.solver.cb_mut().is_over_by_a_glance() {
+        if self.solver.cb_mut().is_over_approximately() {
             return;
         }
         let n_others = others.len();
@@ -139,7 +139,7 @@ impl<'a> Sat<'a> {
             Gate::And(inputs) if n_others + inputs.len() <= LONGEST_CLAUSE => {
                 let (last, rest) = inputs.split_last().expect("a conjunction has parts");
                 others.extend(rest.iter().map(|input| !*input));
-                if self.spelt_out.insert(last.gate()) {
+                if self.inlined.insert(last.gate()) {
                     self.require_unless(circuit, others, !*last);
                 } else {
                     self.clause(circuit, others, !*last);
@@ -159,7 +159,7 @@ impl<'a> Sat<'a> {
     pub(crate) fn literal(&mut self, circuit: &Circuit, lit: Lit) -> batsat::Lit {
         let mut work = vec![lit];
         while let Some(lit) = work.pop()
-            && !self.solver.cb_mut().is_over_by_a_glance()
+            && !self.solver.cb_mut().is_over_approximately()
         {
             let gate = circuit.gate(lit.gate());
             let (var, directions) = self.variable(lit.gate());
@@ -170,14 +170,14 @@ impl<'a> Sat<'a> {
             let mut directions = directions;
             directions[direction] = true;
             self.gates[lit.gate()] = Some((var, directions));
-            let own = batsat::Lit::new(var, true);
+            let positive = batsat::Lit::new(var, true);
             match gate {
                 Gate::True => {
-                    self.solver.add_clause_reuse(&mut vec![own]);
+                    self.solver.add_clause_reuse(&mut vec![positive]);
                 }
                 Gate::Input(_) => {}
                 Gate::And(inputs) => {
-                    let mut long = vec![own];
+                    let mut long = vec![positive];
                     for input in inputs {
                         let needed = if lit.is_negated() { !*input } else { *input };
                         let (var, _) = self.variable(input.gate());
@@ -185,7 +185,7 @@ impl<'a> Sat<'a> {
                         if lit.is_negated() {
                             long.push(!input);
                         } else {
-                            self.solver.add_clause_reuse(&mut vec![!own, input]);
+                            self.solver.add_clause_reuse(&mut vec![!positive, input]);
                         }
                         work.push(needed);
                     }
@@ -212,28 +212,28 @@ impl<'a> Sat<'a> {
     }
 
     /// Solves the asserted constraints under the assumptions, with at most `conflicts` conflicts.
-    pub(crate) fn solve(&mut self, circuit: &Circuit, assumed: &[Lit], conflicts: u64) -> Answer {
+    pub(crate) fn solve(&mut self, circuit: &Circuit, assumed: &[Lit], conflicts: u64) -> SatResult {
         while let Some(clause) = circuit.clauses.get(self.n_clauses_seen) {
             self.n_clauses_seen += 1;
             self.require(circuit, clause);
         }
         if assumed.contains(&Lit::FALSE) {
-            return Answer::Unsatisfiable;
+            return SatResult::Unsatisfiable;
         }
         let assumed: Vec<batsat::Lit> = assumed.iter().map(|lit| self.literal(circuit, *lit)).collect();
         self.solver.cb_mut().conflicts_left.set(i64::try_from(conflicts).unwrap_or(i64::MAX));
         if self.solver.cb_mut().is_over() {
-            return Answer::Unknown;
+            return SatResult::Unknown;
         }
         match self.solver.solve_limited(&assumed) {
-            answer if answer == lbool::TRUE => Answer::Satisfiable,
-            answer if answer == lbool::FALSE => Answer::Unsatisfiable,
-            _ => Answer::Unknown,
+            answer if answer == lbool::TRUE => SatResult::Satisfiable,
+            answer if answer == lbool::FALSE => SatResult::Unsatisfiable,
+            _ => SatResult::Unknown,
         }
     }
 
     /// The number of conflicts that the last query used out of its budget, `given`.
-    pub(crate) fn spent(&mut self, given: u64) -> u64 {
+    pub(crate) fn conflicts_used(&mut self, given: u64) -> u64 {
         given.saturating_sub(u64::try_from(self.solver.cb_mut().conflicts_left.get()).unwrap_or(0))
     }
 
@@ -288,15 +288,15 @@ mod tests {
     use std::time::Duration;
 
     #[test]
-    fn clauses_that_were_left_unwritten_give_no_model() {
+    fn interrupted_encoding_gives_no_model() {
         let mut circuit = Circuit::new();
         let inputs: Vec<Lit> = (0..1000).map(|_| circuit.input()).collect();
         let all = circuit.and(inputs.iter().copied());
         let stop = AtomicBool::new(true);
-        let mut sat = Sat::new(Watch::new(&stop, Instant::now() + Duration::from_secs(3600)));
+        let mut sat = Sat::new(StopCondition::new(&stop, Instant::now() + Duration::from_secs(3600)));
         sat.require_unless(&circuit, &mut Vec::new(), all);
         assert!(sat.solver.num_vars() < 1000, "writing clauses ends early");
         stop.store(false, Ordering::Relaxed);
-        assert_eq!(sat.solve(&circuit, &[!inputs[999]], 1000), Answer::Unknown);
+        assert_eq!(sat.solve(&circuit, &[!inputs[999]], 1000), SatResult::Unknown);
     }
 }

@@ -8,15 +8,15 @@ use eval::value::Value;
 use lang::sort::Sort;
 use lang::typed::{Expr, ExprKind, Module, Time};
 
-use crate::builder::{Builder, Literals, Size};
+use crate::builder::{Builder, InstanceSize, Literals};
 use crate::circuit::Lit;
-use crate::express::Want;
+use crate::evaluate::Polarity;
+use crate::fallback;
 use crate::families;
-use crate::plain;
-use crate::question::{Budget, Outcome, Question, Why};
+use crate::query::{CounterexampleQuery, GiveUpReason, SearchBudget, SearchOutcome};
 use crate::reads::{Dependencies, children};
 use crate::replay::replay;
-use crate::sat::{Answer, Model, Sat, Watch};
+use crate::sat::{Model, Sat, SatResult, StopCondition};
 use crate::shrink::shrink;
 use eval::replay::Counterexample;
 
@@ -30,16 +30,16 @@ const MAX_UNCONFIRMED: usize = 12;
 /// The maximum number of rounds of `CHOOSE` consistency constraints before a candidate is abandoned.
 const MAX_INCONSISTENT: usize = 200;
 /// The conflict budget of each minimization attempt.
-const MINIMISING_CONFLICTS: u64 = 1_000;
+const MINIMIZE_CONFLICTS: u64 = 1_000;
 /// The time limit is divided by this to get the share reserved for infinite sets, if they may matter.
 const SHARE_FOR_FAMILIES: u32 = 10;
 /// The number of sizes tried with infinite sets.
 const SIZES_WITH_FAMILIES: usize = 3;
 /// The time limit for minimizing a counterexample.
-const MINIMISING_TIME: Duration = Duration::from_millis(1_500);
+const MINIMIZE_TIME: Duration = Duration::from_millis(1_500);
 
 /// The result of one turn at one size.
-enum Turn {
+enum TurnOutcome {
     /// A confirmed counterexample.
     Found(Counterexample),
     /// There are no more candidates.
@@ -51,40 +51,42 @@ enum Turn {
 /// Searches for a counterexample, interleaving the sizes: a size that is undecided after a few conflicts is
 /// resumed with a larger budget after the other sizes. `confirm` checks each candidate.
 pub fn refute(
-    question: &Question<'_>,
-    budget: &Budget<'_>,
+    query: &CounterexampleQuery<'_>,
+    budget: &SearchBudget<'_>,
     confirm: &mut dyn FnMut(&Counterexample) -> bool,
-) -> Outcome {
-    let question = &normal(question);
-    let with_families = families::may_matter(question);
+) -> SearchOutcome {
+    let query = &normalize_query(query);
+    let with_families = families::families_may_matter(query);
     let start = Instant::now();
     let last = start + budget.time;
     let share = if with_families { budget.time / SHARE_FOR_FAMILIES } else { Duration::ZERO };
     let deadline = start + budget.time.saturating_sub(share);
-    let literals = literals(question);
-    let watch = Watch::new(budget.stop, deadline);
+    let literals = literals(query);
+    let watch = StopCondition::new(budget.stop, deadline);
     let is_over = || watch.is_over();
-    let mut tried: Vec<(usize, Size)> = Vec::new();
-    let mut waiting: Vec<(usize, Search<'_>)> = Vec::new();
+    let mut tried: Vec<(usize, InstanceSize)> = Vec::new();
+    let mut waiting: Vec<(usize, SizeSearch<'_>)> = Vec::new();
     let mut is_unconfirmed = false;
     let mut sizes = budget.sizes.iter().enumerate();
     let mut n_due = FIRST_SIZES;
     loop {
         let mut unfinished = Vec::new();
         let started = sizes.by_ref().take(n_due).map(|(position, size)| {
-            (position, Search::new(question, size, &literals, &is_over, (budget, deadline), false))
+            (position, SizeSearch::new(query, size, &literals, &is_over, (budget, deadline), false))
         });
         // Unfinished sizes come first, with a larger budget; each turn starts one more size.
         for (position, mut search) in std::mem::take(&mut waiting).into_iter().chain(started) {
-            match search.turn(deadline, confirm) {
-                Turn::Found(counterexample) => {
+            match search.run_turn(deadline, confirm) {
+                TurnOutcome::Found(counterexample) => {
                     let size = search.builder.size.clone();
-                    return Outcome::Found { counterexample: Box::new(counterexample), size };
+                    return SearchOutcome::Found { counterexample: Box::new(counterexample), size };
                 }
-                Turn::Exhausted if search.n_unconfirmed == 0 => tried.push((position, search.builder.size)),
-                Turn::Exhausted => is_unconfirmed = true,
-                Turn::Unfinished if search.n_unconfirmed >= MAX_UNCONFIRMED => is_unconfirmed = true,
-                Turn::Unfinished => unfinished.push((position, search)),
+                TurnOutcome::Exhausted if search.n_unconfirmed == 0 => {
+                    tried.push((position, search.builder.size))
+                }
+                TurnOutcome::Exhausted => is_unconfirmed = true,
+                TurnOutcome::Unfinished if search.n_unconfirmed >= MAX_UNCONFIRMED => is_unconfirmed = true,
+                TurnOutcome::Unfinished => unfinished.push((position, search)),
             }
             if is_over() {
                 break;
@@ -98,48 +100,49 @@ pub fn refute(
         }
         waiting.retain(|(_, search)| search.conflicts_next <= budget.conflicts);
     }
-    if question.step.is_none()
-        && !reads_states(question)
-        && let Some((counterexample, size)) = plain::offer(question, budget, &literals, deadline, confirm)
+    if query.step.is_none()
+        && !reads_states(query)
+        && let Some((counterexample, size)) =
+            fallback::try_default_instances(query, budget, &literals, deadline, confirm)
     {
-        return Outcome::Found { counterexample: Box::new(counterexample), size };
+        return SearchOutcome::Found { counterexample: Box::new(counterexample), size };
     }
     if with_families
-        && let Some((counterexample, size)) = among_infinite(question, &literals, (budget, last), confirm)
+        && let Some((counterexample, size)) = search_with_families(query, &literals, (budget, last), confirm)
     {
-        return Outcome::Found { counterexample: Box::new(counterexample), size };
+        return SearchOutcome::Found { counterexample: Box::new(counterexample), size };
     }
     tried.sort_by_key(|(position, _)| *position);
-    let tried: Vec<Size> = tried.into_iter().map(|(_, size)| size).collect();
+    let tried: Vec<InstanceSize> = tried.into_iter().map(|(_, size)| size).collect();
     if tried.len() == budget.sizes.len() {
-        Outcome::NotFound { tried }
+        SearchOutcome::NotFound { tried }
     } else {
-        let why = if is_unconfirmed { Why::Unconfirmed } else { Why::Budget };
-        Outcome::GaveUp { why, tried }
+        let why = if is_unconfirmed { GiveUpReason::Unconfirmed } else { GiveUpReason::Budget };
+        SearchOutcome::GaveUp { why, tried }
     }
 }
 
 /// Searches states whose sets may contain infinite families. Finite states have already been searched, and
 /// failure here does not count as exhausting a size.
-fn among_infinite(
-    question: &Question<'_>,
+fn search_with_families(
+    query: &CounterexampleQuery<'_>,
     literals: &Literals,
-    (budget, deadline): (&Budget<'_>, Instant),
+    (budget, deadline): (&SearchBudget<'_>, Instant),
     confirm: &mut dyn FnMut(&Counterexample) -> bool,
-) -> Option<(Counterexample, Size)> {
-    let watch = Watch::new(budget.stop, deadline);
+) -> Option<(Counterexample, InstanceSize)> {
+    let watch = StopCondition::new(budget.stop, deadline);
     let is_over = || watch.is_over();
     // Reject candidates that cannot be evaluated, rather than report them as possible counterexamples:
     // quantifiers over infinite sets are rarely decidable.
     let mut confirm = |candidate: &Counterexample| {
         let infinite = candidate.before.iter().chain(&candidate.after).flat_map(|state| state.iter());
         infinite.into_iter().any(|value| matches!(value, Value::Families(_)))
-            && replay(question, candidate)
+            && replay(query, candidate)
             && confirm(candidate)
     };
     for size in budget.sizes.iter().take(SIZES_WITH_FAMILIES) {
-        let mut search = Search::new(question, size, literals, &is_over, (budget, deadline), true);
-        if let Turn::Found(counterexample) = search.turn(deadline, &mut confirm) {
+        let mut search = SizeSearch::new(query, size, literals, &is_over, (budget, deadline), true);
+        if let TurnOutcome::Found(counterexample) = search.run_turn(deadline, &mut confirm) {
             return Some((counterexample, size.clone()));
         }
         if is_over() {
@@ -150,28 +153,28 @@ fn among_infinite(
 }
 
 /// Normalizes a query by moving the premises of its goal to the hypotheses.
-fn normal<'m>(question: &Question<'m>) -> Question<'m> {
-    let mut question = question.clone();
-    if question.step.is_some() {
-        return question;
+fn normalize_query<'m>(query: &CounterexampleQuery<'m>) -> CounterexampleQuery<'m> {
+    let mut query = query.clone();
+    if query.step.is_some() {
+        return query;
     }
     loop {
-        let next = match &question.goal.kind {
+        let next = match &query.goal.kind {
             ExprKind::Implies(premise, conclusion) => {
-                question.before.push(premise.clone());
+                query.before.push(premise.clone());
                 conclusion.clone()
             }
             ExprKind::Apply(operator, args, Time::Now) if args.is_empty() => {
-                question.module.operators[*operator].body.clone()
+                query.module.operators[*operator].body.clone()
             }
-            _ => return question,
+            _ => return query,
         };
-        question.goal = next;
+        query.goal = next;
     }
 }
 
 /// The search at one size.
-struct Search<'a> {
+struct SizeSearch<'a> {
     builder: Builder<'a>,
     sat: Sat<'a>,
     has_step: bool,
@@ -182,28 +185,28 @@ struct Search<'a> {
     conflicts_next: u64,
 }
 
-impl<'a> Search<'a> {
+impl<'a> SizeSearch<'a> {
     fn new(
-        question: &'a Question<'a>,
-        size: &Size,
+        query: &'a CounterexampleQuery<'a>,
+        size: &InstanceSize,
         literals: &Literals,
         is_over: &'a dyn Fn() -> bool,
-        (budget, deadline): (&Budget<'a>, Instant),
+        (budget, deadline): (&SearchBudget<'a>, Instant),
         has_families: bool,
     ) -> Self {
-        let mut builder = Builder::new(question.module, size.clone(), literals, is_over);
+        let mut builder = Builder::new(query.module, size.clone(), literals, is_over);
         builder.has_families = has_families;
-        let mut sat = Sat::new(Watch::new(budget.stop, deadline));
-        for lit in require(&mut builder, question) {
+        let mut sat = Sat::new(StopCondition::new(budget.stop, deadline));
+        for lit in require(&mut builder, query) {
             sat.require(&builder.circuit, &[lit]);
         }
-        let has_step = question.step.is_some();
-        let has_states = has_step || reads_states(question);
+        let has_step = query.step.is_some();
+        let has_states = has_step || reads_states(query);
         Self { builder, sat, has_step, has_states, n_unconfirmed: 0, conflicts_next: FIRST_CONFLICTS }
     }
 
     /// Decodes a model, and returns the candidate if it is confirmed.
-    fn confirmed(
+    fn confirm_candidate(
         &mut self,
         model: &Model,
         confirm: &mut dyn FnMut(&Counterexample) -> bool,
@@ -224,45 +227,49 @@ impl<'a> Search<'a> {
     }
 
     /// Runs one turn within the current conflict budget, and raises the budget for the next.
-    fn turn(&mut self, deadline: Instant, confirm: &mut dyn FnMut(&Counterexample) -> bool) -> Turn {
+    fn run_turn(
+        &mut self,
+        deadline: Instant,
+        confirm: &mut dyn FnMut(&Counterexample) -> bool,
+    ) -> TurnOutcome {
         let conflicts = self.conflicts_next;
         self.conflicts_next = conflicts.saturating_mul(MORE_CONFLICTS);
         if self.builder.has_stopped {
-            return Turn::Unfinished;
+            return TurnOutcome::Unfinished;
         }
         while self.n_unconfirmed < MAX_UNCONFIRMED {
             let model = match consistent_model(&mut self.builder, &mut self.sat, &[], conflicts) {
                 Ok(model) => model,
-                Err(Answer::Unsatisfiable) => return Turn::Exhausted,
-                Err(Answer::Satisfiable | Answer::Unknown) => return Turn::Unfinished,
+                Err(SatResult::Unsatisfiable) => return TurnOutcome::Exhausted,
+                Err(SatResult::Satisfiable | SatResult::Unknown) => return TurnOutcome::Unfinished,
             };
-            if let Some(candidate) = self.confirmed(&model, confirm) {
-                let until = Some(deadline.min(Instant::now() + MINIMISING_TIME));
-                let minimising = Minimising { conflicts: MINIMISING_CONFLICTS, total: u64::MAX, until };
-                let smallest = minimise(&mut self.builder, &mut self.sat, model, &[], minimising);
+            if let Some(candidate) = self.confirm_candidate(&model, confirm) {
+                let until = Some(deadline.min(Instant::now() + MINIMIZE_TIME));
+                let minimising = MinimizeBudget { conflicts: MINIMIZE_CONFLICTS, total: u64::MAX, until };
+                let smallest = minimize(&mut self.builder, &mut self.sat, model, &[], minimising);
                 // The counterexample that is reported must itself have been confirmed.
-                let best = self.confirmed(&smallest, confirm).unwrap_or(candidate);
+                let best = self.confirm_candidate(&smallest, confirm).unwrap_or(candidate);
                 let shrunk = shrink(&best);
-                return Turn::Found(if shrunk != best && confirm(&shrunk) { shrunk } else { best });
+                return TurnOutcome::Found(if shrunk != best && confirm(&shrunk) { shrunk } else { best });
             }
             self.n_unconfirmed += 1;
             let block = distinguishing(&self.builder, &model);
             self.sat.require(&self.builder.circuit, &block);
         }
-        Turn::Unfinished
+        TurnOutcome::Unfinished
     }
 }
 
 /// Encodes the query as literals that a counterexample must satisfy.
-fn require(builder: &mut Builder<'_>, question: &Question<'_>) -> Vec<Lit> {
-    let mut required = vec![builder.make_unknowns(&question.assumptions, &question.before)];
-    for formula in question.assumptions.iter().chain(&question.before) {
-        required.push(builder.formula(formula, Want::YES).yes);
+fn require(builder: &mut Builder<'_>, query: &CounterexampleQuery<'_>) -> Vec<Lit> {
+    let mut required = vec![builder.make_unknowns(&query.assumptions, &query.before)];
+    for formula in query.assumptions.iter().chain(&query.before) {
+        required.push(builder.formula(formula, Polarity::YES).yes);
     }
-    if let Some(step) = &question.step {
+    if let Some(step) = &query.step {
         required.push(builder.step(step));
     }
-    required.push(builder.formula(&question.goal, Want::NO).no);
+    required.push(builder.formula(&query.goal, Polarity::NO).no);
     required
 }
 
@@ -272,11 +279,11 @@ pub(crate) fn consistent_model(
     sat: &mut Sat<'_>,
     assumed: &[Lit],
     conflicts: u64,
-) -> Result<Model, Answer> {
+) -> Result<Model, SatResult> {
     for _ in 0..MAX_INCONSISTENT {
         match sat.solve(&builder.circuit, assumed, conflicts) {
-            Answer::Satisfiable => {}
-            answer @ (Answer::Unsatisfiable | Answer::Unknown) => return Err(answer),
+            SatResult::Satisfiable => {}
+            answer @ (SatResult::Unsatisfiable | SatResult::Unknown) => return Err(answer),
         }
         let model = sat.model(&builder.circuit);
         let conflicts = inconsistent(builder, &model);
@@ -288,7 +295,7 @@ pub(crate) fn consistent_model(
             sat.require(&builder.circuit, &clause);
         }
     }
-    Err(Answer::Unknown)
+    Err(SatResult::Unknown)
 }
 
 /// The pairs of choices that have equal candidate sets but different values.
@@ -328,7 +335,7 @@ pub(crate) fn distinguishing(builder: &Builder<'_>, model: &Model) -> Vec<Lit> {
 
 /// The budget for minimization.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Minimising {
+pub(crate) struct MinimizeBudget {
     /// The conflict budget of each attempt.
     pub(crate) conflicts: u64,
     /// The conflict budget of all attempts together.
@@ -339,14 +346,14 @@ pub(crate) struct Minimising {
 
 /// Minimizes a model greedily while `kept` holds: first removes elements and messages, then avoids large
 /// numbers.
-pub(crate) fn minimise(
+pub(crate) fn minimize(
     builder: &mut Builder<'_>,
     sat: &mut Sat<'_>,
     mut model: Model,
     kept: &[Lit],
-    minimising: Minimising,
+    minimising: MinimizeBudget,
 ) -> Model {
-    let Minimising { conflicts, mut total, until } = minimising;
+    let MinimizeBudget { conflicts, mut total, until } = minimising;
     let mut ranks = builder.ranks.clone();
     ranks.retain(|(rank, _)| *rank > 0);
     ranks.sort_by_key(|(rank, _)| std::cmp::Reverse(*rank));
@@ -368,24 +375,24 @@ pub(crate) fn minimise(
                 assumed.pop();
             }
         }
-        total = total.saturating_sub(sat.spent(conflicts.min(total)));
+        total = total.saturating_sub(sat.conflicts_used(conflicts.min(total)));
     }
     model
 }
 
-fn reads_states(question: &Question<'_>) -> bool {
+fn reads_states(query: &CounterexampleQuery<'_>) -> bool {
     let mut dependencies = Dependencies::default();
-    question
+    query
         .before
         .iter()
-        .chain([&question.goal])
-        .any(|formula| !dependencies.of(question.module, formula).variables.is_empty())
+        .chain([&query.goal])
+        .any(|formula| !dependencies.of(query.module, formula).variables.is_empty())
 }
 
 /// The integer and string literals of the module and the query.
-fn literals(question: &Question<'_>) -> Literals {
-    let formulas = question.assumptions.iter().chain(&question.before).chain(&question.step);
-    literals_among(question.module, formulas.chain([&question.goal]).cloned().collect())
+fn literals(query: &CounterexampleQuery<'_>) -> Literals {
+    let formulas = query.assumptions.iter().chain(&query.before).chain(&query.step);
+    literals_among(query.module, formulas.chain([&query.goal]).cloned().collect())
 }
 
 /// The integer and string literals of the module and the given formulas.

@@ -16,7 +16,7 @@ pub(crate) type Elements = Option<(Vec<(V, Truth)>, bool)>;
 
 impl Builder<'_> {
     /// Builds a set from elements and their presence conditions. Scalars are split into their atoms.
-    pub(crate) fn listed(&mut self, items: Vec<(V, Truth)>) -> V {
+    pub(crate) fn explicit_set(&mut self, items: Vec<(V, Truth)>) -> V {
         let mut atoms: std::collections::BTreeMap<Atom, Vec<Truth>> = std::collections::BTreeMap::new();
         let mut truths: [Vec<Truth>; 2] = [Vec::new(), Vec::new()];
         let mut others: indexmap::IndexMap<V, Vec<Truth>> = indexmap::IndexMap::new();
@@ -72,11 +72,11 @@ impl Builder<'_> {
         if *self.node(value) == Node::Undefined {
             return Truth::UNKNOWN;
         }
-        if let Some(known) = self.member_known.get(&(value, set)) {
+        if let Some(known) = self.membership_cache.get(&(value, set)) {
             return *known;
         }
         let truth = self.member_of(value, set);
-        self.member_known.insert((value, set), truth);
+        self.membership_cache.insert((value, set), truth);
         truth
     }
 
@@ -214,14 +214,16 @@ impl Builder<'_> {
     /// `left \cup right`.
     pub(crate) fn union(&mut self, left: V, right: V) -> V {
         match (self.node(left).clone(), self.node(right).clone()) {
-            (Node::Listed(left), Node::Listed(right)) => self.listed(left.into_iter().chain(right).collect()),
+            (Node::Listed(left), Node::Listed(right)) => {
+                self.explicit_set(left.into_iter().chain(right).collect())
+            }
             _ if left == right => left,
             _ => self.values.intern(Node::Join(left, right)),
         }
     }
 
     /// `set \cap other` or, if `is_negated`, `set \ other`.
-    pub(crate) fn within(&mut self, set: V, other: V, is_negated: bool) -> V {
+    pub(crate) fn intersect_or_subtract(&mut self, set: V, other: V, is_negated: bool) -> V {
         match (self.node(set).clone(), self.node(other).clone()) {
             (Node::Listed(items), _) => {
                 let mut kept = Vec::with_capacity(items.len());
@@ -230,9 +232,9 @@ impl Builder<'_> {
                     let inside = if is_negated { !inside } else { inside };
                     kept.push((item, self.circuit.meet(present, inside)));
                 }
-                self.listed(kept)
+                self.explicit_set(kept)
             }
-            (_, Node::Listed(_)) if !is_negated => self.within(other, set, false),
+            (_, Node::Listed(_)) if !is_negated => self.intersect_or_subtract(other, set, false),
             (_, Node::Listed(items)) if items.is_empty() => set,
             _ => self.values.intern(Node::Within(set, other, is_negated)),
         }
@@ -378,19 +380,19 @@ impl Builder<'_> {
                 let present: Vec<Truth> = inside.iter().map(|(_, present)| *present).collect();
                 let present = self.circuit.all(&present);
                 let inside = inside.into_iter().map(|(item, _)| (item, Truth::TRUE)).collect();
-                let set = self.listed(inside);
+                let set = self.explicit_set(inside);
                 found.push((set, present));
             }
             return Some((found, is_exact));
         }
         // Too many subsets: sample the empty set, singletons and the full set.
-        let mut found = vec![(self.listed(Vec::new()), Truth::TRUE)];
+        let mut found = vec![(self.explicit_set(Vec::new()), Truth::TRUE)];
         for (item, present) in items.iter().take(MAX_EXPANSION / 2) {
-            let single = self.listed(vec![(*item, Truth::TRUE)]);
+            let single = self.explicit_set(vec![(*item, Truth::TRUE)]);
             found.push((single, *present));
         }
         if is_exact {
-            found.push((self.listed(items), Truth::TRUE));
+            found.push((self.explicit_set(items), Truth::TRUE));
         }
         Some((found, false))
     }
@@ -468,7 +470,7 @@ impl Builder<'_> {
         let outer_primed = std::mem::replace(&mut self.is_primed, closure.is_primed);
         let outer = self.enter(closure.moment);
         let body: Expr = closure.body;
-        let truth = self.formula(&body, crate::express::Want::BOTH);
+        let truth = self.formula(&body, crate::evaluate::Polarity::BOTH);
         self.enter(outer);
         self.is_primed = outer_primed;
         self.locals = outer_locals;
@@ -493,8 +495,8 @@ impl Builder<'_> {
                 Some((_, false)) | None => lazy.push((present, inner)),
             }
         }
-        let mut union = self.listed(all);
-        let nothing = self.listed(Vec::new());
+        let mut union = self.explicit_set(all);
+        let nothing = self.explicit_set(Vec::new());
         for (present, set) in lazy {
             let set = self.if_then_else(present, set, nothing);
             union = self.union(union, set);

@@ -17,43 +17,43 @@ pub(crate) fn shrink(counterexample: &Counterexample) -> Counterexample {
         used.push(1);
     }
     let states = smaller.before.iter().chain(&smaller.after);
-    states.flat_map(|state| state.iter()).for_each(|value| count(value, &mut used));
+    states.flat_map(|state| state.iter()).for_each(|value| count_elements(value, &mut used));
     for constant in &smaller.instance.constants {
         match constant {
-            Constant::Value(value) => count(value, &mut used),
+            Constant::Value(value) => count_elements(value, &mut used),
             Constant::Operator { entries, otherwise } => {
-                count(otherwise, &mut used);
+                count_elements(otherwise, &mut used);
                 for (args, value) in entries {
-                    args.iter().chain([value]).for_each(|value| count(value, &mut used));
+                    args.iter().chain([value]).for_each(|value| count_elements(value, &mut used));
                 }
             }
         }
     }
     let choices = &smaller.instance.choices;
-    choices.of_nothing.values().for_each(|value| count(value, &mut used));
+    choices.without_witness.values().for_each(|value| count_elements(value, &mut used));
     for (candidates, chosen) in &choices.table {
-        candidates.iter().chain([chosen]).for_each(|value| count(value, &mut used));
+        candidates.iter().chain([chosen]).for_each(|value| count_elements(value, &mut used));
     }
     smaller.instance.sizes = used;
     smaller
 }
 
 /// Raises the sort sizes in `used` to cover the elements that occur in a value.
-fn count(value: &Value, used: &mut IdVec<SortId, u32>) {
+fn count_elements(value: &Value, used: &mut IdVec<SortId, u32>) {
     match value {
         Value::Element(sort, element) => used[*sort] = used[*sort].max(element.saturating_add(1)),
         Value::Set(items) | Value::Tuple(items) | Value::Record(_, _, items) => {
-            items.iter().for_each(|item| count(item, used));
+            items.iter().for_each(|item| count_elements(item, used));
         }
         Value::Families(set) => {
             let patterns = set.families().iter().map(Family::pattern);
-            set.others().iter().chain(patterns).for_each(|item| count(item, used));
+            set.others().iter().chain(patterns).for_each(|item| count_elements(item, used));
         }
-        Value::Sparse(own) => own.values().for_each(|item| count(item, used)),
+        Value::Sparse(sparse) => sparse.values().for_each(|item| count_elements(item, used)),
         Value::Function(entries) => entries.iter().for_each(|(key, value)| {
-            count(key, used);
-            count(value, used);
+            count_elements(key, used);
+            count_elements(value, used);
         }),
-        Value::Bool(_) | Value::Int(_) | Value::Str(_) | Value::Whole(_) => {}
+        Value::Bool(_) | Value::Int(_) | Value::Str(_) | Value::Infinite(_) => {}
     }
 }

@@ -10,7 +10,7 @@ use lang::typed::{Expr, ExprKind, LocalId, Quantifier, Time, VariableId};
 
 use crate::builder::Builder;
 use crate::circuit::{Lit, Truth};
-use crate::express::Want;
+use crate::evaluate::Polarity;
 use crate::value::V;
 
 /// One path through an action.
@@ -20,11 +20,11 @@ struct Branch {
     guards: Vec<Lit>,
     next: IdVec<VariableId, Option<V>>,
     /// Deferred formulas, which read variables that are not yet assigned.
-    waiting: Vec<Waiting>,
+    waiting: Vec<Deferred>,
 }
 
 /// A deferred formula, the values of its bound variables, and whether it is primed.
-type Waiting = (Expr, Vec<(LocalId, V)>, bool);
+type Deferred = (Expr, Vec<(LocalId, V)>, bool);
 
 /// The maximum number of paths followed through an action.
 const MAX_BRANCHES: usize = 64;
@@ -37,7 +37,7 @@ impl Builder<'_> {
             none.push(None);
         }
         let start = Branch { guards: Vec::new(), next: none.clone(), waiting: Vec::new() };
-        let branches = self.run(action, start);
+        let branches = self.execute(action, start);
         let mut finished: Vec<(Lit, IdVec<VariableId, Option<V>>)> = Vec::new();
         for branch in branches {
             let (guard, next) = self.finish(branch);
@@ -84,12 +84,12 @@ impl Builder<'_> {
         })
     }
 
-    fn run(&mut self, action: &Expr, mut branch: Branch) -> Vec<Branch> {
+    fn execute(&mut self, action: &Expr, mut branch: Branch) -> Vec<Branch> {
         if self.is_stopped() {
             return Vec::new();
         }
         if !self.reads_next(action) {
-            let truth = self.formula(action, Want::YES);
+            let truth = self.formula(action, Polarity::YES);
             if truth.yes == Lit::FALSE {
                 return Vec::new();
             }
@@ -102,7 +102,7 @@ impl Builder<'_> {
                 for item in items {
                     let mut after = Vec::new();
                     for branch in branches {
-                        after.extend(self.run(item, branch));
+                        after.extend(self.execute(item, branch));
                     }
                     after.truncate(MAX_BRANCHES);
                     branches = after;
@@ -112,25 +112,25 @@ impl Builder<'_> {
             ExprKind::Or(items) => {
                 let mut branches = Vec::new();
                 for item in items {
-                    branches.extend(self.run(item, branch.clone()));
+                    branches.extend(self.execute(item, branch.clone()));
                 }
                 branches.truncate(MAX_BRANCHES);
                 branches
             }
             ExprKind::ActionBox(inner, subscript) => {
-                let mut branches = self.run(inner, branch.clone());
+                let mut branches = self.execute(inner, branch.clone());
                 self.assign_unchanged(subscript, &mut branch);
                 branches.push(branch);
                 branches
             }
             ExprKind::If(condition, then, otherwise) if !self.reads_next(condition) => {
-                let condition = self.formula(condition, Want::BOTH);
+                let condition = self.formula(condition, Polarity::BOTH);
                 let mut branches = Vec::new();
                 for (guard, part) in [(condition.yes, then), (condition.no, otherwise)] {
                     if guard != Lit::FALSE {
                         let mut branch = branch.clone();
                         branch.guards.push(guard);
-                        branches.extend(self.run(part, branch));
+                        branches.extend(self.execute(part, branch));
                     }
                 }
                 branches
@@ -148,7 +148,7 @@ impl Builder<'_> {
                     outer.push((binder.local, self.locals.insert(binder.local, value)));
                 }
                 let branches =
-                    if branch.guards.contains(&Lit::FALSE) { Vec::new() } else { self.run(body, branch) };
+                    if branch.guards.contains(&Lit::FALSE) { Vec::new() } else { self.execute(body, branch) };
                 self.restore(outer);
                 branches
             }
@@ -163,7 +163,7 @@ impl Builder<'_> {
                     .collect();
                 let outer_primed = self.is_primed;
                 self.is_primed |= *time == Time::Next;
-                let branches = self.run(&definition.body, branch);
+                let branches = self.execute(&definition.body, branch);
                 self.is_primed = outer_primed;
                 self.restore(outer);
                 branches
@@ -182,7 +182,7 @@ impl Builder<'_> {
                         return vec![branch];
                     }
                 }
-                self.wait(action, branch)
+                self.defer(action, branch)
             }
             ExprKind::In(target, set) => {
                 if let Some(variable) = self.target(target, &branch)
@@ -195,9 +195,9 @@ impl Builder<'_> {
                     branch.next[variable] = Some(value);
                     return vec![branch];
                 }
-                self.wait(action, branch)
+                self.defer(action, branch)
             }
-            _ => self.wait(action, branch),
+            _ => self.defer(action, branch),
         }
     }
 
@@ -262,7 +262,7 @@ impl Builder<'_> {
         reads.locals.iter().filter_map(|local| self.locals.get(local).map(|value| (*local, *value))).collect()
     }
 
-    fn wait(&mut self, formula: &Expr, mut branch: Branch) -> Vec<Branch> {
+    fn defer(&mut self, formula: &Expr, mut branch: Branch) -> Vec<Branch> {
         let locals = self.captured(formula);
         branch.waiting.push((formula.clone(), locals, self.is_primed));
         vec![branch]
@@ -280,7 +280,7 @@ impl Builder<'_> {
                 let is_assignment =
                     matches!(&formula.kind, ExprKind::Equal(..) | ExprKind::Iff(..) | ExprKind::In(..));
                 if is_assignment {
-                    let mut after = self.run(&formula, branch.clone());
+                    let mut after = self.execute(&formula, branch.clone());
                     if let (Some(only), true) = (after.pop(), after.is_empty()) {
                         branch = only;
                     }
@@ -306,7 +306,7 @@ impl Builder<'_> {
             let outer_locals = std::mem::take(&mut self.locals);
             self.locals.extend(locals);
             let outer_primed = std::mem::replace(&mut self.is_primed, is_primed);
-            let truth = self.formula(&formula, Want::YES);
+            let truth = self.formula(&formula, Polarity::YES);
             guards.push(truth.yes);
             self.is_primed = outer_primed;
             self.locals = outer_locals;

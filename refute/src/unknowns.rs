@@ -10,14 +10,14 @@ use crate::value::V;
 
 /// A constant or a variable.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Name {
+enum Unknown {
     Constant(ConstantId),
     Variable(VariableId),
 }
 
 /// The relation in a type constraint.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Lies {
+enum ConstraintKind {
     Equal,
     Member,
     Subset,
@@ -36,28 +36,28 @@ pub(crate) fn conjuncts(module: &Module, formula: &Expr, into: &mut Vec<Expr>) {
     }
 }
 
-fn name(expr: &Expr) -> Option<Name> {
+fn as_unknown(expr: &Expr) -> Option<Unknown> {
     match &expr.kind {
-        ExprKind::Constant(id) => Some(Name::Constant(*id)),
-        ExprKind::Variable(id, Time::Now) => Some(Name::Variable(*id)),
+        ExprKind::Constant(id) => Some(Unknown::Constant(*id)),
+        ExprKind::Variable(id, Time::Now) => Some(Unknown::Variable(*id)),
         _ => None,
     }
 }
 
 /// Recognizes the type constraints `x = e`, `x \in S` and `x \subseteq S`. Returns the symbol, the relation
 /// and the other side.
-fn placed(formula: &Expr) -> Vec<(Name, Lies, Expr)> {
+fn type_constraint(formula: &Expr) -> Vec<(Unknown, ConstraintKind, Expr)> {
     match &formula.kind {
         ExprKind::Equal(left, right) => {
-            let there = name(left).map(|name| (name, Lies::Equal, right.clone()));
-            let back = name(right).map(|name| (name, Lies::Equal, left.clone()));
+            let there = as_unknown(left).map(|name| (name, ConstraintKind::Equal, right.clone()));
+            let back = as_unknown(right).map(|name| (name, ConstraintKind::Equal, left.clone()));
             there.into_iter().chain(back).collect()
         }
         ExprKind::In(left, set) => {
-            name(left).map(|name| (name, Lies::Member, set.clone())).into_iter().collect()
+            as_unknown(left).map(|name| (name, ConstraintKind::Member, set.clone())).into_iter().collect()
         }
         ExprKind::SubsetEq(left, set) => {
-            name(left).map(|name| (name, Lies::Subset, set.clone())).into_iter().collect()
+            as_unknown(left).map(|name| (name, ConstraintKind::Subset, set.clone())).into_iter().collect()
         }
         _ => Vec::new(),
     }
@@ -67,37 +67,37 @@ impl Builder<'_> {
     /// Creates all constants and variables, in the dependency order of their type constraints. Returns their
     /// side condition.
     pub(crate) fn make_unknowns(&mut self, assumptions: &[Expr], before: &[Expr]) -> Lit {
-        let names = self.module.constants.ids().map(Name::Constant);
-        let waiting = names.chain(self.module.variables.ids().map(Name::Variable)).collect();
+        let names = self.module.constants.ids().map(Unknown::Constant);
+        let waiting = names.chain(self.module.variables.ids().map(Unknown::Variable)).collect();
         self.make(waiting, assumptions, before)
     }
 
     /// Creates all variables, given that the constants are fixed. Returns their side condition.
     pub(crate) fn make_variables(&mut self, before: &[Expr]) -> Lit {
-        let waiting = self.module.variables.ids().map(Name::Variable).collect();
+        let waiting = self.module.variables.ids().map(Unknown::Variable).collect();
         self.make(waiting, &[], before)
     }
 
-    fn make(&mut self, mut waiting: Vec<Name>, assumptions: &[Expr], before: &[Expr]) -> Lit {
+    fn make(&mut self, mut waiting: Vec<Unknown>, assumptions: &[Expr], before: &[Expr]) -> Lit {
         self.is_state = true;
         let mut formulas = Vec::new();
         for formula in assumptions.iter().chain(before) {
             conjuncts(self.module, formula, &mut formulas);
         }
-        let mut places: Vec<(Name, Lies, Expr, Expr)> = Vec::new();
+        let mut places: Vec<(Unknown, ConstraintKind, Expr, Expr)> = Vec::new();
         for formula in &formulas {
-            for (name, lies, set) in placed(formula) {
+            for (name, lies, set) in type_constraint(formula) {
                 places.push((name, lies, set, formula.clone()));
             }
         }
         // Equations are the strongest constraints, so they come first.
-        places.sort_by_key(|(_, lies, _, _)| *lies != Lies::Equal);
+        places.sort_by_key(|(_, lies, _, _)| *lies != ConstraintKind::Equal);
         let mut required = Vec::new();
         while !waiting.is_empty() {
             let n_waiting = waiting.len();
             let mut still = Vec::new();
             for name in waiting {
-                match self.place(name, &places) {
+                match self.make_constrained(name, &places) {
                     Some(requirement) => required.push(requirement),
                     None => still.push(name),
                 }
@@ -117,7 +117,11 @@ impl Builder<'_> {
 
     /// Creates a symbol from its type constraint, and returns the side condition. Returns `None` if no
     /// constraint is usable yet, for example because it reads a symbol that has not been created.
-    fn place(&mut self, name: Name, places: &[(Name, Lies, Expr, Expr)]) -> Option<Lit> {
+    fn make_constrained(
+        &mut self,
+        name: Unknown,
+        places: &[(Unknown, ConstraintKind, Expr, Expr)],
+    ) -> Option<Lit> {
         let mut is_told = false;
         for (other, lies, set, formula) in places {
             if *other != name {
@@ -129,15 +133,15 @@ impl Builder<'_> {
             }
             let set = self.value(set);
             let (value, inside) = match lies {
-                Lies::Equal => (set, Truth::TRUE),
-                Lies::Member => self.fresh_member(set, 0),
-                Lies::Subset => self.fresh_subset(set, 0),
+                ConstraintKind::Equal => (set, Truth::TRUE),
+                ConstraintKind::Member => self.fresh_member(set, 0),
+                ConstraintKind::Subset => self.fresh_subset(set, 0),
             };
             let defined = self.defined(value);
             let required = self.circuit.both(inside.yes, defined);
             if required != Lit::FALSE {
-                self.set_name(name, value);
-                self.granted.insert(formula.address());
+                self.set_unknown(name, value);
+                self.true_by_construction.insert(formula.address());
                 return Some(required);
             }
         }
@@ -149,17 +153,17 @@ impl Builder<'_> {
     }
 
     /// Creates a symbol that ranges over its whole sort.
-    fn make_any(&mut self, name: Name) {
+    fn make_any(&mut self, name: Unknown) {
         let module = self.module;
         let sort = match name {
-            Name::Constant(id) => &module.constants[id].sort,
-            Name::Variable(id) => &module.variables[id].sort,
+            Unknown::Constant(id) => &module.constants[id].sort,
+            Unknown::Variable(id) => &module.variables[id].sort,
         };
         let value = self.fresh_of_sort(sort, 0);
-        if let Name::Constant(_) = name {
+        if let Unknown::Constant(_) = name {
             self.order_elements(sort, value);
         }
-        self.set_name(name, value);
+        self.set_unknown(name, value);
     }
 
     /// Whether every symbol that an expression reads has been created.
@@ -170,10 +174,10 @@ impl Builder<'_> {
         reads.locals.is_empty() && variables && reads.constants.iter().all(|id| self.constants[*id].is_some())
     }
 
-    fn set_name(&mut self, name: Name, value: V) {
+    fn set_unknown(&mut self, name: Unknown, value: V) {
         match name {
-            Name::Constant(id) => self.constants[id] = Some(value),
-            Name::Variable(id) => self.now[id] = Some(value),
+            Unknown::Constant(id) => self.constants[id] = Some(value),
+            Unknown::Variable(id) => self.now[id] = Some(value),
         }
     }
 }

@@ -12,17 +12,17 @@ use std::sync::atomic::AtomicBool;
 use std::time::Instant;
 
 use eval::instance::Instance;
-use eval::search::symmetry::interchangeable;
+use eval::search::symmetry::interchangeable_classes;
 use eval::value::State;
 use lang::ids::IdVec;
 use lang::typed::{Expr, FactKind, Module, VariableId};
 
-use crate::builder::{Builder, Size};
+use crate::builder::{Builder, InstanceSize};
 use crate::circuit::Lit;
-use crate::express::Want;
-use crate::order::{Neighbours, neighbours};
-use crate::sat::{Answer, Model, Sat, Watch};
-use crate::search::{Minimising, consistent_model, distinguishing, literals_among, minimise};
+use crate::evaluate::Polarity;
+use crate::history_order::{Neighbors, neighbors};
+use crate::sat::{Model, Sat, SatResult, StopCondition};
+use crate::search::{MinimizeBudget, consistent_model, distinguishing, literals_among, minimize};
 use crate::value::V;
 
 /// The conflict budget of each depth. It is effectively unlimited: the deadline comes first.
@@ -31,17 +31,17 @@ const CONFLICTS: u64 = u64::MAX >> 1;
 const SLOTS: usize = 4;
 const INNER_SLOTS: usize = 2;
 /// Minimization is limited by conflicts, not time, so that its result is deterministic.
-const MINIMISING: Minimising = Minimising { conflicts: 300, total: 20_000, until: None };
+const MINIMIZE_BUDGET: MinimizeBudget = MinimizeBudget { conflicts: 300, total: 20_000, until: None };
 /// The maximum number of unconfirmed candidates.
 const MAX_UNCONFIRMED: usize = 12;
 
 /// The transition system to unroll, with the invariants to check.
 #[derive(Clone, Debug)]
-pub struct Behaviours<'m> {
+pub struct TransitionSystem<'m> {
     /// The module that declares the operators, bound variables, constants and variables.
     pub module: &'m Module,
     /// The finite instances to search.
-    pub on: On<'m>,
+    pub instances: InstanceScope<'m>,
     /// The initial predicate.
     pub init: Expr,
     /// The next-state relation.
@@ -52,16 +52,16 @@ pub struct Behaviours<'m> {
 
 /// The instances whose behaviors are searched.
 #[derive(Clone, Copy, Debug)]
-pub enum On<'m> {
+pub enum InstanceScope<'m> {
     /// One given instance.
     Instance(&'m Instance),
     /// All instances of a size that satisfy the module's assumptions.
-    Size(&'m Size),
+    Size(&'m InstanceSize),
 }
 
 /// The limits of a search.
 #[derive(Clone, Debug)]
-pub struct Bound<'a> {
+pub struct UnrollLimits<'a> {
     /// The numbers of steps after which to check for a violation.
     pub depths: RangeInclusive<usize>,
     /// The wall-clock deadline.
@@ -72,7 +72,7 @@ pub struct Bound<'a> {
 
 /// A trace whose last state violates an invariant.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Run {
+pub struct ViolatingTrace {
     /// The instance, including the values that `CHOOSE` must take.
     pub instance: Instance,
     /// The states, starting with an initial state.
@@ -83,20 +83,20 @@ pub struct Run {
 
 /// The result of unrolling.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Unrolled {
+pub struct UnrollResult {
     /// How the search ended.
-    pub end: Ending,
+    pub end: UnrollEnd,
     /// The greatest depth searched exhaustively, starting from the first requested depth, if any.
     pub searched: Option<usize>,
 }
 
 /// How unrolling ended.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Ending {
+pub enum UnrollEnd {
     /// A confirmed violation was found.
-    Found(Box<Run>),
+    Found(Box<ViolatingTrace>),
     /// No violation was found at the requested depths.
-    Searched,
+    Exhausted,
     /// Time ran out, or the search was canceled.
     Stopped,
     /// The circuit became too large.
@@ -107,26 +107,26 @@ pub enum Ending {
 
 /// Searches for a behavior that ends in a violation, shortest first. `confirm` checks each candidate.
 pub fn unroll(
-    behaviours: &Behaviours<'_>,
-    bound: &Bound<'_>,
-    confirm: &mut dyn FnMut(&Run) -> bool,
-) -> Unrolled {
-    let watch = Watch::new(bound.stop, bound.deadline);
+    system: &TransitionSystem<'_>,
+    bound: &UnrollLimits<'_>,
+    confirm: &mut dyn FnMut(&ViolatingTrace) -> bool,
+) -> UnrollResult {
+    let watch = StopCondition::new(bound.stop, bound.deadline);
     let is_over = || watch.is_over();
-    let mut unrolling = Unrolling::new(behaviours, bound, &is_over);
+    let mut unrolling = Unrolling::new(system, bound, &is_over);
     let mut searched = None;
     for depth in 0..=*bound.depths.end() {
-        unrolling.grow(behaviours, depth);
+        unrolling.grow(system, depth);
         if depth < *bound.depths.start() {
             continue;
         }
-        if let Some(end) = unrolling.violation(behaviours, confirm) {
-            let is_too_large = end == Ending::Stopped && !watch.is_over();
-            return Unrolled { end: if is_too_large { Ending::TooLarge } else { end }, searched };
+        if let Some(end) = unrolling.violation(system, confirm) {
+            let is_too_large = end == UnrollEnd::Stopped && !watch.is_over();
+            return UnrollResult { end: if is_too_large { UnrollEnd::TooLarge } else { end }, searched };
         }
         searched = Some(depth);
     }
-    Unrolled { end: Ending::Searched, searched }
+    UnrollResult { end: UnrollEnd::Exhausted, searched }
 }
 
 /// The circuit so far, and its states.
@@ -134,34 +134,47 @@ struct Unrolling<'a> {
     builder: Builder<'a>,
     sat: Sat<'a>,
     states: Vec<IdVec<VariableId, Option<V>>>,
-    order: Vec<Neighbours>,
+    order: Vec<Neighbors>,
 }
 
 impl<'a> Unrolling<'a> {
-    fn new(behaviours: &'a Behaviours<'a>, bound: &'a Bound<'a>, is_over: &'a dyn Fn() -> bool) -> Self {
-        let Behaviours { module, on, init, next, claims } = behaviours;
+    fn new(
+        system: &'a TransitionSystem<'a>,
+        bound: &'a UnrollLimits<'a>,
+        is_over: &'a dyn Fn() -> bool,
+    ) -> Self {
+        let TransitionSystem { module, instances: on, init, next, claims } = system;
         let formulas: Vec<&Expr> = claims.iter().chain([init, next]).collect();
         let (size, assumed) = match *on {
-            On::Instance(instance) => {
+            InstanceScope::Instance(instance) => {
                 let highest = *instance.integers.end();
-                (Size { elements: 0, few: 0, highest, slots: SLOTS, inner_slots: INNER_SLOTS }, Vec::new())
+                (
+                    InstanceSize {
+                        elements: 0,
+                        other_elements: 0,
+                        highest,
+                        slots: SLOTS,
+                        inner_slots: INNER_SLOTS,
+                    },
+                    Vec::new(),
+                )
             }
-            On::Size(size) => {
+            InstanceScope::Size(size) => {
                 let assumed = module.facts.iter().filter(|fact| fact.kind != FactKind::Theorem);
                 (size.clone(), assumed.map(|fact| fact.statement.clone()).collect())
             }
         };
         let literals = literals_among(module, formulas.iter().copied().chain(&assumed).cloned().collect());
         let mut builder = Builder::new(module, size, &literals, is_over);
-        let mut sat = Sat::new(Watch::new(bound.stop, bound.deadline));
-        let order = if let On::Instance(instance) = on {
-            builder.fix(instance);
-            neighbours(&interchangeable(module, instance, &formulas))
+        let mut sat = Sat::new(StopCondition::new(bound.stop, bound.deadline));
+        let order = if let InstanceScope::Instance(instance) = on {
+            builder.fix_instance(instance);
+            neighbors(&interchangeable_classes(module, instance, &formulas))
         } else {
             let mut required = vec![builder.make_unknowns(&assumed, &[])];
-            required.extend(assumed.iter().map(|own| builder.formula(own, Want::YES).yes));
-            for own in required {
-                sat.require(&builder.circuit, &[own]);
+            required.extend(assumed.iter().map(|condition| builder.formula(condition, Polarity::YES).yes));
+            for condition in required {
+                sat.require(&builder.circuit, &[condition]);
             }
             Vec::new()
         };
@@ -171,12 +184,12 @@ impl<'a> Unrolling<'a> {
     }
 
     /// Appends a state: the initial state at depth 0, and otherwise a successor.
-    fn grow(&mut self, behaviours: &Behaviours<'_>, depth: usize) {
+    fn grow(&mut self, system: &TransitionSystem<'_>, depth: usize) {
         let builder = &mut self.builder;
         let required =
-            if depth == 0 { builder.first(&behaviours.init) } else { builder.step(&behaviours.next) };
+            if depth == 0 { builder.initial_state(&system.init) } else { builder.step(&system.next) };
         builder.advance();
-        builder.order_neighbours(&mut self.order);
+        builder.order_neighbors(&mut self.order);
         self.states.push(builder.now.clone());
         self.sat.require(&builder.circuit, &[required]);
     }
@@ -184,14 +197,14 @@ impl<'a> Unrolling<'a> {
     /// Checks the last state for a violation. Returns `None` if there is none and the search should continue.
     fn violation(
         &mut self,
-        behaviours: &Behaviours<'_>,
-        confirm: &mut dyn FnMut(&Run) -> bool,
-    ) -> Option<Ending> {
+        system: &TransitionSystem<'_>,
+        confirm: &mut dyn FnMut(&ViolatingTrace) -> bool,
+    ) -> Option<UnrollEnd> {
         let builder = &mut self.builder;
         let claims: Vec<Lit> =
-            behaviours.claims.iter().map(|claim| builder.formula(claim, Want::NO).no).collect();
+            system.claims.iter().map(|claim| builder.formula(claim, Polarity::NO).no).collect();
         if builder.has_stopped {
-            return Some(Ending::Stopped);
+            return Some(UnrollEnd::Stopped);
         }
         let mut unconfirmed = None;
         let assumed = [builder.circuit.or(claims.iter().copied())];
@@ -202,21 +215,21 @@ impl<'a> Unrolling<'a> {
             }
             let model = match consistent_model(&mut self.builder, &mut self.sat, &assumed, CONFLICTS) {
                 Ok(model) => model,
-                Err(Answer::Unsatisfiable) => {
+                Err(SatResult::Unsatisfiable) => {
                     // The invariants also hold at this depth in longer behaviors; asserting that speeds up
                     // deeper searches.
                     self.sat.require(&self.builder.circuit, &[!assumed[0]]);
                     return unconfirmed;
                 }
-                Err(Answer::Satisfiable | Answer::Unknown) => return Some(Ending::Stopped),
+                Err(SatResult::Satisfiable | SatResult::Unknown) => return Some(UnrollEnd::Stopped),
             };
-            let run = self.decode(behaviours, &model, &claims);
+            let run = self.decode(system, &model, &claims);
             if let Some(run) = run.filter(|run| confirm(run)) {
-                return Some(Ending::Found(Box::new(
-                    self.smallest(behaviours, model, &claims, run, confirm),
+                return Some(UnrollEnd::Found(Box::new(
+                    self.minimize_trace(system, model, &claims, run, confirm),
                 )));
             }
-            unconfirmed = Some(Ending::Unconfirmed);
+            unconfirmed = Some(UnrollEnd::Unconfirmed);
             let others = distinguishing(&self.builder, &model);
             self.sat.require(&self.builder.circuit, &others);
         }
@@ -224,38 +237,43 @@ impl<'a> Unrolling<'a> {
     }
 
     /// Returns the minimized trace if it is also confirmed, and `run` otherwise.
-    fn smallest(
+    fn minimize_trace(
         &mut self,
-        behaviours: &Behaviours<'_>,
+        system: &TransitionSystem<'_>,
         model: Model,
         claims: &[Lit],
-        run: Run,
-        confirm: &mut dyn FnMut(&Run) -> bool,
-    ) -> Run {
+        run: ViolatingTrace,
+        confirm: &mut dyn FnMut(&ViolatingTrace) -> bool,
+    ) -> ViolatingTrace {
         let kept = [claims[run.claim]];
-        let model = minimise(&mut self.builder, &mut self.sat, model, &kept, MINIMISING);
-        let smaller = self.decode(behaviours, &model, claims);
+        let model = minimize(&mut self.builder, &mut self.sat, model, &kept, MINIMIZE_BUDGET);
+        let smaller = self.decode(system, &model, claims);
         smaller.filter(|smaller| smaller.claim == run.claim && confirm(smaller)).unwrap_or(run)
     }
 
-    fn decode(&mut self, behaviours: &Behaviours<'_>, model: &Model, claims: &[Lit]) -> Option<Run> {
+    fn decode(
+        &mut self,
+        system: &TransitionSystem<'_>,
+        model: &Model,
+        claims: &[Lit],
+    ) -> Option<ViolatingTrace> {
         let claim = claims.iter().position(|claim| model.holds(*claim))?;
         let mut states = Vec::with_capacity(self.states.len());
         for values in self.states.clone() {
             states.push(self.builder.decode_state(model, &values)?);
         }
-        let mut instance = match behaviours.on {
-            On::Instance(instance) => instance.clone(),
-            On::Size(_) => self.builder.decode_all(model, false, false)?.instance,
+        let mut instance = match system.instances {
+            InstanceScope::Instance(instance) => instance.clone(),
+            InstanceScope::Size(_) => self.builder.decode_all(model, false, false)?.instance,
         };
         self.builder.decode_choices(model, &mut instance.choices);
-        Some(Run { instance, states, claim })
+        Some(ViolatingTrace { instance, states, claim })
     }
 }
 
 impl Builder<'_> {
     /// Builds the initial state, and returns the condition under which it satisfies `init`.
-    fn first(&mut self, init: &Expr) -> Lit {
+    fn initial_state(&mut self, init: &Expr) -> Lit {
         // When primed, an initial predicate is an action without a pre-state.
         self.is_primed = true;
         let required = self.step(init);
@@ -269,7 +287,7 @@ impl Builder<'_> {
         let mut none = IdVec::new();
         let mut now = IdVec::new();
         for value in &next {
-            now.push(value.map(|value| self.settled(value)));
+            now.push(value.map(|value| self.compact(value)));
             none.push(None);
         }
         self.now = now;
@@ -280,7 +298,7 @@ impl Builder<'_> {
     }
 
     /// Fixes the sort sizes, the integers and the constants to those of an instance.
-    pub(crate) fn fix(&mut self, instance: &Instance) {
+    pub(crate) fn fix_instance(&mut self, instance: &Instance) {
         self.sizes = Some(instance.sizes.clone());
         self.integers = instance.integers.clone().collect();
         for (id, constant) in instance.constants.iter_enumerated() {

@@ -8,14 +8,14 @@ const MAX_ADDED: usize = 24;
 
 /// Returns two variants of the model, over the first `n_gates` gates, that keep `reasons` true: one with
 /// minimal sets and one with larger sets. `presence` holds the guards of set elements.
-pub(crate) fn varied(
+pub(crate) fn vary_model(
     circuit: &Circuit,
     model: &Model,
     reasons: &[Lit],
     presence: &[Lit],
     n_gates: usize,
 ) -> [Model; 2] {
-    let matters = justifying(circuit, model, reasons);
+    let matters = justifying_gates(circuit, model, reasons);
     [1, 2].map(|turn| {
         let mut inputs = model.values[..n_gates].to_vec();
         for cases in circuit
@@ -38,7 +38,7 @@ pub(crate) fn varied(
 }
 
 /// Marks the gates that justify the values of `reasons`. A false conjunction needs only one false input.
-fn justifying(circuit: &Circuit, model: &Model, reasons: &[Lit]) -> Vec<bool> {
+fn justifying_gates(circuit: &Circuit, model: &Model, reasons: &[Lit]) -> Vec<bool> {
     let mut matters = vec![false; circuit.len()];
     let mut work = reasons.to_vec();
     while let Some(lit) = work.pop() {

@@ -7,7 +7,7 @@ use std::path::Path;
 use std::sync::atomic::AtomicBool;
 use std::time::Duration;
 
-use refute::{Budget, Outcome, refute, replay};
+use refute::{SearchBudget, SearchOutcome, refute, replay};
 
 /// The obligations that a spec's header lists as refuted, named like the queries of `common`.
 fn fails(text: &str) -> Vec<String> {
@@ -37,8 +37,8 @@ fn misses(path: &Path) -> Vec<String> {
     let is_refinement = |name: &String| {
         let theorem = module.facts.iter().find(|fact| name.split('.').next() == Some(fact.name.as_str()));
         theorem.is_some_and(|fact| {
-            eval::behaviour::refinement(&module, fact)
-                .is_some_and(|_| eval::behaviour::claim(&module, fact).is_none())
+            eval::specification::refinement(&module, fact)
+                .is_some_and(|_| eval::specification::invariance_claim(&module, fact).is_none())
         })
     };
     for name in fails(&text).into_iter().filter(|name| !is_refinement(name)) {
@@ -46,13 +46,13 @@ fn misses(path: &Path) -> Vec<String> {
             questions.iter().find(|(other, ..)| other.starts_with(&name)).expect("a question of that name");
         let question = question(module);
         let stop = AtomicBool::new(false);
-        let budget = Budget::new(Duration::from_secs(300), &stop);
+        let budget = SearchBudget::new(Duration::from_secs(300), &stop);
         let outcome = refute(&question, &budget, &mut |candidate| replay(&question, candidate));
         match outcome {
-            Outcome::Found { counterexample, .. } => {
+            SearchOutcome::Found { counterexample, .. } => {
                 assert!(replay(&question, &counterexample), "{name}: what is found is replayed");
             }
-            outcome @ (Outcome::NotFound { .. } | Outcome::GaveUp { .. }) => {
+            outcome @ (SearchOutcome::NotFound { .. } | SearchOutcome::GaveUp { .. }) => {
                 missed.push(format!("{}: {name}: {outcome:?}", path.display()));
             }
         }

@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use eval::show::Names;
 use eval::value::Value;
-use refute::{Budget, Outcome, refute, replay};
+use refute::{SearchBudget, SearchOutcome, refute, replay};
 
 /// The claims of a module that are refuted, with the infinite sets of the state before.
 fn refuted(body: &str) -> Vec<(String, Vec<String>)> {
@@ -18,17 +18,17 @@ fn refuted(body: &str) -> Vec<(String, Vec<String>)> {
     for (name, module, question) in common::questions(&module) {
         let question = question(&module);
         let stop = AtomicBool::new(false);
-        let budget = Budget::new(Duration::from_secs(60), &stop);
+        let budget = SearchBudget::new(Duration::from_secs(60), &stop);
         match refute(&question, &budget, &mut |candidate| replay(&question, candidate)) {
-            Outcome::Found { counterexample, .. } => {
+            SearchOutcome::Found { counterexample, .. } => {
                 assert!(replay(&question, &counterexample), "{name}: what is found is replayed");
                 let names = Names::new(&module, &counterexample.instance);
                 let state = counterexample.before.iter().flat_map(|state| state.iter());
                 let infinite = state.filter(|value| matches!(value, Value::Families(_)));
                 found.push((name, infinite.map(|value| names.value(value)).collect()));
             }
-            Outcome::NotFound { .. } => {}
-            Outcome::GaveUp { why, .. } => panic!("{name}: {why}"),
+            SearchOutcome::NotFound { .. } => {}
+            SearchOutcome::GaveUp { why, .. } => panic!("{name}: {why}"),
         }
     }
     found
@@ -59,7 +59,7 @@ Spec == Init /\\ [][Next]_<<taken, mine>>
 ";
 
 #[test]
-fn what_is_fresh_may_not_be_there() {
+fn an_infinite_set_may_leave_no_fresh_number() {
     let body = format!("{TICKETS}THEOREM Typed == Spec => []Typing");
     let set = "{[number |-> n, by |-> p1] : n \\in Nat}";
     check(&body, &[("Typed.step.Typing.1", &[set]), ("Typed.step.Typing.2", &[set])]);
@@ -98,7 +98,7 @@ THEOREM Records == Init /\\ [][\\E p \\in P : Ask(p)]_<<msgs, last>> => []Typing
 }
 
 #[test]
-fn what_an_infinite_set_cannot_break_is_not_refuted() {
+fn goals_that_hold_for_infinite_sets_are_not_refuted() {
     // Above the bound numbers remain, whatever is taken.
     let bounded = "taken \\in SUBSET [number : Nat, by : P] /\\ mine \\in [P -> Nat] /\\ \\E b \\in Nat : \\A t \\in taken : t.number =< b";
     check(&format!("{TICKETS}THEOREM Typed == Spec => []({bounded})"), &[]);
@@ -114,7 +114,7 @@ LEMMA All == taken \\in SUBSET (Nat \\X P) => \\E n \\in Nat : \\A t \\in taken 
 }
 
 #[test]
-fn sets_may_be_infinite_where_nothing_says_that_they_are_not() {
+fn sets_may_be_infinite_unless_assumed_finite() {
     let body = "
 EXTENDS Integers, FiniteSets
 CONSTANT P

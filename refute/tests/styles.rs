@@ -6,11 +6,11 @@ mod common;
 use std::sync::atomic::AtomicBool;
 use std::time::Duration;
 
-use refute::{Budget, Outcome, Size, refute, replay};
+use refute::{InstanceSize, SearchBudget, SearchOutcome, refute, replay};
 
 /// The sizes that the tests try: few, so that true claims end soon.
-fn sizes() -> Vec<Size> {
-    Size::schedule().into_iter().take(3).collect()
+fn sizes() -> Vec<InstanceSize> {
+    InstanceSize::schedule().into_iter().take(3).collect()
 }
 
 /// The names of the claims of a module that are refuted, and of those that are not though the search ended.
@@ -21,11 +21,13 @@ fn search(body: &str) -> (Vec<String>, Vec<String>) {
     for (name, module, question) in common::questions(&module) {
         let question = question(&module);
         let stop = AtomicBool::new(false);
-        let budget = Budget { sizes: sizes(), ..Budget::new(Duration::from_secs(60), &stop) };
+        let budget = SearchBudget { sizes: sizes(), ..SearchBudget::new(Duration::from_secs(60), &stop) };
         match refute(&question, &budget, &mut |candidate| replay(&question, candidate)) {
-            Outcome::Found { .. } => refuted.push(name),
-            Outcome::NotFound { .. } => kept.push(name),
-            Outcome::GaveUp { why, tried } => kept.push(format!("{name} ({why}, {} sizes)", tried.len())),
+            SearchOutcome::Found { .. } => refuted.push(name),
+            SearchOutcome::NotFound { .. } => kept.push(name),
+            SearchOutcome::GaveUp { why, tried } => {
+                kept.push(format!("{name} ({why}, {} sizes)", tried.len()))
+            }
         }
     }
     (refuted, kept)
@@ -158,7 +160,7 @@ fn steps() {
 }
 
 #[test]
-fn what_an_action_leaves_open_may_change() {
+fn unconstrained_variables_may_change() {
     let (refuted, _) = search(
         "EXTENDS Integers
          VARIABLES x, y

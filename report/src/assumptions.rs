@@ -1,15 +1,15 @@
 //! Implicit assumptions, added or withheld, in the forms that the output formats share.
 
-use engine::assumptions::{Withheld, added};
+use engine::assumptions::{WithheldAssumption, added_assumptions};
 use engine::driver::{Front, Run};
-use engine::words::{counted, listed};
+use engine::wording::{counted, listed};
 use lang::diag::{Code, Diagnostic, Severity};
 use lang::source::Span;
 use lang::typed;
 use schemars::JsonSchema;
 use serde::Serialize;
 
-use super::picture::overview::Assumed;
+use super::picture::overview::AssumedFact;
 
 /// An implicit assumption: one that paxprove adds, and the module does not state.
 #[derive(Serialize, JsonSchema)]
@@ -24,7 +24,7 @@ pub struct AssumedSort<'a> {
 
 /// The implicit assumptions of a run, with the type premises of its lemmas.
 pub fn assumed_sorts(run: &Run) -> Vec<AssumedSort<'_>> {
-    let all = run.front.decomposition.iter().flat_map(|it| &it.program.module.assumed_sorts);
+    let all = run.front.decomposition.iter().flat_map(|it| &it.program.module.implicit_assumptions);
     all.map(|assumption| describe(run, assumption)).filter(|it| !it.theorems.is_empty()).collect()
 }
 
@@ -33,20 +33,23 @@ pub fn withheld_assumptions(run: &Run) -> Vec<AssumedSort<'_>> {
     run.proof.iter().flat_map(|proof| &proof.withheld).map(|it| describe(run, &it.assumption)).collect()
 }
 
-fn describe<'a>(run: &'a Run, assumption: &'a typed::AssumedSort) -> AssumedSort<'a> {
+fn describe<'a>(run: &'a Run, assumption: &'a typed::ImplicitAssumption) -> AssumedSort<'a> {
     let theorems = theorems(run, assumption).map(|fact| fact.name.as_str()).collect();
     AssumedSort { name: &assumption.name, statement: &assumption.statement, theorems }
 }
 
-fn theorems<'a>(run: &'a Run, assumption: &'a typed::AssumedSort) -> impl Iterator<Item = &'a typed::Fact> {
+fn theorems<'a>(
+    run: &'a Run,
+    assumption: &'a typed::ImplicitAssumption,
+) -> impl Iterator<Item = &'a typed::Fact> {
     let facts = run.front.decomposition.as_ref().map_or(&[][..], |it| &it.program.module.facts);
     let listed = assumption.theorems.iter().filter_map(|idx| facts.get(*idx));
     listed.filter(|fact| fact.kind == typed::FactKind::Theorem)
 }
 
 /// The implicit assumptions of a run, for the HTML report.
-pub fn on_page(run: &Run) -> impl Iterator<Item = Assumed> + '_ {
-    assumed_sorts(run).into_iter().map(|assumption| Assumed {
+pub fn assumptions_for_html(run: &Run) -> impl Iterator<Item = AssumedFact> + '_ {
+    assumed_sorts(run).into_iter().map(|assumption| AssumedFact {
         kind: "implicit assumption".to_owned(),
         name: assumption.name.to_owned(),
         text: assumption.statement.to_owned(),
@@ -57,26 +60,29 @@ pub fn on_page(run: &Run) -> impl Iterator<Item = Assumed> + '_ {
 
 /// A note for each assumption that was added. Its message holds the `ASSUME`, so that one line is enough.
 pub fn added_notes(run: &Run) -> Vec<Diagnostic> {
-    let note = |assumption: &typed::AssumedSort| {
+    let note = |assumption: &typed::ImplicitAssumption| {
         let message =
             format!("added {} for {}", as_assume(&run.front, assumption), theorem_names(run, assumption));
         let note = Diagnostic::error(Code("implicit-assumption"), message, span(run, assumption), "")
             .help("write the assumption in the module if it is intended; `--strict` adds none");
         Diagnostic { severity: Severity::Note, ..note }
     };
-    added(run).map(note).collect()
+    added_assumptions(run).map(note).collect()
 }
 
 /// The end of a conclusion, if assumptions were added: `; 2 assumptions added`.
 pub fn added_suffix(run: &Run) -> String {
-    match added(run).count() {
+    match added_assumptions(run).count() {
         0 => String::new(),
         n_added => format!("; {} added", counted(n_added, "assumption")),
     }
 }
 
 /// The error for an assumption that was not added.
-pub fn withheld_error(run: &Run, Withheld { assumption, conflict }: &Withheld) -> Diagnostic {
+pub fn withheld_error(
+    run: &Run,
+    WithheldAssumption { assumption, conflict }: &WithheldAssumption,
+) -> Diagnostic {
     let needs =
         format!("a proof of {} needs {}", theorem_names(run, assumption), as_assume(&run.front, assumption));
     let error = |message: String| {
@@ -95,12 +101,12 @@ pub fn withheld_error(run: &Run, Withheld { assumption, conflict }: &Withheld) -
     }
 }
 
-fn theorem_names(run: &Run, assumption: &typed::AssumedSort) -> String {
+fn theorem_names(run: &Run, assumption: &typed::ImplicitAssumption) -> String {
     listed(&theorems(run, assumption).map(|fact| fact.name.clone()).collect::<Vec<_>>())
 }
 
 /// The declaration of the constant or definition that an assumption is about, or else the name of the module.
-fn span(run: &Run, assumption: &typed::AssumedSort) -> Span {
+fn span(run: &Run, assumption: &typed::ImplicitAssumption) -> Span {
     let declared = run.front.typed.iter().flat_map(|module| {
         let constants = module.constants.iter().map(|it| (&it.name, it.span));
         constants.chain(module.operators.iter().map(|it| (&it.name, it.span)))
@@ -110,7 +116,7 @@ fn span(run: &Run, assumption: &typed::AssumedSort) -> Span {
 }
 
 /// The assumption as text to paste, with the standard modules that must be extended first.
-fn as_assume(front: &Front, assumption: &typed::AssumedSort) -> String {
+fn as_assume(front: &Front, assumption: &typed::ImplicitAssumption) -> String {
     let words: Vec<&str> = assumption.statement.split(|c: char| !c.is_alphanumeric() && c != '_').collect();
     let needed = [
         ("Int", &["Integers"][..]),

@@ -8,14 +8,14 @@ use anyhow::Result;
 use engine::driver::Run;
 use engine::driver::exit;
 use engine::exit::ExitStatus;
-use engine::words::counted;
+use engine::wording::counted;
 use serde::Serialize;
 use studies::baseline::Baseline;
 use studies::baseline::compare::{Change, Comparison, Finding, Kind, Level};
 
 use crate::Request;
-use crate::findings::findings;
-use crate::text::{Style, conclusion, diagnostics};
+use crate::findings::proof_diagnostics;
+use crate::text::{Style, render_diagnostics, verdict_line};
 
 /// Maximum number of notes of one kind shown by default.
 const N_NOTES: usize = 5;
@@ -25,18 +25,18 @@ const SCHEMA_VERSION: u32 = 1;
 
 /// A module with the result of comparing it with its baseline.
 #[derive(Debug)]
-pub struct Checked {
+pub struct BaselineCheck {
     /// The path of the module.
     pub file: PathBuf,
     /// The run; `None` if there is no baseline to compare it with.
     pub run: Option<Run>,
     /// The result of the comparison.
-    pub outcome: Outcome,
+    pub outcome: ComparisonOutcome,
 }
 
 /// The result of comparing a run with a baseline.
 #[derive(Debug)]
-pub enum Outcome {
+pub enum ComparisonOutcome {
     /// The run was compared.
     Compared {
         /// The exit status.
@@ -56,24 +56,26 @@ pub enum Outcome {
     },
 }
 
-impl Checked {
+impl BaselineCheck {
     /// A module without a baseline.
-    pub fn without(file: &Path, problem: &str) -> Self {
-        let outcome = Outcome::NoBaseline { problem: problem.to_owned() };
+    pub fn without_baseline(file: &Path, problem: &str) -> Self {
+        let outcome = ComparisonOutcome::NoBaseline { problem: problem.to_owned() };
         Self { file: file.to_owned(), run: None, outcome }
     }
 
     /// The exit status for this module.
     pub fn status(&self) -> ExitStatus {
         match &self.outcome {
-            Outcome::Compared { status, comparison: _ } | Outcome::Stopped { status } => *status,
-            Outcome::NoBaseline { problem: _ } => ExitStatus::Usage,
+            ComparisonOutcome::Compared { status, comparison: _ } | ComparisonOutcome::Stopped { status } => {
+                *status
+            }
+            ComparisonOutcome::NoBaseline { problem: _ } => ExitStatus::Usage,
         }
     }
 }
 
 /// Renders the result of writing a module's baseline.
-pub fn written_text(
+pub fn render_write_result(
     run: &Run,
     path: &Path,
     written: Option<&Baseline>,
@@ -84,7 +86,7 @@ pub fn written_text(
     match written {
         Some(baseline) => {
             let costs: Vec<u64> =
-                baseline.entries().filter_map(|entry| entry.closed.cost()?.median).collect();
+                baseline.entries().filter_map(|entry| entry.method.cost()?.median).collect();
             let _ = writeln!(
                 out,
                 "WRITTEN: {}: {}, {} of them solver queries with median costs totaling {}",
@@ -115,32 +117,32 @@ pub fn written_text(
 
 /// Renders the diagnostics and the verdict line of `prove`.
 fn proof_text(run: &Run, request: &Request, style: Style) -> String {
-    let mut out = diagnostics(&run.front.sources, &run.front.diagnostics, style);
+    let mut out = render_diagnostics(&run.front.sources, &run.front.diagnostics, style);
     if style.detail > 0 {
-        out.push_str(&diagnostics(&run.front.sources, &findings(run, request), style));
+        out.push_str(&render_diagnostics(&run.front.sources, &proof_diagnostics(run, request), style));
     }
-    let _ = writeln!(out, "{}: {}", run.front.file.display(), conclusion(run, exit(run)));
+    let _ = writeln!(out, "{}: {}", run.front.file.display(), verdict_line(run, exit(run)));
     out
 }
 
 /// Renders the comparison for one module; with every difference if `show_all`.
-pub fn text(module: &Checked, is_whole: bool, request: &Request, style: Style) -> String {
+pub fn render_comparison(module: &BaselineCheck, show_all: bool, request: &Request, style: Style) -> String {
     let mut out = module.run.as_ref().map(|run| proof_text(run, request, style)).unwrap_or_default();
     match &module.outcome {
-        Outcome::NoBaseline { problem } => {
+        ComparisonOutcome::NoBaseline { problem } => {
             let _ = writeln!(out, "{}: error: {problem}\nNOT COMPARED", module.file.display());
         }
-        Outcome::Stopped { status: _ } => out.push_str("NOT COMPARED: the run did not finish\n"),
-        Outcome::Compared { status: _, comparison } => {
+        ComparisonOutcome::Stopped { status: _ } => out.push_str("NOT COMPARED: the run did not finish\n"),
+        ComparisonOutcome::Compared { status: _, comparison } => {
             if style.detail > 0 {
-                let is_whole = is_whole || style.detail > 1;
-                told(&mut out, &comparison.findings, if is_whole { usize::MAX } else { N_NOTES });
-                if is_whole {
-                    table(&mut out, &comparison.changes);
+                let show_all = show_all || style.detail > 1;
+                write_findings(&mut out, &comparison.findings, if show_all { usize::MAX } else { N_NOTES });
+                if show_all {
+                    write_cost_table(&mut out, &comparison.changes);
                 }
             }
-            let _ = writeln!(out, "{}", summary(comparison));
-            if comparison.exit() == ExitStatus::Regressed && !is_whole && style.detail > 0 {
+            let _ = writeln!(out, "{}", comparison_verdict(comparison));
+            if comparison.exit() == ExitStatus::Regressed && !show_all && style.detail > 0 {
                 out.push_str(
                     "if this is intended, accept it with `paxprove baseline write` and have the diff \
                      reviewed\n",
@@ -152,7 +154,7 @@ pub fn text(module: &Checked, is_whole: bool, request: &Request, style: Style) -
 }
 
 /// Writes the findings, with at most `n_notes` notes of each kind.
-fn told(out: &mut String, findings: &[Finding], n_notes: usize) {
+fn write_findings(out: &mut String, findings: &[Finding], n_notes: usize) {
     let mut n_of_kind = 0;
     let mut last = None;
     for (position, finding) in findings.iter().enumerate() {
@@ -201,7 +203,7 @@ fn kind_text(kind: Kind) -> &'static str {
 }
 
 /// Writes a table of the costs that changed.
-fn table(out: &mut String, changes: &[Change]) {
+fn write_cost_table(out: &mut String, changes: &[Change]) {
     if changes.is_empty() {
         return;
     }
@@ -212,7 +214,7 @@ fn table(out: &mut String, changes: &[Change]) {
 }
 
 /// The verdict line.
-fn summary(comparison: &Comparison) -> String {
+fn comparison_verdict(comparison: &Comparison) -> String {
     let Comparison { n_same, n_changed, total, changes, findings: _ } = comparison;
     let status = comparison.exit();
     let word = if status == ExitStatus::Proved {
@@ -255,17 +257,17 @@ struct Module<'a> {
 }
 
 /// Renders the JSON report.
-pub fn json(modules: &[Checked], status: ExitStatus) -> Result<String> {
+pub fn render_json(modules: &[BaselineCheck], status: ExitStatus) -> Result<String> {
     let modules = modules.iter().map(module).collect();
     let report = Report { schema_version: SCHEMA_VERSION, exit_code: status.code(), modules };
     Ok(serde_json::to_string_pretty(&report)? + "\n")
 }
 
-fn module(module: &Checked) -> Module<'_> {
+fn module(module: &BaselineCheck) -> Module<'_> {
     let (problem, comparison) = match &module.outcome {
-        Outcome::Compared { status: _, comparison } => (None, Some(comparison)),
-        Outcome::NoBaseline { problem } => (Some(problem.as_str()), None),
-        Outcome::Stopped { status: _ } => (Some("the run did not finish"), None),
+        ComparisonOutcome::Compared { status: _, comparison } => (None, Some(comparison)),
+        ComparisonOutcome::NoBaseline { problem } => (Some(problem.as_str()), None),
+        ComparisonOutcome::Stopped { status: _ } => (Some("the run did not finish"), None),
     };
     Module {
         file: module.file.display().to_string(),

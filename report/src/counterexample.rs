@@ -4,16 +4,16 @@
 use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 
-use engine::evidence::{Behaviour, Reach};
-use engine::words::counted;
-use eval::behaviour;
+use engine::evidence::{Reachability, ViolatingTrace};
+use engine::wording::counted;
 use eval::evaluate::{Bounds, Evaluator, Moment};
 use eval::explain::{Explainer, Reason, Role};
-use eval::image::{Bound, Component, Refusal, image};
+use eval::image::{ActionMismatch, Bindings, Component, abstract_image};
 use eval::replay::{Counterexample, earlier_invariants};
 use eval::search::conjuncts;
 use eval::show::Names;
-use eval::successors::{Stepper, Steps, Transition};
+use eval::specification;
+use eval::successors::{SpecPlan, Stepper, Transition};
 use eval::value::{State, Value};
 use lang::print_typed;
 use lang::source::Span;
@@ -23,18 +23,18 @@ use vcgen::obligation::Obligation;
 use vcgen::program::Program;
 
 use super::itf;
-use super::states::{call, changed, changes, constants};
+use super::states::{diff_values, format_action, format_constants, state_changes};
 
 /// Formulas with more characters than this are truncated.
 const MAX_TEXT: usize = 120;
 
 /// A counterexample as text, in sections that each output format lays out itself.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub struct Told {
+pub struct CounterexampleText {
     /// The values of the constants, one per line.
     pub instance: Vec<String>,
     /// The state before the step, or the only state if there is no step.
-    pub before: Vec<Reading>,
+    pub before: Vec<VariableValue>,
     /// The action with its arguments, if there is a step.
     pub action: Option<String>,
     /// The changes that the step makes, one line per changed part of a variable.
@@ -42,15 +42,15 @@ pub struct Told {
     /// For a refinement, the step as seen through the refinement mapping, one line per component.
     pub image: Vec<String>,
     /// The false formula, broken down into subformulas and the values of their terms.
-    pub why: Vec<String>,
+    pub evaluation: Vec<String>,
     /// The hypotheses that hold in the state before the step.
-    pub known: Vec<String>,
+    pub hypotheses: Vec<String>,
     /// Whether evaluation was incomplete, so that the counterexample may be spurious.
-    pub is_open: bool,
+    pub is_unconfirmed: bool,
     /// The result of the reachability search, as a sentence.
-    pub reach: Option<String>,
+    pub reachability: Option<String>,
     /// The steps of a trace from an initial state to a violation, if one was found.
-    pub behaviour: Vec<String>,
+    pub trace: Vec<String>,
     /// That trace in full, which a diagnostic shows instead of the counterexample to induction.
     pub violation: Option<Violation>,
     /// The states as a trace in the ITF format.
@@ -70,67 +70,82 @@ pub struct Violation {
 
 /// A variable with its value.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Reading {
+pub struct VariableValue {
     /// The name of the variable.
     pub variable: String,
     /// The value, in TLA+ syntax.
     pub value: String,
     /// Whether the goal or the action reads the variable, or the step changes it.
-    pub matters: bool,
+    pub is_relevant: bool,
 }
 
 /// Describes a counterexample to an obligation of the theorem at index `fact` in the module's facts.
-pub fn tell(
+pub fn describe_counterexample(
     module: &Module,
     program: &Program,
     obligation: &Obligation,
     fact: usize,
     counterexample: &Counterexample,
-    reach: Option<&Reach>,
-) -> Told {
+    reach: Option<&Reachability>,
+) -> CounterexampleText {
     let Counterexample { instance, before, after } = counterexample;
     let names = Names::new(module, instance);
-    let mut told = Told { instance: constants(module, instance, &names), ..Told::default() };
-    let relevant = relevant(program, obligation);
+    let mut description = CounterexampleText {
+        instance: format_constants(module, instance, &names),
+        ..CounterexampleText::default()
+    };
+    let relevant = relevant_variables(program, obligation);
     if let Some(before) = before {
         let variables = module.variables.iter_enumerated().zip(before.iter());
-        let reading = |((id, symbol), value): ((VariableId, &lang::typed::Symbol), _)| Reading {
+        let reading = |((id, symbol), value): ((VariableId, &lang::typed::Symbol), _)| VariableValue {
             variable: symbol.name.clone(),
             value: names.value(value),
-            matters: relevant.contains(&id) || after.as_ref().is_some_and(|after| after[id] != *value),
+            is_relevant: relevant.contains(&id) || after.as_ref().is_some_and(|after| after[id] != *value),
         };
-        told.before = variables.map(reading).collect();
+        description.before = variables.map(reading).collect();
     }
     if let (Some(before), Some(after)) = (before, after) {
-        told.changed = changed(module, &names, before, after);
-        told.action = Some(action(module, &names, fact, counterexample).unwrap_or_else(|| "step".to_owned()));
+        description.changed = state_changes(module, &names, before, after);
+        description.action =
+            Some(find_action(module, &names, fact, counterexample).unwrap_or_else(|| "step".to_owned()));
     }
     match refinement_image(module, &names, fact, counterexample) {
-        Some((image, why)) => (told.image, told.why) = (image, why),
-        None => told.why = why(module, &names, obligation, fact, counterexample).map(|it| it.lines).unwrap_or_default(),
+        Some((image, why)) => (description.image, description.evaluation) = (image, why),
+        None => {
+            description.evaluation = explain_falsity(module, &names, obligation, fact, counterexample)
+                .map(|it| it.lines)
+                .unwrap_or_default()
+        }
     }
-    told.known = known(module, obligation, fact, counterexample);
-    told.reach = reach.map(|reach| reach_text(reach, &instance.integers, !told.image.is_empty()));
-    if let Some(Reach::Violated(behaviour)) = reach {
-        told.violation = violation(module, obligation, fact, behaviour);
+    description.hypotheses = known_hypotheses(module, obligation, fact, counterexample);
+    description.reachability =
+        reach.map(|reach| describe_reachability(reach, &instance.integers, !description.image.is_empty()));
+    if let Some(Reachability::Violated(behaviour)) = reach {
+        description.violation = violation(module, obligation, fact, behaviour);
         let names = Names::new(module, &behaviour.instance);
-        if behaviour.is_other {
-            let on = constants(module, &behaviour.instance, &names).join(", ");
-            told.behaviour.push(format!("0. with {on}"));
+        if behaviour.is_other_instance {
+            let on = format_constants(module, &behaviour.instance, &names).join(", ");
+            description.trace.push(format!("0. with {on}"));
         }
         let steps = behaviour.trace.labels.iter().enumerate();
-        told.behaviour
-            .extend(steps.map(|(position, label)| format!("{}. {}", position + 1, call(&names, label))));
+        description.trace.extend(
+            steps.map(|(position, label)| format!("{}. {}", position + 1, format_action(&names, label))),
+        );
     }
     let states: Vec<State> = before.iter().chain(after).cloned().collect();
-    let labels: Vec<String> = std::iter::once(String::new()).chain(told.action.clone()).collect();
-    told.itf = itf::trace(module, &names, &states, &labels);
-    told
+    let labels: Vec<String> = std::iter::once(String::new()).chain(description.action.clone()).collect();
+    description.itf = itf::trace(module, &names, &states, &labels);
+    description
 }
 
 /// Describes a trace that violates the theorem at index `fact`.
-fn violation(module: &Module, obligation: &Obligation, fact: usize, run: &Behaviour) -> Option<Violation> {
-    let Behaviour { instance, trace, .. } = run;
+fn violation(
+    module: &Module,
+    obligation: &Obligation,
+    fact: usize,
+    run: &ViolatingTrace,
+) -> Option<Violation> {
+    let ViolatingTrace { instance, trace, .. } = run;
     let names = Names::new(module, instance);
     let (before, after) = match trace.states.as_slice() {
         [] => return None,
@@ -139,20 +154,23 @@ fn violation(module: &Module, obligation: &Obligation, fact: usize, run: &Behavi
     };
     let end = Counterexample { instance: instance.clone(), before: Some(before.clone()), after };
     let mut lines = vec!["trace, confirmed by the evaluator".to_owned()];
-    push_block(&mut lines, "with", &constants(module, instance, &names));
+    push_block(&mut lines, "with", &format_constants(module, instance, &names));
     let initial = module.variables.iter().zip(trace.states[0].iter());
-    let initial: Vec<String> = initial.map(|(it, value)| format!("{} = {}", it.name, names.value(value))).collect();
+    let initial: Vec<String> =
+        initial.map(|(it, value)| format!("{} = {}", it.name, names.value(value))).collect();
     push_block(&mut lines, "initial state", &initial);
     for (number, (label, states)) in (1..).zip(trace.labels.iter().zip(trace.states.windows(2))) {
-        lines.push(format!("  {number}. {}", call(&names, label)));
-        lines.extend(changed(module, &names, &states[0], &states[1]).iter().map(|it| format!("    {it}")));
+        lines.push(format!("  {number}. {}", format_action(&names, label)));
+        lines.extend(
+            state_changes(module, &names, &states[0], &states[1]).iter().map(|it| format!("    {it}")),
+        );
     }
     let (property, span) = if let Some((image, why)) = refinement_image(module, &names, fact, &end) {
         push_block(&mut lines, "abstract image of the last step", &image);
         push_block(&mut lines, "evaluation", &why);
         (format!("refinement `{}`", module.facts[fact].name), obligation.span)
     } else {
-        let why = why(module, &names, obligation, fact, &end)?;
+        let why = explain_falsity(module, &names, obligation, fact, &end)?;
         push_block(&mut lines, "evaluation", &why.lines);
         (format!("invariant `{}`", why.name), why.span)
     };
@@ -179,9 +197,9 @@ struct FalseConjunct {
 }
 
 /// The variables that the obligation's goal or action reads.
-fn relevant(program: &Program, obligation: &Obligation) -> BTreeSet<VariableId> {
+fn relevant_variables(program: &Program, obligation: &Obligation) -> BTreeSet<VariableId> {
     let mut read = BTreeSet::new();
-    if let Some(claim) = &obligation.claim {
+    if let Some(claim) = &obligation.original {
         expr::reads(program, claim.goal.as_written(), Time::Now, &mut read);
         if let Some(branch) = &claim.branch {
             let changes = branch.next.iter().filter(|(variable, _)| !branch.keeps(**variable));
@@ -194,14 +212,14 @@ fn relevant(program: &Program, obligation: &Obligation) -> BTreeSet<VariableId> 
 }
 
 /// Finds the action that takes the counterexample's step, with its arguments.
-fn action(
+fn find_action(
     module: &Module,
     names: &Names<'_>,
     fact: usize,
     counterexample: &Counterexample,
 ) -> Option<String> {
-    let behaviour = behaviour::specification(module, &module.facts[fact])?;
-    let steps = Steps::new(module, &behaviour);
+    let behaviour = specification::specification(module, &module.facts[fact])?;
+    let steps = SpecPlan::new(module, &behaviour);
     let stepper = Stepper::new(&steps, &counterexample.instance);
     let (before, after) = (counterexample.before.as_ref()?, counterexample.after.as_ref()?);
     let mut found = None;
@@ -212,12 +230,12 @@ fn action(
     };
     // If the successors cannot be enumerated, the obligation's id still names the action.
     stepper.transitions(before, &mut visit).ok()?;
-    found.map(|label| call(names, &label))
+    found.map(|label| format_action(names, &label))
 }
 
 /// Explains why a conjunct of the theorem is false: the obligation's own conjunct if that is false, otherwise
 /// the first false one.
-fn why(
+fn explain_falsity(
     module: &Module,
     names: &Names<'_>,
     obligation: &Obligation,
@@ -227,7 +245,7 @@ fn why(
     let Counterexample { instance, before, after } = counterexample;
     let theorem = &module.facts[fact];
     let evaluator = Evaluator::new(module, instance, Bounds::Strict);
-    let claim = behaviour::claim(module, theorem);
+    let claim = specification::invariance_claim(module, theorem);
     let (claimed, moment) = match &claim {
         Some(claim) => {
             let last = after.as_ref().or(before.as_ref());
@@ -246,10 +264,10 @@ fn why(
         .filter(|part| evaluator.formula(&part.formula, moment) == Ok(false))
         .map(|part| (part.name, explainer.explain(&part.formula, moment)))
         .collect();
-    let is_about = |reason: &Reason| mentions(reason, obligation);
+    let is_about = |reason: &Reason| covers_obligation(reason, obligation);
     let (name, reason) = reasons.iter().find(|(_, reason)| is_about(reason)).or(reasons.first())?;
     let mut lines = Vec::new();
-    write(reason, Some(name), 0, &mut lines);
+    write_reason(reason, Some(name), 0, &mut lines);
     let span = if is_about(reason) { obligation.span } else { reason.span };
     Some(FalseConjunct { name: name.clone(), span, lines })
 }
@@ -264,49 +282,49 @@ fn refinement_image(
 ) -> Option<(Vec<String>, Vec<String>)> {
     let Counterexample { instance, before, after } = counterexample;
     let theorem = &module.facts[fact];
-    let refinement =
-        behaviour::refinement(module, theorem).filter(|_| behaviour::claim(module, theorem).is_none())?;
+    let refinement = specification::refinement(module, theorem)
+        .filter(|_| specification::invariance_claim(module, theorem).is_none())?;
     let step = Moment { now: Some(before.as_ref()?), next: Some(after.as_ref()?) };
     let evaluator = Evaluator::new(module, instance, Bounds::Strict);
-    let found = image(module, &evaluator, &refinement.conclusion, step)?;
-    let bound = |bound: &Bound| -> Vec<String> {
+    let found = abstract_image(module, &evaluator, &refinement.conclusion, step)?;
+    let bound = |bound: &Bindings| -> Vec<String> {
         let pair =
             |(local, value): &(LocalId, Value)| format!("{} = {}", names.local(*local), names.value(value));
         bound.iter().map(pair).collect()
     };
     let mut seen = bound(&found.parameters);
     for Component { expr, before, after } in &found.components {
-        let text = cut(&print_typed::expr(module, expr));
+        let text = truncate(&print_typed::expr(module, expr));
         match (before, after) {
             (Some(before), Some(after)) if before == after => {
                 seen.push(format!("{text} stays {}", names.value(before)));
             }
-            (Some(before), Some(after)) => changes(names, &text, before, after, &mut seen),
+            (Some(before), Some(after)) => diff_values(names, &text, before, after, &mut seen),
             (_, _) => seen.push(format!("{text} could not be evaluated")),
         }
     }
     let explainer = Explainer::new(module, &evaluator, names);
     let mut why = Vec::new();
-    for Refusal { action, arguments, number, conjunct, names: bound_names } in &found.refusals {
+    for ActionMismatch { action, arguments, number, conjunct, names: bound_names } in &found.mismatches {
         let arguments = bound(arguments);
         let arguments =
             if arguments.is_empty() { String::new() } else { format!("({})", arguments.join(", ")) };
         why.push(format!("the step is not `{action}{arguments}`: conjunct {number} does not hold"));
-        write(&explainer.explain_with(conjunct, bound_names, step), None, 1, &mut why);
+        write_reason(&explainer.explain_with(conjunct, bound_names, step), None, 1, &mut why);
     }
     Some((seen, why))
 }
 
 /// Whether an explanation includes a subformula within the obligation's span.
-fn mentions(reason: &Reason, obligation: &Obligation) -> bool {
+fn covers_obligation(reason: &Reason, obligation: &Obligation) -> bool {
     let (inner, outer) = (obligation.span, reason.span);
     (outer.file == inner.file && inner.start <= outer.start && outer.end <= inner.end)
-        || reason.parts.iter().any(|part| mentions(part, obligation))
+        || reason.parts.iter().any(|part| covers_obligation(part, obligation))
 }
 
 /// Renders an explanation as indented lines. Pass-through nodes, such as the body of a quantifier, get no
 /// line of their own.
-fn write(reason: &Reason, name: Option<&str>, indent: usize, lines: &mut Vec<String>) {
+fn write_reason(reason: &Reason, name: Option<&str>, indent: usize, lines: &mut Vec<String>) {
     let role = match &reason.role {
         Role::Conjunct(number) => format!("conjunct {number}: "),
         Role::Disjunct(number) => format!("disjunct {number}: "),
@@ -318,11 +336,11 @@ fn write(reason: &Reason, name: Option<&str>, indent: usize, lines: &mut Vec<Str
         Role::Claim | Role::Branch | Role::Instance => String::new(),
         Role::Definition(_) => "by definition: ".to_owned(),
     };
-    let leads_on = matches!(reason.role, Role::Branch | Role::Instance | Role::Definition(_))
+    let is_pass_through = matches!(reason.role, Role::Branch | Role::Instance | Role::Definition(_))
         && !reason.parts.is_empty()
         && reason.bound.is_empty();
     let mut below = indent;
-    if !leads_on {
+    if !is_pass_through {
         let truth = match &reason.truth {
             Ok(true) => "true".to_owned(),
             Ok(false) => "false".to_owned(),
@@ -331,24 +349,24 @@ fn write(reason: &Reason, name: Option<&str>, indent: usize, lines: &mut Vec<Str
         let bound: Vec<String> =
             reason.bound.iter().map(|(name, value)| format!("{name} = {value}")).collect();
         let bound = if bound.is_empty() { String::new() } else { format!(" for {}", bound.join(", ")) };
-        let text = name.map_or_else(|| format!("`{}`", cut(&reason.text)), |name| format!("`{name}`"));
+        let text = name.map_or_else(|| format!("`{}`", truncate(&reason.text)), |name| format!("`{name}`"));
         lines.push(format!("{}{role}{text} is {truth}{bound}", "  ".repeat(indent)));
         // A true subformula is shown only as context for a false one, so its values are omitted.
-        let readings = reason.readings.iter().filter(|_| reason.truth != Ok(true));
+        let readings = reason.term_values.iter().filter(|_| reason.truth != Ok(true));
         for reading in readings.filter(|reading| reading.value.as_deref() != Some(&reading.text)) {
             let value = reading.value.as_deref().unwrap_or("unknown");
             let before = reading.before.as_ref().map(|before| format!(" (before: {before})"));
             let before = before.unwrap_or_default();
-            lines.push(format!("{}{} = {value}{before}", "  ".repeat(indent + 1), cut(&reading.text)));
+            lines.push(format!("{}{} = {value}{before}", "  ".repeat(indent + 1), truncate(&reading.text)));
         }
         below += 1;
     }
     for part in &reason.parts {
-        write(part, None, below, lines);
+        write_reason(part, None, below, lines);
     }
 }
 
-fn cut(text: &str) -> String {
+fn truncate(text: &str) -> String {
     if text.chars().count() <= MAX_TEXT {
         return text.to_owned();
     }
@@ -359,7 +377,7 @@ fn cut(text: &str) -> String {
 ///
 /// Invariants of earlier theorems are omitted if they are false in that state, since a trace that violates
 /// this invariant may have violated them first.
-fn known(
+fn known_hypotheses(
     module: &Module,
     obligation: &Obligation,
     fact: usize,
@@ -368,26 +386,26 @@ fn known(
     use vcgen::obligation::ObligationKind as Kind;
     let evaluator = Evaluator::new(module, &counterexample.instance, Bounds::Strict);
     let before = Moment { now: counterexample.before.as_ref(), next: None };
-    let earlier = |behaviour: &behaviour::Behaviour| {
+    let earlier = |behaviour: &specification::SafetySpec| {
         let mut earlier = earlier_invariants(module, fact, behaviour);
         earlier.retain(|formula| evaluator.formula(formula, before) != Ok(false));
         earlier
     };
-    let print = |formula: &Expr| cut(&print_typed::expr(module, formula));
-    let claim = behaviour::claim(module, &module.facts[fact]);
+    let print = |formula: &Expr| truncate(&print_typed::expr(module, formula));
+    let claim = specification::invariance_claim(module, &module.facts[fact]);
     let mut known = Vec::new();
     match (&obligation.kind, claim) {
-        (Kind::Initiation, Some(claim)) => known.extend(claim.behaviour.init.iter().map(print)),
+        (Kind::Initiation, Some(claim)) => known.extend(claim.spec.init.iter().map(print)),
         (Kind::Consecution { .. }, Some(claim)) => {
             known.extend(claim.invariants.iter().map(print));
-            known.extend(earlier(&claim.behaviour).iter().map(print));
+            known.extend(earlier(&claim.spec).iter().map(print));
         }
         (Kind::Simulation { .. }, None) => {
-            let refinement = behaviour::refinement(module, &module.facts[fact]);
-            known.extend(refinement.iter().flat_map(|found| earlier(&found.behaviour)).map(|it| print(&it)));
+            let refinement = specification::refinement(module, &module.facts[fact]);
+            known.extend(refinement.iter().flat_map(|found| earlier(&found.spec)).map(|it| print(&it)));
         }
         (Kind::Implication, Some(claim)) => {
-            known.extend(earlier(&claim.behaviour).iter().map(print));
+            known.extend(earlier(&claim.spec).iter().map(print));
         }
         (_, _) => {}
     }
@@ -399,48 +417,48 @@ fn known(
     known
 }
 
-fn reach_text(reach: &Reach, integers: &RangeInclusive<i64>, is_mapped: bool) -> String {
+fn describe_reachability(reach: &Reachability, integers: &RangeInclusive<i64>, is_mapped: bool) -> String {
     let property = if is_mapped { "refinement" } else { "invariant" };
     let range = format!("integers restricted to {}..{}", integers.start(), integers.end());
     match reach {
-        Reach::Violated(behaviour) => {
+        Reachability::Violated(behaviour) => {
             let steps = counted(behaviour.trace.labels.len(), "step");
             format!(
                 "the {property} is violated after {steps} from an initial state{}",
-                if behaviour.is_other { ", in a different finite instance" } else { "" }
+                if behaviour.is_other_instance { ", in a different finite instance" } else { "" }
             )
         }
-        Reach::Reached { n_steps } => format!(
+        Reachability::Reached { n_steps } => format!(
             "the counterexample is reachable: the state before this step is {} from an initial state",
             counted(*n_steps, "step")
         ),
-        Reach::Never { n_states } => format!(
+        Reachability::Unreachable { n_states } => format!(
             "no violation is reachable in this finite instance ({}, {range}): strengthen the invariant to \
              exclude the state before the step, or try larger instances with `paxprove model-check`",
             counted(*n_states, "state")
         ),
-        Reach::NotMet { n_states, depth } => format!(
+        Reachability::BudgetExhausted { n_states, depth } => format!(
             "no violation was found in {} within {} of an initial state ({range}): a longer trace may have \
              one; otherwise, strengthen the invariant",
             counted(*n_states, "state"),
             counted(*depth, "step")
         ),
-        Reach::Unknown(why) => {
+        Reachability::Unknown(why) => {
             format!("could not determine whether a violation is reachable: {why}")
         }
     }
 }
 
-impl Told {
+impl CounterexampleText {
     /// Renders the counterexample as notes of a diagnostic. Shows all variables if `show_all`, otherwise only
     /// the relevant ones.
-    pub fn notes(&self, is_whole: bool) -> Vec<String> {
+    pub fn to_notes(&self, show_all: bool) -> Vec<String> {
         if let Some(violation) = &self.violation {
             return vec![violation.lines.join("\n")];
         }
-        let heading = if self.is_open {
+        let heading = if self.is_unconfirmed {
             "possible counterexample"
-        } else if self.action.is_some() && self.image.is_empty() && self.reach.is_some() {
+        } else if self.action.is_some() && self.image.is_empty() && self.reachability.is_some() {
             "counterexample to induction, confirmed by the evaluator"
         } else {
             "counterexample, confirmed by the evaluator"
@@ -448,8 +466,8 @@ impl Told {
         let mut lines = vec![heading.to_owned()];
         let mut block = |heading: String, items: &[String]| push_block(&mut lines, &heading, items);
         block("with".to_owned(), &self.instance);
-        let (shown, hidden): (Vec<&Reading>, Vec<&Reading>) =
-            self.before.iter().partition(|reading| is_whole || reading.matters);
+        let (shown, hidden): (Vec<&VariableValue>, Vec<&VariableValue>) =
+            self.before.iter().partition(|reading| show_all || reading.is_relevant);
         let mut state: Vec<String> =
             shown.iter().map(|reading| format!("{} = {}", reading.variable, reading.value)).collect();
         if !hidden.is_empty() {
@@ -464,14 +482,15 @@ impl Told {
             block(format!("step {action}"), items);
         }
         block("abstract image".to_owned(), &self.image);
-        block("evaluation".to_owned(), &self.why);
+        block("evaluation".to_owned(), &self.evaluation);
         // An unconfirmed counterexample may have no details; then its heading is omitted too.
-        let mut notes = if lines.len() > 1 || !self.is_open { vec![lines.join("\n")] } else { Vec::new() };
-        if !self.known.is_empty() {
-            let known: Vec<String> = self.known.iter().map(|known| format!("`{known}`")).collect();
+        let mut notes =
+            if lines.len() > 1 || !self.is_unconfirmed { vec![lines.join("\n")] } else { Vec::new() };
+        if !self.hypotheses.is_empty() {
+            let known: Vec<String> = self.hypotheses.iter().map(|known| format!("`{known}`")).collect();
             notes.push(format!("hypotheses: {}", known.join(", ")));
         }
-        notes.extend(self.reach.clone());
+        notes.extend(self.reachability.clone());
         notes
     }
 }

@@ -13,7 +13,7 @@ use lang::source::Span;
 use vcgen::obligation::ObligationIdx;
 
 use super::Request;
-use super::findings::{Finding, Weight, details};
+use super::findings::{Finding, Priority, detailed_findings};
 
 /// The findings of the model check and the proofs, split by how they are shown.
 #[derive(Debug, Default)]
@@ -23,27 +23,27 @@ pub struct Digest {
     /// The messages of the remaining findings.
     pub rest: Vec<String>,
     /// The obligation of the most important finding, with its priority.
-    pub first: Option<(ObligationIdx, Weight)>,
+    pub first: Option<(ObligationIdx, Priority)>,
 }
 
 /// Selects the findings to show in full; all of them if `show_all`.
-pub fn digest(run: &Run, request: &Request, is_whole: bool) -> Digest {
-    let mut findings = details(run, request);
-    findings.sort_by_key(|finding| finding.weight);
-    let first = findings.first().and_then(|finding| Some((finding.obligation?, finding.weight)));
+pub fn select_findings(run: &Run, request: &Request, show_all: bool) -> Digest {
+    let mut findings = detailed_findings(run, request);
+    findings.sort_by_key(|finding| finding.priority);
+    let first = findings.first().and_then(|finding| Some((finding.obligation?, finding.priority)));
     let mut seen: BTreeSet<Span> = BTreeSet::new();
     let mut digest = Digest { first, ..Digest::default() };
     for finding in findings {
         let causes = causes(run, &finding);
-        let is_new = match finding.weight {
-            Weight::Consequence => digest.full.is_empty(),
-            Weight::Refutation | Weight::Counterexample | Weight::Other | Weight::Open => {
+        let is_new = match finding.priority {
+            Priority::Consequence => digest.full.is_empty(),
+            Priority::Refutation | Priority::Counterexample | Priority::Other | Priority::Undecided => {
                 !causes.iter().any(|cause| seen.contains(cause))
             }
         };
-        if is_whole || is_new {
+        if show_all || is_new {
             seen.extend(causes);
-            digest.full.push(finding.whole(request).diagnostic);
+            digest.full.push(finding.flatten(request).diagnostic);
         } else if !digest.full.iter().any(|shown| shown.message == finding.diagnostic.message) {
             digest.rest.push(finding.diagnostic.message);
         }
@@ -58,9 +58,9 @@ fn causes(run: &Run, finding: &Finding) -> Vec<Span> {
         return finding.diagnostic.secondary.iter().map(|label| label.span).collect();
     };
     let obligation = &decomposition.tree.obligations[idx];
-    match finding.weight {
-        Weight::Other => Vec::new(),
-        Weight::Refutation | Weight::Counterexample | Weight::Open | Weight::Consequence => {
+    match finding.priority {
+        Priority::Other => Vec::new(),
+        Priority::Refutation | Priority::Counterexample | Priority::Undecided | Priority::Consequence => {
             obligation.action.into_iter().chain([obligation.span]).collect()
         }
     }

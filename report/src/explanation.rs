@@ -2,14 +2,14 @@
 //! the effect of dropping each hypothesis. These structs define the JSON output; [`text`] renders them as
 //! text.
 
+pub mod derivation;
+pub mod drop_hypotheses;
 pub mod find;
-pub mod needs;
-pub mod steps;
 pub mod text;
 
 use std::collections::BTreeMap;
 
-use engine::attempt::{Attempt, Finding, condition, without};
+use engine::attempt::{Attempt, Finding, verification_condition, without_withdrawn};
 use engine::driver::{Proof, Run};
 use engine::verdict::ObligationVerdict;
 use lang::diag::Diagnostic;
@@ -19,17 +19,18 @@ use serde::Serialize;
 use vcgen::decompose::Decomposition;
 use vcgen::lower::{GOAL, hypothesis_of};
 use vcgen::obligation::{
-    Alternative, Claim, Goal, Hypothesis, Means, NodeId, Obligation, ObligationIdx, ObligationKind, Source,
+    Alternative, ClosingMethod, Goal, Hypothesis, NodeId, Obligation, ObligationIdx, ObligationKind,
+    OriginalFormula, Source,
 };
 use vcgen::print;
 use vcgen::spelling::Spelling;
 use vcgen::trail::{Rule, Trail};
 
-use crate::counterexample::tell;
-use crate::findings::findings;
-use crate::{Request, fact_of, origins, verdict_words};
-use needs::{Found, Without};
-use steps::Step;
+use crate::counterexample::describe_counterexample;
+use crate::findings::proof_diagnostics;
+use crate::{Request, describe_verdict, origins, theorem_index_of};
+use derivation::DerivationStep;
+use drop_hypotheses::{Retry, RetryOutcome};
 
 /// The version of the JSON format. It changes whenever an existing reader would misread a new explanation.
 pub const SCHEMA_VERSION: u32 = 1;
@@ -50,19 +51,19 @@ pub struct Explanation {
     /// The meaning of the verdict, as a sentence.
     pub says: String,
     /// The proof tree nodes from the theorem down to the obligation.
-    pub path: Vec<Split>,
+    pub path: Vec<PathNode>,
     /// The statement, as the user wrote it, that the obligation was split from.
-    pub claim: Option<Written>,
+    pub claim: Option<WrittenStatement>,
     /// The available hypotheses, most relevant first.
-    pub hypotheses: Vec<Assumed>,
+    pub hypotheses: Vec<ExplainedHypothesis>,
     /// The formula to prove.
     pub goal: String,
     /// The derivation of the goal from the formula as written.
-    pub came_about: Option<CameAbout>,
+    pub came_about: Option<Derivation>,
     /// The result of the proof attempt.
-    pub closing: Closing,
+    pub closing: ProofResult,
     /// The result of dropping each hypothesis that the proof uses.
-    pub without: Vec<Needed>,
+    pub without: Vec<DroppedHypothesis>,
     /// Reasons and counterexamples, if the obligation is not proved.
     pub notes: Vec<String>,
     /// The command that reruns only this obligation.
@@ -72,12 +73,12 @@ pub struct Explanation {
     /// The theorem that needs the obligation, and the name of the alternative that contains it.
     pub needed_by: Option<[String; 2]>,
     /// The obligations that may use this one as a hypothesis.
-    pub offered_to: Vec<Offer>,
+    pub offered_to: Vec<Dependent>,
 }
 
 /// A node of the proof tree.
 #[derive(Clone, Debug, Serialize)]
-pub struct Split {
+pub struct PathNode {
     /// The last segment of the node's path.
     pub name: String,
     /// A short title.
@@ -92,7 +93,7 @@ pub struct Split {
 
 /// A statement to prove, before any rewriting.
 #[derive(Clone, Debug, Serialize)]
-pub struct Written {
+pub struct WrittenStatement {
     /// The hypotheses about the state before the step, or about the only state.
     pub before: Vec<String>,
     /// The action, if there is a step: its name, then its guards and next-state equations.
@@ -105,7 +106,7 @@ pub struct Written {
 
 /// A hypothesis.
 #[derive(Clone, Debug, Serialize)]
-pub struct Assumed {
+pub struct ExplainedHypothesis {
     /// The label of the hypothesis.
     pub label: String,
     /// The formula, in TLA+ syntax.
@@ -122,16 +123,16 @@ pub struct Assumed {
 
 /// The derivation of an obligation's goal from the formula as written.
 #[derive(Clone, Debug, Serialize)]
-pub struct CameAbout {
+pub struct Derivation {
     /// The formula as written.
     pub written: String,
     /// The rewriting and splitting steps, in order.
-    pub steps: Vec<Step>,
+    pub steps: Vec<DerivationStep>,
 }
 
 /// The result and cost of the attempt to prove an obligation.
 #[derive(Clone, Debug, Serialize)]
-pub struct Closing {
+pub struct ProofResult {
     /// The proof method, if the obligation is proved.
     pub means: Option<&'static str>,
     /// The result, as a sentence.
@@ -152,7 +153,7 @@ pub struct Closing {
 
 /// The result of retrying an obligation without one hypothesis.
 #[derive(Clone, Debug, Serialize)]
-pub struct Needed {
+pub struct DroppedHypothesis {
     /// The label of the dropped hypothesis.
     pub label: String,
     /// `still-proved`, `undecided`, or `fails`.
@@ -163,7 +164,7 @@ pub struct Needed {
 
 /// An obligation that may use the explained one as a hypothesis.
 #[derive(Clone, Debug, Serialize)]
-pub struct Offer {
+pub struct Dependent {
     /// The id of that obligation.
     pub id: String,
     /// The label of the hypothesis.
@@ -176,7 +177,7 @@ pub fn explain(
     run: &Run,
     obligation_idx: ObligationIdx,
     attempt: &Attempt,
-    needed: &[Without],
+    needed: &[Retry],
     request: &Request,
 ) -> Option<Explanation> {
     let (Some(decomposition), Some(proof)) = (&run.front.decomposition, &run.proof) else { return None };
@@ -184,14 +185,15 @@ pub fn explain(
     let obligation = &tree.obligations[obligation_idx];
     let trail = tree.trails.get(&obligation_idx);
     let mut spelling = Spelling::new(&decomposition.program, formulas(obligation, trail));
-    let closing = closing(decomposition, obligation_idx, attempt, proof, request);
+    let closing = proof_result(decomposition, obligation_idx, attempt, proof, request);
     let hypotheses = hypotheses(decomposition, obligation, &closing.core, &mut spelling);
-    let (verdict, says) = says(obligation, attempt, proof.verdicts.obligations.get(&obligation_idx));
+    let (verdict, says) =
+        explain_verdict(obligation, attempt, proof.verdicts.obligations.get(&obligation_idx));
     let [kind, ..] = obligation.kind.descriptions();
-    let reproduce = request.reproduce(&run.front.file, &obligation.id);
-    let came_about = trail.map(|trail| CameAbout {
+    let reproduce = request.reproduce_command(&run.front.file, &obligation.id);
+    let came_about = trail.map(|trail| Derivation {
         written: spelling.text(&trail.written),
-        steps: steps::steps(decomposition, obligation, trail, &mut spelling),
+        steps: derivation::derivation_steps(decomposition, obligation, trail, &mut spelling),
     });
     Some(Explanation {
         schema_version: SCHEMA_VERSION,
@@ -201,34 +203,37 @@ pub fn explain(
         verdict,
         says,
         path: path(&run.front.sources, decomposition, obligation_idx),
-        claim: obligation.claim.as_ref().map(|claim| written(decomposition, claim)),
+        claim: obligation.original.as_ref().map(|claim| written_statement(decomposition, claim)),
         hypotheses,
         goal: spelling.text(&obligation.goal),
         came_about,
         closing,
-        without: needed.iter().map(|own| told(run, decomposition, obligation_idx, own)).collect(),
+        without: needed
+            .iter()
+            .map(|retry| describe_retry(run, decomposition, obligation_idx, retry))
+            .collect(),
         notes: notes(run, obligation, request),
         dump: format!("{reproduce} --dump-smt DIR"),
         reproduce,
         needed_by: needed_by(decomposition, obligation_idx),
-        offered_to: offered_to(decomposition, obligation_idx),
+        offered_to: dependents(decomposition, obligation_idx),
     })
 }
 
 /// All formulas that the explanation shows, in the order in which bound variables are assigned display names.
 fn formulas<'a>(obligation: &'a Obligation, trail: Option<&'a Trail>) -> Vec<&'a Expr> {
-    let own = std::iter::once(&obligation.goal);
+    let item = std::iter::once(&obligation.goal);
     let hypotheses = obligation.hypotheses.iter().map(|hypothesis| &hypothesis.formula);
-    let mut all: Vec<&Expr> = own.chain(hypotheses).collect();
+    let mut all: Vec<&Expr> = item.chain(hypotheses).collect();
     if let Some(trail) = trail {
         all.push(&trail.written);
-        all.extend(trail.moves.iter().flat_map(|own| [&own.before, &own.after]));
+        all.extend(trail.moves.iter().flat_map(|item| [&item.before, &item.after]));
     }
     all
 }
 
 /// The name of the verdict, and its meaning as a sentence.
-fn says(
+fn explain_verdict(
     obligation: &Obligation,
     attempt: &Attempt,
     verdict: Option<&ObligationVerdict>,
@@ -243,7 +248,7 @@ fn says(
         };
     }
     let (word, detail) = match (verdict, &attempt.finding) {
-        (Some(verdict), _) => verdict_words(verdict),
+        (Some(verdict), _) => describe_verdict(verdict),
         (None, Finding::Proved { .. }) => ("proved", None),
         (None, Finding::PossibleCounterexample { .. } | Finding::Unknown(_) | Finding::Failed(_)) => {
             ("undecided", None)
@@ -257,24 +262,25 @@ fn says(
     (word, detail.map_or(sentence.clone(), |detail| format!("{sentence}: {detail}")))
 }
 
-fn path(sources: &SourceMap, decomposition: &Decomposition, obligation_idx: ObligationIdx) -> Vec<Split> {
+fn path(sources: &SourceMap, decomposition: &Decomposition, obligation_idx: ObligationIdx) -> Vec<PathNode> {
     let tree = &decomposition.tree;
     let obligation = &tree.obligations[obligation_idx];
-    let split = |(node, words): (NodeId, origins::NodeWords)| {
-        let (place, line) = place(sources, tree.nodes[node].span);
-        Split { name: words.name, title: words.title, place, line, why: words.why }
+    let split = |(node, words): (NodeId, origins::NodeDescription)| {
+        let (place, line) = source_line(sources, tree.nodes[node].span);
+        PathNode { name: words.name, title: words.title, place, line, why: words.why }
     };
-    let mut path: Vec<Split> = origins::path(tree, obligation.node).into_iter().map(split).collect();
+    let mut path: Vec<PathNode> =
+        origins::describe_path(tree, obligation.node).into_iter().map(split).collect();
     if let (Some(first), Some([_, alternative])) =
         (path.first_mut(), needed_by(decomposition, obligation_idx))
     {
-        first.why = origins::alternative(&alternative);
+        first.why = origins::describe_proof_rule(&alternative);
     }
     path
 }
 
 /// File and line of a span, and the line's text.
-fn place(sources: &SourceMap, span: Span) -> (String, String) {
+fn source_line(sources: &SourceMap, span: Span) -> (String, String) {
     let file = &sources.files[span.file];
     let (line, _) = sources.line_col(span);
     let text = file.text.lines().nth(line - 1).unwrap_or_default().trim();
@@ -282,7 +288,7 @@ fn place(sources: &SourceMap, span: Span) -> (String, String) {
 }
 
 /// Prints a statement without rewriting, with the names used in the source.
-fn written(decomposition: &Decomposition, claim: &Claim) -> Written {
+fn written_statement(decomposition: &Decomposition, claim: &OriginalFormula) -> WrittenStatement {
     let program = &decomposition.program;
     let branch = claim.branch.as_deref();
     let (goal, is_after) = match &claim.goal {
@@ -306,7 +312,7 @@ fn written(decomposition: &Decomposition, claim: &Claim) -> Written {
         (branch.name.clone(), guards.into_iter().chain(next).collect())
     });
     let before = claim.before.iter().map(|known| spelling.text(known)).collect();
-    Written { before, step, goal: spelling.text(goal), is_after }
+    WrittenStatement { before, step, goal: spelling.text(goal), is_after }
 }
 
 fn hypotheses(
@@ -314,7 +320,7 @@ fn hypotheses(
     obligation: &Obligation,
     core: &[String],
     spelling: &mut Spelling,
-) -> Vec<Assumed> {
+) -> Vec<ExplainedHypothesis> {
     let tree = &decomposition.tree;
     let rests_on = |hypothesis: &Hypothesis| {
         let ids = hypothesis.sources.iter().filter_map(|source| match source {
@@ -323,44 +329,44 @@ fn hypotheses(
         });
         ids.collect()
     };
-    let assumed = |hypothesis: &Hypothesis| Assumed {
+    let assumed = |hypothesis: &Hypothesis| ExplainedHypothesis {
         label: hypothesis.label.clone(),
         formula: spelling.text(&hypothesis.formula),
-        origin: origins::origin(decomposition, obligation, hypothesis),
+        origin: origins::describe_origin(decomposition, obligation, hypothesis),
         rests_on: rests_on(hypothesis),
         tier: hypothesis.tier,
         is_used: core.contains(&hypothesis.label),
     };
-    let mut all: Vec<Assumed> = obligation.hypotheses.iter().map(assumed).collect();
-    all.sort_by_key(|own| (!own.is_used, own.tier));
+    let mut all: Vec<ExplainedHypothesis> = obligation.hypotheses.iter().map(assumed).collect();
+    all.sort_by_key(|entry| (!entry.is_used, entry.tier));
     all
 }
 
-fn closing(
+fn proof_result(
     decomposition: &Decomposition,
     obligation_idx: ObligationIdx,
     attempt: &Attempt,
     proof: &Proof,
     request: &Request,
-) -> Closing {
+) -> ProofResult {
     let (means, found) = match &attempt.finding {
         Finding::Proved { means, core } => (Some(*means), core.as_slice()),
         Finding::PossibleCounterexample { .. } | Finding::Unknown(_) | Finding::Failed(_) => (None, &[][..]),
     };
     let mut core: Vec<String> = Vec::new();
     for label in found.iter().map(|label| hypothesis_of(label)) {
-        if label != GOAL && !core.iter().any(|own| own == label) {
+        if label != GOAL && !core.iter().any(|item| item == label) {
             core.push(label.to_owned());
         }
     }
     let asked = (attempt.n_stages > 0).then(|| {
-        let own = without(&decomposition.tree, obligation_idx, &proof.withdrawn);
-        let stages = condition(&decomposition.program, &own, request.options.rlimit).stages;
+        let item = without_withdrawn(&decomposition.tree, obligation_idx, &proof.withdrawn);
+        let stages = verification_condition(&decomposition.program, &item, request.options.rlimit).stages;
         ([attempt.n_stages, stages.len()], attempt.tier)
     });
-    Closing {
+    ProofResult {
         means: means.map(print::means),
-        how: how(means, attempt, decomposition.tree.trails.get(&obligation_idx)),
+        how: describe_method(means, attempt, decomposition.tree.trails.get(&obligation_idx)),
         stage: asked.map(|(stage, _)| stage),
         tier: asked.and_then(|(_, tier)| tier).filter(|tier| *tier < u8::MAX),
         rlimit: attempt.rlimit,
@@ -371,87 +377,97 @@ fn closing(
 }
 
 /// Describes in a sentence how an obligation was proved, or that it was not.
-fn how(means: Option<Means>, attempt: &Attempt, trail: Option<&Trail>) -> &'static str {
-    let last = trail.and_then(|trail| trail.moves.last()).map(|own| own.rule);
+fn describe_method(means: Option<ClosingMethod>, attempt: &Attempt, trail: Option<&Trail>) -> &'static str {
+    let last = trail.and_then(|trail| trail.moves.last()).map(|last_move| last_move.rule);
     match means {
         None if attempt.n_stages == 0 => "not proved: the solver was not called",
         None => "not proved: the solver found no proof",
-        Some(Means::Z3) => "Z3: the hypotheses and the negated goal are unsatisfiable",
-        Some(Means::Frame) if last == Some(Rule::Hypothesis) => {
+        Some(ClosingMethod::Z3) => "Z3: the hypotheses and the negated goal are unsatisfiable",
+        Some(ClosingMethod::Frame) if last == Some(Rule::Hypothesis) => {
             "frame: the action's changes do not affect the goal, which holds before the step"
         }
-        Some(Means::Frame) => "frame: the action changes no variable that the goal reads",
-        Some(Means::Increment) => {
+        Some(ClosingMethod::Frame) => "frame: the action changes no variable that the goal reads",
+        Some(ClosingMethod::Increment) => {
             "increment: the goal is about existing elements, for which it holds before the step"
         }
-        Some(Means::Rewriting) if last == Some(Rule::Contradiction) => {
+        Some(ClosingMethod::Rewriting) if last == Some(Rule::Contradiction) => {
             "rewriting: the hypotheses of this case are contradictory, so it cannot occur"
         }
-        Some(Means::Rewriting) if last == Some(Rule::Cases) => {
+        Some(ClosingMethod::Rewriting) if last == Some(Rule::Cases) => {
             "rewriting: the simplified goal follows from the hypotheses about the state before the step"
         }
-        Some(Means::Rewriting) => "rewriting: the goal simplifies to TRUE",
+        Some(ClosingMethod::Rewriting) => "rewriting: the goal simplifies to TRUE",
     }
 }
 
 /// Describes the result of dropping one hypothesis.
-fn told(
+fn describe_retry(
     run: &Run,
     decomposition: &Decomposition,
     obligation_idx: ObligationIdx,
-    Without { label, found }: &Without,
-) -> Needed {
+    Retry { label, outcome: found }: &Retry,
+) -> DroppedHypothesis {
     let (word, states) = match found {
-        Found::StillProved => ("still-proved", Vec::new()),
-        Found::Undecided => ("undecided", Vec::new()),
-        Found::Fails(states) => {
-            let typed = run.front.typed.as_ref().zip(fact_of(&decomposition.tree, obligation_idx));
+        RetryOutcome::StillProved => ("still-proved", Vec::new()),
+        RetryOutcome::Undecided => ("undecided", Vec::new()),
+        RetryOutcome::Refuted(states) => {
+            let typed = run.front.typed.as_ref().zip(theorem_index_of(&decomposition.tree, obligation_idx));
             let obligation = &decomposition.tree.obligations[obligation_idx];
             let lines = typed.map(|(typed, fact)| {
-                let told = tell(typed, &decomposition.program, obligation, fact, states, None);
-                let before = told.before.iter().filter(|reading| reading.matters);
+                let description =
+                    describe_counterexample(typed, &decomposition.program, obligation, fact, states, None);
+                let before = description.before.iter().filter(|reading| reading.is_relevant);
                 let before = before.map(|reading| format!("{} = {}", reading.variable, reading.value));
-                let step = told.action.iter().map(|action| format!("step {action}"));
-                told.instance.iter().cloned().chain(before).chain(step).chain(told.changed.clone()).collect()
+                let step = description.action.iter().map(|action| format!("step {action}"));
+                description
+                    .instance
+                    .iter()
+                    .cloned()
+                    .chain(before)
+                    .chain(step)
+                    .chain(description.changed.clone())
+                    .collect()
             });
             ("fails", lines.unwrap_or_default())
         }
     };
-    Needed { label: label.clone(), found: word, states }
+    DroppedHypothesis { label: label.clone(), found: word, states }
 }
 
 /// The notes of the obligation's diagnostic, followed by any internal errors.
 fn notes(run: &Run, obligation: &Obligation, request: &Request) -> Vec<String> {
-    let own = format!("`{}` is ", obligation.id);
-    let is_own = |finding: &&Diagnostic| finding.message.starts_with(&own);
-    let findings = findings(run, request);
-    let own = findings.iter().find(is_own).map(|finding| finding.notes.clone());
+    let matched = format!("`{}` is ", obligation.id);
+    let is_about_obligation = |finding: &&Diagnostic| finding.message.starts_with(&matched);
+    let findings = proof_diagnostics(run, request);
+    let matched = findings.iter().find(is_about_obligation).map(|finding| finding.notes.clone());
     let internal = run.proof.iter().flat_map(|proof| &proof.verdicts.internal);
     let internal = internal.map(|problem| format!("internal error: {problem}"));
-    own.into_iter().flatten().chain(internal).collect()
+    matched.into_iter().flatten().chain(internal).collect()
 }
 
 fn needed_by(decomposition: &Decomposition, obligation_idx: ObligationIdx) -> Option<[String; 2]> {
-    let has = |alternative: &Alternative| alternative.all().any(|own| own == obligation_idx);
+    let has = |alternative: &Alternative| {
+        alternative.all_obligations().any(|candidate| candidate == obligation_idx)
+    };
     decomposition.tree.theorems.iter().find_map(|plan| {
         let alternative = plan.alternatives.iter().find(|alternative| has(alternative))?;
         Some([plan.name.clone(), alternative.name.clone()])
     })
 }
 
-fn offered_to(decomposition: &Decomposition, obligation_idx: ObligationIdx) -> Vec<Offer> {
+fn dependents(decomposition: &Decomposition, obligation_idx: ObligationIdx) -> Vec<Dependent> {
     let is_source = |source: &Source| *source == Source::Obligation(obligation_idx);
     let offers = decomposition.tree.obligations.iter().flat_map(|user| {
-        let rests = user.rests_on.iter().any(is_source).then(|| "rewriting".to_owned());
+        let rests = user.dependencies.iter().any(is_source).then(|| "rewriting".to_owned());
         let named = user.hypotheses.iter().filter(|hypothesis| hypothesis.sources.iter().any(is_source));
         let labels = named.map(|hypothesis| hypothesis.label.clone()).chain(rests);
-        labels.map(|label| Offer { id: user.id.clone(), label }).collect::<Vec<_>>()
+        labels.map(|label| Dependent { id: user.id.clone(), label }).collect::<Vec<_>>()
     });
     offers.collect()
 }
 
 /// Maps the key of each conjunct of a hypothesis to the label of that hypothesis.
-fn labels(obligation: &Obligation) -> BTreeMap<vcgen::alpha::Key, String> {
+fn labels_by_conjunct(obligation: &Obligation) -> BTreeMap<vcgen::alpha::Key, String> {
     let mut labels = BTreeMap::new();
     for hypothesis in &obligation.hypotheses {
         for part in vcgen::expr::conjuncts(&hypothesis.formula) {

@@ -11,22 +11,22 @@ use engine::exit::ExitStatus;
 use lang::diag::{Diagnostic, Severity};
 use lang::source::SourceMap;
 
-use super::findings::{Finding, ranked, remarks};
-use super::place::{Columns, place};
-use super::{Request, status};
+use super::findings::{Finding, ranked_findings, run_level_problems};
+use super::location::{Columns, source_range};
+use super::{Request, exit_status};
 
 /// Renders the annotations of all runs.
 pub fn render(runs: &[Run], request: &Request) -> String {
     let mut out = String::new();
     for run in runs {
-        let file = data(&run.front.file.display().to_string());
+        let file = escape_message(&run.front.file.display().to_string());
         // Some unsuccessful runs, such as those that select nothing, have no source location to annotate.
-        let is_bad = status(run, request) != ExitStatus::Proved;
-        for remark in run.proof.iter().flat_map(remarks).filter(|_| is_bad) {
-            let _ = writeln!(out, "::error title=paxprove::{file}: {}", data(&remark));
+        let is_bad = exit_status(run, request) != ExitStatus::Proved;
+        for remark in run.proof.iter().flat_map(run_level_problems).filter(|_| is_bad) {
+            let _ = writeln!(out, "::error title=paxprove::{file}: {}", escape_message(&remark));
         }
     }
-    for (run, finding) in ranked(runs, request) {
+    for (run, finding) in ranked_findings(runs, request) {
         let _ = writeln!(out, "{}", annotation(&run.front.sources, &finding));
     }
     out
@@ -35,14 +35,14 @@ pub fn render(runs: &[Run], request: &Request) -> String {
 /// Formats a finding as a workflow command.
 fn annotation(sources: &SourceMap, finding: &Finding) -> String {
     let Diagnostic { severity, code, message, primary, secondary: _, notes, help } = &finding.diagnostic;
-    let place = place(sources, primary.span, Columns::Characters);
+    let place = source_range(sources, primary.span, Columns::Characters);
     let (line, end_line) = (place.start.0, place.end.0);
     let command = match severity {
         Severity::Error => "error",
         Severity::Warning => "warning",
         Severity::Note => "notice",
     };
-    let mut out = format!("::{command} file={},line={line}", property(place.file));
+    let mut out = format!("::{command} file={},line={line}", escape_property(place.file));
     // The runner drops the columns of a range that spans several lines.
     if line == end_line {
         let _ = write!(out, ",col={},endLine={end_line},endColumn={}", place.start.1, place.end.1);
@@ -51,22 +51,22 @@ fn annotation(sources: &SourceMap, finding: &Finding) -> String {
     }
     let is_named = finding.obligation.is_some();
     let title = if is_named { format!("{}: {}", code.0, finding.subject) } else { code.0.to_owned() };
-    let _ = write!(out, ",title={}", property(&title));
+    let _ = write!(out, ",title={}", escape_property(&title));
     let label = (!primary.message.is_empty()).then(|| primary.message.clone());
     let help = help.iter().map(|help| format!("help: {help}"));
     let parts = std::iter::once(message.clone()).chain(label).chain(notes.iter().cloned()).chain(help);
-    let _ = write!(out, "::{}", data(&parts.collect::<Vec<_>>().join("\n")));
+    let _ = write!(out, "::{}", escape_message(&parts.collect::<Vec<_>>().join("\n")));
     out
 }
 
 /// Escapes the message of a workflow command.
-fn data(text: &str) -> String {
+fn escape_message(text: &str) -> String {
     text.replace('%', "%25").replace('\r', "%0D").replace('\n', "%0A")
 }
 
 /// Escapes a property value of a workflow command.
-fn property(text: &str) -> String {
-    data(text).replace(':', "%3A").replace(',', "%2C")
+fn escape_property(text: &str) -> String {
+    escape_message(text).replace(':', "%3A").replace(',', "%2C")
 }
 
 #[cfg(test)]
@@ -74,9 +74,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_would_end_a_command_is_escaped() {
-        assert_eq!(data("100%\r\na: b, c"), "100%25%0D%0Aa: b, c");
-        assert_eq!(property("100%\r\na: b, c"), "100%25%0D%0Aa%3A b%2C c");
-        assert_eq!(property("%2C"), "%252C");
+    fn delimiters_are_escaped() {
+        assert_eq!(escape_message("100%\r\na: b, c"), "100%25%0D%0Aa: b, c");
+        assert_eq!(escape_property("100%\r\na: b, c"), "100%25%0D%0Aa%3A b%2C c");
+        assert_eq!(escape_property("%2C"), "%252C");
     }
 }

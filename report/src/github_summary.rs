@@ -5,11 +5,11 @@ use std::fmt::Write as _;
 
 use engine::driver::Run;
 
-use super::findings::ranked;
-use super::short::line;
-use super::text::{conclusion, seconds, units};
+use super::findings::ranked_findings;
+use super::short::format_diagnostic;
+use super::text::{format_resource_units, format_seconds, verdict_line};
 use super::totals::Totals;
-use super::{Request, status};
+use super::{Request, exit_status};
 
 /// Renders the summary of all runs.
 pub fn render(runs: &[Run], request: &Request) -> String {
@@ -17,15 +17,15 @@ pub fn render(runs: &[Run], request: &Request) -> String {
     out.push_str("| Module | Verdict | Obligations | Proved by | Cost | Time | Costliest |\n");
     out.push_str("| --- | --- | ---: | --- | ---: | ---: | --- |\n");
     for run in runs {
-        let cells = cells(run, request).map(|cell| escaped(&cell));
+        let cells = cells(run, request).map(|cell| escape_cell(&cell));
         let _ = writeln!(out, "| {} |", cells.join(" | "));
     }
-    let found = ranked(runs, request);
+    let found = ranked_findings(runs, request);
     if !found.is_empty() {
         out.push_str("\nFindings, most important first:\n\n");
     }
     for (run, finding) in found {
-        let _ = writeln!(out, "- {}", code(&line(&run.front.sources, &finding.diagnostic)));
+        let _ = writeln!(out, "- {}", code_span(&format_diagnostic(&run.front.sources, &finding.diagnostic)));
     }
     // The next step's summary is appended to the same file.
     out.push('\n');
@@ -34,12 +34,12 @@ pub fn render(runs: &[Run], request: &Request) -> String {
 
 fn cells(run: &Run, request: &Request) -> [String; 7] {
     let module = run.front.ast.name.text.clone();
-    let time = seconds(run.front.times.total());
+    let time = format_seconds(run.front.times.total());
     let none = String::new;
     let verdict = if request.is_check && !run.front.has_errors() {
         "no errors; nothing was proved".to_owned()
     } else {
-        conclusion(run, status(run, request))
+        verdict_line(run, exit_status(run, request))
     };
     let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) else {
         return [module, verdict, none(), none(), none(), time, none()];
@@ -47,19 +47,31 @@ fn cells(run: &Run, request: &Request) -> [String; 7] {
     let totals = Totals::of(proof);
     let n_needed = totals.needed.len();
     let costliest = totals.costliest(proof).first().map_or_else(none, |idx| {
-        format!("{} [{}]", code(&decomposition.tree.obligations[*idx].id), units(proof.attempts[idx].rlimit))
+        format!(
+            "{} [{}]",
+            code_span(&decomposition.tree.obligations[*idx].id),
+            format_resource_units(proof.attempts[idx].rlimit)
+        )
     });
     let obligations = format!("{} of {n_needed} proved", totals.n_proved());
-    [module, verdict, obligations, totals.means(), units(totals.rlimit), time, costliest]
+    [
+        module,
+        verdict,
+        obligations,
+        totals.format_methods(),
+        format_resource_units(totals.rlimit),
+        time,
+        costliest,
+    ]
 }
 
 /// Formats text as a Markdown code span.
-fn code(text: &str) -> String {
+fn code_span(text: &str) -> String {
     // Names are unaffected: they contain no newline or backtick.
     format!("`{}`", text.replace('`', "'").replace(['\r', '\n'], " "))
 }
 
 /// Escapes text for a table cell.
-fn escaped(text: &str) -> String {
+fn escape_cell(text: &str) -> String {
     text.replace('|', "\\|").replace(['\r', '\n'], " ")
 }

@@ -51,7 +51,7 @@ impl Drawing {
              role=\"group\" aria-label=\"{2}\">{3}</svg>",
             self.width,
             self.height,
-            escaped(&self.title),
+            escape_xml(&self.title),
             self.body
         )
     }
@@ -61,7 +61,7 @@ impl Drawing {
 pub fn svg(drawings: &[Drawing]) -> String {
     let (mut height, mut body) = (0.0, String::new());
     for drawing in drawings {
-        let heading = escaped(&drawing.title);
+        let heading = escape_xml(&drawing.title);
         let _ =
             writeln!(body, "<text class=\"g-title\" x=\"16\" y=\"{:.0}\">{heading}</text>", height + 26.0);
         let _ = writeln!(body, "<g transform=\"translate(0 {:.0})\">{}</g>", height + 40.0, drawing.body);
@@ -70,10 +70,10 @@ pub fn svg(drawings: &[Drawing]) -> String {
     let widths = drawings.iter().map(|drawing| drawing.width.max(32.0 + width_of(&drawing.title) * 1.2));
     let width = widths.fold(200.0, f64::max);
     let height = height.max(40.0);
-    let colours = palette::of_drawing();
+    let colors = palette::svg_css();
     format!(
         "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 {width:.0} {height:.0}\" \
-         width=\"{width:.0}\" height=\"{height:.0}\" class=\"graph\">\n<style>\n{colours}{STYLE}</style>\n\
+         width=\"{width:.0}\" height=\"{height:.0}\" class=\"graph\">\n<style>\n{colors}{STYLE}</style>\n\
          <rect class=\"g-paper\" width=\"100%\" height=\"100%\"/>\n{body}</svg>\n"
     )
 }
@@ -128,7 +128,7 @@ pub struct Matrices<'a> {
 }
 
 /// The tooltip of an edge.
-fn told(graph: &Graph, edge: &Edge) -> String {
+fn edge_tooltip(graph: &Graph, edge: &Edge) -> String {
     let (from, to) = (&graph.nodes[edge.from].name, &graph.nodes[edge.to].name);
     let counts: Vec<String> = [(edge.by_solver, "by Z3"), (edge.by_rewriting, "by decomposition")]
         .iter()
@@ -139,8 +139,8 @@ fn told(graph: &Graph, edge: &Edge) -> String {
 }
 
 /// The tooltip of a node: its status and its neighbors.
-fn surroundings(graph: &Graph, node: usize) -> String {
-    let (helpers, helped) = graph.neighbours(node);
+fn node_tooltip(graph: &Graph, node: usize) -> String {
+    let (helpers, helped) = graph.neighbors(node);
     let names = |nodes: &[usize]| match nodes {
         [] => "nothing".to_owned(),
         _ => nodes.iter().map(|it| graph.nodes[*it].name.as_str()).collect::<Vec<_>>().join(", "),
@@ -152,7 +152,7 @@ fn surroundings(graph: &Graph, node: usize) -> String {
 
 /// The opening tag and tooltip of a node's SVG group.
 fn open_node(graph: &Graph, node: usize) -> String {
-    let words = escaped(&surroundings(graph, node));
+    let words = escape_xml(&node_tooltip(graph, node));
     let kind = kind_class(graph.nodes[node].kind);
     let mood = graph.nodes[node].standing.map_or("", |standing| match standing {
         "proved" => "",
@@ -178,7 +178,7 @@ fn edge_path(graph: &Graph, edge: &Edge, path: &str, head: &str) -> String {
          <path d=\"{path}\"/><path class=\"g-head\" d=\"{head}\"/></g>\n",
         edge.from,
         edge.to,
-        escaped(&told(graph, edge))
+        escape_xml(&edge_tooltip(graph, edge))
     )
 }
 
@@ -192,7 +192,7 @@ fn kind_class(kind: NodeKind) -> &'static str {
 }
 
 /// Truncates a name that is too long.
-fn short(name: &str) -> String {
+fn truncate_name(name: &str) -> String {
     if name.chars().count() <= MAX_NAME {
         return name.to_owned();
     }
@@ -206,12 +206,12 @@ fn width_of(label: &str) -> f64 {
 }
 
 /// Converts an index to a coordinate.
-fn nth(position: usize) -> f64 {
+fn index_to_f64(position: usize) -> f64 {
     f64::from(u32::try_from(position).unwrap_or(u32::MAX))
 }
 
 /// Escapes text for an XML element or attribute.
-pub fn escaped(text: &str) -> String {
+pub fn escape_xml(text: &str) -> String {
     let mut out = String::with_capacity(text.len());
     for c in text.chars() {
         match c {
@@ -234,12 +234,12 @@ mod tests {
 
     #[test]
     fn text_is_escaped() {
-        assert_eq!(escaped("a<b> & \"c\" 'd'\u{0}"), "a&lt;b&gt; &amp; &quot;c&quot; &#39;d&#39;\u{fffd}");
+        assert_eq!(escape_xml("a<b> & \"c\" 'd'\u{0}"), "a&lt;b&gt; &amp; &quot;c&quot; &#39;d&#39;\u{fffd}");
     }
 
     #[test]
     fn long_names_are_cut() {
-        assert_eq!(short("Inv"), "Inv");
-        assert_eq!(short(&"\u{e4}".repeat(41)).chars().count(), 40);
+        assert_eq!(truncate_name("Inv"), "Inv");
+        assert_eq!(truncate_name(&"\u{e4}".repeat(41)).chars().count(), 40);
     }
 }

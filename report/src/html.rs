@@ -11,18 +11,18 @@ use anyhow::{Context as _, Result};
 use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
 use engine::driver::Run;
-use engine::words::counted;
+use engine::wording::counted;
 use minijinja::{AutoEscape, Environment, Value, context};
 use serde::Serialize;
 use sha2::{Digest as _, Sha256};
 
-use super::graph::{self, arcs, escaped, grid};
+use super::graph::{self, arcs, escape_xml, grid};
 use super::picture::graphs::Graph;
 use super::picture::mark::Mark;
-use super::picture::matrix::{COSTS, Cell, Matrix};
-use super::picture::tree::Branch;
+use super::picture::matrix::{COST_BOUNDS, Cell, Matrix};
+use super::picture::tree::TreeNode;
 use super::picture::{Picture, picture};
-use super::text::units;
+use super::text::format_resource_units;
 use super::{Request, palette};
 
 const SCRIPT: &str = include_str!("html/page.js");
@@ -43,23 +43,23 @@ struct Module {
     /// The prefix of the module's anchors; empty if the page has only one module.
     prefix: String,
     picture: Picture,
-    matrices: Vec<Grid>,
-    helps: Vec<Drawn>,
-    proof: Option<Drawn>,
+    matrices: Vec<MatrixView>,
+    helps: Vec<GraphView>,
+    proof: Option<GraphView>,
     is_inline: bool,
 }
 
 /// A matrix with its links and CSS classes.
 #[derive(Serialize)]
-struct Grid {
+struct MatrixView {
     matrix: Matrix,
-    rows: Vec<Vec<Option<Square>>>,
+    rows: Vec<Vec<Option<CellView>>>,
     legend: Vec<(Mark, &'static str, &'static str, &'static str)>,
 }
 
 /// A matrix cell, with links to its obligations in the proof tree.
 #[derive(Serialize)]
-struct Square {
+struct CellView {
     anchor: String,
     leaves: String,
     n: usize,
@@ -69,16 +69,16 @@ struct Square {
 
 /// A graph as SVG and as a table.
 #[derive(Serialize)]
-struct Drawn {
+struct GraphView {
     subject: String,
     svg: String,
-    rows: Vec<Neighbours>,
+    rows: Vec<NeighborRow>,
     undrawn: Vec<String>,
 }
 
 /// A node of a graph with its neighbors.
 #[derive(Serialize)]
-struct Neighbours {
+struct NeighborRow {
     name: String,
     helpers: Vec<String>,
     helped: Vec<String>,
@@ -93,13 +93,13 @@ pub fn render(runs: &[Run], request: &Request) -> Result<String> {
     let environment = environment()?;
     let hash = BASE64_STANDARD.encode(Sha256::digest(SCRIPT));
     let costs: Vec<(usize, String)> =
-        (0..=COSTS.len() + 1).map(|class| (class, grid::cost_words(class))).collect();
+        (0..=COST_BOUNDS.len() + 1).map(|class| (class, grid::cost_label(class))).collect();
     let words: Vec<(String, &str, &str)> =
-        Mark::ALL.iter().map(|mark| (class_of(*mark), mark.word(), mark.mood())).collect();
+        Mark::ALL.iter().map(|mark| (class_of(*mark), mark.label(), mark.css_class())).collect();
     let page = environment.get_template("page.html").and_then(|page| {
         page.render(context! {
             modules => Value::from_serialize(&modules),
-            colours => palette::of_page(),
+            colours => palette::page_css(),
             style => STYLE,
             graph_style => graph::STYLE,
             script => SCRIPT,
@@ -118,14 +118,14 @@ fn module(picture: Picture, prefix: String) -> Module {
     let mut leaves = BTreeMap::new();
     let mut n_solver = 0;
     for branch in &picture.tree {
-        number(branch, &mut leaves, &mut n_solver);
+        number_leaves(branch, &mut leaves, &mut n_solver);
     }
-    let matrices = picture.matrices.iter().map(|matrix| of_matrix(matrix, &prefix, &leaves)).collect();
+    let matrices = picture.matrices.iter().map(|matrix| matrix_view(matrix, &prefix, &leaves)).collect();
     let title = |graph: &Graph| format!("Conjunct dependencies of {}", graph.subject);
-    let helps = picture.helps.iter().map(|it| drawn(it, &arcs::draw(title(it), it), true)).collect();
+    let helps = picture.helps.iter().map(|it| graph_view(it, &arcs::draw(title(it), it), true)).collect();
     let proof = picture.proof.as_ref().map(|it| {
         let title = format!("Theorem dependencies of {}", it.subject);
-        drawn(it, &graph::layered(title, it), false)
+        graph_view(it, &graph::layered(title, it), false)
     });
     Module { prefix, matrices, helps, proof, is_inline: n_solver <= MAX_INLINE, picture }
 }
@@ -144,51 +144,51 @@ fn prefixes(pictures: &[Picture]) -> Vec<String> {
 }
 
 /// Numbers the leaves in page order, and counts those that decomposition did not close.
-fn number<'a>(branch: &'a Branch, leaves: &mut BTreeMap<&'a str, usize>, n_solver: &mut usize) {
+fn number_leaves<'a>(branch: &'a TreeNode, leaves: &mut BTreeMap<&'a str, usize>, n_solver: &mut usize) {
     if let Some(leaf) = &branch.leaf {
         leaves.insert(&leaf.id, leaves.len());
         *n_solver += usize::from(!is_closed(leaf.mark));
     }
     for child in &branch.children {
-        number(child, leaves, n_solver);
+        number_leaves(child, leaves, n_solver);
     }
 }
 
-fn of_matrix(matrix: &Matrix, prefix: &str, leaves: &BTreeMap<&str, usize>) -> Grid {
+fn matrix_view(matrix: &Matrix, prefix: &str, leaves: &BTreeMap<&str, usize>) -> MatrixView {
     let square = |cell: &Option<Cell>| {
         let cell = cell.as_ref()?;
         let positions = cell.obligations.iter().filter_map(|id| leaves.get(id.as_str()).copied());
         let idle = if cell.is_needed { "" } else { " idle" };
-        let colour = match cell.mark.mood() {
+        let color = match cell.mark.css_class() {
             "good" => format!("c{}", cell.class),
             mood => mood.to_owned(),
         };
-        Some(Square {
+        Some(CellView {
             anchor: anchor(&format!("{prefix}{}", cell.obligations.first()?)),
             leaves: ranges(positions),
             n: cell.obligations.len(),
-            sign: cell.mark.sign(),
-            class: format!("{colour} {}{idle}", class_of(cell.mark)),
+            sign: cell.mark.symbol(),
+            class: format!("{color} {}{idle}", class_of(cell.mark)),
         })
     };
-    let legend = matrix.marks.iter().map(|mark| (*mark, mark.sign(), mark.word(), mark.meaning()));
-    Grid {
+    let legend = matrix.marks.iter().map(|mark| (*mark, mark.symbol(), mark.label(), mark.meaning()));
+    MatrixView {
         rows: matrix.rows.iter().map(|row| row.cells.iter().map(square).collect()).collect(),
         legend: legend.collect(),
         matrix: matrix.clone(),
     }
 }
 
-fn drawn(graph: &Graph, drawing: &graph::Drawing, has_undrawn: bool) -> Drawn {
+fn graph_view(graph: &Graph, drawing: &graph::Drawing, has_undrawn: bool) -> GraphView {
     let names = |nodes: Vec<usize>| nodes.into_iter().map(|it| graph.nodes[it].name.clone()).collect();
     let rows = (0..graph.nodes.len()).map(|node| {
-        let (helpers, helped) = graph.neighbours(node);
+        let (helpers, helped) = graph.neighbors(node);
         let name = graph.nodes[node].name.clone();
-        Neighbours { name, helpers: names(helpers), helped: names(helped) }
+        NeighborRow { name, helpers: names(helpers), helped: names(helped) }
     });
     let weak = graph.edges.iter().filter(|edge| has_undrawn && edge.by_solver == 0).map(|edge| edge.from);
     let weak: BTreeSet<usize> = weak.collect();
-    Drawn {
+    GraphView {
         subject: graph.subject.clone(),
         svg: drawing.inline(),
         rows: rows.collect(),
@@ -204,20 +204,22 @@ fn environment() -> Result<Environment<'static>> {
     environment.set_keep_trailing_newline(true);
     environment.add_filter("anchor", |text: &str| anchor(text));
     environment.add_filter("fragment", |text: &str| fragment(text));
-    environment.add_filter("units", units);
+    environment.add_filter("units", format_resource_units);
     environment.add_filter("counted", |n: usize, noun: &str| counted(n, noun));
     environment.add_filter("seconds", |ms: f64| format!("{:.2} s", ms / 1000.0));
-    environment.add_filter("ticks", |text: &str| Value::from_safe_string(ticks(text)));
-    environment.add_filter("tla", |text: &str| Value::from_safe_string(tla(text)));
+    environment.add_filter("ticks", |text: &str| Value::from_safe_string(backticks_to_code(text)));
+    environment.add_filter("tla", |text: &str| Value::from_safe_string(escape_formula(text)));
     environment.add_filter("ranges", |positions: Vec<usize>| ranges(positions.into_iter()));
     for (name, field) in
-        [("sign", Mark::sign as fn(Mark) -> &'static str), ("word", Mark::word), ("mood", Mark::mood)]
+        [("sign", Mark::symbol as fn(Mark) -> &'static str), ("word", Mark::label), ("mood", Mark::css_class)]
     {
         environment.add_filter(name, move |mark: &str| mark_of(mark).map(field));
     }
     environment.add_filter("closed", |mark: &str| mark_of(mark).is_some_and(is_closed));
     for (name, source) in TEMPLATES {
-        environment.add_template(name, source).with_context(|| format!("cannot load the template `{name}`"))?;
+        environment
+            .add_template(name, source)
+            .with_context(|| format!("cannot load the template `{name}`"))?;
     }
     Ok(environment)
 }
@@ -256,12 +258,12 @@ fn fragment(anchor: &str) -> String {
 }
 
 /// Escapes text and turns spans in backticks into `<code>` elements.
-fn ticks(text: &str) -> String {
+fn backticks_to_code(text: &str) -> String {
     let parts: Vec<&str> = text.split('`').collect();
     let last = parts.len() - 1;
     let mut out = String::new();
     for (position, part) in parts.into_iter().enumerate() {
-        let part = escaped(part);
+        let part = escape_xml(part);
         match position {
             _ if position % 2 == 0 => out.push_str(&part),
             // An unmatched backtick is literal.
@@ -273,8 +275,8 @@ fn ticks(text: &str) -> String {
 }
 
 /// Escapes a formula and prevents line breaks inside `|->`.
-fn tla(text: &str) -> String {
-    escaped(text).replace("|-&gt;", "<span class=\"nb\">|-&gt;</span>")
+fn escape_formula(text: &str) -> String {
+    escape_xml(text).replace("|-&gt;", "<span class=\"nb\">|-&gt;</span>")
 }
 
 /// Formats indices, abbreviating consecutive ones as `3-7`.
@@ -305,8 +307,8 @@ mod tests {
 
     #[test]
     fn words_in_ticks_are_code() {
-        assert_eq!(ticks("`a<b` is `c`"), "<code>a&lt;b</code> is <code>c</code>");
-        assert_eq!(ticks("one ` alone"), "one ` alone");
+        assert_eq!(backticks_to_code("`a<b` is `c`"), "<code>a&lt;b</code> is <code>c</code>");
+        assert_eq!(backticks_to_code("one ` alone"), "one ` alone");
     }
 
     #[test]

@@ -5,77 +5,88 @@ use std::fmt::Write as _;
 
 use engine::driver::Run;
 use engine::exit::ExitStatus;
-use engine::verdict::Standing;
-use engine::words::{counted, listed};
+use engine::verdict::TheoremStatus;
+use engine::wording::{counted, listed};
 use eval::search::Trace;
 use eval::show::Names;
-use infer::answer::{Answer, Broken, Conjunct, Found, Invariant, Need, Partial, Violation};
+use infer::result::{
+    Conjunct, Falsified, InductionFailure, InferenceOutcome, InferenceResult, Invariant, PartialResult,
+    Violation,
+};
 use lang::typed::Module;
 use schemars::JsonSchema;
 use serde::Serialize;
 
-use crate::states::{call, changed, constants};
+use crate::states::{format_action, format_constants, state_changes};
 use crate::text::Style;
 
 /// The result of invariant inference, with the file that it concerns.
 #[derive(Clone, Copy, Debug)]
-pub struct Told<'a> {
+pub struct InferenceReport<'a> {
     /// The path as given on the command line.
     pub file: &'a str,
     /// The result of inference.
-    pub answer: &'a Answer,
+    pub answer: &'a InferenceResult,
     /// The path of the backup copy, if the change was written to the file.
     pub written: Option<&'a str>,
 }
 
 /// The exit status for a result of inference.
-pub fn status(answer: &Answer) -> ExitStatus {
-    match answer.found {
-        Found::Nothing(_) | Found::Invariant(_) if left_out(answer).is_empty() => configured_run(answer)
-            .map_or(ExitStatus::Proved, |run| engine::driver::exit(run).min(ExitStatus::Undecided)),
-        Found::Violation(_) if passed_check(answer).is_some() => ExitStatus::Undecided,
-        Found::Violation(_) => ExitStatus::Refuted,
-        Found::Partial(ref found) if found.open.is_empty() && !found.dead.is_empty() => ExitStatus::Vacuous,
-        Found::Nothing(_) | Found::Invariant(_) | Found::Partial(_) => ExitStatus::Undecided,
+pub fn status(answer: &InferenceResult) -> ExitStatus {
+    match answer.outcome {
+        InferenceOutcome::AlreadyProved(_) | InferenceOutcome::Invariant(_)
+            if unproved_theorems(answer).is_empty() =>
+        {
+            configured_run(answer)
+                .map_or(ExitStatus::Proved, |run| engine::driver::exit(run).min(ExitStatus::Undecided))
+        }
+        InferenceOutcome::Violation(_) if passed_check(answer).is_some() => ExitStatus::Undecided,
+        InferenceOutcome::Violation(_) => ExitStatus::Refuted,
+        InferenceOutcome::Partial(ref found) if found.open.is_empty() && !found.dead_actions.is_empty() => {
+            ExitStatus::Vacuous
+        }
+        InferenceOutcome::AlreadyProved(_)
+        | InferenceOutcome::Invariant(_)
+        | InferenceOutcome::Partial(_) => ExitStatus::Undecided,
     }
 }
 
 /// The proof, if there is one and the module has a configuration.
-fn configured_run(answer: &Answer) -> Option<&Run> {
-    let run = match &answer.found {
-        Found::Nothing(run) => run,
-        Found::Invariant(found) => &found.run,
-        Found::Violation(_) | Found::Partial(_) => return None,
+fn configured_run(answer: &InferenceResult) -> Option<&Run> {
+    let run = match &answer.outcome {
+        InferenceOutcome::AlreadyProved(run) => run,
+        InferenceOutcome::Invariant(found) => &found.run,
+        InferenceOutcome::Violation(_) | InferenceOutcome::Partial(_) => return None,
     };
     run.model.as_ref().map(|_| run)
 }
 
 /// The result of the model check, if a violation that inference finds may be one of another model.
-fn passed_check(answer: &Answer) -> Option<String> {
+fn passed_check(answer: &InferenceResult) -> Option<String> {
     answer.model.as_ref().filter(|it| it.may_exclude_counterexample()).map(|it| it.check.summary())
 }
 
 /// Renders the human-readable report.
-pub fn human(told: Told<'_>, style: Style) -> String {
+pub fn render_text(inference: InferenceReport<'_>, style: Style) -> String {
     let mut out = String::new();
     if style.detail > 0 {
-        let Told { file, answer, written } = told;
+        let InferenceReport { file, answer, written } = inference;
         let _ = writeln!(out, "{file}: module {}\n", answer.module.name);
-        match &answer.found {
-            Found::Nothing(run) => notes(&mut out, run),
-            Found::Invariant(found) => {
-                invariant(&mut out, answer, found, written);
-                notes(&mut out, &found.run);
+        match &answer.outcome {
+            InferenceOutcome::AlreadyProved(run) => write_notes(&mut out, run),
+            InferenceOutcome::Invariant(found) => {
+                write_invariant(&mut out, answer, found, written);
+                write_notes(&mut out, &found.run);
             }
-            Found::Violation(found) => violation(&mut out, &answer.module, found),
-            Found::Partial(found) => partial(&mut out, answer, found),
+            InferenceOutcome::Violation(found) => write_violation(&mut out, &answer.module, found),
+            InferenceOutcome::Partial(found) => write_partial(&mut out, answer, found),
         }
     }
-    let _ = writeln!(out, "{}", conclusion(told.answer));
+    let _ = writeln!(out, "{}", verdict_line(inference.answer));
     out
 }
 
-fn claimed(answer: &Answer) -> String {
+fn format_invariants(answer: &InferenceResult) -> String {
     let claims: Vec<String> = answer.claims.iter().map(|claim| format!("`{claim}`")).collect();
     listed_plain(&claims)
 }
@@ -89,21 +100,21 @@ fn listed_plain(items: &[String]) -> String {
 }
 
 /// Writes the implicit assumptions and the other notes of a proof.
-fn notes(out: &mut String, run: &Run) {
-    crate::text::list_added(out, run);
+fn write_notes(out: &mut String, run: &Run) {
+    crate::text::write_added_assumptions(out, run);
     for note in run.front.decomposition.iter().flat_map(|it| &it.tree.notes) {
         let _ = writeln!(out, "note: {note}");
     }
 }
 
-fn invariant(out: &mut String, answer: &Answer, found: &Invariant, written: Option<&str>) {
+fn write_invariant(out: &mut String, answer: &InferenceResult, found: &Invariant, written: Option<&str>) {
     let n = counted(found.conjuncts.len(), "more conjunct");
-    let _ = writeln!(out, "{} can be proved with {n}:\n", claimed(answer));
+    let _ = writeln!(out, "{} can be proved with {n}:\n", format_invariants(answer));
     for line in found.change.text.trim_matches('\n').lines() {
         let _ = writeln!(out, "{}", format!("    {line}").trim_end());
     }
     out.push('\n');
-    reasons(out, &answer.module, &found.conjuncts);
+    write_reasons(out, &answer.module, &found.conjuncts);
     let _ = match written {
         Some(copy) => writeln!(out, "added this to the module; the original is saved as `{copy}`"),
         None => writeln!(out, "`--write` adds this to the module"),
@@ -111,22 +122,24 @@ fn invariant(out: &mut String, answer: &Answer, found: &Invariant, written: Opti
 }
 
 /// Lists the conjuncts, each with the reason why it is needed.
-fn reasons(out: &mut String, module: &Module, conjuncts: &[Conjunct]) {
+fn write_reasons(out: &mut String, module: &Module, conjuncts: &[Conjunct]) {
     for (position, conjunct) in conjuncts.iter().enumerate() {
         let _ = writeln!(out, "{}. {}", position + 1, conjunct.text);
-        if let Some(need) = &conjunct.need {
+        if let Some(need) = &conjunct.justification {
             out.push_str("   without it, ");
-            breach(out, module, need);
+            write_counterexample(out, module, need);
         }
         out.push('\n');
     }
 }
 
 /// Writes a counterexample to induction: the formula that becomes false, and the state.
-fn breach(out: &mut String, module: &Module, need: &Need) {
-    let (names, broken) = (Names::new(module, &need.instance), broken(&need.broken));
+fn write_counterexample(out: &mut String, module: &Module, need: &InductionFailure) {
+    let (names, broken) = (Names::new(module, &need.instance), format_falsified(&need.falsified));
     let _ = match &need.label {
-        Some(label) => writeln!(out, "{} could falsify {broken} from a state such as", call(&names, label)),
+        Some(label) => {
+            writeln!(out, "{} could falsify {broken} from a state such as", format_action(&names, label))
+        }
         None => writeln!(out, "{broken} could be false in a state such as"),
     };
     for line in names.state(&need.before) {
@@ -134,80 +147,81 @@ fn breach(out: &mut String, module: &Module, need: &Need) {
     }
 }
 
-fn broken(broken: &Broken) -> String {
+fn format_falsified(broken: &Falsified) -> String {
     match broken {
-        Broken::Claim(claim) => format!("`{claim}`"),
-        Broken::Conjunct(position) => format!("conjunct {}", position + 1),
+        Falsified::Claim(claim) => format!("`{claim}`"),
+        Falsified::Conjunct(position) => format!("conjunct {}", position + 1),
     }
 }
 
-fn violation(out: &mut String, module: &Module, found: &Violation) {
+fn write_violation(out: &mut String, module: &Module, found: &Violation) {
     let names = Names::new(module, &found.instance);
     let steps = counted(found.trace.labels.len(), "step");
     let _ = writeln!(out, "invariant `{}` is violated after {steps}:\n", found.claim);
-    let constants = constants(module, &found.instance, &names);
+    let constants = format_constants(module, &found.instance, &names);
     for line in &constants {
         let _ = writeln!(out, "  {line}");
     }
     if !constants.is_empty() {
         let _ = writeln!(out, "  (if these values are not intended, exclude them with an ASSUME)");
     }
-    for line in behaviour(module, &names, &found.trace) {
+    for line in format_trace(module, &names, &found.trace) {
         let _ = writeln!(out, "{line}");
     }
     out.push('\n');
 }
 
 /// Formats a trace: the initial state, then each step with its changes.
-fn behaviour(module: &Module, names: &Names<'_>, trace: &Trace) -> Vec<String> {
+fn format_trace(module: &Module, names: &Names<'_>, trace: &Trace) -> Vec<String> {
     let Some(first) = trace.states.first() else { return Vec::new() };
     let mut lines = vec!["0. Init".to_owned()];
     lines.extend(names.state(first).into_iter().map(|line| format!("     {line}")));
     for (position, (label, pair)) in trace.labels.iter().zip(trace.states.windows(2)).enumerate() {
-        lines.push(format!("{}. {}", position + 1, call(names, label)));
+        lines.push(format!("{}. {}", position + 1, format_action(names, label)));
         lines.extend(
-            changed(module, names, &pair[0], &pair[1]).into_iter().map(|line| format!("     {line}")),
+            state_changes(module, names, &pair[0], &pair[1]).into_iter().map(|line| format!("     {line}")),
         );
     }
     lines
 }
 
-fn partial(out: &mut String, answer: &Answer, found: &Partial) {
+fn write_partial(out: &mut String, answer: &InferenceResult, found: &PartialResult) {
     let states = counted(found.n_states, "reachable state");
-    let all = if found.is_all { ", and a small finite instance has none" } else { "" };
-    let _ = writeln!(out, "random walks through {states} found no violation of {}{all}\n", claimed(answer));
-    if let Some(need) = &found.breach {
+    let all = if found.is_exhaustive { ", and a small finite instance has none" } else { "" };
+    let _ = writeln!(
+        out,
+        "random walks through {states} found no violation of {}{all}\n",
+        format_invariants(answer)
+    );
+    if let Some(need) = &found.induction_failure {
         out.push_str("not inductive: ");
-        breach(out, &answer.module, need);
+        write_counterexample(out, &answer.module, need);
         out.push('\n');
     }
-    if found.breach.is_none() && found.open.is_empty() && found.dead.is_empty() {
+    if found.induction_failure.is_none() && found.open.is_empty() && found.dead_actions.is_empty() {
         let _ = writeln!(
             out,
             "`paxprove prove` lists the obligations that are not proved and searches for counterexamples\n"
         );
     }
-    if let Some(name) = &found.endless {
+    if let Some(name) = &found.infinite_function {
         let _ = writeln!(
             out,
             "inference was skipped because `{name}` is a function with an infinite domain; use a constant \
              set as its domain\n"
         );
     } else if found.is_too_large {
-        let _ = writeln!(
-            out,
-            "an action is too large for the search; try a smaller instance (`--size`)\n"
-        );
+        let _ = writeln!(out, "an action is too large for the search; try a smaller instance (`--size`)\n");
     } else if let Some(claim) = &found.unsupported {
         let _ = writeln!(out, "found no conjuncts that make this inductive: {claim}\n");
     }
-    if found.open.is_empty() && found.dead.is_empty() {
+    if found.open.is_empty() && found.dead_actions.is_empty() {
         if !found.candidates.is_empty() {
             let _ = writeln!(out, "candidates so far, which hold in these states but are not sufficient:\n");
-            reasons(out, &answer.module, &found.candidates);
+            write_reasons(out, &answer.module, &found.candidates);
         }
-        if !found.unkept.is_empty() {
-            let numbers: Vec<String> = found.unkept.iter().map(|at| (at + 1).to_string()).collect();
+        if !found.unpreserved.is_empty() {
+            let numbers: Vec<String> = found.unpreserved.iter().map(|at| (at + 1).to_string()).collect();
             let _ = writeln!(out, "found no conjuncts that make {} inductive\n", listed_plain(&numbers));
         }
         return;
@@ -217,35 +231,34 @@ fn partial(out: &mut String, answer: &Answer, found: &Partial) {
     } else {
         let _ = writeln!(out, "candidates, which suffice on a small finite instance but are not proved:\n");
     }
-    reasons(out, &answer.module, &found.candidates);
-    if found.open.is_empty() && !found.dead.is_empty() {
-        let dead = listed(&found.dead);
-        let _ = writeln!(
-            out,
-            "all obligations are proved, but the proof is vacuous: {dead} is never enabled\n"
-        );
+    write_reasons(out, &answer.module, &found.candidates);
+    if found.open.is_empty() && !found.dead_actions.is_empty() {
+        let dead = listed(&found.dead_actions);
+        let _ =
+            writeln!(out, "all obligations are proved, but the proof is vacuous: {dead} is never enabled\n");
     } else {
         let _ = writeln!(out, "obligations not proved: {}\n", listed(&found.open));
     }
 }
 
 /// The root module's theorems that remain unproved although the invariants are proved.
-fn left_out(answer: &Answer) -> Vec<String> {
-    let run = match &answer.found {
-        Found::Nothing(run) => run,
-        Found::Invariant(found) => &found.run,
-        Found::Violation(_) | Found::Partial(_) => return Vec::new(),
+fn unproved_theorems(answer: &InferenceResult) -> Vec<String> {
+    let run = match &answer.outcome {
+        InferenceOutcome::AlreadyProved(run) => run,
+        InferenceOutcome::Invariant(found) => &found.run,
+        InferenceOutcome::Violation(_) | InferenceOutcome::Partial(_) => return Vec::new(),
     };
-    let is_own = |name: &str| answer.module.facts.iter().any(|fact| fact.root && fact.name == name);
+    let is_in_root = |name: &str| answer.module.facts.iter().any(|fact| fact.root && fact.name == name);
     let plans = run.front.decomposition.iter().flat_map(|it| &it.tree.theorems);
     let theorems = plans.zip(run.proof.iter().flat_map(|proof| &proof.verdicts.theorems));
-    let left = theorems.filter(|(plan, verdict)| verdict.standing != Standing::Proved && is_own(&plan.name));
+    let left =
+        theorems.filter(|(plan, verdict)| verdict.status != TheoremStatus::Proved && is_in_root(&plan.name));
     left.map(|(plan, _)| plan.name.clone()).collect()
 }
 
 /// The verdict line.
-fn conclusion(answer: &Answer) -> String {
-    let left = left_out(answer);
+fn verdict_line(answer: &InferenceResult) -> String {
+    let left = unproved_theorems(answer);
     let run = configured_run(answer);
     let outcome = run.and_then(|run| run.model.as_ref());
     let proved = |how: &str| match left[..] {
@@ -272,24 +285,24 @@ fn conclusion(answer: &Answer) -> String {
             listed(&left)
         ),
     };
-    match &answer.found {
-        Found::Nothing(_) => proved("no more conjuncts are needed"),
-        Found::Invariant(found) => {
+    match &answer.outcome {
+        InferenceOutcome::AlreadyProved(_) => proved("no more conjuncts are needed"),
+        InferenceOutcome::Invariant(found) => {
             let assumed =
                 found.change.assumed.as_ref().map(|said| format!(" and `ASSUME {said}`")).unwrap_or_default();
             proved(&format!("with {}{assumed}", counted(found.conjuncts.len(), "more conjunct")))
         }
-        Found::Violation(found) => match passed_check(answer) {
+        InferenceOutcome::Violation(found) => match passed_check(answer) {
             Some(summary) => format!(
                 "NOT FOUND: {summary}, but `{}` is violated with other constants or beyond a constraint",
                 found.claim
             ),
             None => format!("VIOLATED: {}", found.claim),
         },
-        Found::Partial(found) if found.open.is_empty() && !found.dead.is_empty() => {
-            format!("VACUOUS: {} is never enabled", listed(&found.dead))
+        InferenceOutcome::Partial(found) if found.open.is_empty() && !found.dead_actions.is_empty() => {
+            format!("VACUOUS: {} is never enabled", listed(&found.dead_actions))
         }
-        Found::Partial(found) => {
+        InferenceOutcome::Partial(found) => {
             let why = match found.stopped {
                 Some(engine::stop::Reason::Time) => "; more time may help (`--seconds`)",
                 Some(engine::stop::Reason::Asked) => "; interrupted",
@@ -303,15 +316,15 @@ fn conclusion(answer: &Answer) -> String {
 }
 
 /// Renders the short format: one line per conjunct.
-pub fn short(told: Told<'_>) -> String {
-    let file = told.file;
-    let (word, conjuncts) = match &told.answer.found {
-        Found::Nothing(_) | Found::Violation(_) => ("", &[][..]),
-        Found::Invariant(found) => ("conjunct", found.conjuncts.as_slice()),
-        Found::Partial(found) => ("candidate", found.candidates.as_slice()),
+pub fn render_short(inference: InferenceReport<'_>) -> String {
+    let file = inference.file;
+    let (word, conjuncts) = match &inference.answer.outcome {
+        InferenceOutcome::AlreadyProved(_) | InferenceOutcome::Violation(_) => ("", &[][..]),
+        InferenceOutcome::Invariant(found) => ("conjunct", found.conjuncts.as_slice()),
+        InferenceOutcome::Partial(found) => ("candidate", found.candidates.as_slice()),
     };
     let lines = conjuncts.iter().map(|conjunct| format!("{file}: {word}: {}\n", conjunct.text));
-    lines.collect::<String>() + &format!("{file}: {}\n", conclusion(told.answer))
+    lines.collect::<String>() + &format!("{file}: {}\n", verdict_line(inference.answer))
 }
 
 /// The report of `infer --format json`.
@@ -375,27 +388,27 @@ struct Change<'a> {
 }
 
 /// Renders the JSON report.
-pub fn json(told: Told<'_>) -> serde_json::Result<String> {
-    let Told { file, answer, .. } = told;
+pub fn render_json(inference: InferenceReport<'_>) -> serde_json::Result<String> {
+    let InferenceReport { file, answer, .. } = inference;
     let module = &answer.module;
     let one = |conjunct: &'_ Conjunct| -> (Option<String>, Vec<String>) {
-        let Some(need) = &conjunct.need else { return (None, Vec::new()) };
+        let Some(need) = &conjunct.justification else { return (None, Vec::new()) };
         let names = Names::new(module, &need.instance);
-        (need.label.as_ref().map(|label| call(&names, label)), names.state(&need.before))
+        (need.label.as_ref().map(|label| format_action(&names, label)), names.state(&need.before))
     };
     let all = |conjuncts: &'_ [Conjunct]| conjuncts.iter().map(one).collect::<Vec<_>>();
-    let (result, found) = match &answer.found {
-        Found::Nothing(_) => (RESULTS[0], &[][..]),
-        Found::Invariant(found) => (RESULTS[1], found.conjuncts.as_slice()),
-        Found::Violation(_) => (RESULTS[2], &[][..]),
-        Found::Partial(found) => (RESULTS[3], found.candidates.as_slice()),
+    let (result, found) = match &answer.outcome {
+        InferenceOutcome::AlreadyProved(_) => (RESULTS[0], &[][..]),
+        InferenceOutcome::Invariant(found) => (RESULTS[1], found.conjuncts.as_slice()),
+        InferenceOutcome::Violation(_) => (RESULTS[2], &[][..]),
+        InferenceOutcome::Partial(found) => (RESULTS[3], found.candidates.as_slice()),
     };
     let conjuncts = found.iter().zip(all(found)).map(|(conjunct, (action, state))| OneConjunct {
         text: &conjunct.text,
-        needed: conjunct.need.as_ref().map(|need| {
-            let breaks = match &need.broken {
-                Broken::Claim(claim) => claim,
-                Broken::Conjunct(other) => &found[*other].text,
+        needed: conjunct.justification.as_ref().map(|need| {
+            let breaks = match &need.falsified {
+                Falsified::Claim(claim) => claim,
+                Falsified::Conjunct(other) => &found[*other].text,
             };
             Reason { breaks, action, state }
         }),
@@ -407,7 +420,7 @@ pub fn json(told: Told<'_>) -> serde_json::Result<String> {
         exit_code: status(answer).code(),
         result,
         claims: &answer.claims,
-        left_out: left_out(answer),
+        left_out: unproved_theorems(answer),
         conjuncts: conjuncts.collect(),
         change: None,
         open: &[],
@@ -415,24 +428,24 @@ pub fn json(told: Told<'_>) -> serde_json::Result<String> {
         violated: None,
         model: configured_run(answer).map_or(&answer.model, |run| &run.model).as_ref().map(Into::into),
     };
-    match &answer.found {
-        Found::Nothing(_) => {}
-        Found::Invariant(found) => {
-            let infer::text::Change { line, text, invariant, .. } = &found.change;
+    match &answer.outcome {
+        InferenceOutcome::AlreadyProved(_) => {}
+        InferenceOutcome::Invariant(found) => {
+            let infer::edit::ModuleEdit { line, text, invariant, .. } = &found.change;
             report.change = Some(Change { before_line: *line, text, invariant });
         }
-        Found::Violation(found) => {
+        InferenceOutcome::Violation(found) => {
             let names = Names::new(module, &found.instance);
-            report.behaviour = behaviour(module, &names, &found.trace);
+            report.behaviour = format_trace(module, &names, &found.trace);
             report.violated = Some(&found.claim);
         }
-        Found::Partial(found) => report.open = &found.open,
+        InferenceOutcome::Partial(found) => report.open = &found.open,
     }
     Ok(serde_json::to_string_pretty(&report)? + "\n")
 }
 
 /// Renders the JSON report of a run that ends after the model check, before inference starts.
-pub fn json_of_model(file: &str, run: &Run) -> serde_json::Result<String> {
+pub fn render_model_check_json(file: &str, run: &Run) -> serde_json::Result<String> {
     let violated = run.model.as_ref().filter(|it| it.is_violated());
     let summary = violated.map(|it| it.check.summary());
     let notes = violated.iter().flat_map(|it| &it.diagnostics).flat_map(|it| &it.notes);

@@ -48,7 +48,7 @@ pub fn value(module: &Module, names: &Names<'_>, value: &Value) -> Json {
         Value::Element(..) => json!(names.value(value)),
         Value::Set(items) => json!({ "#set": all(items) }),
         // ITF cannot represent infinite sets, so they are written as text.
-        Value::Whole(_) | Value::Families(_) | Value::Sparse(_) => {
+        Value::Infinite(_) | Value::Families(_) | Value::Sparse(_) => {
             json!({ "#unserializable": names.value(value) })
         }
         Value::Function(entries) => {

@@ -8,7 +8,7 @@ use engine::driver::Run;
 use engine::exit::ExitStatus;
 use engine::identity;
 use engine::resources::PeakMemory;
-use engine::verdict::Standing;
+use engine::verdict::TheoremStatus;
 use indexmap::IndexMap;
 use lang::diag::Diagnostic;
 use lang::source::SourceMap;
@@ -16,8 +16,8 @@ use schemars::JsonSchema;
 use serde::Serialize;
 
 use super::assumptions::AssumedSort;
-use super::findings::{findings, severity_word};
-use super::{Request, status_of_all, words};
+use super::findings::{proof_diagnostics, severity_name};
+use super::{Request, combined_exit_status, schema_enums};
 
 mod collect;
 
@@ -161,7 +161,7 @@ struct Recheck<'a> {
 #[derive(Serialize, JsonSchema)]
 struct Rechecked<'a> {
     id: &'a str,
-    #[schemars(extend("enum" = words::OPINIONS))]
+    #[schemars(extend("enum" = schema_enums::RECHECK_RESULTS))]
     opinion: &'static str,
     detail: Option<String>,
     /// The conjunct's obligations that were closed without the solver.
@@ -173,7 +173,7 @@ struct Rechecked<'a> {
 /// A diagnostic.
 #[derive(Serialize, JsonSchema)]
 pub struct Message<'a> {
-    #[schemars(extend("enum" = words::SEVERITIES))]
+    #[schemars(extend("enum" = schema_enums::SEVERITIES))]
     severity: &'static str,
     /// The diagnostic code, which `paxprove explain` documents.
     code: &'a str,
@@ -192,7 +192,7 @@ pub struct Message<'a> {
 #[derive(Serialize, JsonSchema)]
 pub struct Theorem<'a> {
     name: &'a str,
-    #[schemars(extend("enum" = words::STANDINGS))]
+    #[schemars(extend("enum" = schema_enums::THEOREM_STATUSES))]
     verdict: &'static str,
     /// The proof rule that was applied.
     by: Option<&'a str>,
@@ -233,16 +233,16 @@ struct Other<'a> {
 pub struct Obligation<'a> {
     /// The obligation's path in the proof tree, as accepted by `--only`.
     id: &'a str,
-    #[schemars(extend("enum" = words::KINDS))]
+    #[schemars(extend("enum" = schema_enums::KINDS))]
     kind: &'static str,
-    #[schemars(extend("enum" = words::VERDICTS))]
+    #[schemars(extend("enum" = schema_enums::VERDICTS))]
     verdict: &'static str,
     /// Why the obligation is undecided.
-    #[schemars(extend("enum" = words::or_none(words::REASONS)))]
+    #[schemars(extend("enum" = schema_enums::nullable_enum(schema_enums::REASONS)))]
     reason: Option<&'static str>,
     detail: Option<String>,
     /// The method that proves the obligation, regardless of whether its dependencies are proved.
-    #[schemars(extend("enum" = words::or_none(words::MEANS)))]
+    #[schemars(extend("enum" = schema_enums::nullable_enum(schema_enums::PROOF_METHODS)))]
     means: Option<&'static str>,
     /// Whether its theorem needs it.
     needed: bool,
@@ -286,7 +286,7 @@ struct Counterexample {
 /// The result of searching for a trace from an initial state to a violation.
 #[derive(Serialize, JsonSchema)]
 struct Reach {
-    #[schemars(extend("enum" = words::REACHES))]
+    #[schemars(extend("enum" = schema_enums::REACHABILITY_RESULTS))]
     verdict: &'static str,
     steps: Option<usize>,
     states: Option<usize>,
@@ -300,7 +300,7 @@ pub struct Vacuity<'a> {
     id: &'a str,
     /// A description of the hypotheses that are checked.
     subject: String,
-    #[schemars(extend("enum" = words::VACUITY))]
+    #[schemars(extend("enum" = schema_enums::VACUITY))]
     verdict: &'static str,
     /// The labels of the contradictory hypotheses.
     core: &'a [String],
@@ -334,13 +334,13 @@ pub fn render(runs: &[Run], request: &Request, memory: PeakMemory) -> serde_json
 /// Builds the per-file results and passes them to `write`. They borrow from findings that live only during
 /// the call.
 pub fn with_modules<T>(runs: &[Run], request: &Request, write: impl FnOnce(Vec<Module<'_>>) -> T) -> T {
-    let found: Vec<Vec<Diagnostic>> = runs.iter().map(|run| findings(run, request)).collect();
+    let found: Vec<Vec<Diagnostic>> = runs.iter().map(|run| proof_diagnostics(run, request)).collect();
     write(runs.iter().zip(&found).map(|(run, found)| collect::module(run, found, request)).collect())
 }
 
 /// Builds the settings and overall result of the report.
 pub fn summary<'a>(runs: &[Run], request: &'a Request, modules: &[Module<'_>]) -> Summary<'a> {
-    let status = status_of_all(runs, request);
+    let status = combined_exit_status(runs, request);
     Summary {
         schema_version: SCHEMA_VERSION,
         tool: Identity { name: "paxprove", version: identity::VERSION.to_owned() },
@@ -371,7 +371,7 @@ impl From<PeakMemory> for Memory {
 pub fn message<'a>(sources: &'a SourceMap, diagnostic: &'a Diagnostic) -> Message<'a> {
     let (line, column) = sources.line_col(diagnostic.primary.span);
     Message {
-        severity: severity_word(diagnostic.severity),
+        severity: severity_name(diagnostic.severity),
         code: diagnostic.code.0,
         file: &sources.files[diagnostic.primary.span.file].name,
         line,
@@ -383,17 +383,17 @@ pub fn message<'a>(sources: &'a SourceMap, diagnostic: &'a Diagnostic) -> Messag
 }
 
 /// The JSON name of a theorem's status.
-pub fn standing_word(standing: &Standing) -> &'static str {
+pub fn status_name(standing: &TheoremStatus) -> &'static str {
     match standing {
-        Standing::Proved => "proved",
-        Standing::Partial => "partial",
-        Standing::Refuted(_) => "refuted",
-        Standing::Failed(_) => "failed",
-        Standing::NoProof => "no-proof",
-        Standing::Blocked { .. } => "blocked",
-        Standing::Assumed => "assumed",
-        Standing::Vacuous => "vacuous",
-        Standing::NotSelected => "not-selected",
+        TheoremStatus::Proved => "proved",
+        TheoremStatus::Partial => "partial",
+        TheoremStatus::Refuted(_) => "refuted",
+        TheoremStatus::NotProved(_) => "failed",
+        TheoremStatus::NoProof => "no-proof",
+        TheoremStatus::Blocked { .. } => "blocked",
+        TheoremStatus::Assumed => "assumed",
+        TheoremStatus::Vacuous => "vacuous",
+        TheoremStatus::NotSelected => "not-selected",
     }
 }
 

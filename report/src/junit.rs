@@ -6,7 +6,7 @@
 use std::time::Duration;
 
 use anyhow::{Context, Result};
-use engine::assumptions::added;
+use engine::assumptions::added_assumptions;
 use engine::driver::needed;
 use engine::driver::{Proof, Run};
 use engine::exit::ExitStatus;
@@ -16,10 +16,10 @@ use quick_junit::{NonSuccessKind, TestCase, TestCaseStatus, TestSuite};
 use vcgen::decompose::Decomposition;
 use vcgen::obligation::{ObligationIdx, ObligationKind};
 
-use super::findings::{self, Finding, remarks};
-use super::place::{Columns, place};
-use super::text::conclusion;
-use super::{Request, status, verdict_words};
+use super::findings::{self, Finding, run_level_problems};
+use super::location::{Columns, source_range};
+use super::text::verdict_line;
+use super::{Request, describe_verdict, exit_status};
 
 /// Renders the report of all runs.
 pub fn render(runs: &[Run], request: &Request) -> Result<String> {
@@ -43,23 +43,23 @@ fn suite(run: &Run, request: &Request) -> TestSuite {
         suite.add_property(("model", outcome.check.summary().as_str()));
         suite.add_property(("family", outcome.family_text().as_str()));
     }
-    for assumption in added(run) {
+    for assumption in added_assumptions(run) {
         suite.add_property(("added-assumption", format!("ASSUME {}", assumption.statement).as_str()));
     }
-    let findings = findings::all(run, request);
+    let findings = findings::all_findings(run, request);
     if let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) {
         suite.add_test_cases(obligations(run, proof, decomposition, &findings));
         suite.add_test_cases(vacuity(run, proof, decomposition, &findings));
     }
-    suite.add_test_cases(rest(run, &findings));
+    suite.add_test_cases(remaining_cases(run, &findings));
     let is_bad = |case: &TestCase| matches!(case.status, TestCaseStatus::NonSuccess { .. });
-    let status = status(run, request);
+    let status = exit_status(run, request);
     if status != ExitStatus::Proved && !suite.test_cases.iter().any(is_bad) {
-        let text = conclusion(run, status);
+        let text = verdict_line(run, status);
         suite.add_test_case(case(
             "run",
             "verdict",
-            bad(NonSuccessKind::Error, "verdict", &text),
+            non_success(NonSuccessKind::Error, "verdict", &text),
             Duration::ZERO,
         ));
     }
@@ -82,7 +82,7 @@ fn obligations(
             continue;
         }
         let verdict = &proof.verdicts.obligations[obligation_idx];
-        let (word, detail) = verdict_words(verdict);
+        let (word, detail) = describe_verdict(verdict);
         let status = match (verdict, needed.contains(obligation_idx)) {
             (ObligationVerdict::Proved(_), _) => TestCaseStatus::success(),
             // An unproved alternative or an unused helper lemma does not affect the theorem.
@@ -91,17 +91,17 @@ fn obligations(
                 skipped.set_message(format!("{word}, and not needed"));
                 skipped
             }
-            (ObligationVerdict::Refuted(_), true) => bad(NonSuccessKind::Failure, word, word),
+            (ObligationVerdict::Refuted(_), true) => non_success(NonSuccessKind::Failure, word, word),
             (
                 ObligationVerdict::Blocked { .. }
                 | ObligationVerdict::PossibleCounterexample(_)
                 | ObligationVerdict::Undecided(_)
                 | ObligationVerdict::Failed(_),
                 true,
-            ) => bad(NonSuccessKind::Error, word, &detail.unwrap_or_default()),
+            ) => non_success(NonSuccessKind::Error, word, &detail.unwrap_or_default()),
         };
         let theorem = theorem_of(proof, decomposition, *obligation_idx);
-        let status = told(run, status, about(findings, *obligation_idx));
+        let status = attach_finding(run, status, finding_for(findings, *obligation_idx));
         cases.push(case(theorem, &obligation.id, status, attempt.time));
     }
     cases
@@ -115,19 +115,24 @@ fn vacuity(run: &Run, proof: &Proof, decomposition: &Decomposition, findings: &[
             VacuityVerdict::NotSelected => continue,
             VacuityVerdict::NoneFound => TestCaseStatus::success(),
             VacuityVerdict::Contradictory { core } => {
-                bad(NonSuccessKind::Failure, "contradictory", &core.join(", "))
+                non_success(NonSuccessKind::Failure, "contradictory", &core.join(", "))
             }
-            VacuityVerdict::NotChecked(why) => bad(NonSuccessKind::Error, "not-checked", why),
+            VacuityVerdict::NotChecked(why) => non_success(NonSuccessKind::Error, "not-checked", why),
         };
         let time = proof.attempts.get(&check.obligation).map_or(Duration::ZERO, |attempt| attempt.time);
         let id = &decomposition.tree.obligations[check.obligation].id;
-        cases.push(case("vacuity", id, told(run, status, about(findings, check.obligation)), time));
+        cases.push(case(
+            "vacuity",
+            id,
+            attach_finding(run, status, finding_for(findings, check.obligation)),
+            time,
+        ));
     }
     cases
 }
 
 /// A test case for each remaining error, and a passing one if the module parses and type checks.
-fn rest(run: &Run, findings: &[Finding]) -> Vec<TestCase> {
+fn remaining_cases(run: &Run, findings: &[Finding]) -> Vec<TestCase> {
     let mut cases = Vec::new();
     let is_error = |finding: &&Finding| finding.diagnostic.severity == Severity::Error;
     if !run.front.has_errors() {
@@ -137,12 +142,17 @@ fn rest(run: &Run, findings: &[Finding]) -> Vec<TestCase> {
     let others = findings.iter().filter(|finding| finding.obligation.is_none());
     for finding in others.filter(|finding| is_error(finding) || is_assumed(finding)) {
         let code = finding.diagnostic.code.0;
-        let status = bad(NonSuccessKind::Error, code, &finding.diagnostic.message);
+        let status = non_success(NonSuccessKind::Error, code, &finding.diagnostic.message);
         let group = if run.front.has_errors() { "module" } else { "theorem" };
-        cases.push(case(group, &finding.subject, told(run, status, Some(finding)), Duration::ZERO));
+        cases.push(case(group, &finding.subject, attach_finding(run, status, Some(finding)), Duration::ZERO));
     }
-    for remark in run.proof.iter().flat_map(remarks) {
-        cases.push(case("run", &remark, bad(NonSuccessKind::Error, "remark", &remark), Duration::ZERO));
+    for remark in run.proof.iter().flat_map(run_level_problems) {
+        cases.push(case(
+            "run",
+            &remark,
+            non_success(NonSuccessKind::Error, "remark", &remark),
+            Duration::ZERO,
+        ));
     }
     cases
 }
@@ -153,17 +163,17 @@ fn case(group: &str, name: &str, status: TestCaseStatus, time: Duration) -> Test
     case
 }
 
-fn bad(kind: NonSuccessKind, word: &str, message: &str) -> TestCaseStatus {
+fn non_success(kind: NonSuccessKind, word: &str, message: &str) -> TestCaseStatus {
     let mut status = TestCaseStatus::non_success(kind);
     status.set_type(word).set_message(message);
     status
 }
 
 /// Adds a finding's message, notes and help to an unsuccessful status.
-fn told(run: &Run, mut status: TestCaseStatus, finding: Option<&Finding>) -> TestCaseStatus {
+fn attach_finding(run: &Run, mut status: TestCaseStatus, finding: Option<&Finding>) -> TestCaseStatus {
     let Some(Finding { diagnostic, .. }) = finding else { return status };
     let Diagnostic { severity: _, code, message, primary, secondary: _, notes, help } = diagnostic;
-    let place = place(&run.front.sources, primary.span, Columns::Characters);
+    let place = source_range(&run.front.sources, primary.span, Columns::Characters);
     let mut lines =
         vec![format!("{}:{}:{}: {}: {message}", place.file, place.start.0, place.start.1, code.0)];
     lines.extend(notes.iter().cloned());
@@ -174,7 +184,7 @@ fn told(run: &Run, mut status: TestCaseStatus, finding: Option<&Finding>) -> Tes
     status
 }
 
-fn about(findings: &[Finding], obligation_idx: ObligationIdx) -> Option<&Finding> {
+fn finding_for(findings: &[Finding], obligation_idx: ObligationIdx) -> Option<&Finding> {
     findings.iter().find(|finding| finding.obligation == Some(obligation_idx))
 }
 

@@ -17,19 +17,19 @@ pub mod json;
 pub mod jsonl;
 pub mod junit;
 pub mod kernel;
+pub mod location;
 pub mod model;
 pub mod mutate;
 pub mod origins;
 pub mod palette;
 pub mod picture;
-pub mod place;
 pub mod sarif;
+pub mod schema_enums;
 pub mod short;
 pub mod states;
 pub mod text;
 pub mod totals;
 pub mod vacuity;
-pub mod words;
 
 use std::fmt::Write as _;
 use std::path::{Path, PathBuf};
@@ -40,8 +40,8 @@ use engine::exit::ExitStatus;
 use engine::options::Options;
 use engine::resources::peak_memory;
 use engine::select::glob_of;
-use engine::verdict::{ObligationVerdict, Possible};
-use engine::words::{listed, reason_text};
+use engine::verdict::{ObligationVerdict, UnconfirmedCounterexample};
+use engine::wording::{listed, reason_text};
 use vcgen::obligation::{Alternative, ObligationIdx, ProofTree, TheoremPlan};
 
 use crate::text::Style;
@@ -60,7 +60,7 @@ pub struct Request {
     /// Solver options.
     pub options: Options,
     /// Whether counterexamples are shown with all variables.
-    pub is_whole: bool,
+    pub show_all: bool,
     /// Whether files were only parsed and type checked, without proving anything.
     pub is_check: bool,
     /// The operator whose value the HTML report draws for each state, instead of the variables.
@@ -70,22 +70,22 @@ pub struct Request {
 impl Request {
     /// The command line that runs a subcommand on the same input. `prefix` is empty or ends with a space.
     pub(crate) fn command(&self, prefix: &str, file: &Path) -> String {
-        let mut command = format!("paxprove {prefix}{}", quoted(&file.display().to_string()));
+        let mut command = format!("paxprove {prefix}{}", shell_quote(&file.display().to_string()));
         for folder in &self.include {
-            let _ = write!(command, " -I {}", quoted(&folder.display().to_string()));
+            let _ = write!(command, " -I {}", shell_quote(&folder.display().to_string()));
         }
         if let Some(config) = &self.config {
-            let _ = write!(command, " --config {}", quoted(&config.display().to_string()));
+            let _ = write!(command, " --config {}", shell_quote(&config.display().to_string()));
         }
         for invariant in &self.invariants {
-            let _ = write!(command, " --invariant {}", quoted(invariant));
+            let _ = write!(command, " --invariant {}", shell_quote(invariant));
         }
         command
     }
 
     /// The command line that reruns one obligation with the same options.
-    pub fn reproduce(&self, file: &Path, obligation: &str) -> String {
-        let mut command = format!("{} --only {}", self.command("", file), quoted(&glob_of(obligation)));
+    pub fn reproduce_command(&self, file: &Path, obligation: &str) -> String {
+        let mut command = format!("{} --only {}", self.command("", file), shell_quote(&glob_of(obligation)));
         let Options { jobs: _, rlimit, timeout, memory, seed, search, dump_smt: _, is_strict } =
             &self.options;
         if let Some(rlimit) = rlimit {
@@ -110,7 +110,7 @@ impl Request {
 }
 
 /// Quotes a word for a POSIX shell, if necessary.
-fn quoted(word: &str) -> String {
+fn shell_quote(word: &str) -> String {
     let is_plain = |c: char| c.is_ascii_alphanumeric() || "._-/@+:,".contains(c);
     if !word.is_empty() && word.chars().all(is_plain) {
         word.to_owned()
@@ -121,7 +121,7 @@ fn quoted(word: &str) -> String {
 
 /// An output format.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Form {
+pub enum OutputFormat {
     /// Human-readable text.
     Human,
     /// One line for each finding: `file:line:col: error[code]: message`.
@@ -143,25 +143,25 @@ pub enum Form {
 }
 
 /// Renders a report in the given format.
-pub fn render(form: Form, runs: &[Run], request: &Request, style: Style) -> Result<String> {
+pub fn render(form: OutputFormat, runs: &[Run], request: &Request, style: Style) -> Result<String> {
     let text = match form {
-        Form::Human => {
+        OutputFormat::Human => {
             runs.iter().map(|run| text::render(run, request, style)).collect::<Vec<_>>().join("\n")
         }
-        Form::Short => short::render(runs, request),
-        Form::Json => json::render(runs, request, peak_memory())?,
-        Form::Jsonl => jsonl::render(runs, request, peak_memory())?,
-        Form::Github => github::render(runs, request),
-        Form::GithubSummary => github_summary::render(runs, request),
-        Form::Sarif => sarif::render(runs, request)?,
-        Form::Junit => junit::render(runs, request)?,
-        Form::Html => html::render(runs, request)?,
+        OutputFormat::Short => short::render(runs, request),
+        OutputFormat::Json => json::render(runs, request, peak_memory())?,
+        OutputFormat::Jsonl => jsonl::render(runs, request, peak_memory())?,
+        OutputFormat::Github => github::render(runs, request),
+        OutputFormat::GithubSummary => github_summary::render(runs, request),
+        OutputFormat::Sarif => sarif::render(runs, request)?,
+        OutputFormat::Junit => junit::render(runs, request)?,
+        OutputFormat::Html => html::render(runs, request)?,
     };
     Ok(text)
 }
 
 /// The exit status for one file. If it was only checked, only front-end errors count.
-pub fn status(run: &Run, request: &Request) -> ExitStatus {
+pub fn exit_status(run: &Run, request: &Request) -> ExitStatus {
     match (request.is_check, run.front.has_errors()) {
         (false, _) => exit(run),
         (true, false) => ExitStatus::Proved,
@@ -170,28 +170,31 @@ pub fn status(run: &Run, request: &Request) -> ExitStatus {
 }
 
 /// The combined exit status for all files.
-pub fn status_of_all(runs: &[Run], request: &Request) -> ExitStatus {
-    runs.iter().map(|run| status(run, request)).fold(ExitStatus::Proved, ExitStatus::and)
+pub fn combined_exit_status(runs: &[Run], request: &Request) -> ExitStatus {
+    runs.iter().map(|run| exit_status(run, request)).fold(ExitStatus::Proved, ExitStatus::and)
 }
 
 /// The index among the module's facts of the theorem whose proof contains an obligation.
-pub fn fact_of(tree: &ProofTree, obligation_idx: ObligationIdx) -> Option<usize> {
+pub fn theorem_index_of(tree: &ProofTree, obligation_idx: ObligationIdx) -> Option<usize> {
     let has = |plan: &&TheoremPlan| {
-        plan.alternatives.iter().flat_map(Alternative::all).any(|own| own == obligation_idx)
+        plan.alternatives
+            .iter()
+            .flat_map(Alternative::all_obligations)
+            .any(|candidate| candidate == obligation_idx)
     };
     tree.theorems.iter().find(has).map(|plan| plan.fact)
 }
 
 /// The JSON name of a verdict, and its detail text.
-pub fn verdict_words(verdict: &ObligationVerdict) -> (&'static str, Option<String>) {
+pub fn describe_verdict(verdict: &ObligationVerdict) -> (&'static str, Option<String>) {
     match verdict {
         ObligationVerdict::Proved(_) => ("proved", None),
         ObligationVerdict::Blocked { on } => ("blocked", Some(format!("depends on {}", listed(on)))),
         ObligationVerdict::Refuted(_) => ("refuted", None),
-        ObligationVerdict::PossibleCounterexample(Possible::Model(_)) => {
+        ObligationVerdict::PossibleCounterexample(UnconfirmedCounterexample::Model(_)) => {
             ("possible-counterexample", Some("reported by the solver, not confirmed".to_owned()))
         }
-        ObligationVerdict::PossibleCounterexample(Possible::States(..)) => {
+        ObligationVerdict::PossibleCounterexample(UnconfirmedCounterexample::States(..)) => {
             ("possible-counterexample", Some("could not be fully evaluated".to_owned()))
         }
         ObligationVerdict::Undecided(reason) => ("undecided", Some(reason_text(reason))),
@@ -212,12 +215,13 @@ mod tests {
     fn a_run_is_reproduced_with_its_options() {
         let id = "Inv.step.A.f[x]";
         assert_eq!(
-            request(Options { jobs: Some(3), ..Options::default() }, &[]).reproduce(Path::new("a b.pax"), id),
+            request(Options { jobs: Some(3), ..Options::default() }, &[])
+                .reproduce_command(Path::new("a b.pax"), id),
             "paxprove 'a b.pax' --only 'Inv.step.A.f[[]x[]]'"
         );
         assert_eq!(
             request(Options { seed: 7, rlimit: Some(9), ..Options::default() }, &["lib"])
-                .reproduce(Path::new("a.pax"), "Inv.1"),
+                .reproduce_command(Path::new("a.pax"), "Inv.1"),
             "paxprove a.pax --only Inv.1 -I lib --rlimit 9 --seed 7"
         );
     }

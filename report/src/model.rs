@@ -72,7 +72,7 @@ pub fn proved_suffix(outcome: &ModelOutcome) -> String {
 pub fn family_note(run: &Run) -> Option<Diagnostic> {
     let (outcome, proof) = (run.model.as_ref()?, run.proof.as_ref()?);
     let has_proved =
-        proof.verdicts.theorems.iter().any(|it| it.standing == engine::verdict::Standing::Proved);
+        proof.verdicts.theorems.iter().any(|it| it.status == engine::verdict::TheoremStatus::Proved);
     let suffix = Some(proved_suffix(outcome)).filter(|suffix| has_proved && !suffix.is_empty())?;
     let note = Diagnostic::error(
         Code("model-family"),

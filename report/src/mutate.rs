@@ -6,21 +6,21 @@
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
-use engine::words::counted;
+use engine::wording::counted;
 use lang::source::SourceMap;
 use schemars::JsonSchema;
 use serde::Serialize;
-use studies::mutate::run::{Fate, Judged, Subject};
+use studies::mutate::run::{Fate, MutantResult, MutationTarget};
 use studies::mutate::{Effect, Mutant, Role};
 
 use crate::json::SCHEMA_VERSION;
 
 /// A spec with its selected mutants and their outcomes.
-pub struct Outcome<'a> {
+pub struct MutationResults<'a> {
     /// The original spec.
-    pub subject: &'a Subject,
+    pub subject: &'a MutationTarget,
     /// The mutants in source order, each with its outcome if it was run.
-    pub mutants: Vec<(&'a Mutant, Option<Judged>)>,
+    pub mutants: Vec<(&'a Mutant, Option<MutantResult>)>,
 }
 
 /// The number of mutants with each outcome.
@@ -63,7 +63,7 @@ impl Tally {
     }
 }
 
-impl Outcome<'_> {
+impl MutationResults<'_> {
     /// Tallies the mutants that count toward the score, by role.
     pub fn by_role(&self) -> BTreeMap<Role, Tally> {
         let mut tallies: BTreeMap<Role, Tally> = BTreeMap::new();
@@ -101,7 +101,11 @@ impl Outcome<'_> {
     }
 
     /// The mutants with a given outcome, either the implied ones or the others.
-    pub fn with(&self, fate: Fate, is_implied: bool) -> impl Iterator<Item = (&Mutant, &Judged)> {
+    pub fn with_outcome(
+        &self,
+        fate: Fate,
+        is_implied: bool,
+    ) -> impl Iterator<Item = (&Mutant, &MutantResult)> {
         self.mutants.iter().filter_map(move |(mutant, judged)| {
             let judged = judged.as_ref()?;
             (judged.fate == fate && mutant.is_implied() == is_implied).then_some((*mutant, judged))
@@ -109,13 +113,13 @@ impl Outcome<'_> {
     }
 
     /// The number of mutants that were not run.
-    pub fn n_open(&self) -> usize {
+    pub fn n_not_run(&self) -> usize {
         self.mutants.iter().filter(|(_, judged)| judged.is_none()).count()
     }
 
-    fn n_no_spec(&self) -> usize {
+    fn n_invalid(&self) -> usize {
         let judged = self.mutants.iter().filter_map(|(_, judged)| judged.as_ref());
-        self.subject.n_no_spec + judged.filter(|judged| judged.fate == Fate::NoSpec).count()
+        self.subject.n_ill_formed + judged.filter(|judged| judged.fate == Fate::NoSpec).count()
     }
 
     fn sources(&self) -> &SourceMap {
@@ -124,7 +128,7 @@ impl Outcome<'_> {
 }
 
 /// Lists the mutants without their outcomes.
-pub fn list(outcome: &Outcome<'_>) -> String {
+pub fn list(outcome: &MutationResults<'_>) -> String {
     let mut out = String::new();
     for (mutant, _) in &outcome.mutants {
         let _ = writeln!(out, "{}", line(outcome, mutant));
@@ -134,17 +138,17 @@ pub fn list(outcome: &Outcome<'_>) -> String {
         "{}: {}; skipped {} invalid, {} duplicate",
         outcome.subject.run.front.file.display(),
         counted(outcome.mutants.len(), "mutant"),
-        outcome.subject.n_no_spec,
-        outcome.subject.n_same
+        outcome.subject.n_ill_formed,
+        outcome.subject.n_duplicates
     );
     out
 }
 
 /// Renders the human-readable report. With `detail` above 1, it also lists the killed mutants.
-pub fn human(outcome: &Outcome<'_>, detail: u8) -> String {
+pub fn render_text(outcome: &MutationResults<'_>, detail: u8) -> String {
     let mut out = String::new();
     if detail > 0 {
-        disagreements(&mut out, outcome);
+        write_disagreements(&mut out, outcome);
         if detail > 1 {
             for (mutant, judged) in &outcome.mutants {
                 if let Some(judged) = judged.as_ref().filter(|judged| judged.fate != Fate::Survives) {
@@ -154,39 +158,44 @@ pub fn human(outcome: &Outcome<'_>, detail: u8) -> String {
             }
             out.push('\n');
         }
-        group(&mut out, outcome, "survivors: the theorems are still proved after these changes", false);
+        write_survivors(
+            &mut out,
+            outcome,
+            "survivors: the theorems are still proved after these changes",
+            false,
+        );
         if detail > 1 {
             let title = "implied survivors (not counted): their theorems follow from the original ones";
-            group(&mut out, outcome, title, true);
+            write_survivors(&mut out, outcome, title, true);
         }
-        table(&mut out, outcome);
+        write_table(&mut out, outcome);
     }
-    let _ = writeln!(out, "{}", conclusion(outcome));
+    let _ = writeln!(out, "{}", summary_line(outcome));
     out
 }
 
 /// Renders the short format: one line per survivor that counts, then the summary.
-pub fn short(outcome: &Outcome<'_>) -> String {
+pub fn render_short(outcome: &MutationResults<'_>) -> String {
     let mut out = String::new();
-    disagreements(&mut out, outcome);
-    for (mutant, _) in outcome.with(Fate::Survives, false) {
+    write_disagreements(&mut out, outcome);
+    for (mutant, _) in outcome.with_outcome(Fate::Survives, false) {
         let _ = writeln!(out, "{}", line(outcome, mutant));
     }
-    let _ = writeln!(out, "{}", conclusion(outcome));
+    let _ = writeln!(out, "{}", summary_line(outcome));
     out
 }
 
-fn disagreements(out: &mut String, outcome: &Outcome<'_>) {
+fn write_disagreements(out: &mut String, outcome: &MutationResults<'_>) {
     for is_implied in [false, true] {
-        for (mutant, judged) in outcome.with(Fate::Disagreement, is_implied) {
+        for (mutant, judged) in outcome.with_outcome(Fate::Disagreement, is_implied) {
             let _ = writeln!(out, "internal error: two checks disagree about {}", line(outcome, mutant));
             let _ = writeln!(out, "    {}", judged.because);
         }
     }
 }
 
-fn group(out: &mut String, outcome: &Outcome<'_>, title: &str, is_implied: bool) {
-    let mut survivors = outcome.with(Fate::Survives, is_implied).peekable();
+fn write_survivors(out: &mut String, outcome: &MutationResults<'_>, title: &str, is_implied: bool) {
+    let mut survivors = outcome.with_outcome(Fate::Survives, is_implied).peekable();
     if survivors.peek().is_none() {
         return;
     }
@@ -197,12 +206,12 @@ fn group(out: &mut String, outcome: &Outcome<'_>, title: &str, is_implied: bool)
     out.push('\n');
 }
 
-fn line(outcome: &Outcome<'_>, mutant: &Mutant) -> String {
-    let place = mutant.place_text(outcome.sources());
-    format!("{place}: {} ({}): {}", mutant.name, mutant.role.word(), mutant.change())
+fn line(outcome: &MutationResults<'_>, mutant: &Mutant) -> String {
+    let place = mutant.location_text(outcome.sources());
+    format!("{place}: {} ({}): {}", mutant.name, mutant.role.word(), mutant.describe_change())
 }
 
-fn table(out: &mut String, outcome: &Outcome<'_>) {
+fn write_table(out: &mut String, outcome: &MutationResults<'_>) {
     let heading = ["role", "mutants", "refuted", "undecided", "vacuous", "survive", "killed"];
     let mut rows: Vec<[String; 7]> = vec![heading.map(str::to_owned)];
     let row = |name: &str, tally: &Tally| {
@@ -238,9 +247,9 @@ fn percent(tally: &Tally) -> String {
 }
 
 /// The summary line.
-pub fn conclusion(outcome: &Outcome<'_>) -> String {
+pub fn summary_line(outcome: &MutationResults<'_>) -> String {
     let total = outcome.total();
-    let open = match outcome.n_open() {
+    let open = match outcome.n_not_run() {
         0 => String::new(),
         n_open => format!("; {n_open} not run"),
     };
@@ -251,8 +260,8 @@ pub fn conclusion(outcome: &Outcome<'_>) -> String {
         counted(total.all(), "mutant"),
         percent(&total),
         outcome.implied().all(),
-        outcome.n_no_spec(),
-        outcome.subject.n_same,
+        outcome.n_invalid(),
+        outcome.subject.n_duplicates,
     )
 }
 
@@ -313,7 +322,7 @@ struct Entry<'a> {
 }
 
 /// Renders the JSON report.
-pub fn json(outcomes: &[Outcome<'_>], exit_code: u8) -> serde_json::Result<String> {
+pub fn render_json(outcomes: &[MutationResults<'_>], exit_code: u8) -> serde_json::Result<String> {
     let files = outcomes.iter().map(file).collect();
     let mut text =
         serde_json::to_string_pretty(&Report { schema_version: SCHEMA_VERSION, exit_code, files })?;
@@ -321,7 +330,7 @@ pub fn json(outcomes: &[Outcome<'_>], exit_code: u8) -> serde_json::Result<Strin
     Ok(text)
 }
 
-fn file<'a>(outcome: &'a Outcome<'a>) -> File<'a> {
+fn file<'a>(outcome: &'a MutationResults<'a>) -> File<'a> {
     let sources = outcome.sources();
     let total = outcome.total();
     let entries = outcome.mutants.iter().map(|(mutant, judged)| {
@@ -348,9 +357,9 @@ fn file<'a>(outcome: &'a Outcome<'a>) -> File<'a> {
         by_role: outcome.by_role().into_iter().map(|(role, tally)| (role.word(), tally)).collect(),
         score: total.score().map(|score| f64::from(u32::try_from(score).unwrap_or(u32::MAX)) / 10.0),
         implied: outcome.implied(),
-        no_spec: outcome.n_no_spec(),
-        same: outcome.subject.n_same,
-        not_judged: outcome.n_open(),
+        no_spec: outcome.n_invalid(),
+        same: outcome.subject.n_duplicates,
+        not_judged: outcome.n_not_run(),
         total,
     }
 }

@@ -7,7 +7,11 @@ use vcgen::lower::hypothesis_of;
 use vcgen::obligation::{Hypothesis, Node, NodeId, Obligation, ObligationKind, ProofTree, Source};
 
 /// Describes the origin of a hypothesis in a few words.
-pub fn origin(decomposition: &Decomposition, obligation: &Obligation, hypothesis: &Hypothesis) -> String {
+pub fn describe_origin(
+    decomposition: &Decomposition,
+    obligation: &Obligation,
+    hypothesis: &Hypothesis,
+) -> String {
     let label = hypothesis_of(&hypothesis.label);
     let facts = &decomposition.program.module.facts;
     let after = if label.ends_with('\'') { ", in the state after the step" } else { "" };
@@ -31,18 +35,18 @@ pub fn origin(decomposition: &Decomposition, obligation: &Obligation, hypothesis
             Source::Obligation(_) => {}
         }
     }
-    if let Some((operator, is_kept)) = continuity(label) {
-        let (once, stays) = if is_kept { ("true", "true") } else { ("false", "false") };
+    if let Some((operator, stays_true)) = parse_continuity_label(label) {
+        let (once, stays) = if stays_true { ("true", "true") } else { ("false", "false") };
         return format!("continuity lemma: `{operator}`, once {once}, stays {stays}");
     }
     if !hypothesis.sources.is_empty() {
         return "earlier conjunct, proved for the state after the step".to_owned();
     }
-    own(obligation, label).to_owned()
+    origin_from_label(obligation, label).to_owned()
 }
 
 /// Describes the origin of a hypothesis that has no sources, from its label.
-fn own(obligation: &Obligation, label: &str) -> &'static str {
+fn origin_from_label(obligation: &Obligation, label: &str) -> &'static str {
     let is_initial = obligation.kind == ObligationKind::Initiation;
     match label.split(['.', ':']).next().unwrap_or(label) {
         "premise" => "premise of the goal",
@@ -61,18 +65,16 @@ fn own(obligation: &Obligation, label: &str) -> &'static str {
 }
 
 /// Parses the label of a continuity lemma into its operator and whether that stays true (rather than false).
-fn continuity(label: &str) -> Option<(&str, bool)> {
+fn parse_continuity_label(label: &str) -> Option<(&str, bool)> {
     let kept = label.strip_prefix("continuity:").map(|rest| (rest, true));
-    let (rest, is_kept) = kept.or_else(|| label.strip_prefix("persistence:").map(|rest| (rest, false)))?;
-    Some((rest.split('@').next().unwrap_or(rest), is_kept))
+    let (rest, stays_true) = kept.or_else(|| label.strip_prefix("persistence:").map(|rest| (rest, false)))?;
+    Some((rest.split('@').next().unwrap_or(rest), stays_true))
 }
 
 /// Describes a proof rule, given the name of the alternative.
-pub fn alternative(name: &str) -> &'static str {
+pub fn describe_proof_rule(name: &str) -> &'static str {
     match name {
-        "induction" => {
-            "an invariant is proved by induction: it holds initially, and every step preserves it"
-        }
+        "induction" => "an invariant is proved by induction: it holds initially, and every step preserves it",
         "implied" => "the invariant is derived from earlier invariants, if possible",
         "simulation" => {
             "a refinement is proved by simulation: initial states map to abstract initial states, and every \
@@ -91,7 +93,7 @@ pub fn alternative(name: &str) -> &'static str {
 
 /// The description of a proof tree node.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct NodeWords {
+pub struct NodeDescription {
     /// The last segment of the node's path.
     pub name: String,
     /// A short title.
@@ -101,71 +103,66 @@ pub struct NodeWords {
 }
 
 /// Describes the nodes on the path from the root down to a node.
-pub fn path(tree: &ProofTree, node: NodeId) -> Vec<(NodeId, NodeWords)> {
+pub fn describe_path(tree: &ProofTree, node: NodeId) -> Vec<(NodeId, NodeDescription)> {
     let mut up = vec![node];
     while let Some(parent) = up.last().and_then(|last| tree.nodes[*last].parent) {
         up.push(parent);
     }
-    up.into_iter().rev().map(|id| (id, node_words(tree, id))).collect()
+    up.into_iter().rev().map(|id| (id, describe_node(tree, id))).collect()
 }
 
 /// Describes a node and why the proof was split there.
-pub fn node_words(tree: &ProofTree, node: NodeId) -> NodeWords {
-    let own = &tree.nodes[node];
-    let parent = own.parent.map(|parent| &tree.nodes[parent]);
+pub fn describe_node(tree: &ProofTree, node: NodeId) -> NodeDescription {
+    let tree_node = &tree.nodes[node];
+    let parent = tree_node.parent.map(|parent| &tree.nodes[parent]);
     let above = parent.map_or("", |parent| parent.path.as_str());
-    let name = own.path.strip_prefix(above).unwrap_or(&own.path).trim_start_matches('.').to_owned();
-    let (title, why) = match own.title.as_str() {
-        _ if parent.is_none() => root(tree, node, &name),
+    let name =
+        tree_node.path.strip_prefix(above).unwrap_or(&tree_node.path).trim_start_matches('.').to_owned();
+    let (title, why) = match tree_node.title.as_str() {
+        _ if parent.is_none() => describe_root(tree, node, &name),
         "initiation" => ("initial states".to_owned(), "an invariant must hold in every initial state"),
-        "consecution" => {
-            ("steps".to_owned(), "every step must preserve the invariant")
-        }
+        "consecution" => ("steps".to_owned(), "every step must preserve the invariant"),
         "simulation" => (
             "steps".to_owned(),
             "every step must simulate an abstract step or leave the abstract state unchanged",
         ),
-        "action" | "initial branch" => branch(&name),
+        "action" | "initial branch" => describe_branch(&name),
         "abstract action" => {
             ("abstract action".to_owned(), "the abstract specification has several step formulas")
         }
-        "simulates" => {
-            (format!("simulates `{name}`"), "the step must simulate this abstract action")
-        }
-        "stuttering step" => {
-            ("unchanged".to_owned(), "the step leaves the abstract state unchanged")
-        }
+        "simulates" => (format!("simulates `{name}`"), "the step must simulate this abstract action"),
+        "stuttering step" => ("unchanged".to_owned(), "the step leaves the abstract state unchanged"),
         "follows from earlier invariants" => {
-            (own.title.clone(), "a consequence of earlier invariants needs no induction")
+            (tree_node.title.clone(), "a consequence of earlier invariants needs no induction")
         }
-        "without induction" => (own.title.clone(), "most lemmas need no induction"),
+        "without induction" => (tree_node.title.clone(), "most lemmas need no induction"),
         "induction over the naturals" => {
-            (own.title.clone(), "it is proved for 0, and for n + 1 assuming it for n")
+            (tree_node.title.clone(), "it is proved for 0, and for n + 1 assuming it for n")
         }
         "induction over finite sets" => {
-            (own.title.clone(), "it is proved for {}, and for S \\cup {x} assuming it for S")
+            (tree_node.title.clone(), "it is proved for {}, and for S \\cup {x} assuming it for S")
         }
         "strong induction over the naturals" | "strong induction over finite sets" => {
-            (own.title.clone(), "it is proved for each value, assuming it for all smaller ones")
+            (tree_node.title.clone(), "it is proved for each value, assuming it for all smaller ones")
         }
         "induction over sequences" | "induction over sequences, other variables fixed" => {
-            (own.title.clone(), "it is proved for each sequence, assuming it for shorter ones")
+            (tree_node.title.clone(), "it is proved for each sequence, assuming it for shorter ones")
         }
         "termination" => {
             ("termination".to_owned(), "a recursive definition is well defined only if it terminates")
         }
         "recursive call" => (format!("recursive call {name}"), "each recursive call is checked separately"),
         "assumptions of an instance" => {
-            (own.title.clone(), "theorems of the instance hold where its assumptions do")
+            (tree_node.title.clone(), "theorems of the instance hold where its assumptions do")
         }
         "vacuity" => ("vacuity".to_owned(), "contradictory hypotheses would prove anything"),
-        _ => segment(own, &name),
+        _ => describe_segment(tree_node, &name),
     };
-    NodeWords { name, title, why }
+    NodeDescription { name, title, why }
 }
 
 /// The title and reason of a root node.
-fn root(tree: &ProofTree, node: NodeId, name: &str) -> (String, &'static str) {
+fn describe_root(tree: &ProofTree, node: NodeId, name: &str) -> (String, &'static str) {
     if tree.theorems.iter().any(|plan| plan.node == node) {
         return ("theorem".to_owned(), "the statement to prove");
     }
@@ -175,15 +172,13 @@ fn root(tree: &ProofTree, node: NodeId, name: &str) -> (String, &'static str) {
     ("recursive definition".to_owned(), "the definition must be shown to be well defined")
 }
 
-fn branch(name: &str) -> (String, &'static str) {
+fn describe_branch(name: &str) -> (String, &'static str) {
     match name {
         "then" => ("the condition of its `IF` holds".to_owned(), "an `IF` of the action has two branches"),
         "else" => {
             ("the condition of its `IF` does not hold".to_owned(), "an `IF` of the action has two branches")
         }
-        "stutter" => {
-            ("stuttering step".to_owned(), "`[Next]_vars` allows steps that leave `vars` unchanged")
-        }
+        "stutter" => ("stuttering step".to_owned(), "`[Next]_vars` allows steps that leave `vars` unchanged"),
         _ => (
             format!("action `{name}`"),
             "the next-state action is a disjunction: each disjunct is checked separately",
@@ -192,7 +187,7 @@ fn branch(name: &str) -> (String, &'static str) {
 }
 
 /// The title and reason of a case or conjunct, from its name.
-fn segment(node: &Node, name: &str) -> (String, &'static str) {
+fn describe_segment(node: &Node, name: &str) -> (String, &'static str) {
     let digits = |text: &str| text.chars().all(|c| c.is_ascii_digit() || c == '#');
     match name {
         "old" => (
@@ -200,9 +195,7 @@ fn segment(node: &Node, name: &str) -> (String, &'static str) {
             "the step adds elements to a set; the conjunct held for the existing ones before the step",
         ),
         "then" => ("where the condition holds".to_owned(), "the formula depends on a condition"),
-        "else" => {
-            ("where the condition does not hold".to_owned(), "the formula depends on a condition")
-        }
+        "else" => ("where the condition does not hold".to_owned(), "the formula depends on a condition"),
         "continuity" => (
             "continuity".to_owned(),
             "a predicate that is true before the step can be used after it if it stays true",

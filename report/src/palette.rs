@@ -6,7 +6,7 @@
 use std::fmt::Write as _;
 
 /// CSS custom properties: name, light value, dark value.
-pub const COLOURS: [(&str, &str, &str); 36] = [
+pub const COLORS: [(&str, &str, &str); 36] = [
     ("paper", "#fcfbf8", "#16181b"),
     ("panel", "#f4f2ec", "#1e2125"),
     ("ink", "#1f1e1b", "#e8e5de"),
@@ -48,14 +48,14 @@ pub const COLOURS: [(&str, &str, &str); 36] = [
 
 fn properties(is_dark: bool) -> String {
     let mut out = String::new();
-    for (name, light, dark) in &COLOURS {
+    for (name, light, dark) in &COLORS {
         let _ = write!(out, "--{name}:{};", if is_dark { dark } else { light });
     }
     out
 }
 
 /// The palette as CSS for a page, whose root element can force a mode with `data-theme`.
-pub fn of_page() -> String {
+pub fn page_css() -> String {
     let (light, dark) = (properties(false), properties(true));
     format!(
         ":root{{color-scheme:light dark;{light}}}\n\
@@ -66,7 +66,7 @@ pub fn of_page() -> String {
 }
 
 /// The palette as CSS for a standalone SVG file.
-pub fn of_drawing() -> String {
+pub fn svg_css() -> String {
     let (light, dark) = (properties(false), properties(true));
     format!("svg{{{light}}}\n@media (prefers-color-scheme:dark){{svg{{{dark}}}}}\n")
 }
@@ -118,9 +118,9 @@ mod tests {
     ];
 
     /// The relative luminance of a color, as WCAG defines it.
-    fn luminance(colour: &str) -> f64 {
+    fn luminance(color: &str) -> f64 {
         let channel = |at: usize| {
-            let value = f64::from(u8::from_str_radix(&colour[at..at + 2], 16).unwrap()) / 255.0;
+            let value = f64::from(u8::from_str_radix(&color[at..at + 2], 16).unwrap()) / 255.0;
             if value <= 0.04045 { value / 12.92 } else { ((value + 0.055) / 1.055).powf(2.4) }
         };
         0.2126 * channel(1) + 0.7152 * channel(3) + 0.0722 * channel(5)
@@ -132,8 +132,8 @@ mod tests {
     }
 
     #[test]
-    fn what_is_written_can_be_read_in_both_modes() {
-        let find = |name: &str| COLOURS.iter().find(|(own, ..)| *own == name).unwrap();
+    fn contrast_is_sufficient_in_both_modes() {
+        let find = |name: &str| COLORS.iter().find(|(candidate, ..)| *candidate == name).unwrap();
         let mut poor = Vec::new();
         for (above, below, least) in PAIRS {
             let (above, below) = (find(above), find(below));
@@ -148,16 +148,16 @@ mod tests {
     }
 
     #[test]
-    fn costlier_is_further_from_the_paper() {
+    fn contrast_grows_with_cost() {
         for mode in [1, 2] {
             let of = |(_, light, dark): &(&str, &'static str, &'static str)| {
                 if mode == 1 { *light } else { *dark }
             };
-            let paper = of(&COLOURS[0]);
-            let costs: Vec<f64> = COLOURS
+            let paper = of(&COLORS[0]);
+            let costs: Vec<f64> = COLORS
                 .iter()
                 .filter(|(name, ..)| name.len() == 2 && name.starts_with('c'))
-                .map(|colour| contrast(of(colour), paper))
+                .map(|color| contrast(of(color), paper))
                 .collect();
             assert_eq!(costs.len(), 9);
             assert!(costs[1..].windows(2).all(|pair| pair[0] < pair[1]), "{costs:?}");
@@ -165,8 +165,8 @@ mod tests {
     }
 
     #[test]
-    fn each_mode_has_each_colour() {
-        assert_eq!(of_page().matches("--c3:").count(), 3);
-        assert_eq!(of_drawing().matches("--t8:").count(), 2);
+    fn each_mode_has_each_color() {
+        assert_eq!(page_css().matches("--c3:").count(), 3);
+        assert_eq!(svg_css().matches("--t8:").count(), 2);
     }
 }

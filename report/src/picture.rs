@@ -4,11 +4,11 @@
 //! Invariants: every attempted obligation occurs once in the tree, and every attempted obligation of an
 //! invariant occurs in one cell of that invariant's matrix. Only the marks of proof methods mean "proved".
 
+pub mod finding_view;
 pub mod graphs;
 pub mod mark;
 pub mod matrix;
 pub mod overview;
-pub mod story;
 pub mod texts;
 pub mod tree;
 
@@ -18,12 +18,12 @@ use engine::exit::ExitStatus;
 use serde::Serialize;
 
 use super::{Request, text};
+use finding_view::FindingView;
 use graphs::Graph;
 use matrix::Matrix;
-use overview::{Action, Assumed, Costly, Figures, Theorem};
-use story::Story;
-use texts::{Text, Texts};
-use tree::Branch;
+use overview::{Action, AssumedFact, ExpensiveObligation, Statistics, Theorem};
+use texts::{SharedText, TextTable};
+use tree::TreeNode;
 
 /// The view model of one run.
 #[derive(Clone, Debug, Serialize)]
@@ -35,11 +35,11 @@ pub struct Picture {
     /// The overall result.
     pub conclusion: Conclusion,
     /// Summary statistics; `None` if no proof was attempted.
-    pub figures: Option<Figures>,
+    pub figures: Option<Statistics>,
     /// The theorems, in source order.
     pub theorems: Vec<Theorem>,
     /// Errors, warnings and notes.
-    pub stories: Vec<Story>,
+    pub stories: Vec<FindingView>,
     /// A matrix for each invariant whose proof by induction was attempted.
     pub matrices: Vec<Matrix>,
     /// The actions in the matrices, with their definitions.
@@ -49,13 +49,13 @@ pub struct Picture {
     /// The dependencies of theorems on other facts.
     pub proof: Option<Graph>,
     /// The most expensive obligations, in descending order of cost.
-    pub costliest: Vec<Costly>,
+    pub costliest: Vec<ExpensiveObligation>,
     /// The attempted part of the proof tree.
-    pub tree: Vec<Branch>,
+    pub tree: Vec<TreeNode>,
     /// Assumptions, axioms, and theorems that are omitted or imported.
-    pub assumed: Vec<Assumed>,
+    pub assumed: Vec<AssumedFact>,
     /// The formulas and source excerpts that the tree refers to by index.
-    pub texts: Vec<Text>,
+    pub texts: Vec<SharedText>,
 }
 
 /// The overall result of a run.
@@ -70,20 +70,23 @@ pub struct Conclusion {
 /// Builds the view model of a run.
 pub fn picture(run: &Run, request: &Request) -> Picture {
     let status = exit(run);
-    let mut texts = Texts::default();
-    let stories = story::stories(run, request);
+    let mut texts = TextTable::default();
+    let stories = finding_view::finding_views(run, request);
     let tree = tree::tree(run, &mut texts);
     Picture {
         file: run.front.file.display().to_string(),
         module: run.front.ast.name.text.clone(),
-        conclusion: Conclusion { sentence: text::conclusion(run, status), mood: mood(run, status) },
-        figures: overview::figures(run),
+        conclusion: Conclusion {
+            sentence: text::verdict_line(run, status),
+            mood: verdict_class(run, status),
+        },
+        figures: overview::statistics(run),
         theorems: overview::theorems(run),
         stories,
         matrices: matrix::matrices(run),
         actions: overview::actions(run),
-        helps: graphs::helps(run),
-        proof: graphs::proof(run),
+        helps: graphs::conjunct_graphs(run),
+        proof: graphs::theorem_graph(run),
         costliest: overview::costliest(run),
         tree,
         assumed: overview::assumed(run),
@@ -92,7 +95,7 @@ pub fn picture(run: &Run, request: &Request) -> Picture {
 }
 
 /// The CSS class of the overall result; `good` only if the whole module is proved.
-fn mood(run: &Run, status: ExitStatus) -> &'static str {
+fn verdict_class(run: &Run, status: ExitStatus) -> &'static str {
     let is_verified = run.proof.as_ref().is_some_and(|proof| proof.verdicts.is_verified());
     match status {
         ExitStatus::Proved if is_verified => "good",

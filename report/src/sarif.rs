@@ -12,10 +12,10 @@ use lang::diag::{Diagnostic, Label};
 use lang::source::{SourceMap, Span};
 use sha2::{Digest as _, Sha256};
 
-use super::counterexample::Told;
-use super::findings::{self, Finding, counterexample, remarks, severity_word};
-use super::place::{Columns, place};
-use super::{Request, status_of_all};
+use super::counterexample::CounterexampleText;
+use super::findings::{self, Finding, obligation_counterexample, run_level_problems, severity_name};
+use super::location::{Columns, source_range};
+use super::{Request, combined_exit_status};
 
 mod log;
 
@@ -37,7 +37,7 @@ const LINE_HASH: &str = "primaryLocationLineHash";
 
 /// Renders the log of all runs.
 pub fn render(runs: &[driver::Run], request: &Request) -> serde_json::Result<String> {
-    let findings: Vec<Vec<Finding>> = runs.iter().map(|run| findings::all(run, request)).collect();
+    let findings: Vec<Vec<Finding>> = runs.iter().map(|run| findings::all_findings(run, request)).collect();
     let rules = rules();
     let mut seen = BTreeMap::new();
     let mut results = Vec::new();
@@ -79,10 +79,10 @@ fn rules() -> Vec<Rule<'static>> {
 }
 
 fn invocation(runs: &[driver::Run], request: &Request) -> Invocation {
-    let status = status_of_all(runs, request);
+    let status = combined_exit_status(runs, request);
     let notes = runs.iter().flat_map(|run| {
         let file = run.front.file.display();
-        run.proof.iter().flat_map(remarks).map(move |remark| format!("{file}: {remark}"))
+        run.proof.iter().flat_map(run_level_problems).map(move |remark| format!("{file}: {remark}"))
     });
     let execution_successful = match status {
         ExitStatus::Proved
@@ -124,7 +124,7 @@ fn result<'a>(
     SarifResult {
         rule_id: code.0,
         rule_index: rules.iter().position(|rule| rule.id == code.0),
-        level: severity_word(*severity),
+        level: severity_name(*severity),
         message: text(&finding.diagnostic).into(),
         locations: vec![location(sources, primary.span)],
         related_locations: secondary.iter().enumerate().map(related).collect(),
@@ -154,7 +154,7 @@ fn fingerprint(run: &driver::Run, finding: &Finding, seen: &mut BTreeMap<String,
 }
 
 fn location(sources: &SourceMap, span: Span) -> Location {
-    let place = place(sources, span, Columns::Utf16);
+    let place = source_range(sources, span, Columns::Utf16);
     let region = Region {
         start_line: place.start.0,
         start_column: place.start.1,
@@ -184,14 +184,14 @@ fn code_flow(run: &driver::Run, finding: &Finding) -> Option<CodeFlow> {
     let (proof, decomposition) = (run.proof.as_ref()?, run.front.decomposition.as_ref()?);
     let obligation_idx = finding.obligation?;
     let verdict = proof.verdicts.obligations.get(&obligation_idx)?;
-    let told = counterexample(run, decomposition, obligation_idx, verdict)?;
+    let description = obligation_counterexample(run, decomposition, obligation_idx, verdict)?;
     let obligation = &decomposition.tree.obligations[obligation_idx];
     let conjunct = finding.diagnostic.primary.span;
     let at = |span: Span, message: String, state: BTreeMap<String, Message>| ThreadFlowLocation {
         location: Location { message: Some(message.into()), ..location(&run.front.sources, span) },
         state,
     };
-    let Told { instance, before, action, changed, why, .. } = told;
+    let CounterexampleText { instance, before, action, changed, evaluation: why, .. } = description;
     let state = before.into_iter().map(|reading| (reading.variable, reading.value.into())).collect();
     let mut locations = Vec::new();
     let step = obligation.action.unwrap_or(conjunct);
@@ -215,14 +215,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn names_of_files_are_references() {
+    fn paths_become_uri_references() {
         assert_eq!(uri("specs/a b.pax"), "specs/a%20b.pax");
         assert_eq!(uri("/x/100%.pax"), "file:///x/100%25.pax");
         assert_eq!(uri("\u{e9}#.pax"), "%C3%A9%23.pax");
     }
 
     #[test]
-    fn every_code_is_a_rule_that_says_something() {
+    fn every_code_has_a_rule_with_a_description() {
         let rules = rules();
         assert_eq!(rules.len(), stdlib::error_codes().len());
         for rule in rules {

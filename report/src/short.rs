@@ -8,30 +8,31 @@ use lang::diag::Diagnostic;
 use lang::source::SourceMap;
 
 use super::assumptions::added_notes;
-use super::findings::{findings, remarks, severity_word};
+use super::findings::{proof_diagnostics, run_level_problems, severity_name};
 use super::{Request, text};
 
 /// Renders the report of all runs.
 pub fn render(runs: &[Run], request: &Request) -> String {
     let mut out = String::new();
     for run in runs {
-        for diagnostic in run.front.diagnostics.iter().chain(&added_notes(run)).chain(&findings(run, request))
+        for diagnostic in
+            run.front.diagnostics.iter().chain(&added_notes(run)).chain(&proof_diagnostics(run, request))
         {
-            let _ = writeln!(out, "{}", line(&run.front.sources, diagnostic));
+            let _ = writeln!(out, "{}", format_diagnostic(&run.front.sources, diagnostic));
         }
         let file = run.front.file.display();
-        for remark in run.proof.iter().flat_map(remarks) {
+        for remark in run.proof.iter().flat_map(run_level_problems) {
             let _ = writeln!(out, "{file}: {remark}");
         }
-        let _ = writeln!(out, "{file}: {}", text::conclusion(run, exit(run)));
+        let _ = writeln!(out, "{file}: {}", text::verdict_line(run, exit(run)));
     }
     out
 }
 
 /// Renders a diagnostic on one line.
-pub fn line(sources: &SourceMap, diagnostic: &Diagnostic) -> String {
+pub fn format_diagnostic(sources: &SourceMap, diagnostic: &Diagnostic) -> String {
     let (line, column) = sources.line_col(diagnostic.primary.span);
     let file = &sources.files[diagnostic.primary.span.file].name;
-    let severity = severity_word(diagnostic.severity);
+    let severity = severity_name(diagnostic.severity);
     format!("{file}:{line}:{column}: {severity}[{}]: {}", diagnostic.code.0, diagnostic.message)
 }

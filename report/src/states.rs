@@ -11,7 +11,7 @@ use lang::typed::{ConstantId, Expr, ExprKind, FactKind, Module};
 
 /// Lists the values of the constants in a finite instance, one per line, followed by the choices made for
 /// `CHOOSE`.
-pub fn constants(module: &Module, instance: &Instance, names: &Names<'_>) -> Vec<String> {
+pub fn format_constants(module: &Module, instance: &Instance, names: &Names<'_>) -> Vec<String> {
     let constants = module.constants.iter().zip(&instance.constants);
     let mut lines: Vec<String> = constants
         .map(|(symbol, constant)| match constant {
@@ -34,14 +34,14 @@ pub fn constants(module: &Module, instance: &Instance, names: &Names<'_>) -> Vec
         let candidates: Vec<String> = candidates.iter().map(|value| names.value(value)).collect();
         format!("CHOOSE picks {} from {}", names.value(taken), candidates.join(", "))
     }));
-    let nothing = instance.choices.of_nothing.values();
-    lines.extend(nothing.map(|value| format!("CHOOSE without a witness is {}", names.value(value))));
+    let without_witness = instance.choices.without_witness.values();
+    lines.extend(without_witness.map(|value| format!("CHOOSE without a witness is {}", names.value(value))));
     lines
 }
 
 /// A hint for an instance in which two constant sets overlap and no assumption mentions both. The author of
 /// `CONSTANTS Client, Server` rarely intends a client to be a server.
-pub fn shared(module: &Module, instance: &Instance) -> Option<String> {
+pub fn overlap_hint(module: &Module, instance: &Instance) -> Option<String> {
     let sets: Vec<(ConstantId, &Arc<[Value]>)> = module
         .constants
         .iter_enumerated()
@@ -75,60 +75,63 @@ pub fn shared(module: &Module, instance: &Instance) -> Option<String> {
 }
 
 /// Formats an action with its arguments and its other existential witnesses: `Vote(a = a1), m = ...`.
-pub fn call(names: &Names<'_>, label: &Label) -> String {
-    let args = pairs(names, &label.args);
+pub fn format_action(names: &Names<'_>, label: &Label) -> String {
+    let args = format_bindings(names, &label.args);
     let call = if args.is_empty() { label.action.clone() } else { format!("{}({args})", label.action) };
-    if label.taken.is_empty() { call } else { format!("{call}, {}", pairs(names, &label.taken)) }
+    if label.taken.is_empty() { call } else { format!("{call}, {}", format_bindings(names, &label.taken)) }
 }
 
 /// Formats names with their values: `a = a1, m = ...`.
-pub fn pairs<'v>(names: &Names<'_>, pairs: impl IntoIterator<Item = &'v (String, Value)>) -> String {
+pub fn format_bindings<'v>(
+    names: &Names<'_>,
+    pairs: impl IntoIterator<Item = &'v (String, Value)>,
+) -> String {
     let pairs = pairs.into_iter().map(|(name, value)| format!("{name} = {}", names.value(value)));
     pairs.collect::<Vec<String>>().join(", ")
 }
 
 /// Lists the changes that a step makes, one line per changed part of a variable.
-pub fn changed(module: &Module, names: &Names<'_>, before: &State, after: &State) -> Vec<String> {
+pub fn state_changes(module: &Module, names: &Names<'_>, before: &State, after: &State) -> Vec<String> {
     let mut lines = Vec::new();
     for (symbol, (before, after)) in module.variables.iter().zip(before.iter().zip(after.iter())) {
-        changes(names, &symbol.name, before, after, &mut lines);
+        diff_values(names, &symbol.name, before, after, &mut lines);
     }
     lines
 }
 
 /// Appends the differences between two values, descending into sets and functions where that is easier to
 /// read.
-pub fn changes(names: &Names<'_>, path: &str, before: &Value, after: &Value, lines: &mut Vec<String>) {
+pub fn diff_values(names: &Names<'_>, path: &str, before: &Value, after: &Value, lines: &mut Vec<String>) {
     if before == after {
         return;
     }
     match (before, after) {
         (Value::Set(old), Value::Set(new)) if !old.is_empty() || new.len() < 4 => {
-            members(names, path, old, new, lines);
+            diff_sets(names, path, old, new, lines);
         }
         (Value::Families(old), Value::Families(new)) if old.families() == new.families() => {
-            members(names, path, old.others(), new.others(), lines);
+            diff_sets(names, path, old.others(), new.others(), lines);
         }
         (Value::Function(old), Value::Function(new))
             if old.len() == new.len() && old.iter().zip(new.iter()).all(|(old, new)| old.0 == new.0) =>
         {
             for ((argument, old), (_, new)) in old.iter().zip(new.iter()) {
-                changes(names, &format!("{path}[{}]", names.value(argument)), old, new, lines);
+                diff_values(names, &format!("{path}[{}]", names.value(argument)), old, new, lines);
             }
         }
         (Value::Function(old), Value::Function(new))
             if !(old.is_empty() || is_sequence(old) && is_sequence(new)) =>
         {
             for (argument, new) in new.iter() {
-                match old.iter().find(|(own, _)| own == argument) {
+                match old.iter().find(|(key, _)| key == argument) {
                     Some((_, old)) => {
-                        changes(names, &format!("{path}[{}]", names.value(argument)), old, new, lines);
+                        diff_values(names, &format!("{path}[{}]", names.value(argument)), old, new, lines);
                     }
-                    None => lines.push(entry(names, path, '+', argument, new)),
+                    None => lines.push(format_entry(names, path, '+', argument, new)),
                 }
             }
-            let went = old.iter().filter(|(argument, _)| !new.iter().any(|(own, _)| own == argument));
-            lines.extend(went.map(|(argument, value)| entry(names, path, '-', argument, value)));
+            let removed = old.iter().filter(|(argument, _)| !new.iter().any(|(key, _)| key == argument));
+            lines.extend(removed.map(|(argument, value)| format_entry(names, path, '-', argument, value)));
         }
         (_, _) => lines.push(format!("{path}: {} \u{2192} {}", names.value(before), names.value(after))),
     }
@@ -140,14 +143,14 @@ pub fn is_sequence(entries: &[(Value, Value)]) -> bool {
 }
 
 /// Formats an entry that was added to or removed from a function.
-fn entry(names: &Names<'_>, path: &str, sign: char, argument: &Value, value: &Value) -> String {
+fn format_entry(names: &Names<'_>, path: &str, sign: char, argument: &Value, value: &Value) -> String {
     format!("{path}: {sign} {} :> {}", names.value(argument), names.value(value))
 }
 
 /// Appends the elements that were added to or removed from a set.
-fn members(names: &Names<'_>, path: &str, old: &[Value], new: &[Value], lines: &mut Vec<String>) {
-    let (came, went) =
+fn diff_sets(names: &Names<'_>, path: &str, old: &[Value], new: &[Value], lines: &mut Vec<String>) {
+    let (added, removed) =
         (new.iter().filter(|item| !old.contains(item)), old.iter().filter(|item| !new.contains(item)));
-    lines.extend(came.map(|item| format!("{path}: + {}", names.value(item))));
-    lines.extend(went.map(|item| format!("{path}: - {}", names.value(item))));
+    lines.extend(added.map(|item| format!("{path}: + {}", names.value(item))));
+    lines.extend(removed.map(|item| format!("{path}: - {}", names.value(item))));
 }

@@ -11,28 +11,28 @@ use codespan_reporting::term;
 use codespan_reporting::term::termcolor::Buffer;
 use engine::driver::exit;
 use engine::driver::{Proof, Run};
-use engine::elsewhere;
 use engine::exit::ExitStatus;
+use engine::imported;
 use engine::model::CheckEnd;
-use engine::recheck::{Opinion, Rechecked};
-use engine::verdict::{ObligationVerdict, Standing, TheoremVerdict, VacuityVerdict};
-use engine::words::{counted, listed, reason_text};
+use engine::recheck::{RecheckOutcome, RecheckResults};
+use engine::verdict::{ObligationVerdict, TheoremStatus, TheoremVerdict, VacuityVerdict};
+use engine::wording::{counted, listed, reason_text};
 use indexmap::IndexMap;
 use lang::diag::{Diagnostic, Severity};
 use lang::ids::Id;
 use lang::source::SourceMap;
 use lang::typed::{FactKind, Inherited};
 use vcgen::decompose::Decomposition;
-use vcgen::obligation::{Means, ObligationIdx, ObligationKind, TheoremPlan};
+use vcgen::obligation::{ClosingMethod, ObligationIdx, ObligationKind, TheoremPlan};
 use vcgen::print;
 
 use super::assumptions::{added_notes, added_suffix};
-use super::digest::{Digest, digest};
-use super::findings::{Weight, remarks};
-use super::json::standing_word;
+use super::digest::{Digest, select_findings};
+use super::findings::{Priority, run_level_problems};
+use super::json::status_name;
 use super::model::{family_note, proved_suffix};
-use super::totals::{Totals, means_counts};
-use super::{Request, verdict_words};
+use super::totals::{Totals, format_method_counts};
+use super::{Request, describe_verdict};
 
 /// Number of obligations listed under `hardest:`.
 const N_HARDEST: usize = 3;
@@ -41,7 +41,7 @@ const N_HARDEST: usize = 3;
 #[derive(Clone, Copy, Debug)]
 pub struct Style {
     /// Whether to emit ANSI colors.
-    pub is_coloured: bool,
+    pub is_colored: bool,
     /// Verbosity: 0 prints only the verdict, 1 is the default, 2 lists every obligation.
     pub detail: u8,
 }
@@ -50,15 +50,15 @@ pub struct Style {
 pub fn render(run: &Run, request: &Request, style: Style) -> String {
     let mut out = String::new();
     if style.detail > 0 {
-        out.push_str(&diagnostics(&run.front.sources, &run.front.diagnostics, style));
+        out.push_str(&render_diagnostics(&run.front.sources, &run.front.diagnostics, style));
         if let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) {
             let _ = writeln!(out, "{}: module {}\n", run.front.file.display(), run.front.ast.name.text);
             for (plan, verdict) in decomposition.tree.theorems.iter().zip(&proof.verdicts.theorems) {
-                theorem(&mut out, decomposition, proof, plan, verdict, style);
+                write_theorem(&mut out, decomposition, proof, plan, verdict, style);
             }
             out.push('\n');
-            let Digest { full, rest, first } = digest(run, request, style.detail > 1);
-            out.push_str(&diagnostics(&run.front.sources, &full, style));
+            let Digest { full, rest, first } = select_findings(run, request, style.detail > 1);
+            out.push_str(&render_diagnostics(&run.front.sources, &full, style));
             if !rest.is_empty() {
                 out.push_str("other findings (`-v` shows details):\n");
                 for message in &rest {
@@ -66,10 +66,10 @@ pub fn render(run: &Run, request: &Request, style: Style) -> String {
                 }
                 out.push('\n');
             }
-            totals(&mut out, run, proof, decomposition, style);
+            write_totals(&mut out, run, proof, decomposition, style);
             next_steps(&mut out, run, request, first);
         } else if let Some(outcome) = &run.model {
-            out.push_str(&diagnostics(&run.front.sources, &outcome.diagnostics, style));
+            out.push_str(&render_diagnostics(&run.front.sources, &outcome.diagnostics, style));
         }
         if let Some(outcome) = run.model.as_ref().filter(|outcome| !outcome.is_violated()) {
             let values = if outcome.values.is_empty() {
@@ -81,37 +81,37 @@ pub fn render(run: &Run, request: &Request, style: Style) -> String {
         }
     }
     if let Some(rechecked) = run.proof.as_ref().and_then(|proof| proof.recheck.as_ref()) {
-        recheck(&mut out, rechecked, style);
+        write_recheck(&mut out, rechecked, style);
     }
     if style.detail == 0 {
-        list_added(&mut out, run);
+        write_added_assumptions(&mut out, run);
     }
     if let Some(confirmation) = run.proof.as_ref().and_then(|proof| proof.kernel.as_ref()) {
         out.push_str(&crate::kernel::text(confirmation));
     }
-    for remark in run.proof.iter().flat_map(remarks) {
+    for remark in run.proof.iter().flat_map(run_level_problems) {
         let _ = writeln!(out, "{remark}");
     }
-    let _ = writeln!(out, "{}", conclusion(run, exit(run)));
+    let _ = writeln!(out, "{}", verdict_line(run, exit(run)));
     out
 }
 
 /// Writes a line for each assumption that was added.
-pub(crate) fn list_added(out: &mut String, run: &Run) {
+pub(crate) fn write_added_assumptions(out: &mut String, run: &Run) {
     for note in added_notes(run) {
         let _ = writeln!(out, "note: {}", note.message);
     }
 }
 
 /// The verdict line: the overall result, with the number of implicit assumptions that were added.
-pub fn conclusion(run: &Run, status: ExitStatus) -> String {
+pub fn verdict_line(run: &Run, status: ExitStatus) -> String {
     // The description of a proved family lists its assumptions.
     let is_listed = run.model.is_some() && status == ExitStatus::Proved;
-    bare_conclusion(run, status) + &if is_listed { String::new() } else { added_suffix(run) }
+    verdict_without_assumptions(run, status) + &if is_listed { String::new() } else { added_suffix(run) }
 }
 
-fn bare_conclusion(run: &Run, status: ExitStatus) -> String {
-    let of_proof = proof_conclusion(run, status);
+fn verdict_without_assumptions(run: &Run, status: ExitStatus) -> String {
+    let of_proof = proof_verdict(run, status);
     let Some(outcome) = &run.model else { return of_proof };
     let summary = outcome.check.summary();
     match status {
@@ -144,7 +144,7 @@ fn bare_conclusion(run: &Run, status: ExitStatus) -> String {
     }
 }
 
-fn proof_conclusion(run: &Run, status: ExitStatus) -> String {
+fn proof_verdict(run: &Run, status: ExitStatus) -> String {
     let is_error = |diagnostic: &&Diagnostic| diagnostic.severity == Severity::Error;
     let n_errors = run.front.diagnostics.iter().filter(is_error).count();
     let Some(proof) = &run.proof else {
@@ -154,17 +154,17 @@ fn proof_conclusion(run: &Run, status: ExitStatus) -> String {
         };
     };
     let theorems = &proof.verdicts.theorems;
-    let count = |is_wanted: fn(&Standing) -> bool| {
-        theorems.iter().filter(|verdict| is_wanted(&verdict.standing)).count()
+    let count = |is_wanted: fn(&TheoremStatus) -> bool| {
+        theorems.iter().filter(|verdict| is_wanted(&verdict.status)).count()
     };
-    let n_proved = count(|standing| matches!(standing, Standing::Proved));
+    let n_proved = count(|standing| matches!(standing, TheoremStatus::Proved));
     let n_all = counted(theorems.len(), "theorem");
     let proved = format!("{n_proved} of {n_all} proved");
     let unconfirmed = proof.kernel.as_ref().map(|kernel| kernel.unconfirmed()).unwrap_or_default();
     match status {
         ExitStatus::Proved if proof.verdicts.is_partial => {
-            let n_partial = count(|standing| matches!(standing, Standing::Partial));
-            let n_left_out = count(|standing| matches!(standing, Standing::NotSelected));
+            let n_partial = count(|standing| matches!(standing, TheoremStatus::Partial));
+            let n_left_out = count(|standing| matches!(standing, TheoremStatus::NotSelected));
             format!(
                 "PARTIAL: all selected obligations are proved; {proved}, {n_partial} partial, {n_left_out} \
                  not selected"
@@ -184,10 +184,13 @@ fn proof_conclusion(run: &Run, status: ExitStatus) -> String {
             format!("NOT PROVED: {proved}; stopped before all obligations were attempted")
         }
         ExitStatus::Undecided => {
-            let n_assumed = count(|standing| matches!(standing, Standing::Assumed));
-            let n_blocked = count(|standing| matches!(standing, Standing::Blocked { .. }));
+            let n_assumed = count(|standing| matches!(standing, TheoremStatus::Assumed));
+            let n_blocked = count(|standing| matches!(standing, TheoremStatus::Blocked { .. }));
             let n_failed = count(|standing| {
-                matches!(standing, Standing::Refuted(_) | Standing::Failed(_) | Standing::NoProof)
+                matches!(
+                    standing,
+                    TheoremStatus::Refuted(_) | TheoremStatus::NotProved(_) | TheoremStatus::NoProof
+                )
             });
             format!("NOT PROVED: {proved}, {n_failed} not proved, {n_blocked} blocked, {n_assumed} assumed")
         }
@@ -199,7 +202,7 @@ fn proof_conclusion(run: &Run, status: ExitStatus) -> String {
     }
 }
 
-fn theorem(
+fn write_theorem(
     out: &mut String,
     decomposition: &Decomposition,
     proof: &Proof,
@@ -207,7 +210,7 @@ fn theorem(
     verdict: &TheoremVerdict,
     style: Style,
 ) {
-    if verdict.standing == Standing::NotSelected {
+    if verdict.status == TheoremStatus::NotSelected {
         return;
     }
     let by = verdict.alternative.map(|idx| format!(", {}", plan.alternatives[idx].name)).unwrap_or_default();
@@ -215,7 +218,7 @@ fn theorem(
         out,
         "{}: {} ({}{by})",
         plan.name,
-        status_label(&verdict.standing),
+        status_label(&verdict.status),
         counted(verdict.needed.len(), "obligation"),
     );
     if style.detail < 2 {
@@ -224,13 +227,13 @@ fn theorem(
     let mut branches: IndexMap<String, Vec<ObligationIdx>> = IndexMap::new();
     for obligation_idx in &verdict.tried {
         let kind = &decomposition.tree.obligations[*obligation_idx].kind;
-        branches.entry(branch(kind)).or_default().push(*obligation_idx);
+        branches.entry(group_heading(kind)).or_default().push(*obligation_idx);
     }
     let width = branches.keys().map(|branch| branch.chars().count()).max().unwrap_or(0);
-    let simulated = simulated(proof, plan, verdict);
+    let simulated = simulated_steps(proof, plan, verdict);
     for (branch, obligations) in &branches {
-        let _ = writeln!(out, "  {branch:width$}  {}", tally(proof, verdict, obligations));
-        for (_, way) in simulated.iter().filter(|(own, _)| own == branch) {
+        let _ = writeln!(out, "  {branch:width$}  {}", format_tally(proof, verdict, obligations));
+        for (_, way) in simulated.iter().filter(|(action, _)| action == branch) {
             match *way {
                 "unchanged" => {}
                 "any" => drop(writeln!(out, "  {:width$}  simulates some abstract step", "")),
@@ -238,25 +241,26 @@ fn theorem(
             }
         }
         for obligation_idx in obligations {
-            let _ = writeln!(out, "    {}", one(decomposition, proof, verdict, *obligation_idx));
+            let _ =
+                writeln!(out, "    {}", format_obligation(decomposition, proof, verdict, *obligation_idx));
         }
     }
 }
 
 /// The label for a theorem's status in human-readable output.
-pub fn status_label(status: &Standing) -> &'static str {
-    if matches!(status, Standing::Failed(_)) { "not proved" } else { standing_word(status) }
+pub fn status_label(status: &TheoremStatus) -> &'static str {
+    if matches!(status, TheoremStatus::NotProved(_)) { "not proved" } else { status_name(status) }
 }
 
 /// For a refinement, pairs each action with the abstract step that it is proved to simulate.
-pub fn simulated<'a>(
+pub fn simulated_steps<'a>(
     proof: &Proof,
     plan: &'a TheoremPlan,
     verdict: &TheoremVerdict,
 ) -> Vec<(&'a str, &'a str)> {
     let alternative = verdict.alternative.map(|idx| &plan.alternatives[idx]);
     let parts = alternative.into_iter().flat_map(|alternative| &alternative.parts).zip(&verdict.ways);
-    let ways = parts.filter_map(|(part, way)| Some((part, part.ways.get(*way)?)));
+    let ways = parts.filter_map(|(part, way)| Some((part, part.candidates.get(*way)?)));
     let is_proved = |idx: &ObligationIdx| {
         matches!(proof.verdicts.obligations.get(idx), Some(ObligationVerdict::Proved(_)))
     };
@@ -266,7 +270,7 @@ pub fn simulated<'a>(
 }
 
 /// The heading that groups obligations of this kind: usually the name of the action.
-pub fn branch(kind: &ObligationKind) -> String {
+pub fn group_heading(kind: &ObligationKind) -> String {
     match kind {
         ObligationKind::Initiation => "initial states".to_owned(),
         ObligationKind::Consecution { branch }
@@ -280,41 +284,41 @@ pub fn branch(kind: &ObligationKind) -> String {
 }
 
 /// Counts obligations by proof method if they are proved, and by verdict otherwise.
-fn tally(proof: &Proof, verdict: &TheoremVerdict, obligations: &[ObligationIdx]) -> String {
-    let mut by_means: BTreeMap<Means, usize> = BTreeMap::new();
+fn format_tally(proof: &Proof, verdict: &TheoremVerdict, obligations: &[ObligationIdx]) -> String {
+    let mut by_means: BTreeMap<ClosingMethod, usize> = BTreeMap::new();
     let mut others: BTreeMap<&'static str, usize> = BTreeMap::new();
     for obligation_idx in obligations {
         let obligation_verdict = &proof.verdicts.obligations[obligation_idx];
         if let ObligationVerdict::Proved(means) = obligation_verdict {
             *by_means.entry(*means).or_default() += 1;
         } else if verdict.needed.contains(obligation_idx) {
-            *others.entry(failure_word(obligation_verdict)).or_default() += 1;
+            *others.entry(verdict_label(obligation_verdict)).or_default() += 1;
         } else {
             *others.entry("not needed").or_default() += 1;
         }
     }
     let n_proved: usize = by_means.values().sum();
-    let mut parts = vec![format!("{n_proved} proved ({})", means_counts(&by_means))];
+    let mut parts = vec![format!("{n_proved} proved ({})", format_method_counts(&by_means))];
     parts.extend(others.iter().map(|(word, n)| format!("{n} {word}")));
     parts.join(", ")
 }
 
 /// The label for an obligation's verdict. A counterexample to induction leaves the theorem open, so it is
 /// labeled "not proved" rather than "refuted".
-fn failure_word(verdict: &ObligationVerdict) -> &'static str {
+fn verdict_label(verdict: &ObligationVerdict) -> &'static str {
     match verdict {
-        ObligationVerdict::Refuted(found) if !found.is_of_theorem => "not proved",
+        ObligationVerdict::Refuted(found) if !found.refutes_theorem => "not proved",
         ObligationVerdict::Failed(_) => "solver error",
         ObligationVerdict::Refuted(_)
         | ObligationVerdict::Proved(_)
         | ObligationVerdict::Blocked { .. }
         | ObligationVerdict::PossibleCounterexample(_)
-        | ObligationVerdict::Undecided(_) => verdict_words(verdict).0,
+        | ObligationVerdict::Undecided(_) => describe_verdict(verdict).0,
     }
 }
 
 /// Renders an obligation on one line, with its verdict and cost.
-fn one(
+fn format_obligation(
     decomposition: &Decomposition,
     proof: &Proof,
     verdict: &TheoremVerdict,
@@ -323,8 +327,8 @@ fn one(
     let id = &decomposition.tree.obligations[obligation_idx].id;
     let attempt = &proof.attempts[&obligation_idx];
     let obligation_verdict = &proof.verdicts.obligations[&obligation_idx];
-    let (_, detail) = verdict_words(obligation_verdict);
-    let word = failure_word(obligation_verdict);
+    let (_, detail) = describe_verdict(obligation_verdict);
+    let word = verdict_label(obligation_verdict);
     let means = match obligation_verdict {
         ObligationVerdict::Proved(means) => format!(" by {}", print::means(*means)),
         ObligationVerdict::Blocked { .. }
@@ -336,22 +340,32 @@ fn one(
     let cost = if attempt.n_stages == 0 {
         String::new()
     } else {
-        format!(" [{}, {}, stage {}]", seconds(attempt.time), units(attempt.rlimit), attempt.n_stages)
+        format!(
+            " [{}, {}, stage {}]",
+            format_seconds(attempt.time),
+            format_resource_units(attempt.rlimit),
+            attempt.n_stages
+        )
     };
     let detail = detail.map(|detail| format!(": {detail}")).unwrap_or_default();
     let unneeded = if verdict.needed.contains(&obligation_idx) { "" } else { " (not needed)" };
     format!("{id} {word}{means}{detail}{cost}{unneeded}")
 }
 
-fn totals(out: &mut String, run: &Run, proof: &Proof, decomposition: &Decomposition, style: Style) {
+fn write_totals(out: &mut String, run: &Run, proof: &Proof, decomposition: &Decomposition, style: Style) {
     let tree = &decomposition.tree;
     let totals = Totals::of(proof);
     let n_hardest = if style.detail > 1 { N_HARDEST } else { 0 };
-    for (place, obligation_idx) in totals.costliest(proof).iter().take(n_hardest).enumerate() {
-        let heading = if place == 0 { "hardest:" } else { "" };
+    for (rank, obligation_idx) in totals.costliest(proof).iter().take(n_hardest).enumerate() {
+        let heading = if rank == 0 { "hardest:" } else { "" };
         let attempt = &proof.attempts[obligation_idx];
         let id = &tree.obligations[*obligation_idx].id;
-        let _ = writeln!(out, "{heading:9}{id} [{}, {}]", units(attempt.rlimit), seconds(attempt.time));
+        let _ = writeln!(
+            out,
+            "{heading:9}{id} [{}, {}]",
+            format_resource_units(attempt.rlimit),
+            format_seconds(attempt.time)
+        );
     }
     let facts = &decomposition.program.module.facts;
     // Implicit assumptions are named by their statements; notes list those that are used.
@@ -372,15 +386,20 @@ fn totals(out: &mut String, run: &Run, proof: &Proof, decomposition: &Decomposit
             let _ = writeln!(out, "{heading}: {}", listed(&names));
         }
     }
-    for (module, other) in &proof.others {
-        let used = elsewhere::used(decomposition, &proof.attempts).into_iter();
+    for (module, other) in &proof.imports {
+        let used = imported::used_theorems(decomposition, &proof.attempts).into_iter();
         let used = used.map(|position| &decomposition.program.module.inherited[position]);
         let names: Vec<String> =
             used.filter(|theorem| theorem.module == *module).map(Inherited::name).collect();
         let needed = counted(other.n_obligations, "obligation");
-        let _ = writeln!(out, "from {module}: {} [{needed}, {}]", listed(&names), units(other.rlimit));
+        let _ = writeln!(
+            out,
+            "from {module}: {} [{needed}, {}]",
+            listed(&names),
+            format_resource_units(other.rlimit)
+        );
     }
-    list_added(out, run);
+    write_added_assumptions(out, run);
     for note in &tree.notes {
         let _ = writeln!(out, "note: {note}");
     }
@@ -392,9 +411,9 @@ fn totals(out: &mut String, run: &Run, proof: &Proof, decomposition: &Decomposit
         "{}, {} proved ({}); {}, {}",
         counted(totals.needed.len(), "obligation"),
         totals.n_proved(),
-        totals.means(),
-        units(totals.rlimit),
-        seconds(run.front.times.total()),
+        totals.format_methods(),
+        format_resource_units(totals.rlimit),
+        format_seconds(run.front.times.total()),
     );
 }
 
@@ -416,12 +435,12 @@ fn statistics(out: &mut String, run: &Run, proof: &Proof, decomposition: &Decomp
 }
 
 /// Names the theorems that are not proved, by status, and the command that helps most with the first finding.
-fn next_steps(out: &mut String, run: &Run, request: &Request, first: Option<(ObligationIdx, Weight)>) {
+fn next_steps(out: &mut String, run: &Run, request: &Request, first: Option<(ObligationIdx, Priority)>) {
     let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) else { return };
     let mut by_status: IndexMap<&str, Vec<String>> = IndexMap::new();
     for (plan, verdict) in decomposition.tree.theorems.iter().zip(&proof.verdicts.theorems) {
-        if verdict.standing.exit() != ExitStatus::Proved {
-            by_status.entry(status_label(&verdict.standing)).or_default().push(plan.name.clone());
+        if verdict.status.exit() != ExitStatus::Proved {
+            by_status.entry(status_label(&verdict.status)).or_default().push(plan.name.clone());
         }
     }
     for (status, names) in by_status {
@@ -431,49 +450,52 @@ fn next_steps(out: &mut String, run: &Run, request: &Request, first: Option<(Obl
     let obligation = &decomposition.tree.obligations[obligation_idx];
     let is_induction = matches!(obligation.kind, ObligationKind::Consecution { .. });
     let next = match weight {
-        Weight::Refutation => {
+        Priority::Refutation => {
             format!("fix the specification or the property, then `{}`", request.command("", &run.front.file))
         }
-        Weight::Counterexample if is_induction => {
+        Priority::Counterexample if is_induction => {
             format!("`{}` searches for the missing conjuncts", request.command("infer ", &run.front.file))
         }
         // `explain` has no `--invariant`.
-        Weight::Counterexample | Weight::Open if request.invariants.is_empty() => {
-            let explain = format!("explain {} ", crate::quoted(&obligation.id));
+        Priority::Counterexample | Priority::Undecided if request.invariants.is_empty() => {
+            let explain = format!("explain {} ", crate::shell_quote(&obligation.id));
             format!("`{}` shows the goal and its hypotheses", request.command(&explain, &run.front.file))
         }
-        Weight::Counterexample | Weight::Open | Weight::Other | Weight::Consequence => return,
+        Priority::Counterexample | Priority::Undecided | Priority::Other | Priority::Consequence => return,
     };
     let _ = writeln!(out, "next: {next}");
 }
 
-fn recheck(out: &mut String, rechecked: &Rechecked, style: Style) {
-    let (n_confirmed, n_closed) = rechecked.closed();
-    let n_wholes = rechecked.wholes.iter().filter(|whole| whole.is_confirmed()).count();
+fn write_recheck(out: &mut String, rechecked: &RecheckResults, style: Style) {
+    let (n_confirmed, n_closed) = rechecked.closed_counts();
+    let n_wholes = rechecked.formulas.iter().filter(|whole| whole.is_confirmed()).count();
     let _ = writeln!(
         out,
         "recheck: confirmed {n_confirmed} of {} closed without the solver; {n_wholes} of {} follow from \
          their cases; {}, {}",
         counted(n_closed, "obligation"),
-        counted(rechecked.wholes.len(), "conjunct"),
-        units(rechecked.rlimit()),
-        seconds(rechecked.time),
+        counted(rechecked.formulas.len(), "conjunct"),
+        format_resource_units(rechecked.rlimit()),
+        format_seconds(rechecked.time),
     );
-    for whole in &rechecked.wholes {
-        let cost = format!("[{}, {}]", seconds(whole.time), units(whole.rlimit));
-        match &whole.opinion {
-            Opinion::Confirmed if style.detail > 1 => {
+    for whole in &rechecked.formulas {
+        let cost = format!("[{}, {}]", format_seconds(whole.time), format_resource_units(whole.rlimit));
+        match &whole.outcome {
+            RecheckOutcome::Confirmed if style.detail > 1 => {
                 let _ = writeln!(out, "  {} confirmed {cost}", whole.id);
             }
-            Opinion::ConfirmedRest if style.detail > 1 => {
+            RecheckOutcome::ConfirmedForOldElements if style.detail > 1 => {
                 let _ =
                     writeln!(out, "  {} confirmed for the elements present before the step {cost}", whole.id);
             }
-            Opinion::Confirmed | Opinion::ConfirmedRest | Opinion::Disagreement(_) | Opinion::Failed(_) => {}
-            Opinion::RestsOn(claim) => {
+            RecheckOutcome::Confirmed
+            | RecheckOutcome::ConfirmedForOldElements
+            | RecheckOutcome::Disagreement(_)
+            | RecheckOutcome::Failed(_) => {}
+            RecheckOutcome::DependsOn(claim) => {
                 let _ = writeln!(out, "  {} not confirmed: depends on `{claim}` {cost}", whole.id);
             }
-            Opinion::NotConfirmed(reason) => {
+            RecheckOutcome::NotConfirmed(reason) => {
                 let _ = writeln!(out, "  {} not confirmed: {} {cost}", whole.id, reason_text(reason));
             }
         }
@@ -481,7 +503,7 @@ fn recheck(out: &mut String, rechecked: &Rechecked, style: Style) {
 }
 
 /// Formats a count of resource units, abbreviated with `k` or `M`.
-pub fn units(rlimit: u64) -> String {
+pub fn format_resource_units(rlimit: u64) -> String {
     match rlimit {
         0..10_000 => format!("rlimit {rlimit}"),
         10_000..10_000_000 => format!("rlimit {}k", rlimit / 1_000),
@@ -490,23 +512,23 @@ pub fn units(rlimit: u64) -> String {
 }
 
 /// Formats a duration in seconds.
-pub(super) fn seconds(time: Duration) -> String {
+pub(super) fn format_seconds(time: Duration) -> String {
     format!("{:.2} s", time.as_secs_f64())
 }
 
 /// Renders diagnostics with source snippets, in the style of rustc.
-pub fn diagnostics(sources: &SourceMap, diagnostics: &[Diagnostic], style: Style) -> String {
+pub fn render_diagnostics(sources: &SourceMap, diagnostics: &[Diagnostic], style: Style) -> String {
     let mut files = SimpleFiles::new();
     for file in &sources.files {
         files.add(file.name.as_str(), &*file.text);
     }
-    let mut buffer = if style.is_coloured { Buffer::ansi() } else { Buffer::no_color() };
+    let mut buffer = if style.is_colored { Buffer::ansi() } else { Buffer::no_color() };
     let config = term::Config::default();
     let mut failed = String::new();
     for diagnostic in diagnostics {
         let rendered = term::emit_to_write_style(&mut buffer, &config, &files, &to_codespan(diagnostic));
         if rendered.is_err() {
-            let _ = writeln!(failed, "{}", super::short::line(sources, diagnostic));
+            let _ = writeln!(failed, "{}", super::short::format_diagnostic(sources, diagnostic));
         }
     }
     String::from_utf8_lossy(buffer.as_slice()).into_owned() + &failed

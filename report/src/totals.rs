@@ -7,7 +7,7 @@ use engine::driver::Proof;
 use engine::driver::needed;
 use engine::verdict::ObligationVerdict;
 use lang::ids::Id;
-use vcgen::obligation::{Means, ObligationIdx};
+use vcgen::obligation::{ClosingMethod, ObligationIdx};
 use vcgen::print;
 
 /// Summary statistics of a module's proofs.
@@ -16,7 +16,7 @@ pub struct Totals {
     /// The obligations that the module's theorems need.
     pub needed: BTreeSet<ObligationIdx>,
     /// The number of needed obligations proved by each method.
-    pub by_means: BTreeMap<Means, usize>,
+    pub by_means: BTreeMap<ClosingMethod, usize>,
     /// Resource units spent on the needed obligations.
     pub rlimit: u64,
 }
@@ -25,7 +25,7 @@ impl Totals {
     /// Computes the statistics of a proof.
     pub fn of(proof: &Proof) -> Self {
         let needed = needed(proof);
-        let mut by_means: BTreeMap<Means, usize> = BTreeMap::new();
+        let mut by_means: BTreeMap<ClosingMethod, usize> = BTreeMap::new();
         let mut rlimit = 0;
         for obligation_idx in &needed {
             if let Some(ObligationVerdict::Proved(means)) = proof.verdicts.obligations.get(obligation_idx) {
@@ -42,8 +42,8 @@ impl Totals {
     }
 
     /// Formats the count for each proof method.
-    pub fn means(&self) -> String {
-        means_counts(&self.by_means)
+    pub fn format_methods(&self) -> String {
+        format_method_counts(&self.by_means)
     }
 
     /// The needed obligations that used the solver, most expensive first.
@@ -56,7 +56,7 @@ impl Totals {
 }
 
 /// Formats the count for each proof method: `3 frame, 2 Z3`.
-pub fn means_counts(by_means: &BTreeMap<Means, usize>) -> String {
+pub fn format_method_counts(by_means: &BTreeMap<ClosingMethod, usize>) -> String {
     if by_means.is_empty() {
         return "none".to_owned();
     }

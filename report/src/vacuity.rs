@@ -4,67 +4,68 @@ use std::fmt::Write as _;
 
 use engine::driver::Run;
 use engine::exit::ExitStatus;
-use engine::words::counted;
+use engine::wording::counted;
 use lang::diag::Diagnostic;
 use schemars::JsonSchema;
 use serde::Serialize;
-use studies::vacuity::{Answer, Kind, Row};
+use studies::vacuity::{VacuityKind, VacuityResult, VacuityRow};
 
-use super::text::{Style, diagnostics};
-use super::{json, short, words};
+use super::text::{Style, render_diagnostics};
+use super::{json, schema_enums, short};
 
 /// A module with the results of its vacuity checks.
 #[derive(Debug)]
-pub struct Looked {
+pub struct VacuityRun {
     /// The run that attempted the module's proofs.
     pub run: Run,
     /// The checks and their results.
-    pub rows: Vec<Row>,
+    pub rows: Vec<VacuityRow>,
 }
 
-impl Looked {
+impl VacuityRun {
     /// The exit status for this module.
     pub fn exit(&self) -> ExitStatus {
         let Some(proof) = &self.run.proof else { return ExitStatus::Usage };
         let internal =
             if proof.verdicts.internal.is_empty() { ExitStatus::Proved } else { ExitStatus::Internal };
         let selected = if self.rows.is_empty() { ExitStatus::NothingSelected } else { ExitStatus::Proved };
-        self.rows.iter().map(Row::exit).fold(internal.and(selected), ExitStatus::and)
+        self.rows.iter().map(VacuityRow::exit).fold(internal.and(selected), ExitStatus::and)
     }
 
     /// The findings, in source order.
     pub fn findings(&self) -> Vec<Diagnostic> {
-        let found = self.rows.iter().filter_map(|row| match &row.answer {
-            Answer::Found(finding) => Some((**finding).clone()),
-            Answer::Witnessed
-            | Answer::Fine
-            | Answer::NoneFound
-            | Answer::FoundAlready
-            | Answer::Unsettled(_) => None,
+        let found = self.rows.iter().filter_map(|row| match &row.result {
+            VacuityResult::Found(finding) => Some((**finding).clone()),
+            VacuityResult::Witnessed
+            | VacuityResult::NonVacuous
+            | VacuityResult::NoneFound
+            | VacuityResult::AlreadyReported
+            | VacuityResult::Inconclusive(_) => None,
         });
         let mut findings: Vec<Diagnostic> = self.run.front.diagnostics.iter().cloned().chain(found).collect();
         findings.sort_by_key(Diagnostic::sort_key);
         findings
     }
 
-    fn internal(&self) -> impl Iterator<Item = &String> {
+    fn internal_errors(&self) -> impl Iterator<Item = &String> {
         self.run.proof.iter().flat_map(|proof| &proof.verdicts.internal)
     }
 
     /// The verdict line.
-    fn conclusion(&self) -> String {
+    fn verdict_line(&self) -> String {
         let checks = counted(self.rows.len(), "check");
-        let count =
-            |is_wanted: fn(&Answer) -> bool| self.rows.iter().filter(|row| is_wanted(&row.answer)).count();
-        let n_found = count(|answer| matches!(answer, Answer::Found(_)));
-        let n_unsettled = count(|answer| matches!(answer, Answer::Unsettled(_)));
+        let count = |is_wanted: fn(&VacuityResult) -> bool| {
+            self.rows.iter().filter(|row| is_wanted(&row.result)).count()
+        };
+        let n_found = count(|answer| matches!(answer, VacuityResult::Found(_)));
+        let n_inconclusive = count(|answer| matches!(answer, VacuityResult::Inconclusive(_)));
         match self.exit() {
             ExitStatus::Proved if n_found == 0 => format!("NOTHING VACUOUS FOUND: {checks}"),
             ExitStatus::Proved => format!("NOTHING VACUOUS FOUND: {checks}, {}", counted(n_found, "remark")),
             ExitStatus::NothingSelected => "NOTHING CHECKED".to_owned(),
             ExitStatus::Vacuous => format!("VACUOUS: {checks}, {}", counted(n_found, "finding")),
             ExitStatus::Undecided => {
-                format!("UNDECIDED: {n_unsettled} of {checks}, {}", counted(n_found, "finding"))
+                format!("UNDECIDED: {n_inconclusive} of {checks}, {}", counted(n_found, "finding"))
             }
             ExitStatus::Internal => "INTERNAL ERROR: do not rely on the results above".to_owned(),
             ExitStatus::Usage | ExitStatus::Refuted | ExitStatus::Regressed => "NOT CHECKED".to_owned(),
@@ -72,67 +73,71 @@ impl Looked {
     }
 }
 
-fn is_found(answer: &Answer) -> bool {
+fn is_found(answer: &VacuityResult) -> bool {
     match answer {
-        Answer::Found(_) | Answer::FoundAlready => true,
-        Answer::Witnessed | Answer::Fine | Answer::NoneFound | Answer::Unsettled(_) => false,
+        VacuityResult::Found(_) | VacuityResult::AlreadyReported => true,
+        VacuityResult::Witnessed
+        | VacuityResult::NonVacuous
+        | VacuityResult::NoneFound
+        | VacuityResult::Inconclusive(_) => false,
     }
 }
 
 /// Renders the human-readable report.
-pub fn human(looked: &[Looked], style: Style) -> String {
-    let one = |looked: &Looked| {
+pub fn render_text(checked: &[VacuityRun], style: Style) -> String {
+    let one = |checked: &VacuityRun| {
         let mut out = String::new();
-        let front = &looked.run.front;
+        let front = &checked.run.front;
         if style.detail > 0 {
-            out.push_str(&diagnostics(&front.sources, &looked.findings(), style));
-            if looked.run.proof.is_some() {
+            out.push_str(&render_diagnostics(&front.sources, &checked.findings(), style));
+            if checked.run.proof.is_some() {
                 let _ = writeln!(out, "{}: module {}\n", front.file.display(), front.ast.name.text);
-                table(&mut out, &looked.rows, style);
+                write_table(&mut out, &checked.rows, style);
             }
         }
-        for problem in looked.internal() {
+        for problem in checked.internal_errors() {
             let _ = writeln!(out, "internal error: {problem}");
         }
-        let _ = writeln!(out, "{}", looked.conclusion());
+        let _ = writeln!(out, "{}", checked.verdict_line());
         out
     };
-    looked.iter().map(one).collect::<Vec<_>>().join("\n")
+    checked.iter().map(one).collect::<Vec<_>>().join("\n")
 }
 
 /// Writes a row for each kind of check, then a line for each inconclusive check.
-fn table(out: &mut String, rows: &[Row], style: Style) {
-    let width = Kind::ALL.iter().map(|kind| kind.title().chars().count()).max().unwrap_or(0);
+fn write_table(out: &mut String, rows: &[VacuityRow], style: Style) {
+    let width = VacuityKind::ALL.iter().map(|kind| kind.title().chars().count()).max().unwrap_or(0);
     let _ = writeln!(out, "{:width$}  checked  found  inconclusive  witnessed", "check");
-    for kind in Kind::ALL {
-        let of_kind: Vec<&Row> = rows.iter().filter(|row| row.kind == kind).collect();
+    for kind in VacuityKind::ALL {
+        let of_kind: Vec<&VacuityRow> = rows.iter().filter(|row| row.kind == kind).collect();
         if of_kind.is_empty() {
             continue;
         }
-        let n_found = of_kind.iter().filter(|row| is_found(&row.answer)).count();
-        let n_met = of_kind.iter().filter(|row| row.answer == Answer::Witnessed).count();
-        let n_unsettled = of_kind.iter().filter(|row| matches!(row.answer, Answer::Unsettled(_))).count();
+        let n_found = of_kind.iter().filter(|row| is_found(&row.result)).count();
+        let n_witnessed = of_kind.iter().filter(|row| row.result == VacuityResult::Witnessed).count();
+        let n_inconclusive =
+            of_kind.iter().filter(|row| matches!(row.result, VacuityResult::Inconclusive(_))).count();
         let _ = writeln!(
             out,
-            "{:width$}  {:>7}  {n_found:>5}  {n_unsettled:>12}  {n_met:>9}",
+            "{:width$}  {:>7}  {n_found:>5}  {n_inconclusive:>12}  {n_witnessed:>9}",
             kind.title(),
             of_kind.len()
         );
     }
     out.push('\n');
     for row in rows {
-        match &row.answer {
-            Answer::Unsettled(why) => {
+        match &row.result {
+            VacuityResult::Inconclusive(why) => {
                 let _ = writeln!(out, "inconclusive: {} ({}): {why}", row.subject, row.kind.title());
             }
-            Answer::Witnessed
-            | Answer::Fine
-            | Answer::NoneFound
-            | Answer::Found(_)
-            | Answer::FoundAlready
+            VacuityResult::Witnessed
+            | VacuityResult::NonVacuous
+            | VacuityResult::NoneFound
+            | VacuityResult::Found(_)
+            | VacuityResult::AlreadyReported
                 if style.detail > 1 =>
             {
-                let (word, _) = answer_words(&row.answer);
+                let (word, _) = describe_result(&row.result);
                 let seconds = row.time.as_secs_f64();
                 let _ = writeln!(
                     out,
@@ -142,44 +147,44 @@ fn table(out: &mut String, rows: &[Row], style: Style) {
                     row.rlimit
                 );
             }
-            Answer::Witnessed
-            | Answer::Fine
-            | Answer::NoneFound
-            | Answer::Found(_)
-            | Answer::FoundAlready => {}
+            VacuityResult::Witnessed
+            | VacuityResult::NonVacuous
+            | VacuityResult::NoneFound
+            | VacuityResult::Found(_)
+            | VacuityResult::AlreadyReported => {}
         }
     }
 }
 
 /// The JSON name of a check's result, and its detail text.
-fn answer_words(answer: &Answer) -> (&'static str, Option<&str>) {
+fn describe_result(answer: &VacuityResult) -> (&'static str, Option<&str>) {
     match answer {
-        Answer::Witnessed => ("witnessed", None),
-        Answer::Fine => ("fine", None),
-        Answer::NoneFound => ("none-found", None),
-        Answer::Found(finding) => ("found", Some(finding.message.as_str())),
-        Answer::FoundAlready => ("found-already", None),
-        Answer::Unsettled(why) => ("not-settled", Some(why.as_str())),
+        VacuityResult::Witnessed => ("witnessed", None),
+        VacuityResult::NonVacuous => ("fine", None),
+        VacuityResult::NoneFound => ("none-found", None),
+        VacuityResult::Found(finding) => ("found", Some(finding.message.as_str())),
+        VacuityResult::AlreadyReported => ("found-already", None),
+        VacuityResult::Inconclusive(why) => ("not-settled", Some(why.as_str())),
     }
 }
 
 /// Renders the short format: one line per finding.
-pub fn short(looked: &[Looked]) -> String {
+pub fn render_short(checked: &[VacuityRun]) -> String {
     let mut out = String::new();
-    for looked in looked {
-        for finding in looked.findings() {
-            let _ = writeln!(out, "{}", short::line(&looked.run.front.sources, &finding));
+    for checked in checked {
+        for finding in checked.findings() {
+            let _ = writeln!(out, "{}", short::format_diagnostic(&checked.run.front.sources, &finding));
         }
-        let file = looked.run.front.file.display();
-        for row in &looked.rows {
-            if let Answer::Unsettled(why) = &row.answer {
+        let file = checked.run.front.file.display();
+        for row in &checked.rows {
+            if let VacuityResult::Inconclusive(why) = &row.result {
                 let _ = writeln!(out, "{file}: inconclusive: {} ({}): {why}", row.subject, row.kind.title());
             }
         }
-        for problem in looked.internal() {
+        for problem in checked.internal_errors() {
             let _ = writeln!(out, "{file}: internal error: {problem}");
         }
-        let _ = writeln!(out, "{file}: {}", looked.conclusion());
+        let _ = writeln!(out, "{file}: {}", checked.verdict_line());
     }
     out
 }
@@ -213,11 +218,11 @@ struct Module<'a> {
 /// One vacuity check.
 #[derive(Serialize, JsonSchema)]
 struct Check<'a> {
-    #[schemars(extend("enum" = Kind::ALL.map(Kind::word)))]
+    #[schemars(extend("enum" = VacuityKind::ALL.map(VacuityKind::keyword)))]
     kind: &'static str,
     /// The subject of the check.
     subject: &'a str,
-    #[schemars(extend("enum" = words::ANSWERS))]
+    #[schemars(extend("enum" = schema_enums::VACUITY_RESULTS))]
     answer: &'static str,
     detail: Option<&'a str>,
     rlimit: u64,
@@ -225,17 +230,17 @@ struct Check<'a> {
 }
 
 /// Renders the JSON report.
-pub fn json(looked: &[Looked], status: ExitStatus) -> serde_json::Result<String> {
-    let findings: Vec<Vec<Diagnostic>> = looked.iter().map(Looked::findings).collect();
-    let modules = looked.iter().zip(&findings).map(|(looked, findings)| {
-        let front = &looked.run.front;
+pub fn json(checked: &[VacuityRun], status: ExitStatus) -> serde_json::Result<String> {
+    let findings: Vec<Vec<Diagnostic>> = checked.iter().map(VacuityRun::findings).collect();
+    let modules = checked.iter().zip(&findings).map(|(checked, findings)| {
+        let front = &checked.run.front;
         Module {
             file: front.file.display().to_string(),
             name: &front.ast.name.text,
-            exit_code: looked.exit().code(),
+            exit_code: checked.exit().code(),
             diagnostics: findings.iter().map(|it| json::message(&front.sources, it)).collect(),
-            remarks: looked.internal().collect(),
-            checks: looked.rows.iter().map(check).collect(),
+            remarks: checked.internal_errors().collect(),
+            checks: checked.rows.iter().map(check).collect(),
         }
     });
     let report =
@@ -245,10 +250,10 @@ pub fn json(looked: &[Looked], status: ExitStatus) -> serde_json::Result<String>
     Ok(text)
 }
 
-fn check(row: &Row) -> Check<'_> {
-    let (answer, detail) = answer_words(&row.answer);
+fn check(row: &VacuityRow) -> Check<'_> {
+    let (answer, detail) = describe_result(&row.result);
     Check {
-        kind: row.kind.word(),
+        kind: row.kind.keyword(),
         subject: &row.subject,
         answer,
         detail,

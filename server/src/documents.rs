@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use anyhow::Result;
-use engine::texts::{Folders, Text, Texts, above};
+use engine::texts::{SearchPath, SourceProvider, Text, parent_folder};
 use gen_lsp_types::Uri;
 use percent_encoding::{AsciiSet, CONTROLS, percent_decode_str, utf8_percent_encode};
 
@@ -77,13 +77,14 @@ pub(crate) struct Beside<'d> {
     folders: Vec<PathBuf>,
 }
 
-impl Texts for Beside<'_> {
+impl SourceProvider for Beside<'_> {
     fn read(&self, module: &str) -> Result<Option<Text>> {
         self.find(&self.folders, module)
     }
 
-    fn read_above(&self, module: &str) -> Result<Option<Text>> {
-        let above: Vec<PathBuf> = self.folders.first().map(|folder| above(folder)).into_iter().collect();
+    fn read_from_parent(&self, module: &str) -> Result<Option<Text>> {
+        let above: Vec<PathBuf> =
+            self.folders.first().map(|folder| parent_folder(folder)).into_iter().collect();
         self.find(&above, module)
     }
 }
@@ -97,7 +98,7 @@ impl Beside<'_> {
                     return Ok(Some(Text::new(&path.to_string_lossy(), &document.text)));
                 }
             }
-            if let Some(text) = Folders(vec![folder.clone()]).read(module)? {
+            if let Some(text) = SearchPath(vec![folder.clone()]).read(module)? {
                 return Ok(Some(text));
             }
         }
@@ -133,7 +134,7 @@ mod tests {
         let read = |module| beside.read(module).unwrap().map(|text| text.bytes);
         assert_eq!(read("Other").as_deref(), Some(&b"other"[..]));
         assert_eq!(read("Above"), None);
-        assert_eq!(beside.read_above("Above").unwrap().unwrap().bytes, b"above");
+        assert_eq!(beside.read_from_parent("Above").unwrap().unwrap().bytes, b"above");
         assert_eq!(read("Nowhere"), None);
         assert!(documents.around(Path::new("/m/Closed.tla")).is_none());
     }

@@ -8,7 +8,7 @@
 use std::collections::BTreeMap;
 
 use engine::driver::{Front, Proof, Run};
-use engine::verdict::{ObligationVerdict, Standing};
+use engine::verdict::{ObligationVerdict, TheoremStatus};
 use gen_lsp_types::{Location, Position, Range, Uri};
 use lang::source::Span;
 use report::findings;
@@ -218,16 +218,16 @@ impl Maker<'_> {
         own.map(|(plan, verdict)| {
             let needed: Vec<ObligationIdx> = verdict.needed.iter().copied().collect();
             let mark = self.mark(plan.span, THEOREM, &needed);
-            let status = match &verdict.standing {
-                Standing::Proved => Status::Proved,
-                Standing::Assumed => Status::Omitted,
-                Standing::Partial | Standing::NotSelected => Status::Pending,
-                Standing::Failed(_) if self.proof.verdicts.unfinished.is_some() => Status::Pending,
-                Standing::Failed(_)
-                | Standing::Refuted(_)
-                | Standing::NoProof
-                | Standing::Blocked { .. }
-                | Standing::Vacuous => Status::Failed,
+            let status = match &verdict.status {
+                TheoremStatus::Proved => Status::Proved,
+                TheoremStatus::Assumed => Status::Omitted,
+                TheoremStatus::Partial | TheoremStatus::NotSelected => Status::Pending,
+                TheoremStatus::NotProved(_) if self.proof.verdicts.unfinished.is_some() => Status::Pending,
+                TheoremStatus::NotProved(_)
+                | TheoremStatus::Refuted(_)
+                | TheoremStatus::NoProof
+                | TheoremStatus::Blocked { .. }
+                | TheoremStatus::Vacuous => Status::Failed,
             };
             let hover = format!("`{}`: {}", plan.name, mark.hover);
             Mark { status, hover, ..mark }
@@ -271,8 +271,10 @@ impl Maker<'_> {
         };
         let claim = self.run.front.sources.text(obligation.span);
         let told = verdict
-            .and_then(|verdict| findings::counterexample(self.run, self.decomposition, idx, verdict))
-            .map(|told| told.notes(true));
+            .and_then(|verdict| {
+                findings::obligation_counterexample(self.run, self.decomposition, idx, verdict)
+            })
+            .map(|told| told.to_notes(true));
         // This is the only field in which the extension preserves line breaks.
         let normalized = told
             .into_iter()

@@ -10,7 +10,7 @@ use gen_lsp_types::{CompletionItem, CompletionItemKind, DocumentSymbol, SymbolKi
 use lang::ast::{self, UnitKind};
 use lang::diag::Checked;
 use lang::print_typed;
-use lang::resolve::{Lost, resolve};
+use lang::resolve::{UnparsedNames, resolve};
 use lang::resolved::{Expr, ExprKind, Module};
 use lang::source::{FileId, SourceMap, Span};
 use lang::typed;
@@ -53,7 +53,8 @@ pub(crate) fn is_name(text: &str) -> bool {
 impl Names {
     /// Indexes an analysed module, which may have errors.
     pub(crate) fn of(front: &Front) -> Self {
-        let Checked { value: module, diagnostics } = resolve(&front.ast, &front.library, Lost::default());
+        let Checked { value: module, diagnostics } =
+            resolve(&front.ast, &front.library, UnparsedNames::default());
         let n_clashes = diagnostics.iter().filter(|found| CLASH_CODES.contains(&found.code.0)).count();
         let mut finder = Finder {
             module: &module,

@@ -15,8 +15,8 @@ use engine::event::Event;
 use engine::select::Selection;
 use engine::session::Session;
 use engine::stop::{Reason, Stop};
-use engine::verdict::Standing;
-use engine::words::counted;
+use engine::verdict::TheoremStatus;
+use engine::wording::counted;
 use gen_lsp_types::Diagnostic;
 use report::assumptions::{added_notes, added_suffix};
 use report::{Request, findings};
@@ -156,15 +156,16 @@ impl Work {
             Event::Phase(_) | Event::Started(_) | Event::Asked(_) => {}
         };
         let run = self.session.prove(front, &Selection::default(), &self.stop, &tell)?;
-        if let Some(answers) = self.session.answers() {
-            answers.tidy_up();
+        if let Some(answers) = self.session.cache() {
+            answers.finish_run();
         }
         let (sources, root) = (&run.front.sources, run.front.ast.name.span);
         let own = run.front.diagnostics.iter().filter(|found| !known.contains(found)).cloned();
         // Show counterexamples in full, because an editor has no way to request more detail.
-        let whole = Request { is_whole: true, ..Request::default() };
-        let found = findings::details(&run, &Request::default()).into_iter();
-        let found = own.chain(added_notes(&run)).chain(found.map(|finding| finding.whole(&whole).diagnostic));
+        let whole = Request { show_all: true, ..Request::default() };
+        let found = findings::detailed_findings(&run, &Request::default()).into_iter();
+        let found =
+            own.chain(added_notes(&run)).chain(found.map(|finding| finding.flatten(&whole).diagnostic));
         Ok(Proved {
             diagnostics: found.map(|found| diagnostic(sources, &self.documents, root, &found)).collect(),
             marks: marks::marks(&run),
@@ -176,10 +177,10 @@ impl Work {
 fn conclusion(run: &Run) -> String {
     let theorems = run.proof.iter().flat_map(|proof| &proof.verdicts.theorems);
     let (n_all, n_proved) = theorems.fold((0, 0), |(n_all, n_proved), verdict| {
-        (n_all + 1, n_proved + usize::from(verdict.standing == Standing::Proved))
+        (n_all + 1, n_proved + usize::from(verdict.status == TheoremStatus::Proved))
     });
     if run.model.is_some() {
-        return report::text::conclusion(run, engine::driver::exit(run));
+        return report::text::verdict_line(run, engine::driver::exit(run));
     }
     format!("{n_proved} of {} proved{}", counted(n_all, "theorem"), added_suffix(run))
 }

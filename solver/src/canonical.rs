@@ -78,7 +78,11 @@ impl FromStr for Key {
         // Accept only the canonical spelling, because a key is also a file name.
         let hash = blake3::Hash::from_hex(text).map_err(|error| format!("not a key: {error}"))?;
         let key = Self(*hash.as_bytes());
-        if key.to_string() == text { Ok(key) } else { Err("not a key: hexadecimal digits must be lower case".to_owned()) }
+        if key.to_string() == text {
+            Ok(key)
+        } else {
+            Err("not a key: hexadecimal digits must be lower case".to_owned())
+        }
     }
 }
 
@@ -252,7 +256,7 @@ fn number(count: usize) -> u32 {
 mod tests {
     use super::*;
     use lang::ids::IdVec;
-    use vcgen::vc::{Labelled, Symbol};
+    use vcgen::vc::{LabeledHypothesis, Symbol};
 
     /// `\A x \in Int : p(x)` with the given name for `p`, and optionally an unused symbol.
     fn condition(name: &str, has_more: bool) -> Vc {
@@ -273,19 +277,24 @@ mod tests {
         let formula = Term::Quant(Box::new(body));
         Vc {
             symbols,
-            hypotheses: vec![Labelled { label: format!("label {name}"), tier: 0, is_close: false, formula }],
+            hypotheses: vec![LabeledHypothesis {
+                label: format!("label {name}"),
+                tier: 0,
+                is_close: false,
+                formula,
+            }],
             stages: vec![Stage { tier: 0, rlimit: 10, mbqi: false, is_close: false, depth: None }],
             ..Vc::default()
         }
     }
 
     #[test]
-    fn names_and_what_is_not_used_do_not_count() {
+    fn names_and_unused_symbols_do_not_change_the_key() {
         assert_eq!(Key::of(&condition("p", false), 0), Key::of(&condition("q", true), 0));
     }
 
     #[test]
-    fn all_else_counts() {
+    fn every_other_change_changes_the_key() {
         let usual = condition("p", false);
         let key = Key::of(&usual, 0);
         assert_ne!(Key::of(&usual, 1), key);

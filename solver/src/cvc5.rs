@@ -72,7 +72,7 @@ impl Cvc5 {
     }
 
     /// Runs cvc5 on SMT-LIB text. The process is killed once `stop` is set.
-    pub fn ask(&self, text: &str, stop: &AtomicBool) -> Result<Reply, CannotRun> {
+    pub fn check(&self, text: &str, stop: &AtomicBool) -> Result<Reply, CannotRun> {
         let start = Instant::now();
         let mut child = Command::new(&self.program)
             .args(["--lang=smt2.6", "--no-interactive"])

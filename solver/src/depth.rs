@@ -43,16 +43,16 @@ pub(crate) fn thresholds(depth: u8) -> [u32; 2] {
 
 /// An in-process Z3 backend that also supports stages with a depth.
 #[derive(Debug)]
-pub struct Deep(Z3);
+pub struct DepthBoundedZ3(Z3);
 
-impl Deep {
+impl DepthBoundedZ3 {
     /// Creates the backend from the pinned Z3; see [`Z3::new`].
     pub fn new() -> Result<Self, SolverError> {
         Z3::new().map(Self)
     }
 }
 
-impl Backend for Deep {
+impl Backend for DepthBoundedZ3 {
     fn check(&mut self, vc: &Vc, stage: &Stage, limits: Limits) -> Result<Check, SolverError> {
         with_thresholds(stage.depth.map(thresholds), || self.0.check(vc, stage, limits))
     }

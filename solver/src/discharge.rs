@@ -106,7 +106,7 @@ pub struct StageReport {
     /// Whether model-based quantifier instantiation was on.
     pub mbqi: bool,
     /// The solver's result.
-    pub said: Said,
+    pub said: SatResultKind,
     /// Resource units used.
     pub rlimit: u64,
     /// Wall time.
@@ -115,7 +115,7 @@ pub struct StageReport {
 
 /// A solver result without its core or model.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Said {
+pub enum SatResultKind {
     /// Unsatisfiable.
     Unsat,
     /// Satisfiable.
@@ -132,7 +132,7 @@ struct InProgress {
 }
 
 /// Starts a job by running the attempt with the hinted hypotheses, if there is one.
-fn begin(job: &Job, limits: Limits, backend: &mut dyn Backend) -> InProgress {
+fn start_job(job: &Job, limits: Limits, backend: &mut dyn Backend) -> InProgress {
     let no_stage = UnknownReason::Incomplete("the condition has no stages".to_owned());
     let mut so_far = Discharged {
         outcome: Outcome::NotProved(NotProved::Unknown(no_stage)),
@@ -142,7 +142,7 @@ fn begin(job: &Job, limits: Limits, backend: &mut dyn Backend) -> InProgress {
         time_total: Duration::ZERO,
     };
     let mut is_settled = false;
-    if let Some((less, stage)) = hinted(job) {
+    if let Some((less, stage)) = restrict_to_hint(job) {
         // A failed attempt implies nothing about the full condition; only its cost is recorded.
         so_far.had_hint = true;
         if let Ok(Check { answer, rlimit, time }) = backend.check(&less, &stage, limits) {
@@ -172,15 +172,25 @@ struct Slice {
 
 impl InProgress {
     /// Runs the next stages until one gives a final result or does not fit the slice.
-    fn advance(&mut self, vc: &Vc, slice: Slice, limits: Limits, backend: &mut dyn Backend, stop: &AtomicBool) {
+    fn advance(
+        &mut self,
+        vc: &Vc,
+        slice: Slice,
+        limits: Limits,
+        backend: &mut dyn Backend,
+        stop: &AtomicBool,
+    ) {
         let is_over = |job: &Self| job.is_settled || stop.load(Ordering::Relaxed);
-        while let Some(stage) = vc.stages.get(self.next).filter(|it| slice.is_probing || it.rlimit <= slice.largest) {
+        while let Some(stage) =
+            vc.stages.get(self.next).filter(|it| slice.is_probing || it.rlimit <= slice.largest)
+        {
             if is_over(self) {
                 return;
             }
             let limited = Stage { rlimit: stage.rlimit.min(slice.largest), ..stage.clone() };
             let Some(check) = self.check(vc, &limited, limits, backend) else { return };
-            if limited.rlimit < stage.rlimit && check.answer == Answer::Unknown(UnknownReason::ResourceLimit) {
+            if limited.rlimit < stage.rlimit && check.answer == Answer::Unknown(UnknownReason::ResourceLimit)
+            {
                 break;
             }
             self.next += 1;
@@ -189,7 +199,8 @@ impl InProgress {
         if let Some(budget) = slice.shallow
             && !is_over(self)
             && vc.stages[self.next..].iter().any(|it| it.rlimit > budget && it.depth.is_none())
-            && let Some(widest) = vc.stages.iter().filter(|it| !it.mbqi && !it.is_close).max_by_key(|it| it.tier)
+            && let Some(widest) =
+                vc.stages.iter().filter(|it| !it.mbqi && !it.is_close).max_by_key(|it| it.tier)
         {
             let stage = Stage { rlimit: budget, depth: Some(1), ..widest.clone() };
             let check = self.check(vc, &stage, limits, backend);
@@ -202,8 +213,8 @@ impl InProgress {
     /// Submits one stage. If that is impossible, the job ends with the error.
     fn check(&mut self, vc: &Vc, stage: &Stage, limits: Limits, backend: &mut dyn Backend) -> Option<Check> {
         // Send only the hypotheses that this stage asserts.
-        let sees_all = vc.hypotheses.iter().all(|hypothesis| stage.sees(hypothesis));
-        let seen = if sees_all { Cow::Borrowed(vc) } else { Cow::Owned(vc.seen_by(stage)) };
+        let sees_all = vc.hypotheses.iter().all(|hypothesis| stage.asserts(hypothesis));
+        let seen = if sees_all { Cow::Borrowed(vc) } else { Cow::Owned(vc.for_stage(stage)) };
         match backend.check(&seen, stage, limits) {
             Ok(check) => Some(check),
             Err(error) => {
@@ -218,9 +229,9 @@ impl InProgress {
     fn record(&mut self, vc: &Vc, stage: &Stage, check: Check) {
         let Check { answer, rlimit, time } = check;
         let said = match &answer {
-            Answer::Unsat { .. } => Said::Unsat,
-            Answer::Sat(_) => Said::Sat,
-            Answer::Unknown(reason) => Said::Unknown(reason.clone()),
+            Answer::Unsat { .. } => SatResultKind::Unsat,
+            Answer::Sat(_) => SatResultKind::Sat,
+            Answer::Unknown(reason) => SatResultKind::Unknown(reason.clone()),
         };
         self.so_far.stages.push(StageReport { tier: stage.tier, mbqi: stage.mbqi, said, rlimit, time });
         self.so_far.rlimit_total += rlimit;
@@ -231,7 +242,7 @@ impl InProgress {
 
 /// The condition restricted to the hinted hypotheses, and the stage that tries it. A proof of it also proves
 /// the full condition, which has these hypotheses and more.
-fn hinted(job: &Job) -> Option<(Vc, Stage)> {
+fn restrict_to_hint(job: &Job) -> Option<(Vc, Stage)> {
     let last = job.vc.stages.iter().filter(|stage| !stage.mbqi).max_by_key(|stage| stage.tier)?;
     let less = job.vc.restricted(|label| label == GOAL || job.hint.iter().any(|hinted| hinted == label));
     let is_less = !job.hint.is_empty() && less.hypotheses.len() < job.vc.hypotheses.len();
@@ -243,12 +254,14 @@ fn interpret_answer(vc: &Vc, stage: &Stage, answer: Answer) -> (Outcome, bool) {
     match answer {
         Answer::Unsat { core } => match core.iter().find(|label| !is_asserted(vc, stage, label)) {
             None => (Outcome::Proved { core }, true),
-            Some(stranger) => {
-                let problem = format!("its unsat core contains `{stranger}`, which is not a hypothesis of the stage");
+            Some(unknown_label) => {
+                let problem = format!(
+                    "its unsat core contains `{unknown_label}`, which is not a hypothesis of the stage"
+                );
                 (Outcome::NotProved(NotProved::Failed(SolverError::Internal(problem))), true)
             }
         },
-        Answer::Sat(model) if vc.hypotheses.iter().all(|hypothesis| stage.sees(hypothesis)) => {
+        Answer::Sat(model) if vc.hypotheses.iter().all(|hypothesis| stage.asserts(hypothesis)) => {
             (Outcome::NotProved(NotProved::Satisfiable(model)), true)
         }
         Answer::Sat(_) => {
@@ -260,5 +273,5 @@ fn interpret_answer(vc: &Vc, stage: &Stage, answer: Answer) -> (Outcome, bool) {
 }
 
 fn is_asserted(vc: &Vc, stage: &Stage, label: &str) -> bool {
-    vc.hypotheses.iter().any(|hypothesis| hypothesis.label == label && stage.sees(hypothesis))
+    vc.hypotheses.iter().any(|hypothesis| hypothesis.label == label && stage.asserts(hypothesis))
 }

@@ -41,7 +41,7 @@ impl Scripted {
     pub fn when_labelled(self, label: &str, answer: Answer) -> Self {
         let label = label.to_owned();
         let sees = move |vc: &Vc, stage: &Stage| {
-            vc.hypotheses.iter().any(|hypothesis| hypothesis.label == label && stage.sees(hypothesis))
+            vc.hypotheses.iter().any(|hypothesis| hypothesis.label == label && stage.asserts(hypothesis))
         };
         self.when(sees, Ok(answer))
     }

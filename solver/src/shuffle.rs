@@ -20,7 +20,7 @@ pub fn shuffled(vc: &Vc, seed: u64) -> Vc {
         VcSort::Bool | VcSort::Int => old,
         VcSort::Uninterpreted(id) => VcSort::Uninterpreted(VcSortId::from_index(sorts.new_index(id.index()))),
     };
-    let map = Map { sort: &sort, symbols: &symbols };
+    let map = TermRenamer { sort: &sort, symbols: &symbols };
     let mut out = vc.clone();
     out.sorts = IdVec::new();
     for place in 0..vc.sorts.len() {
@@ -69,12 +69,12 @@ impl Permutation {
     }
 }
 
-struct Map<'a> {
+struct TermRenamer<'a> {
     sort: &'a dyn Fn(VcSort) -> VcSort,
     symbols: &'a Permutation,
 }
 
-impl Map<'_> {
+impl TermRenamer<'_> {
     fn all(&self, terms: &[Term]) -> Vec<Term> {
         terms.iter().map(|term| self.term(term)).collect()
     }
@@ -132,7 +132,7 @@ mod tests {
     use super::*;
     use crate::backend::{Answer, Backend, Limits};
     use crate::z3::Z3;
-    use vcgen::vc::{Labelled, Stage};
+    use vcgen::vc::{LabeledHypothesis, Stage};
 
     /// `p(a)`, `a = b` and, if `is_proof`, `~p(b)`.
     fn condition(is_proof: bool) -> Vc {
@@ -148,7 +148,12 @@ mod tests {
         let last = if is_proof { Term::Not(Box::new(holds(&b))) } else { holds(&b) };
         let formulas = [holds(&a), Term::Eq(Box::new(a.clone()), Box::new(b.clone())), last];
         for (number, formula) in formulas.into_iter().enumerate() {
-            vc.hypotheses.push(Labelled { label: format!("h{number}"), tier: 0, is_close: false, formula });
+            vc.hypotheses.push(LabeledHypothesis {
+                label: format!("h{number}"),
+                tier: 0,
+                is_close: false,
+                formula,
+            });
         }
         vc.stages = vec![Stage { tier: 0, rlimit: 0, mbqi: true, is_close: false, depth: None }];
         vc

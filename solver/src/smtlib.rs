@@ -17,21 +17,21 @@ use crate::depth::{thresholds, weight};
 /// Non-standard settings, such as the stage's budget and tactics, appear in comments. A condition that
 /// violates the invariants of [`Vc`] gives text that solvers reject, never text with a different meaning.
 pub fn print(vc: &Vc, stage: &Stage) -> String {
-    let mut sort_names = Names::new('$');
-    let mut symbol_names = Names::new('$');
-    let mut labels = Names::new('%');
+    let mut sort_names = NameGenerator::new('$');
+    let mut symbol_names = NameGenerator::new('$');
+    let mut labels = NameGenerator::new('%');
     let mut printer = Printer {
         vc,
         stage,
         sorts: vc.sorts.iter().map(|name| sort_names.fresh(name)).collect(),
         symbols: vc.symbols.iter().map(|symbol| symbol_names.fresh(&symbol.name)).collect(),
-        quants: Names::new('&'),
+        quants: NameGenerator::new('&'),
         scope: Vec::new(),
         n_vars: 0,
         out: String::new(),
     };
     printer.header();
-    for hypothesis in vc.hypotheses.iter().filter(|hypothesis| stage.sees(hypothesis)) {
+    for hypothesis in vc.hypotheses.iter().filter(|hypothesis| stage.asserts(hypothesis)) {
         printer.out.push_str("(assert (! ");
         printer.term(&hypothesis.formula);
         printer.out.push_str(" :named ");
@@ -48,12 +48,12 @@ pub fn print(vc: &Vc, stage: &Stage) -> String {
 }
 
 /// Generates distinct names that are valid in SMT-LIB.
-struct Names {
+struct NameGenerator {
     mark: char,
     taken: BTreeSet<String>,
 }
 
-impl Names {
+impl NameGenerator {
     fn new(mark: char) -> Self {
         Self { mark, taken: BTreeSet::new() }
     }
@@ -83,7 +83,7 @@ struct Printer<'a> {
     stage: &'a Stage,
     sorts: Vec<String>,
     symbols: Vec<String>,
-    quants: Names,
+    quants: NameGenerator,
     /// Bound variables, innermost last, with the number in their printed names.
     scope: Vec<(VarId, usize)>,
     n_vars: usize,

@@ -12,7 +12,7 @@ use crate::backend::SolverError;
 
 /// Checks the declarations and the goal of `vc`, and the hypotheses that `stage` asserts.
 pub(crate) fn check(vc: &Vc, stage: &Stage) -> Result<(), SolverError> {
-    let ctx = Ctx { vc };
+    let ctx = SortChecker { vc };
     let declared = vc.symbols.iter().all(|symbol| {
         symbol.args.iter().chain([&symbol.result]).all(|sort| match sort {
             VcSort::Uninterpreted(id) => id.index() < vc.sorts.len(),
@@ -31,7 +31,7 @@ pub(crate) fn check(vc: &Vc, stage: &Stage) -> Result<(), SolverError> {
             )));
         }
     }
-    let asserted = vc.hypotheses.iter().filter(|hypothesis| stage.sees(hypothesis));
+    let asserted = vc.hypotheses.iter().filter(|hypothesis| stage.asserts(hypothesis));
     for (formula, place) in asserted
         .map(|hypothesis| (&hypothesis.formula, hypothesis.label.as_str()))
         .chain(vc.goal.iter().map(|goal| (goal, "the goal")))
@@ -42,14 +42,14 @@ pub(crate) fn check(vc: &Vc, stage: &Stage) -> Result<(), SolverError> {
     Ok(())
 }
 
-struct Ctx<'a> {
+struct SortChecker<'a> {
     vc: &'a Vc,
 }
 
 /// The variables in scope, innermost last.
 type Scope = Vec<(VarId, VcSort)>;
 
-impl Ctx<'_> {
+impl SortChecker<'_> {
     fn expect(&self, term: &Term, sort: VcSort, scope: &mut Scope) -> Result<(), String> {
         let found = self.sort(term, scope)?;
         if found == sort {

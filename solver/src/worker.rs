@@ -21,7 +21,7 @@ use serde::{Deserialize, Serialize};
 use vcgen::vc::{Stage, Vc};
 
 use crate::backend::{Answer, Backend, Check, Limits, SolverError, UnknownReason};
-use crate::depth::Deep;
+use crate::depth::DepthBoundedZ3;
 use crate::script::Script;
 
 /// Begins each frame; the digit is the version of the protocol.
@@ -60,7 +60,7 @@ pub fn serve(mut input: impl Read, mut output: impl Write + Send + 'static) -> i
     let (requests, inbox) = mpsc::channel::<Vec<u8>>();
     thread::Builder::new().stack_size(STACK_BYTES).spawn(move || {
         for bytes in inbox {
-            let reply = Reply { fingerprint: fingerprint(&bytes), result: answer(&bytes) };
+            let reply = Reply { fingerprint: fingerprint(&bytes), result: handle_request(&bytes) };
             let sent = postcard::to_stdvec(&reply)
                 .map_err(io::Error::other)
                 .and_then(|bytes| write_frame(&mut output, &bytes));
@@ -78,13 +78,13 @@ pub fn serve(mut input: impl Read, mut output: impl Write + Send + 'static) -> i
     Ok(())
 }
 
-fn answer(bytes: &[u8]) -> Result<Check, SolverError> {
+fn handle_request(bytes: &[u8]) -> Result<Check, SolverError> {
     let request = postcard::from_bytes(bytes)
         .map_err(|error| SolverError::Internal(format!("the worker cannot decode the request: {error}")))?;
     let (Request::Condition(_, _, limits) | Request::Script(_, limits)) = request;
     bound_address_space(limits.memory_mb)?;
     match request {
-        Request::Condition(vc, stage, _) => Deep::new()?.check(&vc, &stage, limits),
+        Request::Condition(vc, stage, _) => DepthBoundedZ3::new()?.check(&vc, &stage, limits),
         Request::Script(script, _) => script.check(limits),
     }
 }
@@ -127,12 +127,12 @@ pub struct WorkerCommand {
 pub struct Subprocess {
     command: WorkerCommand,
     stop: Arc<AtomicBool>,
-    running: Option<Running>,
+    running: Option<RunningWorker>,
 }
 
 /// A live worker and the thread that talks to it.
 #[derive(Debug)]
-struct Running {
+struct RunningWorker {
     child: Child,
     requests: Sender<Vec<u8>>,
     replies: Receiver<io::Result<Option<Vec<u8>>>>,
@@ -154,7 +154,7 @@ impl Subprocess {
     }
 
     /// Replaces the stop flag, for a caller that takes over the process and has its own flag.
-    pub fn end_with(&mut self, stop: Arc<AtomicBool>) {
+    pub fn set_stop_flag(&mut self, stop: Arc<AtomicBool>) {
         self.stop = stop;
     }
 
@@ -163,7 +163,7 @@ impl Subprocess {
         self.running().map(|_| ())
     }
 
-    fn running(&mut self) -> Result<&mut Running, SolverError> {
+    fn running(&mut self) -> Result<&mut RunningWorker, SolverError> {
         let running = match self.running.take() {
             Some(running) => running,
             None => start(&self.command)?,
@@ -172,7 +172,7 @@ impl Subprocess {
     }
 
     /// Kills the worker and returns a description of its exit status.
-    fn retire(&mut self) -> String {
+    fn kill_worker(&mut self) -> String {
         let Some(mut running) = self.running.take() else {
             return "it was not running".to_owned();
         };
@@ -187,7 +187,7 @@ impl Subprocess {
 
 impl Drop for Subprocess {
     fn drop(&mut self) {
-        self.retire();
+        self.kill_worker();
     }
 }
 
@@ -220,21 +220,21 @@ impl Subprocess {
                 // After an error or memory exhaustion, the state of the process cannot be trusted.
                 if matches!(result, Err(_) | Ok(Check { answer: Answer::Unknown(UnknownReason::Memory), .. }))
                 {
-                    self.retire();
+                    self.kill_worker();
                 }
                 return result;
             }
             Err(NoReply::TimedOut) => {
-                self.retire();
+                self.kill_worker();
                 UnknownReason::Timeout
             }
             Err(NoReply::Stopped) => {
-                self.retire();
+                self.kill_worker();
                 UnknownReason::Interrupted
             }
-            Err(NoReply::Closed) => UnknownReason::SolverDied(self.retire()),
+            Err(NoReply::Closed) => UnknownReason::SolverDied(self.kill_worker()),
             Err(NoReply::Malformed(what)) => {
-                self.retire();
+                self.kill_worker();
                 UnknownReason::SolverDied(format!("its reply is malformed: {what}"))
             }
         };
@@ -242,7 +242,7 @@ impl Subprocess {
     }
 }
 
-fn start(command: &WorkerCommand) -> Result<Running, SolverError> {
+fn start(command: &WorkerCommand) -> Result<RunningWorker, SolverError> {
     let failed = |problem: &str| SolverError::Spawn {
         program: command.program.display().to_string(),
         problem: problem.to_owned(),
@@ -277,7 +277,7 @@ fn start(command: &WorkerCommand) -> Result<Running, SolverError> {
         let _ = child.wait();
         return Err(failed(&error.to_string()));
     }
-    Ok(Running { child, requests, replies })
+    Ok(RunningWorker { child, requests, replies })
 }
 
 fn await_reply(

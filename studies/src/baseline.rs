@@ -17,7 +17,7 @@ mod matching;
 use std::collections::BTreeMap;
 
 use engine::attempt::Solving;
-use engine::cache::entry::is_lasting;
+use engine::cache::entry::is_deterministic;
 use engine::driver::needed;
 use engine::driver::{Proof, Run};
 use engine::verdict::ObligationVerdict;
@@ -25,9 +25,9 @@ use lang::typed::{Expr, LocalId, Module};
 use solver::canonical::{ENCODING, Key, solver_build};
 use solver::discharge::{Discharged, Job, NotProved, Outcome};
 use vcgen::decompose::Decomposition;
-use vcgen::obligation::{Means, Node, NodeId, Obligation, ObligationIdx, ObligationKind, ProofTree};
+use vcgen::obligation::{ClosingMethod, Node, NodeId, Obligation, ObligationIdx, ObligationKind, ProofTree};
 
-use crate::stability::{median, proved, with_seed};
+use crate::stability::{median, proved_conditions, solve_with_seed};
 
 /// The number of seeds over which a median is taken, including the default seed.
 pub const N_SEEDS: u32 = 5;
@@ -53,7 +53,7 @@ pub struct Theorem {
     /// Its name.
     pub name: String,
     /// The rule that proves it: `induction`, `implied`, ...
-    pub by: String,
+    pub rule: String,
     /// Whether this is an auxiliary lemma rather than a theorem, such as the termination of a recursive
     /// operator.
     pub is_helper: bool,
@@ -68,23 +68,23 @@ pub struct Entry {
     pub id: String,
     /// The formula that the obligation proves. All cases of one conjunct under one action share it, whatever
     /// their ids. `None` for auxiliary obligations.
-    pub about: Option<About>,
+    pub formula_key: Option<FormulaKey>,
     /// How the obligation was discharged.
-    pub closed: By,
+    pub method: ProofMethod,
 }
 
 /// Identifies a formula under an action in a way that survives edits elsewhere in the module.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct About {
+pub struct FormulaKey {
     /// `init`, or the branch of the action; empty if the obligation is about neither.
-    pub place: String,
+    pub action: String,
     /// A digest of the formula as written, up to renaming of bound variables: 8 hexadecimal digits.
     pub formula: String,
 }
 
 /// How an obligation was discharged.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum By {
+pub enum ProofMethod {
     /// The action changes nothing that the conjunct reads.
     Frame,
     /// The obligation is about the old elements of a growing set.
@@ -94,7 +94,7 @@ pub enum By {
     /// The solver, at this cost.
     Z3(Cost),
     /// Not discharged. Such an obligation is never written to a file.
-    Nothing,
+    NotProved,
 }
 
 /// The cost of a verification condition.
@@ -103,20 +103,20 @@ pub struct Cost {
     /// The first digits of its cache key.
     pub key: String,
     /// Resource units with the default seed.
-    pub usual: u64,
+    pub default_seed_cost: u64,
     /// The median over [`N_SEEDS`] seeds. `None` if it was not requested, or if too many trials timed out.
     pub median: Option<u64>,
 }
 
-impl By {
+impl ProofMethod {
     /// The keyword used in baseline files.
-    pub fn word(&self) -> &'static str {
+    pub fn keyword(&self) -> &'static str {
         match self {
             Self::Frame => "frame",
             Self::Increment => "increment",
             Self::Rewriting => "rewriting",
             Self::Z3(_) => "z3",
-            Self::Nothing => "nothing",
+            Self::NotProved => "nothing",
         }
     }
 
@@ -124,7 +124,7 @@ impl By {
     pub fn cost(&self) -> Option<&Cost> {
         match self {
             Self::Z3(cost) => Some(cost),
-            Self::Frame | Self::Increment | Self::Rewriting | Self::Nothing => None,
+            Self::Frame | Self::Increment | Self::Rewriting | Self::NotProved => None,
         }
     }
 }
@@ -142,7 +142,7 @@ impl Baseline {
     }
 
     /// Whether costs are comparable: both baselines use the same solver build and the same encoding.
-    pub fn is_of_same_solver(&self, other: &Self) -> bool {
+    pub fn has_same_solver(&self, other: &Self) -> bool {
         (&self.solver, &self.encoding) == (&other.solver, &other.encoding)
     }
 }
@@ -154,7 +154,7 @@ pub fn observe(run: &Run, solving: &Solving<'_>) -> Option<(Baseline, BTreeMap<S
     let tree = &decomposition.tree;
     let seed = solving.limits.seed;
     let conditions: BTreeMap<ObligationIdx, Job> =
-        proved(run, solving)?.into_iter().map(|proved| (proved.obligation, proved.job)).collect();
+        proved_conditions(run, solving)?.into_iter().map(|proved| (proved.obligation, proved.job)).collect();
     let mut digests = Digests::new(decomposition);
     let mut theorems: Vec<Theorem> = Vec::new();
     for obligation_idx in needed(proof) {
@@ -163,11 +163,12 @@ pub fn observe(run: &Run, solving: &Solving<'_>) -> Option<(Baseline, BTreeMap<S
         let closed = match proof.verdicts.obligations.get(&obligation_idx) {
             Some(ObligationVerdict::Proved(means)) => {
                 let job = conditions.get(&obligation_idx);
-                by(*means, job.map(|job| cost(job, seed, proof.attempts[&obligation_idx].rlimit)))
+                proof_method(*means, job.map(|job| cost(job, seed, proof.attempts[&obligation_idx].rlimit)))
             }
-            _ => By::Nothing,
+            _ => ProofMethod::NotProved,
         };
-        let entry = Entry { id: obligation.id.clone(), about: digests.about(obligation), closed };
+        let entry =
+            Entry { id: obligation.id.clone(), formula_key: digests.formula_key(obligation), method: closed };
         match theorems.iter_mut().find(|theorem| theorem.name == owner.name) {
             Some(theorem) => theorem.entries.push(entry),
             None => theorems.push(Theorem { entries: vec![entry], ..owner }),
@@ -184,20 +185,20 @@ pub fn observe(run: &Run, solving: &Solving<'_>) -> Option<(Baseline, BTreeMap<S
     Some((baseline, jobs))
 }
 
-fn by(means: Means, cost: Option<Cost>) -> By {
+fn proof_method(means: ClosingMethod, cost: Option<Cost>) -> ProofMethod {
     match (means, cost) {
-        (Means::Frame, _) => By::Frame,
-        (Means::Increment, _) => By::Increment,
-        (Means::Rewriting, _) => By::Rewriting,
-        (Means::Z3, Some(cost)) => By::Z3(cost),
-        (Means::Z3, None) => By::Nothing,
+        (ClosingMethod::Frame, _) => ProofMethod::Frame,
+        (ClosingMethod::Increment, _) => ProofMethod::Increment,
+        (ClosingMethod::Rewriting, _) => ProofMethod::Rewriting,
+        (ClosingMethod::Z3, Some(cost)) => ProofMethod::Z3(cost),
+        (ClosingMethod::Z3, None) => ProofMethod::NotProved,
     }
 }
 
 fn cost(job: &Job, seed: u32, usual: u64) -> Cost {
     let mut key = Key::of(&job.vc, seed).to_string();
     key.truncate(file::KEY_DIGITS);
-    Cost { key, usual, median: None }
+    Cost { key, default_seed_cost: usual, median: None }
 }
 
 /// Measures the median cost of the entries whose ids are in `wanted`. Returns false if interrupted.
@@ -212,30 +213,30 @@ pub fn add_medians(
     let mut costs: BTreeMap<&str, Vec<u64>> = BTreeMap::new();
     for number in 1..N_SEEDS {
         let seed = solving.limits.seed.wrapping_add(number);
-        let Some(found) = with_seed(&mut trials, seed, solving) else { return false };
+        let Some(found) = solve_with_seed(&mut trials, seed, solving) else { return false };
         for (job, trial) in wanted.iter().zip(&found) {
             costs.entry(&job.id).or_default().push(cost_of(trial));
         }
     }
     for entry in baseline.theorems.iter_mut().flat_map(|theorem| &mut theorem.entries) {
-        if let (By::Z3(cost), Some(others)) = (&mut entry.closed, costs.get(entry.id.as_str())) {
-            let mut all: Vec<u64> = others.iter().copied().chain([cost.usual]).collect();
+        if let (ProofMethod::Z3(cost), Some(others)) = (&mut entry.method, costs.get(entry.id.as_str())) {
+            let mut all: Vec<u64> = others.iter().copied().chain([cost.default_seed_cost]).collect();
             all.sort_unstable();
-            cost.median = Some(median(&all)).filter(|median| *median < NONE);
+            cost.median = Some(median(&all)).filter(|median| *median < UNKNOWN_COST);
         }
     }
     true
 }
 
 /// The placeholder for an unknown cost, which sorts after all real costs.
-const NONE: u64 = u64::MAX;
+const UNKNOWN_COST: u64 = u64::MAX;
 
 /// The cost of a trial, or `UNKNOWN_COST` if it timed out or failed.
 fn cost_of(trial: &Discharged) -> u64 {
     match &trial.outcome {
         Outcome::Proved { .. } | Outcome::NotProved(NotProved::Satisfiable(_)) => trial.rlimit_total,
-        Outcome::NotProved(NotProved::Unknown(reason)) if is_lasting(reason) => trial.rlimit_total,
-        Outcome::NotProved(NotProved::Unknown(_) | NotProved::Failed(_)) => NONE,
+        Outcome::NotProved(NotProved::Unknown(reason)) if is_deterministic(reason) => trial.rlimit_total,
+        Outcome::NotProved(NotProved::Unknown(_) | NotProved::Failed(_)) => UNKNOWN_COST,
     }
 }
 
@@ -248,11 +249,11 @@ fn theorem_of(tree: &ProofTree, proof: &Proof, mut node: NodeId) -> Theorem {
     let mut plans = tree.theorems.iter().zip(&proof.verdicts.theorems);
     let found = plans.find(|(plan, _)| plan.node == node).and_then(|(plan, verdict)| {
         let by = plan.alternatives.get(verdict.alternative?)?.name.clone();
-        Some(Theorem { name: plan.name.clone(), by, is_helper: false, entries: Vec::new() })
+        Some(Theorem { name: plan.name.clone(), rule: by, is_helper: false, entries: Vec::new() })
     });
     found.unwrap_or_else(|| {
         let Node { path, title, .. } = &tree.nodes[node];
-        Theorem { name: path.clone(), by: title.clone(), is_helper: true, entries: Vec::new() }
+        Theorem { name: path.clone(), rule: title.clone(), is_helper: true, entries: Vec::new() }
     })
 }
 
@@ -268,7 +269,7 @@ impl Digests {
         Self { module: Module { locals: program.all_locals(), ..program.module.clone() } }
     }
 
-    fn about(&mut self, obligation: &Obligation) -> Option<About> {
+    fn formula_key(&mut self, obligation: &Obligation) -> Option<FormulaKey> {
         let place = match &obligation.kind {
             ObligationKind::Initiation => "init",
             ObligationKind::Consecution { branch } | ObligationKind::Simulation { branch } => branch,
@@ -279,8 +280,8 @@ impl Digests {
             | ObligationKind::Termination { .. }
             | ObligationKind::Vacuity => return None,
         };
-        let claim = obligation.claim.as_ref()?;
-        Some(About { place: place.to_owned(), formula: self.digest(claim.goal.as_written()) })
+        let claim = obligation.original.as_ref()?;
+        Some(FormulaKey { action: place.to_owned(), formula: self.digest(claim.goal.as_written()) })
     }
 
     /// The digest of a formula, with its bound variables replaced by numbers.

@@ -15,17 +15,17 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result};
-use engine::attempt::{Finding, Solving, jobs, without};
+use engine::attempt::{Finding, Solving, lower_all, without_withdrawn};
 use engine::driver::Run;
 use engine::driver::needed;
 use engine::event::Event;
-use engine::recheck::Opinion;
-use engine::words::kind_word;
+use engine::recheck::RecheckOutcome;
+use engine::wording::kind_name;
 use solver::cvc5::{Cvc5, Reply};
 use solver::discharge::Job;
 use solver::smtlib;
-use vcgen::lower::says_all;
-use vcgen::obligation::{Means, Obligation};
+use vcgen::lower::is_complete_encoding;
+use vcgen::obligation::{ClosingMethod, Obligation};
 use vcgen::vc::{Stage, Vc};
 
 /// The kind given to formulas that decomposition closed or split without a solver.
@@ -33,7 +33,7 @@ pub const SPLIT: &str = "decomposition";
 
 /// The result of cross-checking one verification condition.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Certified {
+pub struct CrossCheck {
     /// The id of the obligation, or of the formula that was split.
     pub id: String,
     /// The kind of obligation.
@@ -41,14 +41,14 @@ pub struct Certified {
     /// The number of obligations of the proof that it covers.
     pub n_obligations: usize,
     /// The outcome.
-    pub second: Second,
+    pub outcome: CrossCheckOutcome,
     /// Wall time.
     pub time: Duration,
 }
 
 /// The outcome of a cross-check.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Second {
+pub enum CrossCheckOutcome {
     /// cvc5 also proved the condition.
     Agreed,
     /// cvc5 gave up, for this reason.
@@ -60,7 +60,7 @@ pub enum Second {
 }
 
 /// A query for cvc5: variants of one verification condition, the most promising first.
-struct Question {
+struct Cvc5Query {
     id: String,
     kind: &'static str,
     n_obligations: usize,
@@ -85,23 +85,23 @@ pub fn version(cvc5: &Cvc5) -> Result<String> {
 
 /// Cross-checks the obligations that a run's theorems need, in proof tree order: first those that Z3 proved,
 /// then the steps of decomposition.
-pub fn certify(run: &Run, cvc5: &Cvc5, solving: &Solving<'_>) -> Result<Vec<Certified>> {
-    let questions = questions(run, solving);
-    let names: Vec<&str> = questions.iter().map(|question| question.id.as_str()).collect();
-    (solving.tell)(Event::Expected(&names));
-    let results: Vec<Mutex<Option<Result<Certified>>>> = questions.iter().map(|_| Mutex::new(None)).collect();
+pub fn certify(run: &Run, cvc5: &Cvc5, solving: &Solving<'_>) -> Result<Vec<CrossCheck>> {
+    let queries = build_queries(run, solving);
+    let names: Vec<&str> = queries.iter().map(|query| query.id.as_str()).collect();
+    (solving.on_event)(Event::Expected(&names));
+    let results: Vec<Mutex<Option<Result<CrossCheck>>>> = queries.iter().map(|_| Mutex::new(None)).collect();
     let next = AtomicUsize::new(0);
     let work = || {
-        while let Some(question) = questions.get(next.fetch_add(1, Ordering::Relaxed)) {
-            (solving.tell)(Event::Started(&question.id));
-            let answered = ask(question, cvc5, solving);
-            (solving.tell)(Event::Asked(&question.id));
-            let place = questions.iter().position(|other| std::ptr::eq(other, question)).unwrap_or(0);
-            *results[place].lock().unwrap_or_else(PoisonError::into_inner) = Some(answered);
+        while let Some(query) = queries.get(next.fetch_add(1, Ordering::Relaxed)) {
+            (solving.on_event)(Event::Started(&query.id));
+            let answered = cross_check_query(query, cvc5, solving);
+            (solving.on_event)(Event::Asked(&query.id));
+            let index = queries.iter().position(|other| std::ptr::eq(other, query)).unwrap_or(0);
+            *results[index].lock().unwrap_or_else(PoisonError::into_inner) = Some(answered);
         }
     };
     thread::scope(|scope| {
-        for _ in 1..solving.n_workers.clamp(1, questions.len().max(1)) {
+        for _ in 1..solving.n_workers.clamp(1, queries.len().max(1)) {
             scope.spawn(work);
         }
         work();
@@ -111,50 +111,52 @@ pub fn certify(run: &Run, cvc5: &Cvc5, solving: &Solving<'_>) -> Result<Vec<Cert
     answered.collect()
 }
 
-fn ask(question: &Question, cvc5: &Cvc5, solving: &Solving<'_>) -> Result<Certified> {
+fn cross_check_query(query: &Cvc5Query, cvc5: &Cvc5, solving: &Solving<'_>) -> Result<CrossCheck> {
     let start = Instant::now();
-    let mut second = Second::GaveUp("there is no query".to_owned());
-    for vc in &question.conditions {
+    let mut second = CrossCheckOutcome::GaveUp("there is no query".to_owned());
+    for vc in &query.conditions {
         if solving.stop.is_set() {
-            second = Second::Stopped;
+            second = CrossCheckOutcome::Stopped;
             break;
         }
         // The hypotheses were already selected when the condition was built.
         let everything = Stage { tier: u8::MAX, rlimit: 0, mbqi: false, is_close: false, depth: None };
-        second = match cvc5.ask(&smtlib::print(vc, &everything), solving.stop.flag())? {
-            Reply::Unsat => Second::Agreed,
-            Reply::Sat if question.is_decisive => Second::Disagreement,
-            Reply::Sat => Second::GaveUp("a possibly spurious model: cardinalities and lengths are only partly axiomatized".to_owned()),
-            Reply::GaveUp(reason) => Second::GaveUp(reason),
-            Reply::Stopped => Second::Stopped,
+        second = match cvc5.check(&smtlib::print(vc, &everything), solving.stop.flag())? {
+            Reply::Unsat => CrossCheckOutcome::Agreed,
+            Reply::Sat if query.is_decisive => CrossCheckOutcome::Disagreement,
+            Reply::Sat => CrossCheckOutcome::GaveUp(
+                "a possibly spurious model: cardinalities and lengths are only partly axiomatized".to_owned(),
+            ),
+            Reply::GaveUp(reason) => CrossCheckOutcome::GaveUp(reason),
+            Reply::Stopped => CrossCheckOutcome::Stopped,
         };
         match second {
-            Second::Agreed | Second::Disagreement | Second::Stopped => break,
-            Second::GaveUp(_) => {}
+            CrossCheckOutcome::Agreed | CrossCheckOutcome::Disagreement | CrossCheckOutcome::Stopped => break,
+            CrossCheckOutcome::GaveUp(_) => {}
         }
     }
-    Ok(Certified {
-        id: question.id.clone(),
-        kind: question.kind,
-        n_obligations: question.n_obligations,
-        second,
+    Ok(CrossCheck {
+        id: query.id.clone(),
+        kind: query.kind,
+        n_obligations: query.n_obligations,
+        outcome: second,
         time: start.elapsed(),
     })
 }
 
-fn questions(run: &Run, solving: &Solving<'_>) -> Vec<Question> {
+fn build_queries(run: &Run, solving: &Solving<'_>) -> Vec<Cvc5Query> {
     let (Some(decomposition), Some(proof)) = (&run.front.decomposition, &run.proof) else {
         return Vec::new();
     };
     let tree = &decomposition.tree;
     let mut obligations: Vec<Cow<'_, Obligation>> = Vec::new();
-    let mut about: Vec<About<'_>> = Vec::new();
+    let mut metadata: Vec<QueryMetadata<'_>> = Vec::new();
     for idx in needed(proof) {
         match proof.attempts.get(&idx).map(|attempt| &attempt.finding) {
-            Some(Finding::Proved { means: Means::Z3, core }) => {
-                obligations.push(without(tree, idx, &proof.withdrawn));
-                let kind = kind_word(&tree.obligations[idx].kind);
-                about.push(About { core, kind, n_obligations: 1, is_decisive: true });
+            Some(Finding::Proved { means: ClosingMethod::Z3, core }) => {
+                obligations.push(without_withdrawn(tree, idx, &proof.withdrawn));
+                let kind = kind_name(&tree.obligations[idx].kind);
+                metadata.push(QueryMetadata { core, kind, n_obligations: 1, is_decisive: true });
             }
             Some(
                 Finding::Proved { .. }
@@ -166,37 +168,40 @@ fn questions(run: &Run, solving: &Solving<'_>) -> Vec<Question> {
         }
     }
     let wholes: BTreeMap<&str, _> = tree.rechecks.iter().map(|it| (it.whole.id.as_str(), it)).collect();
-    for checked in proof.recheck.iter().flat_map(|recheck| &recheck.wholes) {
+    for checked in proof.recheck.iter().flat_map(|recheck| &recheck.formulas) {
         let Some(recheck) = wholes.get(checked.id.as_str()) else { continue };
-        let (obligation, is_confirmed) = match checked.opinion {
-            Opinion::ConfirmedRest => (recheck.rest(tree), true),
-            Opinion::Confirmed | Opinion::RestsOn(_) => (None, true),
-            Opinion::NotConfirmed(_) | Opinion::Disagreement(_) | Opinion::Failed(_) => (None, false),
+        let (obligation, is_confirmed) = match checked.outcome {
+            RecheckOutcome::ConfirmedForOldElements => (recheck.rest(tree), true),
+            RecheckOutcome::Confirmed | RecheckOutcome::DependsOn(_) => (None, true),
+            RecheckOutcome::NotConfirmed(_) | RecheckOutcome::Disagreement(_) | RecheckOutcome::Failed(_) => {
+                (None, false)
+            }
         };
         obligations.push(Cow::Owned(obligation.unwrap_or_else(|| recheck.obligation(tree))));
-        about.push(About {
+        metadata.push(QueryMetadata {
             core: &checked.core,
             kind: SPLIT,
             n_obligations: checked.closed.len(),
-            is_decisive: is_confirmed || says_all(&recheck.whole),
+            is_decisive: is_confirmed || is_complete_encoding(&recheck.whole),
         });
     }
-    let unasked = || obligations.iter().map(|obligation| Job::new(&obligation.id, Vc::default())).collect();
-    let jobs = jobs(&decomposition.program, &obligations, solving).unwrap_or_else(unasked);
+    let empty_jobs =
+        || obligations.iter().map(|obligation| Job::new(&obligation.id, Vc::default())).collect();
+    let jobs = lower_all(&decomposition.program, &obligations, solving).unwrap_or_else(empty_jobs);
     jobs.into_iter()
-        .zip(about)
-        .map(|(job, about)| {
-            let core: BTreeSet<&str> = about.core.iter().map(String::as_str).collect();
-            let less = (!core.is_empty()).then(|| job.vc.restricted(|label| core.contains(label)));
-            let conditions = less.into_iter().chain([job.vc]).collect();
-            let About { core: _, kind, n_obligations, is_decisive } = about;
-            Question { id: job.id, kind, n_obligations, is_decisive, conditions }
+        .zip(metadata)
+        .map(|(job, metadata)| {
+            let core: BTreeSet<&str> = metadata.core.iter().map(String::as_str).collect();
+            let core_only = (!core.is_empty()).then(|| job.vc.restricted(|label| core.contains(label)));
+            let conditions = core_only.into_iter().chain([job.vc]).collect();
+            let QueryMetadata { core: _, kind, n_obligations, is_decisive } = metadata;
+            Cvc5Query { id: job.id, kind, n_obligations, is_decisive, conditions }
         })
         .collect()
 }
 
 /// The metadata of a query, apart from its verification condition.
-struct About<'a> {
+struct QueryMetadata<'a> {
     core: &'a [String],
     kind: &'static str,
     n_obligations: usize,

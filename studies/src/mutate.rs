@@ -37,13 +37,13 @@ pub struct Mutant {
     pub before: String,
     /// The replacement, pretty-printed; `None` if the expression is deleted.
     pub after: Option<String>,
-    place: Place,
+    site: MutationSite,
     replacement: Expr,
 }
 
 /// Where a mutant differs from the spec.
 #[derive(Clone, Debug)]
-struct Place {
+struct MutationSite {
     /// The module, 0 for the root.
     module: usize,
     /// The unit of the module.
@@ -122,18 +122,18 @@ impl Mutant {
     }
 
     /// Describes the change in one line. Long expressions are cut to the difference and a little context.
-    pub fn change(&self) -> String {
+    pub fn describe_change(&self) -> String {
         match &self.after {
             Some(after) => {
-                let [before, after] = text::difference(&self.before, after);
+                let [before, after] = text::abbreviate_difference(&self.before, after);
                 format!("`{before}` -> `{after}`")
             }
-            None => format!("without `{}`", text::beginning(&self.before)),
+            None => format!("without `{}`", text::truncate_line(&self.before)),
         }
     }
 
     /// The location, as `file:line:column`.
-    pub fn place_text(&self, sources: &SourceMap) -> String {
+    pub fn location_text(&self, sources: &SourceMap) -> String {
         let (line, column) = sources.line_col(self.span);
         format!("{}:{line}:{column}", sources.files[self.span.file].name)
     }
@@ -141,21 +141,21 @@ impl Mutant {
     /// A string that distinguishes this change from all other changes to the same sources.
     fn identity(&self) -> String {
         let Span { file: _, start, end } = self.span;
-        let Place { module, unit, path } = &self.place;
+        let MutationSite { module, unit, path } = &self.site;
         format!("{module} {unit} {path:?} {start} {end} {}", lang::print::expr(&self.replacement))
     }
 
     /// Applies the change. Returns the index of the changed module (0 for the root) and the mutated module.
     pub fn apply(&self, modules: &[&ast::Module]) -> (usize, ast::Module) {
-        let mut module = modules[self.place.module].clone();
-        if let Some(formula) = formula_mut(&mut module.units[self.place.unit]) {
+        let mut module = modules[self.site.module].clone();
+        if let Some(formula) = formula_mut(&mut module.units[self.site.unit]) {
             let mut at = formula;
-            for position in &self.place.path {
+            for position in &self.site.path {
                 at = at.children_mut().swap_remove(*position);
             }
             *at = self.replacement.clone();
         }
-        (self.place.module, module)
+        (self.site.module, module)
     }
 }
 

@@ -23,10 +23,10 @@ pub fn size(front: &Front) -> Size {
     let Some(file) = front.sources.files.iter_enumerated().find(|(file, _)| file.index() == 0) else {
         return Size::default();
     };
-    size_of(&file.1.text, &proofs(&front.ast))
+    size_of(&file.1.text, &proof_spans(&front.ast))
 }
 
-fn proofs(module: &Module) -> Vec<Span> {
+fn proof_spans(module: &Module) -> Vec<Span> {
     let mut spans = Vec::new();
     for unit in &module.units {
         match &unit.kind {
@@ -45,7 +45,7 @@ fn proofs(module: &Module) -> Vec<Span> {
             | UnitKind::Instance(_)
             | UnitKind::InstanceDef(_)
             | UnitKind::Use(_) => {}
-            UnitKind::Module(inner) => spans.extend(proofs(inner)),
+            UnitKind::Module(inner) => spans.extend(proof_spans(inner)),
         }
     }
     spans
@@ -124,7 +124,7 @@ mod tests {
     use lang::source::FileId;
 
     #[test]
-    fn comments_and_blank_lines_count_as_nothing() {
+    fn comments_and_blank_lines_are_not_counted() {
         let text =
             "A == 1 \\* one\n\n\\* only a comment\n(* a (* nested *)\n one *)\nB == \"(* no comment\"\nC\n";
         assert_eq!(size_of(text, &[]), Size { specification: 3, proof: 0 });
@@ -137,7 +137,7 @@ mod tests {
     }
 
     #[test]
-    fn proofs_are_counted_apart() {
+    fn proofs_are_counted_separately() {
         let text = "THEOREM T == P\nPROOF\n  BY X\n  (* why *)\nD == 1\n";
         let start = u32::try_from(text.find("PROOF").unwrap()).unwrap();
         let end = u32::try_from(text.find("  (*").unwrap()).unwrap();

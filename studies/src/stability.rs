@@ -5,22 +5,22 @@
 
 use std::collections::BTreeSet;
 
-use engine::attempt::{Finding, Solving, jobs, without};
-use engine::cache::asking::answers;
+use engine::attempt::{Finding, Solving, lower_all, without_withdrawn};
+use engine::cache::lookup::resolve_jobs;
 use engine::driver::Run;
 use engine::driver::needed;
 use solver::backend::Limits;
 use solver::discharge::{Discharged, Job, Outcome};
 use solver::shuffle::shuffled;
 use vcgen::lower::{GOAL, hypothesis_of};
-use vcgen::obligation::{Means, ObligationIdx};
+use vcgen::obligation::{ClosingMethod, ObligationIdx};
 use vcgen::vc::Vc;
 
 /// A condition is unstable, even if always proved, when its costliest trial exceeds this multiple of the
 /// median.
 const MAX_RATIO: f64 = 5.0;
 /// The number of unstable conditions, worst first, for which a stabilizing change is searched.
-const MAX_STEADIED: usize = 10;
+const MAX_STABILIZED: usize = 10;
 /// The maximum number of hypotheses outside the unsat core that are dropped, one at a time.
 const MAX_LEFT_OUT: usize = 8;
 
@@ -36,7 +36,7 @@ pub struct Stability {
     /// Resource units of the trials, in ascending order.
     pub costs: Vec<u64>,
     /// A change that stabilizes the condition, if it is unstable and one was found.
-    pub steadied_by: Option<String>,
+    pub stabilized_by: Option<String>,
 }
 
 impl Stability {
@@ -63,7 +63,7 @@ impl Stability {
     }
 
     /// The sort key for instability: the number of failures, then the cost ratio.
-    fn badness(&self) -> (usize, u64) {
+    fn instability(&self) -> (usize, u64) {
         #[expect(
             clippy::cast_possible_truncation,
             clippy::cast_sign_loss,
@@ -81,7 +81,7 @@ pub fn median(costs: &[u64]) -> u64 {
 
 /// A verification condition that the solver proved, with its unsat core.
 #[derive(Clone, Debug)]
-pub struct Proved {
+pub struct ProvedCondition {
     /// The obligation that it encodes.
     pub obligation: ObligationIdx,
     /// The condition.
@@ -93,31 +93,31 @@ pub struct Proved {
 /// Runs trials of the verification conditions that the solver proved and the run's theorems need. Returns the
 /// least stable first, or `None` if interrupted.
 pub fn stability(run: &Run, n_seeds: u32, solving: &Solving<'_>) -> Option<Vec<Stability>> {
-    let conditions = proved(run, solving)?;
+    let conditions = proved_conditions(run, solving)?;
     let all: Vec<Vc> = conditions.iter().map(|condition| condition.job.vc.clone()).collect();
     let names: Vec<&str> = conditions.iter().map(|condition| condition.job.id.as_str()).collect();
-    let mut out: Vec<Stability> = trials(&names, &all, n_seeds, solving)?
+    let mut out: Vec<Stability> = run_trials(&names, &all, n_seeds, solving)?
         .into_iter()
         .zip(&names)
-        .map(|(trials, id)| summary((*id).to_owned(), &trials))
+        .map(|(trials, id)| summarize_trials((*id).to_owned(), &trials))
         .collect();
     let mut order: Vec<usize> = (0..out.len()).collect();
-    order.sort_by_key(|idx| std::cmp::Reverse(out[*idx].badness()));
+    order.sort_by_key(|idx| std::cmp::Reverse(out[*idx].instability()));
     let unstable: Vec<usize> = order.iter().copied().filter(|idx| !out[*idx].is_stable()).collect();
-    for idx in unstable.into_iter().take(MAX_STEADIED) {
-        out[idx].steadied_by = steadier(&conditions[idx], n_seeds, solving)?;
+    for idx in unstable.into_iter().take(MAX_STABILIZED) {
+        out[idx].stabilized_by = find_stabilizing_change(&conditions[idx], n_seeds, solving)?;
     }
     Some(order.into_iter().map(|idx| out[idx].clone()).collect())
 }
 
 /// The verification conditions that the solver proved and the run's theorems need, in the form in which they
 /// were proved. Returns `None` if interrupted.
-pub fn proved(run: &Run, solving: &Solving<'_>) -> Option<Vec<Proved>> {
+pub fn proved_conditions(run: &Run, solving: &Solving<'_>) -> Option<Vec<ProvedCondition>> {
     let (Some(decomposition), Some(proof)) = (&run.front.decomposition, &run.proof) else {
         return Some(Vec::new());
     };
     let core_of = |idx: &ObligationIdx| match &proof.attempts.get(idx)?.finding {
-        Finding::Proved { means: Means::Z3, core } => Some(core.iter().cloned().collect()),
+        Finding::Proved { means: ClosingMethod::Z3, core } => Some(core.iter().cloned().collect()),
         Finding::Proved { .. }
         | Finding::PossibleCounterexample { .. }
         | Finding::Unknown(_)
@@ -126,22 +126,22 @@ pub fn proved(run: &Run, solving: &Solving<'_>) -> Option<Vec<Proved>> {
     let found: Vec<(ObligationIdx, BTreeSet<String>)> =
         needed(proof).into_iter().filter_map(|idx| Some((idx, core_of(&idx)?))).collect();
     let obligations: Vec<_> =
-        found.iter().map(|(idx, _)| without(&decomposition.tree, *idx, &proof.withdrawn)).collect();
-    let jobs = jobs(&decomposition.program, &obligations, solving)?.into_iter().zip(found);
-    Some(jobs.map(|(job, (obligation, core))| Proved { obligation, job, core }).collect())
+        found.iter().map(|(idx, _)| without_withdrawn(&decomposition.tree, *idx, &proof.withdrawn)).collect();
+    let jobs = lower_all(&decomposition.program, &obligations, solving)?.into_iter().zip(found);
+    Some(jobs.map(|(job, (obligation, core))| ProvedCondition { obligation, job, core }).collect())
 }
 
 /// Solves each condition with the given seed, and returns the results in order. Returns `None` if
 /// interrupted.
-pub fn with_seed(jobs: &mut [Job], seed: u32, solving: &Solving<'_>) -> Option<Vec<Discharged>> {
+pub fn solve_with_seed(jobs: &mut [Job], seed: u32, solving: &Solving<'_>) -> Option<Vec<Discharged>> {
     let solving = Solving { limits: Limits { seed, ..solving.limits }, ..*solving };
     // A failed trial is not cached, because a real proof may later make the same query.
-    let answered = answers("", jobs, &|_| false, &solving, None);
+    let answered = resolve_jobs("", jobs, &|_| false, &solving, None);
     answered.into_iter().map(|answered| answered.discharged).collect()
 }
 
 /// Runs the trials of each condition: `n_seeds` with other seeds, and `n_seeds` shuffled.
-fn trials(
+fn run_trials(
     names: &[&str],
     conditions: &[Vc],
     n_seeds: u32,
@@ -151,8 +151,8 @@ fn trials(
     let mut batch = |shuffle: Option<u32>, seed: u32| -> Option<()> {
         let vc = |vc: &Vc| shuffle.map_or_else(|| vc.clone(), |number| shuffled(vc, number.into()));
         let mut jobs: Vec<Job> =
-            names.iter().zip(conditions).map(|(id, own)| Job::new(id, vc(own))).collect();
-        for (result, found) in results.iter_mut().zip(with_seed(&mut jobs, seed, solving)?) {
+            names.iter().zip(conditions).map(|(id, condition)| Job::new(id, vc(condition))).collect();
+        for (result, found) in results.iter_mut().zip(solve_with_seed(&mut jobs, seed, solving)?) {
             result.push(found);
         }
         Some(())
@@ -172,21 +172,24 @@ fn is_proved(trial: &Discharged) -> bool {
     }
 }
 
-fn summary(id: String, trials: &[Discharged]) -> Stability {
+fn summarize_trials(id: String, trials: &[Discharged]) -> Stability {
     let mut costs: Vec<u64> = trials.iter().map(|trial| trial.rlimit_total).collect();
     costs.sort_unstable();
     let n_proved = trials.iter().filter(|trial| is_proved(trial)).count();
-    Stability { id, n_trials: trials.len(), n_proved, costs, steadied_by: None }
+    Stability { id, n_trials: trials.len(), n_proved, costs, stabilized_by: None }
 }
 
 /// Searches for a change that makes a condition stable: keeping only its unsat core, using all hypotheses in
 /// a single stage, or dropping one hypothesis. Returns `None` if interrupted.
 #[expect(clippy::option_option, reason = "distinguishes an interrupt from an unsuccessful search")]
-fn steadier(condition: &Proved, n_seeds: u32, solving: &Solving<'_>) -> Option<Option<String>> {
-    let Proved { obligation: _, job, core } = condition;
+fn find_stabilizing_change(
+    condition: &ProvedCondition,
+    n_seeds: u32,
+    solving: &Solving<'_>,
+) -> Option<Option<String>> {
+    let ProvedCondition { obligation: _, job, core } = condition;
     let in_core = |label: &str| core.contains(label);
-    let mut variants =
-        vec![("only the hypotheses in the unsat core".to_owned(), job.vc.restricted(in_core))];
+    let mut variants = vec![("only the hypotheses in the unsat core".to_owned(), job.vc.restricted(in_core))];
     let mut whole = job.vc.clone();
     let last = whole.stages.iter().rfind(|stage| !stage.mbqi).cloned();
     if whole.stages.len() > 2
@@ -206,10 +209,10 @@ fn steadier(condition: &Proved, n_seeds: u32, solving: &Solving<'_>) -> Option<O
         let less = job.vc.restricted(|label| hypothesis_of(label) != left_out);
         variants.push((format!("omitting `{left_out}`"), less));
     }
-    for (what, vc) in variants {
-        let results = trials(&[&job.id], &[vc], n_seeds, solving)?;
-        if results.first().is_some_and(|results| summary(String::new(), results).is_stable()) {
-            return Some(Some(what));
+    for (description, vc) in variants {
+        let results = run_trials(&[&job.id], &[vc], n_seeds, solving)?;
+        if results.first().is_some_and(|results| summarize_trials(String::new(), results).is_stable()) {
+            return Some(Some(description));
         }
     }
     Some(None)
@@ -238,14 +241,16 @@ mod tests {
     }
 
     #[test]
-    fn what_fails_once_or_costs_much_more_is_unstable() {
-        let of = |trials: &[Discharged]| summary("x".to_owned(), trials);
+    fn one_failure_or_a_cost_outlier_is_unstable() {
+        let of = |trials: &[Discharged]| summarize_trials("x".to_owned(), trials);
         let steady = of(&[trial(true, 10), trial(true, 12), trial(true, 40)]);
         assert!(steady.is_stable());
         assert_eq!((steady.median(), steady.range()), (12, (10, 40)));
         assert!(!of(&[trial(true, 10), trial(true, 10), trial(true, 51)]).is_stable());
         let failing = of(&[trial(true, 10), trial(false, 10), trial(true, 10)]);
         assert!(!failing.is_stable());
-        assert!(failing.badness() > of(&[trial(true, 1), trial(true, 1), trial(true, 900)]).badness());
+        assert!(
+            failing.instability() > of(&[trial(true, 1), trial(true, 1), trial(true, 900)]).instability()
+        );
     }
 }

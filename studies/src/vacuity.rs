@@ -22,7 +22,7 @@ use engine::verdict::VacuityVerdict;
 use lang::diag::{Diagnostic, Severity};
 use lang::typed::Expr;
 use solver::backend::UnknownReason;
-use vcgen::decompose::probes::Question;
+use vcgen::decompose::probes::Entailment;
 use vcgen::obligation::VacuitySubject;
 use vcgen::program::Program;
 
@@ -30,7 +30,7 @@ use crate::vacuity::contradictions::subject_text;
 
 /// The kind of a vacuity check.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Kind {
+pub enum VacuityKind {
     /// Assumptions that contradict each other.
     Assumptions,
     /// Specifications without an initial state.
@@ -49,7 +49,7 @@ pub enum Kind {
     Use,
 }
 
-impl Kind {
+impl VacuityKind {
     /// All kinds, in report order.
     pub const ALL: [Self; 8] = [
         Self::Assumptions,
@@ -77,7 +77,7 @@ impl Kind {
     }
 
     /// The name used in machine-readable output.
-    pub fn word(self) -> &'static str {
+    pub fn keyword(self) -> &'static str {
         match self {
             Self::Assumptions => "assumptions",
             Self::Initial => "initial",
@@ -93,141 +93,157 @@ impl Kind {
 
 /// The result of a vacuity check.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Answer {
+pub enum VacuityResult {
     /// A witness of non-vacuity was found: a state or step of a finite instance.
     Witnessed,
     /// The solver found a model that shows non-vacuity, or a proof uses the subject.
-    Fine,
+    NonVacuous,
     /// The solver finished its incomplete search without finding vacuity.
     NoneFound,
     /// The subject is vacuous, as the diagnostic explains.
     Found(Box<Diagnostic>),
     /// The subject is vacuous for a reason that another finding reports.
-    FoundAlready,
+    AlreadyReported,
     /// The check was inconclusive, for this reason.
-    Unsettled(String),
+    Inconclusive(String),
 }
 
 /// A vacuity check with its result.
 #[derive(Clone, Debug)]
-pub struct Row {
+pub struct VacuityRow {
     /// The kind of check.
-    pub kind: Kind,
+    pub kind: VacuityKind,
     /// The subject of the check: an id in the proof tree, or a name.
     pub subject: String,
     /// The result.
-    pub answer: Answer,
+    pub result: VacuityResult,
     /// A formula about a step. Any step that satisfies it is a witness of non-vacuity.
     pub witness: Option<Expr>,
     /// The solver query, if it is about a single state.
-    pub question: Option<Question>,
+    pub question: Option<Entailment>,
     /// Resource units.
     pub rlimit: u64,
     /// Wall time of the solver.
     pub time: Duration,
 }
 
-impl Row {
+impl VacuityRow {
     /// The exit status that this row contributes.
     pub fn exit(&self) -> ExitStatus {
-        match &self.answer {
-            Answer::Witnessed | Answer::Fine | Answer::NoneFound | Answer::FoundAlready => ExitStatus::Proved,
-            Answer::Found(finding) => match finding.severity {
+        match &self.result {
+            VacuityResult::Witnessed
+            | VacuityResult::NonVacuous
+            | VacuityResult::NoneFound
+            | VacuityResult::AlreadyReported => ExitStatus::Proved,
+            VacuityResult::Found(finding) => match finding.severity {
                 Severity::Error => ExitStatus::Vacuous,
                 Severity::Warning | Severity::Note => ExitStatus::Proved,
             },
-            Answer::Unsettled(_) => ExitStatus::Undecided,
+            VacuityResult::Inconclusive(_) => ExitStatus::Undecided,
         }
     }
 }
 
 /// Runs all vacuity checks on a module after a proof attempt.
-pub fn look(run: &Run, selection: &Selection, solving: &Solving<'_>) -> Vec<Row> {
-    let mut rows = contradictory(run);
+pub fn check_vacuity(run: &Run, selection: &Selection, solving: &Solving<'_>) -> Vec<VacuityRow> {
+    let mut rows = contradiction_rows(run);
     // Under contradictory assumptions, every probe would be provable.
-    if !rows.iter().any(|row| row.kind == Kind::Assumptions && matches!(row.answer, Answer::Found(_))) {
-        rows.extend(probes::rows(run, selection, solving));
+    if !rows
+        .iter()
+        .any(|row| row.kind == VacuityKind::Assumptions && matches!(row.result, VacuityResult::Found(_)))
+    {
+        rows.extend(probes::run_probes(run, selection, solving));
     }
-    rows.extend(usage::rows(run));
+    rows.extend(usage::check_usage(run));
     rows.sort_by_key(|row| row.kind);
     if let Some(decomposition) = &run.front.decomposition {
-        witness(&decomposition.program, &mut rows, solving);
+        add_witnesses(&decomposition.program, &mut rows, solving);
     }
     rows
 }
 
 /// Searches for witnesses of non-vacuity for the checks that have no finding.
-fn witness(program: &Program, rows: &mut [Row], solving: &Solving<'_>) {
-    let is_open = |row: &Row| match row.answer {
-        Answer::NoneFound | Answer::Fine | Answer::Unsettled(_) => true,
-        Answer::Witnessed | Answer::Found(_) | Answer::FoundAlready => false,
+fn add_witnesses(program: &Program, rows: &mut [VacuityRow], solving: &Solving<'_>) {
+    let is_open = |row: &VacuityRow| match row.result {
+        VacuityResult::NoneFound | VacuityResult::NonVacuous | VacuityResult::Inconclusive(_) => true,
+        VacuityResult::Witnessed | VacuityResult::Found(_) | VacuityResult::AlreadyReported => false,
     };
     let open: Vec<usize> =
         (0..rows.len()).filter(|idx| is_open(&rows[*idx]) && rows[*idx].witness.is_some()).collect();
     let formulas: Vec<Expr> = open.iter().filter_map(|idx| rows[*idx].witness.clone()).collect();
     let is_stopped = || solving.stop.is_set();
-    let met = witness::witnessed(program, &formulas, &is_stopped);
-    for (idx, met) in open.into_iter().zip(met) {
-        if met {
-            rows[idx].answer = Answer::Witnessed;
+    let is_witnessed = witness::find_witnesses(program, &formulas, &is_stopped);
+    for (idx, is_witnessed) in open.into_iter().zip(is_witnessed) {
+        if is_witnessed {
+            rows[idx].result = VacuityResult::Witnessed;
         }
     }
     for row in rows {
-        if let (Answer::Unsettled(_), Some(question)) = (&row.answer, &row.question)
+        if let (VacuityResult::Inconclusive(_), Some(question)) = (&row.result, &row.question)
             && !is_stopped()
-            && witness::is_denied(program, question, solving.stop.flag())
+            && witness::has_countermodel(program, question, solving.stop.flag())
         {
-            row.answer = Answer::Witnessed;
+            row.result = VacuityResult::Witnessed;
         }
     }
 }
 
 /// The rows of the contradiction checks that every run performs.
-fn contradictory(run: &Run) -> Vec<Row> {
+fn contradiction_rows(run: &Run) -> Vec<VacuityRow> {
     let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) else {
         return Vec::new();
     };
     let tree = &decomposition.tree;
     let mut rows = Vec::new();
-    for ((check, verdict), told) in
-        tree.vacuity.iter().zip(&proof.verdicts.vacuity).zip(contradictions::by_check(decomposition, proof))
+    for ((check, verdict), diagnostic) in tree
+        .vacuity
+        .iter()
+        .zip(&proof.verdicts.vacuity)
+        .zip(contradictions::diagnostics_by_check(decomposition, proof))
     {
         let attempt = proof.attempts.get(&check.obligation);
-        let answer = match (verdict, told) {
+        let answer = match (verdict, diagnostic) {
             (VacuityVerdict::NotSelected, _) => continue,
-            (VacuityVerdict::Contradictory { .. }, Some(finding)) => Answer::Found(Box::new(finding)),
-            (VacuityVerdict::Contradictory { .. }, None) => Answer::FoundAlready,
-            (VacuityVerdict::NotChecked(why), _) => Answer::Unsettled(why.clone()),
-            (VacuityVerdict::NoneFound, _) => attempt.map_or(Answer::NoneFound, |it| not_found(&it.finding)),
+            (VacuityVerdict::Contradictory { .. }, Some(finding)) => VacuityResult::Found(Box::new(finding)),
+            (VacuityVerdict::Contradictory { .. }, None) => VacuityResult::AlreadyReported,
+            (VacuityVerdict::NotChecked(why), _) => VacuityResult::Inconclusive(why.clone()),
+            (VacuityVerdict::NoneFound, _) => {
+                attempt.map_or(VacuityResult::NoneFound, |it| interpret_non_unsat(&it.finding))
+            }
         };
         let kind = match &check.subject {
-            VacuitySubject::Assumptions => Kind::Assumptions,
-            VacuitySubject::Initial { .. } => Kind::Initial,
-            VacuitySubject::Action { .. } => Kind::Action,
+            VacuitySubject::Assumptions => VacuityKind::Assumptions,
+            VacuitySubject::Initial { .. } => VacuityKind::Initial,
+            VacuitySubject::Action { .. } => VacuityKind::Action,
         };
         // Any step shows that states exist, including initial ones, and that the assumptions are satisfiable.
-        let witness = check.branch.as_ref().filter(|_| kind == Kind::Action).map_or_else(
+        let witness = check.branch.as_ref().filter(|_| kind == VacuityKind::Action).map_or_else(
             || vcgen::expr::bool(true, check.span),
             |branch| branch.formula(&decomposition.program),
         );
-        let row = row(kind, subject_text(&check.subject), answer, attempt);
-        rows.push(Row { witness: Some(witness), ..row });
+        let row = new_row(kind, subject_text(&check.subject), answer, attempt);
+        rows.push(VacuityRow { witness: Some(witness), ..row });
     }
     rows
 }
 
-fn row(kind: Kind, subject: String, answer: Answer, attempt: Option<&Attempt>) -> Row {
+fn new_row(
+    kind: VacuityKind,
+    subject: String,
+    answer: VacuityResult,
+    attempt: Option<&Attempt>,
+) -> VacuityRow {
     let rlimit = attempt.map_or(0, |attempt| attempt.rlimit);
     let time = attempt.map_or(Duration::ZERO, |attempt| attempt.time);
-    Row { kind, subject, answer, witness: None, question: None, rlimit, time }
+    VacuityRow { kind, subject, result: answer, witness: None, question: None, rlimit, time }
 }
 
 /// Interprets a solver result other than unsat.
-fn not_found(finding: &Finding) -> Answer {
+fn interpret_non_unsat(finding: &Finding) -> VacuityResult {
     match finding {
-        Finding::PossibleCounterexample { .. } => Answer::Fine,
-        Finding::Unknown(UnknownReason::Incomplete(_)) | Finding::Proved { .. } => Answer::NoneFound,
-        Finding::Unknown(reason) => Answer::Unsettled(engine::words::reason_text(reason)),
-        Finding::Failed(error) => Answer::Unsettled(error.to_string()),
+        Finding::PossibleCounterexample { .. } => VacuityResult::NonVacuous,
+        Finding::Unknown(UnknownReason::Incomplete(_)) | Finding::Proved { .. } => VacuityResult::NoneFound,
+        Finding::Unknown(reason) => VacuityResult::Inconclusive(engine::wording::reason_text(reason)),
+        Finding::Failed(error) => VacuityResult::Inconclusive(error.to_string()),
     }
 }

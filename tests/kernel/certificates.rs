@@ -6,16 +6,17 @@ use engine::driver::Front;
 use engine::stop::Stop;
 use kernel::certificate::{Certificate, Rule};
 use kernel::check::{Report, check};
-use tests::{Setup, answers, here, prove, read, root, text};
+use tests::{Setup, local_solving, prove, read, read_file, root, shared_cache};
 
 use super::{InProcess, example};
 
 /// Proves a module, and returns it with its certificate.
 fn certify(front: Front) -> (Front, Certificate) {
-    let run = prove(front, &Setup { answers: Some(answers()), ..Setup::default() });
+    let run = prove(front, &Setup { cache: Some(shared_cache()), ..Setup::default() });
     let stop = Stop::default();
-    let outlines = outlines(&run, &engine::attempt::Solving { cache: Some(answers()), ..here(&stop) })
-        .expect("outlines");
+    let outlines =
+        outlines(&run, &engine::attempt::Solving { cache: Some(shared_cache()), ..local_solving(&stop) })
+            .expect("outlines");
     let (certificate, report) =
         search(&confirm::source(&run.front), &outlines, &InProcess).expect("a certificate");
     assert_eq!(unconfirmed(&report), Vec::<&str>::new());
@@ -36,7 +37,7 @@ fn replay(front: &Front, certificate: &Certificate) -> Result<Vec<String>, Strin
 
 fn confirm_spec(name: &str) {
     let path = root().join(format!("specs/{name}.pax"));
-    let (front, certificate) = certify(read(name, &text(&path), &[root().join("specs")]));
+    let (front, certificate) = certify(read(name, &read_file(&path), &[root().join("specs")]));
     assert_eq!(replay(&front, &certificate), Ok(Vec::new()));
 }
 

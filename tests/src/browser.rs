@@ -19,7 +19,7 @@ const NAMES: [&str; 4] = ["chromium", "chromium-browser", "google-chrome", "chro
 /// Maps standard input and output to descriptors 3 and 4, which `--remote-debugging-pipe` uses.
 const SHELL: &str = r#"exec "$0" "$@" 3<&0 4>&1 </dev/null >/dev/null 2>&1"#;
 /// Timeout for a protocol call, generous enough for a busy machine.
-const PATIENCE: Duration = Duration::from_secs(180);
+const CALL_TIMEOUT: Duration = Duration::from_secs(180);
 
 /// A browser with one page.
 pub struct Browser {
@@ -39,10 +39,10 @@ impl Browser {
     pub fn find(test: &str, folder: &Path) -> Option<Self> {
         let Some(program) = program() else {
             // Unlike `eprintln!`, a direct write is not captured: a skipped test must not look as if it ran.
-            let told = format!(
+            let notice = format!(
                 "\nSKIPPED: {test}: Chromium was not found; install it, or set `PAXPROVE_CHROMIUM`\n"
             );
-            let _ = io::stderr().write_all(told.as_bytes());
+            let _ = io::stderr().write_all(notice.as_bytes());
             return None;
         };
         Some(Self::start(&program, &folder.join(format!("{test}-profile"))))
@@ -96,7 +96,7 @@ impl Browser {
         }
         write!(self.to, "{message}\0").and_then(|()| self.to.flush()).expect("the browser is running");
         loop {
-            let answer = self.from.recv_timeout(PATIENCE);
+            let answer = self.from.recv_timeout(CALL_TIMEOUT);
             let mut answer = answer.unwrap_or_else(|_| panic!("no answer to {method}"));
             if answer["id"] == self.n_calls {
                 assert!(answer["error"].is_null(), "{method}: {}", answer["error"]);
@@ -116,7 +116,7 @@ impl Browser {
         self.call("Page.navigate", &json!({"url": "about:blank"}));
         self.call("Page.navigate", &json!({"url": format!("file://{}", file.display())}));
         for _ in 0..600 {
-            if self.ask("document.readyState + location.protocol") == "completefile:" {
+            if self.evaluate("document.readyState + location.protocol") == "completefile:" {
                 return;
             }
             thread::sleep(Duration::from_millis(100));
@@ -128,7 +128,7 @@ impl Browser {
     ///
     /// # Panics
     /// If it throws.
-    pub fn ask(&mut self, script: &str) -> Value {
+    pub fn evaluate(&mut self, script: &str) -> Value {
         let params = json!({"expression": script, "returnByValue": true, "awaitPromise": true});
         let mut answer = self.call("Runtime.evaluate", &params);
         assert!(answer["exceptionDetails"].is_null(), "{script}: {}", answer["exceptionDetails"]);
@@ -157,10 +157,10 @@ impl Browser {
     }
 
     /// Drains the recorded errors, exceptions, security policy violations and external requests.
-    pub fn misdeeds(&mut self) -> Vec<String> {
+    pub fn take_errors(&mut self) -> Vec<String> {
         // Pending events arrive before the reply to this call.
         thread::sleep(Duration::from_millis(100));
-        self.ask("1");
+        self.evaluate("1");
         let is_bad = |event: &Value| match event["method"].as_str().unwrap_or_default() {
             "Runtime.exceptionThrown" | "Log.entryAdded" => true,
             "Runtime.consoleAPICalled" => event["params"]["type"] != "log",
@@ -178,7 +178,7 @@ impl Browser {
     ///
     /// # Panics
     /// If the browser returns no image.
-    pub fn photograph(&mut self) -> Vec<u8> {
+    pub fn screenshot(&mut self) -> Vec<u8> {
         let shot = self.call("Page.captureScreenshot", &json!({"format": "png"}));
         BASE64_STANDARD.decode(shot["data"].as_str().expect("a picture")).expect("base64")
     }

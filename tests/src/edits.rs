@@ -56,7 +56,7 @@ type Patch = (usize, usize, String);
 ///
 /// # Panics
 /// If the text does not parse.
-pub fn edited(text: &str, kind: Kind, number: u64) -> Option<String> {
+pub fn apply_random_edit(text: &str, kind: Kind, number: u64) -> Option<String> {
     let mut sources = SourceMap::default();
     let file = sources.add("Edited.pax", text.to_owned());
     let parsed = lang::parse::parse(file, text);
@@ -77,8 +77,8 @@ pub fn edited(text: &str, kind: Kind, number: u64) -> Option<String> {
 fn apply(text: &str, mut patches: Vec<Patch>) -> String {
     patches.sort();
     let mut out = text.to_owned();
-    for (start, end, instead) in patches.into_iter().rev() {
-        out.replace_range(start..end, &instead);
+    for (start, end, replacement) in patches.into_iter().rev() {
+        out.replace_range(start..end, &replacement);
     }
     out
 }
@@ -90,13 +90,13 @@ fn candidates(text: &str, module: &Module, kind: Kind) -> Vec<Vec<Patch>> {
         Kind::Blank => between_lines(text, module, "\n\n"),
         Kind::Definitions => definitions(text, module),
         Kind::Conjuncts => conjuncts(text, module),
-        Kind::Bound => each(module, &mut |expr| bound(text, expr)),
+        Kind::Bound => collect_edits(module, &mut |expr| bound(text, expr)),
         Kind::Parameter => {
             operators(module).into_iter().flat_map(|operator| parameters(text, operator)).collect()
         }
-        Kind::Parentheses => each(module, &mut |expr| parentheses(text, expr)),
-        Kind::Split => each(module, &mut |expr| gaps(text, expr, true)),
-        Kind::Join => each(module, &mut |expr| gaps(text, expr, false)),
+        Kind::Parentheses => collect_edits(module, &mut |expr| parentheses(text, expr)),
+        Kind::Split => collect_edits(module, &mut |expr| gaps(text, expr, true)),
+        Kind::Join => collect_edits(module, &mut |expr| gaps(text, expr, false)),
         Kind::Unicode => {
             operators(module).into_iter().filter_map(|operator| unicode(text, operator)).collect()
         }
@@ -111,9 +111,9 @@ fn slice(text: &str, span: Span) -> &str {
     &text[span.start as usize..span.end as usize]
 }
 
-fn replace(span: Span, instead: impl Into<String>) -> Patch {
+fn replace(span: Span, replacement: impl Into<String>) -> Patch {
     let (start, end) = range(span);
-    (start, end, instead.into())
+    (start, end, replacement.into())
 }
 
 fn between_lines(text: &str, module: &Module, line: &str) -> Vec<Vec<Patch>> {
@@ -131,7 +131,7 @@ fn operators(module: &Module) -> Vec<&OperatorDef> {
 
 /// Swaps of adjacent definitions where the second does not mention the first.
 fn definitions(text: &str, module: &Module) -> Vec<Vec<Patch>> {
-    let neighbours = module.units.windows(2).filter_map(|pair| {
+    let swaps = module.units.windows(2).filter_map(|pair| {
         let (UnitKind::Operator(first), UnitKind::Operator(_)) = (&pair[0].kind, &pair[1].kind) else {
             return None;
         };
@@ -139,7 +139,7 @@ fn definitions(text: &str, module: &Module) -> Vec<Vec<Patch>> {
         let is_free = !words(other).contains(first.name.text.as_str());
         is_free.then(|| vec![replace(pair[0].span, other), replace(pair[1].span, one)])
     });
-    neighbours.collect()
+    swaps.collect()
 }
 
 /// Swaps of adjacent items in the conjunction list that ends a definition without parameters or primes.
@@ -167,7 +167,7 @@ fn conjuncts(text: &str, module: &Module) -> Vec<Vec<Patch>> {
 }
 
 /// Collects the edits that `find` returns for each subexpression of each operator definition.
-fn each(module: &Module, find: &mut dyn FnMut(&Expr) -> Vec<Vec<Patch>>) -> Vec<Vec<Patch>> {
+fn collect_edits(module: &Module, find: &mut dyn FnMut(&Expr) -> Vec<Vec<Patch>>) -> Vec<Vec<Patch>> {
     fn walk(expr: &Expr, find: &mut dyn FnMut(&Expr) -> Vec<Vec<Patch>>, out: &mut Vec<Vec<Patch>>) {
         out.extend(find(expr));
         expr.for_each_child(|child| walk(child, find, out));
@@ -187,8 +187,8 @@ fn words(text: &str) -> BTreeSet<&str> {
 /// Returns a name of the same length that does not occur in the text.
 fn fresh(text: &str, name: &str) -> Option<String> {
     let words = words(text);
-    let own = name.chars().next().filter(char::is_ascii_lowercase).map_or('A'..='Z', |_| 'a'..='z');
-    let names = own.rev().map(|letter| format!("{letter}{}", &name[1..]));
+    let letters = name.chars().next().filter(char::is_ascii_lowercase).map_or('A'..='Z', |_| 'a'..='z');
+    let names = letters.rev().map(|letter| format!("{letter}{}", &name[1..]));
     names.into_iter().find(|name| !words.contains(name.as_str()))
 }
 
@@ -208,19 +208,19 @@ fn bound(text: &str, expr: &Expr) -> Vec<Vec<Patch>> {
     let names = bounds_of(expr).iter().flat_map(|bound| match &bound.pattern {
         Pattern::Names(names) | Pattern::Tuple(names) => names,
     });
-    names.filter_map(|name| renamed(text, &name.text, name.span, expr)).collect()
+    names.filter_map(|name| rename_variable(text, &name.text, name.span, expr)).collect()
 }
 
 fn parameters(text: &str, operator: &OperatorDef) -> Vec<Vec<Patch>> {
     let names = operator.params.iter().filter(|param| param.arity == 0).map(|param| &param.name);
-    names.filter_map(|name| renamed(text, &name.text, name.span, &operator.body)).collect()
+    names.filter_map(|name| rename_variable(text, &name.text, name.span, &operator.body)).collect()
 }
 
 /// Renames a variable at its binder and at all uses in `scope`. Returns `None` if it may be shadowed.
-fn renamed(text: &str, name: &str, binder: Span, scope: &Expr) -> Option<Vec<Patch>> {
+fn rename_variable(text: &str, name: &str, binder: Span, scope: &Expr) -> Option<Vec<Patch>> {
     fn uses(expr: &Expr, name: &str, out: &mut Vec<Span>, n_bound: &mut usize) {
-        if let ExprKind::Name(own) = expr.kind.as_ref() {
-            out.extend((own.text == name).then_some(own.span));
+        if let ExprKind::Name(identifier) = expr.kind.as_ref() {
+            out.extend((identifier.text == name).then_some(identifier.span));
             return;
         }
         if matches!(expr.kind.as_ref(), ExprKind::Let { .. } | ExprKind::Lambda { .. } | ExprKind::Path(_)) {
@@ -229,16 +229,16 @@ fn renamed(text: &str, name: &str, binder: Span, scope: &Expr) -> Option<Vec<Pat
         }
         for bound in bounds_of(expr) {
             let (Pattern::Names(names) | Pattern::Tuple(names)) = &bound.pattern;
-            *n_bound += names.iter().filter(|own| own.text == name).count();
+            *n_bound += names.iter().filter(|identifier| identifier.text == name).count();
         }
         expr.for_each_child(|child| uses(child, name, out, n_bound));
     }
     let (mut spans, mut n_bound) = (vec![binder], 0);
     uses(scope, name, &mut spans, &mut n_bound);
-    let is_own = (scope.span.start..scope.span.end).contains(&binder.start);
+    let binds_in_scope = (scope.span.start..scope.span.end).contains(&binder.start);
     let name = fresh(text, name)?;
     let patches = spans.into_iter().map(|span| replace(span, name.clone())).collect();
-    (n_bound == usize::from(is_own)).then_some(patches)
+    (n_bound == usize::from(binds_in_scope)).then_some(patches)
 }
 
 fn line_end(text: &str, from: usize) -> usize {
@@ -268,8 +268,8 @@ fn gaps(text: &str, expr: &Expr, is_split: bool) -> Vec<Vec<Patch>> {
     }
     let line_start = text[..end].rfind('\n').map_or(0, |at| at + 1);
     let column = text[line_start..end].chars().count();
-    let instead = if is_split { format!("\n{}", " ".repeat(column)) } else { " ".to_owned() };
-    vec![vec![(start, end, instead)]]
+    let replacement = if is_split { format!("\n{}", " ".repeat(column)) } else { " ".to_owned() };
+    vec![vec![(start, end, replacement)]]
 }
 
 /// Spellings of operators.
@@ -302,15 +302,15 @@ fn bullet(text: &str, item: &Expr) -> Option<(usize, usize)> {
 fn unicode(text: &str, operator: &OperatorDef) -> Option<Vec<Patch>> {
     fn walk(text: &str, expr: &Expr, out: &mut Vec<Patch>) {
         let start = expr.span.start as usize;
-        let mut places = Vec::new();
+        let mut ranges = Vec::new();
         if let ExprKind::Infix { operator, .. } = expr.kind.as_ref() {
-            places.push(range(operator.span));
+            ranges.push(range(operator.span));
         } else if let ExprKind::Quantifier { .. } = expr.kind.as_ref() {
-            places.push((start, start + 2));
+            ranges.push((start, start + 2));
         } else if let ExprKind::Junction { items, .. } = expr.kind.as_ref() {
-            places.extend(items.iter().filter_map(|item| bullet(text, item)));
+            ranges.extend(items.iter().filter_map(|item| bullet(text, item)));
         }
-        for (start, end) in places {
+        for (start, end) in ranges {
             if let Some((ascii, symbol)) = UNICODE.iter().find(|(ascii, _)| text[start..end] == **ascii) {
                 out.push((start, end, format!("{symbol}{}", " ".repeat(ascii.len() - 1))));
             }

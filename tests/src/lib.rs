@@ -3,9 +3,9 @@
 //! Each suite is a file next to this crate's `src`, with its data in a folder of the same name.
 
 pub mod browser;
-pub mod claims;
-pub mod confront;
+pub mod cross_check;
 pub mod edits;
+pub mod expectations;
 pub mod random_specs;
 pub mod scale;
 pub mod stripped;
@@ -27,11 +27,11 @@ use engine::solvers::Backends;
 use engine::stop::{Reason, Stop};
 use lang::diag::Diagnostic;
 use report::Request;
-use report::findings::findings;
-use report::text::{Style, diagnostics};
-use report::vacuity::Looked;
+use report::findings::proof_diagnostics;
+use report::text::Style;
+use report::vacuity::VacuityRun;
 use solver::backend::{Backend, Limits};
-use solver::depth::Deep;
+use solver::depth::DepthBoundedZ3;
 use studies::vacuity;
 
 /// Prover options for a test.
@@ -49,7 +49,7 @@ pub struct Setup<'a> {
     /// `--search`.
     pub search: Option<Duration>,
     /// The cache of solver results, if any.
-    pub answers: Option<&'a Cache>,
+    pub cache: Option<&'a Cache>,
 }
 
 impl Default for Setup<'_> {
@@ -61,14 +61,14 @@ impl Default for Setup<'_> {
             make_backend: &|_: usize| z3(),
             is_stopped: false,
             search: None,
-            answers: None,
+            cache: None,
         }
     }
 }
 
 /// The cache shared by the tests of this build, so that obligations common to many examples are proved once.
 /// Obligations that are not proved are not cached and are queried each time.
-pub fn answers() -> &'static Cache {
+pub fn shared_cache() -> &'static Cache {
     static ANSWERS: LazyLock<Cache> = LazyLock::new(|| {
         let program = std::env::current_exe().expect("a program");
         Cache::new(Mode::Rw, &program.with_file_name("answers")).without_hints()
@@ -81,11 +81,11 @@ pub fn answers() -> &'static Cache {
 /// # Panics
 /// If the library is not the pinned one.
 pub fn z3() -> Box<dyn Backend + Send> {
-    Box::new(Deep::new().expect("the pinned Z3"))
+    Box::new(DepthBoundedZ3::new().expect("the pinned Z3"))
 }
 
 /// Default solver settings: two in-process workers, and a timeout so long that only budgets decide results.
-pub fn here(stop: &Stop) -> Solving<'_> {
+pub fn local_solving(stop: &Stop) -> Solving<'_> {
     let limits = Limits { timeout: Duration::from_secs(600), ..Limits::default() };
     Solving { n_workers: 2, limits, ..Solving::new(&|_: usize| z3(), stop) }
 }
@@ -116,11 +116,11 @@ pub fn prove(front: Front, setup: &Setup<'_>) -> Run {
 ///
 /// # Panics
 /// If `only` contains an invalid glob.
-pub fn look(front: Front, setup: &Setup<'_>) -> Looked {
+pub fn prove_and_check_vacuity(front: Front, setup: &Setup<'_>) -> VacuityRun {
     solving(setup, |selection, solving| {
         let run = driver::prove(front, selection, solving).expect("no I/O errors");
-        let rows = vacuity::look(&run, selection, solving);
-        Looked { run, rows }
+        let rows = vacuity::check_vacuity(&run, selection, solving);
+        VacuityRun { run, rows }
     })
 }
 
@@ -136,14 +136,14 @@ fn solving<T>(setup: &Setup<'_>, work: impl FnOnce(&Selection, &Solving<'_>) -> 
         rlimit: setup.rlimit,
         backends: setup.make_backend,
         search: setup.search,
-        cache: setup.answers,
-        ..here(&stop)
+        cache: setup.cache,
+        ..local_solving(&stop)
     };
     work(&selection, &solving)
 }
 
 /// Diagnostic codes that only `paxprove vacuity` reports.
-pub const REMARKS: [&str; 6] = [
+pub const VACUITY_CODES: [&str; 6] = [
     "dead-alternative",
     "dead-antecedent",
     "empty-domain",
@@ -153,10 +153,10 @@ pub const REMARKS: [&str; 6] = [
 ];
 
 /// Runs the command that reports `code` on an example, and returns its diagnostics and exit status.
-pub fn found_in(code: &str, example: &str) -> (Front, Vec<Diagnostic>, ExitStatus) {
+pub fn diagnose_example(code: &str, example: &str) -> (Front, Vec<Diagnostic>, ExitStatus) {
     let front = read("Example.pax", example, &[]);
-    if REMARKS.contains(&code) {
-        let looked = look(front, &Setup::default());
+    if VACUITY_CODES.contains(&code) {
+        let looked = prove_and_check_vacuity(front, &Setup::default());
         let (found, status) = (looked.findings(), looked.exit());
         return (looked.run.front, found, status);
     }
@@ -167,17 +167,17 @@ pub fn found_in(code: &str, example: &str) -> (Front, Vec<Diagnostic>, ExitStatu
 
 /// Returns all diagnostics of a run.
 pub fn all_findings(run: &Run) -> Vec<Diagnostic> {
-    run.front.diagnostics.iter().cloned().chain(findings(run, &request())).collect()
+    run.front.diagnostics.iter().cloned().chain(proof_diagnostics(run, &request())).collect()
 }
 
 /// Renders all diagnostics of a run as plain text.
-pub fn rendered(run: &Run) -> String {
-    shown(&run.front, &all_findings(run))
+pub fn render_run(run: &Run) -> String {
+    render_diagnostics(&run.front, &all_findings(run))
 }
 
 /// Renders diagnostics as plain text.
-pub fn shown(front: &Front, findings: &[Diagnostic]) -> String {
-    diagnostics(&front.sources, findings, Style { is_coloured: false, detail: 1 })
+pub fn render_diagnostics(front: &Front, findings: &[Diagnostic]) -> String {
+    report::text::render_diagnostics(&front.sources, findings, Style { is_colored: false, detail: 1 })
 }
 
 /// A request without options.
@@ -223,7 +223,7 @@ pub fn specs() -> Vec<(String, PathBuf)> {
 ///
 /// # Panics
 /// If it cannot be read.
-pub fn text(path: &Path) -> String {
+pub fn read_file(path: &Path) -> String {
     std::fs::read_to_string(path).unwrap_or_else(|error| panic!("{}: {error}", path.display()))
 }
 

@@ -206,7 +206,7 @@ impl Generator {
 
     /// A name in scope of this sort, the innermost more often than others.
     fn name(&mut self, ty: Ty, scope: &[Name]) -> Option<String> {
-        let fitting: Vec<&Name> = scope.iter().filter(|(_, own)| *own == ty).collect();
+        let fitting: Vec<&Name> = scope.iter().filter(|(_, name_ty)| *name_ty == ty).collect();
         let last = fitting.last()?;
         if self.random.chance(5) {
             return Some(last.0.clone());
@@ -283,8 +283,8 @@ impl Generator {
             },
             7 => match self.name(Ty::Msgs, scope) {
                 Some(msgs) => {
-                    let (m, own) = (self.fresh(), self.fresh());
-                    format!("{{{m}.src : {m} \\in {{{own} \\in {msgs} : {own}.type = \"a\"}}}}")
+                    let (m, inner) = (self.fresh(), self.fresh());
+                    format!("{{{m}.src : {m} \\in {{{inner} \\in {msgs} : {inner}.type = \"a\"}}}}")
                 }
                 None => name,
             },
@@ -381,7 +381,7 @@ impl Generator {
     fn quantified(&mut self, depth: usize, scope: &[Name]) -> String {
         let sign = if self.random.chance(7) { "\\A" } else { "\\E" };
         let x = self.fresh();
-        let has = |ty: Ty| scope.iter().find(|(_, own)| *own == ty).map(|(name, _)| name.clone());
+        let has = |ty: Ty| scope.iter().find(|(_, name_ty)| *name_ty == ty).map(|(name, _)| name.clone());
         let (guard, ty, set) = match self.random.below(9) {
             0 | 1 if has(Ty::Msgs).is_some() => {
                 let msgs = has(Ty::Msgs).unwrap_or_default();
@@ -508,80 +508,80 @@ impl Generator {
     }
 
     fn next_value(&mut self, variable: &Variable, scope: &[Name]) -> String {
-        let own = variable.name;
+        let current = variable.name;
         let node = self.element(Ty::Node, 0, scope);
         let value = self.element(Ty::Val, 0, scope);
         match variable.ty {
             Ty::Int => match self.random.below(3) {
-                0 => format!("{own} + 1"),
-                1 => format!("IF {} THEN {} ELSE {own}", self.atom(0, scope), self.int(0, scope)),
+                0 => format!("{current} + 1"),
+                1 => format!("IF {} THEN {} ELSE {current}", self.atom(0, scope), self.int(0, scope)),
                 _ => self.int(1, scope),
             },
             Ty::Nodes => match (node, self.random.below(5)) {
-                (Some(node), 0 | 1) => format!("{own} \\cup {{{node}}}"),
-                (Some(node), 2) => format!("{own} \\ {{{node}}}"),
+                (Some(node), 0 | 1) => format!("{current} \\cup {{{node}}}"),
+                (Some(node), 2) => format!("{current} \\ {{{node}}}"),
                 _ => self.nodes(1, scope),
             },
             Ty::Vals => match (value, self.random.below(4)) {
-                (Some(value), 0 | 1) => format!("{own} \\cup {{{value}}}"),
-                (Some(value), 2) => format!("{own} \\ {{{value}}}"),
+                (Some(value), 0 | 1) => format!("{current} \\cup {{{value}}}"),
+                (Some(value), 2) => format!("{current} \\ {{{value}}}"),
                 _ => self.vals(1, scope),
             },
             Ty::Ints => match self.random.below(4) {
-                0 | 1 => format!("{own} \\cup {{{}}}", self.int(1, scope)),
+                0 | 1 => format!("{current} \\cup {{{}}}", self.int(1, scope)),
                 2 => {
                     let x = self.fresh();
-                    format!("{{{x} \\in {own} : {}}}", self.atom(0, &with(scope, &x, Ty::Int)))
+                    format!("{{{x} \\in {current} : {}}}", self.atom(0, &with(scope, &x, Ty::Int)))
                 }
-                _ => format!("{own} \\ {{{}}}", self.int(0, scope)),
+                _ => format!("{current} \\ {{{}}}", self.int(0, scope)),
             },
             Ty::ToInt => match (node, self.random.below(4)) {
-                (Some(node), 0 | 1) => format!("[{own} EXCEPT ![{node}] = {}]", self.int(1, scope)),
-                (Some(node), 2) => format!("[{own} EXCEPT ![{node}] = @ + 1]"),
+                (Some(node), 0 | 1) => format!("[{current} EXCEPT ![{node}] = {}]", self.int(1, scope)),
+                (Some(node), 2) => format!("[{current} EXCEPT ![{node}] = @ + 1]"),
                 _ => {
                     let x = self.fresh();
                     format!("[{x} \\in N |-> {}]", self.int(1, &with(scope, &x, Ty::Node)))
                 }
             },
             Ty::ToVal => match (node, value) {
-                (Some(node), Some(value)) => format!("[{own} EXCEPT ![{node}] = {value}]"),
+                (Some(node), Some(value)) => format!("[{current} EXCEPT ![{node}] = {value}]"),
                 (_, Some(value)) => {
                     let x = self.fresh();
                     let condition = self.atom(0, &with(scope, &x, Ty::Node));
-                    format!("[{x} \\in N |-> IF {condition} THEN {value} ELSE {own}[{x}]]")
+                    format!("[{x} \\in N |-> IF {condition} THEN {value} ELSE {current}[{x}]]")
                 }
-                _ => own.to_owned(),
+                _ => current.to_owned(),
             },
             Ty::ToVals => match (node, value) {
                 (Some(node), Some(value)) if self.random.chance(6) => {
-                    format!("[{own} EXCEPT ![{node}] = @ \\cup {{{value}}}]")
+                    format!("[{current} EXCEPT ![{node}] = @ \\cup {{{value}}}]")
                 }
-                (Some(node), _) => format!("[{own} EXCEPT ![{node}] = {}]", self.vals(1, scope)),
+                (Some(node), _) => format!("[{current} EXCEPT ![{node}] = {}]", self.vals(1, scope)),
                 _ => {
                     let x = self.fresh();
                     format!("[{x} \\in N |-> {}]", self.vals(1, &with(scope, &x, Ty::Node)))
                 }
             },
             Ty::Seq => match (value, self.random.below(5)) {
-                (Some(value), 0..=2) => format!("Append({own}, {value})"),
-                (_, 3) => format!("SubSeq({own}, 1, {})", self.int(0, scope)),
-                _ => format!("IF {own} = <<>> THEN {own} ELSE Tail({own})"),
+                (Some(value), 0..=2) => format!("Append({current}, {value})"),
+                (_, 3) => format!("SubSeq({current}, 1, {})", self.int(0, scope)),
+                _ => format!("IF {current} = <<>> THEN {current} ELSE Tail({current})"),
             },
             Ty::Msgs => match (node, value, self.random.below(5)) {
                 (Some(node), _, 0 | 1) => {
                     let num = self.int(1, scope);
-                    format!("{own} \\cup {{[type |-> \"a\", src |-> {node}, num |-> {num}]}}")
+                    format!("{current} \\cup {{[type |-> \"a\", src |-> {node}, num |-> {num}]}}")
                 }
                 (_, Some(value), 0..=3) => {
                     let num = self.int(1, scope);
-                    format!("{own} \\cup {{[type |-> \"b\", num |-> {num}, val |-> {value}]}}")
+                    format!("{current} \\cup {{[type |-> \"b\", num |-> {num}, val |-> {value}]}}")
                 }
                 _ => {
                     let x = self.fresh();
-                    format!("{{{x} \\in {own} : {x}.num =< {}}}", self.int(0, scope))
+                    format!("{{{x} \\in {current} : {x}.num =< {}}}", self.int(0, scope))
                 }
             },
-            Ty::Node | Ty::Val | Ty::A | Ty::B => own.to_owned(),
+            Ty::Node | Ty::Val | Ty::A | Ty::B => current.to_owned(),
         }
     }
 }

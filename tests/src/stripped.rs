@@ -4,8 +4,8 @@
 use std::collections::BTreeSet;
 
 use engine::driver::Front;
-use eval::behaviour;
 use eval::search::conjuncts;
+use eval::specification;
 use lang::ast::{Unit, UnitKind};
 use lang::print_typed::expr as print;
 use lang::typed::{Expr, ExprKind, Fact, Module};
@@ -16,20 +16,20 @@ pub struct Stripped {
     /// The module.
     pub text: String,
     /// Number of conjuncts removed.
-    pub n_written: usize,
+    pub n_removed: usize,
 }
 
 /// Replaces a module's theorems by one that states the type invariant and the last conjunct of the last
 /// invariance theorem. Returns `None` if there is no such theorem or if no conjunct would be removed.
-pub fn stripped(front: &Front) -> Option<Stripped> {
+pub fn strip_invariants(front: &Front) -> Option<Stripped> {
     let module = front.typed.as_ref()?;
-    let claims = |fact: &Fact| fact.root.then(|| behaviour::claim(module, fact)).flatten();
+    let claims = |fact: &Fact| fact.root.then(|| specification::invariance_claim(module, fact)).flatten();
     let last = module.facts.iter().rev().find(|fact| claims(fact).is_some())?;
     let ExprKind::Implies(premise, _) = &last.statement.kind else { return None };
     let all = module.facts.iter().filter_map(claims).flat_map(|claim| claim.invariants);
     let all: Vec<Expr> = all.flat_map(|invariant| parts(module, &invariant)).collect();
     let mut kept: Vec<String> = Vec::new();
-    for part in all.iter().filter(|part| is_typing(module, part)) {
+    for part in all.iter().filter(|part| is_type_invariant(module, part)) {
         let text = print(module, part);
         if !kept.contains(&text) {
             kept.push(text);
@@ -37,13 +37,13 @@ pub fn stripped(front: &Front) -> Option<Stripped> {
     }
     let of_last = claims(last)?.invariants;
     let claim = of_last.iter().flat_map(|invariant| parts(module, invariant));
-    kept.push(print(module, &claim.filter(|part| !is_typing(module, part)).last()?));
+    kept.push(print(module, &claim.filter(|part| !is_type_invariant(module, part)).last()?));
     let theorem =
         format!("THEOREM OnlyClaim == {} => [](({}))", print(module, premise), kept.join(") /\\ ("));
     let taken = all.iter().filter(|part| !kept.contains(&print(module, part)));
     let taken = taken.flat_map(|part| conjuncts(module, "part", part));
     let n_written = taken.map(|part| print(module, &part.formula)).collect::<BTreeSet<_>>().len();
-    (n_written > 0).then(|| Stripped { text: without_the_rest(front, &theorem), n_written })
+    (n_written > 0).then(|| Stripped { text: with_only_theorem(front, &theorem), n_removed: n_written })
 }
 
 /// Splits an invariant into conjuncts, expanding definitions that group named conjuncts.
@@ -53,7 +53,7 @@ fn parts(module: &Module, formula: &Expr) -> Vec<Expr> {
         ExprKind::Apply(id, args, _)
             if args.is_empty()
                 && !module.operators[*id].name.contains('!')
-                && !is_typing(module, formula) =>
+                && !is_type_invariant(module, formula) =>
         {
             let body = &module.operators[*id].body;
             let is_made_of_names = matches!(&body.kind, ExprKind::And(items)
@@ -65,7 +65,7 @@ fn parts(module: &Module, formula: &Expr) -> Vec<Expr> {
 }
 
 /// Whether a formula is a type invariant.
-fn is_typing(module: &Module, formula: &Expr) -> bool {
+fn is_type_invariant(module: &Module, formula: &Expr) -> bool {
     conjuncts(module, "part", formula).iter().all(|part| match &part.formula.kind {
         ExprKind::In(place, _) | ExprKind::SubsetEq(place, _) => matches!(place.kind, ExprKind::Variable(..)),
         _ => false,
@@ -73,7 +73,7 @@ fn is_typing(module: &Module, formula: &Expr) -> bool {
 }
 
 /// Prints the module with `theorem` replacing its theorems, and without unused definitions.
-fn without_the_rest(front: &Front, theorem: &str) -> String {
+fn with_only_theorem(front: &Front, theorem: &str) -> String {
     let root = &front.ast;
     let text = |unit: &Unit| front.sources.text(unit.span);
     let name = |unit: &Unit| match &unit.kind {

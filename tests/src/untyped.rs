@@ -6,10 +6,10 @@
 
 pub mod claims;
 pub mod evaluate;
+mod generate;
 pub mod leaks;
-mod make;
+pub mod model;
 pub mod value;
-pub mod world;
 
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
@@ -18,13 +18,13 @@ use std::path::PathBuf;
 use std::thread;
 
 use lang::ast;
-use lang::resolve::{Lost, resolve};
+use lang::resolve::{UnparsedNames, resolve};
 use lang::resolved::{Expr, ExprKind, Module};
 use lang::typed::{self, FactKind};
 
 use self::evaluate::{Evaluator, Moment};
-use self::value::{Open, Value};
-use self::world::World;
+use self::model::UntypedModel;
+use self::value::{Undecided, Value};
 use crate::read;
 
 /// Stack size of the evaluation thread.
@@ -37,12 +37,12 @@ pub struct Untyped {
     /// The strings, numbers and field names that it mentions.
     words: Vec<Value>,
     /// Its implicit sort assumptions.
-    said: Vec<Said>,
+    sort_assumptions: Vec<SortAssumption>,
 }
 
 /// An implicit assumption about the sort of a constant or variable.
 #[derive(Debug)]
-struct Said {
+struct SortAssumption {
     statement: Expr,
     /// The theorems that need it.
     theorems: Vec<String>,
@@ -50,15 +50,15 @@ struct Said {
 
 /// The result of a counterexample search for one theorem.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Look {
+pub struct SearchOutcome {
     /// Number of sampled models that satisfy all assumptions.
-    pub n_worlds: usize,
+    pub n_models: usize,
     /// How many of these also satisfy the theorem's premises.
-    pub n_met: usize,
+    pub n_premises_true: usize,
     /// Number of models in which the evaluator decided the theorem.
-    pub n_told: usize,
+    pub n_decided: usize,
     /// The reason for the last undecided evaluation.
-    pub open: Option<&'static str>,
+    pub undecided_reason: Option<&'static str>,
     /// A description of a model in which the theorem is false.
     pub refutation: Option<String>,
 }
@@ -66,59 +66,70 @@ pub struct Look {
 impl Untyped {
     /// Resolves a parsed module with its imports.
     pub fn new(root: &ast::Module, library: &[ast::Module]) -> Self {
-        let module = resolve(root, library, Lost::default()).value;
+        let module = resolve(root, library, UnparsedNames::default()).value;
         let words = words(&module);
-        Self { module, words, said: Vec::new() }
+        Self { module, words, sort_assumptions: Vec::new() }
     }
 
     /// Loads a module with the sort assumptions that its report lists. Each is appended as a definition, so
     /// that its names are resolved in the module.
     pub fn with_sorts(text: &str, typed: &typed::Module, folders: &[PathBuf]) -> Self {
         let (body, end) = text.split_at(text.rfind("\n====").unwrap_or(text.len()));
-        let mut said = body.to_owned();
-        for (number, own) in typed.assumed_sorts.iter().enumerate() {
-            let _ = write!(said, "\n{}{number} == {}", Self::SAID, own.statement);
+        let mut extended = body.to_owned();
+        for (number, assumption) in typed.implicit_assumptions.iter().enumerate() {
+            let _ = write!(extended, "\n{}{number} == {}", Self::ASSUMPTION_PREFIX, assumption.statement);
         }
-        let front = read("Example.pax", &format!("{said}{end}"), folders);
+        let front = read("Example.pax", &format!("{extended}{end}"), folders);
         let mut untyped = Self::new(&front.ast, &front.library);
-        for (number, own) in typed.assumed_sorts.iter().enumerate() {
-            let name = format!("{}{number}", Self::SAID);
+        for (number, assumption) in typed.implicit_assumptions.iter().enumerate() {
+            let name = format!("{}{number}", Self::ASSUMPTION_PREFIX);
             let def = untyped.module.defs.iter().find(|def| def.name == name);
-            let statement =
-                def.unwrap_or_else(|| panic!("`{}` cannot be resolved in\n{said}", own.statement)).body.clone();
-            let theorems = own.theorems.iter().map(|fact| typed.facts[*fact].name.clone()).collect();
-            untyped.said.push(Said { statement, theorems });
+            let statement = def
+                .unwrap_or_else(|| panic!("`{}` cannot be resolved in\n{extended}", assumption.statement))
+                .body
+                .clone();
+            let theorems = assumption.theorems.iter().map(|fact| typed.facts[*fact].name.clone()).collect();
+            untyped.sort_assumptions.push(SortAssumption { statement, theorems });
         }
         untyped
     }
 
     /// Name prefix of the definitions that hold the sort assumptions.
-    const SAID: &str = "SortSaidByReport";
+    const ASSUMPTION_PREFIX: &str = "SortSaidByReport";
 
     /// Searches for a model in which a theorem is false.
-    pub fn look(&self, theorem: &str, n_worlds: usize, n_states: usize, seed: u64) -> Look {
+    pub fn find_counterexample(
+        &self,
+        theorem: &str,
+        n_worlds: usize,
+        n_states: usize,
+        seed: u64,
+    ) -> SearchOutcome {
         // Recursive definitions nest deeply, and the stack of a test's thread is small.
         thread::scope(|scope| {
-            let work = || self.look_here(theorem, n_worlds, n_states, seed);
+            let work = || self.search_models(theorem, n_worlds, n_states, seed);
             let thread = thread::Builder::new().stack_size(STACK_BYTES).spawn_scoped(scope, work);
             thread.expect("a thread").join().unwrap_or_else(|panic| resume_unwind(panic))
         })
     }
 
-    fn look_here(&self, theorem: &str, n_worlds: usize, n_states: usize, seed: u64) -> Look {
-        let mut look = Look::default();
-        let Some(theorem) = self.module.facts.iter().rfind(|fact| fact.name == theorem) else { return look };
+    fn search_models(&self, theorem: &str, n_worlds: usize, n_states: usize, seed: u64) -> SearchOutcome {
+        let mut outcome = SearchOutcome::default();
+        let Some(theorem) = self.module.facts.iter().rfind(|fact| fact.name == theorem) else {
+            return outcome;
+        };
         // Without variables, all states are the same.
         let n_states = if self.module.variables.is_empty() { 1 } else { n_states };
         let assumed = self.module.facts.iter().filter(|fact| fact.kind != FactKind::Theorem);
-        let said = self.said.iter().filter(|said| said.theorems.contains(&theorem.name));
-        let said = said.map(|said| &said.statement);
-        let assumed: Vec<&Expr> = assumed.map(|fact| &fact.statement).chain(said).collect();
+        let assumptions =
+            self.sort_assumptions.iter().filter(|assumptions| assumptions.theorems.contains(&theorem.name));
+        let assumptions = assumptions.map(|assumptions| &assumptions.statement);
+        let assumed: Vec<&Expr> = assumed.map(|fact| &fact.statement).chain(assumptions).collect();
         // An assumption about a variable applies to both the current and the next state.
         let moments = [Moment::FIRST, Moment::FIRST.next()];
         for number in 0..n_worlds {
             let seed = seed.wrapping_mul(0x9e37_79b9_7f4a_7c15).wrapping_add(number as u64);
-            let Ok(world) = World::new(&self.module, &self.words, n_states, seed) else { continue };
+            let Ok(world) = UntypedModel::new(&self.module, &self.words, n_states, seed) else { continue };
             let mut evaluator = Evaluator::new(&self.module, world);
             for fact in &assumed {
                 for at in moments {
@@ -134,20 +145,25 @@ impl Untyped {
                 evaluator.make_true(premise, Moment::FIRST);
             }
             evaluator.world.complete();
-            if assumed.iter().any(|fact| moments.iter().any(|at| evaluator.ask(fact, *at) != Ok(true))) {
+            if assumed
+                .iter()
+                .any(|fact| moments.iter().any(|at| evaluator.evaluate_formula(fact, *at) != Ok(true)))
+            {
                 continue;
             }
-            look.n_worlds += 1;
-            look.n_met += usize::from(premise.is_none_or(|it| evaluator.ask(it, Moment::FIRST) == Ok(true)));
-            let told = evaluator.ask(&theorem.statement, Moment::FIRST);
-            look.n_told += usize::from(told.is_ok());
-            look.open = told.err().map(|Open(why)| why).or(look.open);
-            if told == Ok(false) {
-                look.refutation = Some(evaluator.world.describe(&self.module));
+            outcome.n_models += 1;
+            outcome.n_premises_true += usize::from(
+                premise.is_none_or(|it| evaluator.evaluate_formula(it, Moment::FIRST) == Ok(true)),
+            );
+            let truth = evaluator.evaluate_formula(&theorem.statement, Moment::FIRST);
+            outcome.n_decided += usize::from(truth.is_ok());
+            outcome.undecided_reason = truth.err().map(|Undecided(why)| why).or(outcome.undecided_reason);
+            if truth == Ok(false) {
+                outcome.refutation = Some(evaluator.world.describe(&self.module));
                 break;
             }
         }
-        look
+        outcome
     }
 }
 

@@ -9,7 +9,7 @@ use eval::instance::{Choices, Instance};
 use eval::value::Value;
 use lang::ast::{ExprKind, Module, OperatorDef, UnitKind};
 use lang::ids::IdVec;
-use tests::{files, read, root, shown, text};
+use tests::{files, read, read_file, render_diagnostics, root};
 
 /// A module, and expressions with their values.
 type Table = (&'static str, &'static [(&'static str, &'static str)]);
@@ -378,17 +378,17 @@ const TABLES: &[Table] = &[
 ];
 
 #[test]
-fn definitions_have_the_values_that_they_should() {
+fn definitions_have_the_expected_values() {
     let mut wrong = Vec::new();
     for (name, table) in TABLES {
         let mut claims = String::new();
-        for (position, (is, value)) in table.iter().enumerate() {
-            let _ = writeln!(claims, "E{position} == ({is}) = ({value})");
+        for (position, (expression, value)) in table.iter().enumerate() {
+            let _ = writeln!(claims, "E{position} == ({expression}) = ({value})");
         }
         let module = format!("---- MODULE Test ----\nEXTENDS Integers, FiniteSets, {name}\n{claims}====\n");
         let front = read("Test.pax", &module, &[]);
         let Some(typed) = front.typed.as_ref().filter(|_| !front.has_errors()) else {
-            wrong.push(format!("{name}:\n{}", shown(&front, &front.diagnostics)));
+            wrong.push(format!("{name}:\n{}", render_diagnostics(&front, &front.diagnostics)));
             continue;
         };
         let sizes = typed.sorts.uninterpreted.iter().fold(IdVec::new(), |mut sizes, _| {
@@ -398,18 +398,20 @@ fn definitions_have_the_values_that_they_should() {
         let instance =
             Instance { sizes, constants: IdVec::new(), integers: -1..=10, choices: Choices::default() };
         let evaluator = Evaluator::new(typed, &instance, Bounds::Strict);
-        for (position, (is, value)) in table.iter().enumerate() {
-            let own = format!("E{position}");
+        for (position, (expression, value)) in table.iter().enumerate() {
+            let operator_name = format!("E{position}");
             let found = typed
                 .operators
                 .iter()
-                .find(|operator| operator.name == own)
+                .find(|operator| operator.name == operator_name)
                 .map(|operator| evaluator.value(&operator.body, Moment::default()));
             match found {
                 Some(Ok(Value::Bool(true))) => {}
-                Some(Ok(_)) => wrong.push(format!("{name}: {is} is not {value}")),
-                Some(Err(stuck)) => wrong.push(format!("{name}: {is} cannot be evaluated: {:?}", stuck.why)),
-                None => wrong.push(format!("{name}: {is} has no sort")),
+                Some(Ok(_)) => wrong.push(format!("{name}: {expression} is not {value}")),
+                Some(Err(stuck)) => {
+                    wrong.push(format!("{name}: {expression} cannot be evaluated: {:?}", stuck.reason))
+                }
+                None => wrong.push(format!("{name}: {expression} has no sort")),
             }
         }
     }
@@ -417,13 +419,13 @@ fn definitions_have_the_values_that_they_should() {
 }
 
 /// Returns the names of a module's exported definitions, except placeholders.
-fn defined(module: &Module) -> Vec<String> {
+fn exported_definitions(module: &Module) -> Vec<String> {
     let mut names = Vec::new();
     for unit in module.units.iter().filter(|unit| !unit.local) {
         if let UnitKind::Function(def) = &unit.kind {
             names.push(def.name.text.clone());
         } else if let UnitKind::Operator(def) = &unit.kind
-            && !only_gives_a_place(def)
+            && !is_placeholder(def)
         {
             names.push(def.name.text.clone());
         }
@@ -432,7 +434,7 @@ fn defined(module: &Module) -> Vec<String> {
 }
 
 /// Whether a definition is a placeholder, such as `Op(x) == {}` or `Theorem == TRUE`.
-fn only_gives_a_place(def: &OperatorDef) -> bool {
+fn is_placeholder(def: &OperatorDef) -> bool {
     if let ExprKind::Name(name) = def.body.kind.as_ref() {
         return name.text == "TRUE" && def.params.is_empty();
     }
@@ -446,19 +448,20 @@ fn each_definition_has_a_value_in_the_tables() {
         if ["Strategies", "TLAPS"].contains(&name.as_str()) || WITHOUT_VALUES.contains(&name.as_str()) {
             continue;
         }
-        let module = read(&format!("{name}.pax"), &text(&path), &[]).ast;
-        let table = TABLES.iter().find(|(own, _)| *own == name).map_or(&[][..], |(_, table)| table);
-        for operator in defined(&module) {
-            if !table.iter().any(|(is, _)| is.contains(&operator)) {
+        let module = read(&format!("{name}.pax"), &read_file(&path), &[]).ast;
+        let table =
+            TABLES.iter().find(|(module_name, _)| *module_name == name).map_or(&[][..], |(_, table)| table);
+        for operator in exported_definitions(&module) {
+            if !table.iter().any(|(expression, _)| expression.contains(&operator)) {
                 missing.push(format!("{name}!{operator}"));
             }
         }
     }
-    assert_eq!(missing, OPEN, "definitions without a value");
+    assert_eq!(missing, NOT_EVALUABLE, "definitions without a value");
 }
 
 /// Definitions that the evaluator cannot decide: paths of any length, all integers.
-const OPEN: [&str; 7] = [
+const NOT_EVALUABLE: [&str; 7] = [
     "Graphs!AreConnectedIn",
     "Graphs!IsStronglyConnected",
     "Graphs!IsTreeWithRoot",

@@ -10,7 +10,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use lang::source::Span;
 use lang::typed::{Binder, Expr, ExprKind, Form, LocalId, OperatorId, Quantifier, Time, VariableId};
 
-use crate::alpha::{alike, key};
+use crate::alpha::{is_alpha_equivalent, key};
 use crate::expr;
 use crate::program::Program;
 use crate::rewrite::{Known, rewrite};
@@ -36,15 +36,15 @@ pub struct Branch {
 impl Branch {
     /// Whether the branch syntactically leaves the variable unchanged.
     pub fn keeps(&self, variable: VariableId) -> bool {
-        self.next.get(&variable).is_some_and(|value| is_now(value, variable))
+        self.next.get(&variable).is_some_and(|value| is_unprimed(value, variable))
     }
 
     /// The branch as one formula about a step: `\E params : guards /\ x' = e /\ ...`.
     pub fn formula(&self, program: &Program) -> Expr {
         let assigned = self.next.iter().map(|(id, value)| {
             let symbol = &program.module.variables[*id];
-            let own = Expr::new(ExprKind::Variable(*id, Time::Next), symbol.sort.clone(), value.span);
-            expr::equal(&own, value)
+            let primed = Expr::new(ExprKind::Variable(*id, Time::Next), symbol.sort.clone(), value.span);
+            expr::equal(&primed, value)
         });
         self.taken_with(program, assigned)
     }
@@ -83,12 +83,12 @@ impl Branch {
 }
 
 /// Whether an expression is the unprimed variable.
-pub(crate) fn is_now(value: &Expr, variable: VariableId) -> bool {
+pub(crate) fn is_unprimed(value: &Expr, variable: VariableId) -> bool {
     matches!(value.kind, ExprKind::Variable(id, Time::Now) if id == variable)
 }
 
 #[derive(Clone)]
-struct Partial {
+struct PartialBranch {
     segments: Vec<String>,
     /// The position of the disjunct that was entered last, until an operator gives it a name.
     pending: Option<String>,
@@ -100,7 +100,7 @@ struct Partial {
 
 /// Splits an action into its branches. Names are unique.
 pub fn branches(program: &Program, action: &Expr) -> Vec<Branch> {
-    let start = Partial {
+    let start = PartialBranch {
         segments: Vec::new(),
         pending: None,
         params: Vec::new(),
@@ -110,7 +110,7 @@ pub fn branches(program: &Program, action: &Expr) -> Vec<Branch> {
     };
     let mut done = Vec::new();
     split(program, start, vec![action.clone()], true, &mut done);
-    let mut out: Vec<Branch> = done.into_iter().map(|partial| finish(program, partial)).collect();
+    let mut out: Vec<Branch> = done.into_iter().map(|partial| solve_assignments(program, partial)).collect();
     let mut seen: BTreeMap<String, usize> = BTreeMap::new();
     for branch in &mut out {
         let count = seen.entry(branch.name.clone()).or_default();
@@ -125,10 +125,10 @@ pub fn branches(program: &Program, action: &Expr) -> Vec<Branch> {
 /// `work` is the stack of unprocessed conjuncts; `fresh` is true until part of this disjunct is processed.
 fn split(
     program: &Program,
-    mut partial: Partial,
+    mut partial: PartialBranch,
     mut work: Vec<Expr>,
     mut fresh: bool,
-    done: &mut Vec<Partial>,
+    done: &mut Vec<PartialBranch>,
 ) {
     use ExprKind as K;
     while let Some(item) = work.pop() {
@@ -139,7 +139,7 @@ fn split(
         }
         match &item.kind {
             K::And(items) => {
-                settle(&mut partial, fresh, items.len() > 1);
+                name_by_position(&mut partial, fresh, items.len() > 1);
                 fresh = fresh && items.len() == 1;
                 work.extend(items.iter().rev().cloned());
             }
@@ -157,7 +157,7 @@ fn split(
             K::Quantifier(Quantifier::Exists, binders, body) => {
                 let mut map = BTreeMap::new();
                 for binder in binders {
-                    let name = program.rigid(binder.local);
+                    let name = program.fresh_constant(binder.local);
                     let K::Local(local) = name.kind else { unreachable!("a rigid name is a local") };
                     partial.params.push(local);
                     if let Some(domain) = &binder.domain {
@@ -168,7 +168,7 @@ fn split(
                 work.push(expr::substitute(program, body, &map));
             }
             K::If(condition, then, otherwise) => {
-                settle(&mut partial, fresh, true);
+                name_by_position(&mut partial, fresh, true);
                 let negated = expr::not(condition);
                 for (name, guard, part) in [("then", condition, then), ("else", &negated, otherwise)] {
                     let mut fork = partial.clone();
@@ -207,7 +207,7 @@ fn split(
             }
             K::Unchanged(of) => {
                 fresh = false;
-                unchanged(program, of, &mut partial);
+                add_unchanged(program, of, &mut partial);
             }
             K::ActionBox(..) => work.extend(expr::with_primes(program, &item)),
             _ => {
@@ -216,12 +216,12 @@ fn split(
             }
         }
     }
-    settle(&mut partial, true, true);
+    name_by_position(&mut partial, true, true);
     done.push(partial);
 }
 
 /// Names a disjunct by its position, once it is known not to be an operator application.
-fn settle(partial: &mut Partial, fresh: bool, now: bool) {
+fn name_by_position(partial: &mut PartialBranch, fresh: bool, now: bool) {
     if fresh
         && now
         && let Some(position) = partial.pending.take()
@@ -236,18 +236,18 @@ fn reads_next(program: &Program, expr: &Expr, variable: VariableId) -> bool {
     next.contains(&variable)
 }
 
-fn unchanged(program: &Program, of: &Expr, partial: &mut Partial) {
+fn add_unchanged(program: &Program, of: &Expr, partial: &mut PartialBranch) {
     match &of.kind {
         ExprKind::Tuple(items) | ExprKind::Sequence(items) => {
             for item in items {
-                unchanged(program, item, partial);
+                add_unchanged(program, item, partial);
             }
         }
         ExprKind::Variable(id, Time::Now) if partial.assigned.iter().all(|(other, _)| other != id) => {
             partial.assigned.push((*id, of.clone()));
         }
         ExprKind::Apply(operator, args, Time::Now) if !program.is_opaque(*operator) => {
-            unchanged(program, &program.unfold(*operator, args, Time::Now), partial);
+            add_unchanged(program, &program.unfold(*operator, args, Time::Now), partial);
         }
         _ => partial.guards.push(expr::equal(&expr::prime(program, of), of)),
     }
@@ -255,21 +255,21 @@ fn unchanged(program: &Program, of: &Expr, partial: &mut Partial) {
 
 /// Substitutes the assignments into each other: `x' = y' + 1 /\ y' = 2` gives `x' = 2 + 1`. A cyclic
 /// assignment becomes a guard.
-fn finish(program: &Program, mut partial: Partial) -> Branch {
+fn solve_assignments(program: &Program, mut partial: PartialBranch) -> Branch {
     let mut next: BTreeMap<VariableId, Expr> = BTreeMap::new();
     let equations = std::mem::take(&mut partial.assigned);
     for (id, value) in &equations {
         let id = *id;
-        let value = put_next(program, value, &next);
+        let value = substitute_next_values(program, value, &next);
         if reads_next(program, &value, id) {
             let symbol = &program.module.variables[id];
-            let own = Expr::new(ExprKind::Variable(id, Time::Next), symbol.sort.clone(), value.span);
-            partial.guards.push(expr::equal(&own, &value));
+            let primed = Expr::new(ExprKind::Variable(id, Time::Next), symbol.sort.clone(), value.span);
+            partial.guards.push(expr::equal(&primed, &value));
             continue;
         }
         let single = BTreeMap::from([(id, value.clone())]);
         for other in next.values_mut() {
-            *other = put_next(program, other, &single);
+            *other = substitute_next_values(program, other, &single);
         }
         next.insert(id, value);
     }
@@ -278,7 +278,11 @@ fn finish(program: &Program, mut partial: Partial) -> Branch {
 }
 
 /// Replaces `x'` by its value, unfolding primed operators that read it.
-pub(crate) fn put_next(program: &Program, expr: &Expr, next: &BTreeMap<VariableId, Expr>) -> Expr {
+pub(crate) fn substitute_next_values(
+    program: &Program,
+    expr: &Expr,
+    next: &BTreeMap<VariableId, Expr>,
+) -> Expr {
     if !expr.has(Form::State) {
         return expr.clone();
     }
@@ -288,15 +292,15 @@ pub(crate) fn put_next(program: &Program, expr: &Expr, next: &BTreeMap<VariableI
             if !program.is_recursive(*operator)
                 && program.support(*operator, Time::Now).iter().any(|id| next.contains_key(id)) =>
         {
-            put_next(program, &program.unfold(*operator, args, Time::Next), next)
+            substitute_next_values(program, &program.unfold(*operator, args, Time::Next), next)
         }
-        _ => expr::map_children(expr, &mut |child| put_next(program, child, next)),
+        _ => expr::map_children(expr, &mut |child| substitute_next_values(program, child, next)),
     }
 }
 
 /// The next-state value of an opaque operator across a branch.
 #[derive(Clone, Debug)]
-pub enum After {
+pub enum NextValue {
     /// The branch does not change its value.
     Same,
     /// Its next-state value as a template over its parameters, with its current value as a disjunct or
@@ -325,23 +329,23 @@ pub struct Step<'a> {
     pub branch: &'a Branch,
     /// The known facts about the current state and the branch's parameters.
     pub known: &'a Known,
-    after: RefCell<BTreeMap<OperatorId, After>>,
+    next_value: RefCell<BTreeMap<OperatorId, NextValue>>,
 }
 
 impl<'a> Step<'a> {
     /// A step across a branch.
     pub fn new(program: &'a Program, branch: &'a Branch, known: &'a Known) -> Self {
-        Self { program, branch, known, after: RefCell::default() }
+        Self { program, branch, known, next_value: RefCell::default() }
     }
 
     /// Substitutes the next values of variables and opaque operators. The result is not rewritten.
-    pub fn forward(&self, expr: &Expr) -> Expr {
-        self.forward_knowing(expr, self.known)
+    pub fn substitute_next(&self, expr: &Expr) -> Expr {
+        self.substitute_next_under(expr, self.known)
     }
 
     /// Like [`Step::substitute_next`], with other known facts. Bound variables are assumed to be in their
     /// domains.
-    fn forward_knowing(&self, expr: &Expr, known: &Known) -> Expr {
+    fn substitute_next_under(&self, expr: &Expr, known: &Known) -> Expr {
         if !expr.has(Form::State) && !expr.has(Form::Binder) {
             return expr.clone();
         }
@@ -350,9 +354,10 @@ impl<'a> Step<'a> {
                 self.branch.next.get(id).cloned().unwrap_or_else(|| expr.clone())
             }
             ExprKind::Apply(operator, args, Time::Next) => {
-                let args: Vec<Expr> = args.iter().map(|arg| self.forward_knowing(arg, known)).collect();
+                let args: Vec<Expr> = args.iter().map(|arg| self.substitute_next_under(arg, known)).collect();
                 if !self.program.is_opaque(*operator) {
-                    return self.forward_knowing(&self.program.unfold(*operator, &args, Time::Next), known);
+                    return self
+                        .substitute_next_under(&self.program.unfold(*operator, &args, Time::Next), known);
                 }
                 let at = |time| {
                     Expr::new(ExprKind::Apply(*operator, args.clone(), time), expr.sort.clone(), expr.span)
@@ -362,33 +367,35 @@ impl<'a> Step<'a> {
                 let of_args = |template: &Expr| expr::substitute(self.program, template, &map);
                 let is_known =
                     |premise: &Expr| expr::is_bool(&rewrite(self.program, known, &of_args(premise)), true);
-                match self.after(*operator) {
-                    After::Same => at(Time::Now),
-                    After::Template(template) => of_args(&template),
-                    After::Opaque { body, premises, is_template: true } if premises.iter().all(is_known) => {
+                match self.next_value(*operator) {
+                    NextValue::Same => at(Time::Now),
+                    NextValue::Template(template) => of_args(&template),
+                    NextValue::Opaque { body, premises, is_template: true }
+                        if premises.iter().all(is_known) =>
+                    {
                         of_args(&body)
                     }
-                    After::Opaque { .. } => at(Time::Next),
+                    NextValue::Opaque { .. } => at(Time::Next),
                 }
             }
             // An action's primes are in its body.
             ExprKind::Apply(operator, args, Time::Now) if self.program.is_action(*operator) => {
-                self.forward_knowing(&self.program.unfold(*operator, args, Time::Now), known)
+                self.substitute_next_under(&self.program.unfold(*operator, args, Time::Now), known)
             }
             _ => match expr::with_primes(self.program, expr) {
-                Some(primed) => self.forward_knowing(&primed, known),
+                Some(primed) => self.substitute_next_under(&primed, known),
                 None if expr.binders().is_empty() => {
-                    expr::map_children(expr, &mut |child| self.forward_knowing(child, known))
+                    expr::map_children(expr, &mut |child| self.substitute_next_under(child, known))
                 }
                 None => {
                     let mut within = known.clone();
                     for binder in expr.binders() {
                         let Some(domain) = &binder.domain else { continue };
-                        let name = self.program.named(binder.local);
-                        let domain = self.forward_knowing(domain, known);
+                        let name = self.program.local_expr(binder.local);
+                        let domain = self.substitute_next_under(domain, known);
                         within.assume(&expr::is_in(&name, &rewrite(self.program, known, &domain)));
                     }
-                    expr::map_children(expr, &mut |child| self.forward_knowing(child, &within))
+                    expr::map_children(expr, &mut |child| self.substitute_next_under(child, &within))
                 }
             },
         }
@@ -396,18 +403,18 @@ impl<'a> Step<'a> {
 
     /// The trail entry for the substitution that turned `formula` into `forward`, with the next values of the
     /// variables and opaque operators in it. `None` unless trails are recorded.
-    pub(crate) fn told(&self, formula: &Expr, forward: &Expr) -> Option<Move> {
+    pub(crate) fn substitution_move(&self, formula: &Expr, forward: &Expr) -> Option<Move> {
         if !self.program.has_trails() {
             return None;
         }
-        let mut told = Move::new(Rule::Step, formula, forward, self.known.formulas());
+        let mut step_move = Move::new(Rule::Step, formula, forward, self.known.formulas());
         let mut read = BTreeSet::new();
         expr::reads(self.program, formula, Time::Next, &mut read);
         for id in read.into_iter().filter(|id| !self.branch.keeps(*id)) {
             let symbol = &self.program.module.variables[id];
             let Some(value) = self.branch.next.get(&id) else { continue };
             let next = Expr::new(ExprKind::Variable(id, Time::Next), symbol.sort.clone(), value.span);
-            told.since.push(Move::new(Rule::Value(id), &next, value, &[]));
+            step_move.justification.push(Move::new(Rule::Value(id), &next, value, &[]));
         }
         let mut operators = BTreeSet::new();
         expr::any(formula, &mut |node| {
@@ -420,59 +427,59 @@ impl<'a> Step<'a> {
         for operator in operators {
             let Some((premises, template)) = templates.get(&operator) else { continue };
             let next = self.program.applied(operator, Time::Next);
-            told.since.push(Move::new(Rule::Template(operator), &next, template, premises));
+            step_move.justification.push(Move::new(Rule::Template(operator), &next, template, premises));
         }
-        Some(told)
+        Some(step_move)
     }
 
     /// The next-state value of an opaque operator; memoized.
-    pub fn after(&self, operator: OperatorId) -> After {
-        if let Some(found) = self.after.borrow().get(&operator) {
+    pub fn next_value(&self, operator: OperatorId) -> NextValue {
+        if let Some(found) = self.next_value.borrow().get(&operator) {
             return found.clone();
         }
-        let computed = self.compute(operator);
-        self.after.borrow_mut().insert(operator, computed.clone());
+        let computed = self.compute_next_value(operator);
+        self.next_value.borrow_mut().insert(operator, computed.clone());
         computed
     }
 
     /// The templates computed so far, with their premises, including those of unchanged operators.
     pub(crate) fn templates(&self) -> Templates {
-        let found = self.after.borrow();
-        let template = |(operator, after): (&OperatorId, &After)| match after {
-            After::Same => Some((*operator, (Vec::new(), self.program.applied(*operator, Time::Now)))),
-            After::Template(template) => Some((*operator, (Vec::new(), template.clone()))),
-            After::Opaque { body, premises, is_template: true } => {
+        let found = self.next_value.borrow();
+        let template = |(operator, after): (&OperatorId, &NextValue)| match after {
+            NextValue::Same => Some((*operator, (Vec::new(), self.program.applied(*operator, Time::Now)))),
+            NextValue::Template(template) => Some((*operator, (Vec::new(), template.clone()))),
+            NextValue::Opaque { body, premises, is_template: true } => {
                 Some((*operator, (premises.clone(), body.clone())))
             }
-            After::Opaque { .. } => None,
+            NextValue::Opaque { .. } => None,
         };
         found.iter().filter_map(template).collect()
     }
 
-    fn compute(&self, operator: OperatorId) -> After {
+    fn compute_next_value(&self, operator: OperatorId) -> NextValue {
         let program = self.program;
         if program.support(operator, Time::Now).iter().all(|id| self.branch.keeps(*id)) {
-            return After::Same;
+            return NextValue::Same;
         }
         if program.is_recursive(operator) {
             // It equals its body only if it terminates, so its next value is left to its equations.
             let body = program.applied(operator, Time::Next);
-            return After::Opaque { body, premises: Vec::new(), is_template: false };
+            return NextValue::Opaque { body, premises: Vec::new(), is_template: false };
         }
         let definition = &program.module.operators[operator];
         let now = rewrite(program, self.known, &definition.body);
-        let forward = self.forward(&expr::prime(program, &definition.body));
+        let forward = self.substitute_next(&expr::prime(program, &definition.body));
         let next = rewrite(program, self.known, &forward);
-        if alike(&now, &next) {
-            return After::Same;
+        if is_alpha_equivalent(&now, &next) {
+            return NextValue::Same;
         }
-        let own = program.applied(operator, Time::Now);
-        if let Some(template) = growth(&own, &now, &next) {
-            return After::Template(template);
+        let current = program.applied(operator, Time::Now);
+        if let Some(template) = growth_template(&current, &now, &next) {
+            return NextValue::Template(template);
         }
-        let premises = self.wanted_domains(&next);
+        let premises = self.needed_domains(&next);
         if premises.is_empty() {
-            return After::Opaque { body: next, premises, is_template: false };
+            return NextValue::Opaque { body: next, premises, is_template: false };
         }
         // Under the premises, the operator may be unchanged or may just gain disjuncts or conjuncts.
         let mut known = self.known.clone();
@@ -480,38 +487,42 @@ impl<'a> Step<'a> {
             known.assume(premise);
         }
         let now = rewrite(program, &known, &definition.body);
-        let forward = self.forward_knowing(&expr::prime(program, &definition.body), &known);
+        let forward = self.substitute_next_under(&expr::prime(program, &definition.body), &known);
         let next = rewrite(program, &known, &forward);
-        let template = if alike(&now, &next) { Some(own) } else { growth(&own, &now, &next) };
+        let template = if is_alpha_equivalent(&now, &next) {
+            Some(current)
+        } else {
+            growth_template(&current, &now, &next)
+        };
         let is_template = template.is_some();
-        After::Opaque { body: template.unwrap_or(next), premises, is_template }
+        NextValue::Opaque { body: template.unwrap_or(next), premises, is_template }
     }
 
     /// The domain memberships and inclusions of parameters that rewriting needs in order to reduce function
     /// applications: of function literals and updates in `body`, and of those in its opaque operators.
-    fn wanted_domains(&self, body: &Expr) -> Vec<Expr> {
-        let mut wanted = Wanted {
+    fn needed_domains(&self, body: &Expr) -> Vec<Expr> {
+        let mut wanted = NeededDomains {
             step: self,
             params: expr::free_locals(body),
-            around: Vec::new(),
+            enclosing: Vec::new(),
             found: BTreeMap::new(),
         };
-        wanted.look(body);
+        wanted.visit(body);
         wanted.found.into_values().collect()
     }
 }
 
 /// The traversal of [`Step::needed_domains`].
-struct Wanted<'a> {
+struct NeededDomains<'a> {
     step: &'a Step<'a>,
     params: BTreeSet<LocalId>,
     /// The enclosing binders.
-    around: Vec<Binder>,
+    enclosing: Vec<Binder>,
     found: BTreeMap<crate::alpha::Key, Expr>,
 }
 
-impl Wanted<'_> {
-    fn look(&mut self, node: &Expr) {
+impl NeededDomains<'_> {
+    fn visit(&mut self, node: &Expr) {
         let program = self.step.program;
         match &node.kind {
             ExprKind::Index(function, argument)
@@ -522,7 +533,7 @@ impl Wanted<'_> {
                 self.add(&expr::is_in(argument, &domain));
             }
             ExprKind::Apply(operator, args, Time::Next) if program.is_opaque(*operator) => {
-                if let After::Opaque { premises, .. } = self.step.after(*operator) {
+                if let NextValue::Opaque { premises, .. } = self.step.next_value(*operator) {
                     let params = program.module.operators[*operator].params.iter().copied();
                     let map = params.zip(args.iter().cloned()).collect();
                     for premise in &premises {
@@ -532,10 +543,10 @@ impl Wanted<'_> {
             }
             _ => {}
         }
-        let n_around = self.around.len();
-        self.around.extend_from_slice(node.binders());
-        node.for_each_child(&mut |child| self.look(child));
-        self.around.truncate(n_around);
+        let n_around = self.enclosing.len();
+        self.enclosing.extend_from_slice(node.binders());
+        node.for_each_child(&mut |child| self.visit(child));
+        self.enclosing.truncate(n_around);
     }
 
     /// Adds a membership. For a variable bound inside the body, adds it for all members of that variable's
@@ -545,7 +556,7 @@ impl Wanted<'_> {
         let mut member = rewrite(program, self.step.known, member);
         let binder = match &member.kind {
             ExprKind::In(element, _) => match element.kind {
-                ExprKind::Local(id) => self.around.iter().find(|binder| binder.local == id),
+                ExprKind::Local(id) => self.enclosing.iter().find(|binder| binder.local == id),
                 _ => None,
             },
             _ => None,
@@ -568,7 +579,7 @@ impl Wanted<'_> {
 /// ones.
 ///
 /// `\A x \in S : P /\ Q` is read as `(\A x \in S : P) /\ (\A x \in S : Q)`, and `\E` over `\/` likewise.
-fn growth(own: &Expr, now: &Expr, next: &Expr) -> Option<Expr> {
+fn growth_template(current: &Expr, now: &Expr, next: &Expr) -> Option<Expr> {
     fn parts(expr: &Expr, disjunction: bool) -> Vec<Expr> {
         match &expr.kind {
             ExprKind::Or(items) if disjunction => items.clone(),
@@ -586,7 +597,7 @@ fn growth(own: &Expr, now: &Expr, next: &Expr) -> Option<Expr> {
         let found: BTreeSet<_> = new.iter().map(key).collect();
         if new.len() > old.len() && old.is_subset(&found) {
             let rest = new.into_iter().filter(|part| !old.contains(&key(part)));
-            let all = std::iter::once(own.clone()).chain(rest);
+            let all = std::iter::once(current.clone()).chain(rest);
             return Some(if disjunction { expr::or(all, next.span) } else { expr::and(all, next.span) });
         }
     }

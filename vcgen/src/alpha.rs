@@ -30,41 +30,41 @@ pub fn key_with(expr: &Expr, parameters: &[LocalId]) -> Key {
 }
 
 /// Whether two expressions have the same key.
-pub fn alike(left: &Expr, right: &Expr) -> bool {
+pub fn is_alpha_equivalent(left: &Expr, right: &Expr) -> bool {
     left.same_node(right)
-        || (digest(left) == digest(right) && (is_copy(left, right) || key(left) == key(right)))
+        || (digest(left) == digest(right) && (is_identical(left, right) || key(left) == key(right)))
 }
 
 /// Whether two expressions are structurally identical, including bound variables. Shared nodes are not
 /// visited.
-fn is_copy(left: &Expr, right: &Expr) -> bool {
+fn is_identical(left: &Expr, right: &Expr) -> bool {
     if left.same_node(right) {
         return true;
     }
-    let [own, other] = [left, right].map(|expr| {
-        let mut node = Node::default();
+    let [this, other] = [left, right].map(|expr| {
+        let mut node = ShallowNode::default();
         write(expr, &mut Vec::new(), &mut node);
-        node.words.extend(expr.binders().iter().map(|binder| number(binder.local.index())));
+        node.words.extend(expr.binders().iter().map(|binder| to_word(binder.local.index())));
         node
     });
-    own.words == other.words
-        && own.parts.len() == other.parts.len()
-        && own.parts.iter().zip(&other.parts).all(|(own, other)| is_copy(own, other))
+    this.words == other.words
+        && this.parts.len() == other.parts.len()
+        && this.parts.iter().zip(&other.parts).all(|(this, other)| is_identical(this, other))
 }
 
 /// An expression that is hashed and compared up to alpha-equivalence.
 #[derive(Clone, Debug)]
-pub struct Alike(pub Expr);
+pub struct AlphaEquivalent(pub Expr);
 
-impl PartialEq for Alike {
+impl PartialEq for AlphaEquivalent {
     fn eq(&self, other: &Self) -> bool {
-        alike(&self.0, &other.0)
+        is_alpha_equivalent(&self.0, &other.0)
     }
 }
 
-impl Eq for Alike {}
+impl Eq for AlphaEquivalent {}
 
-impl Hash for Alike {
+impl Hash for AlphaEquivalent {
     fn hash<H: Hasher>(&self, state: &mut H) {
         state.write_u64(digest(&self.0));
     }
@@ -79,7 +79,7 @@ fn digest(expr: &Expr) -> u64 {
 }
 
 /// The output of the serializing walk: a key, a digest or a single node.
-trait Out: Sized {
+trait KeySink: Sized {
     fn word(&mut self, word: u32);
     /// A bound variable: its position among the `depth` enclosing bound variables, outermost first.
     fn bound(&mut self, position: usize, depth: usize);
@@ -95,13 +95,13 @@ trait Out: Sized {
     }
 }
 
-impl Out for Vec<u32> {
+impl KeySink for Vec<u32> {
     fn word(&mut self, word: u32) {
         self.push(word);
     }
 
     fn bound(&mut self, position: usize, _depth: usize) {
-        self.push(number(position));
+        self.push(to_word(position));
     }
 
     fn part(&mut self, expr: &Expr, bound: &mut Vec<LocalId>) {
@@ -130,18 +130,18 @@ impl Out for Vec<u32> {
 
 /// The top node of an expression, with its operands unvisited.
 #[derive(Default)]
-struct Node {
+struct ShallowNode {
     words: Vec<u32>,
     parts: Vec<Expr>,
 }
 
-impl Out for Node {
+impl KeySink for ShallowNode {
     fn word(&mut self, word: u32) {
         self.words.push(word);
     }
 
     fn bound(&mut self, position: usize, _depth: usize) {
-        self.words.push(number(position));
+        self.words.push(to_word(position));
     }
 
     fn part(&mut self, expr: &Expr, _bound: &mut Vec<LocalId>) {
@@ -166,7 +166,7 @@ impl Digest {
 
     fn of_part(expr: &Expr, bound: &mut Vec<LocalId>) -> u64 {
         // The cached digest equals the one that the walk would compute.
-        if bound.is_empty() || !expr.may_mention_any(Expr::names(bound.iter().copied())) {
+        if bound.is_empty() || !expr.may_mention_any(Expr::local_mask(bound.iter().copied())) {
             return digest(expr);
         }
         let mut part = Self::default();
@@ -175,13 +175,13 @@ impl Digest {
     }
 }
 
-impl Out for Digest {
+impl KeySink for Digest {
     fn word(&mut self, word: u32) {
         self.mix(u64::from(word));
     }
 
     fn bound(&mut self, position: usize, depth: usize) {
-        self.mix(u64::from(number(depth - position)));
+        self.mix(u64::from(to_word(depth - position)));
     }
 
     fn part(&mut self, expr: &Expr, bound: &mut Vec<LocalId>) {
@@ -199,176 +199,176 @@ impl Out for Digest {
     }
 }
 
-fn number(value: usize) -> u32 {
+fn to_word(value: usize) -> u32 {
     u32::try_from(value).expect("fewer than 2^32")
 }
 
-fn text(value: &str, out: &mut impl Out) {
-    out.word(number(value.len()));
+fn write_text(value: &str, out: &mut impl KeySink) {
+    out.word(to_word(value.len()));
     value.chars().for_each(|c| out.word(u32::from(c)));
 }
 
-fn sort(of: &Sort, out: &mut impl Out) {
+fn write_sort(of: &Sort, out: &mut impl KeySink) {
     match of {
         Sort::Bool => out.word(1),
         Sort::Int => out.word(2),
         Sort::Str => out.word(3),
-        Sort::Uninterpreted(id) => out.words([4, number(id.index())]),
+        Sort::Uninterpreted(id) => out.words([4, to_word(id.index())]),
         Sort::Set(element) => {
             out.word(5);
-            sort(element, out);
+            write_sort(element, out);
         }
         Sort::Function(from, to) => {
             out.word(6);
-            sort(from, out);
-            sort(to, out);
+            write_sort(from, out);
+            write_sort(to, out);
         }
         Sort::Tuple(items) => {
-            out.words([7, number(items.len())]);
-            items.iter().for_each(|item| sort(item, out));
+            out.words([7, to_word(items.len())]);
+            items.iter().for_each(|item| write_sort(item, out));
         }
-        Sort::Record(id) => out.words([8, number(id.index())]),
+        Sort::Record(id) => out.words([8, to_word(id.index())]),
     }
 }
 
-fn write(expr: &Expr, bound: &mut Vec<LocalId>, out: &mut impl Out) {
+fn write(expr: &Expr, bound: &mut Vec<LocalId>, out: &mut impl KeySink) {
     use ExprKind as K;
     let time = |time: Time| u32::from(time == Time::Next);
     match &expr.kind {
         K::Bool(value) => out.words([1, u32::from(*value)]),
         K::Int(value) => {
             out.word(2);
-            text(&value.to_string(), out);
+            write_text(&value.to_string(), out);
         }
         K::Str(value) => {
             out.word(3);
-            text(value, out);
+            write_text(value, out);
         }
         K::Local(id) => match bound.iter().rposition(|bound| bound == id) {
             Some(position) => {
                 out.word(4);
                 out.bound(position, bound.len());
-                sort(&expr.sort, out);
+                write_sort(&expr.sort, out);
             }
-            None => out.words([5, number(id.index())]),
+            None => out.words([5, to_word(id.index())]),
         },
-        K::Constant(id) => out.words([6, number(id.index())]),
+        K::Constant(id) => out.words([6, to_word(id.index())]),
         K::ConstantApply(id, args) => {
-            out.words([7, number(id.index())]);
-            ordered(args, bound, out);
+            out.words([7, to_word(id.index())]);
+            write_ordered(args, bound, out);
         }
-        K::Variable(id, at) => out.words([8, number(id.index()), time(*at)]),
+        K::Variable(id, at) => out.words([8, to_word(id.index()), time(*at)]),
         K::Apply(id, args, at) => {
-            out.words([9, number(id.index()), time(*at)]);
-            ordered(args, bound, out);
+            out.words([9, to_word(id.index()), time(*at)]);
+            write_ordered(args, bound, out);
         }
-        K::Not(_) => plain(10, expr, bound, out),
+        K::Not(_) => write_node(10, expr, bound, out),
         K::And(items) => unordered(11, &each(items), bound, out),
         K::Or(items) => unordered(12, &each(items), bound, out),
-        K::Implies(..) => plain(13, expr, bound, out),
+        K::Implies(..) => write_node(13, expr, bound, out),
         K::Iff(a, b) => unordered(14, &[a, b], bound, out),
         K::Equal(a, b) => unordered(15, &[a, b], bound, out),
-        K::If(..) => plain(16, expr, bound, out),
+        K::If(..) => write_node(16, expr, bound, out),
         K::Quantifier(q, _, body) => {
             out.words([17, u32::from(*q == lang::typed::Quantifier::Forall)]);
-            scoped(expr, body, bound, out);
+            write_scoped(expr, body, bound, out);
         }
         K::Choose(_, body) => {
             out.word(18);
-            sort(&expr.sort, out);
-            scoped(expr, body, bound, out);
+            write_sort(&expr.sort, out);
+            write_scoped(expr, body, bound, out);
         }
-        K::In(..) => plain(19, expr, bound, out),
-        K::SubsetEq(..) => plain(20, expr, bound, out),
+        K::In(..) => write_node(19, expr, bound, out),
+        K::SubsetEq(..) => write_node(20, expr, bound, out),
         K::SetEnum(items) if items.is_empty() => {
             out.words([21, 0]);
-            sort(&expr.sort, out);
+            write_sort(&expr.sort, out);
         }
         K::SetEnum(items) => unordered(21, &each(items), bound, out),
         K::SetFilter(_, body) => {
             out.word(22);
-            scoped(expr, body, bound, out);
+            write_scoped(expr, body, bound, out);
         }
         K::SetMap(element, _) => {
             out.word(23);
-            scoped(expr, element, bound, out);
+            write_scoped(expr, element, bound, out);
         }
         K::Union(a, b) => unordered(24, &[a, b], bound, out),
         K::Intersect(a, b) => unordered(25, &[a, b], bound, out),
-        K::Minus(..) => plain(26, expr, bound, out),
-        K::Powerset(_) => plain(27, expr, bound, out),
-        K::BigUnion(_) => plain(28, expr, bound, out),
-        K::Range(..) => plain(29, expr, bound, out),
+        K::Minus(..) => write_node(26, expr, bound, out),
+        K::Powerset(_) => write_node(27, expr, bound, out),
+        K::BigUnion(_) => write_node(28, expr, bound, out),
+        K::Range(..) => write_node(29, expr, bound, out),
         K::Builtin(set) => out.words([30, *set as u32]),
         K::RecordSet(id, shape, items) => {
-            out.words([31, number(id.index()), number(*shape)]);
-            ordered(items, bound, out);
+            out.words([31, to_word(id.index()), to_word(*shape)]);
+            write_ordered(items, bound, out);
         }
-        K::FunctionSet(..) => plain(32, expr, bound, out),
+        K::FunctionSet(..) => write_node(32, expr, bound, out),
         K::Product(items) => {
             out.word(33);
-            ordered(items, bound, out);
+            write_ordered(items, bound, out);
         }
         K::Record(id, shape, items) => {
-            out.words([34, number(id.index()), number(*shape)]);
-            ordered(items, bound, out);
+            out.words([34, to_word(id.index()), to_word(*shape)]);
+            write_ordered(items, bound, out);
         }
         K::Field(_, field) => {
-            out.words([35, number(*field)]);
+            out.words([35, to_word(*field)]);
             expr.for_each_child(&mut |child| out.part(child, bound));
         }
         K::FieldUpdate(_, field, _) => {
-            out.words([36, number(*field)]);
+            out.words([36, to_word(*field)]);
             expr.for_each_child(&mut |child| out.part(child, bound));
         }
         K::Tuple(items) => {
             out.word(37);
-            ordered(items, bound, out);
+            write_ordered(items, bound, out);
         }
         K::Component(_, index) => {
-            out.words([38, number(*index)]);
+            out.words([38, to_word(*index)]);
             expr.for_each_child(&mut |child| out.part(child, bound));
         }
         K::Function(_, body) => {
             out.word(39);
-            scoped(expr, body, bound, out);
+            write_scoped(expr, body, bound, out);
         }
-        K::Index(..) => plain(40, expr, bound, out),
-        K::Except(..) => plain(41, expr, bound, out),
-        K::Domain(_) => plain(42, expr, bound, out),
-        K::IsFinite(_) => plain(48, expr, bound, out),
-        K::Cardinality(_) => plain(49, expr, bound, out),
+        K::Index(..) => write_node(40, expr, bound, out),
+        K::Except(..) => write_node(41, expr, bound, out),
+        K::Domain(_) => write_node(42, expr, bound, out),
+        K::IsFinite(_) => write_node(48, expr, bound, out),
+        K::Cardinality(_) => write_node(49, expr, bound, out),
         K::Sequence(items) => {
             out.word(70);
             if items.is_empty() {
-                sort(&expr.sort, out);
+                write_sort(&expr.sort, out);
             }
-            ordered(items, bound, out);
+            write_ordered(items, bound, out);
         }
-        K::Len(_) => plain(71, expr, bound, out),
-        K::SequenceSet(_) => plain(72, expr, bound, out),
-        K::IsSequence(_) => plain(73, expr, bound, out),
-        K::Arithmetic(op, ..) => plain(50 + *op as u32, expr, bound, out),
-        K::Negate(_) => plain(43, expr, bound, out),
-        K::Compare(op, ..) => plain(60 + *op as u32, expr, bound, out),
-        K::Unchanged(_) => plain(44, expr, bound, out),
-        K::ActionBox(..) => plain(45, expr, bound, out),
-        K::Always(_) => plain(46, expr, bound, out),
+        K::Len(_) => write_node(71, expr, bound, out),
+        K::SequenceSet(_) => write_node(72, expr, bound, out),
+        K::IsSequence(_) => write_node(73, expr, bound, out),
+        K::Arithmetic(op, ..) => write_node(50 + *op as u32, expr, bound, out),
+        K::Negate(_) => write_node(43, expr, bound, out),
+        K::Compare(op, ..) => write_node(60 + *op as u32, expr, bound, out),
+        K::Unchanged(_) => write_node(44, expr, bound, out),
+        K::ActionBox(..) => write_node(45, expr, bound, out),
+        K::Always(_) => write_node(46, expr, bound, out),
         K::Temporal(name, items) => {
             out.word(47);
-            text(name, out);
-            ordered(items, bound, out);
+            write_text(name, out);
+            write_ordered(items, bound, out);
         }
     }
 }
 
-fn plain(tag: u32, expr: &Expr, bound: &mut Vec<LocalId>, out: &mut impl Out) {
+fn write_node(tag: u32, expr: &Expr, bound: &mut Vec<LocalId>, out: &mut impl KeySink) {
     out.word(tag);
     expr.for_each_child(&mut |child| out.part(child, bound));
 }
 
-fn ordered(items: &[Expr], bound: &mut Vec<LocalId>, out: &mut impl Out) {
-    out.word(number(items.len()));
+fn write_ordered(items: &[Expr], bound: &mut Vec<LocalId>, out: &mut impl KeySink) {
+    out.word(to_word(items.len()));
     for item in items {
         out.part(item, bound);
     }
@@ -378,14 +378,14 @@ fn each(items: &[Expr]) -> Vec<&Expr> {
     items.iter().collect()
 }
 
-fn unordered(tag: u32, items: &[&Expr], bound: &mut Vec<LocalId>, out: &mut impl Out) {
-    out.words([tag, number(items.len())]);
+fn unordered(tag: u32, items: &[&Expr], bound: &mut Vec<LocalId>, out: &mut impl KeySink) {
+    out.words([tag, to_word(items.len())]);
     out.unordered(items, bound);
 }
 
-fn scoped(expr: &Expr, body: &Expr, bound: &mut Vec<LocalId>, out: &mut impl Out) {
+fn write_scoped(expr: &Expr, body: &Expr, bound: &mut Vec<LocalId>, out: &mut impl KeySink) {
     let binders = expr.binders();
-    out.word(number(binders.len()));
+    out.word(to_word(binders.len()));
     for binder in binders {
         match &binder.domain {
             Some(domain) => out.part(domain, bound),

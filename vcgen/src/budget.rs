@@ -29,7 +29,7 @@ pub struct TooLarge {
 
 impl TooLarge {
     /// The reason as a message.
-    pub fn tell(&self, program: &Program) -> String {
+    pub fn describe(&self, program: &Program) -> String {
         match self.definition {
             Some(operator) => {
                 let name = &program.module.operators[operator].name;
@@ -48,7 +48,7 @@ pub struct Budget {
     /// The operator that was unfolded last.
     unfolded: AtomicUsize,
     /// The goals that exhausted the budget, kept until they become obligations.
-    refused: Mutex<Vec<(Expr, TooLarge)>>,
+    take_rejection: Mutex<Vec<(Expr, TooLarge)>>,
     stop: Arc<AtomicBool>,
 }
 
@@ -64,14 +64,14 @@ impl Budget {
             n_steps: AtomicU64::new(0),
             max_steps: MAX_STEPS,
             unfolded: AtomicUsize::new(NONE),
-            refused: Mutex::default(),
+            take_rejection: Mutex::default(),
             stop,
         }
     }
 
     /// Sets the limit on steps for each obligation.
     #[must_use]
-    pub fn of_steps(self, max_steps: u64) -> Self {
+    pub fn with_max_steps(self, max_steps: u64) -> Self {
         Self { max_steps, ..self }
     }
 
@@ -98,7 +98,7 @@ impl Budget {
     }
 
     /// Records which definition is being unfolded.
-    pub(crate) fn unfold(&self, operator: OperatorId) {
+    pub(crate) fn record_unfolding(&self, operator: OperatorId) {
         if !self.is_spent() {
             self.unfolded.store(operator.index(), Relaxed);
         }
@@ -110,25 +110,25 @@ impl Budget {
     }
 
     /// Resets the counter for the next obligation.
-    pub(crate) fn renew(&self) {
+    pub(crate) fn reset(&self) {
         let n_steps = if self.is_stopped() { self.max_steps } else { 0 };
         self.n_steps.store(n_steps, Relaxed);
     }
 
     /// If the budget is spent, records `goal` as too large to split, resets the counter and returns true.
-    pub(crate) fn refuses(&self, goal: &Expr) -> bool {
+    pub(crate) fn reject_if_spent(&self, goal: &Expr) -> bool {
         let is_spent = self.is_spent();
         if is_spent {
-            let mut refused = self.refused.lock().unwrap_or_else(PoisonError::into_inner);
+            let mut refused = self.take_rejection.lock().unwrap_or_else(PoisonError::into_inner);
             refused.push((goal.clone(), self.too_large()));
-            self.renew();
+            self.reset();
         }
         is_spent
     }
 
     /// Removes and returns the record that a goal was too large, if there is one.
-    pub(crate) fn refused(&self, goal: &Expr) -> Option<TooLarge> {
-        let mut refused = self.refused.lock().unwrap_or_else(PoisonError::into_inner);
+    pub(crate) fn take_rejection(&self, goal: &Expr) -> Option<TooLarge> {
+        let mut refused = self.take_rejection.lock().unwrap_or_else(PoisonError::into_inner);
         let position = refused.iter().position(|(known, _)| known.same_node(goal))?;
         Some(refused.swap_remove(position).1)
     }

@@ -5,32 +5,32 @@
 //! `consecution` for invariants, `refinement` for refinements and `lemma` for formulas without temporal
 //! operators. All of them use `goal` to split formulas into cases, and `facts` to collect hypotheses.
 
-mod beside;
+mod action_lemma;
 mod by_cases;
-mod claim;
+mod candidate_invariants;
 mod consecution;
-mod counted;
-mod each_value;
+mod counted_sets;
 mod errors;
 mod facts;
 mod finiteness;
-mod found;
 mod goal;
 mod implication;
 mod inheritance;
-mod initial;
+mod large_updates;
 mod lemma;
-mod output;
-mod places;
+mod missing_always;
 pub mod probes;
+mod property;
 mod recheck;
 mod recursion;
 mod refinement;
 mod specification;
-mod splitting;
-mod step;
-mod steps;
-mod transition;
+mod split_limits;
+mod step_context;
+mod structured_proof;
+mod tree_builder;
+mod type_invariants;
+mod unbounded_choice;
 mod unfolding;
 mod vacuity;
 mod well_definedness;
@@ -40,30 +40,32 @@ use std::sync::Arc;
 
 use lang::diag::{Checked, Diagnostic};
 use lang::sort::Sort;
-use lang::typed::{AssumedAbout, ExprKind, Fact, FactKind, Module, Proof};
+use lang::typed::{ExprKind, Fact, FactKind, ImplicitAssumptionKind, Module, Proof};
 
 use crate::budget::Budget;
 use crate::expr;
-use crate::obligation::{Alternative, NodeId, ProofTree, Source, TheoremPlan, Worth};
+use crate::obligation::{Alternative, Effort, NodeId, ProofTree, Source, TheoremPlan};
 use crate::program::Program;
-use crate::stack::with_room;
-pub(crate) use beside::may_be_alike;
-pub(crate) use claim::{Claim, Simulated, claim, is_temporal};
+use crate::stack::with_large_stack;
+pub use candidate_invariants::{
+    CandidateInvariants, SpecCandidates, SpecPosition, collect_candidate_invariants,
+};
 pub use facts::FOUND;
-use facts::Library;
+use facts::FactLibrary;
 pub(crate) use facts::definition_label;
 pub use finiteness::with_finiteness;
-pub use found::{About, Candidate, Candidates, worth_a_search};
-use goal::leaves;
-pub use inheritance::with_images;
-use output::Output;
-pub use recheck::{ACROSS, equation};
+use goal::split_into_leaves;
+pub use inheritance::refinements_with_abstract_invariants;
+pub(crate) use property::{AbstractAction, Property, classify_theorem, is_temporal};
+pub use recheck::{ACROSS, rewrite_step_obligation};
 pub(crate) use recursion::descent::{self, Descent};
-pub(crate) use recursion::summands::{Adds, Sum, adds_after};
+pub(crate) use recursion::sums::{Sum, SumDefinition, recognize_primed_sum};
 pub(crate) use specification::Specification;
-pub use steps::{BY_STEPS, may_follow_steps};
-pub(crate) use unfolding::unfolding;
-pub use vacuity::as_written;
+pub use structured_proof::{BY_STEPS, may_follow_steps};
+use tree_builder::TreeBuilder;
+pub(crate) use unbounded_choice::can_assume_choice_sort;
+pub(crate) use unfolding::match_recursive_equation;
+pub use vacuity::branch_source_hypotheses;
 
 /// The result of decomposing a module.
 #[derive(Debug)]
@@ -88,11 +90,11 @@ pub struct Extras {
 pub struct Guidance {
     /// The theorems for which auxiliary invariants are inferred, each with the names of the candidates that
     /// have been eliminated.
-    pub found: BTreeMap<About, BTreeSet<String>>,
+    pub eliminated_candidates: BTreeMap<SpecPosition, BTreeSet<String>>,
     /// Whether candidate invariants get a larger budget, because some of them hit the resource limit.
-    pub is_patient: bool,
+    pub has_larger_budget: bool,
     /// The refinement theorems whose steps may assume the invariants of the abstract module.
-    pub joint: BTreeSet<usize>,
+    pub use_abstract_invariants: BTreeSet<usize>,
     /// The theorems that are not proved. They are withheld from later proofs, which would otherwise be
     /// blocked.
     pub unproved: BTreeSet<usize>,
@@ -100,21 +102,25 @@ pub struct Guidance {
 
 /// Splits the proofs of all theorems of a module into obligations.
 pub fn decompose(module: &Module) -> Checked<Decomposition> {
-    decompose_again(module, Extras::default(), &Guidance::default())
+    decompose_with_guidance(module, Extras::default(), &Guidance::default())
 }
 
 /// Like [`decompose`], but also generates the obligations that validate the decomposition.
 pub fn decompose_with_rechecks(module: &Module) -> Checked<Decomposition> {
-    decompose_again(module, Extras { rechecks: true, trails: false }, &Guidance::default())
+    decompose_with_guidance(module, Extras { rechecks: true, trails: false }, &Guidance::default())
 }
 
 /// Like [`decompose_with_rechecks`], but also records the derivation of each obligation.
 pub fn decompose_with_trails(module: &Module) -> Checked<Decomposition> {
-    decompose_again(module, Extras { rechecks: true, trails: true }, &Guidance::default())
+    decompose_with_guidance(module, Extras { rechecks: true, trails: true }, &Guidance::default())
 }
 
 /// Like [`decompose`], with a choice of optional outputs and with feedback from an earlier attempt.
-pub fn decompose_again(module: &Module, extras: Extras, guidance: &Guidance) -> Checked<Decomposition> {
+pub fn decompose_with_guidance(
+    module: &Module,
+    extras: Extras,
+    guidance: &Guidance,
+) -> Checked<Decomposition> {
     decompose_within(module, Budget::default(), extras, guidance)
 }
 
@@ -126,7 +132,7 @@ pub fn decompose_within(
     extras: Extras,
     guidance: &Guidance,
 ) -> Checked<Decomposition> {
-    with_room(|| decompose_all(module, budget, extras, guidance))
+    with_large_stack(|| decompose_all(module, budget, extras, guidance))
 }
 
 fn decompose_all(
@@ -137,20 +143,21 @@ fn decompose_all(
 ) -> Checked<Decomposition> {
     // Implicit assumptions come last in `facts`, but enter the library first so that every theorem can use
     // them.
-    let is_written = |fact: &Fact| module.assumed_sorts.iter().all(|own| own.statement != fact.name);
+    let is_written =
+        |fact: &Fact| module.implicit_assumptions.iter().all(|implicit| implicit.statement != fact.name);
     let n_written = module.facts.iter().rposition(is_written).map_or(0, |last| last + 1);
     let mut program = Program::with_budget(module, budget);
-    let mut out = Output::default();
+    let mut out = TreeBuilder::default();
     out.budget = Arc::clone(program.budget());
     if extras.rechecks {
-        out.wholes = Some(Vec::new());
+        out.split_formulas = Some(Vec::new());
     }
     if extras.trails {
-        program.want_trails();
+        program.enable_trails();
     }
-    let mut library = Library::default();
+    let mut library = FactLibrary::default();
     let mut diagnostics: Vec<Diagnostic> = Vec::new();
-    recursion::terminations(&mut program, &mut out, &mut diagnostics);
+    recursion::add_termination_obligations(&mut program, &mut out, &mut diagnostics);
     let assumption_conditions = well_definedness::AssumptionConditions::add(&program, &mut out);
     for index in n_written..program.module.facts.len() {
         library.add_formula(&program, index);
@@ -159,21 +166,24 @@ fn decompose_all(
         if program.budget().is_stopped() {
             break;
         }
-        diagnostics.extend(initial::warning(&program, fact));
+        diagnostics.extend(missing_always::missing_always_warning(&program, fact));
         match fact.kind {
             FactKind::Assumption | FactKind::Axiom => library.add_formula(&program, index),
             FactKind::Theorem => {
-                let plan = theorem(&program, &mut out, &mut library, index, guidance);
+                let plan = plan_theorem(&program, &mut out, &mut library, index, guidance);
                 out.tree.theorems.push(plan);
             }
         }
     }
-    if out.specifications.wants_kinds
-        && !module.assumed_sorts.iter().any(|own| own.about == AssumedAbout::Choice)
+    if out.specifications.needs_choice_sorts
+        && !module
+            .implicit_assumptions
+            .iter()
+            .any(|implicit| implicit.about == ImplicitAssumptionKind::Choice)
     {
-        let mut alike = module.clone();
-        if beside::assume_alike(&program, &mut alike) {
-            return decompose_all(&alike, program.budget().renewed(), extras, guidance);
+        let mut with_assumptions = module.clone();
+        if unbounded_choice::assume_choice_sorts(&program, &mut with_assumptions) {
+            return decompose_all(&with_assumptions, program.budget().renewed(), extras, guidance);
         }
     }
     diagnostics.append(&mut out.specifications.warnings);
@@ -185,17 +195,17 @@ fn decompose_all(
             }
         }
     }
-    vacuity::assumptions(&program, &mut out, &library);
-    if let Some(wholes) = out.wholes.take() {
-        out.tree.rechecks = recheck::rechecks(&program, &out.tree, wholes);
+    vacuity::check_assumptions(&program, &mut out, &library);
+    if let Some(split_formulas) = out.split_formulas.take() {
+        out.tree.rechecks = recheck::build_rechecks(&program, &out.tree, split_formulas);
     }
     Checked { value: Decomposition { program, tree: out.tree }, diagnostics }
 }
 
-fn theorem(
+fn plan_theorem(
     program: &Program,
-    out: &mut Output,
-    library: &mut Library,
+    out: &mut TreeBuilder,
+    library: &mut FactLibrary,
     index: usize,
     guidance: &Guidance,
 ) -> TheoremPlan {
@@ -203,34 +213,33 @@ fn theorem(
     let mut plan = TheoremPlan {
         fact: index,
         name: fact.name.clone(),
-        node: out.root(&fact.name, fact.span),
+        node: out.add_root(&fact.name, fact.span),
         alternatives: Vec::new(),
-        refused: None,
+        rejection: None,
         omitted: matches!(fact.proof, Proof::Omitted(_)),
         hints: 0,
         root: fact.root,
         span: fact.span,
     };
     let (node, omitted) = (plan.node, plan.omitted);
-    let claim = match claim(program, &fact.statement) {
-        Ok(claim) => claim,
+    let property = match classify_theorem(program, &fact.statement) {
+        Ok(property) => property,
         Err(error) => {
-            plan.refused = Some(error.into());
+            plan.rejection = Some(error.into());
             return plan;
         }
     };
     let hints = match &fact.proof {
         Proof::By(hints) => {
             for strategy in &hints.strategies {
-                let is_heeded = match strategy.name.as_str() {
+                let is_supported = match strategy.name.as_str() {
                     "NatInduction" | "SetInduction" => true,
-                    "Witness" => matches!(claim, Claim::Refinement { .. } | Claim::Several(_)),
+                    "Witness" => matches!(property, Property::Refinement { .. } | Property::Several(_)),
                     _ => false,
                 };
-                if !is_heeded {
-                    let remark =
-                        format!("hint `{}` in the `BY` of `{}` is ignored", strategy.name, fact.name);
-                    out.tree.notes.push(remark);
+                if !is_supported {
+                    let note = format!("hint `{}` in the `BY` of `{}` is ignored", strategy.name, fact.name);
+                    out.tree.notes.push(note);
                 }
             }
             Some(hints)
@@ -246,100 +255,142 @@ fn theorem(
             None
         }
     };
-    let claims = match claim {
-        Claim::Several(claims) => claims,
-        one @ (Claim::Invariant { .. } | Claim::Refinement { .. } | Claim::Formula(_)) => vec![one],
+    let properties = match property {
+        Property::Several(properties) => properties,
+        one @ (Property::Invariant { .. } | Property::Refinement { .. } | Property::Formula(_)) => vec![one],
     };
-    plan.refused = claims.iter().find_map(|claim| out.specifications.refusal(program, index, claim));
-    if plan.refused.is_some() {
+    plan.rejection =
+        properties.iter().find_map(|property| out.specifications.rejection(program, index, property));
+    if plan.rejection.is_some() {
         return plan;
     }
-    for specification in claims.iter().filter_map(Claim::specification) {
-        library.add_premises(program, specification);
+    for specification in properties.iter().filter_map(Property::specification) {
+        library.add_state_constraints(program, specification);
         for unused in &specification.unused {
             let text = crate::print::formula(program, unused);
             out.tree.notes.push(format!("`{text}` among the premises of `{}` is not used", fact.name));
         }
-        inheritance::inherit_own(program, out, library, index, node, &specification.key);
+        inheritance::inherit_from_instance(program, out, library, index, node, &specification.key);
     }
-    for (position, specification) in found::specifications(&claims).into_iter().enumerate() {
-        found::add(program, out, library, ((index, position), node), specification, guidance);
+    for (position, specification) in
+        candidate_invariants::distinct_specifications(&properties).into_iter().enumerate()
+    {
+        candidate_invariants::add_auxiliary_invariants(
+            program,
+            out,
+            library,
+            ((index, position), node),
+            specification,
+            guidance,
+        );
     }
     let n_defined_guards = out.defined_guards.len();
     let mut alternatives: Vec<Alternative> = Vec::new();
-    match claims.as_slice() {
+    match properties.as_slice() {
         _ if omitted => {}
-        [Claim::Formula(formula)] => {
-            let is_free = hints.is_none_or(|hints| !hints.only);
-            let split = is_free.then(|| transition::by_action(program, out, library, node, formula));
+        [Property::Formula(formula)] => {
+            let may_use_all_facts = hints.is_none_or(|hints| !hints.only);
+            let split = may_use_all_facts
+                .then(|| action_lemma::prove_by_action(program, out, library, node, formula));
             match split.flatten() {
                 Some(split) => alternatives.push(split),
-                None => lemma::alternatives(program, out, library, index, node, formula, &mut alternatives),
+                None => lemma::add_lemma_alternatives(
+                    program,
+                    out,
+                    library,
+                    index,
+                    node,
+                    formula,
+                    &mut alternatives,
+                ),
             }
         }
-        [claim] => {
-            if let Claim::Invariant { specification, invariant } = claim
+        [property] => {
+            if let Property::Invariant { specification, invariant } = property
                 && library.may_imply(program, specification, invariant)
                 && hints.is_none_or(|hints| !hints.only)
             {
                 let of = (specification, invariant);
-                alternatives.push(lemma::implied(program, out, library, index, node, of.0, of.1));
+                alternatives
+                    .push(lemma::prove_from_invariants(program, out, library, index, node, of.0, of.1));
             }
-            alternatives.extend(decisive(program, out, library, (index, node), claim, guidance));
+            alternatives.extend(final_alternative(program, out, library, (index, node), property, guidance));
         }
-        several => alternatives.push(all_of(program, out, library, (index, node), several, guidance)),
+        several => alternatives.push(prove_all(program, out, library, (index, node), several, guidance)),
     }
     if let Some((_, before)) = alternatives.split_last() {
-        for obligation in before.iter().flat_map(Alternative::all) {
-            let worth = &mut out.tree.obligations[obligation].worth;
-            *worth = (*worth).min(Worth::Tentative);
+        for obligation in before.iter().flat_map(Alternative::all_obligations) {
+            let worth = &mut out.tree.obligations[obligation].effort;
+            *worth = (*worth).min(Effort::Tentative);
         }
     }
     let mut is_restated = false;
-    if let ([claim @ Claim::Invariant { .. }], [implied, induction]) =
-        (claims.as_slice(), alternatives.as_mut_slice())
+    if let ([property @ Property::Invariant { .. }], [implied, induction]) =
+        (properties.as_slice(), alternatives.as_mut_slice())
     {
-        is_restated = well_definedness::add_to_restated(program, out, library, index, claim, implied);
+        is_restated = well_definedness::add_to_restated(program, out, library, index, property, implied);
         if !is_restated {
-            well_definedness::add_to_implied(program, out, claim, implied, induction);
+            well_definedness::add_to_implied(program, out, property, implied, induction);
         }
     }
     // A structured proof is read only after the automatic proof was unsuccessful, so it is tried first here.
-    if let ([claim], Some(usual)) = (claims.as_slice(), alternatives.last()) {
-        let by_steps = steps::by_steps(program, out, library, (index, node), claim, usual);
+    if let ([property], Some(automatic)) = (properties.as_slice(), alternatives.last()) {
+        let by_steps = structured_proof::follow_structured_proof(
+            program,
+            out,
+            library,
+            (index, node),
+            property,
+            automatic,
+        );
         alternatives.splice(0..0, by_steps);
     }
-    for claim in &claims {
-        well_definedness::add_to_claim(program, out, library, index, node, claim, &mut alternatives);
+    for property in &properties {
+        well_definedness::add_to_property(program, out, library, index, node, property, &mut alternatives);
     }
     let is_known = !guidance.unproved.contains(&index);
     if !is_known {
         out.defined_guards.truncate(n_defined_guards);
     }
     let is_composed = alternatives.iter().any(|it| it.name.contains(inheritance::COMPOSED));
-    for claim in claims.iter().filter(|_| is_known) {
+    for property in properties.iter().filter(|_| is_known) {
         if !omitted && !is_composed && !is_restated {
-            well_definedness::record_cone(program, out, index, claim);
+            well_definedness::record_cone(program, out, index, property);
         }
         // A theorem with an omitted proof may depend on the whole specification, including its fairness
         // conditions.
         let of = |specification: &Specification| {
-            if omitted { specification.whole.clone() } else { specification.key.clone() }
+            if omitted { specification.full_key.clone() } else { specification.key.clone() }
         };
-        match claim {
-            Claim::Invariant { specification, invariant } => {
+        match property {
+            Property::Invariant { specification, invariant } => {
                 let sources = vec![Source::Fact(index)];
-                library.inherit_invariant(program, &fact.name, sources, &of(specification), invariant);
+                library.add_invariant_with_sources(
+                    program,
+                    &fact.name,
+                    sources,
+                    &of(specification),
+                    invariant,
+                );
             }
-            Claim::Refinement { specification, conclusion: Some(conclusion), .. } => {
-                inheritance::inherit(program, out, library, index, node, (&of(specification), conclusion));
+            Property::Refinement { specification, conclusion: Some(conclusion), .. } => {
+                inheritance::inherit_from_refinement(
+                    program,
+                    out,
+                    library,
+                    index,
+                    node,
+                    (&of(specification), conclusion),
+                );
             }
-            Claim::Formula(_) if fact.root || is_cited(program, index) || !is_law(program, index) => {
+            Property::Formula(_)
+                if fact.root || is_cited(program, index) || !is_generic_lemma(program, index) =>
+            {
                 library.add_formula(program, index);
             }
             // A generic lemma of an extended module is about an unrelated sort, so it is left out unless it
             // is cited.
-            Claim::Refinement { conclusion: None, .. } | Claim::Formula(_) | Claim::Several(_) => {}
+            Property::Refinement { conclusion: None, .. } | Property::Formula(_) | Property::Several(_) => {}
         }
     }
     plan.alternatives = alternatives;
@@ -349,67 +400,77 @@ fn theorem(
 
 /// Builds the final alternative for a temporal property: induction for an invariant, composition or
 /// simulation for a refinement.
-fn decisive(
+fn final_alternative(
     program: &Program,
-    out: &mut Output,
-    library: &mut Library,
+    out: &mut TreeBuilder,
+    library: &mut FactLibrary,
     (index, node): (usize, NodeId),
-    claim: &Claim,
+    property: &Property,
     guidance: &Guidance,
 ) -> Option<Alternative> {
-    match claim {
-        Claim::Invariant { specification, invariant } => {
-            let leaves = leaves(program, invariant);
-            Some(consecution::induction(program, out, library, index, node, specification, &leaves))
+    match property {
+        Property::Invariant { specification, invariant } => {
+            let leaves = split_into_leaves(program, invariant);
+            Some(consecution::prove_by_induction(program, out, library, index, node, specification, &leaves))
         }
-        Claim::Refinement { specification, init, simulated, conclusion } => {
+        Property::Refinement { specification, init, simulated, conclusion } => {
             let known = conclusion.as_ref().and_then(|to| library.refinement(&specification.key, to));
             let span = program.module.facts[index].span;
             if let Some(known) = known {
-                return Some(inheritance::composed(out, node, span, known));
+                return Some(inheritance::by_composition(out, node, span, known));
             }
             // The invariants of the abstract specification may be needed to show that the steps are well
             // defined.
             let mut needs_image = || {
-                let variables = claim.variables(program);
+                let variables = property.variables(program);
                 !library.has_invariants_of(specification)
                     && well_definedness::StepConditions::new(program, out, index, specification, &variables)
                         .needs_invariant()
             };
             let image = match conclusion {
-                Some(to) if guidance.joint.contains(&index) || needs_image() => {
-                    inheritance::of_image(program, out, library, index, node, (specification, to))
+                Some(to) if guidance.use_abstract_invariants.contains(&index) || needs_image() => {
+                    inheritance::abstract_hypotheses(program, out, library, index, node, (specification, to))
                 }
                 _ => (Vec::new(), Vec::new()),
             };
             let claimed = (init, simulated.as_slice());
-            Some(refinement::simulation(program, out, library, (index, node), specification, claimed, image))
+            Some(refinement::prove_by_simulation(
+                program,
+                out,
+                library,
+                (index, node),
+                specification,
+                claimed,
+                image,
+            ))
         }
-        Claim::Formula(_) | Claim::Several(_) => None,
+        Property::Formula(_) | Property::Several(_) => None,
     }
 }
 
 /// Builds one alternative that proves several properties in order. Each may assume the invariants before it.
-fn all_of(
+fn prove_all(
     program: &Program,
-    out: &mut Output,
-    library: &mut Library,
+    out: &mut TreeBuilder,
+    library: &mut FactLibrary,
     (index, node): (usize, NodeId),
-    claims: &[Claim],
+    properties: &[Property],
     guidance: &Guidance,
 ) -> Alternative {
     let fact = &program.module.facts[index];
-    let mark = library.mark();
+    let checkpoint = library.checkpoint();
     let mut all = Alternative::of("", node, Vec::new());
     let mut names: Vec<String> = Vec::new();
-    for (position, claim) in claims.iter().enumerate() {
+    for (position, property) in properties.iter().enumerate() {
         let number = (position + 1).to_string();
-        let own = out.child(node, &number, "one of several properties", fact.span);
-        let Some(proof) = decisive(program, out, library, (index, own), claim, guidance) else { continue };
-        if let Claim::Invariant { specification, invariant } = claim {
+        let child = out.child(node, &number, "one of several properties", fact.span);
+        let Some(proof) = final_alternative(program, out, library, (index, child), property, guidance) else {
+            continue;
+        };
+        if let Property::Invariant { specification, invariant } = property {
             let name = format!("{}.{number}", fact.name);
             let sources = proof.obligations.iter().copied().map(Source::Obligation).collect();
-            library.inherit_invariant(program, &name, sources, &specification.key, invariant);
+            library.add_invariant_with_sources(program, &name, sources, &specification.key, invariant);
         }
         if !names.contains(&proof.name) {
             names.push(proof.name);
@@ -418,17 +479,17 @@ fn all_of(
         all.parts.extend(proof.parts);
         all.conjuncts.extend(proof.conjuncts);
     }
-    library.forget(mark);
+    library.roll_back(checkpoint);
     all.name = names.join(" and ");
     all
 }
 
 /// Whether a fact is a generic lemma: it mentions no constant, variable or operator, and quantifies over an
 /// uninterpreted sort.
-fn is_law(program: &Program, index: usize) -> bool {
+fn is_generic_lemma(program: &Program, index: usize) -> bool {
     let mut is_open = false;
     let mentions = expr::any(&program.module.facts[index].statement, &mut |node| {
-        is_open |= matches!(node.kind, ExprKind::Local(_)) && is_of_unknown(&node.sort);
+        is_open |= matches!(node.kind, ExprKind::Local(_)) && has_uninterpreted_sort(&node.sort);
         matches!(
             node.kind,
             ExprKind::Constant(_)
@@ -440,12 +501,12 @@ fn is_law(program: &Program, index: usize) -> bool {
     is_open && !mentions
 }
 
-fn is_of_unknown(sort: &Sort) -> bool {
+fn has_uninterpreted_sort(sort: &Sort) -> bool {
     match sort {
         Sort::Uninterpreted(_) => true,
-        Sort::Set(inner) => is_of_unknown(inner),
-        Sort::Function(from, to) => is_of_unknown(from) || is_of_unknown(to),
-        Sort::Tuple(items) => items.iter().any(is_of_unknown),
+        Sort::Set(inner) => has_uninterpreted_sort(inner),
+        Sort::Function(from, to) => has_uninterpreted_sort(from) || has_uninterpreted_sort(to),
+        Sort::Tuple(items) => items.iter().any(has_uninterpreted_sort),
         Sort::Bool | Sort::Int | Sort::Str | Sort::Record(_) => false,
     }
 }

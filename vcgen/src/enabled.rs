@@ -12,48 +12,52 @@ use crate::expr;
 use crate::program::Program;
 
 /// Expands `ENABLED` and `<<A>>_v`, except inside temporal formulas.
-pub(crate) fn without_enabled(program: &Program, formula: &Expr) -> Expr {
-    let asks = |node: &Expr| matches!(node.kind, ExprKind::Temporal("ENABLED" | "<<A>>_v", _));
-    if expr::any(formula, &mut |node| asks(node)) { replaced(program, formula) } else { formula.clone() }
+pub(crate) fn expand_enabled(program: &Program, formula: &Expr) -> Expr {
+    let needs_expansion = |node: &Expr| matches!(node.kind, ExprKind::Temporal("ENABLED" | "<<A>>_v", _));
+    if expr::any(formula, &mut |node| needs_expansion(node)) {
+        expand(program, formula)
+    } else {
+        formula.clone()
+    }
 }
 
-fn replaced(program: &Program, formula: &Expr) -> Expr {
+fn expand(program: &Program, formula: &Expr) -> Expr {
     match &formula.kind {
         ExprKind::Temporal("ENABLED", operands) => match operands.as_slice() {
-            [action] => enabled(program, &replaced(program, action)).unwrap_or_else(|| formula.clone()),
+            [action] => enabled(program, &expand(program, action)).unwrap_or_else(|| formula.clone()),
             _ => formula.clone(),
         },
         ExprKind::Temporal("<<A>>_v", operands) => match operands.as_slice() {
             [action, subscript] => {
                 let changes = expr::not(&expr::unchanged(program, subscript));
-                expr::and([replaced(program, action), changes], formula.span)
+                expr::and([expand(program, action), changes], formula.span)
             }
             _ => formula.clone(),
         },
         ExprKind::Temporal(..) => formula.clone(),
-        _ => expr::map_children(formula, &mut |child| replaced(program, child)),
+        _ => expr::map_children(formula, &mut |child| expand(program, child)),
     }
 }
 
 /// The expansion of `ENABLED A`; `None` if `A` applies a recursive operator in the next state.
 fn enabled(program: &Program, action: &Expr) -> Option<Expr> {
-    let ways: Option<Vec<Expr>> =
-        branches(program, action).into_iter().map(|branch| possible(program, branch)).collect();
-    Some(expr::or(ways?, action.span))
+    let disjuncts: Option<Vec<Expr>> =
+        branches(program, action).into_iter().map(|branch| branch_enabled(program, branch)).collect();
+    Some(expr::or(disjuncts?, action.span))
 }
 
 /// The formula that a branch is enabled.
-fn possible(program: &Program, branch: Branch) -> Option<Expr> {
+fn branch_enabled(program: &Program, branch: Branch) -> Option<Expr> {
     let mut values = branch.next.clone();
     let mut params = branch.params.clone();
     let mut guards = Vec::new();
     for guard in &branch.guards {
-        guards.push(at_next(program, guard, &mut |variable| {
+        guards.push(substitute_primed(program, guard, &mut |variable| {
             let value = values.entry(variable).or_insert_with(|| {
                 let symbol = &program.module.variables[variable];
                 let local = program.fresh(&symbol.name, symbol.sort.clone(), symbol.span);
                 params.push(local);
-                program.named(local)
+                program.local_expr(local)
             });
             value.clone()
         })?);
@@ -62,13 +66,17 @@ fn possible(program: &Program, branch: Branch) -> Option<Expr> {
 }
 
 /// Substitutes a value for each primed variable.
-fn at_next(program: &Program, expr: &Expr, value_of: &mut dyn FnMut(VariableId) -> Expr) -> Option<Expr> {
+fn substitute_primed(
+    program: &Program,
+    expr: &Expr,
+    value_of: &mut dyn FnMut(VariableId) -> Expr,
+) -> Option<Expr> {
     match &expr.kind {
         ExprKind::Variable(variable, Time::Next) => {
             let value = value_of(*variable);
             // A value may mention primed variables that have no assignment.
             if expr::mentions_next(program, &value) {
-                at_next(program, &value, value_of)
+                substitute_primed(program, &value, value_of)
             } else {
                 Some(value)
             }
@@ -78,15 +86,16 @@ fn at_next(program: &Program, expr: &Expr, value_of: &mut dyn FnMut(VariableId) 
                 || program.is_action(*operator) =>
         {
             let is_recursive = program.is_recursive(*operator);
-            (!is_recursive).then(|| at_next(program, &program.unfold(*operator, args, *time), value_of))?
+            (!is_recursive)
+                .then(|| substitute_primed(program, &program.unfold(*operator, args, *time), value_of))?
         }
         ExprKind::Unchanged(_) | ExprKind::ActionBox(..) => {
-            at_next(program, &expr::with_primes(program, expr)?, value_of)
+            substitute_primed(program, &expr::with_primes(program, expr)?, value_of)
         }
         _ => {
             let mut is_whole = true;
             let mapped = expr::map_children(expr, &mut |child| {
-                at_next(program, child, value_of).unwrap_or_else(|| {
+                substitute_primed(program, child, value_of).unwrap_or_else(|| {
                     is_whole = false;
                     child.clone()
                 })

@@ -208,7 +208,7 @@ pub fn map_children(expr: &Expr, map: &mut dyn FnMut(&Expr) -> Expr) -> Expr {
 
 /// Replaces free locals; every binder on the way is renamed to a fresh one.
 pub fn substitute(program: &Program, expr: &Expr, map: &BTreeMap<LocalId, Expr>) -> Expr {
-    replace_locals(program, expr, map, Expr::names(map.keys().copied()))
+    replace_locals(program, expr, map, Expr::local_mask(map.keys().copied()))
 }
 
 fn replace_locals(program: &Program, expr: &Expr, map: &BTreeMap<LocalId, Expr>, names: u64) -> Expr {
@@ -229,11 +229,11 @@ fn replace_locals(program: &Program, expr: &Expr, map: &BTreeMap<LocalId, Expr>,
         .map(|b| {
             let domain = b.domain.as_ref().map(|domain| replace_locals(program, domain, map, names));
             let fresh = program.fresh_like(b.local);
-            inner.insert(b.local, program.named(fresh));
+            inner.insert(b.local, program.local_expr(fresh));
             Binder { local: fresh, domain }
         })
         .collect();
-    let within = |body: &Expr| replace_locals(program, body, &inner, Expr::names(inner.keys().copied()));
+    let within = |body: &Expr| replace_locals(program, body, &inner, Expr::local_mask(inner.keys().copied()));
     let kind = match &expr.kind {
         K::Quantifier(q, _, body) => K::Quantifier(*q, renamed, within(body)),
         K::SetMap(element, _) => K::SetMap(within(element), renamed),
@@ -272,14 +272,14 @@ pub fn free_locals(expr: &Expr) -> BTreeSet<LocalId> {
             }
             return;
         }
-        let own = expr.binders();
-        for binder in own {
+        let binders = expr.binders();
+        for binder in binders {
             if let Some(domain) = &binder.domain {
                 walk(domain, bound, free);
             }
         }
         let depth = bound.len();
-        bound.extend(own.iter().map(|binder| binder.local));
+        bound.extend(binders.iter().map(|binder| binder.local));
         match &expr.kind {
             ExprKind::Quantifier(_, _, body)
             | ExprKind::SetMap(body, _)

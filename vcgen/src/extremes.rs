@@ -10,7 +10,7 @@
 use lang::sort::Sort;
 use lang::typed::{Binder, BuiltinSet, Comparison, Expr, ExprKind, Quantifier};
 
-use crate::alpha::alike;
+use crate::alpha::is_alpha_equivalent;
 use crate::expr;
 use crate::program::Program;
 use crate::rewrite::rewrite_closed;
@@ -26,7 +26,7 @@ struct Extreme {
 
 /// Two formulas that together imply `\E x \in S : P`, if it asks for a greatest or least element, or for a
 /// large number.
-pub(crate) fn suffices(program: &Program, binder: &Binder, body: &Expr) -> Option<[Expr; 2]> {
+pub(crate) fn sufficient_conditions(program: &Program, binder: &Binder, body: &Expr) -> Option<[Expr; 2]> {
     if let Some(sets) = exceeded_sets(program, binder, body) {
         let is_finite = |set: &Expr| {
             expr::or(
@@ -37,13 +37,13 @@ pub(crate) fn suffices(program: &Program, binder: &Binder, body: &Expr) -> Optio
         return Some([expr::bool(true, body.span), expr::and(sets.iter().map(is_finite), body.span)]);
     }
     let Extreme { set, element, number, is_least } =
-        extreme(program, binder, body).or_else(|| rewritten(program, binder, body))?;
+        match_extreme(program, binder, body).or_else(|| match_rewritten_extreme(program, binder, body))?;
     let span = body.span;
     let has_some = expr::quantifier(Quantifier::Exists, vec![element.clone()], expr::bool(true, span));
     let finite = expr::formula(ExprKind::IsFinite(set.clone()), span);
     // Finiteness is hard to prove for a set that depends on a bound variable, and easier for its sources.
     let of_sources = Some(has_finite_sources(&set))
-        .filter(|own| expr::free_locals(own).len() < expr::free_locals(&set).len());
+        .filter(|finiteness| expr::free_locals(finiteness).len() < expr::free_locals(&set).len());
     let mut suffices = vec![finite];
     suffices.extend(of_sources);
     if is_least {
@@ -58,16 +58,16 @@ pub(crate) fn suffices(program: &Program, binder: &Binder, body: &Expr) -> Optio
 /// instead: the negation of the original yields a greater element for each element, which is a matching loop.
 pub(crate) fn exists(program: &Program, binder: &Binder, body: &Expr) -> Expr {
     let plain = expr::quantifier(Quantifier::Exists, vec![binder.clone()], body.clone());
-    let Some([has_some, is_finite]) = suffices(program, binder, body) else { return plain };
-    let otherwise = is_bounded(program, binder, body).unwrap_or(plain);
+    let Some([has_some, is_finite]) = sufficient_conditions(program, binder, body) else { return plain };
+    let otherwise = boundedness(program, binder, body).unwrap_or(plain);
     expr::and([has_some, expr::or([is_finite, otherwise], body.span)], body.span)
 }
 
 /// The formula that the maximized or minimized expression is bounded, which suffices just as finiteness does.
-fn is_bounded(program: &Program, binder: &Binder, body: &Expr) -> Option<Expr> {
-    let Extreme { element, number, is_least, .. } = extreme(program, binder, body)?;
+fn boundedness(program: &Program, binder: &Binder, body: &Expr) -> Option<Expr> {
+    let Extreme { element, number, is_least, .. } = match_extreme(program, binder, body)?;
     let bound = Binder { local: program.fresh("bound", Sort::Int, body.span), domain: None };
-    let name = program.named(bound.local);
+    let name = program.local_expr(bound.local);
     let (low, high) = if is_least { (name, number) } else { (number, name) };
     let within = expr::formula(ExprKind::Compare(Comparison::LessEqual, low, high), body.span);
     Some(expr::quantifier(Quantifier::Exists, vec![bound], expr::for_all(&[element], within)))
@@ -120,7 +120,7 @@ fn has_finite_sources(set: &Expr) -> Expr {
     }
 }
 
-fn extreme(program: &Program, binder: &Binder, body: &Expr) -> Option<Extreme> {
+fn match_extreme(program: &Program, binder: &Binder, body: &Expr) -> Option<Extreme> {
     let is = |e: &Expr, of: &Binder| matches!(e.kind, ExprKind::Local(id) if id == of.local);
     let mut domain = binder.domain.clone();
     let mut others = Vec::new();
@@ -136,11 +136,12 @@ fn extreme(program: &Program, binder: &Binder, body: &Expr) -> Option<Extreme> {
     let ExprKind::Quantifier(Quantifier::Forall, inner, compared) = &all.kind else { return None };
     let [element] = inner.as_slice() else { return None };
     let ExprKind::Compare(Comparison::LessEqual, low, high) = &compared.kind else { return None };
-    if !element.domain.as_ref().is_some_and(|own| alike(own, &set)) || expr::mentions_free(&set, binder.local)
+    if !element.domain.as_ref().is_some_and(|of_witness| is_alpha_equivalent(of_witness, &set))
+        || expr::mentions_free(&set, binder.local)
     {
         return None;
     }
-    let (own, number, is_least) =
+    let (of_witness, number, is_least) =
         match (expr::mentions_free(low, binder.local), expr::mentions_free(high, binder.local)) {
             (true, false) => (low, high, true),
             (false, true) => (high, low, false),
@@ -148,14 +149,19 @@ fn extreme(program: &Program, binder: &Binder, body: &Expr) -> Option<Extreme> {
         };
     let name = expr::local(binder.local, program.sort_of(binder.local), body.span);
     let same = expr::substitute_one(program, number, element.local, &name);
-    alike(&same, own).then(|| Extreme { set, element: element.clone(), number: number.clone(), is_least })
+    is_alpha_equivalent(&same, of_witness).then(|| Extreme {
+        set,
+        element: element.clone(),
+        number: number.clone(),
+        is_least,
+    })
 }
 
 /// Recognizes a greatest or least number after rewriting has split `\A x \in S`, for an image or a union `S`.
-fn rewritten(program: &Program, binder: &Binder, body: &Expr) -> Option<Extreme> {
-    let (set, own) = (binder.domain.as_ref()?, program.named(binder.local));
+fn match_rewritten_extreme(program: &Program, binder: &Binder, body: &Expr) -> Option<Extreme> {
+    let (set, witness) = (binder.domain.as_ref()?, program.local_expr(binder.local));
     // For an empty set the pattern is `TRUE`, which would match the nonemptiness condition itself and loop.
-    if own.sort != Sort::Int
+    if witness.sort != Sort::Int
         || !expr::mentions_free(body, binder.local)
         || !matches!(
             set.kind,
@@ -165,12 +171,20 @@ fn rewritten(program: &Program, binder: &Binder, body: &Expr) -> Option<Extreme>
         return None;
     }
     let element = Binder { local: program.fresh_like(binder.local), domain: Some(set.clone()) };
-    let number = program.named(element.local);
-    let says = |low: &Expr, high: &Expr| {
+    let number = program.local_expr(element.local);
+    let matches_body = |low: &Expr, high: &Expr| {
         let compared =
             expr::formula(ExprKind::Compare(Comparison::LessEqual, low.clone(), high.clone()), body.span);
-        alike(&rewrite_closed(program, &expr::for_all(std::slice::from_ref(&element), compared)), body)
+        is_alpha_equivalent(
+            &rewrite_closed(program, &expr::for_all(std::slice::from_ref(&element), compared)),
+            body,
+        )
     };
-    let is_least = says(&own, &number);
-    (is_least || says(&number, &own)).then(|| Extreme { set: set.clone(), element, number, is_least })
+    let is_least = matches_body(&witness, &number);
+    (is_least || matches_body(&number, &witness)).then(|| Extreme {
+        set: set.clone(),
+        element,
+        number,
+        is_least,
+    })
 }

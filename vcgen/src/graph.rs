@@ -17,7 +17,7 @@ use crate::obligation::ObligationIdx;
 
 /// A node of the graph: a fact or obligation that a proof may use.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum Claim {
+pub enum ProofNode {
     /// An assumption, axiom or theorem: a position in `typed::Module::facts`.
     Fact(usize),
     /// An obligation of the proof tree.
@@ -29,8 +29,8 @@ pub enum Claim {
 /// The dependencies among facts and obligations.
 #[derive(Clone, Debug, Default)]
 pub struct ProofGraph {
-    graph: DiGraph<Claim, ()>,
-    nodes: BTreeMap<Claim, NodeIndex>,
+    graph: DiGraph<ProofNode, ()>,
+    nodes: BTreeMap<ProofNode, NodeIndex>,
     /// An index of the edges: a theorem uses thousands of obligations, too many for a linear search.
     uses: BTreeSet<(NodeIndex, NodeIndex)>,
 }
@@ -42,7 +42,7 @@ impl ProofGraph {
         for (fact_idx, fact) in module.facts.iter().enumerate() {
             if let Proof::By(hints) = &fact.proof {
                 for cited in &hints.facts {
-                    graph.add_use(Claim::Fact(fact_idx), Claim::Fact(*cited));
+                    graph.add_use(ProofNode::Fact(fact_idx), ProofNode::Fact(*cited));
                 }
             }
         }
@@ -50,7 +50,7 @@ impl ProofGraph {
     }
 
     /// Records that the proof of `claim` uses `premise`.
-    pub fn add_use(&mut self, claim: Claim, premise: Claim) {
+    pub fn add_use(&mut self, claim: ProofNode, premise: ProofNode) {
         let (claim, premise) = (self.node(claim), self.node(premise));
         if self.uses.insert((claim, premise)) {
             self.graph.add_edge(claim, premise, ());
@@ -58,30 +58,30 @@ impl ProofGraph {
     }
 
     /// The cycles, as sorted strongly connected components (Tarjan's algorithm).
-    pub fn circles(&self) -> Vec<Vec<Claim>> {
-        let mut circles: Vec<Vec<Claim>> = tarjan_scc(&self.graph)
+    pub fn cycles(&self) -> Vec<Vec<ProofNode>> {
+        let mut cycles: Vec<Vec<ProofNode>> = tarjan_scc(&self.graph)
             .into_iter()
             .filter(|group| match group.as_slice() {
                 [single] => self.graph.contains_edge(*single, *single),
                 _ => true,
             })
             .map(|group| {
-                let mut claims: Vec<Claim> = group.into_iter().map(|node| self.graph[node]).collect();
+                let mut claims: Vec<ProofNode> = group.into_iter().map(|node| self.graph[node]).collect();
                 claims.sort_unstable();
                 claims
             })
             .collect();
-        circles.sort_unstable();
-        circles
+        cycles.sort_unstable();
+        cycles
     }
 
     /// The nodes that depend, transitively, on a node of `unproved` or on a cycle. Each maps to its direct
     /// dependencies that are unproved or blocked. A node of `unproved` is included only if it has such a
     /// dependency.
-    pub fn blocked(&self, unproved: &BTreeSet<Claim>) -> BTreeMap<Claim, BTreeSet<Claim>> {
+    pub fn blocked(&self, unproved: &BTreeSet<ProofNode>) -> BTreeMap<ProofNode, BTreeSet<ProofNode>> {
         let mut bad: BTreeSet<NodeIndex> =
             unproved.iter().filter_map(|claim| self.nodes.get(claim).copied()).collect();
-        bad.extend(self.circles().iter().flatten().filter_map(|claim| self.nodes.get(claim).copied()));
+        bad.extend(self.cycles().iter().flatten().filter_map(|claim| self.nodes.get(claim).copied()));
         let mut todo: Vec<NodeIndex> = bad.iter().copied().collect();
         while let Some(node) = todo.pop() {
             for user in self.graph.neighbors_directed(node, Direction::Incoming) {
@@ -92,7 +92,7 @@ impl ProofGraph {
         }
         let mut blocked = BTreeMap::new();
         for node in &bad {
-            let on: BTreeSet<Claim> = self
+            let on: BTreeSet<ProofNode> = self
                 .graph
                 .neighbors_directed(*node, Direction::Outgoing)
                 .filter(|used| bad.contains(used))
@@ -105,23 +105,23 @@ impl ProofGraph {
         blocked
     }
 
-    fn node(&mut self, claim: Claim) -> NodeIndex {
+    fn node(&mut self, claim: ProofNode) -> NodeIndex {
         *self.nodes.entry(claim).or_insert_with(|| self.graph.add_node(claim))
     }
 }
 
 /// An error for each cycle among the facts that hints cite: such facts would prove themselves.
 pub fn circular_proofs(module: &Module) -> Vec<Diagnostic> {
-    let circles = ProofGraph::of_hints(module).circles();
-    circles.iter().map(|circle| circular_proof(module, circle)).collect()
+    let cycles = ProofGraph::of_hints(module).cycles();
+    cycles.iter().map(|cycle| circular_proof(module, cycle)).collect()
 }
 
-fn circular_proof(module: &Module, circle: &[Claim]) -> Diagnostic {
-    let facts: Vec<(&str, Span)> = circle
+fn circular_proof(module: &Module, cycle: &[ProofNode]) -> Diagnostic {
+    let facts: Vec<(&str, Span)> = cycle
         .iter()
         .filter_map(|claim| match claim {
-            Claim::Fact(fact_idx) => Some(*fact_idx),
-            Claim::Obligation(_) | Claim::Inherited(_) => None,
+            ProofNode::Fact(fact_idx) => Some(*fact_idx),
+            ProofNode::Obligation(_) | ProofNode::Inherited(_) => None,
         })
         .map(|fact_idx| {
             let fact = &module.facts[fact_idx];
@@ -152,15 +152,15 @@ mod tests {
     use super::*;
     use lang::ids::Id;
 
-    fn fact(index: usize) -> Claim {
-        Claim::Fact(index)
+    fn fact(index: usize) -> ProofNode {
+        ProofNode::Fact(index)
     }
 
-    fn obligation(index: usize) -> Claim {
-        Claim::Obligation(ObligationIdx::from_index(index))
+    fn obligation(index: usize) -> ProofNode {
+        ProofNode::Obligation(ObligationIdx::from_index(index))
     }
 
-    fn graph(uses: &[(Claim, Claim)]) -> ProofGraph {
+    fn graph(uses: &[(ProofNode, ProofNode)]) -> ProofGraph {
         let mut graph = ProofGraph::default();
         for (claim, premise) in uses {
             graph.add_use(*claim, *premise);
@@ -169,7 +169,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_unproved_blocks_through_any_number_of_uses() {
+    fn unproved_nodes_block_transitively() {
         let graph = graph(&[
             (fact(2), obligation(0)),
             (obligation(0), fact(1)),
@@ -177,7 +177,7 @@ mod tests {
             (fact(3), fact(4)),
         ]);
         let blocked = graph.blocked(&BTreeSet::from([fact(0)]));
-        let claims: Vec<Claim> = blocked.keys().copied().collect();
+        let claims: Vec<ProofNode> = blocked.keys().copied().collect();
         assert_eq!(claims, [fact(1), fact(2), obligation(0)]);
         assert_eq!(blocked[&fact(2)], BTreeSet::from([obligation(0)]));
     }
@@ -189,26 +189,26 @@ mod tests {
     }
 
     #[test]
-    fn a_circle_blocks_itself_and_its_users() {
+    fn a_cycle_blocks_itself_and_its_users() {
         let graph = graph(&[
             (obligation(0), obligation(1)),
             (obligation(1), obligation(0)),
             (fact(0), obligation(1)),
         ]);
-        assert_eq!(graph.circles(), [vec![obligation(0), obligation(1)]]);
+        assert_eq!(graph.cycles(), [vec![obligation(0), obligation(1)]]);
         let blocked = graph.blocked(&BTreeSet::new());
         assert_eq!(blocked.len(), 3);
     }
 
     #[test]
-    fn a_claim_that_uses_itself_is_a_circle() {
+    fn a_self_loop_is_a_cycle() {
         let graph = graph(&[(fact(0), fact(0)), (fact(1), fact(2))]);
-        assert_eq!(graph.circles(), [vec![fact(0)]]);
+        assert_eq!(graph.cycles(), [vec![fact(0)]]);
     }
 
     #[test]
-    fn a_diamond_is_no_circle() {
+    fn a_diamond_is_not_a_cycle() {
         let graph = graph(&[(fact(3), fact(1)), (fact(3), fact(2)), (fact(1), fact(0)), (fact(2), fact(0))]);
-        assert!(graph.circles().is_empty());
+        assert!(graph.cycles().is_empty());
     }
 }

@@ -18,9 +18,9 @@ const MAX_DEPTH: u32 = 600;
 
 /// The size of an operator when it is fully unfolded.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Size {
+pub(crate) struct UnfoldedSize {
     /// The number of nodes, excluding its arguments.
-    n_parts: u64,
+    n_nodes: u64,
     /// The nesting depth.
     depth: u32,
     /// How often each parameter occurs.
@@ -32,11 +32,11 @@ pub(crate) struct Size {
 }
 
 /// The sizes of the operators defined so far; `None` for opaque ones.
-pub(crate) type Sizes = IdVec<OperatorId, Option<Size>>;
+pub(crate) type UnfoldedSizes = IdVec<OperatorId, Option<UnfoldedSize>>;
 
-impl Size {
+impl UnfoldedSize {
     /// The size of an operator with this body.
-    pub(crate) fn of(sizes: &Sizes, params: &[LocalId], body: &Expr) -> Self {
+    pub(crate) fn of(sizes: &UnfoldedSizes, params: &[LocalId], body: &Expr) -> Self {
         let mut size = Self { uses: vec![0; params.len()], ..Self::default() };
         size.add(sizes, params, body, 1, 1);
         size.mentions.sort_unstable();
@@ -45,8 +45,8 @@ impl Size {
     }
 
     /// Adds `times` occurrences of an expression at `depth`.
-    fn add(&mut self, sizes: &Sizes, params: &[LocalId], expr: &Expr, times: u64, depth: u32) {
-        self.n_parts = self.n_parts.saturating_add(times);
+    fn add(&mut self, sizes: &UnfoldedSizes, params: &[LocalId], expr: &Expr, times: u64, depth: u32) {
+        self.n_nodes = self.n_nodes.saturating_add(times);
         self.n_written += 1;
         self.depth = self.depth.max(depth);
         match &expr.kind {
@@ -57,7 +57,7 @@ impl Size {
             }
             ExprKind::Apply(operator, args, _) if sizes[*operator].is_some() => {
                 let Some(inner) = &sizes[*operator] else { return };
-                self.n_parts = self.n_parts.saturating_add(times.saturating_mul(inner.n_parts));
+                self.n_nodes = self.n_nodes.saturating_add(times.saturating_mul(inner.n_nodes));
                 self.mentions.push(*operator);
                 let depth = depth.saturating_add(inner.depth);
                 self.depth = self.depth.max(depth);
@@ -80,15 +80,15 @@ impl Size {
     }
 
     /// Whether the unfolded operator is too deep, or too large relative to its definitions.
-    pub(crate) fn multiplies(&self, sizes: &Sizes) -> bool {
+    pub(crate) fn blows_up(&self, sizes: &UnfoldedSizes) -> bool {
         if self.depth > MAX_DEPTH {
             return true;
         }
-        if self.n_parts <= MIN_PARTS {
+        if self.n_nodes <= MIN_PARTS {
             return false;
         }
         // The search can stop once the definitions as written have this many nodes.
-        let enough = self.n_parts / MAX_COPIES;
+        let enough = self.n_nodes / MAX_COPIES;
         let mut n_written = self.n_written;
         let mut waiting = self.mentions.clone();
         let mut seen = std::collections::BTreeSet::new();

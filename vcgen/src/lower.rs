@@ -21,9 +21,9 @@
 //! Quantifiers get their triggers in [`clauses`](self).
 
 mod clauses;
-mod close;
 mod extensionality;
 mod levels;
+mod relevance;
 mod templates;
 mod terms;
 mod triggers;
@@ -32,10 +32,10 @@ mod witnesses;
 use lang::typed::{Expr, Form};
 
 use crate::expr;
-use crate::obligation::{Hypothesis, Obligation, ObligationKind, Worth};
+use crate::obligation::{Effort, Hypothesis, Obligation, ObligationKind};
 use crate::program::Program;
-use crate::stack::with_room;
-use crate::vc::{Labelled, Stage, Term, Vc};
+use crate::stack::with_large_stack;
+use crate::vc::{LabeledHypothesis, Stage, Term, Vc};
 use clauses::Lowered;
 pub(crate) use templates::Templates;
 use terms::{Bodies, Lowering, Polarity, declared};
@@ -71,32 +71,33 @@ pub const GOAL: &str = "goal";
 
 /// Lowers an obligation to a VC that has its hypotheses, and its negated goal as the hypothesis [`GOAL`].
 pub fn lower(program: &Program, obligation: &Obligation) -> Vc {
-    with_room(|| program.scratch(|| condition(program, obligation)))
+    with_large_stack(|| program.with_temporary_locals(|| condition(program, obligation)))
 }
 
 fn condition(program: &Program, obligation: &Obligation) -> Vc {
-    let own = |hypothesis: &&Hypothesis| close::is_own(&hypothesis.label);
-    let premises: Vec<&Expr> = obligation.hypotheses.iter().filter(own).map(|own| &own.formula).collect();
-    let goal = witnesses::offer(program, &premises, &obligation.goal);
+    let is_of_goal = |hypothesis: &&Hypothesis| relevance::belongs_to_goal(&hypothesis.label);
+    let premises: Vec<&Expr> =
+        obligation.hypotheses.iter().filter(is_of_goal).map(|is_of_goal| &is_of_goal.formula).collect();
+    let goal = witnesses::add_guessed_witnesses(program, &premises, &obligation.goal);
     let mut declared = Vec::new();
     for formula in premises.iter().copied().chain([&goal]) {
         declared::declared(formula, &mut declared);
     }
-    let has_opaque_existential = witnesses::hidden(program, &obligation.goal).is_some();
+    let has_opaque_existential = witnesses::existential_definition(program, &obligation.goal).is_some();
     let prepared = PreparedObligation { obligation, goal, has_opaque_existential, declared };
-    let (mut lowering, mut labelled) = formulas(program, &prepared, Bodies::new());
+    let (mut lowering, mut labelled) = lower_formulas(program, &prepared, Bodies::new());
     let repeated = lowering.bodies();
     if !repeated.is_empty() {
-        (lowering, labelled) = formulas(program, &prepared, repeated);
+        (lowering, labelled) = lower_formulas(program, &prepared, repeated);
     }
     let mut vc = lowering.vc;
     let (hypotheses, templates) = clauses::clausify(&mut vc, labelled, instance_tier(&obligation.kind));
     vc.hypotheses = hypotheses;
     for (identity, template) in templates {
-        program.templates.borrow_mut().keep(identity, template);
+        program.templates.borrow_mut().insert(identity, template);
     }
-    extensionality::state(&mut vc);
-    close::mark(&mut vc);
+    extensionality::add_extensionality_axioms(&mut vc);
+    relevance::mark_close_hypotheses(&mut vc);
     vc.stages = stages(obligation, &vc.hypotheses);
     vc
 }
@@ -114,7 +115,7 @@ struct PreparedObligation<'o> {
 
 /// Lowers the negated goal and the hypotheses. A description whose body is in `repeated` is named by a
 /// function of its parts.
-fn formulas<'p>(
+fn lower_formulas<'p>(
     program: &'p Program,
     prepared: &PreparedObligation<'_>,
     repeated: Bodies,
@@ -127,13 +128,17 @@ fn formulas<'p>(
     labelled.push((GOAL.to_owned(), 0, Lowered::Plain(Term::Not(Box::new(negated)))));
     lowering.flush(0, &mut labelled);
     let mut last_tier = 0;
-    for (label, tier, hypothesis) in levels::leveled(program, obligation) {
+    for (label, tier, hypothesis) in levels::hypotheses_with_unfolding(program, obligation) {
         if tier > last_tier {
             lowering.state_sizes(last_tier, &mut labelled);
             last_tier = tier;
         }
         // Unfold such operators in the hypotheses too: their witnesses may serve for the goal.
-        let opened = if *has_opaque_existential { witnesses::hidden(program, &hypothesis) } else { None };
+        let opened = if *has_opaque_existential {
+            witnesses::existential_definition(program, &hypothesis)
+        } else {
+            None
+        };
         let hypothesis = match opened {
             Some(opened) => expr::and([hypothesis, opened], obligation.goal.span),
             None => hypothesis,
@@ -152,7 +157,7 @@ fn formulas<'p>(
 }
 
 /// Whether an obligation contains an expression of the given form.
-fn has(obligation: &Obligation, form: Form) -> bool {
+fn contains_form(obligation: &Obligation, form: Form) -> bool {
     let formulas = obligation.hypotheses.iter().map(|hypothesis| &hypothesis.formula);
     formulas.chain([&obligation.goal]).any(|formula| formula.has(form))
 }
@@ -161,7 +166,7 @@ fn has(obligation: &Obligation, form: Form) -> bool {
 /// meaningful. It does not for cardinalities and lengths, which are only partly axiomatized, nor for
 /// applications of function constructors, for which it omits that equal functions also agree outside their
 /// domain.
-pub fn says_all(obligation: &Obligation) -> bool {
+pub fn is_complete_encoding(obligation: &Obligation) -> bool {
     use lang::typed::ExprKind as K;
     let formulas = obligation.hypotheses.iter().map(|hypothesis| &hypothesis.formula);
     let is_partial = |node: &Expr| match &node.kind {
@@ -169,7 +174,7 @@ pub fn says_all(obligation: &Obligation) -> bool {
         K::Index(function, _) => matches!(function.kind, K::Function(..) | K::Except(..) | K::Sequence(_)),
         _ => false,
     };
-    !has(obligation, Form::Length)
+    !contains_form(obligation, Form::Length)
         && !formulas.chain([&obligation.goal]).any(|formula| expr::any(formula, &mut { is_partial }))
 }
 
@@ -188,7 +193,7 @@ fn instance_tier(kind: &ObligationKind) -> u8 {
     }
 }
 
-fn stages(obligation: &Obligation, hypotheses: &[Labelled]) -> Vec<Stage> {
+fn stages(obligation: &Obligation, hypotheses: &[LabeledHypothesis]) -> Vec<Stage> {
     let stage = |tier, rlimit, mbqi| Stage { tier, rlimit, mbqi, is_close: false, depth: None };
     if obligation.kind == ObligationKind::Vacuity {
         let mut stages = vec![stage(u8::MAX, budget::VACUITY, false)];
@@ -201,16 +206,16 @@ fn stages(obligation: &Obligation, hypotheses: &[Labelled]) -> Vec<Stage> {
     let mut tiers: Vec<u8> = hypotheses.iter().map(|hypothesis| hypothesis.tier).collect();
     tiers.sort_unstable();
     tiers.dedup();
-    if let (Worth::Guess, [.., before, EXTRA]) = (obligation.worth, tiers.as_slice()) {
+    if let (Effort::Guess, [.., before, EXTRA]) = (obligation.effort, tiers.as_slice()) {
         // A guess gets no additional stage for the `EXTRA` tier: merge it with the one before.
         let before = *before;
         tiers.retain(|tier| *tier != before);
     }
     let last = tiers.last().copied().unwrap_or(0);
-    let full = match obligation.worth {
-        Worth::Guess => budget::GUESS,
-        Worth::Tentative | Worth::Likely => budget::TENTATIVE,
-        Worth::Decisive => budget::ALL,
+    let full = match obligation.effort {
+        Effort::Guess => budget::GUESS,
+        Effort::Tentative | Effort::Likely => budget::TENTATIVE,
+        Effort::Decisive => budget::ALL,
     };
     let has_extra = last == EXTRA;
     let budget_of = |position: usize| match position {
@@ -221,7 +226,7 @@ fn stages(obligation: &Obligation, hypotheses: &[Labelled]) -> Vec<Stage> {
     };
     let mut stages: Vec<Stage> =
         tiers.iter().enumerate().map(|(position, tier)| stage(*tier, budget_of(position), false)).collect();
-    if obligation.worth >= Worth::Likely {
+    if obligation.effort >= Effort::Likely {
         if hypotheses.iter().any(|hypothesis| !hypothesis.is_close) {
             // Most provable goals are proved by now; otherwise irrelevant hypotheses may be in the way.
             let all = stages.len() - 1;

@@ -12,7 +12,7 @@ use lang::typed::{Expr, LocalId};
 
 use crate::action::Branch;
 use crate::budget::TooLarge;
-use crate::decompose::About;
+use crate::decompose::SpecPosition;
 use crate::program::Program;
 use crate::trail::Trail;
 
@@ -43,7 +43,7 @@ pub struct ProofTree {
     /// The trail of each obligation that was split from a formula, if requested.
     pub trails: BTreeMap<ObligationIdx, Trail>,
     /// The automatically generated invariants.
-    pub found: Vec<FoundInvariants>,
+    pub generated_invariants: Vec<GeneratedInvariants>,
     /// The obligations that are too large to attempt. They are not proved.
     pub too_large: BTreeMap<ObligationIdx, TooLarge>,
     /// Notes for the user, for example about structured proofs.
@@ -52,9 +52,9 @@ pub struct ProofTree {
 
 /// Automatically generated invariants, which are proved together.
 #[derive(Clone, Debug)]
-pub struct FoundInvariants {
+pub struct GeneratedInvariants {
     /// The first theorem that may use them, and the specification.
-    pub about: About,
+    pub about: SpecPosition,
     /// Their conjuncts.
     pub conjuncts: Vec<Conjunct>,
     /// The text of each conjunct.
@@ -93,7 +93,7 @@ pub struct TheoremPlan {
     /// rejected.
     pub alternatives: Vec<Alternative>,
     /// The error, if no proof rule applies. The theorem is then not proved, and nothing may depend on it.
-    pub refused: Option<Diagnostic>,
+    pub rejection: Option<Diagnostic>,
     /// Whether the user wrote `OMITTED`.
     pub omitted: bool,
     /// How many hints (`BY ...`) its proof text has.
@@ -125,12 +125,12 @@ pub struct Part {
     /// The branch that must simulate an abstract step.
     pub branch: String,
     /// The candidates, in the order in which they are tried; at least one.
-    pub ways: Vec<Way>,
+    pub candidates: Vec<CandidateProof>,
 }
 
 /// One candidate proof of a part: a guess at the abstract step that the branch simulates.
 #[derive(Clone, Debug)]
-pub struct Way {
+pub struct CandidateProof {
     /// The abstract step: `V!VoteFor(a = a, b = m.bal, v = m.val)`, or `unchanged`, or `any`.
     pub name: String,
     /// Its obligations.
@@ -148,23 +148,29 @@ impl Alternative {
     /// # Panics
     ///
     /// If a part has no such candidate: omitting its obligations would be unsound.
-    pub fn with(&self, ways: &[usize]) -> impl Iterator<Item = ObligationIdx> {
-        let all_ways = ways.iter().copied().chain(std::iter::repeat(0));
-        let chosen = self.parts.iter().zip(all_ways).map(|(part, way)| &part.ways[way]);
-        let of_parts = chosen.flat_map(|way| way.obligations.iter().copied());
+    pub fn obligations_with(&self, choices: &[usize]) -> impl Iterator<Item = ObligationIdx> {
+        let all_choices = choices.iter().copied().chain(std::iter::repeat(0));
+        let chosen = self.parts.iter().zip(all_choices).map(|(part, choice)| &part.candidates[choice]);
+        let of_parts = chosen.flat_map(|choice| choice.obligations.iter().copied());
         self.obligations.iter().copied().chain(of_parts)
     }
 
     /// The obligations that prove it with the last candidate of each part.
-    pub fn last(&self) -> impl Iterator<Item = ObligationIdx> {
-        let ways = self.parts.iter().filter_map(|part| part.ways.last());
-        self.obligations.iter().copied().chain(ways.flat_map(|way| way.obligations.iter().copied()))
+    pub fn last_obligations(&self) -> impl Iterator<Item = ObligationIdx> {
+        let candidates = self.parts.iter().filter_map(|part| part.candidates.last());
+        self.obligations
+            .iter()
+            .copied()
+            .chain(candidates.flat_map(|candidate| candidate.obligations.iter().copied()))
     }
 
     /// Its obligations, with those of all candidates.
-    pub fn all(&self) -> impl Iterator<Item = ObligationIdx> {
-        let ways = self.parts.iter().flat_map(|part| &part.ways);
-        self.obligations.iter().copied().chain(ways.flat_map(|way| way.obligations.iter().copied()))
+    pub fn all_obligations(&self) -> impl Iterator<Item = ObligationIdx> {
+        let candidates = self.parts.iter().flat_map(|part| &part.candidates);
+        self.obligations
+            .iter()
+            .copied()
+            .chain(candidates.flat_map(|candidate| candidate.obligations.iter().copied()))
     }
 }
 
@@ -205,14 +211,14 @@ pub struct VacuityCheck {
     /// The span of the subject.
     pub span: Span,
     /// The instances of assumptions that are among the hypotheses.
-    pub instances: Vec<Instance>,
+    pub instances: Vec<QuantifierInstance>,
     /// The branch that the check is about, as the user wrote it.
     pub branch: Option<Branch>,
 }
 
 /// An instance of a formula `\A x \in S : P`.
 #[derive(Clone, Debug)]
-pub struct Instance {
+pub struct QuantifierInstance {
     /// The label of the hypothesis that states it.
     pub label: String,
     /// The values of the bound variables.
@@ -255,17 +261,17 @@ pub struct Obligation {
     pub goal: Expr,
     /// The facts used to rewrite the goal and hypotheses. The verdict depends on them regardless of the unsat
     /// core.
-    pub rests_on: Vec<Source>,
+    pub dependencies: Vec<Source>,
     /// How decomposition closed it, if it did so without the solver.
     pub closed: Option<Closed>,
     /// How much solver effort it deserves.
-    pub worth: Worth,
+    pub effort: Effort,
     /// The conjunct, lemma or formula that is proved, as the user wrote it.
     pub span: Span,
     /// The action, for steps.
     pub action: Option<Span>,
     /// The original formula that it is a part of; `None` for auxiliary obligations.
-    pub claim: Option<Arc<Claim>>,
+    pub original: Option<Arc<OriginalFormula>>,
     /// The term that must be defined, if it is a well-definedness obligation.
     pub undefined: Option<UndefinedTerm>,
 }
@@ -293,7 +299,7 @@ pub enum Remedy {
 
 /// How much solver effort an obligation deserves.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Worth {
+pub enum Effort {
     /// A small budget: it is a guess, and others follow.
     Guess,
     /// A reduced budget: another alternative follows if it is not proved.
@@ -308,7 +314,7 @@ pub enum Worth {
 /// The formula that an obligation is a part of, before rewriting and splitting. A state or step refutes it if
 /// `before` and the branch are true and the goal is false.
 #[derive(Clone, Debug)]
-pub struct Claim {
+pub struct OriginalFormula {
     /// The hypotheses about the current state: the initial predicate, or invariants.
     pub before: Arc<[Expr]>,
     /// The branch of the action, if there is a step.
@@ -335,7 +341,7 @@ impl Goal {
     }
 }
 
-impl Claim {
+impl OriginalFormula {
     /// The goal as a formula about the current and the next state.
     pub fn formula(&self, program: &Program) -> Expr {
         match &self.goal {
@@ -359,7 +365,7 @@ pub struct Recheck {
 }
 
 /// The tier of hypotheses that are unlikely to be needed.
-const LAST: u8 = 2;
+const LAST_TIER: u8 = 2;
 
 impl Recheck {
     /// The obligation that the formula follows from the open cases.
@@ -369,7 +375,7 @@ impl Recheck {
 
     /// The same obligation for the elements that the step does not add, if that covers all closed cases.
     pub fn rest(&self, tree: &ProofTree) -> Option<Obligation> {
-        self.rest.as_ref().map(|rest| self.with_cases(tree, rest.clone(), LAST))
+        self.rest.as_ref().map(|rest| self.with_cases(tree, rest.clone(), LAST_TIER))
     }
 
     fn with_cases(&self, tree: &ProofTree, goal: Expr, tier: u8) -> Obligation {
@@ -391,14 +397,14 @@ impl Recheck {
 #[derive(Clone, Debug)]
 pub struct Closed {
     /// The method.
-    pub means: Means,
+    pub means: ClosingMethod,
     /// Labels of the hypotheses that were used.
     pub used: Vec<String>,
 }
 
 /// The method that closed an obligation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum Means {
+pub enum ClosingMethod {
     /// The action changes nothing that the conjunct reads.
     Frame,
     /// It is about the old elements of a growing set, which the induction hypothesis covers.
@@ -526,9 +532,9 @@ pub enum Role {
 
 impl Obligation {
     /// The total number of nodes in its goal and hypotheses.
-    pub fn n_parts(&self) -> u64 {
+    pub fn n_nodes(&self) -> u64 {
         let formulas = self.hypotheses.iter().map(|hypothesis| &hypothesis.formula).chain([&self.goal]);
-        formulas.map(|formula| u64::from(formula.n_parts())).sum()
+        formulas.map(|formula| u64::from(formula.n_nodes())).sum()
     }
 }
 
@@ -540,11 +546,11 @@ impl Hypothesis {
 
     /// A guard of the obligation's action.
     pub fn guard(label: impl Into<String>, formula: Expr) -> Self {
-        Self { role: Role::Guard, ..Self::near(label, formula) }
+        Self { role: Role::Guard, ..Self::local(label, formula) }
     }
 
     /// A hypothesis local to the obligation: it is in tier 0 and has no dependencies.
-    pub fn near(label: impl Into<String>, formula: Expr) -> Self {
+    pub fn local(label: impl Into<String>, formula: Expr) -> Self {
         Self { label: label.into(), formula, sources: Vec::new(), tier: 0, role: Role::Known }
     }
 }

@@ -10,7 +10,7 @@ use lang::ids::Id;
 use lang::print_typed;
 use lang::typed::{Expr, ExprKind, LocalId, Module};
 
-use crate::obligation::{Closed, Means, NodeId, Obligation, ProofTree, Source};
+use crate::obligation::{Closed, ClosingMethod, NodeId, Obligation, ProofTree, Source};
 use crate::program::Program;
 use crate::vc::{ArithOp, Quant, SymbolId, Term, VarId, Vc, VcSort};
 
@@ -50,12 +50,12 @@ fn subtree(tree: &ProofTree, node_id: NodeId, level: usize, out: &mut String) {
 }
 
 /// The name of the method that closed an obligation.
-pub fn means(means: Means) -> &'static str {
+pub fn means(means: ClosingMethod) -> &'static str {
     match means {
-        Means::Frame => "frame",
-        Means::Increment => "increment",
-        Means::Rewriting => "rewriting",
-        Means::Z3 => "Z3",
+        ClosingMethod::Frame => "frame",
+        ClosingMethod::Increment => "increment",
+        ClosingMethod::Rewriting => "rewriting",
+        ClosingMethod::Z3 => "Z3",
     }
 }
 
@@ -72,21 +72,21 @@ pub fn obligations<'a>(program: &Program, obligations: impl IntoIterator<Item = 
         if !out.is_empty() {
             out.push('\n');
         }
-        tell_apart(program, obligation, &mut module);
+        disambiguate_names(program, obligation, &mut module);
         one_obligation(&module, obligation, &mut out);
     }
     out
 }
 
 /// Gives each local of an obligation a distinct name (`a`, `a_2`, `a_3`) in order of occurrence, goal first.
-fn tell_apart(program: &Program, obligation: &Obligation, module: &mut Module) {
-    let mut met = IndexSet::new();
-    collect_locals(&obligation.goal, &mut met);
+fn disambiguate_names(program: &Program, obligation: &Obligation, module: &mut Module) {
+    let mut locals = IndexSet::new();
+    collect_locals(&obligation.goal, &mut locals);
     for hypothesis in &obligation.hypotheses {
-        collect_locals(&hypothesis.formula, &mut met);
+        collect_locals(&hypothesis.formula, &mut locals);
     }
     let mut spellings: BTreeSet<String> = BTreeSet::new();
-    for local in met {
+    for local in locals {
         let name = program.local(local).name.clone();
         let numbered = (2..).map(|n| format!("{name}_{n}"));
         let spelling = std::iter::once(name.clone()).chain(numbered).find(|it| spellings.insert(it.clone()));
@@ -94,12 +94,12 @@ fn tell_apart(program: &Program, obligation: &Obligation, module: &mut Module) {
     }
 }
 
-fn collect_locals(it: &Expr, met: &mut IndexSet<LocalId>) {
+fn collect_locals(it: &Expr, locals: &mut IndexSet<LocalId>) {
     if let ExprKind::Local(local) = &it.kind {
-        met.insert(*local);
+        locals.insert(*local);
     }
-    met.extend(it.binders().iter().map(|binder| binder.local));
-    it.for_each_child(&mut |child| collect_locals(child, met));
+    locals.extend(it.binders().iter().map(|binder| binder.local));
+    it.for_each_child(&mut |child| collect_locals(child, locals));
 }
 
 fn one_obligation(module: &Module, obligation: &Obligation, out: &mut String) {
@@ -222,7 +222,7 @@ fn quantifier(vc: &Vc, quant: &Quant) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::vc::{Labelled, Symbol};
+    use crate::vc::{LabeledHypothesis, Symbol};
 
     #[test]
     fn a_condition_shows_labels_triggers_and_stages() {
@@ -240,7 +240,7 @@ mod tests {
             body: Term::Or(vec![atom, Term::And(Vec::new())]),
             name: String::new(),
         };
-        condition.hypotheses.push(Labelled {
+        condition.hypotheses.push(LabeledHypothesis {
             label: "h".to_owned(),
             tier: 0,
             is_close: false,

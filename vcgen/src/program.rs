@@ -29,10 +29,10 @@ use lang::typed::{
 };
 
 use crate::budget::Budget;
-use crate::decompose::{Adds, Descent};
-use crate::enabled::without_enabled;
+use crate::decompose::{Descent, SumDefinition};
+use crate::enabled::expand_enabled;
 use crate::expr;
-use crate::growth::{Size, Sizes};
+use crate::growth::{UnfoldedSize, UnfoldedSizes};
 use crate::lower::Templates;
 use crate::obligation::Source;
 use crate::trail::Move;
@@ -47,7 +47,7 @@ pub struct Program {
     opaque: IdVec<OperatorId, bool>,
     /// Whether the operator is temporal, directly or through the operators that it applies.
     temporal: IdVec<OperatorId, bool>,
-    sizes: Sizes,
+    sizes: UnfoldedSizes,
     /// Whether the operator contains an image `{e : x \in S}`, directly or through non-opaque operators.
     images: IdVec<OperatorId, bool>,
     /// The equations of the recursive operators that have a termination argument.
@@ -66,7 +66,7 @@ pub struct Program {
     /// Whether trails are recorded.
     has_trails: bool,
     /// The log of rewriting, while it is being recorded.
-    written_down: RefCell<Option<Vec<Move>>>,
+    rewrite_log: RefCell<Option<Vec<Move>>>,
     budget: Arc<Budget>,
 }
 
@@ -91,7 +91,7 @@ pub struct Recursion {
     /// Whether it is a recursive function definition, rather than a recursive operator.
     pub is_function: bool,
     /// Its description as a sum over a finite set, if it is one.
-    pub(crate) adds: Option<Adds>,
+    pub(crate) adds: Option<SumDefinition>,
     /// The positions of the arguments that the measure mentions.
     pub measured: Vec<usize>,
     /// The calls that a call may lead to.
@@ -102,7 +102,7 @@ pub struct Recursion {
 
 /// The name by which a proof cites a definition: without operator arguments, and for a `LET` definition the
 /// name of its owner.
-pub(crate) fn written_name(operator: &Operator) -> &str {
+pub(crate) fn cited_name(operator: &Operator) -> &str {
     operator.name.split(['.', '[']).next().unwrap_or_default()
 }
 
@@ -139,7 +139,7 @@ impl Program {
             rewritten: RefCell::default(),
             templates: RefCell::default(),
             has_trails: false,
-            written_down: RefCell::default(),
+            rewrite_log: RefCell::default(),
             budget: Arc::new(budget),
         };
         // Lifted operators must come before their owner, so ids shift: `ids` maps old to new.
@@ -148,7 +148,7 @@ impl Program {
             if operator.recursive {
                 ids.insert(old, program.module.operators.next_id());
             }
-            let body = without_enabled(&program, &renumber(&operator.body, &ids));
+            let body = expand_enabled(&program, &renumber(&operator.body, &ids));
             let operator = Operator { body, ..operator.clone() };
             if operator.recursive {
                 program.add_recursive(operator, None);
@@ -156,7 +156,7 @@ impl Program {
             }
             let mut next = BTreeSet::new();
             expr::reads(&program, &operator.body, Time::Next, &mut next);
-            let state = next.is_empty() && program.wants_opaque(&operator);
+            let state = next.is_empty() && program.should_be_opaque(&operator);
             let operator = if state { program.lift(operator) } else { operator };
             ids.insert(old, program.add(operator));
         }
@@ -166,10 +166,10 @@ impl Program {
         }
         let mut facts = std::mem::take(&mut program.module.facts);
         for fact in &mut facts {
-            fact.statement = without_enabled(&program, &renumber(&fact.statement, &ids));
+            fact.statement = expand_enabled(&program, &renumber(&fact.statement, &ids));
             fact.steps = fact
                 .steps
-                .filter_map(&mut |step| Some(without_enabled(&program, &renumber(&step.formula, &ids))));
+                .filter_map(&mut |step| Some(expand_enabled(&program, &renumber(&step.formula, &ids))));
             if let Proof::By(hints) = &mut fact.proof {
                 for def in &mut hints.defs {
                     *def = ids[def];
@@ -187,7 +187,7 @@ impl Program {
     }
 
     /// Turns on the recording of trails.
-    pub(crate) fn want_trails(&mut self) {
+    pub(crate) fn enable_trails(&mut self) {
         self.has_trails = true;
     }
 
@@ -201,19 +201,19 @@ impl Program {
         if !self.has_trails {
             return (work(), Vec::new());
         }
-        let outer = self.written_down.replace(Some(Vec::new()));
+        let outer = self.rewrite_log.replace(Some(Vec::new()));
         let result = work();
-        (result, self.written_down.replace(outer).unwrap_or_default())
+        (result, self.rewrite_log.replace(outer).unwrap_or_default())
     }
 
     /// Whether rewriting should log its steps.
     pub(crate) fn is_recording(&self) -> bool {
-        self.has_trails && self.written_down.borrow().is_some()
+        self.has_trails && self.rewrite_log.borrow().is_some()
     }
 
     /// Appends rewriting steps to the log.
-    pub(crate) fn write_down(&self, moves: Vec<Move>) {
-        if let Some(written) = &mut *self.written_down.borrow_mut() {
+    pub(crate) fn log_moves(&self, moves: Vec<Move>) {
+        if let Some(written) = &mut *self.rewrite_log.borrow_mut() {
             written.extend(moves);
         }
     }
@@ -229,7 +229,7 @@ impl Program {
     }
 
     /// A local as an expression, with the span of its declaration.
-    pub fn named(&self, id: LocalId) -> Expr {
+    pub fn local_expr(&self, id: LocalId) -> Expr {
         let symbol = &self.locals.borrow()[id];
         expr::local(id, symbol.sort.clone(), symbol.span)
     }
@@ -246,7 +246,7 @@ impl Program {
 
     /// Runs `work` and then frees the locals that it created, so that results do not depend on earlier work.
     /// Those locals must not escape.
-    pub fn scratch<T>(&self, work: impl FnOnce() -> T) -> T {
+    pub fn with_temporary_locals<T>(&self, work: impl FnOnce() -> T) -> T {
         let n_locals = self.locals.borrow().len();
         let result = work();
         self.locals.borrow_mut().truncate(n_locals);
@@ -260,8 +260,8 @@ impl Program {
     }
 
     /// A fresh local like `like`, as an expression, for use as a Skolem constant.
-    pub fn rigid(&self, like: LocalId) -> Expr {
-        self.named(self.fresh_like(like))
+    pub fn fresh_constant(&self, like: LocalId) -> Expr {
+        self.local_expr(self.fresh_like(like))
     }
 
     /// The state variables that an operator reads at `time`, directly or through other operators.
@@ -294,7 +294,7 @@ impl Program {
 
     /// The operator's body with arguments substituted for parameters, at `time`.
     pub fn unfold(&self, operator: OperatorId, args: &[Expr], time: Time) -> Expr {
-        self.budget.unfold(operator);
+        self.budget.record_unfolding(operator);
         let definition = &self.module.operators[operator];
         let body = match time {
             Time::Now => definition.body.clone(),
@@ -338,7 +338,7 @@ impl Program {
     /// The operator of which `twin` is a synonym, and the twin's position.
     pub fn twin_of(&self, twin: OperatorId) -> Option<(OperatorId, usize)> {
         self.twins.iter().find_map(|(operator, twins)| {
-            twins.iter().position(|own| *own == twin).map(|position| (*operator, position))
+            twins.iter().position(|candidate| *candidate == twin).map(|position| (*operator, position))
         })
     }
 
@@ -348,9 +348,9 @@ impl Program {
     }
 
     /// Whether an operator blows up when it is unfolded.
-    pub(crate) fn multiplies(&self, operator: OperatorId) -> bool {
+    pub(crate) fn blows_up(&self, operator: OperatorId) -> bool {
         let Operator { params, body, .. } = &self.module.operators[operator];
-        Size::of(&self.sizes, params, body).multiplies(&self.sizes)
+        UnfoldedSize::of(&self.sizes, params, body).blows_up(&self.sizes)
     }
 
     /// If there are proof steps, adds a mask for each definition that some proof cites. A definition that no
@@ -364,11 +364,11 @@ impl Program {
         for fact in facts {
             cited.extend(fact.steps.all().into_iter().flat_map(|step| &step.cited.defs).map(String::as_str));
             if let Proof::By(hints) = &fact.proof {
-                cited.extend(hints.defs.iter().map(|def| written_name(&operators[*def])));
+                cited.extend(hints.defs.iter().map(|def| cited_name(&operators[*def])));
             }
         }
         let is_wanted =
-            |id: &OperatorId| !self.is_temporal(*id) && cited.contains(written_name(&operators[*id]));
+            |id: &OperatorId| !self.is_temporal(*id) && cited.contains(cited_name(&operators[*id]));
         let wanted: Vec<OperatorId> = operators.ids().filter(is_wanted).collect();
         for id in wanted {
             let body = self.applied(id, Time::Now);
@@ -420,10 +420,10 @@ impl Program {
             }
             false
         });
-        let temporal = self.speaks_of_behaviours(&operator.body);
-        let size = Size::of(&self.sizes, &operator.params, &operator.body);
-        let is_large = !temporal && size.multiplies(&self.sizes);
-        let opaque = next.is_empty() && (is_large || self.wants_opaque(&operator));
+        let temporal = self.is_temporal_expr(&operator.body);
+        let size = UnfoldedSize::of(&self.sizes, &operator.params, &operator.body);
+        let is_large = !temporal && size.blows_up(&self.sizes);
+        let opaque = next.is_empty() && (is_large || self.should_be_opaque(&operator));
         self.support.push([now, next]);
         self.opaque.push(opaque);
         self.temporal.push(temporal);
@@ -432,10 +432,10 @@ impl Program {
         self.module.operators.push(operator)
     }
 
-    fn wants_opaque(&self, operator: &Operator) -> bool {
+    fn should_be_opaque(&self, operator: &Operator) -> bool {
         let hard = expr::any(&operator.body, &mut |node| match &node.kind {
             ExprKind::Quantifier(..) | ExprKind::Choose(..) => true,
-            ExprKind::Apply(inner, _, _) => self.is_hard(*inner),
+            ExprKind::Apply(inner, _, _) => self.propagates_opacity(*inner),
             _ => false,
         });
         let temporal = expr::any(&operator.body, &mut |node| {
@@ -444,7 +444,7 @@ impl Program {
         let scalar = match operator.body.sort {
             Sort::Bool => expr::any(&operator.body, &mut |node| match &node.kind {
                 ExprKind::Quantifier(..) => true,
-                ExprKind::Apply(inner, _, _) => self.is_hard(*inner),
+                ExprKind::Apply(inner, _, _) => self.propagates_opacity(*inner),
                 // Membership in an image is an existential.
                 ExprKind::In(_, set) => self.has_image(set),
                 _ => false,
@@ -456,7 +456,7 @@ impl Program {
     }
 
     /// Whether an expression is temporal, once operators are unfolded.
-    fn speaks_of_behaviours(&self, expr: &Expr) -> bool {
+    fn is_temporal_expr(&self, expr: &Expr) -> bool {
         expr::any(expr, &mut |node| match &node.kind {
             // These are of state or action level.
             ExprKind::Temporal("ENABLED" | "<<A>>_v", _) => false,
@@ -476,7 +476,7 @@ impl Program {
     }
 
     /// Whether an operator that applies this one should be opaque, too.
-    fn is_hard(&self, operator: OperatorId) -> bool {
+    fn propagates_opacity(&self, operator: OperatorId) -> bool {
         self.opaque[operator] && !self.is_recursive(operator)
     }
 
@@ -503,7 +503,7 @@ impl Program {
             K::Quantifier(q, binders, inner) => {
                 let universal = (*q == Quantifier::Forall) == positive;
                 if below_universal && !universal {
-                    return self.lifted(body, owner, count);
+                    return self.add_lifted_operator(body, owner, count);
                 }
                 let inner = self.lift_below(inner, owner, below_universal || universal, positive, count);
                 Expr::new(K::Quantifier(*q, binders.clone(), inner), Sort::Bool, body.span)
@@ -524,12 +524,12 @@ impl Program {
         }
     }
 
-    fn lifted(&mut self, body: &Expr, owner: &Operator, count: &mut usize) -> Expr {
+    fn add_lifted_operator(&mut self, body: &Expr, owner: &Operator, count: &mut usize) -> Expr {
         *count += 1;
         let free: Vec<LocalId> = expr::free_locals(body).into_iter().collect();
         let params: Vec<LocalId> = free.iter().map(|id| self.fresh_like(*id)).collect();
-        let map = free.iter().copied().zip(params.iter().map(|id| self.named(*id))).collect();
-        let args: Vec<Expr> = free.iter().map(|id| self.named(*id)).collect();
+        let map = free.iter().copied().zip(params.iter().map(|id| self.local_expr(*id))).collect();
+        let args: Vec<Expr> = free.iter().map(|id| self.local_expr(*id)).collect();
         let lifted = Operator {
             name: format!("{}.{count}", owner.name),
             definition: None,
@@ -563,12 +563,12 @@ fn domains(record: &RecordSort) -> Vec<(usize, bool)> {
     let names = |shape: &Vec<usize>| -> BTreeSet<&str> {
         shape.iter().map(|field| record.fields[*field].name.as_str()).collect()
     };
-    let mut alike: BTreeMap<BTreeSet<&str>, Vec<usize>> = BTreeMap::new();
+    let mut by_field_names: BTreeMap<BTreeSet<&str>, Vec<usize>> = BTreeMap::new();
     for (position, shape) in record.shapes.iter().enumerate() {
-        alike.entry(names(shape)).or_default().push(position);
+        by_field_names.entry(names(shape)).or_default().push(position);
     }
     let of_shape = |shape: &Vec<usize>| {
-        let same = &alike[&names(shape)];
+        let same = &by_field_names[&names(shape)];
         (same[0], same.len() > 1)
     };
     record.shapes.iter().map(of_shape).collect()

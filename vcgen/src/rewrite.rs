@@ -28,7 +28,7 @@ use std::collections::BTreeMap;
 use indexmap::IndexMap;
 use lang::typed::{Arithmetic, Comparison, Expr, ExprKind, Form};
 
-use crate::alpha::{Alike, alike};
+use crate::alpha::{AlphaEquivalent, is_alpha_equivalent};
 use crate::expr;
 use crate::program::Program;
 use crate::trail::Rule;
@@ -63,7 +63,7 @@ pub fn rewrite(program: &Program, known: &Known, expr: &Expr) -> Expr {
     };
     let rewritten = rewriter.rewrite(expr);
     if let Some(log) = rewriter.log {
-        program.write_down(log.into_inner().moves);
+        program.log_moves(log.into_inner().moves);
     }
     rewritten
 }
@@ -90,7 +90,7 @@ fn stated_domain(formula: &Expr) -> Option<&Expr> {
 pub fn typing(formulas: &[Expr]) -> Vec<bool> {
     let parts: Vec<Vec<Expr>> = formulas.iter().map(expr::conjuncts).collect();
     let domains: Vec<Expr> = parts.iter().flatten().filter_map(stated_domain).cloned().collect();
-    let is_domain = |set: &Expr| domains.iter().any(|domain| alike(domain, set));
+    let is_domain = |set: &Expr| domains.iter().any(|domain| is_alpha_equivalent(domain, set));
     let is_typing = |part: &Expr| states_domains(part) || inclusions(part).iter().any(is_domain);
     parts.iter().map(|parts| parts.iter().any(is_typing)).collect()
 }
@@ -108,11 +108,11 @@ struct Rewriter<'p> {
     /// Identifies the current set of known formulas: equal versions mean equal knowledge.
     version: usize,
     /// The successor of each version after assuming a formula.
-    versions: IndexMap<(usize, Alike), usize>,
+    versions: IndexMap<(usize, AlphaEquivalent), usize>,
     /// A memo table of the memberships checked for patterns.
-    members: IndexMap<(MemoContext, Alike), bool>,
+    members: IndexMap<(MemoContext, AlphaEquivalent), bool>,
     /// A memo table of whether linear sums are known to be non-negative.
-    signs: BTreeMap<(MemoContext, integers::Identity), bool>,
+    signs: BTreeMap<(MemoContext, integers::SumKey), bool>,
     /// The rewritten form of expressions, by address; see [NOTE(sharing)](self). The original is stored too,
     /// so that its address is not reused.
     shared: IndexMap<usize, (Expr, Expr)>,
@@ -134,7 +134,7 @@ impl Rewriter<'_> {
 
     fn learn(&mut self, formula: &Expr) {
         let next = self.versions.len() + 1;
-        self.version = *self.versions.entry((self.version, Alike(formula.clone()))).or_insert(next);
+        self.version = *self.versions.entry((self.version, AlphaEquivalent(formula.clone()))).or_insert(next);
         self.known.assume(formula);
     }
 
@@ -212,8 +212,8 @@ impl Rewriter<'_> {
             K::Or(items) => self.junction(items, expr, false),
             K::Not(inner) => {
                 let inner = self.rewrite(inner);
-                let own = || expr::formula(K::Not(inner.clone()), expr.span);
-                self.framed(Rule::Negation, own, |this| this.negate(&inner))
+                let original = || expr::formula(K::Not(inner.clone()), expr.span);
+                self.apply_rule_in_frame(Rule::Negation, original, |this| this.negate(&inner))
             }
             K::Implies(premise, conclusion) => {
                 let premise = self.rewrite(premise);
@@ -222,8 +222,9 @@ impl Rewriter<'_> {
                 }
                 let conclusion = self.under(std::slice::from_ref(&premise), |this| this.rewrite(conclusion));
                 if expr::is_bool(&conclusion, false) {
-                    let own = || expr::formula(K::Implies(premise.clone(), conclusion.clone()), expr.span);
-                    return self.framed(Rule::Negation, own, |this| this.negate(&premise));
+                    let original =
+                        || expr::formula(K::Implies(premise.clone(), conclusion.clone()), expr.span);
+                    return self.apply_rule_in_frame(Rule::Negation, original, |this| this.negate(&premise));
                 }
                 self.lookup(expr::implies(&premise, &conclusion))
             }
@@ -234,7 +235,7 @@ impl Rewriter<'_> {
                     (_, K::Bool(true)) => left,
                     (K::Bool(false), _) => self.negate(&right),
                     (_, K::Bool(false)) => self.negate(&left),
-                    _ if alike(&left, &right) => expr::bool(true, expr.span),
+                    _ if is_alpha_equivalent(&left, &right) => expr::bool(true, expr.span),
                     _ => self.lookup(expr::formula(K::Iff(left, right), expr.span)),
                 }
             }
@@ -243,28 +244,28 @@ impl Rewriter<'_> {
                 if let Some(value) = self.known.value(&condition) {
                     let chosen = if value { then } else { otherwise };
                     let kind = K::If(condition, then.clone(), otherwise.clone());
-                    let own = || Expr::new(kind, expr.sort.clone(), expr.span);
-                    return self.becomes_by(Rule::Condition, Vec::new(), own, chosen);
+                    let original = || Expr::new(kind, expr.sort.clone(), expr.span);
+                    return self.rewrite_to_by(Rule::Condition, Vec::new(), original, chosen);
                 }
                 let then = self.under(std::slice::from_ref(&condition), |this| this.rewrite(then));
                 let negated = expr::not(&condition);
                 let otherwise = self.under(&[negated], |this| this.rewrite(otherwise));
-                let own = Expr::new(
+                let original = Expr::new(
                     K::If(condition, then.clone(), otherwise.clone()),
                     expr.sort.clone(),
                     expr.span,
                 );
-                if alike(&then, &otherwise) {
-                    self.note(Rule::Same, &own, &then);
+                if is_alpha_equivalent(&then, &otherwise) {
+                    self.record_equation(Rule::Same, &original, &then);
                     return then;
                 }
-                own
+                original
             }
             K::Quantifier(q, binders, body) => self.quantifier(*q, binders, body, expr.span),
             // Expand to both states first, before any assumption about one of them is used.
             K::Unchanged(_) | K::ActionBox(..) => {
                 let Some(primed) = expr::with_primes(self.program, expr) else { return expr.clone() };
-                self.becomes_by(Rule::Unchanged, Vec::new(), || expr.clone(), &primed)
+                self.rewrite_to_by(Rule::Unchanged, Vec::new(), || expr.clone(), &primed)
             }
             K::Apply(operator, args, time) => {
                 let args: Vec<Expr> = args.iter().map(|arg| self.rewrite(arg)).collect();
@@ -272,8 +273,9 @@ impl Rewriter<'_> {
                     self.lookup(Expr::new(K::Apply(*operator, args, *time), expr.sort.clone(), expr.span))
                 } else {
                     let unfolded = self.program.unfold(*operator, &args, *time);
-                    let own = || Expr::new(K::Apply(*operator, args, *time), expr.sort.clone(), expr.span);
-                    self.becomes_by(Rule::Definition(*operator), Vec::new(), own, &unfolded)
+                    let original =
+                        || Expr::new(K::Apply(*operator, args, *time), expr.sort.clone(), expr.span);
+                    self.rewrite_to_by(Rule::Definition(*operator), Vec::new(), original, &unfolded)
                 }
             }
             K::Choose(..) | K::SetFilter(..) | K::SetMap(..) | K::Function(..) => self.binding(expr),
@@ -321,7 +323,7 @@ impl Rewriter<'_> {
         if self.log.is_none() {
             return self.by_form(expr);
         }
-        self.framed(Rule::Form, || expr.clone(), |this| this.by_form(expr))
+        self.apply_rule_in_frame(Rule::Form, || expr.clone(), |this| this.by_form(expr))
     }
 
     fn by_form(&mut self, expr: &Expr) -> Expr {
@@ -371,7 +373,7 @@ impl Rewriter<'_> {
                     },
                     expr.span,
                 ),
-                _ if alike(left, right) => expr::bool(*op == Comparison::LessEqual, expr.span),
+                _ if is_alpha_equivalent(left, right) => expr::bool(*op == Comparison::LessEqual, expr.span),
                 _ => match self.comparison(*op, left, right) {
                     Some(value) => expr::bool(value, expr.span),
                     None => self.lookup(expr.clone()),
@@ -389,7 +391,7 @@ impl Rewriter<'_> {
             Some(value) => {
                 let found = expr::bool(value, expr.span);
                 if !matches!(expr.kind, ExprKind::Bool(_)) {
-                    self.note(Rule::Known, &expr, &found);
+                    self.record_equation(Rule::Known, &expr, &found);
                 }
                 found
             }
@@ -400,7 +402,7 @@ impl Rewriter<'_> {
     /// Rewrites operands from left to right, each assuming the earlier ones (their negations, for `\/`).
     fn junction(&mut self, items: &[Expr], expr: &Expr, conjunction: bool) -> Expr {
         if !conjunction && let Some(at_most_one) = self.at_most_one(items, expr.span) {
-            return self.becomes_by(Rule::AtMostOne, Vec::new(), || expr.clone(), &at_most_one);
+            return self.rewrite_to_by(Rule::AtMostOne, Vec::new(), || expr.clone(), &at_most_one);
         }
         let mark = self.mark();
         let mut out: Vec<Expr> = Vec::new();

@@ -26,7 +26,7 @@ impl Spelling {
             if free.contains_key(&local) {
                 continue;
             }
-            let name = distinct(&module.locals[local].name, |name| taken.contains(name));
+            let name = unused_name(&module.locals[local].name, |name| taken.contains(name));
             taken.insert(name.clone());
             module.locals[local].name.clone_from(&name);
             free.insert(local, name);
@@ -36,29 +36,34 @@ impl Spelling {
 
     /// A formula, or another expression, on one line.
     pub fn text(&mut self, shown: &Expr) -> String {
-        let mut around: Vec<String> =
+        let mut in_scope: Vec<String> =
             expr::free_locals(shown).iter().filter_map(|local| self.free.get(local).cloned()).collect();
-        self.spell(shown, &mut around, &mut BTreeSet::new());
+        self.name_bound_variables(shown, &mut in_scope, &mut BTreeSet::new());
         print_typed::expr(&self.module, shown)
     }
 
-    fn spell(&mut self, node: &Expr, around: &mut Vec<String>, spelt: &mut BTreeSet<LocalId>) {
-        let n_around = around.len();
+    fn name_bound_variables(
+        &mut self,
+        node: &Expr,
+        in_scope: &mut Vec<String>,
+        named: &mut BTreeSet<LocalId>,
+    ) {
+        let n_around = in_scope.len();
         for binder in node.binders() {
-            if !self.free.contains_key(&binder.local) && spelt.insert(binder.local) {
-                let plain = plain(&self.module.locals[binder.local].name).to_owned();
+            if !self.free.contains_key(&binder.local) && named.insert(binder.local) {
+                let plain = without_suffix(&self.module.locals[binder.local].name).to_owned();
                 self.module.locals[binder.local].name =
-                    distinct(&plain, |name| around.iter().any(|own| own == name));
+                    unused_name(&plain, |name| in_scope.iter().any(|taken| taken == name));
             }
-            around.push(self.module.locals[binder.local].name.clone());
+            in_scope.push(self.module.locals[binder.local].name.clone());
         }
-        node.for_each_child(&mut |child| self.spell(child, around, spelt));
-        around.truncate(n_around);
+        node.for_each_child(&mut |child| self.name_bound_variables(child, in_scope, named));
+        in_scope.truncate(n_around);
     }
 }
 
 /// A name without its disambiguating suffix.
-fn plain(name: &str) -> &str {
+fn without_suffix(name: &str) -> &str {
     match name.rsplit_once('_') {
         Some((plain, number)) if !plain.is_empty() && number.parse::<u32>().is_ok() => plain,
         Some(_) | None => name,
@@ -66,7 +71,7 @@ fn plain(name: &str) -> &str {
 }
 
 /// `x`, or `x_2`, `x_3`, ..., whichever is the first that is not taken.
-fn distinct(name: &str, is_taken: impl Fn(&str) -> bool) -> String {
+fn unused_name(name: &str, is_taken: impl Fn(&str) -> bool) -> String {
     let numbered = (2..).map(|number| format!("{name}_{number}"));
     let mut all = std::iter::once(name.to_owned()).chain(numbered);
     all.find(|name| !is_taken(name)).unwrap_or_else(|| name.to_owned())
@@ -77,11 +82,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn numbers_tell_names_apart() {
-        assert_eq!(distinct("x", |name| ["x", "x_2"].contains(&name)), "x_3");
-        assert_eq!(distinct("x", |_| false), "x");
-        assert_eq!(plain("x_3"), "x");
-        assert_eq!(plain("x_y"), "x_y");
-        assert_eq!(plain("_1"), "_1");
+    fn suffixes_disambiguate_names() {
+        assert_eq!(unused_name("x", |name| ["x", "x_2"].contains(&name)), "x_3");
+        assert_eq!(unused_name("x", |_| false), "x");
+        assert_eq!(without_suffix("x_3"), "x");
+        assert_eq!(without_suffix("x_y"), "x_y");
+        assert_eq!(without_suffix("_1"), "_1");
     }
 }

@@ -33,7 +33,7 @@ pub struct Move {
     /// The facts that hold in the context of the expression.
     pub known: Arc<[Expr]>,
     /// The steps that justify this one.
-    pub since: Vec<Move>,
+    pub justification: Vec<Move>,
 }
 
 /// The rule that justifies a move.
@@ -94,7 +94,7 @@ pub enum Rule {
     /// An empty or singleton set has at most one element.
     AtMostOne,
     /// A filter excludes an added element.
-    Sifted,
+    Filtered,
 }
 
 impl Rule {
@@ -111,7 +111,7 @@ impl Rule {
             | Self::OnePoint
             | Self::Unused
             | Self::AtMostOne
-            | Self::Sifted => true,
+            | Self::Filtered => true,
             Self::Primed
             | Self::Step
             | Self::Frame
@@ -137,7 +137,7 @@ impl Move {
     /// A move without justifying steps.
     pub(crate) fn new(rule: Rule, before: &Expr, after: &Expr, known: &[Expr]) -> Self {
         let (before, after) = (before.clone(), after.clone());
-        Self { rule, before, after, known: known.into(), since: Vec::new() }
+        Self { rule, before, after, known: known.into(), justification: Vec::new() }
     }
 
     /// Whether the move is too obvious to show: a projection of a literal, or a comparison of constants.
@@ -161,15 +161,17 @@ impl Move {
     }
 
     /// The move in words, such as "unfold `MsgInv`".
-    pub fn words(&self, program: &Program) -> String {
+    pub fn describe(&self, program: &Program) -> String {
         let operator = |id: OperatorId| program.module.operators[id].name.as_str();
-        let own = match self.rule {
+        let description = match self.rule {
             Rule::Primed => "evaluate in the next state",
             Rule::Step => "substitute the next-state values",
             Rule::Frame => "frame: the action changes nothing that it reads",
             Rule::Continuity => "by definition, before and after the step",
             Rule::Let => match &self.before.kind {
-                ExprKind::Quantifier(_, binders, _) if binders.iter().all(|own| own.domain.is_none()) => {
+                ExprKind::Quantifier(_, binders, _)
+                    if binders.iter().all(|description| description.domain.is_none()) =>
+                {
                     "take an arbitrary value"
                 }
                 _ => "take an arbitrary element of the set",
@@ -186,7 +188,7 @@ impl Move {
             Rule::Contradiction => "the hypotheses are contradictory",
             Rule::Value(id) => return format!("`{}` after the step", program.module.variables[id].name),
             Rule::Template(id) => return format!("the next-state value of `{}`", operator(id)),
-            Rule::Form => return of_form(&self.before).to_owned(),
+            Rule::Form => return describe_operator_rule(&self.before).to_owned(),
             Rule::Definition(id) => return format!("unfold `{}`", operator(id)),
             Rule::Known if expr::is_bool(&self.after, false) => "known to be false",
             Rule::Known => "known",
@@ -197,9 +199,9 @@ impl Move {
             Rule::OnePoint => "one-point rule: the equation determines the value",
             Rule::Unused => "the bound variable is unused",
             Rule::AtMostOne => "an empty or singleton set has at most one element",
-            Rule::Sifted => "the condition excludes the added element",
+            Rule::Filtered => "the condition excludes the added element",
         };
-        own.to_owned()
+        description.to_owned()
     }
 }
 
@@ -208,16 +210,16 @@ fn is_empty(set: &Expr) -> bool {
 }
 
 /// The description of the rule for an expression's built-in operator.
-fn of_form(expr: &Expr) -> &'static str {
+fn describe_operator_rule(expr: &Expr) -> &'static str {
     use ExprKind as K;
     match &expr.kind {
-        K::In(element, set) => member_of(element, set),
+        K::In(element, set) => describe_membership_rule(element, set),
         K::SubsetEq(..) => "a subset: each element is in the other set",
-        K::Equal(left, right) => same(left, right),
+        K::Equal(left, right) => describe_equality_rule(left, right),
         K::Quantifier(_, binders, _) => {
             let domain = binders.iter().rev().find_map(|binder| binder.domain.as_ref());
             let is_all = matches!(expr.kind, K::Quantifier(Quantifier::Forall, ..));
-            domain.map_or("a quantifier", |domain| over(is_all, domain))
+            domain.map_or("a quantifier", |domain| describe_quantifier_rule(is_all, domain))
         }
         K::Union(..) | K::Minus(..) | K::Intersect(..) => "with the empty set",
         K::Field(of, _) => match &of.kind {
@@ -250,7 +252,7 @@ fn of_form(expr: &Expr) -> &'static str {
     }
 }
 
-fn member_of(element: &Expr, set: &Expr) -> &'static str {
+fn describe_membership_rule(element: &Expr, set: &Expr) -> &'static str {
     use ExprKind as K;
     match &set.kind {
         K::SetEnum(_) => "a member of {a, b}: it is one of them",
@@ -273,7 +275,7 @@ fn member_of(element: &Expr, set: &Expr) -> &'static str {
     }
 }
 
-fn same(left: &Expr, right: &Expr) -> &'static str {
+fn describe_equality_rule(left: &Expr, right: &Expr) -> &'static str {
     use ExprKind as K;
     match (&left.kind, &right.kind) {
         (K::Record(..), K::Record(..)) => "equal records: the same fields with equal values",
@@ -289,7 +291,7 @@ fn same(left: &Expr, right: &Expr) -> &'static str {
     }
 }
 
-fn over(is_all: bool, domain: &Expr) -> &'static str {
+fn describe_quantifier_rule(is_all: bool, domain: &Expr) -> &'static str {
     use ExprKind as K;
     match (&domain.kind, is_all) {
         (K::SetEnum(items), _) if items.is_empty() => "over the empty set",

@@ -31,7 +31,7 @@ pub struct Vc {
     /// Function symbols.
     pub symbols: IdVec<SymbolId, Symbol>,
     /// The hypotheses.
-    pub hypotheses: Vec<Labelled>,
+    pub hypotheses: Vec<LabeledHypothesis>,
     /// The goal.
     pub goal: Option<Term>,
     /// Attempts, in order; the first that answers unsat proves the condition.
@@ -42,16 +42,16 @@ impl Vc {
     /// The condition restricted to the hypotheses whose labels satisfy `is_wanted`. It implies the original.
     #[must_use]
     pub fn restricted(&self, is_wanted: impl Fn(&str) -> bool) -> Self {
-        self.only(|hypothesis| is_wanted(&hypothesis.label))
+        self.filter_hypotheses(|hypothesis| is_wanted(&hypothesis.label))
     }
 
     /// The condition restricted to the hypotheses that a stage asserts.
     #[must_use]
-    pub fn seen_by(&self, stage: &Stage) -> Self {
-        self.only(|hypothesis| stage.sees(hypothesis))
+    pub fn for_stage(&self, stage: &Stage) -> Self {
+        self.filter_hypotheses(|hypothesis| stage.asserts(hypothesis))
     }
 
-    fn only(&self, is_wanted: impl Fn(&Labelled) -> bool) -> Self {
+    fn filter_hypotheses(&self, is_wanted: impl Fn(&LabeledHypothesis) -> bool) -> Self {
         let Self { sorts, symbols, hypotheses, goal, stages } = self;
         Self {
             sorts: sorts.clone(),
@@ -87,7 +87,7 @@ pub enum VcSort {
 
 /// A hypothesis with the label that identifies it in an unsat core.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Labelled {
+pub struct LabeledHypothesis {
     /// Unique within the condition.
     pub label: String,
     /// The first tier that includes it. A stage asserts all tiers up to its own.
@@ -116,7 +116,7 @@ pub struct Stage {
 
 impl Stage {
     /// Whether the stage asserts a hypothesis.
-    pub fn sees(&self, hypothesis: &Labelled) -> bool {
+    pub fn asserts(&self, hypothesis: &LabeledHypothesis) -> bool {
         hypothesis.tier <= self.tier && (hypothesis.is_close || !self.is_close)
     }
 }

@@ -26,8 +26,8 @@ use std::rc::Rc;
 
 use lang::sort::Sort;
 use lang::typed::{
-    Arithmetic, AssumedAbout, Binder, Comparison, ConstantId, Expr, ExprKind, FactKind, LocalId, OperatorId,
-    Time, VariableId,
+    Arithmetic, Binder, Comparison, ConstantId, Expr, ExprKind, FactKind, ImplicitAssumptionKind, LocalId,
+    OperatorId, Time, VariableId,
 };
 
 use self::condition::{Scope, distinct, within};
@@ -35,7 +35,7 @@ use self::type_facts::TypeFact;
 use crate::expr;
 use crate::program::Program;
 pub(crate) use branches::BranchWalk;
-pub(crate) use choices::{is_beside, sets_beside};
+pub(crate) use choices::{excluded_sets, is_choose_outside};
 pub(crate) use condition::Condition;
 pub(crate) use lemmas::LemmaConditions;
 pub(crate) use recursion::terminations;
@@ -126,7 +126,10 @@ impl<'p> Analysis<'p> {
         always: &[Expr],
     ) -> Self {
         let module = &program.module;
-        let implicit = module.assumed_sorts.iter().filter(|assumed| assumed.about == AssumedAbout::Constant);
+        let implicit = module
+            .implicit_assumptions
+            .iter()
+            .filter(|assumed| assumed.about == ImplicitAssumptionKind::Constant);
         let implicit: BTreeSet<&str> = implicit.map(|assumed| assumed.name.as_str()).collect();
         let is_implicit = |id: &ConstantId| implicit.contains(module.constants[*id].name.as_str());
         let mut facts = Vec::new();

@@ -27,7 +27,7 @@ fn checked(body: &str) -> Module {
     let library: Vec<ast::Module> = LIBRARY.iter().map(&mut standard).collect();
     let text = format!("---- MODULE Test ----\nEXTENDS Integers\n{body}\n====\n");
     let parsed = parse(sources.add("test", text.as_str()), &text);
-    let resolved = resolve(&parsed.value, &library, lang::resolve::Lost::default());
+    let resolved = resolve(&parsed.value, &library, lang::resolve::UnparsedNames::default());
     let checked = check_sorts(&resolved.value);
     let problems = [parsed.diagnostics, resolved.diagnostics, checked.diagnostics].concat();
     assert_eq!(problems, Vec::new(), "{body}");
@@ -51,7 +51,7 @@ fn cost(body: &str) -> Cost {
     let mut cost = Cost { obligations: obligations.len(), parts: 0, lowered: 0 };
     for obligation in obligations {
         let hypotheses = obligation.hypotheses.iter().map(|hypothesis| &hypothesis.formula);
-        let parts = hypotheses.chain([&obligation.goal]).map(|formula| u64::from(formula.n_parts()));
+        let parts = hypotheses.chain([&obligation.goal]).map(|formula| u64::from(formula.n_nodes()));
         cost.parts += parts.sum::<u64>();
         if obligation.closed.is_none() {
             let condition = lower(&decomposition.program, obligation);
@@ -183,17 +183,17 @@ fn too_large_a_theorem() {
         set("a"),
         set("b")
     ));
-    let budget = Budget::default().of_steps(1_000);
+    let budget = Budget::default().with_max_steps(1_000);
     let decomposition = decompose_within(&module, budget, Extras::default(), &Guidance::default()).value;
-    let told: Vec<(&str, String)> = decomposition
+    let reported: Vec<(&str, String)> = decomposition
         .tree
         .too_large
         .iter()
         .map(|(idx, why)| {
-            (decomposition.tree.obligations[*idx].id.as_str(), why.tell(&decomposition.program))
+            (decomposition.tree.obligations[*idx].id.as_str(), why.describe(&decomposition.program))
         })
         .collect();
-    assert_eq!(told, [("Large.1", "it is too large to attempt".to_owned())]);
+    assert_eq!(reported, [("Large.1", "it is too large to attempt".to_owned())]);
 }
 
 /// No work is done after cancellation.

@@ -30,7 +30,7 @@ fn program(body: &str) -> Program {
     let library: Vec<ast::Module> = LIBRARY.iter().map(&mut standard).collect();
     let text = format!("---- MODULE Test ----\nEXTENDS Integers\n{body}\n====\n");
     let parsed = parse(sources.add("test", text.as_str()), &text);
-    let resolved = resolve(&parsed.value, &library, lang::resolve::Lost::default());
+    let resolved = resolve(&parsed.value, &library, lang::resolve::UnparsedNames::default());
     let checked = check_sorts(&resolved.value);
     let problems = [parsed.diagnostics, resolved.diagnostics, checked.diagnostics].concat();
     assert_eq!(problems, Vec::new(), "{body}");
@@ -68,7 +68,7 @@ fn check_different(formulas: &[&str]) {
 }
 
 #[test]
-fn keys_ignore_bound_names() {
+fn keys_ignore_the_names_of_bound_variables() {
     check_equal(r"\A x \in S : \E y \in T : x = y", r"\A a \in S : \E b \in T : a = b");
     check_equal(r"{x \in N : x < m}", r"{y \in N : y < m}");
     check_equal(r"[x \in S |-> f[x]]", r"[z \in S |-> f[z]]");
@@ -123,7 +123,7 @@ fn keys_of_different_formulas_differ() {
 }
 
 #[test]
-fn keys_tell_sorts_that_nothing_else_tells() {
+fn keys_include_otherwise_undetermined_sorts() {
     let program = program(
         "F == \\A x, y : x = y /\\ x \\in Int\nG == \\A x, y : x = y /\\ x \\in STRING\nH == F /\\ G",
     );
@@ -223,7 +223,7 @@ fn conditionals_about_the_next_state_give_two_branches() {
 }
 
 #[test]
-fn what_is_no_equation_for_a_next_value_stays_a_guard() {
+fn other_conjuncts_about_the_next_state_stay_guards() {
     check(
         r"Next == x' \in {1, 2} /\ 3 < y' /\ y' = y' + 0 /\ s' = S",
         &[r"next: [x' \in {1, 2}; 3 < y'; y' = y' + 0] s' = S"],

@@ -57,7 +57,7 @@ fn program(formulas: &[String]) -> Program {
     }
     text.push_str("====\n");
     let parsed = parse(sources.add("test", text.as_str()), &text);
-    let resolved = resolve(&parsed.value, &library, lang::resolve::Lost::default());
+    let resolved = resolve(&parsed.value, &library, lang::resolve::UnparsedNames::default());
     let checked = check_sorts(&resolved.value);
     let problems = [parsed.diagnostics, resolved.diagnostics, checked.diagnostics].concat();
     assert_eq!(problems, Vec::new(), "{text}");
@@ -68,12 +68,13 @@ fn program(formulas: &[String]) -> Program {
 /// sorted, for example if it compares a tuple with a sequence.
 fn definitions(program: &Program) -> Vec<Expr> {
     let operators = program.module.operators.iter();
-    let own = operators.filter(|operator| operator.name.starts_with('F') && !operator.recursive);
-    own.map(|operator| {
-        let parts = expr::conjuncts(&operator.body);
-        expr::and(parts.into_iter().skip(1), operator.span)
-    })
-    .collect()
+    let generated = operators.filter(|operator| operator.name.starts_with('F') && !operator.recursive);
+    generated
+        .map(|operator| {
+            let parts = expr::conjuncts(&operator.body);
+            expr::and(parts.into_iter().skip(1), operator.span)
+        })
+        .collect()
 }
 
 /// A random state.
@@ -166,7 +167,7 @@ fn rewriting_keeps_values() {
 }
 
 #[test]
-fn rewriting_keeps_values_where_what_is_known_holds() {
+fn rewriting_keeps_values_under_assumptions() {
     let mut n_compared = 0;
     for seed in 0..N_MODULES {
         let formulas = formulas(1000 + seed, 2);
@@ -198,11 +199,11 @@ fn formulas_with_the_same_key_have_the_same_value() {
         let program = program(&formulas);
         let states = states(&program.module, seed);
         let mut seen: BTreeMap<Key, Expr> = BTreeMap::new();
-        for own in definitions(&program) {
-            if let Some(before) = seen.get(&key(&own)) {
-                n_compared += check(&program, &states, before, &own);
+        for formula in definitions(&program) {
+            if let Some(before) = seen.get(&key(&formula)) {
+                n_compared += check(&program, &states, before, &formula);
             }
-            seen.insert(key(&own), own);
+            seen.insert(key(&formula), formula);
         }
     }
     assert!(n_compared > 1000, "only {n_compared} could be compared");
@@ -214,16 +215,16 @@ fn priming_and_substituting_keep_values() {
         let formulas = formulas(3000 + seed, 3);
         let program = program(&formulas);
         let states = states(&program.module, seed);
-        for own in definitions(&program) {
+        for formula in definitions(&program) {
             // A state has one value for a variable, whether or not it is primed.
-            check(&program, &states, &own, &expr::prime(&program, &own));
-            check(&program, &states, &own, &expr::substitute(&program, &own, &BTreeMap::new()));
-            assert!(!expr::mentions_next(&program, &own));
+            check(&program, &states, &formula, &expr::prime(&program, &formula));
+            check(&program, &states, &formula, &expr::substitute(&program, &formula, &BTreeMap::new()));
+            assert!(!expr::mentions_next(&program, &formula));
             let mut read = std::collections::BTreeSet::new();
-            expr::reads(&program, &own, Time::Now, &mut read);
+            expr::reads(&program, &formula, Time::Now, &mut read);
             let is_read = |id: VariableId| {
                 expr::any(
-                    &own,
+                    &formula,
                     &mut |node| matches!(node.kind, lang::typed::ExprKind::Variable(found, _) if found == id),
                 )
             };

@@ -11,7 +11,7 @@ use std::time::Instant;
 
 use serde_json::Value;
 
-use crate::{Problem, release, report};
+use crate::{Problem, build_release, run_for_json};
 
 /// How often each spec is proved.
 const N_RUNS: usize = 5;
@@ -23,13 +23,13 @@ const STAGES: [&str; 7] = ["parse", "resolve", "check", "decompose", "lower", "s
 
 /// Builds the release program, runs it, and prints the table.
 pub(crate) fn bench(root: &Path) -> Result<(), Problem> {
-    let (program, target) = release(root)?;
+    let (program, target) = build_release(root)?;
     let cache_dir = target.join("bench-answers");
     let mut rows = Vec::new();
     for spec in SPECS {
         let file = format!("specs/{spec}.pax");
         let reports: Vec<Value> = (0..N_RUNS)
-            .map(|_| report(&program, root, &[&file, "--format", "json", "--cache", "off"]))
+            .map(|_| run_for_json(&program, root, &[&file, "--format", "json", "--cache", "off"]))
             .collect::<Result<_, _>>()?;
         let mut row = row(spec, &reports)?;
         row.push(warm(&program, root, &file, &cache_dir)?);

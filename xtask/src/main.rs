@@ -62,7 +62,7 @@ fn main() -> ExitCode {
     match result {
         Ok(()) => ExitCode::SUCCESS,
         Err(problem) => {
-            say(&problem);
+            print_message(&problem);
             ExitCode::FAILURE
         }
     }
@@ -116,13 +116,15 @@ fn baseline(action: &str, is_large: bool) -> Result<(), Problem> {
     let args = [&["baseline", action, "--quiet"], specs.as_slice()].concat();
     // Start with an empty cache, to verify that the costs are reproducible. Queries that several specs share
     // are solved only once.
-    let answers = program.with_file_name("answers-of-baselines");
-    let clear = || match std::fs::remove_dir_all(&answers) {
-        Err(error) if error.kind() != ErrorKind::NotFound => Err(format!("`{}`: {error}", answers.display())),
+    let cache_dir = program.with_file_name("answers-of-baselines");
+    let clear = || match std::fs::remove_dir_all(&cache_dir) {
+        Err(error) if error.kind() != ErrorKind::NotFound => {
+            Err(format!("`{}`: {error}", cache_dir.display()))
+        }
         _ => Ok(()),
     };
     clear()?;
-    let folder = answers.to_string_lossy();
+    let folder = cache_dir.to_string_lossy();
     let done = run(
         &program.with_file_name("paxprove"),
         &args,
@@ -199,7 +201,7 @@ fn untyped(n: &str) -> Result<(), Problem> {
 }
 
 /// Builds the release binary, and returns its path and the target directory.
-fn release(root: &Path) -> Result<(PathBuf, PathBuf), Problem> {
+fn build_release(root: &Path) -> Result<(PathBuf, PathBuf), Problem> {
     cargo(&["build", "--release", "-p", "cli"], &[])?;
     let target: PathBuf =
         std::env::var_os("CARGO_TARGET_DIR").map_or_else(|| root.join("target"), Into::into);
@@ -207,7 +209,7 @@ fn release(root: &Path) -> Result<(PathBuf, PathBuf), Problem> {
 }
 
 /// Runs the program and parses its output as JSON.
-fn report(program: &Path, root: &Path, args: &[&str]) -> Result<serde_json::Value, Problem> {
+fn run_for_json(program: &Path, root: &Path, args: &[&str]) -> Result<serde_json::Value, Problem> {
     let output = Command::new(program).args(args).current_dir(root).output();
     let output = output.map_err(|error| format!("cannot run `{}`: {error}", program.display()))?;
     serde_json::from_slice(&output.stdout).map_err(|error| format!("{}: bad JSON: {error}", args.join(" ")))
@@ -223,7 +225,7 @@ fn cargo(args: &[&str], environment: &[(&str, &str)]) -> Result<(), Problem> {
 fn run(program: &Path, args: &[&str], environment: &[(&str, &str)]) -> Result<(), Problem> {
     let name = program.file_name().unwrap_or_default().to_string_lossy();
     let shown = format!("{name} {}", args.join(" "));
-    say(&shown);
+    print_message(&shown);
     let status = Command::new(program)
         .args(args)
         .envs(environment.iter().copied())
@@ -242,6 +244,6 @@ fn root() -> PathBuf {
 
 /// Prints a message to standard error.
 #[expect(clippy::print_stderr, reason = "this is a command-line tool for developers")]
-fn say(text: &str) {
+fn print_message(text: &str) {
     eprintln!("{text}");
 }

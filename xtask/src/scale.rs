@@ -13,7 +13,7 @@ use std::time::{Duration, Instant};
 
 use serde_json::Value;
 
-use crate::{Problem, release};
+use crate::{Problem, build_release};
 use module::Size;
 
 const HEADING: [&str; 10] = [
@@ -32,7 +32,7 @@ const HEADING: [&str; 10] = [
 /// Builds the release program, runs it on generated modules, and prints the table. `wanted` lists numbers of
 /// obligations; the default is about 100, 1,000 and 10,000, plus some modules of unusual shape.
 pub(crate) fn scale(root: &Path, wanted: &[&str]) -> Result<(), Problem> {
-    let (program, target) = release(root)?;
+    let (program, target) = build_release(root)?;
     let folder = target.join("scale");
     std::fs::create_dir_all(&folder).map_err(|error| format!("cannot create a folder: {error}"))?;
     let mut rows = vec![HEADING.map(str::to_owned).to_vec()];

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::path::Path;
 use std::process::Command;
 
-use crate::{Problem, release, say};
+use crate::{Problem, build_release, print_message};
 
 /// The page.
 const PAGE: &str = "docs/mutants.md";
@@ -12,12 +12,12 @@ const PAGE: &str = "docs/mutants.md";
 /// Builds the release program, runs the mutants of each spec on the page, and compares the results with the
 /// page.
 pub(crate) fn survivors(root: &Path) -> Result<(), Problem> {
-    let (program, _) = release(root)?;
+    let (program, _) = build_release(root)?;
     let page =
         std::fs::read_to_string(root.join(PAGE)).map_err(|error| format!("cannot read `{PAGE}`: {error}"))?;
     let mut problems = Vec::new();
     for section in parse_sections(&page) {
-        say(&format!("paxprove mutate {}", section.file));
+        print_message(&format!("paxprove mutate {}", section.file));
         let output = Command::new(&program)
             .args(["mutate", &section.file, "--format", "short"])
             .current_dir(root)

@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 use crate::Problem;
 
 /// The protocol-independent crates, whose code must not mention names from a particular spec.
-const GENERAL: [&str; 13] = [
+const GENERIC_CRATES: [&str; 13] = [
     "lang", "kernel", "confirm", "checker", "vcgen", "solver", "eval", "refute", "engine", "studies",
     "infer", "report", "server",
 ];
@@ -19,10 +19,10 @@ const SPEC_NAMES: [&str; 10] = [
     "Acceptor",
 ];
 /// The directories whose code creates diagnostics.
-const WITH_CODES: [&str; 7] =
+const DIAGNOSTIC_DIRS: [&str; 7] =
     ["lang/src/", "checker/src/", "vcgen/src/", "engine/src/", "studies/src/", "report/src/", "cli/src/"];
 /// The workspace crates that each crate may depend on.
-const MAY_USE: [(&str, &[&str]); 16] = [
+const ALLOWED_DEPENDENCIES: [(&str, &[&str]); 16] = [
     ("lang", &[]),
     ("vcgen", &["lang"]),
     ("solver", &["lang", "vcgen"]),
@@ -109,9 +109,10 @@ fn small_kernel(root: &Path) -> Vec<Problem> {
     let mut problems = Vec::new();
     for path in &sources {
         let forbidden = foreign_paths(&read(path)).into_iter();
-        problems.extend(
-            forbidden.map(|used| format!("{}: the kernel must not use `lang::{used}`", shown(root, path))),
-        );
+        problems
+            .extend(forbidden.map(|used| {
+                format!("{}: the kernel must not use `lang::{used}`", relative_path(root, path))
+            }));
     }
     let n_lines: usize = sources.iter().map(|path| read(path).lines().count()).sum();
     if n_lines >= MAX_KERNEL_LINES {
@@ -140,7 +141,7 @@ fn foreign_paths(text: &str) -> Vec<String> {
 fn error_pages(root: &Path) -> Vec<Problem> {
     let mut used = BTreeSet::new();
     for (path, text) in rust_files(root) {
-        if WITH_CODES.iter().any(|folder| path.starts_with(folder)) {
+        if DIAGNOSTIC_DIRS.iter().any(|folder| path.starts_with(folder)) {
             used.extend(codes(without_tests(&text)));
         }
     }
@@ -162,9 +163,9 @@ fn codes(text: &str) -> BTreeSet<String> {
 /// Dependencies between crates follow [`ALLOWED_DEPENDENCIES`].
 fn dependencies(root: &Path) -> Vec<Problem> {
     let mut problems = Vec::new();
-    for (name, may_use) in MAY_USE {
+    for (name, may_use) in ALLOWED_DEPENDENCIES {
         let manifest = read(&root.join(name).join("Cargo.toml"));
-        for (other, _) in MAY_USE {
+        for (other, _) in ALLOWED_DEPENDENCIES {
             let uses = manifest.lines().any(|line| {
                 line.strip_prefix(other).is_some_and(|rest| rest.starts_with('.') || rest.starts_with(" ="))
             });
@@ -180,7 +181,7 @@ fn dependencies(root: &Path) -> Vec<Problem> {
 fn spec_names(root: &Path) -> Vec<Problem> {
     let mut problems = Vec::new();
     for (path, text) in rust_files(root) {
-        let is_general = GENERAL.iter().any(|name| path.starts_with(&format!("{name}/src/")));
+        let is_general = GENERIC_CRATES.iter().any(|name| path.starts_with(&format!("{name}/src/")));
         if !is_general || path.contains("tests") {
             continue;
         }
@@ -219,7 +220,11 @@ fn markdown(root: &Path) -> Vec<Problem> {
     for path in files(root, "md") {
         for (line_idx, line) in read(&path).lines().enumerate() {
             if line.ends_with([' ', '\t']) {
-                problems.push(format!("{}:{}: trailing whitespace", shown(root, &path), line_idx + 1));
+                problems.push(format!(
+                    "{}:{}: trailing whitespace",
+                    relative_path(root, &path),
+                    line_idx + 1
+                ));
             }
         }
     }
@@ -260,13 +265,13 @@ fn named_files(root: &Path) -> Vec<Problem> {
     let page = read(&root.join(PAGE));
     let named =
         page.split('`').skip(1).step_by(2).filter(|word| word.contains('/') && !word.contains([' ', '\\']));
-    let lost = named.filter(|word| !word.contains("NAME") && !root.join(word).exists());
-    lost.map(|word| format!("{PAGE}: `{word}` does not exist")).collect()
+    let missing = named.filter(|word| !word.contains("NAME") && !root.join(word).exists());
+    missing.map(|word| format!("{PAGE}: `{word}` does not exist")).collect()
 }
 
 /// No snapshot is pending review.
 fn no_pending_snapshots(root: &Path) -> Vec<Problem> {
-    files(root, "new").iter().map(|path| format!("{}: pending snapshot", shown(root, path))).collect()
+    files(root, "new").iter().map(|path| format!("{}: pending snapshot", relative_path(root, path))).collect()
 }
 
 /// Returns the text before a file's unit tests.
@@ -276,10 +281,10 @@ fn without_tests(text: &str) -> &str {
 
 /// All Rust files with their texts, paths relative to the root.
 fn rust_files(root: &Path) -> Vec<(String, String)> {
-    files(root, "rs").into_iter().map(|path| (shown(root, &path), read(&path))).collect()
+    files(root, "rs").into_iter().map(|path| (relative_path(root, &path), read(&path))).collect()
 }
 
-fn shown(root: &Path, path: &Path) -> String {
+fn relative_path(root: &Path, path: &Path) -> String {
     path.strip_prefix(root).unwrap_or(path).display().to_string()
 }
 

@@ -11,7 +11,7 @@ use std::time::Instant;
 use nix::sys::resource::{UsageWho, getrusage};
 use nix::sys::time::TimeValLike as _;
 
-use crate::{Problem, release, say};
+use crate::{Problem, build_release, print_message};
 
 const MODELS: &str = "checker/benches/models";
 const HEADER: &str = "\
@@ -43,7 +43,7 @@ struct Row {
 pub(crate) fn compare(root: &Path, class_path: &str, further: &[&str]) -> Result<(), Problem> {
     let program = match std::env::var_os("PAXPROVE_PROGRAM") {
         Some(program) => PathBuf::from(program),
-        None => release(root)?.0,
+        None => build_release(root)?.0,
     };
     let entries = fs::read_dir(root.join(MODELS)).map_err(|error| format!("{MODELS}: {error}"))?;
     let mut configs: Vec<PathBuf> = entries.flatten().map(|entry| entry.path()).collect();
@@ -52,7 +52,7 @@ pub(crate) fn compare(root: &Path, class_path: &str, further: &[&str]) -> Result
     configs.extend(further.iter().map(PathBuf::from));
     let (mut rows, mut problems) = (Vec::new(), Vec::new());
     for config in configs {
-        say(&config.to_string_lossy());
+        print_message(&config.to_string_lossy());
         match measure(&program, class_path, &config) {
             Ok(row) => rows.push(row),
             Err(problem) => problems.push(format!("{}: {problem}", config.display())),

@@ -7,7 +7,7 @@ mod semantics;
 
 use checker::{Model, Named, Settings, Task};
 use lang::ast;
-use lang::resolve::{self, Lost, Purpose};
+use lang::resolve::{self, Purpose, UnparsedNames};
 use lang::source::SourceMap;
 
 /// Compiles a module, given without its first and last line, under a configuration. The definitions that are named in
@@ -27,7 +27,7 @@ fn compile(body: &str, config: &str, constants: &[String], settings: Settings) -
         bindings: &config.value.bindings,
         ..Default::default()
     };
-    let resolved = resolve::resolve_with(&root.value, &library, Lost::default(), &options);
+    let resolved = resolve::resolve_with(&root.value, &library, UnparsedNames::default(), &options);
     assert!(!resolved.has_errors(), "{text}{:?}", resolved.diagnostics);
     let (mut module, settings) = (resolved.value, Settings { standard_files, ..settings });
     let mut task = Task::configured(&mut module, &config.value, &settings)

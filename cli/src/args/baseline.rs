@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use clap::{Args, Subcommand};
 use engine::options::Options;
 
-use super::{Caching, Input, TableFormat};
+use super::{CacheOptions, Input, TableFormat};
 
 /// Arguments of `baseline`.
 #[derive(Clone, Debug, Args)]
@@ -35,7 +35,7 @@ pub enum Action {
 
 /// Arguments common to the subcommands of `baseline`.
 #[derive(Clone, Debug, Args)]
-pub struct Subject {
+pub struct BaselineOptions {
     /// The input files.
     #[command(flatten)]
     pub input: Input,
@@ -59,10 +59,10 @@ pub struct Subject {
     pub search: u32,
     /// Cache options.
     #[command(flatten)]
-    pub caching: Caching,
+    pub caching: CacheOptions,
 }
 
-impl Subject {
+impl BaselineOptions {
     /// Converts to the engine's options, with the default seed.
     pub fn options(&self) -> Options {
         Options {
@@ -81,7 +81,7 @@ impl Subject {
 pub struct Write {
     /// The modules and solver options.
     #[command(flatten)]
-    pub subject: Subject,
+    pub subject: BaselineOptions,
 }
 
 /// Arguments of `baseline check` and `baseline diff`.
@@ -89,7 +89,7 @@ pub struct Write {
 pub struct Compare {
     /// The modules and solver options.
     #[command(flatten)]
-    pub subject: Subject,
+    pub subject: BaselineOptions,
     /// Warn if the median cost of a changed query exceeds X times the recorded median
     #[arg(long, value_name = "X", default_value_t = 3.0, value_parser = ratio)]
     pub warn_ratio: f64,

@@ -4,12 +4,12 @@ use std::path::PathBuf;
 
 use anyhow::{Result, bail, ensure};
 use clap::{Args, ValueEnum};
-use engine::cache::{self, Cache, SAMPLE, spot, usual_folder};
+use engine::cache::{self, Cache, SAMPLE, default_folder, spot_check};
 
 /// The mode and location of the cache.
 #[derive(Clone, Debug, Args)]
 #[command(next_help_heading = "Cache")]
-pub struct Caching {
+pub struct CacheOptions {
     /// Whether solver results are read from and written to the cache
     #[arg(long = "cache", value_name = "MODE", env = "PAXPROVE_CACHE", value_enum, default_value_t = Mode::Rw, hide_env_values = true, hide_short_help = true)]
     pub mode: Mode,
@@ -27,12 +27,12 @@ pub struct Caching {
     pub sample: u8,
     /// Options for the shared cache.
     #[command(flatten)]
-    pub sharing: Sharing,
+    pub sharing: SharedCacheOptions,
 }
 
 /// The location and mode of the shared cache.
 #[derive(Clone, Debug, Args)]
-pub struct Sharing {
+pub struct SharedCacheOptions {
     /// Also look up results in this shared cache: `s3://BUCKET/PREFIX`, `file:///FOLDER`, or an absolute path
     #[arg(
         id = "shared-cache",
@@ -47,7 +47,7 @@ pub struct Sharing {
     #[arg(id = "shared-cache-mode", long = "shared-cache-mode", value_name = "MODE", value_enum, default_value_t = SharedMode::Read, hide_short_help = true)]
     pub mode: SharedMode,
     /// Percentage of shared results to verify by solving them again (at least one result)
-    #[arg(id = "shared-cache-sample", long = "shared-cache-sample", value_name = "P", default_value_t = spot::SAMPLE, value_parser = clap::value_parser!(u8).range(1..=100), hide_short_help = true)]
+    #[arg(id = "shared-cache-sample", long = "shared-cache-sample", value_name = "P", default_value_t = spot_check::SAMPLE, value_parser = clap::value_parser!(u8).range(1..=100), hide_short_help = true)]
     pub sample: u8,
 }
 
@@ -96,18 +96,18 @@ impl From<SharedMode> for cache::SharedMode {
     }
 }
 
-impl Caching {
+impl CacheOptions {
     /// Opens the requested cache, if any. Fails if there is no directory for it or the options conflict.
     pub fn open(&self) -> Result<Option<Cache>> {
         if self.mode == Mode::Off {
             return Ok(None);
         }
         let url = self.sharing.url.as_deref().filter(|url| !url.is_empty());
-        let folder = self.folder.clone().or_else(usual_folder);
+        let folder = self.folder.clone().or_else(default_folder);
         let cache = match (folder, self.mode) {
-            (Some(folder), mode) => {
-                Cache::new(mode.into(), &folder).with_sample(self.sample).with_spot(self.sharing.sample)
-            }
+            (Some(folder), mode) => Cache::new(mode.into(), &folder)
+                .with_sample(self.sample)
+                .with_spot_checks(self.sharing.sample),
             // The user did not ask for a cache explicitly, so run without one.
             (None, Mode::Off | Mode::Rw) if url.is_none() => return Ok(None),
             (None, _) => bail!("cannot find a cache directory: specify one with `--cache-dir`"),
@@ -118,6 +118,6 @@ impl Caching {
             "`--cache enforce` never runs the solver, so it cannot verify results from a shared cache: \
              remove `--shared-cache`"
         );
-        Ok(Some(cache.sharing(url, self.sharing.mode.into())?))
+        Ok(Some(cache.open_shared(url, self.sharing.mode.into())?))
     }
 }

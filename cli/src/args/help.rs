@@ -24,7 +24,7 @@ const TEMPLATE: &str = "{about-with-newline}\n{usage-heading} {usage}\n\n{before
 
 impl Cli {
     /// Parses the process's arguments. Prints a message and exits if they are invalid or ask for help.
-    pub fn from_user() -> Self {
+    pub fn parse_or_exit() -> Self {
         let arguments = command().get_matches();
         Self::from_arg_matches(&arguments).unwrap_or_else(|error| error.exit())
     }
@@ -33,7 +33,7 @@ impl Cli {
 /// Builds the clap command, with the subcommands listed in groups.
 fn command() -> Command {
     let command = Cli::command();
-    let (short, long) = (commands(&command, false), commands(&command, true));
+    let (short, long) = (render_command_groups(&command, false), render_command_groups(&command, true));
     // Clap would list them under one heading.
     let command = command.mut_subcommands(|command| command.hide(true));
     command
@@ -45,7 +45,7 @@ fn command() -> Command {
 
 /// Renders the groups. The short help describes only the commands of the first group, and gives each other
 /// group one line.
-fn commands(command: &Command, is_long: bool) -> StyledStr {
+fn render_command_groups(command: &Command, is_long: bool) -> StyledStr {
     let styles = command.get_styles();
     let (header, literal) = (styles.get_header(), styles.get_literal());
     let mut text = String::new();
@@ -68,8 +68,8 @@ fn commands(command: &Command, is_long: bool) -> StyledStr {
 
 /// Returns the one-line description of a command.
 fn about(command: &Command, name: &str) -> String {
-    let own = command.find_subcommand(name).and_then(Command::get_about);
-    own.map_or_else(|| "Show this help, or that of a command".to_owned(), ToString::to_string)
+    let description = command.find_subcommand(name).and_then(Command::get_about);
+    description.map_or_else(|| "Show this help, or that of a command".to_owned(), ToString::to_string)
 }
 
 #[cfg(test)]

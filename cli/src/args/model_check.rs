@@ -9,14 +9,12 @@ use super::{InstanceArgs, TraceFormat, depths};
 
 /// Arguments of `model-check`.
 #[derive(Clone, Debug, Args)]
-#[command(
-    after_help = "With a TLC configuration, exactly that model is checked; `--size` and `--constant` \
+#[command(after_help = "With a TLC configuration, exactly that model is checked; `--size` and `--constant` \
                   override it. Without one, the module's theorems are checked on a small finite instance.\n\
                   Exit codes: 0 no violation; 1 a property is violated; 2 usage, syntax or configuration \
                   error, or a variable without a next value; 3 a limit was reached, an expression could not \
                   be evaluated, a liveness property was not checked, or `--unroll` found no violation; \
-                  4 nothing to check."
-)]
+                  4 nothing to check.")]
 pub struct ModelCheck {
     /// The module, `.pax` or `.tla`
     #[arg(value_name = "FILE")]

@@ -3,11 +3,11 @@
 use std::path::PathBuf;
 
 use clap::{Args, ValueEnum};
-use report::Form;
+use report::OutputFormat;
 
 /// The formats in which a result is reported.
 #[derive(Clone, Debug, Args)]
-pub struct Reporting {
+pub struct ReportOptions {
     /// The output format
     #[arg(long, value_enum, default_value_t = ReportFormat::Human)]
     pub format: ReportFormat,
@@ -39,7 +39,7 @@ pub enum ReportFormat {
     Html,
 }
 
-impl From<ReportFormat> for Form {
+impl From<ReportFormat> for OutputFormat {
     fn from(format: ReportFormat) -> Self {
         match format {
             ReportFormat::Human => Self::Human,

@@ -13,42 +13,45 @@ use engine::event::Event;
 use engine::exit::ExitStatus;
 use engine::select::Selection;
 use report::Request;
-use report::baseline::{Checked, Outcome, json, text, written_text};
+use report::baseline::{
+    BaselineCheck, ComparisonOutcome, render_comparison, render_json, render_write_result,
+};
 use report::text::Style;
-use studies::baseline::compare::{Comparison, Thresholds, compare, wanted};
+use studies::baseline::compare::{Comparison, Thresholds, compare, ids_needing_medians};
 use studies::baseline::configuration_name;
 use studies::baseline::{Baseline, add_medians, file, observe};
 
 use super::Output;
 use crate::args::TableFormat;
-use crate::args::baseline::{Action, Baseline as Args, Compare, Subject};
-use crate::progress::Watcher;
+use crate::args::baseline::{Action, Baseline as Args, BaselineOptions, Compare};
+use crate::progress::ProgressWatcher;
 use crate::prover::session;
-use crate::user::User;
+use crate::supervisor::Supervisor;
 
 /// Runs `baseline write`, `check` or `diff`.
-pub fn run(args: &Args, style: Style, user: &User) -> Result<Output> {
+pub fn run(args: &Args, style: Style, user: &Supervisor) -> Result<Output> {
     match &args.action {
-        Action::Write(args) => write(&args.subject, style, user),
-        Action::Check(args) => check(args, style, user, ExitStatus::and),
-        Action::Diff(args) => check(args, style, user, |run, _| run),
+        Action::Write(args) => write_baselines(&args.subject, style, user),
+        Action::Check(args) => check_baselines(args, style, user, ExitStatus::and),
+        Action::Diff(args) => check_baselines(args, style, user, |run, _| run),
     }
 }
 
 /// Writes a baseline for each module that is fully proved.
-fn write(subject: &Subject, style: Style, user: &User) -> Result<Output> {
+fn write_baselines(options: &BaselineOptions, style: Style, user: &Supervisor) -> Result<Output> {
     let mut status = ExitStatus::Proved;
     let mut out = String::new();
-    let request = request(subject, style);
-    each(subject, style, user, &mut |path, prove| {
-        let (run, solving) = prove.run(subject.rlimit)?;
+    let request = request(options, style);
+    for_each_module(options, style, user, &mut |path, prove| {
+        let (run, solving) = prove.run(options.rlimit)?;
         let ended = exit(&run);
-        let own = if ended == ExitStatus::Proved { baseline(&run, &solving) } else { Err(ended) };
-        match &own {
+        let measured =
+            if ended == ExitStatus::Proved { measure_baseline(&run, &solving) } else { Err(ended) };
+        match &measured {
             Ok(baseline) => file::write(path, baseline)?,
             Err(ended) => status = status.and(*ended),
         }
-        out.push_str(&written_text(&run, path, own.as_ref().ok(), &request, style));
+        out.push_str(&render_write_result(&run, path, measured.as_ref().ok(), &request, style));
         Ok(())
     })?;
     Ok(Output { text: out, status })
@@ -56,24 +59,24 @@ fn write(subject: &Subject, style: Style, user: &User) -> Result<Output> {
 
 /// Builds the baseline of a proved module, including all median costs. Returns the exit status if a median
 /// cannot be measured.
-fn baseline(run: &Run, solving: &Solving<'_>) -> Result<Baseline, ExitStatus> {
+fn measure_baseline(run: &Run, solving: &Solving<'_>) -> Result<Baseline, ExitStatus> {
     let (mut baseline, jobs) = observe(run, solving).ok_or(ExitStatus::Undecided)?;
     let all: Vec<String> = jobs.keys().cloned().collect();
     let is_whole = add_medians(&mut baseline, &all, &jobs, solving);
     let has_medians =
-        baseline.entries().all(|entry| entry.closed.cost().is_none_or(|cost| cost.median.is_some()));
+        baseline.entries().all(|entry| entry.method.cost().is_none_or(|cost| cost.median.is_some()));
     if is_whole && has_medians { Ok(baseline) } else { Err(ExitStatus::Undecided) }
 }
 
 /// Compares each module with its baseline. `judge` combines the exit statuses of the proof and the
 /// comparison.
-fn check(
+fn check_baselines(
     args: &Compare,
     style: Style,
-    user: &User,
+    user: &Supervisor,
     judge: fn(ExitStatus, ExitStatus) -> ExitStatus,
 ) -> Result<Output> {
-    let subject = &args.subject;
+    let options = &args.subject;
     let thresholds = Thresholds {
         warn_ratio: args.warn_ratio,
         max_ratio: args.max_ratio,
@@ -81,15 +84,15 @@ fn check(
         floor: args.floor,
     };
     let mut modules = Vec::new();
-    each(subject, style, user, &mut |path, prove| {
+    for_each_module(options, style, user, &mut |path, prove| {
         let old = match file::read(path) {
             Ok(old) => old,
             Err(problem) => {
-                modules.push(Checked::without(prove.file, &format!("{problem:#}")));
+                modules.push(BaselineCheck::without_baseline(prove.file, &format!("{problem:#}")));
                 return Ok(());
             }
         };
-        let (run, solving) = prove.run(subject.rlimit.or(old.rlimit))?;
+        let (run, solving) = prove.run(options.rlimit.or(old.rlimit))?;
         if let Some(recorded) =
             old.configuration.as_ref().filter(|name| configuration_name(&run).as_ref() != Some(name))
         {
@@ -97,52 +100,52 @@ fn check(
                 "`{}` was written with the configuration `{recorded}`: pass it with `--config`",
                 path.display()
             );
-            modules.push(Checked::without(prove.file, &problem));
+            modules.push(BaselineCheck::without_baseline(prove.file, &problem));
             return Ok(());
         }
-        let outcome = match comparison(&run, &old, &thresholds, &solving) {
+        let outcome = match compare_run(&run, &old, &thresholds, &solving) {
             Some(comparison) => {
                 let status = judge(exit(&run), comparison.exit());
-                Outcome::Compared { status, comparison }
+                ComparisonOutcome::Compared { status, comparison }
             }
-            None => Outcome::Stopped { status: exit(&run).and(ExitStatus::Undecided) },
+            None => ComparisonOutcome::Stopped { status: exit(&run).and(ExitStatus::Undecided) },
         };
-        modules.push(Checked { file: prove.file.to_owned(), run: Some(run), outcome });
+        modules.push(BaselineCheck { file: prove.file.to_owned(), run: Some(run), outcome });
         Ok(())
     })?;
-    let status = modules.iter().map(Checked::status).fold(ExitStatus::Proved, ExitStatus::and);
+    let status = modules.iter().map(BaselineCheck::status).fold(ExitStatus::Proved, ExitStatus::and);
     let is_whole = matches!(judge(ExitStatus::Proved, ExitStatus::Regressed), ExitStatus::Proved);
     let text = match args.format {
         TableFormat::Text => {
-            let request = request(subject, style);
-            let texts = modules.iter().map(|module| text(module, is_whole, &request, style));
+            let request = request(options, style);
+            let texts = modules.iter().map(|module| render_comparison(module, is_whole, &request, style));
             texts.collect::<Vec<_>>().join("\n")
         }
-        TableFormat::Json => json(&modules, status)?,
+        TableFormat::Json => render_json(&modules, status)?,
     };
     Ok(Output { text, status })
 }
 
 /// Compares a run with its baseline. Returns `None` if the run was stopped or has errors.
-fn comparison(
+fn compare_run(
     run: &Run,
     old: &Baseline,
     thresholds: &Thresholds,
     solving: &Solving<'_>,
 ) -> Option<Comparison> {
     let (mut new, jobs) = observe(run, solving)?;
-    let wanted = wanted(old, &new);
+    let wanted = ids_needing_medians(old, &new);
     add_medians(&mut new, &wanted, &jobs, solving).then(|| compare(old, &new, thresholds))
 }
 
 /// Callbacks that prove one module with a given budget.
-struct Prove<'a> {
+struct ModuleProver<'a> {
     file: &'a Path,
     run: &'a dyn Fn(Option<u32>) -> Result<Run>,
     solving: &'a dyn Fn(Option<u32>) -> Solving<'a>,
 }
 
-impl<'a> Prove<'a> {
+impl<'a> ModuleProver<'a> {
     /// Proves the module with this budget.
     fn run(&self, rlimit: Option<u32>) -> Result<(Run, Solving<'a>)> {
         Ok(((self.run)(rlimit)?, (self.solving)(rlimit)))
@@ -150,54 +153,54 @@ impl<'a> Prove<'a> {
 }
 
 /// Calls `work` for each module, with the path of its baseline.
-fn each(
-    subject: &Subject,
+fn for_each_module(
+    options: &BaselineOptions,
     style: Style,
-    user: &User,
-    work: &mut dyn FnMut(&Path, &Prove<'_>) -> Result<()>,
+    user: &Supervisor,
+    work: &mut dyn FnMut(&Path, &ModuleProver<'_>) -> Result<()>,
 ) -> Result<()> {
-    let Subject { input, baseline, .. } = subject;
+    let BaselineOptions { input, baseline, .. } = options;
     if baseline.is_some() && input.files.len() > 1 {
         bail!("`--baseline` requires a single module: remove it, or pass one module at a time");
     }
     // Unsat cores cached by other runs would change the costs.
-    let cache = subject.caching.open()?.map(Cache::without_hints);
-    let session = session(user, subject.options(), cache)?;
-    let mut watcher = Watcher::new(user);
-    let tell = |event: Event<'_>| watcher.see(event);
+    let cache = options.caching.open()?.map(Cache::without_hints);
+    let session = session(user, options.options(), cache)?;
+    let mut watcher = ProgressWatcher::new(user);
+    let on_event = |event: Event<'_>| watcher.on_event(event);
     for file in &input.files {
-        let solving = |rlimit: Option<u32>| Solving { rlimit, ..session.solving(&user.stop, &tell) };
+        let solving = |rlimit: Option<u32>| Solving { rlimit, ..session.solving(&user.stop, &on_event) };
         let run = |rlimit: Option<u32>| {
-            if !session.answers().is_some_and(|cache| cache.has_seen(file)) {
+            if !session.cache().is_some_and(|cache| cache.has_seen(file)) {
                 session.warm_up();
             }
             let front = driver::read_main(file, &input.wanted(&[]), Until::Obligations)?;
-            super::tell_of_others(file, &front.sources, &front.ast)?;
+            super::note_ignored_modules(file, &front.sources, &front.ast)?;
             driver::prove(front, &Selection::default(), &solving(rlimit))
         };
         // Each configuration of a module has its own baseline.
         let usual =
-            || file::usual_path(input.config.as_ref().filter(|_| input.files.len() == 1).unwrap_or(file));
+            || file::default_path(input.config.as_ref().filter(|_| input.files.len() == 1).unwrap_or(file));
         let path: PathBuf = baseline.clone().unwrap_or_else(usual);
-        work(&path, &Prove { file, run: &run, solving: &solving })?;
-        if let Some(cache) = session.answers() {
-            cache.note_seen(file);
+        work(&path, &ModuleProver { file, run: &run, solving: &solving })?;
+        if let Some(cache) = session.cache() {
+            cache.mark_seen(file);
         }
     }
     watcher.finish();
-    if let Some(cache) = session.answers() {
-        cache.tidy_up();
-        io::stderr().write_all(cache.told(style.detail > 1).as_bytes())?;
+    if let Some(cache) = session.cache() {
+        cache.finish_run();
+        io::stderr().write_all(cache.render_summary(style.detail > 1).as_bytes())?;
     }
     Ok(())
 }
 
-fn request(subject: &Subject, style: Style) -> Request {
+fn request(subject: &BaselineOptions, style: Style) -> Request {
     Request {
         include: subject.input.include.clone(),
         config: subject.input.config.clone(),
         options: subject.options(),
-        is_whole: style.detail > 1,
+        show_all: style.detail > 1,
         ..Request::default()
     }
 }

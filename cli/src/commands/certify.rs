@@ -11,31 +11,31 @@ use engine::exit::ExitStatus;
 use engine::options::Options;
 use engine::recheck::recheck;
 use engine::select::Selection;
-use engine::words::counted;
+use engine::wording::counted;
 use indexmap::IndexMap;
 use report::json::millis;
-use report::text::{Style, conclusion, diagnostics};
-use report::words;
+use report::schema_enums;
+use report::text::{Style, render_diagnostics, verdict_line};
 use schemars::JsonSchema;
 use serde::Serialize;
 use solver::cvc5::Cvc5;
-use studies::certify::{Certified, Second, certify, find_cvc5, version};
+use studies::certify::{CrossCheck, CrossCheckOutcome, certify, find_cvc5, version};
 
 use super::Output;
 use crate::args::{Certify, TableFormat};
-use crate::progress::Watcher;
+use crate::progress::ProgressWatcher;
 use crate::prover::session;
-use crate::user::User;
+use crate::supervisor::Supervisor;
 
 /// Proves each file with Z3, rechecks the decomposition, and sends all these queries to cvc5.
-pub fn run(args: &Certify, style: Style, user: &User) -> Result<Output> {
+pub fn run(args: &Certify, style: Style, user: &Supervisor) -> Result<Output> {
     let cvc5 = Cvc5::new(find_cvc5(args.cvc5.clone()), Duration::from_secs(args.timeout.into()));
     let version = version(&cvc5)?;
     let selection = Selection::new(&args.only).context("invalid glob in `--only`")?;
     let session = session(user, Options { jobs: args.jobs, search: 0, ..Options::default() }, None)?;
-    let mut watcher = Watcher::new(user);
-    let tell = |event: Event<'_>| watcher.see(event);
-    let solving = session.solving(&user.stop, &tell);
+    let mut watcher = ProgressWatcher::new(user);
+    let on_event = |event: Event<'_>| watcher.on_event(event);
+    let solving = session.solving(&user.stop, &on_event);
     let mut modules = Vec::new();
     for file in &args.input.files {
         let wanted = &args.input.wanted(&[]);
@@ -43,33 +43,33 @@ pub fn run(args: &Certify, style: Style, user: &User) -> Result<Output> {
             let mut run = driver::prove(front, &selection, &solving)?;
             recheck(&mut run, &solving)?;
             let certified = certify(&run, &cvc5, &solving)?;
-            modules.push(Asked { status: status(&run, &certified), run, certified });
+            modules.push(CrossCheckedModule { status: status(&run, &certified), run, certified });
         }
     }
     watcher.finish();
     let status = modules.iter().map(|module| module.status).fold(ExitStatus::Proved, ExitStatus::and);
     let text = match args.format {
         TableFormat::Text => {
-            let texts = modules.iter().map(|module| text(module, &version, style));
+            let texts = modules.iter().map(|module| render_text(module, &version, style));
             texts.collect::<Vec<_>>().join("\n")
         }
-        TableFormat::Json => json(&modules, &version, status)?,
+        TableFormat::Json => render_json(&modules, &version, status)?,
     };
     Ok(Output { text, status })
 }
 
 /// A module with the results of its cross-check.
-struct Asked {
+struct CrossCheckedModule {
     run: Run,
-    certified: Vec<Certified>,
+    certified: Vec<CrossCheck>,
     status: ExitStatus,
 }
 
-fn status(run: &Run, certified: &[Certified]) -> ExitStatus {
-    let of_one = |one: &Certified| match one.second {
-        Second::Agreed => ExitStatus::Proved,
-        Second::GaveUp(_) | Second::Stopped => ExitStatus::Undecided,
-        Second::Disagreement => ExitStatus::Internal,
+fn status(run: &Run, certified: &[CrossCheck]) -> ExitStatus {
+    let of_one = |query: &CrossCheck| match query.outcome {
+        CrossCheckOutcome::Agreed => ExitStatus::Proved,
+        CrossCheckOutcome::GaveUp(_) | CrossCheckOutcome::Stopped => ExitStatus::Undecided,
+        CrossCheckOutcome::Disagreement => ExitStatus::Internal,
     };
     certified.iter().map(of_one).fold(exit(run), ExitStatus::and)
 }
@@ -86,36 +86,36 @@ struct Tally {
 }
 
 impl Tally {
-    fn add(&mut self, one: &Certified) {
+    fn add(&mut self, query: &CrossCheck) {
         self.questions += 1;
-        self.obligations += one.n_obligations;
-        self.time_ms += millis(one.time);
-        match one.second {
-            Second::Agreed => self.agreed += 1,
-            Second::GaveUp(_) | Second::Stopped => self.gave_up += 1,
-            Second::Disagreement => self.disagreed += 1,
+        self.obligations += query.n_obligations;
+        self.time_ms += millis(query.time);
+        match query.outcome {
+            CrossCheckOutcome::Agreed => self.agreed += 1,
+            CrossCheckOutcome::GaveUp(_) | CrossCheckOutcome::Stopped => self.gave_up += 1,
+            CrossCheckOutcome::Disagreement => self.disagreed += 1,
         }
     }
 }
 
 /// Tallies the results by kind of obligation, and in total under `all`.
-fn tallies(certified: &[Certified]) -> IndexMap<&'static str, Tally> {
+fn tallies(certified: &[CrossCheck]) -> IndexMap<&'static str, Tally> {
     let mut tallies: IndexMap<&'static str, Tally> = IndexMap::new();
-    for one in certified {
-        tallies.entry(one.kind).or_default().add(one);
+    for query in certified {
+        tallies.entry(query.kind).or_default().add(query);
     }
     let mut all = Tally::default();
-    for one in certified {
-        all.add(one);
+    for query in certified {
+        all.add(query);
     }
     tallies.insert("all", all);
     tallies
 }
 
-fn text(module: &Asked, version: &str, style: Style) -> String {
+fn render_text(module: &CrossCheckedModule, version: &str, style: Style) -> String {
     let run = &module.run;
-    let mut out = diagnostics(&run.front.sources, &run.front.diagnostics, style);
-    let _ = writeln!(out, "{}: Z3: {}", run.front.file.display(), conclusion(run, exit(run)));
+    let mut out = render_diagnostics(&run.front.sources, &run.front.diagnostics, style);
+    let _ = writeln!(out, "{}: Z3: {}", run.front.file.display(), verdict_line(run, exit(run)));
     let tallies = tallies(&module.certified);
     if style.detail > 0 {
         let _ = writeln!(
@@ -135,15 +135,15 @@ fn text(module: &Asked, version: &str, style: Style) -> String {
                 tally.time_ms / 1000.0
             );
         }
-        for one in &module.certified {
-            let line = match &one.second {
-                Second::Agreed if style.detail < 2 => continue,
-                Second::Agreed => "agreed".to_owned(),
-                Second::GaveUp(reason) => format!("gave up: {reason}"),
-                Second::Disagreement => "DISAGREES: cvc5 found a model".to_owned(),
-                Second::Stopped => "stopped".to_owned(),
+        for query in &module.certified {
+            let line = match &query.outcome {
+                CrossCheckOutcome::Agreed if style.detail < 2 => continue,
+                CrossCheckOutcome::Agreed => "agreed".to_owned(),
+                CrossCheckOutcome::GaveUp(reason) => format!("gave up: {reason}"),
+                CrossCheckOutcome::Disagreement => "DISAGREES: cvc5 found a model".to_owned(),
+                CrossCheckOutcome::Stopped => "stopped".to_owned(),
             };
-            let _ = writeln!(out, "  {} {line} [{:.2} s]", one.id, one.time.as_secs_f64());
+            let _ = writeln!(out, "  {} {line} [{:.2} s]", query.id, query.time.as_secs_f64());
         }
     }
     let all = tallies.get("all").copied().unwrap_or_default();
@@ -194,33 +194,33 @@ struct Question<'a> {
     id: &'a str,
     kind: &'a str,
     obligations: usize,
-    #[schemars(extend("enum" = words::SECONDS))]
+    #[schemars(extend("enum" = schema_enums::CROSS_CHECK_RESULTS))]
     opinion: &'static str,
     reason: Option<&'a str>,
     time_ms: f64,
 }
 
-fn json(modules: &[Asked], version: &str, status: ExitStatus) -> Result<String> {
+fn render_json(modules: &[CrossCheckedModule], version: &str, status: ExitStatus) -> Result<String> {
     let modules = modules
         .iter()
         .map(|module| Module {
             file: module.run.front.file.display().to_string(),
             exit_code: module.status.code(),
             kinds: tallies(&module.certified),
-            questions: module.certified.iter().map(question).collect(),
+            questions: module.certified.iter().map(query_json).collect(),
         })
         .collect();
     let report = Report { schema_version: 1, second_solver: version, exit_code: status.code(), modules };
     Ok(serde_json::to_string_pretty(&report)? + "\n")
 }
 
-fn question(one: &Certified) -> Question<'_> {
-    let Certified { id, kind, n_obligations, second, time } = one;
+fn query_json(query: &CrossCheck) -> Question<'_> {
+    let CrossCheck { id, kind, n_obligations, outcome: second, time } = query;
     let (opinion, reason) = match second {
-        Second::Agreed => ("agreed", None),
-        Second::GaveUp(reason) => ("gave-up", Some(reason.as_str())),
-        Second::Disagreement => ("disagreed", None),
-        Second::Stopped => ("stopped", None),
+        CrossCheckOutcome::Agreed => ("agreed", None),
+        CrossCheckOutcome::GaveUp(reason) => ("gave-up", Some(reason.as_str())),
+        CrossCheckOutcome::Disagreement => ("disagreed", None),
+        CrossCheckOutcome::Stopped => ("stopped", None),
     };
     Question { id, kind, obligations: *n_obligations, opinion, reason, time_ms: millis(*time) }
 }

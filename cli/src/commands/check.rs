@@ -4,10 +4,10 @@ use std::fmt::Write as _;
 
 use anyhow::Result;
 use engine::driver::{self, Run, Until};
-use engine::words::counted;
-use report::short::line;
-use report::text::{Style, diagnostics};
-use report::{Request, json, status_of_all};
+use engine::wording::counted;
+use report::short::format_diagnostic;
+use report::text::{Style, render_diagnostics};
+use report::{Request, combined_exit_status, json};
 use schemars::JsonSchema;
 use serde::Serialize;
 
@@ -17,7 +17,7 @@ use crate::emit;
 
 /// Parses and type-checks each file.
 pub fn run(args: &Check, style: Style) -> Result<Output> {
-    emit::demand_different(&args.reporting.emit)?;
+    emit::ensure_distinct_files(&args.reporting.emit)?;
     let mut runs = Vec::new();
     for file in &args.input.files {
         let fronts = driver::read_all(file, &args.input.wanted(&[]), Until::Typed)?;
@@ -26,27 +26,27 @@ pub fn run(args: &Check, style: Style) -> Result<Output> {
     let include = args.input.include.clone();
     let request = Request { include, is_check: true, ..Request::default() };
     let render = |format, style| match format {
-        ReportFormat::Human => Ok(human(&runs, style)),
-        ReportFormat::Short => Ok(short(&runs)),
-        ReportFormat::Json => Ok(json(&runs)?),
-        ReportFormat::Jsonl => Ok(jsonl(&runs, &request)?),
+        ReportFormat::Human => Ok(render_human(&runs, style)),
+        ReportFormat::Short => Ok(render_short(&runs)),
+        ReportFormat::Json => Ok(render_json(&runs)?),
+        ReportFormat::Jsonl => Ok(render_jsonl(&runs, &request)?),
         ReportFormat::Github
         | ReportFormat::GithubSummary
         | ReportFormat::Sarif
         | ReportFormat::Junit
         | ReportFormat::Html => report::render(format.into(), &runs, &request, style),
     };
-    let status = status_of_all(&runs, &request);
-    let plain = Style { is_coloured: false, ..style };
+    let status = combined_exit_status(&runs, &request);
+    let plain = Style { is_colored: false, ..style };
     let emitted = emit::emit_all(&args.reporting, |format| render(format, plain));
     Ok(Output { text: render(args.reporting.format, style)?, status: status.and(emitted) })
 }
 
-fn human(runs: &[Run], style: Style) -> String {
+fn render_human(runs: &[Run], style: Style) -> String {
     let mut out = String::new();
     for Run { front, .. } in runs {
         if style.detail > 0 {
-            out.push_str(&diagnostics(&front.sources, &front.diagnostics, style));
+            out.push_str(&render_diagnostics(&front.sources, &front.diagnostics, style));
         }
         let conclusion = if front.has_errors() {
             counted(front.diagnostics.len(), "diagnostic")
@@ -58,11 +58,11 @@ fn human(runs: &[Run], style: Style) -> String {
     out
 }
 
-fn short(runs: &[Run]) -> String {
+fn render_short(runs: &[Run]) -> String {
     let mut out = String::new();
     for Run { front, .. } in runs {
         for diagnostic in &front.diagnostics {
-            let _ = writeln!(out, "{}", line(&front.sources, diagnostic));
+            let _ = writeln!(out, "{}", format_diagnostic(&front.sources, diagnostic));
         }
     }
     out
@@ -112,7 +112,7 @@ pub(crate) enum Line<'a> {
     },
 }
 
-fn json(runs: &[Run]) -> serde_json::Result<String> {
+fn render_json(runs: &[Run]) -> serde_json::Result<String> {
     let files = runs
         .iter()
         .map(|Run { front, .. }| File {
@@ -126,14 +126,14 @@ fn json(runs: &[Run]) -> serde_json::Result<String> {
     Ok(text)
 }
 
-fn jsonl(runs: &[Run], request: &Request) -> serde_json::Result<String> {
+fn render_jsonl(runs: &[Run], request: &Request) -> serde_json::Result<String> {
     let mut lines = Vec::new();
     for Run { front, .. } in runs {
         let messages = front.diagnostics.iter().map(|it| json::message(&front.sources, it));
         lines.extend(messages.map(|message| Line::Diagnostic { message }));
         lines.push(Line::File { name: front.file.display().to_string(), well_formed: !front.has_errors() });
     }
-    let exit_code = status_of_all(runs, request).code();
+    let exit_code = combined_exit_status(runs, request).code();
     lines.push(Line::Summary { schema_version: json::SCHEMA_VERSION, exit_code });
     let lines: serde_json::Result<Vec<String>> = lines.iter().map(serde_json::to_string).collect();
     Ok(lines?.join("\n") + "\n")

@@ -14,7 +14,7 @@ use engine::event::unwatched;
 use engine::exit::ExitStatus;
 use engine::options::Options;
 use engine::session::Session;
-use engine::verdict::Standing;
+use engine::verdict::TheoremStatus;
 use engine::{load, model};
 use kernel::Source;
 use kernel::certificate::{Certificate, Rule};
@@ -23,11 +23,11 @@ use lang::diag::{Code, Diagnostic, Severity};
 
 use super::Output;
 use crate::args::{Confirm, TableFormat};
-use crate::prover::worker;
-use crate::user::User;
+use crate::prover::worker_command;
+use crate::supervisor::Supervisor;
 
 /// Checks a saved certificate against a module, without the prover.
-pub fn run(args: &Confirm, user: &User) -> Result<Output> {
+pub fn run(args: &Confirm, user: &Supervisor) -> Result<Output> {
     let [file] = &args.input.files[..] else { bail!("`confirm` takes one module") };
     let name = args.certificate.display();
     let bytes = fs::read(&args.certificate).with_context(|| format!("cannot read `{name}`"))?;
@@ -50,7 +50,7 @@ pub fn run(args: &Confirm, user: &User) -> Result<Output> {
     }
     let bindings = model::bindings(loaded.model.as_ref()).to_vec();
     let source = Source { sources: loaded.sources, root: loaded.root, library: loaded.library, bindings };
-    user.may_interrupt()?;
+    user.handle_interrupts()?;
     let pool = pool(&Options { jobs: args.jobs, ..Options::default() }, user)?;
     let report = check(&source, &certificate, &pool);
     let report =
@@ -86,7 +86,7 @@ pub fn confirm_run(
     run: &mut Run,
     session: &Session,
     options: &Options,
-    user: &User,
+    user: &Supervisor,
 ) -> Result<Option<Certificate>> {
     if run.proof.is_none() {
         return Ok(None);
@@ -113,7 +113,7 @@ pub fn confirm_run(
             Confirmation { theorems: theorems.collect(), ..Confirmation::default() }
         }
     };
-    for (plan, _) in theorems().filter(|(_, verdict)| verdict.standing == Standing::Proved) {
+    for (plan, _) in theorems().filter(|(_, verdict)| verdict.status == TheoremStatus::Proved) {
         if let Some(Err(reason)) =
             confirmation.theorems.iter().find(|it| it.name == plan.name).map(|it| &it.outcome)
         {
@@ -145,8 +145,8 @@ pub fn write_certificate(path: &Path, certificates: &[Certificate]) -> Result<()
     fs::write(path, text).with_context(|| format!("cannot write `{}`", path.display()))
 }
 
-fn pool(options: &Options, user: &User) -> Result<Pool> {
-    Ok(Pool::new(&worker()?, options.n_workers(), options.limits(), &user.stop))
+fn pool(options: &Options, user: &Supervisor) -> Result<Pool> {
+    Ok(Pool::new(&worker_command()?, options.n_workers(), options.limits(), &user.stop))
 }
 
 fn confirmation(report: Report, pool: &Pool) -> Result<Confirmation> {

@@ -12,13 +12,13 @@ use engine::options::Options;
 use engine::select::Selection;
 use engine::session::Session;
 use engine::stop::Stop;
-use engine::texts::{Folders, Text};
+use engine::texts::{SearchPath, Text};
 use solver::backend::Limits;
-use vcgen::vc::{Labelled, Stage, Symbol, Term, Vc, VcSort};
+use vcgen::vc::{LabeledHypothesis, Stage, Symbol, Term, Vc, VcSort};
 
 use super::Output;
 use crate::prover::session;
-use crate::user::User;
+use crate::supervisor::Supervisor;
 
 /// A module whose proof exercises the whole pipeline, including the solver.
 const MODULE: &str = "---- MODULE Doctor ----
@@ -32,7 +32,7 @@ THEOREM Positive == Spec => [](n \\in Int /\\ n > 0)
 ";
 
 /// Runs each self-test once.
-pub fn run(user: &User) -> Result<Output> {
+pub fn run(user: &Supervisor) -> Result<Output> {
     let mut text = String::new();
     let _ = writeln!(text, "paxprove {}", identity::VERSION);
     let _ = writeln!(
@@ -43,21 +43,23 @@ pub fn run(user: &User) -> Result<Output> {
         solver::z3::PINNED_VERSION
     );
     let session = session(user, Options { jobs: Some(1), search: 0, ..Options::default() }, None)?;
-    let mut is_well = true;
-    for (what, result) in [("a solver process", solve(&session)), ("a proof", prove(&session))] {
+    let mut all_pass = true;
+    for (test_name, result) in
+        [("a solver process", test_solver(&session)), ("a proof", test_proof(&session))]
+    {
         let word = match &result {
             Ok(()) => "works".to_owned(),
             Err(problem) => format!("FAILS: {problem}"),
         };
-        is_well &= result.is_ok();
-        let _ = writeln!(text, "{what} {word}");
+        all_pass &= result.is_ok();
+        let _ = writeln!(text, "{test_name} {word}");
     }
-    let status = if is_well { ExitStatus::Proved } else { ExitStatus::Internal };
+    let status = if all_pass { ExitStatus::Proved } else { ExitStatus::Internal };
     Ok(Output { text, status })
 }
 
 /// Checks that a solver process proves `p => p` and does not prove `p`.
-fn solve(session: &Session) -> Result<(), String> {
+fn test_solver(session: &Session) -> Result<(), String> {
     use solver::backend::Answer;
     let mut vc = Vc::default();
     let p = vc.symbols.push(Symbol { name: "p".to_owned(), args: Vec::new(), result: VcSort::Bool });
@@ -72,7 +74,7 @@ fn solve(session: &Session) -> Result<(), String> {
         other @ (Answer::Unsat { .. } | Answer::Unknown(_)) => return Err(format!("`p` got {other:?}")),
     }
     let formula = Term::App(p, Vec::new());
-    vc.hypotheses.push(Labelled { label: "p".to_owned(), tier: 0, is_close: false, formula });
+    vc.hypotheses.push(LabeledHypothesis { label: "p".to_owned(), tier: 0, is_close: false, formula });
     match ask(&vc)?.answer {
         Answer::Unsat { .. } => Ok(()),
         other @ (Answer::Sat(_) | Answer::Unknown(_)) => Err(format!("`p => p` got {other:?}")),
@@ -80,10 +82,10 @@ fn solve(session: &Session) -> Result<(), String> {
 }
 
 /// Checks that [`MODULE`] is proved.
-fn prove(session: &Session) -> Result<(), String> {
+fn test_proof(session: &Session) -> Result<(), String> {
     let text = Text::new("Doctor.pax", MODULE);
     let run = session
-        .analyse(text, &Folders::default(), Until::Obligations)
+        .analyse(text, &SearchPath::default(), Until::Obligations)
         .and_then(|front| session.prove(front, &Selection::default(), &Stop::default(), &unwatched));
     let run = run.map_err(|error| error.to_string())?;
     let status = exit(&run);

@@ -5,7 +5,7 @@ use std::fmt::Write as _;
 use std::path::Path;
 
 use anyhow::{Context, Result, bail};
-use engine::attempt::{AttemptContext, self, Attempt, Finding, attempt};
+use engine::attempt::{self, Attempt, AttemptContext, Finding, attempt};
 use engine::driver::{self, Front, Proof, Run, Until};
 use engine::event::unwatched;
 use engine::exit::ExitStatus;
@@ -13,30 +13,30 @@ use engine::resources::StageTimes;
 use engine::select::{Selection, glob_of};
 use engine::stdlib;
 use engine::verdict::ObligationVerdict;
-use engine::words::counted;
+use engine::wording::counted;
 use report::Request;
+use report::explanation::drop_hypotheses::retry_without_each_hypothesis;
 use report::explanation::explain;
-use report::explanation::find::{NotFound, find};
-use report::explanation::needs::needs;
+use report::explanation::find::{LookupError, find_obligation};
 use report::explanation::text as explanation;
-use report::text::{Style, diagnostics};
+use report::text::{Style, render_diagnostics};
 use vcgen::obligation::{ObligationIdx, ObligationKind};
 
 use super::Output;
 use crate::args::{Explain, ExplanationFormat};
 use crate::prover::session;
-use crate::user::User;
+use crate::supervisor::Supervisor;
 
 /// Explains an obligation if a file is given, and otherwise a diagnostic code.
-pub fn run(args: &Explain, style: Style, user: &User) -> Result<Output> {
+pub fn run(args: &Explain, style: Style, user: &Supervisor) -> Result<Output> {
     match (&args.what, &args.file) {
-        (Some(what), Some(file)) => obligation(args, what, file, style, user),
-        (what, _) => code(what.as_deref()),
+        (Some(what), Some(file)) => find_and_explain(args, what, file, style, user),
+        (what, _) => explain_code(what.as_deref()),
     }
 }
 
 /// Returns the page for a diagnostic code, or the list of all codes.
-fn code(code: Option<&str>) -> Result<Output> {
+fn explain_code(code: Option<&str>) -> Result<Output> {
     let all = || stdlib::error_codes().join("\n");
     let Some(code) = code else {
         return Ok(Output { text: format!("{}\n", all()), status: ExitStatus::Proved });
@@ -58,26 +58,35 @@ fn code(code: Option<&str>) -> Result<Output> {
 }
 
 /// Finds the obligation that the user named, and explains it.
-fn obligation(args: &Explain, what: &str, file: &Path, style: Style, user: &User) -> Result<Output> {
+fn find_and_explain(
+    args: &Explain,
+    pattern: &str,
+    file: &Path,
+    style: Style,
+    user: &Supervisor,
+) -> Result<Output> {
     if !args.solving.only.is_empty() {
         bail!("`explain` does not accept `--only`: the ID argument selects the obligation");
     }
-    if Path::new(what).is_file() && !file.is_file() {
-        bail!("`{what}` is a file, but the id comes first: `paxprove explain {} {what}`", file.display());
+    if Path::new(pattern).is_file() && !file.is_file() {
+        bail!(
+            "`{pattern}` is a file, but the id comes first: `paxprove explain {} {pattern}`",
+            file.display()
+        );
     }
     let mut not_found = None;
     let mut found = None;
-    let wanted = engine::options::Wanted {
+    let wanted = engine::options::ProofRequest {
         include: args.include.clone(),
         config: args.config.clone(),
         ..Default::default()
     };
     for front in driver::read_all(file, &wanted, Until::Trails)? {
         let Some(decomposition) = &front.decomposition else {
-            let text = diagnostics(&front.sources, &front.diagnostics, style);
+            let text = render_diagnostics(&front.sources, &front.diagnostics, style);
             return Ok(Output { text, status: ExitStatus::Usage });
         };
-        match find(&decomposition.tree, what) {
+        match find_obligation(&decomposition.tree, pattern) {
             Ok(obligation_idx) => {
                 found = Some((front, obligation_idx));
                 break;
@@ -86,7 +95,7 @@ fn obligation(args: &Explain, what: &str, file: &Path, style: Style, user: &User
         }
     }
     let Some((front, obligation_idx)) = found else {
-        let text = not_found.map(|why| not_one(what, file, &why)).unwrap_or_default();
+        let text = not_found.map(|why| render_not_found(pattern, file, &why)).unwrap_or_default();
         return Ok(Output { text, status: ExitStatus::NothingSelected });
     };
     let options = args.solving.options();
@@ -97,14 +106,14 @@ fn obligation(args: &Explain, what: &str, file: &Path, style: Style, user: &User
         include: args.include.clone(),
         config: args.config.clone(),
         options,
-        is_whole: style.detail > 1,
+        show_all: style.detail > 1,
         ..Request::default()
     };
-    told(front, obligation_idx, &solving, &request, args.format, style)
+    explain_obligation(front, obligation_idx, &solving, &request, args.format, style)
 }
 
 /// Tries to prove an obligation, and renders its explanation.
-pub fn told(
+pub fn explain_obligation(
     front: Front,
     obligation_idx: ObligationIdx,
     solving: &attempt::Solving<'_>,
@@ -118,8 +127,9 @@ pub fn told(
     let (Some(decomposition), Some(proof)) = (&run.front.decomposition, &run.proof) else {
         bail!("the module has no obligations");
     };
-    let attempt = tried(&run, proof, obligation_idx, solving)?;
-    let needed = needs(decomposition, obligation_idx, &attempt, &proof.withdrawn, solving)?;
+    let attempt = attempt_obligation(&run, proof, obligation_idx, solving)?;
+    let needed =
+        retry_without_each_hypothesis(decomposition, obligation_idx, &attempt, &proof.withdrawn, solving)?;
     let explanation =
         explain(&run, obligation_idx, &attempt, &needed, request).context("the module was not decomposed")?;
     let text = match format {
@@ -128,13 +138,13 @@ pub fn told(
     };
     let kind = &decomposition.tree.obligations[obligation_idx].kind;
     let internal = if proof.verdicts.internal.is_empty() { ExitStatus::Proved } else { ExitStatus::Internal };
-    let own = status(kind, &attempt, proof.verdicts.obligations.get(&obligation_idx));
-    Ok(Output { text, status: own.and(internal) })
+    let obligation_status = status(kind, &attempt, proof.verdicts.obligations.get(&obligation_idx));
+    Ok(Output { text, status: obligation_status.and(internal) })
 }
 
 /// Returns the proof attempt for the obligation. An obligation that belongs to no theorem is attempted
 /// separately.
-fn tried(
+fn attempt_obligation(
     run: &Run,
     proof: &Proof,
     obligation_idx: ObligationIdx,
@@ -144,7 +154,14 @@ fn tried(
     if let Some(decomposition) = &run.front.decomposition {
         let wanted = BTreeSet::from([obligation_idx]);
         let mut times = StageTimes::default();
-        attempt(decomposition, &wanted, &proof.withdrawn, AttemptContext::plain(solving), &mut attempts, &mut times)?;
+        attempt(
+            decomposition,
+            &wanted,
+            &proof.withdrawn,
+            AttemptContext::plain(solving),
+            &mut attempts,
+            &mut times,
+        )?;
     }
     attempts.remove(&obligation_idx).context("the obligation was not attempted")
 }
@@ -154,7 +171,9 @@ fn status(kind: &ObligationKind, attempt: &Attempt, verdict: Option<&ObligationV
     match (kind, verdict) {
         (ObligationKind::Vacuity, _) if is_found => ExitStatus::Vacuous,
         (ObligationKind::Vacuity, _) | (_, Some(ObligationVerdict::Proved(_))) => ExitStatus::Proved,
-        (_, Some(ObligationVerdict::Refuted(refutation))) if refutation.is_of_theorem => ExitStatus::Refuted,
+        (_, Some(ObligationVerdict::Refuted(refutation))) if refutation.refutes_theorem => {
+            ExitStatus::Refuted
+        }
         (_, None) if is_found => ExitStatus::Proved,
         (
             _,
@@ -171,12 +190,12 @@ fn status(kind: &ObligationKind, attempt: &Attempt, verdict: Option<&ObligationV
 }
 
 /// Renders the error for a pattern that does not match exactly one obligation, with the candidates.
-fn not_one(what: &str, file: &Path, not_found: &NotFound) -> String {
+fn render_not_found(pattern: &str, file: &Path, not_found: &LookupError) -> String {
     let file = file.display();
     let mut text = String::new();
     match not_found {
-        NotFound::Several(ids, n_ids) => {
-            let _ = writeln!(text, "`{what}` matches {}; choose one:", counted(*n_ids, "obligation"));
+        LookupError::Ambiguous(ids, n_ids) => {
+            let _ = writeln!(text, "`{pattern}` matches {}; choose one:", counted(*n_ids, "obligation"));
             for id in ids {
                 let _ = writeln!(text, "  {id}");
             }
@@ -184,9 +203,8 @@ fn not_one(what: &str, file: &Path, not_found: &NotFound) -> String {
                 let _ = writeln!(text, "  ({} more: `paxprove list {file}` lists them)", n_ids - ids.len());
             }
         }
-        NotFound::Nothing(near) => {
-            let _ =
-                writeln!(text, "no obligation matches `{what}`; `paxprove list {file}` lists them");
+        LookupError::NoMatch(near) => {
+            let _ = writeln!(text, "no obligation matches `{pattern}`; `paxprove list {file}` lists them");
             if !near.is_empty() {
                 let _ = writeln!(text, "similar ids:");
             }

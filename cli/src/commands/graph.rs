@@ -6,33 +6,36 @@ use anyhow::Result;
 use engine::driver::{Run, exit};
 use engine::exit::ExitStatus;
 use report::graph::{Drawing, Graphs, Matrices, arcs, dot, grid, json, layered, svg};
-use report::picture::graphs::{self, helps};
+use report::picture::graphs::{self, conjunct_graphs};
 use report::picture::matrix::{Matrix, matrices};
-use report::text::{Style, diagnostics};
+use report::text::{Style, render_diagnostics};
 
 use super::Output;
-use super::prove::prove_kept;
+use super::prove::prove_cached;
 use crate::args::{Graph, GraphFormat, GraphOf};
-use crate::user::User;
+use crate::supervisor::Supervisor;
 
 /// Proves each file, and draws all of them.
-pub fn run(args: &Graph, style: Style, user: &User) -> Result<Output> {
+pub fn run(args: &Graph, style: Style, user: &Supervisor) -> Result<Output> {
     let wanted = args.input.wanted(&args.solving.only);
-    let runs = prove_kept(&wanted, &args.solving.options(), &args.caching, user)?;
+    let runs = prove_cached(&wanted, &args.solving.options(), &args.caching, user)?;
     for run in &runs {
-        io::stderr().write_all(diagnostics(&run.front.sources, &run.front.diagnostics, style).as_bytes())?;
+        io::stderr()
+            .write_all(render_diagnostics(&run.front.sources, &run.front.diagnostics, style).as_bytes())?;
     }
     let text = match args.of {
         GraphOf::Proof => {
-            let own = |run: &Run| graphs::proof(run).into_iter().collect();
-            of_graphs(&runs, args.format, ("proof", own, layered), |it| format!("Dependencies of {it}"))
+            let proof_graphs = |run: &Run| graphs::theorem_graph(run).into_iter().collect();
+            render_graphs(&runs, args.format, ("proof", proof_graphs, layered), |it| {
+                format!("Dependencies of {it}")
+            })
         }
-        GraphOf::Helps => of_graphs(&runs, args.format, ("helps", helps, arcs::draw), |it| {
+        GraphOf::Helps => render_graphs(&runs, args.format, ("helps", conjunct_graphs, arcs::draw), |it| {
             format!("Conjunct dependencies in {it}")
         }),
-        GraphOf::Matrix => of_matrices(&runs, args.format),
+        GraphOf::Matrix => render_matrices(&runs, args.format),
     }?;
-    if runs.iter().all(|run| run.proof.is_some() && is_bare(args.of, run)) {
+    if runs.iter().all(|run| run.proof.is_some() && has_nothing_to_draw(args.of, run)) {
         writeln!(
             io::stderr(),
             "there is nothing to draw: no proof of an invariant by induction was attempted (`--of helps` \
@@ -44,25 +47,25 @@ pub fn run(args: &Graph, style: Style, user: &User) -> Result<Output> {
 }
 
 /// Whether a run has no graph of this kind.
-fn is_bare(of: GraphOf, run: &Run) -> bool {
+fn has_nothing_to_draw(of: GraphOf, run: &Run) -> bool {
     match of {
-        GraphOf::Proof => graphs::proof(run).is_none(),
-        GraphOf::Helps => helps(run).is_empty(),
+        GraphOf::Proof => graphs::theorem_graph(run).is_none(),
+        GraphOf::Helps => conjunct_graphs(run).is_empty(),
         GraphOf::Matrix => matrices(run).is_empty(),
     }
 }
 
-fn names(run: &Run) -> (String, &str) {
+fn file_and_module(run: &Run) -> (String, &str) {
     (run.front.file.display().to_string(), &run.front.ast.name.text)
 }
 
 /// A kind of graph: its name, the function that extracts it from a run, and its layout function.
-type Kind = (&'static str, fn(&Run) -> Vec<graphs::Graph>, fn(String, &graphs::Graph) -> Drawing);
+type GraphKind = (&'static str, fn(&Run) -> Vec<graphs::Graph>, fn(String, &graphs::Graph) -> Drawing);
 
-fn of_graphs(
+fn render_graphs(
     runs: &[Run],
     format: GraphFormat,
-    (of, find, draw): Kind,
+    (of, find, draw): GraphKind,
     title: fn(&str) -> String,
 ) -> Result<String> {
     let found: Vec<Vec<graphs::Graph>> = runs.iter().map(find).collect();
@@ -71,7 +74,7 @@ fn of_graphs(
         GraphFormat::Svg => svg(&all().map(|it| draw(title(&it.subject), it)).collect::<Vec<_>>()),
         GraphFormat::Dot => all().map(|it| dot::graph(&title(&it.subject), it)).collect(),
         GraphFormat::Json => {
-            let names: Vec<(String, &str)> = runs.iter().map(names).collect();
+            let names: Vec<(String, &str)> = runs.iter().map(file_and_module).collect();
             let modules = names.iter().zip(&found).map(|((file, module), graphs)| {
                 (file.as_str(), *module, Graphs { graphs: graphs.iter().collect() })
             });
@@ -80,14 +83,14 @@ fn of_graphs(
     })
 }
 
-fn of_matrices(runs: &[Run], format: GraphFormat) -> Result<String> {
+fn render_matrices(runs: &[Run], format: GraphFormat) -> Result<String> {
     let found: Vec<Vec<Matrix>> = runs.iter().map(matrices).collect();
     let all = || found.iter().flatten();
     Ok(match format {
         GraphFormat::Svg => svg(&all().map(|it| grid::draw(it.theorem.clone(), it)).collect::<Vec<_>>()),
         GraphFormat::Dot => all().map(|it| dot::matrix(&it.theorem, it)).collect(),
         GraphFormat::Json => {
-            let names: Vec<(String, &str)> = runs.iter().map(names).collect();
+            let names: Vec<(String, &str)> = runs.iter().map(file_and_module).collect();
             let modules = names
                 .iter()
                 .zip(&found)

@@ -13,48 +13,52 @@ use engine::driver::{self, Run, Until, exit};
 use engine::event::{Event, unwatched};
 use engine::exit::ExitStatus;
 use engine::model::assumptions::Strength;
-use engine::options::{Options, Wanted};
+use engine::options::{Options, ProofRequest};
 use engine::session::Session;
 use engine::stop::Stop;
-use engine::verdict::{ObligationVerdict, Standing, TheoremVerdict};
-use engine::words::listed;
-use infer::answer::Found;
-use report::infer::{Told, human, json, short, status};
-use report::text::{Style, diagnostics};
+use engine::verdict::{ObligationVerdict, TheoremStatus, TheoremVerdict};
+use engine::wording::listed;
+use infer::result::InferenceOutcome;
+use report::infer::{InferenceReport, render_json, render_short, render_text, status};
+use report::text::{Style, render_diagnostics};
 
 use super::Output;
 use crate::args::{Format, Infer};
 use crate::emit;
-use crate::progress::Watcher;
-use crate::prover::worker;
-use crate::user::User;
+use crate::progress::ProgressWatcher;
+use crate::prover::worker_command;
+use crate::supervisor::Supervisor;
 
 /// Extra seconds for the search to stop after its time limit.
-const GRACE: u32 = 2;
+const GRACE_SECONDS: u32 = 2;
 /// The memory limit of paxprove itself, in megabytes.
-const MEMORY: u32 = 4096;
+const MEMORY_MB: u32 = 4096;
 
 /// Runs invariant inference and reports the result.
-pub fn run(args: &Infer, style: Style, user: &User) -> Result<Output> {
+pub fn run(args: &Infer, style: Style, user: &Supervisor) -> Result<Output> {
     let (include, invariants, config) = (args.include.clone(), args.invariants.clone(), args.config.clone());
-    let wanted = Wanted { include, invariants, config, ..Wanted::default() };
+    let wanted = ProofRequest { include, invariants, config, ..ProofRequest::default() };
     let mut front = driver::read_main(&args.file, &wanted, Until::Typed)?;
     driver::assume_configured(&mut front, Strength::Relations);
-    super::tell_of_others(&args.file, &front.sources, &front.ast)?;
+    super::note_ignored_modules(&args.file, &front.sources, &front.ast)?;
     if front.has_errors() && front.model.is_none() {
-        let text = diagnostics(&front.sources, &front.diagnostics, style);
+        let text = render_diagnostics(&front.sources, &front.diagnostics, style);
         return Ok(Output { text, status: ExitStatus::Usage });
     }
-    user.may_interrupt()?;
+    user.handle_interrupts()?;
     let options = Options { jobs: args.jobs, search: 0, ..Options::default() };
     // The search enforces its own time limit; work that overruns it is abandoned soon after.
-    user.limit(&Options { timeout: args.seconds.saturating_add(GRACE), memory: MEMORY, ..options.clone() });
-    let session = Session::new(options, worker()?, None);
-    let mut watcher = Watcher::new(user);
-    let tell = |event: Event<'_>| match event {
+    user.set_limits(&Options {
+        timeout: args.seconds.saturating_add(GRACE_SECONDS),
+        memory: MEMORY_MB,
+        ..options.clone()
+    });
+    let session = Session::new(options, worker_command()?, None);
+    let mut watcher = ProgressWatcher::new(user);
+    let on_event = |event: Event<'_>| match event {
         // The search reports its own phases.
         Event::Phase(_) => {}
-        Event::Expected(_) | Event::Started(_) | Event::Done(..) | Event::Asked(_) => watcher.see(event),
+        Event::Expected(_) | Event::Started(_) | Event::Done(..) | Event::Asked(_) => watcher.on_event(event),
     };
     let search = infer::Options {
         time: Duration::from_secs(args.seconds.into()),
@@ -64,7 +68,7 @@ pub fn run(args: &Infer, style: Style, user: &User) -> Result<Output> {
         seed: args.seed,
         is_tried: false,
     };
-    let solving = session.solving(&user.stop, &tell);
+    let solving = session.solving(&user.stop, &on_event);
     let checked = driver::check_model(front, &solving);
     if checked.front.typed.is_none()
         || checked.model.as_ref().is_some_and(|it| it.is_violated() || it.status == ExitStatus::Internal)
@@ -73,30 +77,38 @@ pub fn run(args: &Infer, style: Style, user: &User) -> Result<Output> {
         return report_model(args, &checked, style);
     }
     let mut front = checked.front;
-    let mut answer = infer::infer(&front, &solving, search, &|what| watcher.turn_to(what))?;
+    let mut answer = infer::infer(&front, &solving, search, &|what| watcher.start_phase(what))?;
     // The invariant may hold for the configured constants but not for others, so retry with stronger
     // assumptions about the constants.
     for strength in [Strength::Bounds, Strength::Values] {
-        if matches!(answer.found, Found::Violation(_)) && driver::assume_configured(&mut front, strength) {
-            let narrower = infer::infer(&front, &solving, search, &|what| watcher.turn_to(what));
-            answer = narrower.ok().filter(|it| !matches!(it.found, Found::Partial(_))).unwrap_or(answer);
+        if matches!(answer.outcome, InferenceOutcome::Violation(_))
+            && driver::assume_configured(&mut front, strength)
+        {
+            let narrower = infer::infer(&front, &solving, search, &|what| watcher.start_phase(what));
+            answer = narrower
+                .ok()
+                .filter(|it| !matches!(it.outcome, InferenceOutcome::Partial(_)))
+                .unwrap_or(answer);
         }
     }
     watcher.finish();
-    let copy = match &answer.found {
-        Found::Invariant(found) if args.write => {
+    let backup = match &answer.outcome {
+        InferenceOutcome::Invariant(found) if args.write => {
             let text = &front.sources.files[front.ast.span.file].text;
-            Some(replace(&front.file, &found.change.applied(text))?)
+            Some(overwrite_module(&front.file, &found.change.apply(text))?)
         }
-        Found::Invariant(_) | Found::Nothing(_) | Found::Violation(_) | Found::Partial(_) => None,
+        InferenceOutcome::Invariant(_)
+        | InferenceOutcome::AlreadyProved(_)
+        | InferenceOutcome::Violation(_)
+        | InferenceOutcome::Partial(_) => None,
     };
     let file = front.file.display().to_string();
-    let copy = copy.map(|copy| copy.display().to_string());
-    let told = Told { file: &file, answer: &answer, written: copy.as_deref() };
+    let backup = backup.map(|backup| backup.display().to_string());
+    let inference = InferenceReport { file: &file, answer: &answer, written: backup.as_deref() };
     let text = match args.format {
-        Format::Human => human(told, style),
-        Format::Short => short(told),
-        Format::Json => json(told)?,
+        Format::Human => render_text(inference, style),
+        Format::Short => render_short(inference),
+        Format::Json => render_json(inference)?,
     };
     Ok(Output { text, status: status(&answer) })
 }
@@ -105,9 +117,9 @@ pub fn run(args: &Infer, style: Style, user: &User) -> Result<Output> {
 fn report_model(args: &Infer, run: &Run, style: Style) -> Result<Output> {
     let render = |form| report::render(form, std::slice::from_ref(run), &report::Request::default(), style);
     let text = match args.format {
-        Format::Human => render(report::Form::Human)?,
-        Format::Short => render(report::Form::Short)?,
-        Format::Json => report::infer::json_of_model(&run.front.file.display().to_string(), run)?,
+        Format::Human => render(report::OutputFormat::Human)?,
+        Format::Short => render(report::OutputFormat::Short)?,
+        Format::Json => report::infer::render_model_check_json(&run.front.file.display().to_string(), run)?,
     };
     Ok(Output { text, status: exit(run) })
 }
@@ -117,29 +129,33 @@ const MAX_SHOWN: usize = 4;
 
 /// Returns the note that `prove` adds when a theorem has a counterexample to induction and a short search
 /// finds conjuncts that make its invariant inductive.
-pub fn offer(run: &Run, session: &Session, stop: &Stop, seconds: u32) -> Option<String> {
+pub fn suggest_conjuncts(run: &Run, session: &Session, stop: &Stop, seconds: u32) -> Option<String> {
     let (proof, decomposition) = (run.proof.as_ref()?, run.front.decomposition.as_ref()?);
-    let is_open = |verdict: &TheoremVerdict| matches!(verdict.standing, Standing::Failed(_));
-    let is_inductive = |verdict: &ObligationVerdict| matches!(verdict, ObligationVerdict::Refuted(_));
+    let is_open = |verdict: &TheoremVerdict| matches!(verdict.status, TheoremStatus::NotProved(_));
+    let is_refuted = |verdict: &ObligationVerdict| matches!(verdict, ObligationVerdict::Refuted(_));
     if exit(run) != ExitStatus::Undecided
         || !proof.verdicts.theorems.iter().any(is_open)
-        || !proof.verdicts.obligations.values().any(is_inductive)
+        || !proof.verdicts.obligations.values().any(is_refuted)
     {
         return None;
     }
     let time = Duration::from_secs(seconds.into());
     let search = infer::Options { time, is_tried: true, ..infer::Options::default() };
     let answer = infer::infer(&run.front, &session.solving(stop, &unwatched), search, &|_| {}).ok()?;
-    let Found::Invariant(found) = &answer.found else { return None };
+    let InferenceOutcome::Invariant(found) = &answer.outcome else { return None };
     let theorems = decomposition.tree.theorems.iter().zip(&proof.verdicts.theorems);
-    let mut own = theorems.filter(|(plan, _)| found.change.theorems.contains(&plan.name)).peekable();
+    let mut strengthened = theorems.filter(|(plan, _)| found.change.theorems.contains(&plan.name)).peekable();
     // The search covers one specification, and the unproved theorem may be about another.
-    if own.peek().is_some() && !own.any(|(_, verdict)| is_open(verdict)) {
+    if strengthened.peek().is_some() && !strengthened.any(|(_, verdict)| is_open(verdict)) {
         return None;
     }
     let conjuncts: Vec<String> = found.conjuncts.iter().map(|conjunct| conjunct.text.clone()).collect();
-    let assumed =
-        found.change.assumed.as_ref().map(|said| format!(", given `ASSUME {said}`")).unwrap_or_default();
+    let assumed = found
+        .change
+        .assumed
+        .as_ref()
+        .map(|assumption| format!(", given `ASSUME {assumption}`"))
+        .unwrap_or_default();
     if conjuncts.is_empty() {
         return Some(format!(
             "the invariant is proved once a type invariant is added{assumed}; `paxprove infer --write` \
@@ -160,20 +176,20 @@ pub fn offer(run: &Run, session: &Session, stop: &Stop, seconds: u32) -> Option<
 }
 
 /// Overwrites a module, preserving its line endings, and returns the path of the backup.
-fn replace(file: &Path, text: &str) -> Result<PathBuf> {
+fn overwrite_module(file: &Path, text: &str) -> Result<PathBuf> {
     if file == Path::new("-") {
         bail!("`--write` needs a file, not standard input");
     }
     let old = fs::read(file).with_context(|| format!("cannot read `{}`", file.display()))?;
-    let copy = copy(file, &old)?;
+    let backup = write_backup(file, &old)?;
     let has_returns = old.windows(2).any(|pair| pair == b"\r\n");
     let text = if has_returns { text.replace('\n', "\r\n") } else { text.to_owned() };
     emit::write(file, &text)?;
-    Ok(copy)
+    Ok(backup)
 }
 
 /// Writes a backup under the first unused name of `FILE.orig`, `FILE.orig2`, and so on.
-fn copy(file: &Path, old: &[u8]) -> Result<PathBuf> {
+fn write_backup(file: &Path, old: &[u8]) -> Result<PathBuf> {
     let names = std::iter::once(String::new()).chain((2..).map(|number: u32| number.to_string()));
     for number in names {
         let path = PathBuf::from(format!("{}.orig{number}", file.display()));

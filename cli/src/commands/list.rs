@@ -6,7 +6,7 @@ use anyhow::Result;
 use engine::driver::{self, Until};
 use engine::exit::ExitStatus;
 use engine::select::Selection;
-use report::text::{Style, diagnostics};
+use report::text::{Style, render_diagnostics};
 use vcgen::print;
 
 use super::Output;
@@ -23,12 +23,12 @@ pub fn run(args: &List, style: Style) -> Result<Output> {
         fronts.extend(driver::read_all(file, &args.input.wanted(&[]), Until::Obligations)?);
     }
     for front in &fronts {
-        text.push_str(&diagnostics(&front.sources, &front.diagnostics, style));
+        text.push_str(&render_diagnostics(&front.sources, &front.diagnostics, style));
         let Some(decomposition) = &front.decomposition else {
             status = status.and(ExitStatus::Usage);
             continue;
         };
-        for obligation_idx in super::show::selected(decomposition, &selection) {
+        for obligation_idx in super::show::selected_obligations(decomposition, &selection) {
             let obligation = &decomposition.tree.obligations[obligation_idx];
             let [title, ..] = obligation.kind.descriptions();
             let means = obligation.closed.as_ref().map_or("open", |closed| print::means(closed.means));

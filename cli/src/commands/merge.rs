@@ -7,46 +7,47 @@ use anyhow::Result;
 use engine::cache::Cache;
 use engine::driver::Run;
 use engine::exit::ExitStatus;
-use engine::saved::{Saved, Together, together};
+use engine::saved::{MergedRuns, SavedRun, merge_runs};
 use engine::shard::Shards;
-use engine::words::counted;
+use engine::wording::counted;
 use report::text::Style;
 
 use super::Output;
-use super::prove::{How, prove_so, request, tell};
+use super::prove::{ProveSettings, prove_files, report_request, report_runs};
 use crate::args::Merge;
 use crate::prover::session;
-use crate::user::User;
+use crate::supervisor::Supervisor;
 
 /// Reads the saved runs, replays the proof with their solver results, and reports on it.
-pub fn run(args: &Merge, style: Style, user: &User) -> Result<Output> {
-    let read = |path: &std::path::PathBuf| Ok((path.clone(), Saved::read(path)?));
+pub fn run(args: &Merge, style: Style, user: &Supervisor) -> Result<Output> {
+    let read = |path: &std::path::PathBuf| Ok((path.clone(), SavedRun::read(path)?));
     let runs = args.runs.iter().map(read).collect::<Result<Vec<_>>>()?;
-    let Together { asked, shards, answers } = together(runs)?;
-    asked.expect_same_texts()?;
-    let (wanted, options) = asked.again(args.jobs);
+    let MergedRuns { parameters: asked, shards, results: answers } = merge_runs(runs)?;
+    asked.ensure_same_sources()?;
+    let (wanted, options) = asked.to_request(args.jobs);
     let session = session(user, options.clone(), Some(Cache::off().with_runs(answers)))?;
-    let how = How { shards: shards.clone(), is_rechecked: false, offers: 0 };
-    let runs = prove_so(&session, &wanted, &how, user)?;
-    let told = session.answers().map(|cache| cache.told(style.detail > 1)).unwrap_or_default();
-    io::stderr().write_all(told.as_bytes())?;
-    let request = request(&wanted, &options, style.detail > 1);
-    let mut output = tell(&runs, &request, &args.telling, style)?;
+    let settings = ProveSettings { shards: shards.clone(), is_rechecked: false, suggestion_seconds: 0 };
+    let runs = prove_files(&session, &wanted, &settings, user)?;
+    let cache_summary =
+        session.cache().map(|cache| cache.render_summary(style.detail > 1)).unwrap_or_default();
+    io::stderr().write_all(cache_summary.as_bytes())?;
+    let request = report_request(&wanted, &options, style.detail > 1);
+    let mut output = report_runs(&runs, &request, &args.telling, style)?;
     if let (Some(shards), true) = (&shards, args.require_complete) {
-        io::stderr().write_all(missing(&runs, shards).as_bytes())?;
+        io::stderr().write_all(render_missing_shards(&runs, shards).as_bytes())?;
         output.status = output.status.and(ExitStatus::Undecided);
     }
     Ok(output)
 }
 
 /// Renders the error that lists the missing shards and their obligations.
-fn missing(runs: &[Run], shards: &Shards) -> String {
-    let gone: Vec<String> =
-        (1..=shards.count).filter(|index| !shards.taken.contains(index)).map(|it| it.to_string()).collect();
-    let mut text = format!("error: missing shards (of {}): {}\n", shards.count, gone.join(", "));
+fn render_missing_shards(runs: &[Run], shards: &Shards) -> String {
+    let missing: Vec<String> =
+        (1..=shards.count).filter(|index| !shards.indices.contains(index)).map(|it| it.to_string()).collect();
+    let mut text = format!("error: missing shards (of {}): {}\n", shards.count, missing.join(", "));
     for run in runs {
         let Some(decomposition) = &run.front.decomposition else { continue };
-        let obligations = shards.others(&decomposition.tree);
+        let obligations = shards.excluded_ids(&decomposition.tree);
         let _ = writeln!(
             text,
             "{}: {}",

@@ -8,8 +8,8 @@
 mod configured;
 mod instance;
 pub(crate) mod json;
-mod sorted;
 mod text;
+mod typed;
 mod unrolled;
 
 use std::collections::BTreeMap;
@@ -26,13 +26,13 @@ use engine::load::load_configured;
 use engine::resources::allow_huge_pages;
 use lang::diag::{Diagnostic, Severity};
 use lang::source::SourceMap;
-use refute::Unrolled;
-use report::text::{Style, diagnostics};
+use refute::UnrollResult;
+use report::text::{Style, render_diagnostics};
 
 use super::Output;
 use crate::args::{ModelCheck, TraceFormat};
-use crate::progress::Watcher;
-use crate::user::User;
+use crate::progress::ProgressWatcher;
+use crate::supervisor::Supervisor;
 
 /// The default length of a random walk.
 const WALK_DEPTH: usize = 100;
@@ -42,7 +42,7 @@ const PROGRESS_INTERVAL: Duration = Duration::from_secs(1);
 const HUGE_PAGE_STATES: usize = 1_000_000;
 
 /// A finished search, with everything that is reported about it.
-struct Checked {
+struct ModelCheckResult {
     sources: SourceMap,
     /// The name of the configuration, if there is one.
     configuration: Option<String>,
@@ -59,38 +59,38 @@ struct Checked {
     /// The predicates that could not be evaluated in some state.
     not_evaluated: Vec<String>,
     /// The assumptions that could not be evaluated.
-    unsettled_assumptions: Vec<String>,
+    unevaluated_assumptions: Vec<String>,
     /// Whether a violation counts only if it is fully confirmed, since infinite sets were read as finite.
     needs_confirmation: bool,
     /// The extent of the bounded model check, if `--unroll` was given.
-    unrolled: Option<Unrolled>,
+    unrolled: Option<UnrollResult>,
     /// The ITF values of the states in the traces. Sorts distinguish tuples from sequences and records from
     /// functions.
     sorted_itf: BTreeMap<Vec<checker::Value>, Vec<serde_json::Value>>,
 }
 
 /// The errors that prevent a search.
-struct Refused {
+struct SetupErrors {
     sources: SourceMap,
     errors: Vec<Diagnostic>,
 }
 
 /// The command line, with the limits of a search in the checker's terms.
 #[derive(Clone, Copy)]
-struct Request<'a> {
+struct SearchRequest<'a> {
     args: &'a ModelCheck,
     options: checker::Options<'a>,
     deadline: Instant,
-    user: &'a User,
+    user: &'a Supervisor,
 }
 
 /// Runs the model checker and reports the result.
-pub fn run(args: &ModelCheck, style: Style, user: &User) -> Result<Output> {
+pub fn run(args: &ModelCheck, style: Style, user: &Supervisor) -> Result<Output> {
     let started = Instant::now();
     allow_huge_pages(false);
     let loaded = load_configured(&args.file, &args.include, args.config.as_deref())?;
-    super::tell_of_others(&args.file, &loaded.sources, &loaded.root)?;
-    user.may_interrupt()?;
+    super::note_ignored_modules(&args.file, &loaded.sources, &loaded.root)?;
+    user.handle_interrupts()?;
     let deadline = started + Duration::from_secs(args.timeout.into());
     let stop = || {
         user.stop
@@ -98,7 +98,7 @@ pub fn run(args: &ModelCheck, style: Style, user: &User) -> Result<Output> {
             .then_some(Limit::Interrupted)
             .or((Instant::now() > deadline).then_some(Limit::Time))
     };
-    let mut watcher = Watcher::new(user);
+    let mut watcher = ProgressWatcher::new(user);
     let (last_update, is_large) = (Mutex::new(started), Once::new());
     let progress = |Progress { n_states, n_queued, depth }| {
         if n_states >= HUGE_PAGE_STATES {
@@ -106,7 +106,7 @@ pub fn run(args: &ModelCheck, style: Style, user: &User) -> Result<Output> {
         }
         if let Some(mut last) = last_update.lock().ok().filter(|last| last.elapsed() > PROGRESS_INTERVAL) {
             *last = Instant::now();
-            watcher.turn_to(&format!("{n_states} states, {n_queued} in the queue, depth {depth}"));
+            watcher.start_phase(&format!("{n_states} states, {n_queued} in the queue, depth {depth}"));
         }
     };
     let options = checker::Options {
@@ -124,24 +124,24 @@ pub fn run(args: &ModelCheck, style: Style, user: &User) -> Result<Output> {
         progress: &progress,
         fallback: None,
     };
-    let request = Request { args, options, deadline, user };
+    let request = SearchRequest { args, options, deadline, user };
     let checked = if loaded.diagnostics.iter().any(|found| found.severity == Severity::Error) {
-        Ok(Err(Refused { sources: loaded.sources, errors: loaded.diagnostics }))
+        Ok(Err(SetupErrors { sources: loaded.sources, errors: loaded.diagnostics }))
     } else if loaded.configuration.is_some() {
         configured::check(loaded, request)
     } else {
-        sorted::check(loaded, request)
+        typed::check(loaded, request)
     };
     watcher.finish();
     match checked? {
         Ok(checked) => checked.output(args, style, started.elapsed()),
-        Err(Refused { sources, errors }) => {
-            Ok(Output { text: diagnostics(&sources, &errors, style), status: ExitStatus::Usage })
+        Err(SetupErrors { sources, errors }) => {
+            Ok(Output { text: render_diagnostics(&sources, &errors, style), status: ExitStatus::Usage })
         }
     }
 }
 
-impl Checked {
+impl ModelCheckResult {
     fn new(sources: SourceMap, model: Model, report: Report) -> Self {
         Self {
             sources,
@@ -157,7 +157,7 @@ impl Checked {
             warnings: Vec::new(),
             hints: Vec::new(),
             not_evaluated: Vec::new(),
-            unsettled_assumptions: Vec::new(),
+            unevaluated_assumptions: Vec::new(),
             needs_confirmation: false,
             unrolled: None,
             sorted_itf: BTreeMap::new(),
@@ -215,7 +215,7 @@ impl Checked {
         let has_checks =
             self.configuration.is_some() || !self.checked_names().is_empty() || task.behavior.is_none();
         let is_settled = self.not_evaluated.is_empty()
-            && self.unsettled_assumptions.is_empty()
+            && self.unevaluated_assumptions.is_empty()
             && task.liveness.is_empty();
         let passed = match (is_settled, has_checks) {
             (false, _) => ExitStatus::Undecided,
@@ -246,7 +246,7 @@ impl Checked {
 
 /// The input of the renderers.
 struct Summary<'a> {
-    checked: &'a Checked,
+    checked: &'a ModelCheckResult,
     args: &'a ModelCheck,
     file: String,
     status: ExitStatus,

@@ -12,33 +12,35 @@ use engine::exit::ExitStatus;
 use engine::options::Options;
 use engine::select::Selection;
 use engine::stop::Reason;
-use report::mutate::{self, Outcome};
+use report::mutate::{self, MutationResults};
 use report::text::{self, Style};
 use studies::mutate::Mutant;
-use studies::mutate::record::{Known, Log, key};
-use studies::mutate::run::{Fate, Judged, Judging, Subject, judge, subject};
+use studies::mutate::record::{MutationLog, RecordedOutcomes, key};
+use studies::mutate::run::{
+    Fate, MutantResult, MutationOptions, MutationTarget, prepare_target, run_mutants,
+};
 
 use super::Output;
 use crate::args::{Format, Mutate};
-use crate::progress::{Counter, Form};
+use crate::progress::{ProgressCounter, ProgressForm};
 use crate::prover::session;
-use crate::user::User;
+use crate::supervisor::Supervisor;
 
 /// Checks the mutants of each file.
-pub fn run(args: &Mutate, style: Style, user: &User) -> Result<Output> {
+pub fn run(args: &Mutate, style: Style, user: &Supervisor) -> Result<Output> {
     let selection = Selection::new(&args.only).context("invalid glob in `--only`")?;
     let session = session(user, options(args), None)?;
     session.warm_up();
     let solving = session.solving(&user.stop, &unwatched);
-    let judging = Judging { solving, is_exhaustive: args.exhaustive };
+    let judging = MutationOptions { solving, is_exhaustive: args.exhaustive };
     let mut notes = String::new();
-    let (known, log) = files(args, &mut notes)?;
+    let (known, log) = open_logs(args, &mut notes)?;
     let log = Mutex::new(log);
-    let mut subjects: Vec<Subject> = Vec::new();
+    let mut subjects: Vec<MutationTarget> = Vec::new();
     for file in &args.input.files {
         let loaded = engine::driver::load_main(file, &args.input.wanted(&[]))?;
-        super::tell_of_others(file, &loaded.sources, &loaded.root)?;
-        subjects.push(subject(file, loaded, &judging)?);
+        super::note_ignored_modules(file, &loaded.sources, &loaded.root)?;
+        subjects.push(prepare_target(file, loaded, &judging)?);
     }
     let mut status = ExitStatus::Proved;
     let mut outcomes = Vec::new();
@@ -48,7 +50,7 @@ pub fn run(args: &Mutate, style: Style, user: &User) -> Result<Output> {
         let mutants: Vec<&Mutant> =
             subject.mutants.iter().filter(selected).take(args.limit.unwrap_or(usize::MAX)).collect();
         if !subject.is_proved() {
-            text.push_str(&unproved(subject, args, style));
+            text.push_str(&render_unproved(subject, args, style));
             status = status.and(exit(&subject.run)).and(ExitStatus::Undecided);
             if !args.list {
                 continue;
@@ -60,21 +62,21 @@ pub fn run(args: &Mutate, style: Style, user: &User) -> Result<Output> {
         let judged = if args.list {
             vec![None; mutants.len()]
         } else {
-            judge_all(subject, &mutants, &judging, &known, &log, user.form)?
+            check_mutants(subject, &mutants, &judging, &known, &log, user.form)?
         };
-        outcomes.push(Outcome { subject, mutants: mutants.into_iter().zip(judged).collect() });
+        outcomes.push(MutationResults { subject, mutants: mutants.into_iter().zip(judged).collect() });
     }
     if !args.list {
         status = outcomes.iter().map(|outcome| outcome_status(outcome, args)).fold(status, ExitStatus::and);
     }
     match args.format {
-        Format::Json => text = mutate::json(&outcomes, status.code())?,
+        Format::Json => text = mutate::render_json(&outcomes, status.code())?,
         Format::Human | Format::Short => {
             for outcome in &outcomes {
                 text.push_str(&match args.format {
                     _ if args.list => mutate::list(outcome),
-                    Format::Human => mutate::human(outcome, style.detail),
-                    Format::Short | Format::Json => mutate::short(outcome),
+                    Format::Human => mutate::render_text(outcome, style.detail),
+                    Format::Short | Format::Json => mutate::render_short(outcome),
                 });
             }
         }
@@ -97,30 +99,30 @@ fn options(args: &Mutate) -> Options {
 }
 
 /// Reads the earlier outcomes for `--resume`, and opens the log for new outcomes.
-fn files(args: &Mutate, notes: &mut String) -> Result<(Known, Option<Log>)> {
+fn open_logs(args: &Mutate, notes: &mut String) -> Result<(RecordedOutcomes, Option<MutationLog>)> {
     if args.list {
-        return Ok((Known::default(), None));
+        return Ok((RecordedOutcomes::default(), None));
     }
     if let Some(path) = &args.resume {
-        let known = Known::read(path)?;
+        let known = RecordedOutcomes::read(path)?;
         for line in &known.damaged {
             let _ = writeln!(notes, "{}:{line}: skipped a malformed line", path.display());
         }
-        let log = Log::append(path, &known)?;
+        let log = MutationLog::append(path, &known)?;
         return Ok((known, Some(log)));
     }
-    let log = args.out.as_ref().map(|path: &PathBuf| Log::create(path)).transpose()?;
-    Ok((Known::default(), log))
+    let log = args.out.as_ref().map(|path: &PathBuf| MutationLog::create(path)).transpose()?;
+    Ok((RecordedOutcomes::default(), log))
 }
 
 /// Renders the report for a spec that is not proved, whose mutants would therefore be uninformative.
-fn unproved(subject: &Subject, args: &Mutate, style: Style) -> String {
+fn render_unproved(subject: &MutationTarget, args: &Mutate, style: Style) -> String {
     let run = &subject.run;
     let mut out = String::new();
     if style.detail > 0 {
-        out.push_str(&text::diagnostics(&run.front.sources, &run.front.diagnostics, style));
+        out.push_str(&text::render_diagnostics(&run.front.sources, &run.front.diagnostics, style));
     }
-    let conclusion = text::conclusion(run, exit(run));
+    let conclusion = text::verdict_line(run, exit(run));
     let _ = writeln!(out, "{}: {conclusion}", run.front.file.display());
     if run.proof.is_some() {
         let _ = writeln!(
@@ -133,36 +135,36 @@ fn unproved(subject: &Subject, args: &Mutate, style: Style) -> String {
 }
 
 /// Returns the outcome of each mutant, checking those that have no earlier outcome.
-fn judge_all(
-    subject: &Subject,
+fn check_mutants(
+    subject: &MutationTarget,
     mutants: &[&Mutant],
-    judging: &Judging<'_>,
-    known: &Known,
-    log: &Mutex<Option<Log>>,
-    progress: Form,
-) -> Result<Vec<Option<Judged>>> {
+    judging: &MutationOptions<'_>,
+    known: &RecordedOutcomes,
+    log: &Mutex<Option<MutationLog>>,
+    progress: ProgressForm,
+) -> Result<Vec<Option<MutantResult>>> {
     let sources = &subject.run.front.sources;
     let keys: Vec<String> = mutants.iter().map(|mutant| key(sources, mutant, judging)).collect();
-    let mut judged: Vec<Option<Judged>> = keys.iter().map(|key| known.of(key).cloned()).collect();
+    let mut judged: Vec<Option<MutantResult>> = keys.iter().map(|key| known.look_up(key).cloned()).collect();
     let open: Vec<usize> = (0..mutants.len()).filter(|idx| judged[*idx].is_none()).collect();
     let wanted: Vec<&Mutant> = open.iter().map(|idx| mutants[*idx]).collect();
-    let counter = Counter::new(progress, wanted.len());
+    let counter = ProgressCounter::new(progress, wanted.len());
     let n_survivors = AtomicUsize::new(0);
     let failure: Mutex<Option<Error>> = Mutex::default();
-    let on_done = |place: usize, done: &Judged| {
+    let on_done = |position: usize, done: &MutantResult| {
         let n_before = n_survivors.fetch_add(usize::from(done.fate == Fate::Survives), Ordering::Relaxed);
         let n_now = n_before + usize::from(done.fate == Fate::Survives);
-        counter.done(&format!("{n_now} survive; {} {}", wanted[place].name, done.fate.word()));
+        counter.done(&format!("{n_now} survive; {} {}", wanted[position].name, done.fate.word()));
         let mut log = log.lock().unwrap_or_else(PoisonError::into_inner);
         if let Some(Err(error)) =
-            log.as_mut().map(|log| log.add(sources, wanted[place], &keys[open[place]], done))
+            log.as_mut().map(|log| log.add(sources, wanted[position], &keys[open[position]], done))
         {
             failure.lock().unwrap_or_else(PoisonError::into_inner).get_or_insert(error);
             // Stop, because further outcomes could not be saved.
             judging.solving.stop.set(Reason::Asked);
         }
     };
-    let found = judge(subject, &wanted, judging, &on_done);
+    let found = run_mutants(subject, &wanted, judging, &on_done);
     counter.finish();
     if let Some(error) = failure.into_inner().unwrap_or_else(PoisonError::into_inner) {
         return Err(error);
@@ -174,15 +176,15 @@ fn judge_all(
 }
 
 /// Returns the exit status for one file.
-fn outcome_status(outcome: &Outcome<'_>, args: &Mutate) -> ExitStatus {
+fn outcome_status(outcome: &MutationResults<'_>, args: &Mutate) -> ExitStatus {
     let has_disagreement = [false, true]
         .into_iter()
-        .any(|is_implied| outcome.with(Fate::Disagreement, is_implied).next().is_some());
+        .any(|is_implied| outcome.with_outcome(Fate::Disagreement, is_implied).next().is_some());
     let wanted = args.min_score.map(|percent| usize::try_from(percent).unwrap_or(usize::MAX) * 10);
     let is_below = wanted.is_some_and(|wanted| outcome.total().score().is_some_and(|score| score < wanted));
     if has_disagreement {
         ExitStatus::Internal
-    } else if outcome.n_open() > 0 {
+    } else if outcome.n_not_run() > 0 {
         ExitStatus::Undecided
     } else if is_below {
         ExitStatus::Regressed

@@ -10,31 +10,31 @@ use engine::cache::Cache;
 use engine::driver::{self, Run, Until, exit};
 use engine::event::Event;
 use engine::exit::ExitStatus;
-use engine::options::{Options, Wanted};
+use engine::options::{Options, ProofRequest};
 use engine::recheck::recheck;
 use engine::resources::peak_memory;
-use engine::saved::{Asked, Saved};
+use engine::saved::{RunParameters, SavedRun};
 use engine::select::Selection;
 use engine::session::Session;
 use engine::shard::{Shard, Shards};
-use report::findings::counterexample;
+use report::findings::obligation_counterexample;
 use report::text::Style;
 use report::{Request, json};
 
 use super::{Output, confirm, infer};
-use crate::args::{Caching, Prove, Telling};
+use crate::args::{CacheOptions, OutputOptions, Prove};
 use crate::bundle;
 use crate::emit;
-use crate::progress::Watcher;
+use crate::progress::ProgressWatcher;
 use crate::prover::session;
-use crate::user::User;
+use crate::supervisor::Supervisor;
 
 /// The time limit for inferring conjuncts to suggest when an invariant is not inductive.
-const OFFER_SECONDS: u32 = 3;
+const SUGGESTION_SECONDS: u32 = 3;
 
 /// Proves each file and reports on all of them.
-pub fn run(args: &Prove, style: Style, user: &User) -> Result<Output> {
-    emit::demand_different(&args.telling.reporting.emit)?;
+pub fn run(args: &Prove, style: Style, user: &Supervisor) -> Result<Output> {
+    emit::ensure_distinct_files(&args.telling.reporting.emit)?;
     let mut cache = args.caching.open()?;
     if args.save.is_some() {
         cache = Some(cache.unwrap_or_else(Cache::off).recording());
@@ -42,12 +42,12 @@ pub fn run(args: &Prove, style: Style, user: &User) -> Result<Output> {
     let session = session(user, args.solving.options(), cache)?;
     let wanted = args.input.wanted(&args.solving.only);
     let is_whole = args.shard.is_none() && args.solving.only.is_empty() && args.save.is_none();
-    let how = How {
+    let settings = ProveSettings {
         shards: args.shard.and_then(Shards::one),
         is_rechecked: args.recheck,
-        offers: if is_whole { args.solving.search.min(OFFER_SECONDS) } else { 0 },
+        suggestion_seconds: if is_whole { args.solving.search.min(SUGGESTION_SECONDS) } else { 0 },
     };
-    let mut runs = prove_so(&session, &wanted, &how, user)?;
+    let mut runs = prove_files(&session, &wanted, &settings, user)?;
     let mut status = ExitStatus::Proved;
     if args.kernel.kernel || args.kernel.certificate.is_some() {
         let mut certificates = Vec::new();
@@ -55,38 +55,38 @@ pub fn run(args: &Prove, style: Style, user: &User) -> Result<Output> {
             certificates.extend(confirm::confirm_run(run, &session, &args.solving.options(), user)?);
         }
         if let Some(path) = &args.kernel.certificate {
-            status = emit::told(confirm::write_certificate(path, &certificates));
+            status = emit::report_error(confirm::write_certificate(path, &certificates));
         }
     }
-    let honest = session.answers().filter(|cache| !cache.is_deceived());
-    if let (Some(path), Some(cache)) = (&args.save, honest) {
-        let asked = Asked::new(&runs, &wanted, &args.solving.options());
+    let trusted_cache = session.cache().filter(|cache| !cache.is_shared_distrusted());
+    if let (Some(path), Some(cache)) = (&args.save, trusted_cache) {
+        let asked = RunParameters::new(&runs, &wanted, &args.solving.options());
         let answers = cache.take_record().into_values().collect();
-        let saved = Saved { asked, shard: args.shard.unwrap_or(Shard::WHOLE), answers };
-        status = status.and(emit::told(saved.write(path)));
+        let saved = SavedRun { asked, shard: args.shard.unwrap_or(Shard::WHOLE), answers };
+        status = status.and(emit::report_error(saved.write(path)));
     }
-    if let Some(cache) = session.answers() {
-        io::stderr().write_all(cache.told(style.detail > 1).as_bytes())?;
+    if let Some(cache) = session.cache() {
+        io::stderr().write_all(cache.render_summary(style.detail > 1).as_bytes())?;
     }
-    let request = request(&wanted, &args.solving.options(), style.detail > 1);
-    let output = tell(&runs, &request, &args.telling, style)?;
+    let request = report_request(&wanted, &args.solving.options(), style.detail > 1);
+    let output = report_runs(&runs, &request, &args.telling, style)?;
     Ok(Output { status: output.status.and(status), ..output })
 }
 
 /// Renders the report for standard output, and writes the `--emit` reports, counterexamples and bug bundles
 /// to files. A write error changes the exit code but does not suppress the verdict.
-pub fn tell(runs: &[Run], request: &Request, telling: &Telling, style: Style) -> Result<Output> {
-    let mut status = report::status_of_all(runs, request);
+pub fn report_runs(runs: &[Run], request: &Request, options: &OutputOptions, style: Style) -> Result<Output> {
+    let mut status = report::combined_exit_status(runs, request);
     for run in runs.iter().filter(|run| exit(run) == ExitStatus::Internal) {
-        status = status.and(emit::told(write_bundle(&telling.bug_dir, run, request)));
+        status = status.and(emit::report_error(write_bundle(&options.bug_dir, run, request)));
     }
     for (folder, run) in
-        telling.counterexamples.iter().flat_map(|folder| runs.iter().map(move |run| (folder, run)))
+        options.counterexamples.iter().flat_map(|folder| runs.iter().map(move |run| (folder, run)))
     {
-        status = status.and(emit::told(write_counterexamples(folder, run)));
+        status = status.and(emit::report_error(write_counterexamples(folder, run)));
     }
-    let reporting = &telling.reporting;
-    let plain = Style { is_coloured: false, ..style };
+    let reporting = &options.reporting;
+    let plain = Style { is_colored: false, ..style };
     let emitted = emit::emit_all(reporting, |format| report::render(format.into(), runs, request, plain));
     let text = report::render(reporting.format.into(), runs, request, style)?;
     Ok(Output { text, status: status.and(emitted) })
@@ -107,9 +107,11 @@ fn write_counterexamples(folder: &Path, run: &Run) -> Result<()> {
     }
     let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) else { return Ok(()) };
     for (obligation_idx, verdict) in &proof.verdicts.obligations {
-        let Some(told) = counterexample(run, decomposition, *obligation_idx, verdict) else { continue };
+        let Some(found) = obligation_counterexample(run, decomposition, *obligation_idx, verdict) else {
+            continue;
+        };
         let id = &decomposition.tree.obligations[*obligation_idx].id;
-        write_trace(folder, id, &told.itf)?;
+        write_trace(folder, id, &found.itf)?;
     }
     Ok(())
 }
@@ -122,81 +124,99 @@ fn write_trace(folder: &Path, name: &str, itf: &serde_json::Value) -> Result<()>
 }
 
 /// Collects the options that reports include.
-pub fn request(wanted: &Wanted, options: &Options, is_whole: bool) -> Request {
-    let Wanted { files: _, include, invariants, config, only } = wanted.clone();
-    Request { include, invariants, config, only, options: options.clone(), is_whole, ..Request::default() }
+pub fn report_request(wanted: &ProofRequest, options: &Options, is_whole: bool) -> Request {
+    let ProofRequest { files: _, include, invariants, config, only } = wanted.clone();
+    Request {
+        include,
+        invariants,
+        config,
+        only,
+        options: options.clone(),
+        show_all: is_whole,
+        ..Request::default()
+    }
 }
 
 /// Settings of a proof run other than the solver options.
 #[derive(Clone, Debug, Default)]
-pub struct How {
+pub struct ProveSettings {
     /// The shards to prove; all if `None`.
     pub shards: Option<Shards>,
     /// Whether the solver rechecks the obligations that decomposition discharged.
     pub is_rechecked: bool,
     /// Seconds to spend on inferring conjuncts to suggest; 0 disables the suggestion.
-    pub offers: u32,
+    pub suggestion_seconds: u32,
 }
 
 /// Proves the selected obligations of each file, without a cache.
-pub fn prove_all(wanted: &Wanted, options: &Options, user: &User) -> Result<Vec<Run>> {
-    prove_so(&session(user, options.clone(), None)?, wanted, &How::default(), user)
+pub fn prove_uncached(wanted: &ProofRequest, options: &Options, user: &Supervisor) -> Result<Vec<Run>> {
+    prove_files(&session(user, options.clone(), None)?, wanted, &ProveSettings::default(), user)
 }
 
 /// Proves the selected obligations of each file, using the cache.
-pub fn prove_kept(wanted: &Wanted, options: &Options, caching: &Caching, user: &User) -> Result<Vec<Run>> {
+pub fn prove_cached(
+    wanted: &ProofRequest,
+    options: &Options,
+    caching: &CacheOptions,
+    user: &Supervisor,
+) -> Result<Vec<Run>> {
     let session = session(user, options.clone(), caching.open()?)?;
-    let runs = prove_so(&session, wanted, &How::default(), user)?;
-    if let Some(cache) = session.answers() {
-        io::stderr().write_all(cache.told(false).as_bytes())?;
+    let runs = prove_files(&session, wanted, &ProveSettings::default(), user)?;
+    if let Some(cache) = session.cache() {
+        io::stderr().write_all(cache.render_summary(false).as_bytes())?;
     }
     Ok(runs)
 }
 
 /// Proves the selected obligations of each file in the given session, showing progress.
-pub fn prove_so(session: &Session, wanted: &Wanted, how: &How, user: &User) -> Result<Vec<Run>> {
-    let How { shards, is_rechecked, offers } = how;
+pub fn prove_files(
+    session: &Session,
+    wanted: &ProofRequest,
+    settings: &ProveSettings,
+    user: &Supervisor,
+) -> Result<Vec<Run>> {
+    let ProveSettings { shards, is_rechecked, suggestion_seconds: offers } = settings;
     let until = if *is_rechecked { Until::Rechecks } else { Until::Obligations };
     let selection = Selection::new(&wanted.only).context("invalid glob in `--only`")?;
     let selection = selection.in_shards(shards.clone());
-    let mut watcher = Watcher::new(user);
-    let tell = |event: Event<'_>| watcher.see(event);
+    let mut watcher = ProgressWatcher::new(user);
+    let on_event = |event: Event<'_>| watcher.on_event(event);
     let mut runs = Vec::new();
     for file in &wanted.files {
-        if !session.answers().is_some_and(|cache| cache.has_seen(file)) {
+        if !session.cache().is_some_and(|cache| cache.has_seen(file)) {
             session.warm_up();
         }
-        watcher.turn_to(&format!("proving {}", file.display()));
-        let stop = user.stop_of_file();
+        watcher.start_phase(&format!("proving {}", file.display()));
+        let stop = user.next_file_stop();
         // After an interrupt, the remaining files are only type-checked and reported as not tried.
         let until = if stop.is_set() { Until::Typed } else { until };
-        let mut own = Vec::new();
+        let mut file_runs = Vec::new();
         for front in driver::read_all(file, wanted, until)? {
-            let mut run = session.prove(front, &selection, &stop, &tell)?;
+            let mut run = session.prove(front, &selection, &stop, &on_event)?;
             if *is_rechecked {
-                recheck(&mut run, &session.solving(&stop, &tell))?;
+                recheck(&mut run, &session.solving(&stop, &on_event))?;
             }
             if *offers > 0
                 && !stop.is_set()
-                && let Some(offer) = infer::offer(&run, session, &stop, *offers)
+                && let Some(suggestion) = infer::suggest_conjuncts(&run, session, &stop, *offers)
                 && let Some(decomposition) = &mut run.front.decomposition
             {
-                decomposition.tree.notes.push(offer);
+                decomposition.tree.notes.push(suggestion);
             }
-            own.push(run);
+            file_runs.push(run);
         }
         // `--only` may match in just one of the file's modules; omit the others.
         let is_selected = |run: &Run| exit(run) != ExitStatus::NothingSelected;
-        if own.iter().any(is_selected) {
-            own.retain(is_selected);
+        if file_runs.iter().any(is_selected) {
+            file_runs.retain(is_selected);
         }
-        runs.extend(own);
-        if let Some(cache) = session.answers() {
-            cache.note_seen(file);
+        runs.extend(file_runs);
+        if let Some(cache) = session.cache() {
+            cache.mark_seen(file);
         }
     }
-    if let Some(cache) = session.answers() {
-        cache.tidy_up();
+    if let Some(cache) = session.cache() {
+        cache.finish_run();
     }
     watcher.finish();
     Ok(runs)

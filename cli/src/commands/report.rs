@@ -3,34 +3,36 @@
 use std::fmt::Write as _;
 
 use anyhow::{Context, Result, bail};
-use engine::cache::folder::write;
+use engine::cache::folder::write_atomically;
 use engine::driver::exit;
 use engine::exit::ExitStatus;
-use report::graph::state::{Undrawn, operator};
-use report::text::conclusion;
+use report::graph::state::{DrawError, operator};
+use report::text::verdict_line;
 use report::{Request, html};
 
 use super::Output;
-use super::prove::{prove_kept, request};
+use super::prove::{prove_cached, report_request};
 use crate::args::Report;
-use crate::user::User;
+use crate::supervisor::Supervisor;
 
 /// Proves each file, and writes one page for all of them.
-pub fn run(args: &Report, user: &User) -> Result<Output> {
+pub fn run(args: &Report, user: &Supervisor) -> Result<Output> {
     let wanted = args.input.wanted(&args.solving.only);
-    let runs = prove_kept(&wanted, &args.solving.options(), &args.caching, user)?;
+    let runs = prove_cached(&wanted, &args.solving.options(), &args.caching, user)?;
     let mut modules = runs.iter().filter_map(|run| run.front.typed.as_ref());
     if let Some(name) = &args.draw
         && !modules.any(|module| operator(module, name).is_ok())
     {
-        bail!("`--draw`: {}", Undrawn::Unknown(name.clone()));
+        bail!("`--draw`: {}", DrawError::UnknownOperator(name.clone()));
     }
-    let request = Request { draw: args.draw.clone(), ..request(&wanted, &args.solving.options(), true) };
+    let request =
+        Request { draw: args.draw.clone(), ..report_request(&wanted, &args.solving.options(), true) };
     let page = html::render(&runs, &request)?;
-    write(&args.html, page.as_bytes()).with_context(|| format!("cannot write `{}`", args.html.display()))?;
+    write_atomically(&args.html, page.as_bytes())
+        .with_context(|| format!("cannot write `{}`", args.html.display()))?;
     let mut text = String::new();
     for run in &runs {
-        let _ = writeln!(text, "{}: {}", run.front.file.display(), conclusion(run, exit(run)));
+        let _ = writeln!(text, "{}: {}", run.front.file.display(), verdict_line(run, exit(run)));
     }
     let _ = writeln!(text, "the report is in {}", args.html.display());
     let status = runs.iter().map(exit).fold(ExitStatus::Proved, ExitStatus::and);

@@ -3,12 +3,12 @@
 use std::fmt::Write as _;
 
 use anyhow::Result;
-use engine::attempt::condition;
+use engine::attempt::verification_condition;
 use engine::driver::{self, Front, Until};
 use engine::exit::ExitStatus;
 use engine::select::Selection;
 use engine::verdict::is_selected_with_owner;
-use report::text::{Style, diagnostics};
+use report::text::{Style, render_diagnostics};
 use vcgen::decompose::Decomposition;
 use vcgen::obligation::ObligationIdx;
 
@@ -34,11 +34,11 @@ pub fn run(args: &Show, style: Style) -> Result<Output> {
             }
         };
         for front in fronts {
-            match show(&front, args.stage, &selection) {
+            match render_stage(&front, args.stage, &selection) {
                 Some(shown) if shown.is_empty() => status = status.and(ExitStatus::NothingSelected),
                 Some(shown) => text.push_str(&shown),
                 None => {
-                    text.push_str(&diagnostics(&front.sources, &front.diagnostics, style));
+                    text.push_str(&render_diagnostics(&front.sources, &front.diagnostics, style));
                     status = status.and(ExitStatus::Usage);
                 }
             }
@@ -48,35 +48,40 @@ pub fn run(args: &Show, style: Style) -> Result<Output> {
 }
 
 /// Renders the stage. Returns `None` if errors prevent reaching it.
-fn show(front: &Front, stage: Stage, selection: &Selection) -> Option<String> {
+fn render_stage(front: &Front, stage: Stage, selection: &Selection) -> Option<String> {
     match stage {
         Stage::Ast => (!front.has_errors() || front.typed.is_some()).then(|| lang::print::module(&front.ast)),
         Stage::Typed => Some(lang::print_typed::module(front.typed.as_ref()?)),
         Stage::Tree => Some(vcgen::print::tree(&front.decomposition.as_ref()?.tree)),
         Stage::Obligations => {
             let decomposition = front.decomposition.as_ref()?;
-            let selected = selected(decomposition, selection).into_iter();
+            let selected = selected_obligations(decomposition, selection).into_iter();
             let obligations = selected.map(|idx| &decomposition.tree.obligations[idx]);
             Some(vcgen::print::obligations(&decomposition.program, obligations))
         }
-        Stage::Vc => each(front, selection, |decomposition, idx| {
-            vcgen::print::vc(&condition(&decomposition.program, &decomposition.tree.obligations[idx], None))
+        Stage::Vc => render_each_obligation(front, selection, |decomposition, idx| {
+            vcgen::print::vc(&verification_condition(
+                &decomposition.program,
+                &decomposition.tree.obligations[idx],
+                None,
+            ))
         }),
-        Stage::Smt2 => each(front, selection, |decomposition, idx| {
-            let vc = condition(&decomposition.program, &decomposition.tree.obligations[idx], None);
+        Stage::Smt2 => render_each_obligation(front, selection, |decomposition, idx| {
+            let vc =
+                verification_condition(&decomposition.program, &decomposition.tree.obligations[idx], None);
             vc.stages.last().map(|stage| solver::smtlib::print(&vc, stage)).unwrap_or_default()
         }),
     }
 }
 
-fn each(
+fn render_each_obligation(
     front: &Front,
     selection: &Selection,
     print: impl Fn(&Decomposition, ObligationIdx) -> String,
 ) -> Option<String> {
     let decomposition = front.decomposition.as_ref()?;
     let mut out = String::new();
-    for obligation_idx in selected(decomposition, selection) {
+    for obligation_idx in selected_obligations(decomposition, selection) {
         let text = print(decomposition, obligation_idx);
         let id = &decomposition.tree.obligations[obligation_idx].id;
         let _ = writeln!(out, "; {id}\n{}\n", text.trim_end());
@@ -85,7 +90,7 @@ fn each(
 }
 
 /// The selected obligations, vacuity checks among them, in the order of the tree.
-pub fn selected(decomposition: &Decomposition, selection: &Selection) -> Vec<ObligationIdx> {
+pub fn selected_obligations(decomposition: &Decomposition, selection: &Selection) -> Vec<ObligationIdx> {
     let all = decomposition.tree.obligations.ids();
     all.filter(|idx| is_selected_with_owner(decomposition, selection, *idx)).collect()
 }

@@ -9,49 +9,51 @@ use engine::driver::{Run, Until};
 use engine::event::Event;
 use engine::exit::ExitStatus;
 use engine::select::Selection;
-use engine::words::counted;
-use report::text::{Style, conclusion, diagnostics};
+use engine::wording::counted;
+use report::text::{Style, render_diagnostics, verdict_line};
 use schemars::JsonSchema;
 use serde::Serialize;
 use studies::stability::{Stability, stability};
 
 use super::Output;
 use crate::args::{Stability as Args, TableFormat};
-use crate::progress::Watcher;
+use crate::progress::ProgressWatcher;
 use crate::prover::session;
-use crate::user::User;
+use crate::supervisor::Supervisor;
 
 /// The number of stable conditions listed after the unstable ones.
 const N_STABLE: usize = 5;
 
 /// Proves each file, then solves each proved condition again with different seeds and shuffles.
-pub fn run(args: &Args, style: Style, user: &User) -> Result<Output> {
+pub fn run(args: &Args, style: Style, user: &Supervisor) -> Result<Output> {
     let selection = Selection::new(&args.solving.only).context("invalid glob in `--only`")?;
     let session = session(user, args.solving.options(), None)?;
     session.warm_up();
-    let mut watcher = Watcher::new(user);
-    let tell = |event: Event<'_>| watcher.see(event);
-    let solving = Solving { search: None, ..session.solving(&user.stop, &tell) };
+    let mut watcher = ProgressWatcher::new(user);
+    let on_event = |event: Event<'_>| watcher.on_event(event);
+    let solving = Solving { search: None, ..session.solving(&user.stop, &on_event) };
     let mut modules = Vec::new();
     for file in &args.input.files {
         let wanted = &args.input.wanted(&[]);
         for front in driver::read_selected(file, wanted, &selection, Until::Obligations)? {
             let run = driver::prove(front, &selection, &solving)?;
             let trials = stability(&run, args.seeds, &solving);
-            modules.push(Tried { status: status(&run, trials.as_deref()), run, trials });
+            modules.push(ModuleTrials { status: status(&run, trials.as_deref()), run, trials });
         }
     }
     watcher.finish();
     let status = modules.iter().map(|module| module.status).fold(ExitStatus::Proved, ExitStatus::and);
     let text = match args.format {
-        TableFormat::Text => modules.iter().map(|module| text(module, style)).collect::<Vec<_>>().join("\n"),
-        TableFormat::Json => json(&modules, args.seeds, status)?,
+        TableFormat::Text => {
+            modules.iter().map(|module| render_text(module, style)).collect::<Vec<_>>().join("\n")
+        }
+        TableFormat::Json => render_json(&modules, args.seeds, status)?,
     };
     Ok(Output { text, status })
 }
 
 /// A module with its trials, which are `None` if the run was stopped.
-struct Tried {
+struct ModuleTrials {
     run: Run,
     trials: Option<Vec<Stability>>,
     status: ExitStatus,
@@ -63,10 +65,14 @@ fn status(run: &Run, trials: Option<&[Stability]>) -> ExitStatus {
     exit(run).and(if always { ExitStatus::Proved } else { ExitStatus::Undecided })
 }
 
-fn text(module: &Tried, style: Style) -> String {
-    let mut out = diagnostics(&module.run.front.sources, &module.run.front.diagnostics, style);
-    let _ =
-        writeln!(out, "{}: {}", module.run.front.file.display(), conclusion(&module.run, exit(&module.run)));
+fn render_text(module: &ModuleTrials, style: Style) -> String {
+    let mut out = render_diagnostics(&module.run.front.sources, &module.run.front.diagnostics, style);
+    let _ = writeln!(
+        out,
+        "{}: {}",
+        module.run.front.file.display(),
+        verdict_line(&module.run, exit(&module.run))
+    );
     let Some(trials) = &module.trials else {
         out.push_str("STOPPED: the trials were not finished\n");
         return out;
@@ -90,8 +96,8 @@ fn text(module: &Tried, style: Style) -> String {
                 trial.id,
                 if trial.is_stable() { "" } else { "  UNSTABLE" },
             );
-            if let Some(what) = &trial.steadied_by {
-                let _ = writeln!(out, "{:>53}stabilized by {what}", "");
+            if let Some(remedy) = &trial.stabilized_by {
+                let _ = writeln!(out, "{:>53}stabilized by {remedy}", "");
             }
         }
         if trials.len() > n_shown {
@@ -151,7 +157,7 @@ struct Condition<'a> {
     steadied_by: Option<&'a str>,
 }
 
-fn json(modules: &[Tried], seeds: u32, status: ExitStatus) -> Result<String> {
+fn render_json(modules: &[ModuleTrials], seeds: u32, status: ExitStatus) -> Result<String> {
     let condition = |trial: &'_ Stability| -> (u64, u64, f64) {
         let (min, max) = trial.range();
         (min, max, (trial.ratio() * 100.0).round() / 100.0)
@@ -177,7 +183,7 @@ fn json(modules: &[Tried], seeds: u32, status: ExitStatus) -> Result<String> {
                         rlimit_median: trial.median(),
                         rlimit_max,
                         ratio,
-                        steadied_by: trial.steadied_by.as_deref(),
+                        steadied_by: trial.stabilized_by.as_deref(),
                     }
                 })
                 .collect(),

@@ -10,16 +10,16 @@ use engine::driver::{exit, needed};
 use engine::exit::ExitStatus;
 use lang::ast::{Module, UnitKind};
 use lang::ids::{Id, IdVec};
-use report::text::{Style, conclusion, diagnostics};
+use report::text::{Style, render_diagnostics, verdict_line};
 use studies::size::size;
 use vcgen::decompose::Decomposition;
 use vcgen::lower::hypothesis_of;
 use vcgen::obligation::{Node, NodeId, ObligationIdx, Source};
 
 use super::Output;
-use super::prove::prove_all;
+use super::prove::prove_uncached;
 use crate::args::Table;
-use crate::user::User;
+use crate::supervisor::Supervisor;
 
 /// The rows of the table.
 const ROWS: [&str; 11] = [
@@ -54,31 +54,31 @@ const PUBLISHED: [(&str, &str, &[u32]); 9] = [
 ];
 
 /// Proves each file and prints its column.
-pub fn run(args: &Table, style: Style, user: &User) -> Result<Output> {
-    let runs = prove_all(&args.input.wanted(&args.solving.only), &args.solving.options(), user)?;
+pub fn run(args: &Table, style: Style, user: &Supervisor) -> Result<Output> {
+    let runs = prove_uncached(&args.input.wanted(&args.solving.only), &args.solving.options(), user)?;
     let status = runs.iter().map(exit).fold(ExitStatus::Proved, ExitStatus::and);
     let mut text = String::new();
     let mut columns: Vec<(String, Vec<String>)> = Vec::new();
     for run in &runs {
         let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) else {
-            text.push_str(&diagnostics(&run.front.sources, &run.front.diagnostics, style));
+            text.push_str(&render_diagnostics(&run.front.sources, &run.front.diagnostics, style));
             continue;
         };
         let name = stem(&run.front.file);
-        columns.push((name.clone(), figures(run, proof, decomposition)));
+        columns.push((name.clone(), measured_column(run, proof, decomposition)));
         if let Some((_, by, figures)) = PUBLISHED.iter().find(|(file, _, _)| *file == name) {
-            columns.push((format!("{by}, published"), published(figures)));
+            columns.push((format!("{by}, published"), published_column(figures)));
         }
     }
     text.push_str(&render(&columns));
     for run in &runs {
-        let _ = writeln!(text, "{}: {}", run.front.file.display(), conclusion(run, exit(run)));
+        let _ = writeln!(text, "{}: {}", run.front.file.display(), verdict_line(run, exit(run)));
     }
     Ok(Output { text, status })
 }
 
 /// Formats a published column, with `-` for missing figures.
-fn published(figures: &[u32]) -> Vec<String> {
+fn published_column(figures: &[u32]) -> Vec<String> {
     let is_counted = |position: usize| position > 0 || figures.first() != Some(&0);
     let figure = |position: usize| figures.get(position).filter(|_| is_counted(position)).map(u32::to_string);
     (0..ROWS.len()).map(|position| figure(position).unwrap_or_else(|| "-".to_owned())).collect()
@@ -88,7 +88,7 @@ fn stem(file: &Path) -> String {
     file.file_stem().map(|stem| stem.to_string_lossy().into_owned()).unwrap_or_default()
 }
 
-fn figures(run: &Run, proof: &Proof, decomposition: &Decomposition) -> Vec<String> {
+fn measured_column(run: &Run, proof: &Proof, decomposition: &Decomposition) -> Vec<String> {
     let tree = &decomposition.tree;
     let size = size(&run.front);
     let set_inductions = tree.theorems.iter().zip(&proof.verdicts.theorems).filter(|(plan, verdict)| {

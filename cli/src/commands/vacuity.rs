@@ -7,39 +7,39 @@ use engine::event::Event;
 use engine::exit::ExitStatus;
 use engine::select::Selection;
 use report::text::Style;
-use report::vacuity::{Looked, human, json, short};
+use report::vacuity::{VacuityRun, json, render_short, render_text};
 use studies::vacuity;
 
 use super::Output;
 use crate::args::{Format, Vacuity};
-use crate::progress::Watcher;
+use crate::progress::ProgressWatcher;
 use crate::prover::session;
-use crate::user::User;
+use crate::supervisor::Supervisor;
 
 /// Checks each file and reports on all of them.
-pub fn run(args: &Vacuity, style: Style, user: &User) -> Result<Output> {
+pub fn run(args: &Vacuity, style: Style, user: &Supervisor) -> Result<Output> {
     let selection = Selection::new(&args.solving.only).context("invalid glob in `--only`")?;
     let session = session(user, args.solving.options(), None)?;
     session.warm_up();
-    let mut watcher = Watcher::new(user);
-    let tell = |event: Event<'_>| watcher.see(event);
+    let mut watcher = ProgressWatcher::new(user);
+    let on_event = |event: Event<'_>| watcher.on_event(event);
     // Counterexample search is left to `prove`.
-    let solving = Solving { search: None, ..session.solving(&user.stop, &tell) };
-    let mut looked = Vec::new();
+    let solving = Solving { search: None, ..session.solving(&user.stop, &on_event) };
+    let mut modules = Vec::new();
     for file in &args.input.files {
         let wanted = &args.input.wanted(&[]);
         for front in driver::read_selected(file, wanted, &selection, Until::Obligations)? {
             let run = driver::prove(front, &selection, &solving)?;
-            let rows = vacuity::look(&run, &selection, &solving);
-            looked.push(Looked { run, rows });
+            let rows = vacuity::check_vacuity(&run, &selection, &solving);
+            modules.push(VacuityRun { run, rows });
         }
     }
     watcher.finish();
-    let status = looked.iter().map(Looked::exit).fold(ExitStatus::Proved, ExitStatus::and);
+    let status = modules.iter().map(VacuityRun::exit).fold(ExitStatus::Proved, ExitStatus::and);
     let text = match args.format {
-        Format::Human => human(&looked, style),
-        Format::Short => short(&looked),
-        Format::Json => json(&looked, status)?,
+        Format::Human => render_text(&modules, style),
+        Format::Short => render_short(&modules),
+        Format::Json => json(&modules, status)?,
     };
     Ok(Output { text, status })
 }

@@ -6,14 +6,14 @@ use std::collections::BTreeMap;
 use std::fmt::Write as _;
 use std::time::{Duration, Instant};
 
-use engine::words::counted;
+use engine::wording::counted;
 
 /// The maximum number of waiting conditions that a status report lists.
-const N_NAMED: usize = 10;
+const MAX_LISTED: usize = 10;
 
 /// The status of a run.
 #[derive(Clone, Debug)]
-pub struct Board {
+pub struct StatusBoard {
     start: Instant,
     /// A description of the current phase.
     phase: String,
@@ -27,7 +27,7 @@ pub struct Board {
     slowest: Option<(String, Duration)>,
 }
 
-impl Board {
+impl StatusBoard {
     /// Creates an empty board.
     pub fn new(start: Instant) -> Self {
         Self {
@@ -51,23 +51,23 @@ impl Board {
     }
 
     /// Starts a new phase.
-    pub fn turn_to(&mut self, what: &str) {
-        what.clone_into(&mut self.phase);
+    pub fn start_phase(&mut self, phase: &str) {
+        phase.clone_into(&mut self.phase);
         // Conditions that were canceled never report that they are done.
         self.running.clear();
     }
 
     /// Records that a condition has started.
     pub fn started(&mut self, name: &str, now: Instant) {
-        self.take(name);
+        self.dequeue(name);
         self.running.push((name.to_owned(), now));
     }
 
     /// Records that a condition was solved in `time`, or found in the cache.
     pub fn done(&mut self, name: &str, time: Duration, is_cached: bool) {
         match self.running.iter().position(|(running, _)| running == name) {
-            Some(place) => drop(self.running.remove(place)),
-            None => self.take(name),
+            Some(position) => drop(self.running.remove(position)),
+            None => self.dequeue(name),
         }
         self.n_done += 1;
         self.n_cached += usize::from(is_cached);
@@ -76,7 +76,7 @@ impl Board {
         }
     }
 
-    fn take(&mut self, name: &str) {
+    fn dequeue(&mut self, name: &str) {
         if let Some(n) = self.waiting.get_mut(name) {
             *n -= 1;
             if *n == 0 {
@@ -102,8 +102,8 @@ impl Board {
     }
 
     /// Renders the status as one line.
-    pub fn line(&self, now: Instant) -> String {
-        let mut line = format!("{} after {}", self.count(), seconds(self.elapsed(now)));
+    pub fn status_line(&self, now: Instant) -> String {
+        let mut line = format!("{} after {}", self.render_counts(), seconds(self.elapsed(now)));
         match self.running(now).as_slice() {
             [] if self.phase.is_empty() => {}
             [] => drop(write!(line, "; {}", self.phase)),
@@ -118,7 +118,7 @@ impl Board {
     }
 
     /// Renders the text next to and below the progress bar.
-    pub fn message(&self, now: Instant) -> String {
+    pub fn bar_message(&self, now: Instant) -> String {
         let mut message = format!("{} {}", seconds(self.elapsed(now)), self.phase);
         for (name, time) in self.running(now) {
             let _ = write!(message, "\n{:>9}  {name}", seconds(time));
@@ -130,9 +130,9 @@ impl Board {
     }
 
     /// Renders the full status report, in several lines.
-    pub fn dump(&self, now: Instant) -> String {
+    pub fn status_report(&self, now: Instant) -> String {
         let n_waiting: usize = self.waiting.values().sum();
-        let mut out = format!("paxprove: {} after {}", self.count(), seconds(self.elapsed(now)));
+        let mut out = format!("paxprove: {} after {}", self.render_counts(), seconds(self.elapsed(now)));
         if !self.phase.is_empty() {
             let _ = write!(out, "; {}", self.phase);
         }
@@ -144,16 +144,16 @@ impl Board {
             let _ = writeln!(out, "  took      {:>8}  {name} (slowest so far)", seconds(*time));
         }
         let _ = writeln!(out, "  {} waiting", counted(n_waiting, "condition"));
-        for name in self.waiting.keys().take(N_NAMED) {
+        for name in self.waiting.keys().take(MAX_LISTED) {
             let _ = writeln!(out, "    {name}");
         }
-        if self.waiting.len() > N_NAMED {
-            let _ = writeln!(out, "    and {} more", self.waiting.len() - N_NAMED);
+        if self.waiting.len() > MAX_LISTED {
+            let _ = writeln!(out, "    and {} more", self.waiting.len() - MAX_LISTED);
         }
         out
     }
 
-    fn count(&self) -> String {
+    fn render_counts(&self) -> String {
         let cached = if self.n_cached == 0 { String::new() } else { format!(" ({} cached)", self.n_cached) };
         format!("{} of {} done{cached}", self.n_done, counted(self.n_expected, "condition"))
     }
@@ -168,12 +168,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_runs_is_told_with_its_time() {
+    fn running_conditions_are_shown_with_their_times() {
         let start = Instant::now();
         let at = |tenths: u64| start + Duration::from_millis(100 * tenths);
-        let mut board = Board::new(start);
-        board.turn_to("proving a.pax");
-        assert_eq!(board.line(at(3)), "0 of 0 conditions done after 0.3 s; proving a.pax");
+        let mut board = StatusBoard::new(start);
+        board.start_phase("proving a.pax");
+        assert_eq!(board.status_line(at(3)), "0 of 0 conditions done after 0.3 s; proving a.pax");
         board.expect(&["A", "B", "C", "D", "E"]);
         board.started("A", at(10));
         board.started("B", at(12));
@@ -181,7 +181,7 @@ mod tests {
         board.started("C", at(20));
         board.done("D", Duration::from_secs(9), true);
         assert_eq!(
-            board.line(at(42)),
+            board.status_line(at(42)),
             "2 of 5 conditions done (1 cached) after 4.2 s; B running for 3.0 s, and 1 more"
         );
         let expected = "paxprove: 2 of 5 conditions done (1 cached) after 4.2 s; proving a.pax\n\
@@ -190,21 +190,21 @@ mod tests {
                         \x20 took         0.9 s  A (slowest so far)\n\
                         \x20 1 condition waiting\n\
                         \x20   E\n";
-        assert_eq!(board.dump(at(42)), expected);
+        assert_eq!(board.status_report(at(42)), expected);
         let shown = "4.2 s proving a.pax\n    3.0 s  B\n    2.2 s  C\n    0.9 s  A (slowest)";
-        assert_eq!(board.message(at(42)), shown);
+        assert_eq!(board.bar_message(at(42)), shown);
     }
 
     #[test]
-    fn what_waits_is_named_up_to_a_point() {
+    fn the_list_of_waiting_conditions_is_truncated() {
         let now = Instant::now();
-        let mut board = Board::new(now);
+        let mut board = StatusBoard::new(now);
         let names: Vec<String> = (10..25).map(|number| format!("T.{number}")).collect();
         board.expect(&names.iter().map(String::as_str).collect::<Vec<_>>());
         // The same name is queued again when a proof is retried with another strategy.
         board.expect(&["T.10"]);
         board.started("T.10", now);
-        let dump = board.dump(now);
+        let dump = board.status_report(now);
         assert!(dump.contains("15 conditions waiting\n    T.10\n"), "{dump}");
         assert!(dump.ends_with("    T.19\n    and 5 more\n"), "{dump}");
     }

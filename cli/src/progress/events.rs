@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use engine::event::Done;
+use engine::event::QueryDone;
 use report::json::millis;
 use schemars::JsonSchema;
 use serde::Serialize;
@@ -69,8 +69,8 @@ const OUTCOMES: &[&str] = &["proved", "possible-counterexample", "undecided", "f
 
 impl<'a> Event<'a> {
     /// Creates the event for a finished condition.
-    pub(crate) fn done(obligation: &'a str, done: &Done<'_>) -> Self {
-        let Done { outcome, rlimit, time, is_cached } = done;
+    pub(crate) fn done(obligation: &'a str, done: &QueryDone<'_>) -> Self {
+        let QueryDone { outcome, rlimit, time, is_cached } = done;
         let outcome = match outcome {
             Outcome::Proved { core: _ } => "proved",
             Outcome::NotProved(NotProved::Satisfiable(_)) => "possible-counterexample",
@@ -96,9 +96,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_was_known_is_told_apart() {
+    fn cached_results_are_marked() {
         let outcome = Outcome::Proved { core: Vec::new() };
-        let done = Done { outcome: &outcome, rlimit: 7, time: Duration::from_millis(12), is_cached: true };
+        let done =
+            QueryDone { outcome: &outcome, rlimit: 7, time: Duration::from_millis(12), is_cached: true };
         assert_eq!(
             Event::done("T.1", &done).line(),
             "{\"event\":\"done\",\"obligation\":\"T.1\",\"outcome\":\"proved\",\"rlimit\":7,\"ms\":12.0,\

@@ -16,8 +16,8 @@ use lang::sort::Sort;
 use lang::source::Span;
 use lang::steps::Steps;
 use lang::typed::{
-    AssumedAbout, AssumedSort, BuiltinSet, ConstantId, Expr, ExprKind, Fact, FactKind, Module, OperatorId,
-    Proof, is_about_states,
+    BuiltinSet, ConstantId, Expr, ExprKind, Fact, FactKind, ImplicitAssumption, ImplicitAssumptionKind,
+    Module, OperatorId, Proof, mentions_variables,
 };
 use vcgen::expr;
 
@@ -28,15 +28,17 @@ const MAX_SIZE: u32 = 5;
 const MAX_STEPS: u32 = 5_000;
 
 /// A formula of the module that `assumption` may contradict.
-pub(super) fn find_conflict(module: &Module, assumption: &AssumedSort) -> Option<Span> {
+pub(super) fn find_conflict(module: &Module, assumption: &ImplicitAssumption) -> Option<Span> {
     // Names need not be unique; taking every match only widens the check.
     let named = module.constants.iter_enumerated().filter(|(_, constant)| constant.name == assumption.name);
     let subjects: BTreeSet<ConstantId> = match assumption.about {
         // The evaluator has checked these on the configured model, or they are premises of a lemma.
-        AssumedAbout::Value | AssumedAbout::Variable => return None,
-        AssumedAbout::Constant => return left_out_mentioning(module, &named.map(|(id, _)| id).collect()),
-        AssumedAbout::Size => named.map(|(id, _)| id).collect(),
-        AssumedAbout::Choice => {
+        ImplicitAssumptionKind::Value | ImplicitAssumptionKind::Variable => return None,
+        ImplicitAssumptionKind::Constant => {
+            return left_out_mentioning(module, &named.map(|(id, _)| id).collect());
+        }
+        ImplicitAssumptionKind::Size => named.map(|(id, _)| id).collect(),
+        ImplicitAssumptionKind::Choice => {
             let definitions = module.operators.iter().filter(|operator| operator.name == assumption.name);
             let mut formulas: Vec<&Expr> = definitions.map(|operator| &operator.body).collect();
             if formulas.is_empty() {
@@ -54,8 +56,11 @@ pub(super) fn find_conflict(module: &Module, assumption: &AssumedSort) -> Option
         return Some(span);
     }
     // `Nat` is infinite, but leaves the negative numbers free.
-    let mut scan =
-        Scan { module, is_nat_large: assumption.about == AssumedAbout::Size, seen: BTreeSet::new() };
+    let mut scan = LargeSetScan {
+        module,
+        is_nat_large: assumption.about == ImplicitAssumptionKind::Size,
+        seen: BTreeSet::new(),
+    };
     let suspect = connected.iter().find(|formula| scan.may_force_large_set(formula))?;
     (!has_finite_instance(module, &connected, &constants, 0)).then_some(suspect.span)
 }
@@ -68,7 +73,7 @@ fn left_out_mentioning(module: &Module, constants: &BTreeSet<ConstantId>) -> Opt
 
 /// The conjuncts of the assumptions and axioms that the user wrote.
 pub(crate) fn assumed_conjuncts(module: &Module) -> Vec<Expr> {
-    let is_written = |fact: &&Fact| module.assumed_sorts.iter().all(|it| it.statement != fact.name);
+    let is_written = |fact: &&Fact| module.implicit_assumptions.iter().all(|it| it.statement != fact.name);
     let mut conjuncts = Vec::new();
     for fact in module.facts.iter().filter(|fact| fact.kind != FactKind::Theorem).filter(is_written) {
         collect_conjuncts(module, &fact.statement, &mut BTreeSet::new(), &mut conjuncts);
@@ -94,7 +99,7 @@ fn collect_premises(module: &Module, theorem: &Expr, into: &mut Vec<Expr>) {
         ExprKind::Implies(premise, conclusion) => {
             let mut conjuncts = Vec::new();
             collect_conjuncts(module, premise, &mut BTreeSet::new(), &mut conjuncts);
-            into.extend(conjuncts.into_iter().filter(|conjunct| !is_about_states(module, conjunct)));
+            into.extend(conjuncts.into_iter().filter(|conjunct| !mentions_variables(module, conjunct)));
             collect_premises(module, conclusion, into);
         }
         ExprKind::Apply(operator, args, _) if args.is_empty() && !module.operators[*operator].recursive => {
@@ -105,7 +110,11 @@ fn collect_premises(module: &Module, theorem: &Expr, into: &mut Vec<Expr>) {
 }
 
 /// Whether a formula, or a definition that it uses, has a subexpression that satisfies `predicate`.
-pub(crate) fn reaches(module: &Module, formula: &Expr, predicate: &mut dyn FnMut(&Expr) -> bool) -> bool {
+pub(crate) fn any_reachable(
+    module: &Module,
+    formula: &Expr,
+    predicate: &mut dyn FnMut(&Expr) -> bool,
+) -> bool {
     let (mut pending, mut seen) = (vec![formula], BTreeSet::new());
     while let Some(body) = pending.pop() {
         let is_found = expr::any(body, &mut |node| {
@@ -126,7 +135,7 @@ pub(crate) fn reaches(module: &Module, formula: &Expr, predicate: &mut dyn FnMut
 /// The constants that a formula mentions, through definitions.
 pub(crate) fn constants_of(module: &Module, formula: &Expr) -> BTreeSet<ConstantId> {
     let mut constants = BTreeSet::new();
-    reaches(module, formula, &mut |node| {
+    any_reachable(module, formula, &mut |node| {
         if let ExprKind::Constant(id) | ExprKind::ConstantApply(id, _) = node.kind {
             constants.insert(id);
         }
@@ -153,14 +162,14 @@ fn connected_to(
 }
 
 /// The syntactic test for formulas that may hold only if some set is infinite.
-struct Scan<'m> {
+struct LargeSetScan<'m> {
     module: &'m Module,
     is_nat_large: bool,
     /// The definitions that were already scanned as upper bounds.
     seen: BTreeSet<OperatorId>,
 }
 
-impl Scan<'_> {
+impl LargeSetScan<'_> {
     fn may_force_large_set(&mut self, conjunct: &Expr) -> bool {
         match &conjunct.kind {
             ExprKind::In(left, bound) | ExprKind::SubsetEq(left, bound) => {
@@ -174,7 +183,7 @@ impl Scan<'_> {
     /// Whether an expression mentions an infinite set, binds a variable, recurses, or tests finiteness. Sets
     /// of records count too, since they may be recursive: `[next : S] \subseteq S`.
     fn has_large_part(&self, expr: &Expr) -> bool {
-        reaches(self.module, expr, &mut |node| match &node.kind {
+        any_reachable(self.module, expr, &mut |node| match &node.kind {
             ExprKind::Builtin(BuiltinSet::Nat) => self.is_nat_large,
             ExprKind::Builtin(BuiltinSet::Int | BuiltinSet::String)
             | ExprKind::SequenceSet(_)
@@ -242,7 +251,7 @@ pub(crate) fn has_finite_instance(
         for found in instances_until(&module, &sizes, &is_over).take_while(|_| !is_over()) {
             // A formula that cannot be evaluated here cannot be in larger instances either, and costs more
             // there.
-            if !found.unsettled.is_empty() {
+            if !found.undecided.is_empty() {
                 return false;
             }
             if sets.iter().all(|id| fits(&found.instance.constants[*id])) {

@@ -9,7 +9,7 @@ use std::time::Duration;
 use serde::{Deserialize, Serialize};
 use solver::backend::{SolverError, UnknownReason};
 use solver::canonical::{ENCODING, Key, solver_build};
-use solver::discharge::{Discharged, NotProved, Outcome, Said, StageReport};
+use solver::discharge::{Discharged, NotProved, Outcome, SatResultKind, StageReport};
 use solver::model::Model;
 use vcgen::vc::Vc;
 
@@ -20,7 +20,7 @@ pub struct Entry {
     /// The key of the query.
     pub key: Key,
     /// The solver that produced the result. The key covers this too; here it is readable.
-    pub by: Author,
+    pub by: SolverIdentity,
     /// Whether the entry came from a shared cache and has not been solved locally since.
     pub is_shared: bool,
     /// Whether the condition holds.
@@ -39,16 +39,16 @@ pub struct Entry {
 /// A solver build and an encoding of verification conditions.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Author {
+pub struct SolverIdentity {
     /// The solver's build.
     pub solver: String,
     /// A hash of the source code that encodes verification conditions for the solver.
     pub encoding: String,
 }
 
-impl Author {
+impl SolverIdentity {
     /// The solver and encoding of this build.
-    pub fn own() -> Self {
+    pub fn current() -> Self {
         Self { solver: solver_build(), encoding: ENCODING.to_owned() }
     }
 }
@@ -76,7 +76,8 @@ impl Entry {
         let answer = match &discharged.outcome {
             Outcome::Proved { core } => {
                 let is_used = |label: &String| core.contains(label);
-                let used = vc.hypotheses.iter().enumerate().filter(|(_, own)| is_used(&own.label));
+                let used =
+                    vc.hypotheses.iter().enumerate().filter(|(_, hypothesis)| is_used(&hypothesis.label));
                 Answer::Proved { core: used.map(|(position, _)| position).collect() }
             }
             Outcome::NotProved(NotProved::Satisfiable(model)) => Answer::Satisfiable(model.clone()),
@@ -85,7 +86,7 @@ impl Entry {
         };
         Self {
             key,
-            by: Author::own(),
+            by: SolverIdentity::current(),
             is_shared: false,
             answer,
             stages: discharged.stages.clone(),
@@ -97,18 +98,19 @@ impl Entry {
 
     /// An entry with a nominal cost, for tests.
     #[cfg(test)]
-    pub(crate) fn made(key: Key, answer: Answer) -> Self {
-        let by = Author::own();
+    pub(crate) fn for_test(key: Key, answer: Answer) -> Self {
+        let by = SolverIdentity::current();
         let (stages, had_hint, is_shared) = (Vec::new(), false, false);
         Self { key, by, is_shared, answer, stages, had_hint, rlimit: 1, time_us: 1 }
     }
 
     /// Converts the entry back to a solver result for `vc`, which must have the entry's key. Fails if the
     /// core does not fit `vc`.
-    pub fn discharged(self, vc: &Vc) -> Result<Discharged, String> {
+    pub fn into_discharged(self, vc: &Vc) -> Result<Discharged, String> {
         let outcome = match self.answer {
             Answer::Proved { core } => {
-                let label = |position: usize| vc.hypotheses.get(position).map(|own| own.label.clone());
+                let label =
+                    |position: usize| vc.hypotheses.get(position).map(|hypothesis| hypothesis.label.clone());
                 let core: Option<Vec<String>> = core.into_iter().map(label).collect();
                 Outcome::Proved { core: core.ok_or("its unsat core does not match the query")? }
             }
@@ -129,16 +131,16 @@ impl Entry {
     /// failure is cacheable only if no proof needs the query to succeed (`is_failure_final`), and only if it
     /// is deterministic, which excludes timeouts, memory limits and interrupts.
     #[must_use]
-    pub fn lasting(self, is_failure_final: bool) -> Option<Self> {
+    pub fn into_cacheable(self, is_failure_final: bool) -> Option<Self> {
         match self.answer {
             Answer::Proved { .. } => Some(self),
             Answer::Satisfiable(_) if is_failure_final => {
                 Some(Self { answer: Answer::Satisfiable(Model::default()), ..self })
             }
-            Answer::Unknown(ref reason) if is_failure_final && is_lasting(reason) => {
+            Answer::Unknown(ref reason) if is_failure_final && is_deterministic(reason) => {
                 let is_exhausted = |stage: &StageReport| match &stage.said {
-                    Said::Unknown(reason) => is_lasting(reason),
-                    Said::Sat | Said::Unsat => true,
+                    SatResultKind::Unknown(reason) => is_deterministic(reason),
+                    SatResultKind::Sat | SatResultKind::Unsat => true,
                 };
                 self.stages.iter().all(is_exhausted).then_some(self)
             }
@@ -152,30 +154,31 @@ impl Entry {
     }
 
     /// Serializes the entry.
-    pub fn text(&self) -> serde_json::Result<Vec<u8>> {
-        Ok(sealed(ANSWER, &serde_json::to_vec(self)?))
+    pub fn to_bytes(&self) -> serde_json::Result<Vec<u8>> {
+        Ok(add_checksum(ANSWER, &serde_json::to_vec(self)?))
     }
 
     /// Parses an entry, and checks that it has the given key and comes from this solver build.
-    pub fn of_text(text: &[u8], key: Key) -> Result<Self, String> {
-        let entry = Self::of_any(text)?;
+    pub fn from_bytes(text: &[u8], key: Key) -> Result<Self, String> {
+        let entry = Self::from_bytes_any_key(text)?;
         if entry.key != key {
             return Err("it belongs to a different query".to_owned());
         }
-        if entry.by != Author::own() {
+        if entry.by != SolverIdentity::current() {
             return Err("it comes from a different solver build".to_owned());
         }
         Ok(entry)
     }
 
     /// Parses an entry with any key and from any solver.
-    pub fn of_any(text: &[u8]) -> Result<Self, String> {
-        serde_json::from_slice(opened(ANSWER, text)?).map_err(|error| format!("its contents are malformed: {error}"))
+    pub fn from_bytes_any_key(text: &[u8]) -> Result<Self, String> {
+        serde_json::from_slice(verify_checksum(ANSWER, text)?)
+            .map_err(|error| format!("its contents are malformed: {error}"))
     }
 }
 
 /// Whether repeating the query with the same budget would give the same result.
-pub fn is_lasting(reason: &UnknownReason) -> bool {
+pub fn is_deterministic(reason: &UnknownReason) -> bool {
     match reason {
         UnknownReason::ResourceLimit | UnknownReason::Incomplete(_) => true,
         UnknownReason::Timeout
@@ -192,24 +195,25 @@ const ANSWER: &str = "paxprove-answer-1";
 const HINT: &str = "paxprove-hint-1";
 
 /// Serializes the labels of an unsat core.
-pub fn hint_text(labels: &[String]) -> serde_json::Result<Vec<u8>> {
-    Ok(sealed(HINT, &serde_json::to_vec(labels)?))
+pub fn encode_hint(labels: &[String]) -> serde_json::Result<Vec<u8>> {
+    Ok(add_checksum(HINT, &serde_json::to_vec(labels)?))
 }
 
 /// Parses the labels of an unsat core.
-pub fn hint_of_text(text: &[u8]) -> Result<Vec<String>, String> {
-    serde_json::from_slice(opened(HINT, text)?).map_err(|error| format!("its contents are malformed: {error}"))
+pub fn decode_hint(text: &[u8]) -> Result<Vec<String>, String> {
+    serde_json::from_slice(verify_checksum(HINT, text)?)
+        .map_err(|error| format!("its contents are malformed: {error}"))
 }
 
 /// Prefixes `body` with a header line that holds its kind and its checksum.
-pub fn sealed(kind: &str, body: &[u8]) -> Vec<u8> {
+pub fn add_checksum(kind: &str, body: &[u8]) -> Vec<u8> {
     let mut text = format!("{kind} {}\n", blake3::hash(body).to_hex()).into_bytes();
     text.extend_from_slice(body);
     text
 }
 
 /// Verifies the header line written by [`add_checksum`], and returns the body.
-pub fn opened<'a>(kind: &str, text: &'a [u8]) -> Result<&'a [u8], String> {
+pub fn verify_checksum<'a>(kind: &str, text: &'a [u8]) -> Result<&'a [u8], String> {
     let end = text.iter().position(|byte| *byte == b'\n').ok_or("it is truncated")?;
     let (head, body) = (&text[..end], &text[end + 1..]);
     let sum = head.strip_prefix(kind.as_bytes()).and_then(|rest| rest.strip_prefix(b" "));
@@ -227,9 +231,9 @@ mod tests {
 
     fn entry(answer: Answer) -> Entry {
         let key = Key::of(&Vc::default(), 0);
-        let said = Said::Unknown(UnknownReason::ResourceLimit);
+        let said = SatResultKind::Unknown(UnknownReason::ResourceLimit);
         let stage = StageReport { tier: 0, mbqi: false, said, rlimit: 7, time: Duration::from_micros(8) };
-        Entry { stages: vec![stage], rlimit: 7, time_us: 8, ..Entry::made(key, answer) }
+        Entry { stages: vec![stage], rlimit: 7, time_us: 8, ..Entry::for_test(key, answer) }
     }
 
     #[test]
@@ -241,49 +245,52 @@ mod tests {
             Answer::Failed(SolverError::Internal("how".to_owned())),
         ] {
             let entry = entry(answer);
-            assert_eq!(Entry::of_text(&entry.text().unwrap(), entry.key), Ok(entry));
+            assert_eq!(Entry::from_bytes(&entry.to_bytes().unwrap(), entry.key), Ok(entry));
         }
     }
 
     #[test]
-    fn no_change_of_a_text_goes_unnoticed() {
+    fn every_corruption_is_detected() {
         let entry = entry(Answer::Proved { core: vec![0, 3] });
-        let text = entry.text().unwrap();
+        let text = entry.to_bytes().unwrap();
         for position in 0..text.len() {
-            assert!(Entry::of_text(&text[..position], entry.key).is_err(), "cut at {position}");
+            assert!(Entry::from_bytes(&text[..position], entry.key).is_err(), "cut at {position}");
             for bit in 0..8 {
                 let mut changed = text.clone();
                 changed[position] ^= 1 << bit;
-                assert!(Entry::of_text(&changed, entry.key).is_err(), "bit {bit} of {position}");
+                assert!(Entry::from_bytes(&changed, entry.key).is_err(), "bit {bit} of {position}");
             }
         }
         let more: Vec<u8> = text.iter().copied().chain(*b" ").collect();
-        assert!(Entry::of_text(&more, entry.key).is_err());
-        assert!(Entry::of_text(&text, Key::of(&Vc::default(), 1)).is_err());
-        let by = Author { solver: "another".to_owned(), ..Author::own() };
-        let foreign = Entry { by, ..entry.clone() }.text().unwrap();
-        assert_eq!(Entry::of_text(&foreign, entry.key), Err("it comes from a different solver build".to_owned()));
-        assert!(hint_of_text(&text).is_err());
+        assert!(Entry::from_bytes(&more, entry.key).is_err());
+        assert!(Entry::from_bytes(&text, Key::of(&Vc::default(), 1)).is_err());
+        let by = SolverIdentity { solver: "another".to_owned(), ..SolverIdentity::current() };
+        let foreign = Entry { by, ..entry.clone() }.to_bytes().unwrap();
+        assert_eq!(
+            Entry::from_bytes(&foreign, entry.key),
+            Err("it comes from a different solver build".to_owned())
+        );
+        assert!(decode_hint(&text).is_err());
     }
 
     #[test]
-    fn only_what_must_come_out_the_same_again_lasts() {
+    fn only_deterministic_results_are_cacheable() {
         let proved = entry(Answer::Proved { core: Vec::new() });
-        assert_eq!(proved.clone().lasting(false), Some(proved));
+        assert_eq!(proved.clone().into_cacheable(false), Some(proved));
         let exhausted = entry(Answer::Unknown(UnknownReason::ResourceLimit));
-        assert_eq!(exhausted.clone().lasting(false), None);
-        assert_eq!(exhausted.clone().lasting(true), Some(exhausted.clone()));
+        assert_eq!(exhausted.clone().into_cacheable(false), None);
+        assert_eq!(exhausted.clone().into_cacheable(true), Some(exhausted.clone()));
         for reason in [
             UnknownReason::Timeout,
             UnknownReason::Memory,
             UnknownReason::Interrupted,
             UnknownReason::SolverDied("how".to_owned()),
         ] {
-            assert_eq!(entry(Answer::Unknown(reason.clone())).lasting(true), None);
+            assert_eq!(entry(Answer::Unknown(reason.clone())).into_cacheable(true), None);
             let mut earlier = exhausted.clone();
-            earlier.stages[0].said = Said::Unknown(reason);
-            assert_eq!(earlier.lasting(true), None, "a stage before the last ended by chance");
+            earlier.stages[0].said = SatResultKind::Unknown(reason);
+            assert_eq!(earlier.into_cacheable(true), None, "a stage before the last ended by chance");
         }
-        assert_eq!(entry(Answer::Failed(SolverError::Internal("how".to_owned()))).lasting(true), None);
+        assert_eq!(entry(Answer::Failed(SolverError::Internal("how".to_owned()))).into_cacheable(true), None);
     }
 }

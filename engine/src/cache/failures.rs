@@ -14,16 +14,16 @@ use super::locked;
 
 /// The conditions that stayed undecided.
 #[derive(Debug, Default)]
-pub struct Failures(Mutex<BTreeMap<Key, Discharged>>);
+pub struct UndecidedCache(Mutex<BTreeMap<Key, Discharged>>);
 
-impl Failures {
+impl UndecidedCache {
     /// The earlier result for the same condition, if it was undecided.
-    pub(super) fn recall(&self, job: &Job, seed: u32) -> Option<Discharged> {
+    pub(super) fn look_up(&self, job: &Job, seed: u32) -> Option<Discharged> {
         let known = locked(&self.0);
         if known.is_empty() { None } else { known.get(&Key::of(&job.vc, seed)).cloned() }
     }
 
-    pub(super) fn remember(&self, job: &Job, seed: u32, answer: &Discharged) {
+    pub(super) fn insert(&self, job: &Job, seed: u32, answer: &Discharged) {
         let is_undecided = matches!(
             answer.outcome,
             Outcome::NotProved(NotProved::Unknown(

@@ -11,31 +11,31 @@ use std::time::{Duration, SystemTime};
 
 use solver::canonical::Key;
 
-use super::entry::{Entry, hint_of_text, hint_text};
+use super::entry::{Entry, decode_hint, encode_hint};
 
 /// The name of the folder for this format version.
 pub const VERSION: &str = "answers-1";
 /// The maximum size of a cache file. A larger one counts as damaged.
 pub const MAX_BYTES: u64 = 16 << 20;
 /// The name prefix of temporary files.
-const NEW: &str = ".new-";
+const TEMP_PREFIX: &str = ".new-";
 /// The minimum interval between updates of an entry's last-use time, so that most hits write nothing.
-const NOTE_AFTER: Duration = Duration::from_secs(24 * 60 * 60);
+const TOUCH_INTERVAL: Duration = Duration::from_secs(24 * 60 * 60);
 /// The age at which a temporary file counts as abandoned.
-const GIVEN_UP: Duration = Duration::from_secs(60 * 60);
+const ABANDONED_AFTER: Duration = Duration::from_secs(60 * 60);
 
 /// The subfolders for results, hints and module memos.
 const KINDS: [&str; 3] = ["a", "h", "m"];
 
 /// A cache folder.
 #[derive(Clone, Debug)]
-pub struct Folder {
+pub struct CacheFolder {
     root: PathBuf,
 }
 
 /// The statistics of a cache folder.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Contents {
+pub struct CacheStatistics {
     /// The number of solver results.
     pub n_answers: usize,
     /// The number of hints.
@@ -48,24 +48,24 @@ pub struct Contents {
 
 /// The summary of an eviction pass.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Swept {
+pub struct EvictionSummary {
     /// Files removed.
     pub n_removed: usize,
     /// Bytes removed.
     pub n_bytes: u64,
     /// The remaining contents.
-    pub left: Contents,
+    pub remaining: CacheStatistics,
 }
 
 /// A file in the cache folder, with its size and last-use time.
 #[derive(Clone, Debug)]
-struct Found {
+struct CacheFile {
     path: PathBuf,
     n_bytes: u64,
     used: SystemTime,
 }
 
-impl Folder {
+impl CacheFolder {
     /// The cache folder for this format version under `root`. It is created on the first write.
     pub fn new(root: &Path) -> Self {
         Self { root: root.join(VERSION) }
@@ -77,29 +77,29 @@ impl Folder {
     }
 
     /// Looks up an entry. Returns an error if its file exists but is unusable.
-    pub fn answer(&self, key: Key) -> Result<Option<Entry>, String> {
-        let path = self.answer_path(key);
-        let found = read(&path).and_then(|text| text.map(|text| Entry::of_text(&text, key)).transpose());
+    pub fn load_entry(&self, key: Key) -> Result<Option<Entry>, String> {
+        let path = self.entry_path(key);
+        let found = read(&path).and_then(|text| text.map(|text| Entry::from_bytes(&text, key)).transpose());
         found.map_err(|problem| format!("{}: {problem}", path.display()))
     }
 
     /// Writes an entry.
-    pub fn keep(&self, entry: &Entry) -> io::Result<()> {
-        let text = entry.text().map_err(io::Error::other)?;
-        write(&self.answer_path(entry.key), &text)
+    pub fn store_entry(&self, entry: &Entry) -> io::Result<()> {
+        let text = entry.to_bytes().map_err(io::Error::other)?;
+        write_atomically(&self.entry_path(entry.key), &text)
     }
 
     /// Removes the entries that came from a shared cache and have not been solved locally since.
     pub fn remove_shared(&self) -> io::Result<()> {
-        let mut shared = self.answers().flatten().filter(|entry| entry.is_shared);
-        shared.try_for_each(|entry| fs::remove_file(self.answer_path(entry.key)))
+        let mut shared = self.entries().flatten().filter(|entry| entry.is_shared);
+        shared.try_for_each(|entry| fs::remove_file(self.entry_path(entry.key)))
     }
 
     /// Updates an entry's last-use time, which delays its eviction.
-    pub fn note_use(&self, key: Key) {
-        let path = self.answer_path(key);
+    pub fn touch(&self, key: Key) {
+        let path = self.entry_path(key);
         let is_old = |file: &File| {
-            file.metadata().and_then(|it| it.modified()).is_ok_and(|time| age(time) > NOTE_AFTER)
+            file.metadata().and_then(|it| it.modified()).is_ok_and(|time| age(time) > TOUCH_INTERVAL)
         };
         if let Ok(file) = File::options().append(true).open(path)
             && is_old(&file)
@@ -112,12 +112,12 @@ impl Folder {
     /// The labels of the unsat core stored under `name`; empty if it is missing or unusable.
     pub fn hint(&self, name: &str) -> Vec<String> {
         let text = read(&self.named_path("h", name)).ok().flatten();
-        text.and_then(|text| hint_of_text(&text).ok()).unwrap_or_default()
+        text.and_then(|text| decode_hint(&text).ok()).unwrap_or_default()
     }
 
     /// Stores the labels of an unsat core under `name`.
-    pub fn keep_hint(&self, name: &str, labels: &[String]) -> io::Result<()> {
-        write(&self.named_path("h", name), &hint_text(labels).map_err(io::Error::other)?)
+    pub fn store_hint(&self, name: &str, labels: &[String]) -> io::Result<()> {
+        write_atomically(&self.named_path("h", name), &encode_hint(labels).map_err(io::Error::other)?)
     }
 
     /// Reads the memo stored under `name`.
@@ -127,72 +127,73 @@ impl Folder {
     }
 
     /// Stores a memo under `name`.
-    pub fn keep_memo(&self, name: &str, text: &[u8]) -> io::Result<()> {
-        write(&self.named_path("m", name), text)
+    pub fn store_memo(&self, name: &str, text: &[u8]) -> io::Result<()> {
+        write_atomically(&self.named_path("m", name), text)
     }
 
     /// Iterates over all entries, yielding an error for each damaged one.
-    pub fn answers(&self) -> impl Iterator<Item = Result<Entry, String>> {
-        self.files("a").into_iter().map(|found| {
-            let entry = read(&found.path).and_then(|text| Entry::of_any(&text.unwrap_or_default()));
+    pub fn entries(&self) -> impl Iterator<Item = Result<Entry, String>> {
+        self.files("a").into_iter().map(|file| {
+            let entry =
+                read(&file.path).and_then(|text| Entry::from_bytes_any_key(&text.unwrap_or_default()));
             let entry = entry.and_then(|entry| {
-                let is_own = self.answer_path(entry.key) == found.path;
-                if is_own { Ok(entry) } else { Err("it belongs to a different query".to_owned()) }
+                let has_matching_path = self.entry_path(entry.key) == file.path;
+                if has_matching_path { Ok(entry) } else { Err("it belongs to a different query".to_owned()) }
             });
-            entry.map_err(|problem| format!("{}: {problem}", found.path.display()))
+            entry.map_err(|problem| format!("{}: {problem}", file.path.display()))
         })
     }
 
     /// Counts the files and bytes in the cache.
-    pub fn contents(&self) -> Contents {
+    pub fn contents(&self) -> CacheStatistics {
         let [answers, hints, memos] = KINDS.map(|kind| self.files(kind));
-        let n_bytes = [&answers, &hints, &memos].into_iter().flatten().map(|found| found.n_bytes).sum();
-        Contents { n_answers: answers.len(), n_hints: hints.len(), n_memos: memos.len(), n_bytes }
+        let n_bytes = [&answers, &hints, &memos].into_iter().flatten().map(|file| file.n_bytes).sum();
+        CacheStatistics { n_answers: answers.len(), n_hints: hints.len(), n_memos: memos.len(), n_bytes }
     }
 
     /// Evicts files unused for `max_age`, then the least recently used until at most `max_bytes` remain. Also
     /// removes abandoned temporary files.
-    pub fn sweep(&self, max_age: Duration, max_bytes: u64) -> io::Result<Swept> {
-        let mut swept = Swept::default();
-        let mut remove = |found: &Found| match fs::remove_file(&found.path) {
+    pub fn evict(&self, max_age: Duration, max_bytes: u64) -> io::Result<EvictionSummary> {
+        let mut swept = EvictionSummary::default();
+        let mut remove = |file: &CacheFile| match fs::remove_file(&file.path) {
             Ok(()) => {
                 swept.n_removed += 1;
-                swept.n_bytes += found.n_bytes;
+                swept.n_bytes += file.n_bytes;
                 Ok(())
             }
             // Another process removed it first.
             Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(()),
             Err(error) => Err(error),
         };
-        for found in self.walk().into_iter().filter(is_new) {
-            if age(found.used) > GIVEN_UP {
-                remove(&found)?;
+        for file in self.walk().into_iter().filter(is_temporary) {
+            if age(file.used) > ABANDONED_AFTER {
+                remove(&file)?;
             }
         }
-        let mut files: Vec<Found> = KINDS.iter().flat_map(|kind| self.files(kind)).collect();
+        let mut files: Vec<CacheFile> = KINDS.iter().flat_map(|kind| self.files(kind)).collect();
         files.sort_by(|one, other| (one.used, &one.path).cmp(&(other.used, &other.path)));
-        let mut left: u64 = files.iter().map(|found| found.n_bytes).sum();
-        for found in &files {
-            if age(found.used) <= max_age && left <= max_bytes {
+        let mut left: u64 = files.iter().map(|file| file.n_bytes).sum();
+        for file in &files {
+            if age(file.used) <= max_age && left <= max_bytes {
                 break;
             }
-            remove(found)?;
-            left -= found.n_bytes;
+            remove(file)?;
+            left -= file.n_bytes;
         }
-        swept.left = self.contents();
+        swept.remaining = self.contents();
         Ok(swept)
     }
 
     /// Whether the last sweep was more than a day ago. Returning true resets the timer, so the caller is
     /// expected to sweep.
-    pub fn is_due(&self) -> bool {
+    pub fn is_eviction_due(&self) -> bool {
         let path = self.root.join("swept");
         let is_recent =
-            fs::metadata(&path).and_then(|it| it.modified()).is_ok_and(|time| age(time) <= NOTE_AFTER);
-        !is_recent && write(&path, b"").is_ok()
+            fs::metadata(&path).and_then(|it| it.modified()).is_ok_and(|time| age(time) <= TOUCH_INTERVAL);
+        !is_recent && write_atomically(&path, b"").is_ok()
     }
 
-    fn answer_path(&self, key: Key) -> PathBuf {
+    fn entry_path(&self, key: Key) -> PathBuf {
         let name = key.to_string();
         self.root.join("a").join(&name[..2]).join(&name[2..])
     }
@@ -204,33 +205,33 @@ impl Folder {
     }
 
     /// The completely written files of one kind, sorted by name.
-    fn files(&self, kind: &str) -> Vec<Found> {
+    fn files(&self, kind: &str) -> Vec<CacheFile> {
         let folder = self.root.join(kind);
-        let mut files: Vec<Found> = self
+        let mut files: Vec<CacheFile> = self
             .walk()
             .into_iter()
-            .filter(|found| found.path.starts_with(&folder) && !is_new(found))
+            .filter(|file| file.path.starts_with(&folder) && !is_temporary(file))
             .collect();
         files.sort_by(|one, other| one.path.cmp(&other.path));
         files
     }
 
     /// All files two levels below the root. Folders that cannot be listed are skipped.
-    fn walk(&self) -> Vec<Found> {
+    fn walk(&self) -> Vec<CacheFile> {
         let list =
             |folder: PathBuf| fs::read_dir(folder).into_iter().flatten().flatten().map(|entry| entry.path());
         let kinds = KINDS.into_iter().map(|kind| self.root.join(kind));
         let paths = kinds.flat_map(list).flat_map(list);
         let found = |path: PathBuf| {
-            let about = fs::metadata(&path).ok().filter(fs::Metadata::is_file)?;
-            Some(Found { path, n_bytes: about.len(), used: about.modified().ok()? })
+            let metadata = fs::metadata(&path).ok().filter(fs::Metadata::is_file)?;
+            Some(CacheFile { path, n_bytes: metadata.len(), used: metadata.modified().ok()? })
         };
         paths.filter_map(found).collect()
     }
 }
 
-fn is_new(found: &Found) -> bool {
-    found.path.file_name().is_some_and(|name| name.to_string_lossy().starts_with(NEW))
+fn is_temporary(file: &CacheFile) -> bool {
+    file.path.file_name().is_some_and(|name| name.to_string_lossy().starts_with(TEMP_PREFIX))
 }
 
 /// The time elapsed since `time`; zero if it is in the future.
@@ -249,26 +250,26 @@ fn read(path: &Path) -> Result<Option<Vec<u8>>, String> {
 }
 
 /// Writes a file atomically.
-pub fn write(path: &Path, text: &[u8]) -> io::Result<()> {
-    in_place(path, |file| file.write_all(text))
+pub fn write_atomically(path: &Path, text: &[u8]) -> io::Result<()> {
+    create_atomically(path, |file| file.write_all(text))
 }
 
 /// Creates a file atomically, with the content that `write` produces.
-pub fn in_place(path: &Path, write: impl FnOnce(&mut File) -> io::Result<()>) -> io::Result<()> {
+pub fn create_atomically(path: &Path, write: impl FnOnce(&mut File) -> io::Result<()>) -> io::Result<()> {
     let folder = path.parent().ok_or(io::ErrorKind::InvalidInput)?;
     let folder = if folder.as_os_str().is_empty() { Path::new(".") } else { folder };
-    let mut new = new_file(folder).or_else(|_| {
+    let mut new = temporary_file(folder).or_else(|_| {
         fs::create_dir_all(folder)?;
-        new_file(folder)
+        temporary_file(folder)
     })?;
     write(new.as_file_mut())?;
     new.persist(path).map_err(|error| error.error)?;
     Ok(())
 }
 
-fn new_file(folder: &Path) -> io::Result<tempfile::NamedTempFile> {
+fn temporary_file(folder: &Path) -> io::Result<tempfile::NamedTempFile> {
     let mut builder = tempfile::Builder::new();
-    builder.prefix(NEW);
+    builder.prefix(TEMP_PREFIX);
     #[cfg(unix)]
     // Use ordinary permissions, limited only by the umask, so that the folder can be shared.
     builder.permissions(std::os::unix::fs::PermissionsExt::from_mode(0o666));

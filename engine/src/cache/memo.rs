@@ -14,7 +14,7 @@ use solver::canonical::{ENCODING, solver_build};
 use solver::discharge::Discharged;
 use vcgen::obligation::Obligation;
 
-use super::entry::{opened, sealed};
+use super::entry::{add_checksum, verify_checksum};
 use super::locked;
 
 /// A hash of the source code of the stages that turn a module into verification conditions.
@@ -33,7 +33,7 @@ pub struct Memo {
 
 /// The inputs that a module's results depend on.
 #[derive(Clone, Debug)]
-pub struct Identity<'a> {
+pub struct MemoKey<'a> {
     /// A hash of all source files.
     pub texts: &'a str,
     /// The name of the module.
@@ -46,7 +46,7 @@ pub struct Identity<'a> {
     pub has_hints: bool,
 }
 
-impl Identity<'_> {
+impl MemoKey<'_> {
     /// The name of the memo.
     pub fn name(&self) -> String {
         let Self { texts, module, rlimit, seed, has_hints } = self;
@@ -68,17 +68,17 @@ impl Memo {
 
     /// Looks up the result for `offered`, which is the obligation `whole` with the hypotheses actually given
     /// to the solver.
-    pub fn recall(&self, whole: &Obligation, offered: &Obligation) -> Option<Discharged> {
-        self.known.get(&name_of(whole, offered)).cloned()
+    pub fn look_up(&self, whole: &Obligation, offered: &Obligation) -> Option<Discharged> {
+        self.known.get(&obligation_key(whole, offered)).cloned()
     }
 
     /// Adds a cacheable result.
-    pub fn remember(&self, whole: &Obligation, offered: &Obligation, answer: &Discharged) {
-        locked(&self.new).insert(name_of(whole, offered), answer.clone());
+    pub fn insert(&self, whole: &Obligation, offered: &Obligation, answer: &Discharged) {
+        locked(&self.new).insert(obligation_key(whole, offered), answer.clone());
     }
 
     /// Serializes all results, old and new. Returns `None` if none is new.
-    pub fn text(&self) -> Option<serde_json::Result<Vec<u8>>> {
+    pub fn to_bytes(&self) -> Option<serde_json::Result<Vec<u8>>> {
         let new = locked(&self.new);
         if new.is_empty() {
             return None;
@@ -86,12 +86,12 @@ impl Memo {
         let mut all = self.known.clone();
         all.extend(new.iter().map(|(name, answer)| (name.clone(), answer.clone())));
         let contents = Contents { name: self.name.clone(), answers: all };
-        Some(serde_json::to_vec(&contents).map(|body| sealed(MEMO, &body)))
+        Some(serde_json::to_vec(&contents).map(|body| add_checksum(MEMO, &body)))
     }
 
     /// Parses the results of a memo, and checks that it has the given name.
-    pub fn of_text(text: &[u8], name: &str) -> Result<BTreeMap<String, Discharged>, String> {
-        let contents: Contents = serde_json::from_slice(opened(MEMO, text)?)
+    pub fn parse_results(text: &[u8], name: &str) -> Result<BTreeMap<String, Discharged>, String> {
+        let contents: Contents = serde_json::from_slice(verify_checksum(MEMO, text)?)
             .map_err(|error| format!("its contents are malformed: {error}"))?;
         if contents.name == name {
             Ok(contents.answers)
@@ -109,7 +109,7 @@ struct Contents {
 }
 
 /// The name of an obligation in the memo, which lists the hypotheses used if some were omitted.
-fn name_of(whole: &Obligation, offered: &Obligation) -> String {
+fn obligation_key(whole: &Obligation, offered: &Obligation) -> String {
     if whole.hypotheses.len() == offered.hypotheses.len() {
         return whole.id.clone();
     }
@@ -122,18 +122,18 @@ mod tests {
     use super::*;
     use solver::backend::SolverError;
 
-    fn identity() -> Identity<'static> {
-        Identity { texts: "t", module: "M", rlimit: None, seed: 0, has_hints: true }
+    fn identity() -> MemoKey<'static> {
+        MemoKey { texts: "t", module: "M", rlimit: None, seed: 0, has_hints: true }
     }
 
     #[test]
-    fn another_text_option_or_seed_is_another_memo() {
+    fn sources_options_and_seed_change_the_key() {
         let others = [
-            Identity { texts: "u", ..identity() },
-            Identity { module: "N", ..identity() },
-            Identity { rlimit: Some(1), ..identity() },
-            Identity { seed: 1, ..identity() },
-            Identity { has_hints: false, ..identity() },
+            MemoKey { texts: "u", ..identity() },
+            MemoKey { module: "N", ..identity() },
+            MemoKey { rlimit: Some(1), ..identity() },
+            MemoKey { seed: 1, ..identity() },
+            MemoKey { has_hints: false, ..identity() },
         ];
         for other in others {
             assert_ne!(other.name(), identity().name(), "{other:?}");
@@ -141,18 +141,18 @@ mod tests {
     }
 
     #[test]
-    fn a_memo_is_read_back_whole_and_by_its_own_name_only() {
+    fn a_memo_round_trips_and_checks_its_name() {
         let memo = Memo::new("name".to_owned(), BTreeMap::new());
-        assert!(memo.text().is_none(), "nothing is new");
+        assert!(memo.to_bytes().is_none(), "nothing is new");
         let answer = Discharged::failed(SolverError::NotKept);
         locked(&memo.new).insert("T.1".to_owned(), answer.clone());
-        let text = memo.text().unwrap().unwrap();
-        assert_eq!(Memo::of_text(&text, "name"), Ok(BTreeMap::from([("T.1".to_owned(), answer)])));
-        assert!(Memo::of_text(&text, "other").is_err());
+        let text = memo.to_bytes().unwrap().unwrap();
+        assert_eq!(Memo::parse_results(&text, "name"), Ok(BTreeMap::from([("T.1".to_owned(), answer)])));
+        assert!(Memo::parse_results(&text, "other").is_err());
         for position in 0..text.len() {
             let mut changed = text.clone();
             changed[position] ^= 1;
-            assert!(Memo::of_text(&changed, "name").is_err(), "byte {position}");
+            assert!(Memo::parse_results(&changed, "name").is_err(), "byte {position}");
         }
     }
 }

@@ -29,22 +29,22 @@ use super::folder::{MAX_BYTES, VERSION};
 use super::{SharedMode, locked};
 
 /// The maximum number of concurrent requests.
-const AT_A_TIME: usize = 32;
+const MAX_CONCURRENT: usize = 32;
 /// The number of failures after which no more requests are made.
 const MAX_FAILURES: usize = 3;
 
 /// The timeouts for a shared cache.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Patience {
+pub struct Timeouts {
     /// For one request.
-    pub each: Duration,
+    pub per_request: Duration,
     /// For all requests of a run together.
-    pub all: Duration,
+    pub total: Duration,
 }
 
-impl Patience {
+impl Timeouts {
     /// The default timeouts.
-    pub const USUAL: Self = Self { each: Duration::from_secs(2), all: Duration::from_secs(10) };
+    pub const DEFAULT: Self = Self { per_request: Duration::from_secs(2), total: Duration::from_secs(10) };
 }
 
 /// A shared cache.
@@ -55,22 +55,22 @@ pub struct Shared {
     store: Option<Arc<dyn ObjectStore>>,
     /// `None` only during drop.
     runtime: Option<Runtime>,
-    patience: Patience,
-    state: Mutex<State>,
+    timeouts: Timeouts,
+    state: Mutex<ConnectionState>,
 }
 
 /// The failures and waiting time so far.
 #[derive(Debug, Default)]
-struct State {
+struct ConnectionState {
     n_failures: usize,
     first_failure: Option<String>,
     waited: Duration,
-    is_left: bool,
+    is_disabled: bool,
 }
 
 /// The parsed location of a shared cache.
 #[derive(Clone, Debug, PartialEq, Eq)]
-enum Place {
+enum SharedLocation {
     Folder(PathBuf),
     Bucket { name: String, prefix: String },
 }
@@ -78,15 +78,15 @@ enum Place {
 impl Shared {
     /// Opens the shared cache at `url`. An invalid location is an error; an unreachable one is not.
     pub fn open(url: &str, mode: SharedMode) -> Result<Self> {
-        let place = place(url)?;
-        let mut shared = Self::new(url, mode, None, Patience::USUAL)?;
+        let place = parse_location(url)?;
+        let mut shared = Self::new(url, mode, None, Timeouts::DEFAULT)?;
         shared.store = match place {
-            Place::Bucket { name, prefix } => {
+            SharedLocation::Bucket { name, prefix } => {
                 let bucket =
-                    bucket(&name).with_context(|| format!("cannot use `{url}` as a shared cache"))?;
+                    connect_bucket(&name).with_context(|| format!("cannot use `{url}` as a shared cache"))?;
                 Some(Arc::new(PrefixStore::new(bucket, prefix)))
             }
-            Place::Folder(path) => match shared.folder(path) {
+            SharedLocation::Folder(path) => match shared.open_folder(path) {
                 Some(folder) => Some(Arc::new(folder)),
                 None => None,
             },
@@ -99,11 +99,11 @@ impl Shared {
         url: &str,
         mode: SharedMode,
         store: Option<Arc<dyn ObjectStore>>,
-        patience: Patience,
+        patience: Timeouts,
     ) -> Result<Self> {
         let runtime = Builder::new_current_thread().enable_all().build();
         let runtime = Some(runtime.context("cannot start the client for the shared cache")?);
-        Ok(Self { url: url.to_owned(), mode, store, runtime, patience, state: Mutex::default() })
+        Ok(Self { url: url.to_owned(), mode, store, runtime, timeouts: patience, state: Mutex::default() })
     }
 
     /// Whether results may be uploaded.
@@ -112,15 +112,15 @@ impl Shared {
     }
 
     /// Fetches the given keys. Each object that exists yields an entry, or the reason why it is unusable.
-    pub fn answers(&self, keys: &BTreeSet<Key>) -> BTreeMap<Key, Result<Entry, String>> {
+    pub fn fetch(&self, keys: &BTreeSet<Key>) -> BTreeMap<Key, Result<Entry, String>> {
         let mut found = BTreeMap::new();
         let Some(store) = &self.store else { return found };
         let one = |key: Key| async move {
-            let text = text(store, &location(key)).await?;
-            let entry = text.map(|text| text.and_then(|text| Entry::of_text(&text, key)));
+            let text = fetch_object(store, &location(key)).await?;
+            let entry = text.map(|text| text.and_then(|text| Entry::from_bytes(&text, key)));
             Ok(entry.map(|entry| (key, entry)))
         };
-        self.each(keys.iter().copied().map(one), |answer| {
+        self.run_requests(keys.iter().copied().map(one), |answer| {
             let named = |(key, entry): (Key, Result<Entry, String>)| {
                 (key, entry.map_err(|problem| format!("{}/{}: {problem}", self.url, location(key))))
             };
@@ -130,29 +130,29 @@ impl Shared {
     }
 
     /// Uploads entries, and returns the number stored.
-    pub fn keep(&self, entries: &[Entry]) -> usize {
-        let mut n_kept = 0;
-        let Some(store) = &self.store else { return n_kept };
+    pub fn upload(&self, entries: &[Entry]) -> usize {
+        let mut n_uploaded = 0;
+        let Some(store) = &self.store else { return n_uploaded };
         let one = |entry: &Entry| {
-            let (location, text) = (location(entry.key), entry.text());
+            let (location, text) = (location(entry.key), entry.to_bytes());
             async move {
                 let text = text.map_err(|error| error.to_string())?;
                 let put = store.put(&location, text.into()).await;
                 put.map(|_| ()).map_err(|error| error.to_string())
             }
         };
-        self.each(entries.iter().map(one), |()| n_kept += 1);
-        n_kept
+        self.run_requests(entries.iter().map(one), |()| n_uploaded += 1);
+        n_uploaded
     }
 
     /// Stops using the shared cache for the rest of the run.
-    pub fn leave(&self) {
-        locked(&self.state).is_left = true;
+    pub fn disable(&self) {
+        locked(&self.state).is_disabled = true;
     }
 
     /// Describes the failures, if there were any.
-    pub fn trouble(&self) -> Option<String> {
-        let State { n_failures, first_failure, is_left, .. } = &*locked(&self.state);
+    pub fn failure_summary(&self) -> Option<String> {
+        let ConnectionState { n_failures, first_failure, is_disabled: is_left, .. } = &*locked(&self.state);
         let first = first_failure.as_ref()?;
         let left = if *is_left { " and is disabled for this run" } else { "" };
         Some(format!("the shared cache `{}` failed ({n_failures}){left}: {first}", self.url))
@@ -160,24 +160,26 @@ impl Shared {
 
     /// Runs requests concurrently and passes each result to `on_done`, until all are done or the time or
     /// failure limit is reached.
-    fn each<T, R: Future<Output = Result<T, String>>>(
+    fn run_requests<T, R: Future<Output = Result<T, String>>>(
         &self,
         requests: impl Iterator<Item = R>,
         mut on_done: impl FnMut(T),
     ) {
         let Some(runtime) = &self.runtime else { return };
-        let rest = self.patience.all.saturating_sub(locked(&self.state).waited);
-        let limited = requests.map(|request| timeout(self.patience.each, request));
+        let rest = self.timeouts.total.saturating_sub(locked(&self.state).waited);
+        let limited = requests.map(|request| timeout(self.timeouts.per_request, request));
         runtime.block_on(async {
             let start = Instant::now();
-            let mut answers = stream::iter(limited).buffer_unordered(AT_A_TIME);
-            while !locked(&self.state).is_left {
+            let mut answers = stream::iter(limited).buffer_unordered(MAX_CONCURRENT);
+            while !locked(&self.state).is_disabled {
                 match timeout_at(start + rest, answers.next()).await {
                     Ok(None) => break,
                     Ok(Some(Ok(Ok(answer)))) => on_done(answer),
-                    Ok(Some(Ok(Err(problem)))) => self.note_failure(problem, MAX_FAILURES),
-                    Ok(Some(Err(_))) => self.note_failure(no_answer(self.patience.each), MAX_FAILURES),
-                    Err(_) => self.note_failure(no_answer(self.patience.all), 0),
+                    Ok(Some(Ok(Err(problem)))) => self.record_failure(problem, MAX_FAILURES),
+                    Ok(Some(Err(_))) => {
+                        self.record_failure(timeout_message(self.timeouts.per_request), MAX_FAILURES)
+                    }
+                    Err(_) => self.record_failure(timeout_message(self.timeouts.total), 0),
                 }
             }
             locked(&self.state).waited += start.elapsed();
@@ -185,16 +187,16 @@ impl Shared {
     }
 
     /// Records a failure, and stops using the cache once there are `max` of them.
-    fn note_failure(&self, problem: String, max: usize) {
+    fn record_failure(&self, problem: String, max: usize) {
         let mut state = locked(&self.state);
         state.n_failures += 1;
         state.first_failure.get_or_insert(problem);
-        state.is_left |= state.n_failures >= max;
+        state.is_disabled |= state.n_failures >= max;
     }
 
     /// Opens a folder, which must exist unless the cache is writable. This has a timeout too, because the
     /// folder may be on a network file system.
-    fn folder(&self, path: PathBuf) -> Option<LocalFileSystem> {
+    fn open_folder(&self, path: PathBuf) -> Option<LocalFileSystem> {
         let runtime = self.runtime.as_ref()?;
         let may_write = self.may_write();
         let open = move || {
@@ -205,15 +207,15 @@ impl Shared {
         };
         let opened = runtime.block_on(async {
             let opening = tokio::task::spawn_blocking(open);
-            timeout(self.patience.each, opening).await
+            timeout(self.timeouts.per_request, opening).await
         });
         let problem = match opened {
             Ok(Ok(Ok(folder))) => return Some(folder),
             Ok(Ok(Err(problem))) => problem,
             Ok(Err(error)) => error.to_string(),
-            Err(_) => no_answer(self.patience.each),
+            Err(_) => timeout_message(self.timeouts.per_request),
         };
-        self.note_failure(problem, 0);
+        self.record_failure(problem, 0);
         None
     }
 }
@@ -238,13 +240,13 @@ impl Drop for Shared {
     }
 }
 
-fn no_answer(time: Duration) -> String {
+fn timeout_message(time: Duration) -> String {
     format!("no response within {} s", time.as_secs_f64())
 }
 
 /// Fetches an object. Returns `None` if it does not exist, and an inner error if it is too large to be an
 /// entry.
-async fn text(
+async fn fetch_object(
     store: &Arc<dyn ObjectStore>,
     location: &Location,
 ) -> Result<Option<Result<Vec<u8>, String>>, String> {
@@ -268,16 +270,19 @@ fn location(key: Key) -> Location {
 }
 
 /// Parses the location of a shared cache.
-fn place(url: &str) -> Result<Place> {
+fn parse_location(url: &str) -> Result<SharedLocation> {
     if let Some(rest) = url.strip_prefix("s3://") {
         let (name, prefix) = rest.split_once('/').unwrap_or((rest, ""));
         if !name.is_empty() {
-            return Ok(Place::Bucket { name: name.to_owned(), prefix: prefix.trim_matches('/').to_owned() });
+            return Ok(SharedLocation::Bucket {
+                name: name.to_owned(),
+                prefix: prefix.trim_matches('/').to_owned(),
+            });
         }
     }
     let path = Path::new(url.strip_prefix("file://").unwrap_or(url));
     if path.is_absolute() && !url.contains('%') {
-        return Ok(Place::Folder(path.to_owned()));
+        return Ok(SharedLocation::Folder(path.to_owned()));
     }
     bail!(
         "`{url}` is not a valid location for a shared cache: use `s3://BUCKET/PREFIX`, `file:///FOLDER`, or \
@@ -287,11 +292,15 @@ fn place(url: &str) -> Result<Place> {
 
 /// Connects to a bucket, with the credentials, region and endpoint from the standard AWS environment
 /// variables.
-fn bucket(name: &str) -> Result<impl ObjectStore> {
+fn connect_bucket(name: &str) -> Result<impl ObjectStore> {
     // An error only means that a provider is already installed.
     let _ = rustls::crypto::ring::default_provider().install_default();
     let is_plain = |name: &str| std::env::var(name).is_ok_and(|endpoint| endpoint.starts_with("http://"));
-    let retry = RetryConfig { max_retries: 1, retry_timeout: Patience::USUAL.each, ..RetryConfig::default() };
+    let retry = RetryConfig {
+        max_retries: 1,
+        retry_timeout: Timeouts::DEFAULT.per_request,
+        ..RetryConfig::default()
+    };
     let mut builder = AmazonS3Builder::from_env().with_bucket_name(name).with_retry(retry);
     if ["AWS_ENDPOINT_URL", "AWS_ENDPOINT_URL_S3"].into_iter().any(is_plain) {
         builder = builder.with_allow_http(true);
@@ -309,7 +318,7 @@ mod tests {
     use crate::cache::entry::Answer;
 
     fn entry(seed: u32) -> Entry {
-        Entry::made(Key::of(&Vc::default(), seed), Answer::Proved { core: vec![1] })
+        Entry::for_test(Key::of(&Vc::default(), seed), Answer::Proved { core: vec![1] })
     }
 
     fn keys(n: u32) -> BTreeSet<Key> {
@@ -317,9 +326,9 @@ mod tests {
     }
 
     fn shared(store: Arc<dyn ObjectStore>, patience_ms: (u64, u64)) -> Shared {
-        let patience = Patience {
-            each: Duration::from_millis(patience_ms.0),
-            all: Duration::from_millis(patience_ms.1),
+        let patience = Timeouts {
+            per_request: Duration::from_millis(patience_ms.0),
+            total: Duration::from_millis(patience_ms.1),
         };
         Shared::new("memory", SharedMode::Rw, Some(store), patience).unwrap()
     }
@@ -331,10 +340,10 @@ mod tests {
     }
 
     #[test]
-    fn places_have_names() {
-        let folder = |path: &str| Some(Place::Folder(PathBuf::from(path)));
+    fn locations_are_parsed() {
+        let folder = |path: &str| Some(SharedLocation::Folder(PathBuf::from(path)));
         let bucket = |name: &str, prefix: &str| {
-            Some(Place::Bucket { name: name.to_owned(), prefix: prefix.to_owned() })
+            Some(SharedLocation::Bucket { name: name.to_owned(), prefix: prefix.to_owned() })
         };
         for (url, expected) in [
             ("/a/b", folder("/a/b")),
@@ -350,49 +359,49 @@ mod tests {
             ("s3:///a", None),
             ("http://somewhere/a", None),
         ] {
-            assert_eq!(place(url).ok(), expected, "{url}");
+            assert_eq!(parse_location(url).ok(), expected, "{url}");
         }
     }
 
     #[test]
-    fn what_is_kept_is_found_again() {
+    fn uploaded_entries_can_be_fetched() {
         let shared = shared(Arc::new(InMemory::new()), (10_000, 10_000));
         let entries: Vec<Entry> = (0..100).map(entry).collect();
-        assert_eq!(shared.keep(&entries), 100);
-        let found = shared.answers(&keys(150));
+        assert_eq!(shared.upload(&entries), 100);
+        let found = shared.fetch(&keys(150));
         let all: Vec<Entry> = found.into_values().collect::<Result<_, _>>().unwrap();
         assert_eq!(all.len(), 100);
         assert!(entries.iter().all(|entry| all.contains(entry)));
-        assert_eq!(shared.trouble(), None);
+        assert_eq!(shared.failure_summary(), None);
     }
 
     #[test]
-    fn what_is_no_answer_says_why() {
+    fn an_invalid_entry_has_a_reason() {
         let store: Arc<dyn ObjectStore> = Arc::new(InMemory::new());
         let shared = shared(Arc::clone(&store), (10_000, 10_000));
-        let texts = [b"nothing".to_vec(), entry(5).text().unwrap(), vec![b'a'; (16 << 20) + 1]];
+        let texts = [b"nothing".to_vec(), entry(5).to_bytes().unwrap(), vec![b'a'; (16 << 20) + 1]];
         for (seed, text) in (0..).zip(texts) {
             let location = location(entry(seed).key);
             let put = store.put(&location, text.into());
             shared.runtime.as_ref().unwrap().block_on(put).unwrap();
         }
         let problems = ["it is truncated", "it belongs to a different query", "it is too large"];
-        let found = shared.answers(&keys(3));
+        let found = shared.fetch(&keys(3));
         for (seed, problem) in (0..).zip(problems) {
             let key = entry(seed).key;
             assert_eq!(found[&key], Err(format!("memory/{}: {problem}", location(key))));
         }
-        assert_eq!(shared.trouble(), None);
+        assert_eq!(shared.failure_summary(), None);
     }
 
     #[test]
-    fn whoever_does_not_answer_is_left_alone() {
+    fn an_unresponsive_cache_is_disabled() {
         let shared = shared(slow(60_000), (50, 60_000));
         let start = std::time::Instant::now();
-        assert!(shared.answers(&keys(1000)).is_empty());
-        assert!(shared.answers(&keys(1000)).is_empty());
+        assert!(shared.fetch(&keys(1000)).is_empty());
+        assert!(shared.fetch(&keys(1000)).is_empty());
         assert!(start.elapsed() < Duration::from_secs(20), "{:?}", start.elapsed());
-        let trouble = shared.trouble().unwrap();
+        let trouble = shared.failure_summary().unwrap();
         assert_eq!(
             trouble,
             "the shared cache `memory` failed (3) and is disabled for this run: no response within 0.05 s"
@@ -400,12 +409,12 @@ mod tests {
     }
 
     #[test]
-    fn whoever_is_slow_is_left_alone_in_the_end() {
+    fn a_slow_cache_is_eventually_disabled() {
         let shared = shared(slow(100), (60_000, 500));
         let start = std::time::Instant::now();
-        shared.answers(&keys(10_000));
+        shared.fetch(&keys(10_000));
         assert!(start.elapsed() < Duration::from_secs(20), "{:?}", start.elapsed());
-        let trouble = shared.trouble().unwrap();
+        let trouble = shared.failure_summary().unwrap();
         assert_eq!(
             trouble,
             "the shared cache `memory` failed (1) and is disabled for this run: no response within 0.5 s"
@@ -413,18 +422,22 @@ mod tests {
     }
 
     #[test]
-    fn a_folder_that_is_not_there_is_a_failure() {
+    fn a_missing_folder_is_a_failure() {
         let root = tempfile::tempdir().unwrap();
         let path = root.path().join("shared");
         let url = path.display().to_string();
         let reader = Shared::open(&url, SharedMode::Read).unwrap();
-        assert!(reader.answers(&keys(3)).is_empty());
-        assert!(reader.trouble().is_some_and(|it| it.contains("is disabled")), "{:?}", reader.trouble());
+        assert!(reader.fetch(&keys(3)).is_empty());
+        assert!(
+            reader.failure_summary().is_some_and(|it| it.contains("is disabled")),
+            "{:?}",
+            reader.failure_summary()
+        );
         let writer = Shared::open(&url, SharedMode::Rw).unwrap();
-        assert_eq!((writer.keep(&[entry(0)]), writer.trouble()), (1, None));
+        assert_eq!((writer.upload(&[entry(0)]), writer.failure_summary()), (1, None));
         let reader = Shared::open(&format!("file://{url}"), SharedMode::Read).unwrap();
-        assert_eq!(reader.answers(&keys(3)).len(), 1);
-        let folder = crate::cache::folder::Folder::new(&path);
-        assert_eq!(folder.answer(entry(0).key), Ok(Some(entry(0))), "it is a folder like others");
+        assert_eq!(reader.fetch(&keys(3)).len(), 1);
+        let folder = crate::cache::folder::CacheFolder::new(&path);
+        assert_eq!(folder.load_entry(entry(0).key), Ok(Some(entry(0))), "it is a folder like others");
     }
 }

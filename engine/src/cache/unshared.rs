@@ -30,22 +30,22 @@ impl Shared {
     }
 
     /// Fetches the given keys.
-    pub fn answers(&self, _keys: &BTreeSet<Key>) -> BTreeMap<Key, Result<Entry, String>> {
+    pub fn fetch(&self, _keys: &BTreeSet<Key>) -> BTreeMap<Key, Result<Entry, String>> {
         match *self {}
     }
 
     /// Uploads entries.
-    pub fn keep(&self, _entries: &[Entry]) -> usize {
+    pub fn upload(&self, _entries: &[Entry]) -> usize {
         match *self {}
     }
 
     /// Stops using the shared cache.
-    pub fn leave(&self) {
+    pub fn disable(&self) {
         match *self {}
     }
 
     /// Describes the failures.
-    pub fn trouble(&self) -> Option<String> {
+    pub fn failure_summary(&self) -> Option<String> {
         match *self {}
     }
 }
@@ -55,7 +55,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn who_wants_one_is_told_how_to_get_it() {
+    fn the_error_names_the_feature() {
         let problem = Shared::open("/somewhere", SharedMode::Read).unwrap_err();
         assert!(problem.to_string().contains("--features shared-cache"), "{problem}");
     }

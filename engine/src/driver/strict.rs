@@ -1,13 +1,13 @@
 //! `--strict`: a proof without implicit assumptions.
 
 use anyhow::Result;
-use lang::typed::{AssumedAbout, Module};
+use lang::typed::{ImplicitAssumptionKind, Module};
 use vcgen::decompose::{Guidance, with_finiteness};
 
 use super::{Front, Run, check_and_prove, origin_note, prove};
 use crate::assumptions;
 use crate::attempt::Solving;
-use crate::model::assumptions::without;
+use crate::model::assumptions::without_model_assumptions;
 use crate::scheduler::{decompose, has_open_theorem};
 use crate::select::Selection;
 
@@ -16,10 +16,11 @@ use crate::select::Selection;
 pub(super) fn prove_strictly(mut front: Front, selection: &Selection, solving: &Solving<'_>) -> Result<Run> {
     let original = front.typed.clone();
     // Analysis has already added the basic assumptions of the configured model.
-    let is_configured =
-        |typed: &&Module| typed.assumed_sorts.iter().any(|it| it.about == AssumedAbout::Value);
+    let is_configured = |typed: &&Module| {
+        typed.implicit_assumptions.iter().any(|it| it.about == ImplicitAssumptionKind::Value)
+    };
     if let Some(typed) = original.as_ref().filter(is_configured) {
-        let typed = without(typed, |_| true);
+        let typed = without_model_assumptions(typed, |_| true);
         front = if front.decomposition.is_some() { with_module(&front, typed, solving) } else { front };
     }
     let mut run = check_and_prove(front, selection, solving)?;
@@ -31,7 +32,7 @@ pub(super) fn prove_strictly(mut front: Front, selection: &Selection, solving: &
         let front = with_module(&run.front, typed, &lenient);
         let second = prove(front, selection, &lenient)?;
         run.front.times = second.front.times;
-        assumptions::suggest(&mut run, &second);
+        assumptions::suggest_assumptions(&mut run, &second);
     }
     Ok(run)
 }

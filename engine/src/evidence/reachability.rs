@@ -12,20 +12,20 @@ use std::ops::RangeInclusive;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
-use eval::behaviour::{self, Behaviour, Refinement};
 use eval::evaluate::{Bounds, Evaluator, Moment};
 use eval::instance::{Instance, Sizes, instances_until};
 use eval::replay::{Counterexample, Subject};
 use eval::search::symmetry::Symmetry;
 use eval::search::{
-    self, Confirmation, End, Limit, Limits, Predicate, Task, confirm, conjuncts, is_reachable, search,
-    violating_step,
+    self, Confirmation, Limit, Limits, Predicate, SearchEnd, SearchTask, confirm_trace, conjuncts, search,
+    search_reachability, violating_step,
 };
-use eval::successors::Steps;
+use eval::specification::{self, Refinement, SafetySpec};
+use eval::successors::SpecPlan;
 use lang::typed::{Expr, Module};
 
-use super::seek::{Effort, Refuter, Searches, Target};
-use super::{Found, Reach, Refutation};
+use super::search::{Refuter, SearchEffort, Searches, Target};
+use super::{Reachability, Refutation, SearchFinding};
 
 /// The number of states of each turn. Only a full search has more than the first.
 const TURNS: [usize; 3] = [3_000, 20_000, 100_000];
@@ -39,10 +39,15 @@ const DEFAULT_INTEGERS: RangeInclusive<i64> = 0..=2;
 
 /// Searches for traces to the violations that the counterexamples suggest. A theorem without a counterexample is
 /// model-checked on the default instance.
-pub(super) fn find_traces(refuter: &Refuter<'_>, searches: &mut Searches, targets: &[Target<'_>], effort: Effort) {
+pub(super) fn find_traces(
+    refuter: &Refuter<'_>,
+    searches: &mut Searches,
+    targets: &[Target<'_>],
+    effort: SearchEffort,
+) {
     let (typed, stop) = (refuter.module, refuter.limits.stop);
     let default = LazyCell::new(|| default_instance(typed, stop));
-    let n_turns = if effort == Effort::Full { TURNS.len() } else { 1 };
+    let n_turns = if effort == SearchEffort::Full { TURNS.len() } else { 1 };
     let facts: BTreeSet<usize> = targets.iter().map(|it| it.fact).collect();
     for &n_states in &TURNS[..n_turns] {
         let tracer = Tracer { typed, stop, n_states, default: &|| default.as_ref() };
@@ -54,8 +59,9 @@ pub(super) fn find_traces(refuter: &Refuter<'_>, searches: &mut Searches, target
                 tracer.check_theorem(refuter, searches, &of_theorem().collect::<Vec<_>>());
             }
             for (position, target) in refuted.iter().enumerate() {
-                let is_violated =
-                    refuted.iter().any(|it| searches.refutation(it.claim).is_some_and(|it| it.is_of_theorem));
+                let is_violated = refuted
+                    .iter()
+                    .any(|it| searches.refutation(it.claim).is_some_and(|it| it.refutes_theorem));
                 if n_states == TURNS[0] || (!is_violated && position < MAX_PER_THEOREM) {
                     tracer.trace(searches, target);
                 }
@@ -69,7 +75,8 @@ fn default_instance(typed: &Module, stop: &AtomicBool) -> Option<Instance> {
     let sizes = Sizes::all(typed, 2, DEFAULT_INTEGERS);
     let deadline = Instant::now() + MAX_TIME;
     let is_over = || Instant::now() > deadline || stop.load(Ordering::Relaxed);
-    let mut instance = instances_until(typed, &sizes, &is_over).find(|found| found.unsettled.is_empty())?.instance;
+    let mut instance =
+        instances_until(typed, &sizes, &is_over).find(|found| found.undecided.is_empty())?.instance;
     // With seed 0, `CHOOSE` takes the least candidate, which is often the least interesting.
     instance.choices.seed = 1;
     Some(instance)
@@ -86,34 +93,44 @@ struct Tracer<'a> {
 impl Tracer<'_> {
     /// Records whether the violation in a counterexample is reachable.
     fn trace(&self, searches: &mut Searches, target: &Target<'_>) {
-        let Some(entry) = searches.entry(target).filter(|it| it.n_states_traced < self.n_states) else { return };
-        let Found::Refuted(refutation) = &mut entry.search.found else { return };
+        let Some(entry) = searches.entry(target).filter(|it| it.n_states_traced < self.n_states) else {
+            return;
+        };
+        let SearchFinding::Refuted(refutation) = &mut entry.search.finding else { return };
         entry.n_states_traced = self.n_states;
-        if matches!(refutation.reach, Some(Reach::Violated(_) | Reach::Reached { .. })) {
+        if matches!(refutation.reach, Some(Reachability::Violated(_) | Reachability::Reached { .. })) {
             return;
         }
         let theorem = &self.typed.facts[target.fact];
-        refutation.reach = if let Some(claim) = behaviour::claim(self.typed, theorem) {
-            let parts = entry.falsified.iter().flat_map(|formula| conjuncts(self.typed, &theorem.name, formula));
-            self.reach_violation(&claim.behaviour, &refutation.counterexample, parts.collect())
+        refutation.reach = if let Some(claim) = specification::invariance_claim(self.typed, theorem) {
+            let parts =
+                entry.falsified.iter().flat_map(|formula| conjuncts(self.typed, &theorem.name, formula));
+            self.reach_violation(&claim.spec, &refutation.counterexample, parts.collect())
         } else {
-            behaviour::refinement(self.typed, theorem).and_then(|it| self.reach_step(&it, &refutation.counterexample))
+            specification::refinement(self.typed, theorem)
+                .and_then(|it| self.reach_step(&it, &refutation.counterexample))
         };
-        let is_reachable = matches!(refutation.reach, Some(Reach::Violated(_) | Reach::Reached { .. }));
+        let is_reachable =
+            matches!(refutation.reach, Some(Reachability::Violated(_) | Reachability::Reached { .. }));
         tracing::debug!(theorem = theorem.name, n_states = self.n_states, is_reachable, "trace search");
-        refutation.is_of_theorem |= is_reachable;
+        refutation.refutes_theorem |= is_reachable;
     }
 
     /// Model-checks a theorem on the default instance, and refutes the goals that the end of a violating trace
     /// falsifies. Other theorems may be false along that trace.
     fn check_theorem(&self, refuter: &Refuter<'_>, searches: &mut Searches, targets: &[&Target<'_>]) {
-        let Some(entry) = searches.entry(targets[0]).filter(|it| it.n_states_traced < self.n_states) else { return };
+        let Some(entry) = searches.entry(targets[0]).filter(|it| it.n_states_traced < self.n_states) else {
+            return;
+        };
         entry.n_states_traced = self.n_states;
         let theorem = &self.typed.facts[targets[0].fact];
-        let Some(claim) = behaviour::claim(self.typed, theorem) else { return };
+        let Some(claim) = specification::invariance_claim(self.typed, theorem) else { return };
         let Some(instance) = (self.default)() else { return };
         let parts = claim.invariants.iter().flat_map(|formula| conjuncts(self.typed, &theorem.name, formula));
-        let Reach::Violated(run) = self.check(&claim.behaviour, instance, &parts.collect::<Vec<_>>()) else { return };
+        let Reachability::Violated(run) = self.check(&claim.spec, instance, &parts.collect::<Vec<_>>())
+        else {
+            return;
+        };
         let module = refuter.decomposed_module();
         let program = &refuter.decomposition.program;
         for target in targets {
@@ -123,16 +140,25 @@ impl Tracer<'_> {
                 _ => continue,
             };
             let evaluator = Evaluator::new(&module, instance, Bounds::Strict);
-            let value = |formula: &Expr| evaluator.formula(formula, Moment { now: Some(before), next: after });
-            let is_its_step = target.claim.branch.as_ref().is_none_or(|it| value(&it.formula(program)) == Ok(true));
+            let value =
+                |formula: &Expr| evaluator.formula(formula, Moment { now: Some(before), next: after });
+            let is_its_step =
+                target.claim.branch.as_ref().is_none_or(|it| value(&it.formula(program)) == Ok(true));
             if is_its_step
                 && value(&target.claim.formula(program)) == Ok(false)
                 && let Some(entry) = searches.entry(target)
             {
-                let counterexample =
-                    Counterexample { instance: instance.clone(), before: Some(before.clone()), after: after.cloned() };
-                let reach = Some(Reach::Violated(run.clone()));
-                entry.search.found = Found::Refuted(Box::new(Refutation { counterexample, reach, is_of_theorem: true }));
+                let counterexample = Counterexample {
+                    instance: instance.clone(),
+                    before: Some(before.clone()),
+                    after: after.cloned(),
+                };
+                let reach = Some(Reachability::Violated(run.clone()));
+                entry.search.finding = SearchFinding::Refuted(Box::new(Refutation {
+                    counterexample,
+                    reach,
+                    refutes_theorem: true,
+                }));
             }
         }
     }
@@ -141,40 +167,58 @@ impl Tracer<'_> {
     /// which may be too small, and then on the default one.
     fn reach_violation(
         &self,
-        behaviour: &Behaviour,
+        behaviour: &SafetySpec,
         counterexample: &Counterexample,
         mut predicates: Vec<Predicate>,
-    ) -> Option<Reach> {
+    ) -> Option<Reachability> {
         let Counterexample { instance, before, after } = counterexample;
         let at = Moment { now: Some(after.as_ref().or(before.as_ref())?), next: None };
         let evaluator = Evaluator::new(self.typed, instance, Bounds::Strict);
         predicates.retain(|part| evaluator.formula(&part.formula, at) == Ok(false));
         let reach = self.check(behaviour, instance, &predicates);
-        if !matches!(reach, Reach::Violated(_))
+        if !matches!(reach, Reachability::Violated(_))
             && let Some(default) = (self.default)()
-            && let Reach::Violated(run) = self.check(behaviour, default, &predicates)
+            && let Reachability::Violated(run) = self.check(behaviour, default, &predicates)
         {
-            return Some(Reach::Violated(Box::new(super::Behaviour { is_other: true, ..*run })));
+            return Some(Reachability::Violated(Box::new(super::ViolatingTrace {
+                is_other_instance: true,
+                ..*run
+            })));
         }
         Some(reach)
     }
 
     /// Searches for a trace to the state before the counterexample's step, or else to any step that refines nothing.
-    fn reach_step(&self, refinement: &Refinement, counterexample: &Counterexample) -> Option<Reach> {
+    fn reach_step(&self, refinement: &Refinement, counterexample: &Counterexample) -> Option<Reachability> {
         let Counterexample { instance, before, after } = counterexample;
         let (before, _) = before.as_ref().zip(after.as_ref())?;
-        let reach = match is_reachable(self.typed, &refinement.behaviour, instance, before, usize::MAX, &self.limit()) {
-            search::Reach::Reached { steps } => return Some(Reach::Reached { n_steps: steps }),
-            search::Reach::NotWithin { states, is_all: true, .. } => Reach::Never { n_states: states },
-            search::Reach::NotWithin { steps, states, is_all: false }
-            | search::Reach::GaveUp { steps, states, trouble: None } => {
-                Reach::NotMet { n_states: states, depth: steps }
+        let reach = match search_reachability(
+            self.typed,
+            &refinement.spec,
+            instance,
+            before,
+            usize::MAX,
+            &self.limit(),
+        ) {
+            search::Reachability::Reached { steps } => return Some(Reachability::Reached { n_steps: steps }),
+            search::Reachability::NotWithin { states, is_all: true, .. } => {
+                Reachability::Unreachable { n_states: states }
             }
-            search::Reach::GaveUp { trouble: Some(trouble), .. } => Reach::Unknown(trouble.to_string()),
+            search::Reachability::NotWithin { steps, states, is_all: false }
+            | search::Reachability::GaveUp { steps, states, trouble: None } => {
+                Reachability::BudgetExhausted { n_states: states, depth: steps }
+            }
+            search::Reachability::GaveUp { trouble: Some(trouble), .. } => {
+                Reachability::Unknown(trouble.to_string())
+            }
         };
         let violation = |instance: &Instance, is_other: bool| {
             let trace = violating_step(self.typed, refinement, instance, &self.limit())?;
-            Some(Reach::Violated(Box::new(super::Behaviour { instance: instance.clone(), is_other, trace })))
+            Some(Reachability::Violated(Box::new(super::ViolatingTrace {
+                instance: instance.clone(),
+                is_other_instance: is_other,
+                trace,
+            })))
         };
         violation(instance, false).or_else(|| violation((self.default)()?, true)).or(Some(reach))
     }
@@ -188,27 +232,34 @@ impl Tracer<'_> {
     }
 
     /// Model-checks the predicates on an instance.
-    fn check(&self, behaviour: &Behaviour, instance: &Instance, predicates: &[Predicate]) -> Reach {
-        let steps = Steps::new(self.typed, behaviour);
-        let task = Task { steps: &steps, instance, predicates };
+    fn check(&self, behaviour: &SafetySpec, instance: &Instance, predicates: &[Predicate]) -> Reachability {
+        let steps = SpecPlan::new(self.typed, behaviour);
+        let task = SearchTask { steps: &steps, instance, predicates };
         let actions = behaviour.next.iter().map(|(action, _)| action);
         let formulas = predicates.iter().map(|predicate| &predicate.formula);
         let formulas: Vec<&Expr> = behaviour.init.iter().chain(actions).chain(formulas).collect();
         let symmetry = Symmetry::of(self.typed, instance, &formulas);
         let is_over = self.limit();
         let stop = || is_over(0).then_some(Limit::Time);
-        let found = search(task, &symmetry, Limits { states: self.n_states, depth: usize::MAX, stop: &stop }, 1);
-        let not_met = Reach::NotMet { n_states: found.states, depth: found.depth };
+        let found =
+            search(task, &symmetry, Limits { states: self.n_states, depth: usize::MAX, stop: &stop }, 1);
+        let not_met = Reachability::BudgetExhausted { n_states: found.states, depth: found.depth };
         match found.end {
-            End::Exhausted if found.unsettled.is_empty() => Reach::Never { n_states: found.states },
-            End::Exhausted | End::Limited(_) => not_met,
-            End::Violated { predicate, trace } => match confirm(task, behaviour, &trace, &predicates[predicate]) {
-                Confirmation::Confirmed => {
-                    Reach::Violated(Box::new(super::Behaviour { instance: instance.clone(), is_other: false, trace }))
+            SearchEnd::Exhausted if found.undecided.is_empty() => {
+                Reachability::Unreachable { n_states: found.states }
+            }
+            SearchEnd::Exhausted | SearchEnd::Limited(_) => not_met,
+            SearchEnd::Violated { predicate, trace } => {
+                match confirm_trace(task, behaviour, &trace, &predicates[predicate]) {
+                    Confirmation::Confirmed => Reachability::Violated(Box::new(super::ViolatingTrace {
+                        instance: instance.clone(),
+                        is_other_instance: false,
+                        trace,
+                    })),
+                    Confirmation::Undecided(_) | Confirmation::Rejected(_) => not_met,
                 }
-                Confirmation::Open(_) | Confirmation::Denied(_) => not_met,
-            },
-            End::Failed { trouble, .. } => Reach::Unknown(trouble.to_string()),
+            }
+            SearchEnd::Failed { trouble, .. } => Reachability::Unknown(trouble.to_string()),
         }
     }
 }

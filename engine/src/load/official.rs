@@ -171,7 +171,7 @@ const DIGESTS: &[(&str, &[u32])] = &[
 ];
 
 /// Whether a module is an official stub or a part of one, that is, all its declarations occur in the stub.
-pub(super) fn is_official(name: &str, text: &str) -> bool {
+pub(super) fn is_official_stub(name: &str, text: &str) -> bool {
     let Some((_, digests)) = DIGESTS.iter().find(|(known, _)| *known == name) else { return false };
     let declarations = declarations(text);
     !declarations.is_empty() && declarations.iter().all(|declaration| digests.contains(&digest(declaration)))
@@ -180,7 +180,7 @@ pub(super) fn is_official(name: &str, text: &str) -> bool {
 /// The declarations of a module, without comments and white space. Each starts in the first column, as in all
 /// published versions.
 fn declarations(text: &str) -> Vec<String> {
-    let text = super::lost::without_comments(text);
+    let text = super::recovery::without_comments(text);
     let module = text.find("MODULE").map_or("", |start| &text[start..]);
     let body = module.split("====").next().unwrap_or_default().lines().skip(1);
     let mut declarations: Vec<String> = Vec::new();
@@ -204,12 +204,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_stand_in_is_told_by_its_definitions() {
+    fn a_stub_is_recognized_by_its_definitions() {
         let naturals = "--- MODULE Naturals ---\n(* dummy *)\nNat == { }\na*b == TRUE \\* ?\n\n---\na+b   == {a,\n  b}\n====";
-        assert!(is_official("Naturals", naturals));
-        assert!(!is_official("Integers", naturals));
-        assert!(!is_official("Naturals", &naturals.replace("TRUE", "a + b")));
-        assert!(!is_official("Naturals", &naturals.replace("===", "Zero == 0\n===")));
-        assert!(!is_official("Naturals", "---- MODULE Naturals ----\n===="));
+        assert!(is_official_stub("Naturals", naturals));
+        assert!(!is_official_stub("Integers", naturals));
+        assert!(!is_official_stub("Naturals", &naturals.replace("TRUE", "a + b")));
+        assert!(!is_official_stub("Naturals", &naturals.replace("===", "Zero == 0\n===")));
+        assert!(!is_official_stub("Naturals", "---- MODULE Naturals ----\n===="));
     }
 }

@@ -15,10 +15,10 @@ use lang::sort::Sort;
 use lang::source::Span;
 use lang::steps::Steps;
 use lang::typed::{
-    Arithmetic, AssumedAbout, AssumedSort, Binder, BuiltinSet, Comparison, Expr, ExprKind, Fact, FactKind,
-    Module, Proof, Symbol,
+    Arithmetic, Binder, BuiltinSet, Comparison, Expr, ExprKind, Fact, FactKind, ImplicitAssumption,
+    ImplicitAssumptionKind, Module, Proof, Symbol,
 };
-use vcgen::alpha::alike;
+use vcgen::alpha::is_alpha_equivalent;
 use vcgen::expr::{self, equal, is_in, not};
 
 use super::ConfiguredModel;
@@ -50,14 +50,14 @@ struct Candidate {
 }
 
 /// A generalized constant that some fact mentions.
-struct Constant<'a> {
+struct GeneralizedConstant<'a> {
     name: String,
     expr: Expr,
     value: &'a Value,
     is_sizing: bool,
 }
 
-impl Constant<'_> {
+impl GeneralizedConstant<'_> {
     fn number(&self) -> Option<i64> {
         if let (Value::Int(number), Sort::Int) = (self.value, &self.expr.sort) { Some(*number) } else { None }
     }
@@ -78,21 +78,26 @@ impl Constant<'_> {
 
 /// Adds to a module the assumptions up to `strength` that are true of the model and that it does not have
 /// yet. Returns whether there are any.
-pub(crate) fn assume(module: &mut Module, model: &ConfiguredModel, strength: Strength) -> bool {
+pub(crate) fn add_model_assumptions(
+    module: &mut Module,
+    model: &ConfiguredModel,
+    strength: Strength,
+) -> bool {
     let constants = generalized_constants(module, model);
-    let mut generator = Generator { module, span: model.span(), strength, candidates: Vec::new() };
+    let mut generator = CandidateGenerator { module, span: model.span(), strength, candidates: Vec::new() };
     generator.generate(&constants);
     let mut candidates = generator.candidates;
     let stated = module.facts.iter().filter(|fact| fact.kind != FactKind::Theorem);
     let stated: Vec<Expr> = stated.flat_map(|fact| expr::conjuncts(&fact.statement)).collect();
     let mut names: BTreeSet<String> = module.facts.iter().map(|fact| fact.name.clone()).collect();
-    candidates
-        .retain(|it| names.insert(it.text.clone()) && !stated.iter().any(|known| alike(known, &it.formula)));
+    candidates.retain(|it| {
+        names.insert(it.text.clone()) && !stated.iter().any(|known| is_alpha_equivalent(known, &it.formula))
+    });
     let texts: Vec<String> = candidates.iter().map(|candidate| candidate.text.clone()).collect();
     let n_facts = module.facts.len();
     for (candidate, truth) in candidates.into_iter().zip(model.evaluate(&texts)) {
         if truth == Some(true) {
-            add(module, candidate);
+            add_assumption(module, candidate);
         }
     }
     let has_new = module.facts.len() > n_facts;
@@ -100,7 +105,7 @@ pub(crate) fn assume(module: &mut Module, model: &ConfiguredModel, strength: Str
     has_new
 }
 
-fn add(module: &mut Module, Candidate { constant, text, formula }: Candidate) {
+fn add_assumption(module: &mut Module, Candidate { constant, text, formula }: Candidate) {
     // The theorems that use it are known only after the proof.
     let facts = module.facts.iter().enumerate();
     let theorems =
@@ -114,9 +119,9 @@ fn add(module: &mut Module, Candidate { constant, text, formula }: Candidate) {
         steps: Steps::default(),
         root: false,
     });
-    module.assumed_sorts.push(AssumedSort {
+    module.implicit_assumptions.push(ImplicitAssumption {
         name: constant,
-        about: AssumedAbout::Value,
+        about: ImplicitAssumptionKind::Value,
         statement: text,
         theorems,
     });
@@ -124,17 +129,17 @@ fn add(module: &mut Module, Candidate { constant, text, formula }: Candidate) {
 
 /// The module without the model assumptions that `is_dropped` selects. These come after all facts that proofs
 /// cite, so no index changes.
-pub(crate) fn without(module: &Module, is_dropped: impl Fn(&str) -> bool) -> Module {
+pub(crate) fn without_model_assumptions(module: &Module, is_dropped: impl Fn(&str) -> bool) -> Module {
     let mut module = module.clone();
-    let all = std::mem::take(&mut module.assumed_sorts).into_iter();
+    let all = std::mem::take(&mut module.implicit_assumptions).into_iter();
     let (dropped, kept): (Vec<_>, Vec<_>) =
-        all.partition(|it| it.about == AssumedAbout::Value && is_dropped(&it.statement));
-    module.assumed_sorts = kept;
+        all.partition(|it| it.about == ImplicitAssumptionKind::Value && is_dropped(&it.statement));
+    module.implicit_assumptions = kept;
     module.facts.retain(|fact| dropped.iter().all(|it| it.statement != fact.name));
     module
 }
 
-fn generalized_constants<'a>(module: &Module, model: &'a ConfiguredModel) -> Vec<Constant<'a>> {
+fn generalized_constants<'a>(module: &Module, model: &'a ConfiguredModel) -> Vec<GeneralizedConstant<'a>> {
     let mut mentioned = BTreeSet::new();
     visit_reachable(module, statements(module), |expr| {
         if let ExprKind::Constant(id) = expr.kind {
@@ -148,21 +153,21 @@ fn generalized_constants<'a>(module: &Module, model: &'a ConfiguredModel) -> Vec
         let is_unique = module.constants.iter().filter(|other| other.name == *name).count() == 1;
         let value = model.family().values.get(name).filter(|_| is_unique)?;
         let expr = Expr::new(ExprKind::Constant(id), sort.clone(), *span);
-        Some(Constant { name: name.clone(), expr, value, is_sizing: sizing.contains(&id) })
+        Some(GeneralizedConstant { name: name.clone(), expr, value, is_sizing: sizing.contains(&id) })
     };
     mentioned.into_iter().filter_map(constant).collect()
 }
 
 /// Collects candidates, the weaker of two related ones first.
-struct Generator<'m> {
+struct CandidateGenerator<'m> {
     module: &'m mut Module,
     span: Span,
     strength: Strength,
     candidates: Vec<Candidate>,
 }
 
-impl Generator<'_> {
-    fn generate(&mut self, constants: &[Constant<'_>]) {
+impl CandidateGenerator<'_> {
+    fn generate(&mut self, constants: &[GeneralizedConstant<'_>]) {
         let (mut strings, mut has_cardinality) = (BTreeSet::new(), false);
         visit_reachable(self.module, statements(self.module), |expr| {
             if let ExprKind::Str(text) = &expr.kind {
@@ -172,7 +177,7 @@ impl Generator<'_> {
         });
         self.distinct_model_values(constants);
         for (idx, left) in constants.iter().enumerate() {
-            self.no_string(left, &strings);
+            self.differs_from_strings(left, &strings);
             self.number(left);
             self.set(left);
             self.function(left, constants);
@@ -188,23 +193,29 @@ impl Generator<'_> {
         }
     }
 
-    fn propose(&mut self, strength: Strength, about: &Constant<'_>, formula: Expr) {
+    fn propose(&mut self, strength: Strength, about: &GeneralizedConstant<'_>, formula: Expr) {
         let text = print_typed::expr(self.module, &formula);
         self.propose_as(strength, about, text, formula);
     }
 
     /// Proposes a formula under an equivalent text that reads better than the printed one.
-    fn propose_as(&mut self, strength: Strength, about: &Constant<'_>, text: String, formula: Expr) {
+    fn propose_as(
+        &mut self,
+        strength: Strength,
+        about: &GeneralizedConstant<'_>,
+        text: String,
+        formula: Expr,
+    ) {
         if strength <= self.strength {
             self.candidates.push(Candidate { constant: about.name.clone(), text, formula });
         }
     }
 
-    fn distinct_model_values(&mut self, constants: &[Constant<'_>]) {
+    fn distinct_model_values(&mut self, constants: &[GeneralizedConstant<'_>]) {
         let model_values = || constants.iter().filter(|constant| constant.is_model_value());
         let sorts: BTreeSet<&Sort> = model_values().map(|constant| &constant.expr.sort).collect();
         for sort in sorts {
-            let mut group: Vec<&Constant<'_>> = Vec::new();
+            let mut group: Vec<&GeneralizedConstant<'_>> = Vec::new();
             for constant in model_values().filter(|constant| constant.expr.sort == *sort) {
                 match group.iter().find(|known| known.value == constant.value) {
                     Some(same) => self.propose(Strength::Basic, same, equal(&same.expr, &constant.expr)),
@@ -226,7 +237,7 @@ impl Generator<'_> {
     }
 
     /// Proposes that model values differ from all string literals of the module.
-    fn no_string(&mut self, constant: &Constant<'_>, strings: &BTreeSet<Arc<str>>) {
+    fn differs_from_strings(&mut self, constant: &GeneralizedConstant<'_>, strings: &BTreeSet<Arc<str>>) {
         let strings = strings.iter().map(|text| self.make(ExprKind::Str(Arc::clone(text)), Sort::Str));
         let strings = self.enumeration(strings.collect(), &Sort::Str);
         if constant.expr.sort == Sort::Str {
@@ -236,7 +247,7 @@ impl Generator<'_> {
         }
     }
 
-    fn number(&mut self, constant: &Constant<'_>) {
+    fn number(&mut self, constant: &GeneralizedConstant<'_>) {
         let Some(value) = constant.number() else { return };
         let name = &constant.name;
         self.propose(Strength::Basic, constant, is_in(&constant.expr, &self.naturals()));
@@ -252,7 +263,7 @@ impl Generator<'_> {
         }
     }
 
-    fn set(&mut self, constant: &Constant<'_>) {
+    fn set(&mut self, constant: &GeneralizedConstant<'_>) {
         let (Some(element), Value::Set(items)) = (constant.element_sort(), constant.value) else { return };
         let set = &constant.expr;
         self.propose(Strength::Basic, constant, not(&equal(set, &self.enumeration(Vec::new(), element))));
@@ -272,7 +283,7 @@ impl Generator<'_> {
 
     /// Proposes types such as `Home \in [Client -> 1..2]`, for each set that may be the domain or the
     /// codomain.
-    fn function(&mut self, constant: &Constant<'_>, constants: &[Constant<'_>]) {
+    fn function(&mut self, constant: &GeneralizedConstant<'_>, constants: &[GeneralizedConstant<'_>]) {
         let (Value::Function(pairs), Sort::Function(from, to)) = (constant.value, &constant.expr.sort) else {
             return;
         };
@@ -305,7 +316,7 @@ impl Generator<'_> {
     }
 
     /// Proposes membership, inclusion and disjointness between `left` and the set `right`.
-    fn relation(&mut self, left: &Constant<'_>, right: &Constant<'_>, is_first: bool) {
+    fn relation(&mut self, left: &GeneralizedConstant<'_>, right: &GeneralizedConstant<'_>, is_first: bool) {
         let Some(element) = right.element_sort() else { return };
         let subsets =
             self.make(ExprKind::Powerset(right.expr.clone()), Sort::Set(right.expr.sort.clone().into()));
@@ -330,7 +341,7 @@ impl Generator<'_> {
     }
 
     /// Proposes that any two quorums intersect.
-    fn intersection(&mut self, left: &Constant<'_>, right: &Constant<'_>) {
+    fn intersection(&mut self, left: &GeneralizedConstant<'_>, right: &GeneralizedConstant<'_>) {
         let Some(quorum @ Sort::Set(_)) =
             left.element_sort().filter(|sort| right.element_sort() == Some(sort))
         else {
@@ -343,7 +354,12 @@ impl Generator<'_> {
 
     /// Proposes comparisons of the number `left` with the number or cardinality `right`: `N > 3 * F`,
     /// majorities.
-    fn inequality(&mut self, left: &Constant<'_>, right: &Constant<'_>, has_cardinality: bool) {
+    fn inequality(
+        &mut self,
+        left: &GeneralizedConstant<'_>,
+        right: &GeneralizedConstant<'_>,
+        has_cardinality: bool,
+    ) {
         if left.number().is_none() {
             return;
         }

@@ -16,12 +16,12 @@ use lang::diag::Diagnostic;
 use lang::parse;
 use lang::source::{SourceMap, Span};
 
-use super::{CheckEnd, ModelCheck, Spec};
+use super::{CheckEnd, ModelCheck, ParsedSpec};
 use crate::attempt::Solving;
-use crate::load::{Loaded, add_standard};
+use crate::load::{LoadedModule, add_standard};
 use crate::model_check::{self, Prepared};
 use crate::stop::Reason;
-use crate::words::listed;
+use crate::wording::listed;
 
 /// The standard modules that formulas about constants may use.
 const STANDARD: [&str; 5] = ["Naturals", "Integers", "Sequences", "FiniteSets", "TLC"];
@@ -34,7 +34,7 @@ const BRIEF: Limits = Limits { states: 200_000, depth: usize::MAX, steps: 20_000
 ///
 /// It also adds the checker's own files to the sources, so that a later [`check`] reports no span outside
 /// them.
-pub(super) fn validate(loaded: &mut Loaded, config: &Config) -> Option<String> {
+pub(super) fn validate(loaded: &mut LoadedModule, config: &Config) -> Option<String> {
     let errors = match model_check::prepare(&mut loaded.sources, &loaded.root, &loaded.library, config) {
         Ok(Prepared { mut module, settings }) => Task::configured(&mut module, config, &settings).err()?,
         // The prover resolves the module too, and reports these itself.
@@ -60,7 +60,7 @@ fn first_message(errors: &[Diagnostic]) -> String {
 }
 
 /// Checks the model within a small budget.
-pub(super) fn check(spec: &Spec, config: &Config, solving: &Solving<'_>) -> ModelCheck {
+pub(super) fn check(spec: &ParsedSpec, config: &Config, solving: &Solving<'_>) -> ModelCheck {
     let (model, report) = match search(spec, config, solving) {
         Ok(searched) => searched,
         Err(errors) => return ModelCheck::not_checked(first_message(&errors)),
@@ -96,7 +96,7 @@ pub(super) fn check(spec: &Spec, config: &Config, solving: &Solving<'_>) -> Mode
 
 /// The violation of a property or an assumption, with its trace, if a brief check finds one. A false `Assert`
 /// does not count.
-pub(super) fn refute(spec: &Spec, config: &Config, solving: &Solving<'_>) -> Option<Vec<Diagnostic>> {
+pub(super) fn refute(spec: &ParsedSpec, config: &Config, solving: &Solving<'_>) -> Option<Vec<Diagnostic>> {
     let (model, report) = search(spec, config, solving).ok()?;
     let Outcome::Violation(violation) = &report.outcome else { return None };
     let is_denied = matches!(violation.confirmation, Confirmation::Denied(_));
@@ -104,7 +104,11 @@ pub(super) fn refute(spec: &Spec, config: &Config, solving: &Solving<'_>) -> Opt
         .then(|| diagnostics_with_traces(&model, &report))
 }
 
-fn search(spec: &Spec, config: &Config, solving: &Solving<'_>) -> Result<(Model, Report), Vec<Diagnostic>> {
+fn search(
+    spec: &ParsedSpec,
+    config: &Config,
+    solving: &Solving<'_>,
+) -> Result<(Model, Report), Vec<Diagnostic>> {
     let model = model_check::compile(&mut spec.sources.clone(), &spec.root, &spec.library, config)?;
     let stop = solving.stop;
     let limit = || {
@@ -135,7 +139,7 @@ fn diagnostics_with_traces(model: &Model, report: &Report) -> Vec<Diagnostic> {
 }
 
 /// The configured value of each of these constants.
-pub(super) fn evaluate(spec: &Spec, config: &Config, names: &[String]) -> Vec<Option<Value>> {
+pub(super) fn evaluate(spec: &ParsedSpec, config: &Config, names: &[String]) -> Vec<Option<Value>> {
     let values = model_check::evaluate(&mut spec.sources.clone(), &spec.root, &spec.library, config, names);
     values.into_iter().map(Result::ok).collect()
 }

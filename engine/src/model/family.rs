@@ -8,10 +8,10 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use lang::ast::{self, UnitKind};
 use lang::config::{self, Binding, Config, Replacement};
-use lang::resolve::{Lost, resolve};
+use lang::resolve::{UnparsedNames, resolve};
 use lang::resolved::{self, ExprKind};
 
-use super::Spec;
+use super::ParsedSpec;
 use super::backend::{self, Value};
 
 /// The bindings of a configuration, divided into kept and generalized ones.
@@ -28,8 +28,8 @@ pub struct Family {
 }
 
 impl Family {
-    pub(super) fn of(spec: &Spec, config: &Config) -> Self {
-        let module = resolve(&spec.root, &spec.library, Lost::default()).value;
+    pub(super) fn new(spec: &ParsedSpec, config: &Config) -> Self {
+        let module = resolve(&spec.root, &spec.library, UnparsedNames::default()).value;
         let is_declared = |name: &str| module.constants.iter().any(|constant| constant.name.text == name);
         let literals = literal_replacements(spec, config, &module);
         let mut family = Self::default();
@@ -39,7 +39,7 @@ impl Family {
             let is_constant =
                 is_plain && module.constants.iter().any(|it| it.name.text == *name && it.arity == 0);
             let value = match &binding.to {
-                Replacement::Value(value) if is_plain => convert(value),
+                Replacement::Value(value) if is_plain => convert_value(value),
                 Replacement::Definition(_) => literals.get(name).cloned(),
                 Replacement::Value(_) | Replacement::Constant => None,
             };
@@ -101,11 +101,16 @@ impl Family {
 
     /// Whether an override may change the meaning of an instantiated module. Its theorems are proved without
     /// the overrides, so they would not apply to the instance.
-    pub(crate) fn changes(&self, module: &ast::Module, root: &ast::Module, library: &[ast::Module]) -> bool {
+    pub(crate) fn may_change_module(
+        &self,
+        module: &ast::Module,
+        root: &ast::Module,
+        library: &[ast::Module],
+    ) -> bool {
         let mut reached = vec![module];
         let mut position = 0;
         while let Some(next) = reached.get(position) {
-            for name in next.referenced() {
+            for name in next.referenced_modules() {
                 let is_new = reached.iter().all(|known| known.name.text != name);
                 reached.extend(library.iter().find(|known| is_new && known.name.text == name));
             }
@@ -139,7 +144,11 @@ fn is_defined(module: &resolved::Module, name: &str) -> bool {
 
 /// The values of the constants `C <- Def` whose `Def` is finite data that mentions no constant but model
 /// values. That is how the Toolbox writes `C = value`.
-fn literal_replacements(spec: &Spec, config: &Config, module: &resolved::Module) -> BTreeMap<String, Value> {
+fn literal_replacements(
+    spec: &ParsedSpec,
+    config: &Config,
+    module: &resolved::Module,
+) -> BTreeMap<String, Value> {
     let is_model_value = |name: &str| {
         let is_it = |it: &Binding| {
             it.name.text == name && matches!(it.to, Replacement::Value(config::Value::Model(_)))
@@ -179,13 +188,13 @@ fn literal_replacements(spec: &Spec, config: &Config, module: &resolved::Module)
     names.into_iter().zip(values).filter_map(|(name, value)| Some((name, value.filter(is_finite)?))).collect()
 }
 
-fn convert(value: &config::Value) -> Option<Value> {
+fn convert_value(value: &config::Value) -> Option<Value> {
     Some(match value {
         config::Value::Bool(truth) => Value::Bool(*truth),
         config::Value::Int(number) => Value::Int(i64::try_from(*number).ok()?),
         config::Value::Str(text) => Value::Str(text.clone()),
         config::Value::Model(name) => Value::Model(name.clone()),
-        config::Value::Set(items) => Value::Set(items.iter().map(convert).collect::<Option<_>>()?),
+        config::Value::Set(items) => Value::Set(items.iter().map(convert_value).collect::<Option<_>>()?),
     })
 }
 

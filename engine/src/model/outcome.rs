@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 
 use lang::diag::{Code, Diagnostic, Severity};
 use lang::source::Span;
-use lang::typed::{AssumedAbout, AssumedSort, BuiltinSet, ExprKind, FactKind, Module};
+use lang::typed::{BuiltinSet, ExprKind, FactKind, ImplicitAssumption, ImplicitAssumptionKind, Module};
 use vcgen::decompose::Decomposition;
 use vcgen::obligation::{TheoremPlan, VacuitySubject};
 
@@ -17,8 +17,8 @@ use super::{CheckEnd, ConfiguredModel, ModelCheck, theorems};
 use crate::attempt::Solving;
 use crate::driver::{Front, Proof};
 use crate::exit::ExitStatus;
-use crate::verdict::{ObligationVerdict, Standing, VacuityVerdict};
-use crate::words::listed;
+use crate::verdict::{ObligationVerdict, TheoremStatus, VacuityVerdict};
+use crate::wording::listed;
 
 /// The maximum number of the module's unproved theorems that are model checked.
 const MAX_THEOREM_CHECKS: usize = 4;
@@ -51,7 +51,7 @@ pub struct ModelOutcome {
 
 impl ModelOutcome {
     /// The outcome of the model check alone.
-    pub fn of_check(front: &Front, model: &ConfiguredModel, check: ModelCheck) -> Self {
+    pub fn from_check(front: &Front, model: &ConfiguredModel, check: ModelCheck) -> Self {
         let (family, config) = (model.family(), &model.configuration().config);
         let mut outcome = Self {
             configuration: model.configuration().name.clone(),
@@ -163,7 +163,9 @@ impl ModelOutcome {
         let facts = module.facts.iter().enumerate();
         let mut theorems = facts.filter(|(_, fact)| fact.root && fact.kind == FactKind::Theorem);
         let is_rejected = |idx: usize| {
-            rejected.iter().any(|it| it.about == AssumedAbout::Constant && it.theorems.contains(&idx))
+            rejected
+                .iter()
+                .any(|it| it.about == ImplicitAssumptionKind::Constant && it.theorems.contains(&idx))
         };
         let is_all = !rejected.is_empty() && theorems.all(|(idx, _)| is_rejected(idx));
         if is_all {
@@ -175,16 +177,16 @@ impl ModelOutcome {
     }
 
     /// The implicit assumptions that are false or undefined in the model.
-    fn rejected_assumptions(&self, module: &Module, model: &ConfiguredModel) -> Vec<AssumedSort> {
+    fn rejected_assumptions(&self, module: &Module, model: &ConfiguredModel) -> Vec<ImplicitAssumption> {
         // An assumption about a variable is a premise of its lemma. Without a model, only constants with
         // values count.
         let has_model = !self.check.is_unchecked();
-        let is_due = |it: &&AssumedSort| {
-            it.about != AssumedAbout::Variable
+        let is_due = |it: &&ImplicitAssumption| {
+            it.about != ImplicitAssumptionKind::Variable
                 && (has_model || model.family().values.contains_key(&it.name))
                 && !is_needless(module, it)
         };
-        let assumed: Vec<&AssumedSort> = module.assumed_sorts.iter().filter(is_due).collect();
+        let assumed: Vec<&ImplicitAssumption> = module.implicit_assumptions.iter().filter(is_due).collect();
         let texts: Vec<String> = assumed.iter().map(|it| it.statement.clone()).collect();
         let truths = assumed.into_iter().zip(model.evaluate(&texts));
         truths.filter(|(_, truth)| *truth != Some(true)).map(|(it, _)| it.clone()).collect()
@@ -207,19 +209,19 @@ impl ModelOutcome {
         }
         let module = &decomposition.program.module;
         let verdicts = decomposition.tree.theorems.iter().zip(&proof.verdicts.theorems);
-        let proved =
-            verdicts.filter(|(_, verdict)| matches!(verdict.standing, Standing::Proved | Standing::Partial));
+        let proved = verdicts
+            .filter(|(_, verdict)| matches!(verdict.status, TheoremStatus::Proved | TheoremStatus::Partial));
         let proved: BTreeSet<usize> = proved.map(|(plan, _)| plan.fact).collect();
-        let mut listed = module.assumed_sorts.clone();
+        let mut listed = module.implicit_assumptions.clone();
         listed.retain(|it| !is_needless(module, it) && !rejected.contains(it));
         let used = listed.iter().filter(|it| {
-            it.about != AssumedAbout::Variable && it.theorems.iter().any(|idx| proved.contains(idx))
+            it.about != ImplicitAssumptionKind::Variable && it.theorems.iter().any(|idx| proved.contains(idx))
         });
-        let used: Vec<&AssumedSort> = used.collect();
+        let used: Vec<&ImplicitAssumption> = used.collect();
         let needed = used.iter().filter(|it| !used.iter().any(|other| implies(other, it)));
         self.assumptions = needed.map(|it| it.statement.clone()).collect();
         self.generalized.retain(|name| !used.iter().any(|it| it.name == *name && fixes_value(it)));
-        decomposition.program.module.assumed_sorts = listed;
+        decomposition.program.module.implicit_assumptions = listed;
     }
 
     /// Decides for each unproved theorem whether the configured model violates it, or only another member of
@@ -238,12 +240,12 @@ impl ModelOutcome {
         for (plan, verdict) in decomposition.tree.theorems.iter().zip(&mut proof.verdicts.theorems) {
             let is_configured =
                 config.invariants.iter().chain(&config.properties).any(|name| name.text == plan.name);
-            let is_refuted = matches!(verdict.standing, Standing::Refuted(_));
+            let is_refuted = matches!(verdict.status, TheoremStatus::Refuted(_));
             let is_checked = is_configured && self.check.end == CheckEnd::Complete;
             if is_refuted && !self.is_wider && !is_checked {
                 continue;
             }
-            let has_failed = is_refuted || matches!(verdict.standing, Standing::Failed(_));
+            let has_failed = is_refuted || matches!(verdict.status, TheoremStatus::NotProved(_));
             if has_failed
                 && !is_configured
                 && (self.check.has_passed() || (self.check.is_unchecked() && model.is_original))
@@ -256,19 +258,19 @@ impl ModelOutcome {
                     self.diagnostics
                         .extend(violation.into_iter().filter(|it| it.severity == Severity::Error));
                     self.status = self.status.and(ExitStatus::Refuted);
-                    verdict.standing = Standing::Refuted(1);
+                    verdict.status = TheoremStatus::Refuted(1);
                     continue;
                 }
             }
-            if let Standing::Refuted(n_obligations) = verdict.standing {
-                verdict.standing = Standing::Failed(n_obligations);
+            if let TheoremStatus::Refuted(n_obligations) = verdict.status {
+                verdict.status = TheoremStatus::NotProved(n_obligations);
                 let warning = self.outside_model(plan, is_configured, &constraints);
                 self.diagnostics.push(warning);
             }
             for idx in &verdict.needed {
                 if let Some(ObligationVerdict::Refuted(refutation)) = proof.verdicts.obligations.get_mut(idx)
                 {
-                    refutation.is_of_theorem = false;
+                    refutation.refutes_theorem = false;
                 }
             }
         }
@@ -292,8 +294,12 @@ impl ModelOutcome {
             "has no known violation in the configured model"
         };
         let message = format!("`{}` {found}, but is violated {place}", plan.name);
-        let warning =
-            Diagnostic::error(Code("outside-model"), message, plan.span, "holds only for part of the model family");
+        let warning = Diagnostic::error(
+            Code("outside-model"),
+            message,
+            plan.span,
+            "holds only for part of the model family",
+        );
         let values =
             (!self.values.is_empty()).then(|| format!("the configuration has {}", listed(&self.values)));
         values
@@ -308,17 +314,17 @@ impl ModelOutcome {
 }
 
 /// An assumption without the name of the constant that it begins with.
-fn predicate(assumed: &AssumedSort) -> &str {
+fn predicate(assumed: &ImplicitAssumption) -> &str {
     assumed.statement.strip_prefix(assumed.name.as_str()).unwrap_or_default()
 }
 
 /// Whether an assumption is of the form `N = 3`.
-fn fixes_value(assumed: &AssumedSort) -> bool {
+fn fixes_value(assumed: &ImplicitAssumption) -> bool {
     predicate(assumed).strip_prefix(" = ").is_some_and(|number| number.parse::<i64>().is_ok())
 }
 
 /// Whether one true assumption implies another by its form, so that only the first is worth listing.
-fn implies(stronger: &AssumedSort, weaker: &AssumedSort) -> bool {
+fn implies(stronger: &ImplicitAssumption, weaker: &ImplicitAssumption) -> bool {
     stronger.name == weaker.name
         && match (predicate(stronger), predicate(weaker)) {
             (" \\in Nat", " \\in Int") | (" \\subseteq Nat", " \\subseteq Int") => true,
@@ -331,7 +337,7 @@ fn implies(stronger: &AssumedSort, weaker: &AssumedSort) -> bool {
 ///
 /// Sound: such a module only compares strings, and there are infinitely many, so any other value can be
 /// mapped to a string that the module does not mention. This allows a model value to be mixed with strings.
-fn is_needless(module: &Module, assumed: &AssumedSort) -> bool {
+fn is_needless(module: &Module, assumed: &ImplicitAssumption) -> bool {
     if ![" \\in STRING", " \\subseteq STRING", " \\subseteq SUBSET STRING"].contains(&predicate(assumed)) {
         return false;
     }
@@ -339,7 +345,7 @@ fn is_needless(module: &Module, assumed: &AssumedSort) -> bool {
     visit_reachable(module, statements(module), |expr| {
         has_all_strings |= matches!(expr.kind, ExprKind::Builtin(BuiltinSet::String));
     });
-    assumed.about == AssumedAbout::Constant && !has_all_strings
+    assumed.about == ImplicitAssumptionKind::Constant && !has_all_strings
 }
 
 /// The first `Assert` that a theorem depends on. Those of the assumptions are evaluated before any state.
@@ -356,7 +362,7 @@ fn find_assertion(module: &Module) -> Option<Span> {
     spans.into_iter().min()
 }
 
-fn false_assumption(module: &Module, model: &ConfiguredModel, assumed: &AssumedSort) -> Diagnostic {
+fn false_assumption(module: &Module, model: &ConfiguredModel, assumed: &ImplicitAssumption) -> Diagnostic {
     let names: Vec<String> = assumed.theorems.iter().map(|idx| module.facts[*idx].name.clone()).collect();
     let constant = module.constants.iter().find(|constant| constant.name == assumed.name);
     let message = format!(
@@ -381,7 +387,7 @@ fn false_assumption(module: &Module, model: &ConfiguredModel, assumed: &AssumedS
 }
 
 /// Marks as blocked the theorems that depend on a rejected assumption, directly or through other theorems.
-fn block_dependents(decomposition: &Decomposition, proof: &mut Proof, rejected: &[AssumedSort]) {
+fn block_dependents(decomposition: &Decomposition, proof: &mut Proof, rejected: &[ImplicitAssumption]) {
     let mut blocked: BTreeSet<&String> = BTreeSet::new();
     loop {
         let n_blocked = blocked.len();
@@ -390,8 +396,8 @@ fn block_dependents(decomposition: &Decomposition, proof: &mut Proof, rejected: 
                 rejected.iter().filter(|it| it.theorems.contains(&plan.fact)).map(|it| it.statement.clone());
             let on: Vec<String> =
                 direct.chain(verdict.uses.iter().filter(|used| blocked.contains(used)).cloned()).collect();
-            if !on.is_empty() && verdict.standing != Standing::NotSelected && blocked.insert(&plan.name) {
-                verdict.standing = Standing::Blocked { on };
+            if !on.is_empty() && verdict.status != TheoremStatus::NotSelected && blocked.insert(&plan.name) {
+                verdict.status = TheoremStatus::Blocked { on };
             }
         }
         if blocked.len() == n_blocked {
@@ -412,8 +418,9 @@ fn discard_contradiction(decomposition: &Decomposition, proof: &mut Proof) {
                 "the sorts of the constants do not fit the configured model".to_owned(),
             );
             proof.contradictions.remove(&check.obligation);
-            for theorem in proof.verdicts.theorems.iter_mut().filter(|it| it.standing == Standing::Vacuous) {
-                theorem.standing = Standing::Blocked { on: vec!["assumptions".to_owned()] };
+            for theorem in proof.verdicts.theorems.iter_mut().filter(|it| it.status == TheoremStatus::Vacuous)
+            {
+                theorem.status = TheoremStatus::Blocked { on: vec!["assumptions".to_owned()] };
             }
         }
     }

@@ -7,7 +7,7 @@ use lang::config::Config;
 use lang::diag::Diagnostic;
 use lang::typed::Fact;
 
-use super::{ConfiguredModel, Spec, backend};
+use super::{ConfiguredModel, ParsedSpec, backend};
 use crate::attempt::Solving;
 
 /// The violation of a theorem in the configured model, with its trace, if a brief model check finds one.
@@ -16,7 +16,7 @@ pub(super) fn find_violation(
     fact: &Fact,
     solving: &Solving<'_>,
 ) -> Option<Vec<Diagnostic>> {
-    let mut spec: Spec = model.shared.spec.clone();
+    let mut spec: ParsedSpec = model.shared.spec.clone();
     let statement = statement(&spec.root, fact)?;
     let base = &model.configuration().config;
     let mut config = Config {
@@ -49,8 +49,8 @@ pub(super) fn find_violation(
 
 /// Whether a theorem is about states rather than constants alone.
 fn is_temporal(model: &ConfiguredModel, fact: &Fact) -> bool {
-    let Spec { root, library, .. } = &model.shared.spec;
-    let module = lang::resolve::resolve(root, library, lang::resolve::Lost::default()).value;
+    let ParsedSpec { root, library, .. } = &model.shared.spec;
+    let module = lang::resolve::resolve(root, library, lang::resolve::UnparsedNames::default()).value;
     module
         .facts
         .iter()

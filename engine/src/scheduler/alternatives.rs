@@ -7,7 +7,7 @@ use vcgen::obligation::{ObligationIdx, Part, ProofTree, TheoremPlan};
 
 use crate::attempt::{Attempt, Finding};
 use crate::select::Selection;
-use crate::verdict::{self, Choice, Chosen, Standing, Verdicts};
+use crate::verdict::{self, AlternativeChoices, ChosenAlternative, TheoremStatus, Verdicts};
 
 /// The alternatives of a theorem that have a selected obligation.
 pub(super) fn choices(
@@ -17,17 +17,17 @@ pub(super) fn choices(
 ) -> Vec<usize> {
     let plan = &decomposition.tree.theorems[theorem_idx];
     let is_selected = |idx: &usize| {
-        let chosen = Chosen::first_ways(&decomposition.tree, selection, plan, *idx);
-        !verdict::selected(decomposition, selection, theorem_idx, &chosen).is_empty()
+        let chosen = ChosenAlternative::first_ways(&decomposition.tree, selection, plan, *idx);
+        !verdict::selected_obligations(decomposition, selection, theorem_idx, &chosen).is_empty()
     };
     (0..plan.alternatives.len()).filter(is_selected).collect()
 }
 
-pub(super) fn first_choice(decomposition: &Decomposition, selection: &Selection) -> Choice {
+pub(super) fn first_choice(decomposition: &Decomposition, selection: &Selection) -> AlternativeChoices {
     (0..decomposition.tree.theorems.len())
         .map(|theorem_idx| {
             let first = choices(decomposition, selection, theorem_idx).first().copied().unwrap_or(0);
-            Chosen::first_ways(
+            ChosenAlternative::first_ways(
                 &decomposition.tree,
                 selection,
                 &decomposition.tree.theorems[theorem_idx],
@@ -44,14 +44,16 @@ pub(super) fn next_choice(
     selection: &Selection,
     attempts: &BTreeMap<ObligationIdx, Attempt>,
     verdicts: &Verdicts,
-    choice: &mut Choice,
+    choice: &mut AlternativeChoices,
 ) -> bool {
-    let is_failed = |standing: &Standing| matches!(standing, Standing::Failed(_) | Standing::Refuted(_));
-    let is_blocked = |standing: &Standing| matches!(standing, Standing::Blocked { .. });
-    for is_due in [is_failed as fn(&Standing) -> bool, is_blocked] {
+    let is_failed = |standing: &TheoremStatus| {
+        matches!(standing, TheoremStatus::NotProved(_) | TheoremStatus::Refuted(_))
+    };
+    let is_blocked = |standing: &TheoremStatus| matches!(standing, TheoremStatus::Blocked { .. });
+    for is_due in [is_failed as fn(&TheoremStatus) -> bool, is_blocked] {
         let mut has_moved = false;
         for (theorem_idx, verdict) in verdicts.theorems.iter().enumerate() {
-            if !is_due(&verdict.standing) {
+            if !is_due(&verdict.status) {
                 continue;
             }
             let plan = &decomposition.tree.theorems[theorem_idx];
@@ -62,7 +64,7 @@ pub(super) fn next_choice(
             }
             let mut others = choices(decomposition, selection, theorem_idx).into_iter();
             if let Some(next) = others.find(|idx| *idx > current.alternative) {
-                *current = Chosen::first_ways(&decomposition.tree, selection, plan, next);
+                *current = ChosenAlternative::first_ways(&decomposition.tree, selection, plan, next);
                 has_moved = true;
             }
         }
@@ -79,12 +81,12 @@ fn next_ways(
     selection: &Selection,
     plan: &TheoremPlan,
     attempts: &BTreeMap<ObligationIdx, Attempt>,
-    chosen: &mut Chosen,
+    chosen: &mut ChosenAlternative,
 ) -> bool {
     let Some(alternative) = plan.alternatives.get(chosen.alternative) else { return false };
     let mut has_moved = false;
     for (part, way) in alternative.parts.iter().zip(&mut chosen.ways) {
-        let tried = part.ways[*way].obligations.iter().filter(|idx| attempts.contains_key(idx));
+        let tried = part.candidates[*way].obligations.iter().filter(|idx| attempts.contains_key(idx));
         if n_failures(attempts, tried) == 0 {
             continue;
         }
@@ -113,17 +115,17 @@ pub(super) fn best_choice(
     selection: &Selection,
     attempts: &BTreeMap<ObligationIdx, Attempt>,
     verdicts: &Verdicts,
-    mut choice: Choice,
-) -> Choice {
+    mut choice: AlternativeChoices,
+) -> AlternativeChoices {
     for (theorem_idx, verdict) in verdicts.theorems.iter().enumerate() {
-        match verdict.standing {
-            Standing::Refuted(_) | Standing::Failed(_) | Standing::Blocked { .. } => {}
-            Standing::Proved
-            | Standing::Partial
-            | Standing::NoProof
-            | Standing::Assumed
-            | Standing::Vacuous
-            | Standing::NotSelected => continue,
+        match verdict.status {
+            TheoremStatus::Refuted(_) | TheoremStatus::NotProved(_) | TheoremStatus::Blocked { .. } => {}
+            TheoremStatus::Proved
+            | TheoremStatus::Partial
+            | TheoremStatus::NoProof
+            | TheoremStatus::Assumed
+            | TheoremStatus::Vacuous
+            | TheoremStatus::NotSelected => continue,
         }
         let plan = &decomposition.tree.theorems[theorem_idx];
         let last = choice[theorem_idx].clone();
@@ -137,15 +139,17 @@ pub(super) fn best_choice(
                     is_past
                         && verdict::next_way(&decomposition.tree, selection, plan, part, *way) == Some(*way)
                 };
-                let tried = (0..part.ways.len()).filter(is_tried);
-                tried.min_by_key(|way| n_failures(attempts, part.ways[*way].obligations.iter())).unwrap_or(0)
+                let tried = (0..part.candidates.len()).filter(is_tried);
+                tried
+                    .min_by_key(|way| n_failures(attempts, part.candidates[*way].obligations.iter()))
+                    .unwrap_or(0)
             };
-            Chosen { alternative, ways: parts.iter().enumerate().map(best_way).collect() }
+            ChosenAlternative { alternative, ways: parts.iter().enumerate().map(best_way).collect() }
         });
         // An alternative that is merely blocked is closest. After that, a failed induction is more informative than a
         // failed derivation from earlier invariants.
-        let distance = |chosen: &Chosen| {
-            let selected = verdict::selected(decomposition, selection, theorem_idx, chosen);
+        let distance = |chosen: &ChosenAlternative| {
+            let selected = verdict::selected_obligations(decomposition, selection, theorem_idx, chosen);
             let alternative = &plan.alternatives[chosen.alternative];
             let n_failures = n_failures(attempts, selected.iter());
             // A step of a structured proof has no counterexample to show.

@@ -3,12 +3,12 @@
 //! [`crate::assumptions`] decides afterwards which of them a verdict may depend on.
 
 use anyhow::Result;
-use lang::typed::{AssumedAbout, Module};
+use lang::typed::{ImplicitAssumptionKind, Module};
 use vcgen::decompose::{Guidance, with_finiteness};
 use vcgen::obligation::VacuitySubject;
 
 use super::{ProofState, Prover, Tie, has_open_theorem, houdini};
-use crate::model::assumptions::{Strength, assume, without};
+use crate::model::assumptions::{Strength, add_model_assumptions, without_model_assumptions};
 use crate::verdict::VacuityVerdict;
 
 /// The maximum number of assumptions whose removal is tried.
@@ -17,7 +17,7 @@ const MAX_TRIALS: usize = 6;
 const CHEAP: u64 = 5_000_000;
 
 fn may_assume(prover: &Prover<'_>, state: &ProofState) -> bool {
-    !prover.solving.is_strict && !prover.selection.is_of_shards() && has_open_theorem(&state.results.verdicts)
+    !prover.solving.is_strict && !prover.selection.is_sharded() && has_open_theorem(&state.results.verdicts)
 }
 
 /// Proves again, assuming that counted sets are finite and that the relations of the configured model hold, unless
@@ -28,15 +28,18 @@ pub(super) fn add_implicit(prover: &mut Prover<'_>, state: &mut ProofState) -> R
     }
     let related = prover.front.model.as_ref().and_then(|model| {
         let mut module = state.module.clone();
-        assume(&mut module, model, Strength::Relations).then_some(module)
+        add_model_assumptions(&mut module, model, Strength::Relations).then_some(module)
     });
     let Some(module) = with_finiteness(related.as_ref().unwrap_or(&state.module)).or(related) else {
         return Ok(());
     };
-    let Some(mut candidate) = prover.prove_variant(state, module, &Guidance::default())? else { return Ok(()) };
+    let Some(mut candidate) = prover.prove_variant(state, module, &Guidance::default())? else {
+        return Ok(());
+    };
     let mut checks = candidate.decomposition.tree.vacuity.iter().zip(&candidate.results.verdicts.vacuity);
     let is_contradictory = checks.any(|(check, verdict)| {
-        check.subject == VacuitySubject::Assumptions && matches!(verdict, VacuityVerdict::Contradictory { .. })
+        check.subject == VacuitySubject::Assumptions
+            && matches!(verdict, VacuityVerdict::Contradictory { .. })
     });
     if !is_contradictory {
         candidate.strength = candidate.strength.map(|it| it.max(Strength::Relations));
@@ -47,12 +50,14 @@ pub(super) fn add_implicit(prover: &mut Prover<'_>, state: &mut ProofState) -> R
 
 /// Proves again for a narrower family of models, then drops the assumptions that the proof does not need.
 pub(super) fn narrow_family(prover: &mut Prover<'_>, state: &mut ProofState) -> Result<()> {
-    let Some(model) = prover.front.model.as_ref().filter(|_| prover.solving.strengthens) else { return Ok(()) };
+    let Some(model) = prover.front.model.as_ref().filter(|_| prover.solving.may_redecompose) else {
+        return Ok(());
+    };
     let base = state.module.clone();
     for strength in [Strength::Bounds, Strength::Values] {
         let mut module = base.clone();
         if may_assume(prover, state)
-            && assume(&mut module, model, strength)
+            && add_model_assumptions(&mut module, model, strength)
             && propose(prover, state, module, Tie::Current)?
         {
             weaken(prover, state, &base)?;
@@ -78,8 +83,10 @@ fn weaken(prover: &mut Prover<'_>, state: &mut ProofState, base: &Module) -> Res
     let mut tried: Vec<String> = Vec::new();
     while tried.len() < MAX_TRIALS && state.results.cost() < CHEAP {
         let is_used = |text: &String| state.results.verdicts.theorems.iter().any(|it| it.uses.contains(text));
-        let added = state.module.assumed_sorts.iter();
-        let added = added.filter(|it| it.about == AssumedAbout::Value && !base.assumed_sorts.contains(it));
+        let added = state.module.implicit_assumptions.iter();
+        let added = added.filter(|it| {
+            it.about == ImplicitAssumptionKind::Value && !base.implicit_assumptions.contains(it)
+        });
         let added: Vec<&String> = added.map(|it| &it.statement).collect();
         let Some(idx) = added.iter().rposition(|text| is_used(text) && !tried.contains(text)) else {
             break;
@@ -88,7 +95,9 @@ fn weaken(prover: &mut Prover<'_>, state: &mut ProofState, base: &Module) -> Res
         // Later assumptions are stronger, so an unused one must not replace the dropped one.
         let dropped: Vec<&String> =
             added[idx + 1..].iter().copied().filter(|text| !is_used(text)).chain([added[idx]]).collect();
-        let weaker = without(&state.module, |statement| dropped.iter().any(|text| *text == statement));
+        let weaker = without_model_assumptions(&state.module, |statement| {
+            dropped.iter().any(|text| *text == statement)
+        });
         propose(prover, state, weaker, Tie::Candidate)?;
     }
     Ok(())

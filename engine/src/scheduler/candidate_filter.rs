@@ -6,14 +6,16 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
-use eval::behaviour::Behaviour;
 use eval::evaluate::{Bounds, Evaluator, Moment};
-use eval::search::worlds::{Look, World, is_refuted};
-use eval::successors::{Stepper, Steps, formulas};
+use eval::search::instance_samples::{InstanceSampler, SampledInstance, is_refuted};
+use eval::specification::SafetySpec;
+use eval::successors::{SpecPlan, Stepper, formulas};
 use eval::value::State;
 use lang::typed::{Expr, ExprKind, Module, Time, VariableId};
-use refute::{Gate, OneStep, StepOf};
-use vcgen::decompose::{About, Candidate, Candidates, Decomposition, worth_a_search};
+use refute::{Gate, StepProblem, StepSolver};
+use vcgen::decompose::{
+    CandidateInvariants, Decomposition, SpecCandidates, SpecPosition, collect_candidate_invariants,
+};
 
 use crate::stop::Stop;
 
@@ -33,18 +35,22 @@ pub(super) fn filter_candidates(
     proved: &BTreeSet<usize>,
     refuted: &BTreeSet<usize>,
     stop: &Stop,
-) -> BTreeMap<About, BTreeSet<String>> {
+) -> BTreeMap<SpecPosition, BTreeSet<String>> {
     loop {
-        let Candidates { module, of_each } = worth_a_search(decomposition, &open);
+        let CandidateInvariants { module, by_specification: of_each } =
+            collect_candidate_invariants(decomposition, &open);
         let mut found = BTreeMap::new();
         let n_open = open.len();
-        let is_hopeless = |it: &Candidate| it.earlier.iter().any(|(fact, _)| refuted.contains(fact));
+        let is_hopeless = |it: &SpecCandidates| it.earlier.iter().any(|(fact, _)| refuted.contains(fact));
         for candidate in of_each.into_iter().filter(|it| !is_hopeless(it)) {
-            let behaviour = Behaviour { init: candidate.init.clone(), next: candidate.next.clone() };
-            let explorer = Explorer { module: &module, steps: &Steps::new(&module, &behaviour), stop };
-            let worlds = if candidate.is_partial { Vec::new() } else { explorer.worlds(&behaviour) };
+            let behaviour = SafetySpec { init: candidate.init.clone(), next: candidate.next.clone() };
+            let explorer = Explorer { module: &module, steps: &SpecPlan::new(&module, &behaviour), stop };
+            let worlds =
+                if candidate.has_state_constraint { Vec::new() } else { explorer.worlds(&behaviour) };
             let is_false = |formula: &Expr| is_refuted(&module, &worlds, formula);
-            let Candidate { about, said, claimed, earlier, .. } = candidate;
+            let SpecCandidates {
+                position: about, conjuncts: said, theorem_conjuncts: claimed, earlier, ..
+            } = candidate;
             let (refuted, left): (Vec<_>, Vec<_>) =
                 said.into_iter().partition(|(_, formula)| is_false(formula));
             let known: Vec<Expr> = earlier
@@ -71,26 +77,33 @@ pub(super) fn filter_candidates(
 /// A specification whose finite instances are explored.
 struct Explorer<'a> {
     module: &'a Module,
-    steps: &'a Steps<'a>,
+    steps: &'a SpecPlan<'a>,
     stop: &'a Stop,
 }
 
 impl Explorer<'_> {
     /// Samples of reachable states; empty if none can be computed.
-    fn worlds(&self, behaviour: &Behaviour) -> Vec<World> {
+    fn worlds(&self, behaviour: &SafetySpec) -> Vec<SampledInstance> {
         let (init, next) = formulas(self.module, behaviour);
         let is_over = || self.stop.is_set();
         let (steps, formulas) = (self.steps, [&init, &next]);
-        let look = Look { steps, formulas: &formulas, size: SIZE, seed: 0, time: TIME, is_over: &is_over };
-        look.worlds()
+        let look = InstanceSampler {
+            steps,
+            formulas: &formulas,
+            size: SIZE,
+            seed: 0,
+            time: TIME,
+            is_over: &is_over,
+        };
+        look.sample_instances()
     }
 
     /// Houdini on one instance: the names of the candidates that some step falsifies from a state that satisfies all
     /// remaining ones. The evaluator confirms each such step.
     fn not_inductive(
         &self,
-        behaviour: &Behaviour,
-        world: &World,
+        behaviour: &SafetySpec,
+        world: &SampledInstance,
         left: Vec<(String, Expr)>,
         known: &[Expr],
     ) -> BTreeSet<String> {
@@ -100,14 +113,14 @@ impl Explorer<'_> {
         let (_, next) = formulas(self.module, behaviour);
         let deadline = Instant::now() + TIME_FOR_STEPS;
         let is_over = || self.stop.is_set() || Instant::now() >= deadline;
-        let of = StepOf {
+        let of = StepProblem {
             module: self.module,
             instance: &world.instance,
             typing: &typing,
             next: &next,
             is_exhaustive: false,
         };
-        let mut step = OneStep::new(&of, (self.stop.flag(), deadline), &is_over);
+        let mut step = StepSolver::new(&of, (self.stop.flag(), deadline), &is_over);
         let with_gates = |(name, formula): (String, Expr)| {
             let gates = (step.before(&formula), step.after(&formula));
             (name, formula, gates)
@@ -126,7 +139,7 @@ impl Explorer<'_> {
             let after: Vec<Gate> = left.iter().map(|(_, _, (_, after))| *after).collect();
             let mut assumed = vec![step.is_taken(), !step.all(&after)];
             assumed.extend(left.iter().map(|(_, _, (before, _))| *before).chain(known.iter().copied()));
-            if step.is_possible(&assumed, CONFLICTS) != Some(true) {
+            if step.is_satisfiable(&assumed, CONFLICTS) != Some(true) {
                 break;
             }
             let Some((before, after)) = step.states() else { break };

@@ -20,7 +20,7 @@ pub(super) fn untried_helpers(
         .flat_map(|(user, attempt)| {
             let mut used = used_obligations(decomposition, *user, attempt);
             if matches!(attempt.finding, Finding::Proved { .. }) {
-                used.extend(obligations_of(&decomposition.tree.obligations[*user].rests_on));
+                used.extend(obligations_of(&decomposition.tree.obligations[*user].dependencies));
             }
             used
         })
@@ -38,7 +38,7 @@ pub(super) fn untried_termination(
     attempts: &BTreeMap<ObligationIdx, Attempt>,
 ) -> Vec<ObligationIdx> {
     let all = &decomposition.tree.obligations;
-    let ends = wanted.iter().flat_map(|user| obligations_of(&all[*user].rests_on));
+    let ends = wanted.iter().flat_map(|user| obligations_of(&all[*user].dependencies));
     ends.filter(|end| matches!(all[*end].kind, ObligationKind::Termination { .. }))
         .filter(|end| {
             !attempts.contains_key(end) && verdict::is_selected_with_owner(decomposition, selection, *end)

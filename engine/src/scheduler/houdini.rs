@@ -9,9 +9,9 @@ use anyhow::Result;
 use lang::source::Span;
 use lang::typed::Module;
 use solver::backend::UnknownReason;
-use vcgen::decompose::{About, Decomposition, FOUND, Guidance, with_images};
+use vcgen::decompose::{Decomposition, FOUND, Guidance, SpecPosition, refinements_with_abstract_invariants};
 use vcgen::lower::hypothesis_of;
-use vcgen::obligation::{FoundInvariants, ObligationIdx, ObligationKind, TheoremPlan};
+use vcgen::obligation::{GeneratedInvariants, ObligationIdx, ObligationKind, TheoremPlan};
 
 use super::candidate_filter::filter_candidates;
 use super::helpers::{obligations_of, untried_helpers, used_obligations, withdraw_failed};
@@ -19,8 +19,8 @@ use super::{ProofState, Prover, Results, Tie};
 use crate::attempt::{AttemptContext, Finding, attempt};
 use crate::event::{Event, Phase};
 use crate::select::Selection;
-use crate::verdict::{Standing, TheoremVerdict};
-use crate::words::listed;
+use crate::verdict::{TheoremStatus, TheoremVerdict};
+use crate::wording::listed;
 
 /// The budget in resource units, or half the cost of the first pass if that is more: a failure should not take many
 /// times as long as a proof.
@@ -32,7 +32,7 @@ const OUT_OF_BUDGET: &str = "the search for invariants among the module's other 
 /// Proves the open theorems again with additional invariants, and without the theorems that are not proved.
 pub(super) fn strengthen(prover: &mut Prover<'_>, state: &mut ProofState) -> Result<()> {
     // A shard attempts a fixed set of queries, so that other shards can attempt the rest.
-    if !prover.solving.strengthens || prover.selection.is_of_shards() {
+    if !prover.solving.may_redecompose || prover.selection.is_sharded() {
         return Ok(());
     }
     let n_before = state.n_proved();
@@ -56,41 +56,55 @@ struct Houdini<'p, 'a> {
 impl Houdini<'_, '_> {
     fn run(&mut self, state: &mut ProofState) -> Result<()> {
         let Prover { selection, solving, .. } = *self.prover;
-        let refuted = state.theorems(|status| matches!(status, Standing::Refuted(_)));
+        let refuted = state.theorems(|status| matches!(status, TheoremStatus::Refuted(_)));
         let mut open = state.theorems(|status| {
-            matches!(status, Standing::Failed(_) | Standing::Blocked { .. } | Standing::Vacuous | Standing::Assumed)
+            matches!(
+                status,
+                TheoremStatus::NotProved(_)
+                    | TheoremStatus::Blocked { .. }
+                    | TheoremStatus::Vacuous
+                    | TheoremStatus::Assumed
+            )
         });
         // A selection of single obligations asks for a quick answer about those.
         open.retain(|fact| selection.selects_theorem(&state.module.facts[*fact].name));
         if !refuted.is_empty() {
             // A theorem that a false one blocks gets no fallback: the user must fix that first.
-            open = &open - &state.theorems(|status| matches!(status, Standing::Blocked { .. }));
+            open = &open - &state.theorems(|status| matches!(status, TheoremStatus::Blocked { .. }));
         }
-        self.guidance.joint = with_images(&state.decomposition, &open);
-        if !self.guidance.joint.is_empty() {
+        self.guidance.use_abstract_invariants =
+            refinements_with_abstract_invariants(&state.decomposition, &open);
+        if !self.guidance.use_abstract_invariants.is_empty() {
             self.propose(state)?;
         }
-        let proved = state.theorems(|status| *status == Standing::Proved);
+        let proved = state.theorems(|status| *status == TheoremStatus::Proved);
         open = &open - &proved;
         if !open.is_empty() && !solving.stop.is_set() {
-            self.guidance.found = filter_candidates(&state.decomposition, open, &proved, &refuted, solving.stop);
+            self.guidance.eliminated_candidates =
+                filter_candidates(&state.decomposition, open, &proved, &refuted, solving.stop);
         }
-        if !self.guidance.found.is_empty() {
-            (solving.tell)(Event::Phase(Phase::Strengthen));
+        if !self.guidance.eliminated_candidates.is_empty() {
+            (solving.on_event)(Event::Phase(Phase::Strengthen));
             let Some((decomposition, known)) = self.fixpoint(&state.module)? else {
                 state.decomposition.tree.notes.extend((self.budget == 0).then(|| OUT_OF_BUDGET.to_owned()));
                 return Ok(());
             };
-            if !decomposition.tree.found.is_empty() && !solving.stop.is_set() {
+            if !decomposition.tree.generated_invariants.is_empty() && !solving.stop.is_set() {
                 let candidate = self.prover.candidate(state, state.module.clone(), decomposition, known)?;
                 state.accept(candidate, Tie::Current);
             }
         }
         // A blocked theorem may have a proof without the unproved ones. Each round may expose more of those.
-        let is_blocked = |status: &Standing| matches!(status, Standing::Blocked { .. });
+        let is_blocked = |status: &TheoremStatus| matches!(status, TheoremStatus::Blocked { .. });
         while refuted.is_empty() && self.budget > 0 && !state.theorems(is_blocked).is_empty() {
             let unproved = state.theorems(|status| {
-                matches!(status, Standing::Failed(_) | Standing::Refuted(_) | Standing::NoProof | Standing::Assumed)
+                matches!(
+                    status,
+                    TheoremStatus::NotProved(_)
+                        | TheoremStatus::Refuted(_)
+                        | TheoremStatus::NoProof
+                        | TheoremStatus::Assumed
+                )
             });
             if unproved.is_subset(&self.guidance.unproved) {
                 break;
@@ -134,36 +148,52 @@ impl Houdini<'_, '_> {
 
     /// Attempts the candidates' initiation or consecution obligations, and updates the guidance. Returns whether any
     /// is not proved.
-    fn drop_failed(&mut self, decomposition: &Decomposition, known: &mut Results, is_initial: bool) -> Result<bool> {
+    fn drop_failed(
+        &mut self,
+        decomposition: &Decomposition,
+        known: &mut Results,
+        is_initial: bool,
+    ) -> Result<bool> {
         let is_due = |idx: &ObligationIdx| {
             (decomposition.tree.obligations[*idx].kind == ObligationKind::Initiation) == is_initial
         };
-        let conjuncts = decomposition.tree.found.iter().flat_map(|found| &found.conjuncts);
+        let conjuncts = decomposition.tree.generated_invariants.iter().flat_map(|found| &found.conjuncts);
         let mut wanted: BTreeSet<ObligationIdx> =
             conjuncts.flat_map(|conjunct| conjunct.obligations.iter().copied().filter(is_due)).collect();
         let solving = self.prover.solving;
         while !wanted.is_empty() && !solving.stop.is_set() {
             let Results { attempts, withdrawn, .. } = known;
-            attempt(decomposition, &wanted, withdrawn, AttemptContext::plain(solving), attempts, self.prover.times)?;
+            attempt(
+                decomposition,
+                &wanted,
+                withdrawn,
+                AttemptContext::plain(solving),
+                attempts,
+                self.prover.times,
+            )?;
             wanted = untried_helpers(decomposition, &Selection::default(), attempts);
             wanted.extend(withdraw_failed(decomposition, attempts, withdrawn));
         }
-        let mut failed: Vec<(About, &str, bool)> = Vec::new();
-        for found in &decomposition.tree.found {
+        let mut failed: Vec<(SpecPosition, &str, bool)> = Vec::new();
+        for found in &decomposition.tree.generated_invariants {
             for conjunct in &found.conjuncts {
                 let due = || conjunct.obligations.iter().filter(|idx| is_due(idx));
                 if due().any(|idx| !is_established(decomposition, known, *idx)) {
-                    failed.push((found.about, &conjunct.name, due().any(|idx| is_final_failure(known, *idx))));
+                    failed.push((
+                        found.about,
+                        &conjunct.name,
+                        due().any(|idx| is_final_failure(known, *idx)),
+                    ));
                 }
             }
         }
         let has_final = failed.iter().any(|(_, _, is_final)| *is_final);
-        if has_final || self.guidance.is_patient {
+        if has_final || self.guidance.has_larger_budget {
             for (about, name, _) in failed.iter().filter(|(_, _, is_final)| *is_final || !has_final) {
-                self.guidance.found.entry(*about).or_default().insert((*name).to_owned());
+                self.guidance.eliminated_candidates.entry(*about).or_default().insert((*name).to_owned());
             }
         } else if !failed.is_empty() {
-            self.guidance.is_patient = true;
+            self.guidance.has_larger_budget = true;
         }
         Ok(!failed.is_empty())
     }
@@ -184,7 +214,7 @@ fn is_established(decomposition: &Decomposition, known: &Results, obligation: Ob
         known.attempts.get(idx).filter(|attempt| matches!(attempt.finding, Finding::Proved { .. }))
     };
     let Some(attempt) = proof(&obligation) else { return false };
-    let required = obligations_of(&decomposition.tree.obligations[obligation].rests_on);
+    let required = obligations_of(&decomposition.tree.obligations[obligation].dependencies);
     let used = used_obligations(decomposition, obligation, attempt).into_iter().chain(required);
     used.into_iter().all(|idx| proof(&idx).is_some())
 }
@@ -194,13 +224,13 @@ fn explain_proofs(decomposition: &Decomposition, results: &Results) -> Vec<Strin
     let tree = &decomposition.tree;
     let theorems = tree.theorems.iter().zip(&results.verdicts.theorems);
     let of_theorem = |(plan, verdict): (&TheoremPlan, &TheoremVerdict)| {
-        let found = tree.found.iter().filter(|found| verdict.needed.contains(&found.whole));
+        let found = tree.generated_invariants.iter().filter(|found| verdict.needed.contains(&found.whole));
         let mut names: Vec<String> =
             found.flat_map(|found| used_invariants(decomposition, results, verdict, found)).collect();
         let mut seen = BTreeSet::new();
         names.retain(|name| seen.insert(name.clone()));
         let (are, kind) = if names.len() == 1 { ("is", "an invariant") } else { ("are", "invariants") };
-        let is_proved = verdict.standing == Standing::Proved && !names.is_empty();
+        let is_proved = verdict.status == TheoremStatus::Proved && !names.is_empty();
         is_proved.then(|| format!("`{}` holds because {} {are} {kind}", plan.name, listed(&names)))
     };
     theorems.filter_map(of_theorem).collect()
@@ -211,7 +241,7 @@ fn used_invariants(
     decomposition: &Decomposition,
     results: &Results,
     verdict: &TheoremVerdict,
-    found: &FoundInvariants,
+    found: &GeneratedInvariants,
 ) -> Vec<String> {
     let core = |idx: &ObligationIdx| match results.attempts.get(idx).map(|attempt| &attempt.finding) {
         Some(Finding::Proved { core, .. }) => core.clone(),

@@ -15,7 +15,7 @@ use super::{ProofState, Prover, Results};
 use crate::attempt::{AttemptContext, Finding, Solving, attempt};
 use crate::event::{Event, Phase};
 use crate::select::Selection;
-use crate::verdict::{self, Chosen, Standing, TheoremVerdict};
+use crate::verdict::{self, ChosenAlternative, TheoremStatus, TheoremVerdict};
 
 /// The solver settings of a retry.
 #[derive(Clone, Copy, Debug)]
@@ -31,7 +31,8 @@ pub(super) struct Retry {
 }
 
 /// Breadth-first quantifier instantiation.
-pub(super) const SHALLOW: Retry = Retry { depth: Some(1), rlimit: 4_000_000, max_per_theorem: 4, max_total: 12 };
+pub(super) const SHALLOW: Retry =
+    Retry { depth: Some(1), rlimit: 4_000_000, max_per_theorem: 4, max_total: 12 };
 /// The usual stages with twice the budget.
 pub(super) const DOUBLE: Retry = Retry { depth: None, rlimit: 8_000_000, max_per_theorem: 2, max_total: 4 };
 
@@ -39,7 +40,7 @@ pub(super) const DOUBLE: Retry = Retry { depth: None, rlimit: 8_000_000, max_per
 pub(super) fn retry(prover: &mut Prover<'_>, state: &mut ProofState, retry: Retry) -> Result<()> {
     let Prover { selection, solving, .. } = *prover;
     // A shard attempts a fixed set of queries, and a budget that the user gave is not raised.
-    if !solving.persists || selection.is_of_shards() || (solving.rlimit.is_some() && retry.depth.is_none()) {
+    if !solving.may_retry || selection.is_sharded() || (solving.rlimit.is_some() && retry.depth.is_none()) {
         return Ok(());
     }
     let ProofState { module, decomposition, results, .. } = state;
@@ -47,11 +48,18 @@ pub(super) fn retry(prover: &mut Prover<'_>, state: &mut ProofState, retry: Retr
     if open.is_empty() {
         return Ok(());
     }
-    (solving.tell)(Event::Phase(Phase::Persist));
+    (solving.on_event)(Event::Phase(Phase::Retry));
     let rlimit = solving.rlimit.or(Some(retry.rlimit));
     let retrying = Solving { rlimit, depth: retry.depth, ..*solving };
     let mut proofs = BTreeMap::new();
-    attempt(decomposition, &open, &results.withdrawn, AttemptContext::plain(&retrying), &mut proofs, prover.times)?;
+    attempt(
+        decomposition,
+        &open,
+        &results.withdrawn,
+        AttemptContext::plain(&retrying),
+        &mut proofs,
+        prover.times,
+    )?;
     proofs.retain(|_, attempt| matches!(attempt.finding, Finding::Proved { .. }));
     if !proofs.is_empty() {
         results.withdrawn.obligations.retain(|idx| !proofs.contains_key(idx));
@@ -68,21 +76,21 @@ fn open_obligations(
     selection: &Selection,
     retry: Retry,
 ) -> BTreeSet<ObligationIdx> {
-    let selection = &selection.within(&decomposition.tree);
+    let selection = &selection.for_tree(&decomposition.tree);
     let mut found = BTreeSet::new();
-    let is_refuted = |verdict: &TheoremVerdict| matches!(verdict.standing, Standing::Refuted(_));
+    let is_refuted = |verdict: &TheoremVerdict| matches!(verdict.status, TheoremStatus::Refuted(_));
     if results.verdicts.theorems.iter().any(is_refuted) {
         // The user must fix that first.
         return found;
     }
     for (theorem_idx, verdict) in results.verdicts.theorems.iter().enumerate() {
-        if !matches!(verdict.standing, Standing::Failed(_)) {
+        if !matches!(verdict.status, TheoremStatus::NotProved(_)) {
             continue;
         }
         let plan = &decomposition.tree.theorems[theorem_idx];
         let open = |alternative: usize| {
-            let chosen = Chosen::first_ways(&decomposition.tree, selection, plan, alternative);
-            let wanted = verdict::selected(decomposition, selection, theorem_idx, &chosen);
+            let chosen = ChosenAlternative::first_ways(&decomposition.tree, selection, plan, alternative);
+            let wanted = verdict::selected_obligations(decomposition, selection, theorem_idx, &chosen);
             let mut open = BTreeSet::new();
             for idx in wanted {
                 match &results.attempts.get(&idx)?.finding {

@@ -12,19 +12,19 @@ use anyhow::Result;
 use lang::typed::Module;
 use solver::discharge::Round;
 use vcgen::decompose::Decomposition;
-use vcgen::obligation::{ObligationIdx, Worth};
+use vcgen::obligation::{Effort, ObligationIdx};
 
 use super::Prover;
 use super::alternatives::{best_choice, first_choice, next_choice};
 use super::helpers::{untried_helpers, untried_termination, withdraw_failed};
 use crate::attempt::{Attempt, AttemptContext, Solving, Withdrawn, attempt};
 use crate::cache::memo::Memo;
-use crate::elsewhere::{self, Others};
 use crate::evidence::Evidence;
-use crate::evidence::seek::{Effort, Refuter, SearchLimits, Searches, has_failed};
+use crate::evidence::search::{Refuter, SearchEffort, SearchLimits, Searches, has_failed};
+use crate::imported::{self, ImportedModules};
 use crate::resources::timed;
 use crate::select::Selection;
-use crate::verdict::{self, Choice, Standing, Verdicts};
+use crate::verdict::{self, AlternativeChoices, TheoremStatus, Verdicts};
 
 /// The results for the obligations of one decomposition.
 #[derive(Default)]
@@ -32,11 +32,11 @@ pub(crate) struct Results {
     pub(crate) attempts: BTreeMap<ObligationIdx, Attempt>,
     pub(crate) withdrawn: Withdrawn,
     /// The proofs of imported modules.
-    pub(crate) others: Others,
+    pub(crate) imports: ImportedModules,
     /// The imported theorems that are not proved in their own modules.
     pub(super) unproved_imports: BTreeSet<usize>,
     /// For each theorem, the alternative that is reported.
-    pub(super) choice: Choice,
+    pub(super) choice: AlternativeChoices,
     pub(super) searches: Searches,
     /// The search results for the obligations of the reported alternatives.
     pub(crate) evidence: Evidence,
@@ -52,17 +52,23 @@ impl Results {
     /// Recomputes the verdicts from the attempts and the searches.
     pub(crate) fn judge(&mut self, decomposition: &Decomposition, selection: &Selection) {
         let judging = (&self.choice, &self.unproved_imports);
-        self.verdicts = verdict::judge(decomposition, selection, &self.attempts, &Evidence::new(), judging);
+        self.verdicts =
+            verdict::compute_verdicts(decomposition, selection, &self.attempts, &Evidence::new(), judging);
         self.evidence = self.searches.evidence(decomposition, &self.verdicts);
         if !self.evidence.is_empty() {
-            self.verdicts = verdict::judge(decomposition, selection, &self.attempts, &self.evidence, judging);
+            self.verdicts =
+                verdict::compute_verdicts(decomposition, selection, &self.attempts, &self.evidence, judging);
         }
     }
 }
 
 impl<'a> Prover<'a> {
     /// The counterexample search for a decomposition, unless it is disabled.
-    pub(super) fn refuter<'r>(&self, module: &'r Module, decomposition: &'r Decomposition) -> Option<Refuter<'r>>
+    pub(super) fn refuter<'r>(
+        &self,
+        module: &'r Module,
+        decomposition: &'r Decomposition,
+    ) -> Option<Refuter<'r>>
     where
         'a: 'r,
     {
@@ -81,7 +87,7 @@ impl<'a> Prover<'a> {
         mut results: Results,
         memo: Option<&Memo>,
     ) -> Result<Results> {
-        let selection = &self.selection.within(&decomposition.tree);
+        let selection = &self.selection.for_tree(&decomposition.tree);
         let searches = std::mem::take(&mut results.searches);
         let triage = Triage {
             refuter: self.refuter(module, decomposition),
@@ -89,7 +95,8 @@ impl<'a> Prover<'a> {
         };
         let drop_jobs = |round: Round, ids: &[&str]| triage.jobs_to_drop(round, ids);
         let context = AttemptContext { solving: self.solving, memo, triage: Some(&drop_jobs) };
-        let Results { attempts, withdrawn, others, unproved_imports, choice, verdicts, .. } = &mut results;
+        let Results { attempts, withdrawn, imports: others, unproved_imports, choice, verdicts, .. } =
+            &mut results;
         *choice = first_choice(decomposition, selection);
         let mut wanted: BTreeSet<ObligationIdx> = verdict::selected_vacuity(decomposition, selection)
             .into_iter()
@@ -97,16 +104,21 @@ impl<'a> Prover<'a> {
             .collect();
         loop {
             for (theorem_idx, chosen) in choice.iter().enumerate() {
-                wanted.extend(verdict::selected(decomposition, selection, theorem_idx, chosen));
+                wanted.extend(verdict::selected_obligations(decomposition, selection, theorem_idx, chosen));
             }
             wanted.extend(untried_termination(decomposition, selection, &wanted, attempts));
             attempt(decomposition, &wanted, withdrawn, context, attempts, self.times)?;
-            timed(&mut self.times.others, || {
-                elsewhere::prove(self.front, decomposition, attempts, self.solving, others)
+            timed(&mut self.times.imported, || {
+                imported::prove_imported_modules(self.front, decomposition, attempts, self.solving, others)
             })?;
-            *unproved_imports = elsewhere::unproved(&decomposition.program.module, others);
-            *verdicts =
-                verdict::judge(decomposition, selection, attempts, &Evidence::new(), (choice, unproved_imports));
+            *unproved_imports = imported::unproved_theorems(&decomposition.program.module, others);
+            *verdicts = verdict::compute_verdicts(
+                decomposition,
+                selection,
+                attempts,
+                &Evidence::new(),
+                (choice, unproved_imports),
+            );
             if self.solving.stop.is_set() {
                 break;
             }
@@ -150,14 +162,15 @@ impl Triage<'_> {
         let Some(refuter) = &self.refuter else { return Vec::new() };
         let state = &mut *self.state.borrow_mut();
         let all = &refuter.decomposition.tree.obligations;
-        let by_id: BTreeMap<&str, ObligationIdx> = all.iter_enumerated().map(|(idx, it)| (&*it.id, idx)).collect();
+        let by_id: BTreeMap<&str, ObligationIdx> =
+            all.iter_enumerated().map(|(idx, it)| (&*it.id, idx)).collect();
         let open: Vec<ObligationIdx> = ids.iter().map(|id| by_id[id]).collect();
         let is_hopeless = |hopeless: &BTreeSet<String>, idx: ObligationIdx| {
             all[idx].id.split('.').next().is_some_and(|theorem| hopeless.contains(theorem))
         };
         let effort = match round {
-            Round::Cheap => Effort::Brief,
-            Round::Moderate => Effort::Moderate,
+            Round::Cheap => SearchEffort::Brief,
+            Round::Moderate => SearchEffort::Moderate,
         };
         let mut searched = open.clone();
         searched.retain(|idx| !is_hopeless(&state.hopeless, *idx));
@@ -178,10 +191,11 @@ impl Triage<'_> {
     fn mark_refuted(refuter: &Refuter<'_>, state: &mut TriageState) {
         let tree = &refuter.decomposition.tree;
         let is_decisive = |idx: ObligationIdx| {
-            tree.obligations[idx].worth == Worth::Decisive && state.searches.is_refuted(&tree.obligations[idx])
+            tree.obligations[idx].effort == Effort::Decisive
+                && state.searches.is_refuted(&tree.obligations[idx])
         };
         for plan in tree.theorems.iter().filter(|_| !refuter.is_exhaustive) {
-            if plan.alternatives.last().is_some_and(|last| last.all().any(is_decisive)) {
+            if plan.alternatives.last().is_some_and(|last| last.all_obligations().any(is_decisive)) {
                 state.hopeless.insert(plan.name.clone());
             }
         }
@@ -193,11 +207,13 @@ impl Triage<'_> {
         let state = &mut *self.state.borrow_mut();
         let tree = &refuter.decomposition.tree;
         for (plan, verdict) in tree.theorems.iter().zip(&verdicts.theorems) {
-            let Standing::Blocked { on } = &verdict.standing else { continue };
-            let blockers = tree.theorems.iter().zip(&verdicts.theorems).filter(|(it, _)| on.contains(&it.name));
-            let mut failed: Vec<ObligationIdx> = blockers.flat_map(|(_, it)| it.needed.iter().copied()).collect();
+            let TheoremStatus::Blocked { on } = &verdict.status else { continue };
+            let blockers =
+                tree.theorems.iter().zip(&verdicts.theorems).filter(|(it, _)| on.contains(&it.name));
+            let mut failed: Vec<ObligationIdx> =
+                blockers.flat_map(|(_, it)| it.needed.iter().copied()).collect();
             failed.retain(|idx| verdicts.obligations.get(idx).is_some_and(has_failed));
-            refuter.refute_suspects(&mut state.searches, &failed, Effort::Brief);
+            refuter.refute_suspects(&mut state.searches, &failed, SearchEffort::Brief);
             Self::mark_refuted(refuter, state);
             if on.iter().any(|name| state.hopeless.contains(name)) {
                 state.hopeless.insert(plan.name.clone());

@@ -5,18 +5,18 @@
 use std::collections::BTreeSet;
 
 use anyhow::Result;
-use lang::check::check_apart;
-use lang::resolve::{Lost, Options, resolve_with};
+use lang::check::check_isolating_errors;
+use lang::resolve::{Options, UnparsedNames, resolve_with};
 use lang::source::Span;
 use lang::typed::{Module, Proof};
 use vcgen::decompose::{Decomposition, Guidance, may_follow_steps};
-use vcgen::obligation::{Alternative, ObligationIdx, TheoremPlan, Worth};
+use vcgen::obligation::{Alternative, Effort, ObligationIdx, TheoremPlan};
 
 use super::{ProofState, Prover, Results, Tie};
 use crate::driver::Front;
 use crate::model::{self, assumptions};
 use crate::resources::timed;
-use crate::verdict::{Standing, TheoremVerdict};
+use crate::verdict::{TheoremStatus, TheoremVerdict};
 
 /// Reduces the budget of lemmas with a structured proof, except those that are `followed`. Their author knew that
 /// they are hard, and failing with the full budget takes longer than proving the steps. Returns whether there are any.
@@ -32,10 +32,10 @@ pub(super) fn reduce_budgets(
     };
     let plans = decomposition.tree.theorems.iter().filter(is_due);
     let reduced: Vec<ObligationIdx> =
-        plans.flat_map(|plan| &plan.alternatives).flat_map(Alternative::all).collect();
+        plans.flat_map(|plan| &plan.alternatives).flat_map(Alternative::all_obligations).collect();
     for idx in &reduced {
-        let worth = &mut decomposition.tree.obligations[*idx].worth;
-        *worth = (*worth).min(Worth::Tentative);
+        let worth = &mut decomposition.tree.obligations[*idx].effort;
+        *worth = (*worth).min(Effort::Tentative);
     }
     !reduced.is_empty()
 }
@@ -62,8 +62,8 @@ pub(super) fn follow(prover: &mut Prover<'_>, state: &mut ProofState) -> Result<
 /// Whether a theorem's proof is followed if needed. It is not for a selection of single obligations, or a shard.
 fn may_follow(prover: &Prover<'_>, decomposition: &Decomposition, plan: &TheoremPlan) -> bool {
     let program = &decomposition.program;
-    prover.solving.strengthens
-        && !prover.selection.is_of_shards()
+    prover.solving.may_redecompose
+        && !prover.selection.is_sharded()
         && prover.selection.selects_theorem(&plan.name)
         && may_follow_steps(program, &program.module.facts[plan.fact])
 }
@@ -80,8 +80,8 @@ fn is_structured_lemma(decomposition: &Decomposition, plan: &TheoremPlan) -> boo
 /// theorem that blocks them.
 fn open_theorems<'s>(prover: &Prover<'_>, state: &'s ProofState) -> Vec<&'s TheoremPlan> {
     let is_open = |(plan, verdict): &(&TheoremPlan, &TheoremVerdict)| {
-        let is_blocked = is_lemma(plan) && matches!(verdict.standing, Standing::Blocked { .. });
-        (is_blocked || matches!(verdict.standing, Standing::Failed(_)))
+        let is_blocked = is_lemma(plan) && matches!(verdict.status, TheoremStatus::Blocked { .. });
+        (is_blocked || matches!(verdict.status, TheoremStatus::NotProved(_)))
             && may_follow(prover, &state.decomposition, plan)
     };
     let theorems = state.decomposition.tree.theorems.iter().zip(&state.results.verdicts.theorems);
@@ -89,17 +89,22 @@ fn open_theorems<'s>(prover: &Prover<'_>, state: &'s ProofState) -> Vec<&'s Theo
 }
 
 /// The module with the proof steps of the given theorems, provided that it has the same facts as `current`.
-fn with_steps(front: &Front, current: &Module, theorems: BTreeSet<String>, is_strict: bool) -> Option<Module> {
+fn with_steps(
+    front: &Front,
+    current: &Module,
+    theorems: BTreeSet<String>,
+    is_strict: bool,
+) -> Option<Module> {
     let options =
         Options { followed: theorems, bindings: model::bindings(front.model.as_ref()), ..Options::default() };
-    let resolved = resolve_with(&front.ast, &front.library, Lost::default(), &options);
-    let checked = check_apart(&resolved.value).checked;
+    let resolved = resolve_with(&front.ast, &front.library, UnparsedNames::default(), &options);
+    let checked = check_isolating_errors(&resolved.value).checked;
     if resolved.has_errors() || checked.has_errors() {
         return None;
     }
     let mut typed = checked.value;
     if let (Some(model), false) = (&front.model, is_strict) {
-        assumptions::assume(&mut typed, model, model.strength);
+        assumptions::add_model_assumptions(&mut typed, model, model.strength);
     }
     let spans = |module: &Module| module.facts.iter().map(|fact| fact.span).collect::<Vec<Span>>();
     (spans(&typed) == spans(current)).then_some(typed)

@@ -8,35 +8,37 @@ use std::collections::{BTreeMap, BTreeSet};
 use lang::sort::Sort;
 use lang::source::Span;
 use lang::typed::{ConstantId, Expr, ExprKind, FactKind, Module, Symbol};
-use vcgen::decompose::{Decomposition, as_written};
+use vcgen::decompose::{Decomposition, branch_source_hypotheses};
 use vcgen::expr::{equal, not};
-use vcgen::obligation::{Hypothesis, Means, Obligation, ObligationIdx, Source, VacuityCheck, VacuitySubject};
+use vcgen::obligation::{
+    ClosingMethod, Hypothesis, Obligation, ObligationIdx, Source, VacuityCheck, VacuitySubject,
+};
 use vcgen::rewrite::rewrite_closed;
 
 use super::conjunct_name;
-use super::instance::{self, Shown};
-use super::solve::{Sufficient, holds_cached, parts, shrink};
-use crate::assumptions::consistency::{assumed_conjuncts, constants_of, has_finite_instance, reaches};
+use super::instantiation::{self, RenderedInstantiation};
+use super::solve::{MinimizedCore, is_provable_cached, minimize_hypotheses, split_hypothesis};
+use crate::assumptions::consistency::{any_reachable, assumed_conjuncts, constants_of, has_finite_instance};
 use crate::attempt::{Attempt, Finding, Solving};
 
 /// Premises that contradict each other.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Contradiction {
     /// The premises, in source order where they have a location.
-    pub parts: Vec<Part>,
+    pub premises: Vec<ContradictionPremise>,
     /// Whether each of them is needed.
     pub is_minimal: bool,
     /// An instantiation that shows the contradiction.
-    pub instance: Option<Shown>,
+    pub instance: Option<RenderedInstantiation>,
     /// The constant set whose emptiness satisfies the premises, if they contradict only its being nonempty.
     pub emptied_set: Option<String>,
 }
 
 /// One premise of a contradiction.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Part {
+pub struct ContradictionPremise {
     /// The kind of premise.
-    pub role: Role,
+    pub role: PremiseKind,
     /// The name of the fact or conjunct.
     pub name: Option<String>,
     /// Its location.
@@ -45,7 +47,7 @@ pub struct Part {
 
 /// The kind of a premise.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Role {
+pub enum PremiseKind {
     /// A guard of the action, or a conjunct of the initial predicate.
     Condition,
     /// A conjunct of the invariant.
@@ -56,7 +58,7 @@ pub enum Role {
 
 /// Explains each contradiction that a vacuity check found, and shrinks its unsat core to the reported
 /// premises.
-pub fn explain(
+pub fn explain_contradictions(
     decomposition: &Decomposition,
     typed: &Module,
     attempts: &mut BTreeMap<ObligationIdx, Attempt>,
@@ -65,14 +67,14 @@ pub fn explain(
     let mut explained = BTreeMap::new();
     for check in &decomposition.tree.vacuity {
         let Some(attempt) = attempts.get_mut(&check.obligation) else { continue };
-        let found = by_evaluation(decomposition, typed, check, attempt)
-            .or_else(|| by_emptiness(decomposition, typed, check, attempt, solving));
+        let found = find_false_assumption(decomposition, typed, check, attempt)
+            .or_else(|| find_forced_empty_set(decomposition, typed, check, attempt, solving));
         if let Some(contradiction) = found {
             explained.insert(check.obligation, contradiction);
             continue;
         }
         let Finding::Proved { core, .. } = &mut attempt.finding else { continue };
-        let (contradiction, labels) = one(decomposition, typed, check, core, solving);
+        let (contradiction, labels) = explain_check(decomposition, typed, check, core, solving);
         if let Some(labels) = labels {
             *core = labels;
         }
@@ -84,7 +86,7 @@ pub fn explain(
 /// Finds an assumption that the evaluator shows to be false although the solver did not. The assumption
 /// mentions no constant and no `CHOOSE`, so it is false in every model, and the check counts as a
 /// contradiction.
-fn by_evaluation(
+fn find_false_assumption(
     decomposition: &Decomposition,
     typed: &Module,
     check: &VacuityCheck,
@@ -96,7 +98,7 @@ fn by_evaluation(
         | (VacuitySubject::Action { .. } | VacuitySubject::Initial { .. }, _) => return None,
     }
     let premises = &decomposition.tree.obligations[check.obligation].hypotheses;
-    let (hypothesis, fact_idx, shown) = premises.iter().find_map(|hypothesis| {
+    let (hypothesis, fact_idx, instantiation) = premises.iter().find_map(|hypothesis| {
         let [Source::Fact(fact_idx)] = hypothesis.sources.as_slice() else { return None };
         let fact = typed.facts.get(*fact_idx)?;
         let is_assumed = match fact.kind {
@@ -104,20 +106,27 @@ fn by_evaluation(
             FactKind::Theorem => false,
         };
         let is_whole = hypothesis.label == fact.name;
-        let may_be_judged = is_assumed && is_whole && !instance::chooses(typed, *fact_idx);
-        let shown = may_be_judged.then(|| instance::false_case(typed, *fact_idx)).flatten()?;
-        Some((hypothesis, *fact_idx, shown))
+        let may_be_judged = is_assumed && is_whole && !instantiation::contains_choose(typed, *fact_idx);
+        let instantiation =
+            may_be_judged.then(|| instantiation::find_false_instantiation(typed, *fact_idx)).flatten()?;
+        Some((hypothesis, *fact_idx, instantiation))
     })?;
-    attempt.finding = Finding::Proved { means: Means::Rewriting, core: vec![hypothesis.label.clone()] };
+    attempt.finding =
+        Finding::Proved { means: ClosingMethod::Rewriting, core: vec![hypothesis.label.clone()] };
     let name = Some(typed.facts[fact_idx].name.clone());
-    let part = Part { role: Role::Fact, name, span: hypothesis.formula.span };
-    Some(Contradiction { parts: vec![part], is_minimal: true, instance: Some(shown), emptied_set: None })
+    let part = ContradictionPremise { role: PremiseKind::Fact, name, span: hypothesis.formula.span };
+    Some(Contradiction {
+        premises: vec![part],
+        is_minimal: true,
+        instance: Some(instantiation),
+        emptied_set: None,
+    })
 }
 
 /// Quantified assumptions that hold only if a constant set is empty. Such an axiom is almost always a
 /// mistake, and makes theorems as vacuous as a contradiction does. A set that unquantified assumptions make
 /// empty is empty on purpose.
-fn by_emptiness(
+fn find_forced_empty_set(
     decomposition: &Decomposition,
     typed: &Module,
     check: &VacuityCheck,
@@ -128,8 +137,9 @@ fn by_emptiness(
     if check.subject != VacuitySubject::Assumptions || !is_open || solving.stop.is_set() {
         return None;
     }
-    let has_binder =
-        |module: &Module, formula: &Expr| reaches(module, formula, &mut |node| !node.binders().is_empty());
+    let has_binder = |module: &Module, formula: &Expr| {
+        any_reachable(module, formula, &mut |node| !node.binders().is_empty())
+    };
     let conjuncts = assumed_conjuncts(typed);
     let mut sets: BTreeSet<ConstantId> = conjuncts.iter().flat_map(|it| constants_of(typed, it)).collect();
     let program = &decomposition.program;
@@ -137,7 +147,7 @@ fn by_emptiness(
     // A constant operator has the sort of its results.
     let is_mentioned = |id: ConstantId| {
         let mut is_set = |node: &Expr| matches!(node.kind, ExprKind::Constant(other) if other == id);
-        conjuncts.iter().any(|conjunct| reaches(typed, conjunct, &mut is_set))
+        conjuncts.iter().any(|conjunct| any_reachable(typed, conjunct, &mut is_set))
     };
     sets.retain(|id| matches!(typed.constants[*id].sort, Sort::Set(_)) && is_mentioned(*id));
     if sets.is_empty()
@@ -150,11 +160,11 @@ fn by_emptiness(
         let Symbol { name, sort, span } = &typed.constants[*id];
         let [set, empty] = [ExprKind::Constant(*id), ExprKind::SetEnum(Vec::new())]
             .map(|kind| Expr::new(kind, sort.clone(), *span));
-        Hypothesis::near(format!("nonempty:{name}"), rewrite_closed(program, &not(&equal(&set, &empty))))
+        Hypothesis::local(format!("nonempty:{name}"), rewrite_closed(program, &not(&equal(&set, &empty))))
     };
     let contradict = |hypotheses: &[Hypothesis], more: Vec<Hypothesis>| {
         let hypotheses = [hypotheses, &more].concat();
-        holds_cached(
+        is_provable_cached(
             program,
             &Obligation { id: format!("{}.nonempty", obligation.id), hypotheses, ..obligation.clone() },
             solving,
@@ -168,32 +178,34 @@ fn by_emptiness(
         .filter(|conjunct| !has_binder(&program.module, conjunct))
         .enumerate()
         .map(|(position, conjunct)| {
-            Hypothesis::near(format!("plain.{position}"), rewrite_closed(program, conjunct))
+            Hypothesis::local(format!("plain.{position}"), rewrite_closed(program, conjunct))
         })
         .collect();
     let id = sets.iter().find(|id| {
         contradict(&obligation.hypotheses, vec![nonempty(id)])
             && !contradict(&unquantified, vec![nonempty(id)])
     })?;
-    let units = units(obligation, check, |_| true, &[nonempty(id)]);
-    let (mut contradiction, mut labels) = smallest(decomposition, obligation, check, &units, solving)
+    let units = core_candidates(obligation, check, |_| true, &[nonempty(id)]);
+    let (mut contradiction, mut labels) = minimize_core(decomposition, obligation, check, &units, solving)
         .unwrap_or_else(|| {
             let all = obligation.hypotheses.iter();
-            let parts = all.clone().filter_map(|it| part(decomposition, check, &it.label, it)).collect();
-            let contradiction = Contradiction { parts, is_minimal: false, instance: None, emptied_set: None };
+            let parts =
+                all.clone().filter_map(|it| describe_premise(decomposition, check, &it.label, it)).collect();
+            let contradiction =
+                Contradiction { premises: parts, is_minimal: false, instance: None, emptied_set: None };
             (contradiction, all.map(|it| it.label.clone()).collect())
         });
     let label = nonempty(id).label;
     labels.retain(|other| *other != label);
-    contradiction.parts.retain(|part| part.role == Role::Fact);
+    contradiction.premises.retain(|part| part.role == PremiseKind::Fact);
     contradiction.emptied_set = Some(typed.constants[*id].name.clone());
-    attempt.finding = Finding::Proved { means: Means::Z3, core: labels };
+    attempt.finding = Finding::Proved { means: ClosingMethod::Z3, core: labels };
     Some(contradiction)
 }
 
 /// Explains the contradiction of one check. Also returns the labels of a smaller unsat core, if one was
 /// found.
-fn one(
+fn explain_check(
     decomposition: &Decomposition,
     typed: &Module,
     check: &VacuityCheck,
@@ -202,16 +214,16 @@ fn one(
 ) -> (Contradiction, Option<Vec<String>>) {
     let obligation = &decomposition.tree.obligations[check.obligation];
     if let Some(branch) = &check.branch {
-        let written = as_written(&decomposition.program, branch);
-        let units = units(obligation, check, |hypothesis| !hypothesis.is_guard(), &written);
-        if let Some(contradiction) = smallest(decomposition, obligation, check, &units, solving) {
+        let written = branch_source_hypotheses(&decomposition.program, branch);
+        let units = core_candidates(obligation, check, |hypothesis| !hypothesis.is_guard(), &written);
+        if let Some(contradiction) = minimize_core(decomposition, obligation, check, &units, solving) {
             return (contradiction.0, None);
         }
     }
-    let all = units(obligation, check, |_| true, &[]);
-    if let Some((contradiction, labels)) = smallest(decomposition, obligation, check, &all, solving) {
+    let all = core_candidates(obligation, check, |_| true, &[]);
+    if let Some((contradiction, labels)) = minimize_core(decomposition, obligation, check, &all, solving) {
         let instance = match check.subject {
-            VacuitySubject::Assumptions => instance_of(decomposition, typed, check, &labels),
+            VacuitySubject::Assumptions => find_instantiation(decomposition, typed, check, &labels),
             VacuitySubject::Action { .. } | VacuitySubject::Initial { .. } => None,
         };
         return (Contradiction { instance, ..contradiction }, Some(labels));
@@ -219,12 +231,13 @@ fn one(
     // The solver did not find the contradiction again in the split premises. Its original core is still
     // valid.
     let in_core = obligation.hypotheses.iter().filter(|hypothesis| core.contains(&hypothesis.label));
-    let parts = in_core.filter_map(|hypothesis| part(decomposition, check, &hypothesis.label, hypothesis));
-    (Contradiction { parts: parts.collect(), is_minimal: false, instance: None, emptied_set: None }, None)
+    let parts = in_core
+        .filter_map(|hypothesis| describe_premise(decomposition, check, &hypothesis.label, hypothesis));
+    (Contradiction { premises: parts.collect(), is_minimal: false, instance: None, emptied_set: None }, None)
 }
 
 /// A hypothesis in core minimization, with the label of the hypothesis that it was split from.
-struct Unit {
+struct CoreCandidate {
     hypothesis: Hypothesis,
     whole: String,
     is_removable: bool,
@@ -232,24 +245,24 @@ struct Unit {
 
 /// Splits the wanted hypotheses of an obligation, and those in `more`, into conjuncts. Those that should
 /// preferably stay in the core come first: quantifier instantiations, then guards.
-fn units(
+fn core_candidates(
     obligation: &Obligation,
     check: &VacuityCheck,
     is_wanted: impl Fn(&Hypothesis) -> bool,
     more: &[Hypothesis],
-) -> Vec<Unit> {
+) -> Vec<CoreCandidate> {
     let is_instance =
         |hypothesis: &Hypothesis| check.instances.iter().any(|instance| instance.label == hypothesis.label);
-    let mut units: Vec<Unit> = Vec::new();
+    let mut units: Vec<CoreCandidate> = Vec::new();
     let wanted = obligation.hypotheses.iter().filter(|hypothesis| is_wanted(hypothesis));
     for hypothesis in more.iter().chain(wanted) {
         let is_definition = matches!(hypothesis.sources.as_slice(), [Source::Definition(_), ..]);
         let taken_apart = if is_definition || is_instance(hypothesis) {
             vec![hypothesis.clone()]
         } else {
-            parts(hypothesis)
+            split_hypothesis(hypothesis)
         };
-        units.extend(taken_apart.into_iter().map(|part| Unit {
+        units.extend(taken_apart.into_iter().map(|part| CoreCandidate {
             hypothesis: part,
             whole: hypothesis.label.clone(),
             is_removable: !is_definition,
@@ -259,21 +272,23 @@ fn units(
     units
 }
 
-fn smallest(
+fn minimize_core(
     decomposition: &Decomposition,
     obligation: &Obligation,
     check: &VacuityCheck,
-    units: &[Unit],
+    units: &[CoreCandidate],
     solving: &Solving<'_>,
 ) -> Option<(Contradiction, Vec<String>)> {
     let hypotheses = units.iter().map(|unit| unit.hypothesis.clone()).collect();
     let removable: Vec<bool> = units.iter().map(|unit| unit.is_removable).collect();
     let question = Obligation { hypotheses, ..obligation.clone() };
-    let Sufficient { positions, is_minimal } =
-        shrink(&decomposition.program, &question, &removable, solving)?;
+    let MinimizedCore { positions, is_minimal } =
+        minimize_hypotheses(&decomposition.program, &question, &removable, solving)?;
     let named = positions.iter().map(|position| &units[*position]);
-    let mut parts: Vec<Part> =
-        named.clone().filter_map(|unit| part(decomposition, check, &unit.whole, &unit.hypothesis)).collect();
+    let mut parts: Vec<ContradictionPremise> = named
+        .clone()
+        .filter_map(|unit| describe_premise(decomposition, check, &unit.whole, &unit.hypothesis))
+        .collect();
     parts.sort_by_key(|part| (part.span, part.role));
     parts.dedup();
     let mut labels: Vec<String> = Vec::new();
@@ -282,16 +297,16 @@ fn smallest(
             labels.push(unit.whole.clone());
         }
     }
-    Some((Contradiction { parts, is_minimal, instance: None, emptied_set: None }, labels))
+    Some((Contradiction { premises: parts, is_minimal, instance: None, emptied_set: None }, labels))
 }
 
 /// Describes a hypothesis as a premise for the user. Definitions are omitted, since they cannot be false.
-fn part(
+fn describe_premise(
     decomposition: &Decomposition,
     check: &VacuityCheck,
     label: &str,
     hypothesis: &Hypothesis,
-) -> Option<Part> {
+) -> Option<ContradictionPremise> {
     let theorem = match &check.subject {
         VacuitySubject::Assumptions => None,
         VacuitySubject::Action { theorem, .. } | VacuitySubject::Initial { theorem } => Some(theorem),
@@ -305,38 +320,38 @@ fn part(
         Some(Source::Definition(_)) => None,
         Some(Source::Fact(fact_idx)) => {
             let name = decomposition.program.module.facts[*fact_idx].name.clone();
-            Some(Part { role: Role::Fact, name: Some(name), span })
+            Some(ContradictionPremise { role: PremiseKind::Fact, name: Some(name), span })
         }
         Some(Source::Obligation(_) | Source::Inherited(_)) => {
-            Some(Part { role: Role::Fact, name: Some(label.to_owned()), span })
+            Some(ContradictionPremise { role: PremiseKind::Fact, name: Some(label.to_owned()), span })
         }
         None => Some(match conjuncts.find(|conjunct| conjunct.name == label) {
             Some(conjunct) if !hypothesis.is_guard() => {
                 let name = theorem.map_or_else(|| label.to_owned(), |theorem| conjunct_name(theorem, label));
-                Part { role: Role::Conjunct, name: Some(name), span: conjunct.span }
+                ContradictionPremise { role: PremiseKind::Conjunct, name: Some(name), span: conjunct.span }
             }
-            _ => Part { role: Role::Condition, name: None, span },
+            _ => ContradictionPremise { role: PremiseKind::Condition, name: None, span },
         }),
     }
 }
 
 /// Finds an instantiation that shows why the assumptions with these labels are contradictory, preferably one
 /// that falsifies a single fact.
-fn instance_of(
+fn find_instantiation(
     decomposition: &Decomposition,
     typed: &Module,
     check: &VacuityCheck,
     labels: &[String],
-) -> Option<Shown> {
+) -> Option<RenderedInstantiation> {
     let obligation = &decomposition.tree.obligations[check.obligation];
     let in_core = obligation.hypotheses.iter().filter(|hypothesis| labels.contains(&hypothesis.label));
     let mut facts = in_core.flat_map(|hypothesis| &hypothesis.sources).filter_map(|source| match source {
         Source::Fact(fact_idx) => Some(*fact_idx),
         Source::Obligation(_) | Source::Inherited(_) | Source::Definition(_) => None,
     });
-    let evaluated = facts.find_map(|fact_idx| instance::false_case(typed, fact_idx));
+    let evaluated = facts.find_map(|fact_idx| instantiation::find_false_instantiation(typed, fact_idx));
     evaluated.or_else(|| {
         let named = check.instances.iter().find(|instance| labels.contains(&instance.label))?;
-        Some(instance::shown(&decomposition.program, named, labels.len() == 1))
+        Some(instantiation::render_instantiation(&decomposition.program, named, labels.len() == 1))
     })
 }

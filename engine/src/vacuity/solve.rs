@@ -7,8 +7,8 @@ use solver::discharge::{Job, Outcome};
 use vcgen::obligation::{Hypothesis, Obligation};
 use vcgen::program::Program;
 
-use crate::attempt::{Solving, condition};
-use crate::cache::asking::answers;
+use crate::attempt::{Solving, verification_condition};
+use crate::cache::lookup::resolve_jobs;
 use crate::event::unwatched;
 
 /// The maximum number of queries that try to drop a hypothesis.
@@ -16,7 +16,7 @@ const MAX_TRIES: usize = 60;
 
 /// A set of hypotheses that implies the goal.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Sufficient {
+pub struct MinimizedCore {
     /// Indices into the hypotheses, ascending.
     pub positions: Vec<usize>,
     /// Whether the solver needs each of them. False if minimization stopped at its limit of queries.
@@ -25,14 +25,14 @@ pub struct Sufficient {
 
 /// Minimizes the hypotheses of an obligation by deletion, from the last to the first. Hypotheses that are not
 /// `removable` are always assumed. Returns `None` if the goal is not proved even with all hypotheses.
-pub fn shrink(
+pub fn minimize_hypotheses(
     program: &Program,
     obligation: &Obligation,
     removable: &[bool],
     solving: &Solving<'_>,
-) -> Option<Sufficient> {
+) -> Option<MinimizedCore> {
     let all: Vec<usize> = (0..obligation.hypotheses.len()).collect();
-    let mut kept = suffices(program, obligation, &all, removable, solving)?;
+    let mut kept = core_of_subset(program, obligation, &all, removable, solving)?;
     let mut is_minimal = true;
     let mut end = kept.len();
     let mut n_tries = 0;
@@ -48,18 +48,18 @@ pub fn shrink(
         n_tries += 1;
         let tried = kept[end];
         let without: Vec<usize> = kept.iter().copied().filter(|position| *position != tried).collect();
-        if let Some(fewer) = suffices(program, obligation, &without, removable, solving) {
+        if let Some(fewer) = core_of_subset(program, obligation, &without, removable, solving) {
             // The later hypotheses were found to be needed, and remain so.
             end = fewer.iter().filter(|position| **position < tried).count();
             kept = fewer;
         }
     }
     kept.retain(|position| removable[*position]);
-    Some(Sufficient { positions: kept, is_minimal })
+    Some(MinimizedCore { positions: kept, is_minimal })
 }
 
 /// If these hypotheses prove the goal, returns those that are in the unsat core or not removable.
-fn suffices(
+fn core_of_subset(
     program: &Program,
     obligation: &Obligation,
     positions: &[usize],
@@ -67,7 +67,7 @@ fn suffices(
     solving: &Solving<'_>,
 ) -> Option<Vec<usize>> {
     let hypotheses = positions.iter().map(|position| obligation.hypotheses[*position].clone()).collect();
-    let core = proved(program, &Obligation { hypotheses, ..obligation.clone() }, solving)?;
+    let core = solve_for_core(program, &Obligation { hypotheses, ..obligation.clone() }, solving)?;
     let core: BTreeSet<&str> = core.iter().map(|label| vcgen::lower::hypothesis_of(label)).collect();
     let is_kept = |position: &usize| {
         !removable[*position] || core.contains(obligation.hypotheses[*position].label.as_str())
@@ -76,24 +76,24 @@ fn suffices(
 }
 
 /// Whether the solver proves the obligation.
-pub fn holds(program: &Program, obligation: &Obligation, solving: &Solving<'_>) -> bool {
-    proved(program, obligation, solving).is_some()
+pub fn is_provable(program: &Program, obligation: &Obligation, solving: &Solving<'_>) -> bool {
+    solve_for_core(program, obligation, solving).is_some()
 }
 
 /// Like [`is_provable`], but through the cache, which also stores negative results. Verdicts may depend on
 /// the result, so saved runs record it.
-pub(super) fn holds_cached(program: &Program, obligation: &Obligation, solving: &Solving<'_>) -> bool {
-    let mut jobs = [Job::new(&obligation.id, condition(program, obligation, solving.rlimit))];
-    let solving = Solving { n_workers: 1, tell: &unwatched, ..*solving };
-    let results = answers(&program.module.name, &mut jobs, &|_| true, &solving, None).into_iter();
+pub(super) fn is_provable_cached(program: &Program, obligation: &Obligation, solving: &Solving<'_>) -> bool {
+    let mut jobs = [Job::new(&obligation.id, verification_condition(program, obligation, solving.rlimit))];
+    let solving = Solving { n_workers: 1, on_event: &unwatched, ..*solving };
+    let results = resolve_jobs(&program.module.name, &mut jobs, &|_| true, &solving, None).into_iter();
     results.filter_map(|it| it.discharged).any(|it| matches!(it.outcome, Outcome::Proved { .. }))
 }
 
 /// The labels of an unsat core, if the solver proves the obligation.
-fn proved(program: &Program, obligation: &Obligation, solving: &Solving<'_>) -> Option<Vec<String>> {
-    let vc = condition(program, obligation, solving.rlimit);
+fn solve_for_core(program: &Program, obligation: &Obligation, solving: &Solving<'_>) -> Option<Vec<String>> {
+    let vc = verification_condition(program, obligation, solving.rlimit);
     let job = Job::new(&obligation.id, vc);
-    let results = Solving { n_workers: 1, tell: &unwatched, ..*solving }.discharge(&[job]);
+    let results = Solving { n_workers: 1, on_event: &unwatched, ..*solving }.discharge(&[job]);
     match results.into_iter().flatten().next()?.outcome {
         Outcome::Proved { core } => Some(core),
         Outcome::NotProved(_) => None,
@@ -101,7 +101,7 @@ fn proved(program: &Program, obligation: &Obligation, solving: &Solving<'_>) -> 
 }
 
 /// Splits a hypothesis into its conjuncts, labeled `label/1`, `label/2` and so on.
-pub fn parts(hypothesis: &Hypothesis) -> Vec<Hypothesis> {
+pub fn split_hypothesis(hypothesis: &Hypothesis) -> Vec<Hypothesis> {
     let conjuncts = vcgen::expr::conjuncts(&hypothesis.formula);
     if conjuncts.len() < 2 {
         return vec![hypothesis.clone()];

@@ -8,13 +8,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
-use eval::behaviour;
 use eval::compiled::Generator;
 use eval::evaluate::{Bounds, Evaluator, Moment};
 use eval::instance::{Sizes, instances_until};
 use eval::search::symmetry::Symmetry;
-use eval::search::{Task, Visited};
-use eval::successors::Steps;
+use eval::search::{SearchTask, Visited};
+use eval::specification;
+use eval::successors::SpecPlan;
 use lang::typed::{Expr, Module};
 use vcgen::decompose::Decomposition;
 use vcgen::obligation::{Hypothesis, ObligationIdx, Source, VacuityCheck, VacuitySubject};
@@ -22,57 +22,62 @@ use vcgen::obligation::{Hypothesis, ObligationIdx, Source, VacuityCheck, Vacuity
 use crate::stop::Stop;
 
 /// A theorem with fewer checks than this goes directly to the solver.
-const MANY: usize = 32;
+const MIN_CHECKS: usize = 32;
 /// The search budget per check, in states and in time. The time is about that of a solver query.
 const STATES_PER_CHECK: usize = 2;
 const TIME_PER_CHECK: Duration = Duration::from_millis(20);
 
 /// Returns the open checks for which a witness state is found.
-pub(crate) fn met(
+pub(crate) fn witnessed_checks(
     decomposition: &Decomposition,
     open: &[ObligationIdx],
     stop: &Stop,
 ) -> BTreeSet<ObligationIdx> {
     let open: BTreeSet<ObligationIdx> = open.iter().copied().collect();
-    let mut of_theorems: BTreeMap<&str, Vec<&VacuityCheck>> = BTreeMap::new();
+    let mut by_theorem: BTreeMap<&str, Vec<&VacuityCheck>> = BTreeMap::new();
     for check in decomposition.tree.vacuity.iter().filter(|check| open.contains(&check.obligation)) {
         if let VacuitySubject::Action { theorem, .. } = &check.subject {
-            of_theorems.entry(theorem).or_default().push(check);
+            by_theorem.entry(theorem).or_default().push(check);
         }
     }
-    of_theorems.retain(|_, checks| checks.len() >= MANY);
-    if of_theorems.is_empty() {
+    by_theorem.retain(|_, checks| checks.len() >= MIN_CHECKS);
+    if by_theorem.is_empty() {
         return BTreeSet::new();
     }
     let program = &decomposition.program;
     let module = Module { locals: program.all_locals(), ..program.module.clone() };
-    let each = of_theorems.into_iter();
-    each.flat_map(|(theorem, checks)| of_theorem(decomposition, &module, theorem, &checks, stop)).collect()
+    let each = by_theorem.into_iter();
+    each.flat_map(|(theorem, checks)| witness_theorem_checks(decomposition, &module, theorem, &checks, stop))
+        .collect()
 }
 
-fn of_theorem(
+fn witness_theorem_checks(
     decomposition: &Decomposition,
     module: &Module,
     theorem: &str,
     checks: &[&VacuityCheck],
     stop: &Stop,
 ) -> BTreeSet<ObligationIdx> {
-    let mut met = BTreeSet::new();
+    let mut witnessed = BTreeSet::new();
     let fact = module.facts.iter().find(|fact| fact.name == theorem);
-    let Some(behaviour) = fact.and_then(|fact| behaviour::specification(module, fact)) else { return met };
-    let mut open: Vec<(ObligationIdx, Expr)> =
-        checks.iter().filter_map(|check| Some((check.obligation, formula(decomposition, check)?))).collect();
+    let Some(behaviour) = fact.and_then(|fact| specification::specification(module, fact)) else {
+        return witnessed;
+    };
+    let mut open: Vec<(ObligationIdx, Expr)> = checks
+        .iter()
+        .filter_map(|check| Some((check.obligation, witness_formula(decomposition, check)?)))
+        .collect();
     let deadline = Instant::now() + TIME_PER_CHECK * u32::try_from(checks.len()).unwrap_or(u32::MAX);
     let is_over = || stop.is_set() || Instant::now() >= deadline;
-    let steps = Steps::new(module, &behaviour);
+    let steps = SpecPlan::new(module, &behaviour);
     // With one element per sort, the path to each action is shortest. Some actions need a second element.
     for size in [1, 2] {
         let sizes = Sizes::all(module, size, 0..=1);
-        let found = instances_until(module, &sizes, &is_over).find(|found| found.unsettled.is_empty());
+        let found = instances_until(module, &sizes, &is_over).find(|found| found.undecided.is_empty());
         let Some(found) = found else { continue };
         let evaluator = Evaluator::new(module, &found.instance, Bounds::Strict);
         let mut visited =
-            Visited::new(Generator::new(Task::unchecked(&steps, &found.instance), &Symmetry::none()));
+            Visited::new(Generator::new(SearchTask::unchecked(&steps, &found.instance), &Symmetry::none()));
         if visited.add_initial(usize::MAX, &is_over).is_err() {
             continue;
         }
@@ -80,21 +85,21 @@ fn of_theorem(
         while position < visited.len().min(STATES_PER_CHECK * checks.len()) && !open.is_empty() && !is_over()
         {
             let at = Moment { now: Some(visited.state(position)), next: None };
-            let (own, left) =
+            let (satisfied, remaining) =
                 open.into_iter().partition(|(_, formula)| evaluator.formula(formula, at) == Ok(true));
-            open = left;
-            met.extend(Vec::into_iter(own).map(|(obligation, _)| obligation));
+            open = remaining;
+            witnessed.extend(Vec::into_iter(satisfied).map(|(obligation, _)| obligation));
             if visited.expand(position, &is_over).is_err() {
                 break;
             }
             position += 1;
         }
     }
-    met
+    witnessed
 }
 
 /// The formula that a witness must satisfy: the branch is enabled and all other hypotheses hold.
-fn formula(decomposition: &Decomposition, check: &VacuityCheck) -> Option<Expr> {
+fn witness_formula(decomposition: &Decomposition, check: &VacuityCheck) -> Option<Expr> {
     let hypotheses = &decomposition.tree.obligations[check.obligation].hypotheses;
     // The evaluator expands definitions itself, so the hypotheses that state them are not needed.
     let is_definition =

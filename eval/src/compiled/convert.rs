@@ -59,7 +59,7 @@ impl<'m> Converter<'m> {
                 let names = record.shapes[*shape].iter().map(|field| record.fields[*field].name.as_str());
                 Plain::record(names.zip(items.iter().map(|item| self.plain(item))))
             }
-            Value::Whole(_) | Value::Families(_) | Value::Sparse(_) => {
+            Value::Infinite(_) | Value::Families(_) | Value::Sparse(_) => {
                 let text = self.names.value(value);
                 self.infinite
                     .lock()
@@ -197,5 +197,8 @@ pub fn configured_instance<'m>(
     };
     let constants = module.constants.iter().map(constant).collect::<Result<_, _>>()?;
     let sizes = elements.iter().map(|names| u32::try_from(names.len().max(1)).unwrap_or(u32::MAX)).collect();
-    Ok((Instance { sizes, constants, integers, choices: Choices::default() }, Names::given(module, elements)))
+    Ok((
+        Instance { sizes, constants, integers, choices: Choices::default() },
+        Names::with_element_names(module, elements),
+    ))
 }

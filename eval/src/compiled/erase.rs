@@ -12,9 +12,9 @@ use lang::typed::{self, BuiltinSet, ConstantId, ExprKind as T, Time};
 use super::Converter;
 use crate::evaluate::{Bounds, Evaluator, Moment};
 use crate::instance::Constant;
-use crate::search::Task;
+use crate::search::SearchTask;
 use crate::search::symmetry::Symmetry;
-use crate::value::{Infinite, Value};
+use crate::value::{InfiniteSet, Value};
 
 struct Eraser<'a> {
     typed: &'a typed::Module,
@@ -28,7 +28,7 @@ struct Eraser<'a> {
 /// The module and the task without sorts. Whatever has no finite counterpart becomes an expression that
 /// fails.
 pub(super) fn erase(
-    task: Task<'_>,
+    task: SearchTask<'_>,
     symmetry: &Symmetry,
     converter: &Converter<'_>,
 ) -> (resolved::Module, checker::Task) {
@@ -73,11 +73,11 @@ pub(super) fn erase(
     // the group.
     let mut first_moves = BTreeSet::new();
     let generators = symmetry.permutations().iter().filter(|permutation| {
-        let mut moves = elements.iter().map(|element| (element, permutation.of(element)));
+        let mut moves = elements.iter().map(|element| (element, permutation.permute(element)));
         first_moves.insert(moves.find(|(element, image)| *element != image))
     });
     let permutations = generators.map(|permutation| {
-        Value::function(elements.iter().map(|element| (element.clone(), permutation.of(element))))
+        Value::function(elements.iter().map(|element| (element.clone(), permutation.permute(element))))
     });
     let constant = |(symbol, value): (&typed::Symbol, &Constant)| match value {
         Constant::Value(Value::Element(..)) | Constant::Operator { .. } => None,
@@ -126,9 +126,9 @@ fn local(id: typed::LocalId) -> LocalId {
 impl Eraser<'_> {
     fn value(&self, value: &Value, span: Span) -> Expr {
         let kind = match value {
-            Value::Whole(Infinite::Nat) => R::Builtin(BuiltinSet::Nat),
-            Value::Whole(Infinite::Int) => R::Builtin(BuiltinSet::Int),
-            Value::Whole(Infinite::Str) => R::Builtin(BuiltinSet::String),
+            Value::Infinite(InfiniteSet::Nat) => R::Builtin(BuiltinSet::Nat),
+            Value::Infinite(InfiniteSet::Int) => R::Builtin(BuiltinSet::Int),
+            Value::Infinite(InfiniteSet::Str) => R::Builtin(BuiltinSet::String),
             Value::Families(_) | Value::Sparse(_) => R::Error,
             Value::Bool(_)
             | Value::Int(_)

@@ -12,10 +12,10 @@ use super::{Converter, compile};
 use crate::dice::Dice;
 use crate::evaluate::{Bounds, Evaluator, Moment};
 use crate::hash::FastHash;
-use crate::search::Task;
+use crate::search::SearchTask;
 use crate::search::symmetry::Symmetry;
 use crate::show::Names;
-use crate::successors::{ActionId, Stepper, Trouble};
+use crate::successors::{ActionId, Stepper, SuccessorError};
 use crate::value::{State, Value};
 
 /// The values of compiled code are discarded when they take this much memory.
@@ -24,7 +24,7 @@ const MAX_BYTES: usize = 32 << 20;
 /// Generates the states of a task. Bound variables that range over `Nat` or `Int` take the instance's
 /// integers.
 pub struct Generator<'m> {
-    task: Task<'m>,
+    task: SearchTask<'m>,
     converter: Converter<'m>,
     compiled: checker::Stepper,
     /// The action for each of the compiled model's.
@@ -48,7 +48,7 @@ enum Formula {
 
 impl<'m> Generator<'m> {
     /// Compiles a task. The symmetry affects fingerprints only.
-    pub fn new(task: Task<'m>, symmetry: &Symmetry) -> Self {
+    pub fn new(task: SearchTask<'m>, symmetry: &Symmetry) -> Self {
         let converter = Converter::new(Names::new(task.steps.module(), task.instance));
         let model = Arc::new(compile(task, symmetry, &converter));
         Self::with(task, converter, model)
@@ -63,7 +63,7 @@ impl<'m> Generator<'m> {
         )
     }
 
-    fn with(task: Task<'m>, converter: Converter<'m>, model: Arc<Model>) -> Self {
+    fn with(task: SearchTask<'m>, converter: Converter<'m>, model: Arc<Model>) -> Self {
         let compiled = checker::Stepper::new(model);
         let known = &task.steps.actions;
         let actions = compiled.actions().map(|(name, span)| {
@@ -84,7 +84,7 @@ impl<'m> Generator<'m> {
     }
 
     /// The task.
-    pub fn task(&self) -> Task<'m> {
+    pub fn task(&self) -> SearchTask<'m> {
         self.task
     }
 
@@ -98,7 +98,7 @@ impl<'m> Generator<'m> {
         &mut self,
         from: Option<&State>,
         is_over: &dyn Fn() -> bool,
-    ) -> Result<Vec<State>, Trouble> {
+    ) -> Result<Vec<State>, SuccessorError> {
         if let Some(states) = self.compiled_successors(from) {
             return Ok(states);
         }
@@ -125,7 +125,7 @@ impl<'m> Generator<'m> {
         (dice, limit): (&Dice, usize),
         penalty: &dyn Fn(ActionId) -> usize,
         is_over: &dyn Fn() -> bool,
-    ) -> Result<Option<(ActionId, State)>, Trouble> {
+    ) -> Result<Option<(ActionId, State)>, SuccessorError> {
         let formula = if from.is_some() { Formula::RandomNext } else { Formula::RandomInit };
         if !self.failed.contains(&formula) {
             let handles = from.map(|state| self.import(state));
@@ -143,7 +143,7 @@ impl<'m> Generator<'m> {
         self.n_interpreted += 1;
         let (mut best, mut n_offers) = (None::<(usize, ActionId, State)>, 0);
         let stepper = Stepper::new(self.task.steps, self.task.instance).until(is_over);
-        let ended = stepper.at_random(from, dice, &mut |step| {
+        let ended = stepper.offer_at_random(from, dice, &mut |step| {
             if from == Some(&step.state) {
                 return false;
             }
@@ -160,7 +160,7 @@ impl<'m> Generator<'m> {
     /// The position of the first predicate that is false in a state, with infinite sets read as the
     /// instance's integers.
     pub(crate) fn false_predicate(&mut self, state: &State, is_over: &dyn Fn() -> bool) -> Option<usize> {
-        let (Task { steps, instance, predicates }, handles) = (self.task, self.import(state));
+        let (SearchTask { steps, instance, predicates }, handles) = (self.task, self.import(state));
         let evaluator = Evaluator::new(steps.module(), instance, Bounds::Bounded).until(is_over);
         (0..predicates.len()).find(|position| {
             let formula = Formula::Predicate(*position);

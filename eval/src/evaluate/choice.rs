@@ -8,19 +8,19 @@ use lang::typed::{Binder, Expr, ExprKind};
 
 use lang::sort::Sort;
 
-use super::lazy::Val;
-use super::tried::Tried;
-use super::{Run, Stuck, Why, stuck};
+use super::enumerate::Enumeration;
+use super::lazy::LazyValue;
+use super::{Evaluation, Stuck, StuckReason, stuck};
 use crate::instance::Choices;
 use crate::value::Value;
 
-impl Run<'_> {
+impl Evaluation<'_> {
     /// `CHOOSE x \in S : p`
     pub(super) fn choose(&mut self, e: &Expr, binder: &Binder, body: &Expr) -> Result<Value, Stuck> {
         if let ExprKind::Bool(false) = body.kind {
-            return self.taken(&[], e);
+            return self.choose_among(&[], e);
         }
-        if let Some(arms) = self.arms(binder, body) {
+        if let Some(arms) = self.case_arms(binder, body) {
             let mut candidates = Vec::new();
             for (guards, value) in arms {
                 if self.all(guards.into_iter(), Self::truth)? {
@@ -29,30 +29,34 @@ impl Run<'_> {
             }
             candidates.sort_unstable();
             candidates.dedup();
-            return self.taken(&candidates, e);
+            return self.choose_among(&candidates, e);
         }
         let mut beyond = None;
         let tried = match &binder.domain {
             Some(domain) => {
                 let set = self.eval(domain)?;
                 let is_infinite = e.sort == Sort::Int && self.is_finite(&set, e.span)? != Some(true);
-                match if is_infinite { self.deciding(e, std::slice::from_ref(binder), body) } else { None } {
+                match if is_infinite {
+                    self.deciding_range(e, std::slice::from_ref(binder), body)
+                } else {
+                    None
+                } {
                     Some((low, high)) => {
                         // Include zero, so that the least natural candidate is in the range.
                         let (low, high) = (low.min(-1), high.max(0));
                         beyond = Some((low, high));
-                        Tried { list: self.between(&set, low, high, e.span)?, missing: None }
+                        Enumeration { list: self.members_between(&set, low, high, e.span)?, missing: None }
                     }
-                    None => self.tried(&set, e.span)?,
+                    None => self.enumerate(&set, e.span)?,
                 }
             }
-            None => self.of_sort(&e.sort, e.span)?,
+            None => self.enumerate_sort(&e.sort, e.span)?,
         };
         let mut candidates = Vec::new();
         for position in 0..tried.list.len() {
             let Some(value) = tried.list.get(position) else { break };
             self.step(e.span)?;
-            let before = self.bind(binder.local, Val::Is(value.clone()));
+            let before = self.bind(binder.local, LazyValue::Plain(value.clone()));
             let truth = self.truth(body);
             self.unbind(binder.local, before);
             if truth? {
@@ -65,21 +69,22 @@ impl Run<'_> {
         if candidates.is_empty() && is_of_elements {
             self.bounded(e.span)?;
         } else {
-            self.missing(tried.missing, e.span)?;
+            self.require_complete(tried.missing, e.span)?;
         }
         candidates.sort_unstable();
         candidates.dedup();
         if let Some((low, high)) = beyond
             && [low, high].iter().any(|end| candidates.contains(&Value::Int(*end)))
         {
-            return infinite(&candidates).ok_or(Stuck { why: Why::Unspecified, span: e.span });
+            return choose_from_infinite(&candidates)
+                .ok_or(Stuck { reason: StuckReason::Unspecified, span: e.span });
         }
-        self.taken(&candidates, e)
+        self.choose_among(&candidates, e)
     }
 
     /// Recognizes `CHOOSE x : (p /\ x = a) \/ (q /\ x = b)`, the desugaring of `CASE`, and returns its guards
     /// and values. These are the only candidates, even though `x` is unbounded.
-    fn arms<'b>(&self, binder: &Binder, body: &'b Expr) -> Option<Vec<(Vec<&'b Expr>, &'b Expr)>> {
+    fn case_arms<'b>(&self, binder: &Binder, body: &'b Expr) -> Option<Vec<(Vec<&'b Expr>, &'b Expr)>> {
         let (ExprKind::Or(cases), None) = (&body.kind, &binder.domain) else { return None };
         let is_apart = |part: &&Expr| !self.evaluator.free_locals(part).contains(&binder.local);
         let arm = |case: &'b Expr| {
@@ -94,21 +99,21 @@ impl Run<'_> {
 
     /// Chooses from the candidates, which are ascending. If there are none, uses the instance's default for
     /// the sort.
-    pub(super) fn taken(&self, candidates: &[Value], e: &Expr) -> Result<Value, Stuck> {
+    pub(super) fn choose_among(&self, candidates: &[Value], e: &Expr) -> Result<Value, Stuck> {
         let choices = &self.instance.choices;
         if candidates.is_empty() {
-            return match choices.of_nothing.get(&e.sort) {
+            return match choices.without_witness.get(&e.sort) {
                 Some(value) => Ok(value.clone()),
-                None => stuck(Why::Unspecified, e.span),
+                None => stuck(StuckReason::Unspecified, e.span),
             };
         }
-        pick(choices, candidates).cloned().ok_or(Stuck { why: Why::Unspecified, span: e.span })
+        pick(choices, candidates).cloned().ok_or(Stuck { reason: StuckReason::Unspecified, span: e.span })
     }
 }
 
 /// Chooses from an infinite set of integers: the least non-negative member, or else the greatest member.
 /// `candidates` must include it.
-fn infinite(candidates: &[Value]) -> Option<Value> {
+fn choose_from_infinite(candidates: &[Value]) -> Option<Value> {
     candidates.iter().find(|value| **value >= Value::Int(0)).or(candidates.last()).cloned()
 }
 
@@ -122,7 +127,7 @@ pub(super) fn pick<'v>(choices: &'v Choices, candidates: &'v [Value]) -> Option<
     let position = if choices.seed == 0 {
         0
     } else {
-        let mut hasher = Mixer(choices.seed);
+        let mut hasher = DeterministicHasher(choices.seed);
         candidates.hash(&mut hasher);
         let n = u64::try_from(candidates.len()).ok()?;
         usize::try_from(hasher.finish().checked_rem(n)?).ok()?
@@ -131,9 +136,9 @@ pub(super) fn pick<'v>(choices: &'v Choices, candidates: &'v [Value]) -> Option<
 }
 
 /// A deterministic hasher.
-struct Mixer(u64);
+struct DeterministicHasher(u64);
 
-impl Hasher for Mixer {
+impl Hasher for DeterministicHasher {
     fn finish(&self) -> u64 {
         let mixed = (self.0 ^ self.0 >> 32).wrapping_mul(0x9e37_79b9_7f4a_7c15);
         mixed ^ mixed >> 29

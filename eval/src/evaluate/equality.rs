@@ -9,8 +9,8 @@ use std::rc::Rc;
 use lang::source::Span;
 use lang::typed::Module;
 
-use super::lazy::{Lazy, Val};
-use super::{Run, Stuck, Why, stuck};
+use super::lazy::{Lazy, LazyValue};
+use super::{Evaluation, Stuck, StuckReason, stuck};
 use crate::value::Value;
 
 /// Whether some record sort has two shapes with the same field names. Records of those shapes may be equal in
@@ -32,7 +32,7 @@ pub(super) fn is_confusable(module: &Module) -> bool {
     })
 }
 
-impl Run<'_> {
+impl Evaluation<'_> {
     /// Whether two values are equal.
     pub(super) fn equal_values(&self, a: &Value, b: &Value, span: Span) -> Result<bool, Stuck> {
         if a == b {
@@ -43,7 +43,7 @@ impl Run<'_> {
         }
         match self.compare(a, b) {
             Some(truth) => Ok(truth),
-            None => stuck(Why::Unspecified, span),
+            None => stuck(StuckReason::Unspecified, span),
         }
     }
 
@@ -117,13 +117,13 @@ impl Run<'_> {
     }
 
     /// Whether two possibly lazy values are equal.
-    pub(super) fn equal(&mut self, a: &Val, b: &Val, span: Span) -> Result<bool, Stuck> {
+    pub(super) fn equal(&mut self, a: &LazyValue, b: &LazyValue, span: Span) -> Result<bool, Stuck> {
         match (a, b) {
-            (Val::Open(reason), _) | (_, Val::Open(reason)) => return Err(reason.clone()),
-            (Val::Is(a), Val::Is(b)) => return self.equal_values(a, b, span),
-            (Val::Lazy(lazy), other) | (other, Val::Lazy(lazy)) => {
+            (LazyValue::Stuck(reason), _) | (_, LazyValue::Stuck(reason)) => return Err(reason.clone()),
+            (LazyValue::Plain(a), LazyValue::Plain(b)) => return self.equal_values(a, b, span),
+            (LazyValue::Lazy(lazy), other) | (other, LazyValue::Lazy(lazy)) => {
                 if let Lazy::Function(domain, ..) = &**lazy {
-                    return self.equal_functions(&Val::Lazy(Rc::clone(lazy)), domain, other, span);
+                    return self.equal_functions(&LazyValue::Lazy(Rc::clone(lazy)), domain, other, span);
                 }
             }
         }
@@ -138,35 +138,41 @@ impl Run<'_> {
         }
     }
 
-    fn equal_functions(&mut self, a: &Val, domain: &Val, b: &Val, span: Span) -> Result<bool, Stuck> {
+    fn equal_functions(
+        &mut self,
+        a: &LazyValue,
+        domain: &LazyValue,
+        b: &LazyValue,
+        span: Span,
+    ) -> Result<bool, Stuck> {
         let other = match b {
-            Val::Is(Value::Function(entries)) => {
-                Val::Is(Value::Set(entries.iter().map(|(argument, _)| argument.clone()).collect()))
+            LazyValue::Plain(Value::Function(entries)) => {
+                LazyValue::Plain(Value::Set(entries.iter().map(|(argument, _)| argument.clone()).collect()))
             }
-            Val::Is(Value::Sparse(own)) => own.domain().into(),
-            Val::Lazy(lazy) => match &**lazy {
+            LazyValue::Plain(Value::Sparse(sparse)) => sparse.domain().into(),
+            LazyValue::Lazy(lazy) => match &**lazy {
                 Lazy::Function(domain, ..) => domain.clone(),
-                _ => return stuck(Why::Unspecified, span),
+                _ => return stuck(StuckReason::Unspecified, span),
             },
-            Val::Is(_) => return stuck(Why::Unspecified, span),
-            Val::Open(reason) => return Err(reason.clone()),
+            LazyValue::Plain(_) => return stuck(StuckReason::Unspecified, span),
+            LazyValue::Stuck(reason) => return Err(reason.clone()),
         };
         if !self.equal(domain, &other, span)? {
             return Ok(false);
         }
-        let tried = self.tried(domain, span)?;
+        let tried = self.enumerate(domain, span)?;
         let same = self.all(
             (0..tried.list.len()).filter_map(|position| tried.list.get(position)),
             |this, argument| {
                 this.step(span)?;
-                let left = this.at(a, Val::Is(argument.clone()), span)?;
-                let right = this.at(b, Val::Is(argument), span)?;
+                let left = this.apply_function(a, LazyValue::Plain(argument.clone()), span)?;
+                let right = this.apply_function(b, LazyValue::Plain(argument), span)?;
                 this.equal(&left, &right, span)
             },
         )?;
         if !same {
             return Ok(false);
         }
-        self.missing(tried.missing, span).map(|()| true)
+        self.require_complete(tried.missing, span).map(|()| true)
     }
 }

@@ -6,16 +6,13 @@ use lang::sort::Sort;
 use lang::source::Span;
 use lang::typed::{Comparison, Expr, ExprKind, Quantifier};
 
-use super::lazy::{Lazy, Val};
-use super::{Run, Stuck, Why, stuck};
+use super::lazy::{Lazy, LazyValue};
+use super::{Evaluation, Stuck, StuckReason, stuck};
 use crate::value::Value;
 
-impl Run<'_> {
+impl Evaluation<'_> {
     /// Whether a formula is true.
-    #[expect(
-        clippy::wildcard_enum_match_arm,
-        reason = "other formulas are evaluated as terms"
-    )]
+    #[expect(clippy::wildcard_enum_match_arm, reason = "other formulas are evaluated as terms")]
     pub(super) fn truth(&mut self, e: &Expr) -> Result<bool, Stuck> {
         match &e.kind {
             ExprKind::Bool(truth) => Ok(*truth),
@@ -44,7 +41,7 @@ impl Run<'_> {
             },
             ExprKind::Equal(a, b) => self.are_equal(a, b, e.span),
             ExprKind::In(a, set) => self.is_in(a, set, e.span),
-            ExprKind::SubsetEq(a, b) => self.is_part(a, b, e.span),
+            ExprKind::SubsetEq(a, b) => self.subset_formula(a, b, e.span),
             ExprKind::Quantifier(quantifier, binders, body) => {
                 self.quantifier(e, *quantifier == Quantifier::Exists, binders, body)
             }
@@ -52,7 +49,7 @@ impl Run<'_> {
                 let val = self.eval(set)?;
                 match self.is_finite(&val, set.span)? {
                     Some(truth) => Ok(truth),
-                    None => stuck(Why::Infinite, e.span),
+                    None => stuck(StuckReason::Infinite, e.span),
                 }
             }
             ExprKind::IsSequence(a) => {
@@ -83,7 +80,7 @@ impl Run<'_> {
             }
             ExprKind::Temporal("ENABLED", operands) => match operands.as_slice() {
                 [action] => self.is_enabled(action, e.span),
-                _ => stuck(Why::Temporal, e.span),
+                _ => stuck(StuckReason::Temporal, e.span),
             },
             ExprKind::Temporal("<<A>>_v", operands) => match operands.as_slice() {
                 [action, subscript] => match self.truth(action) {
@@ -97,12 +94,12 @@ impl Run<'_> {
                         }
                     }
                 },
-                _ => stuck(Why::Temporal, e.span),
+                _ => stuck(StuckReason::Temporal, e.span),
             },
-            ExprKind::Always(_) | ExprKind::Temporal(..) => stuck(Why::Temporal, e.span),
+            ExprKind::Always(_) | ExprKind::Temporal(..) => stuck(StuckReason::Temporal, e.span),
             _ => match self.value(e)? {
                 Value::Bool(truth) => Ok(truth),
-                _ => stuck(Why::Unspecified, e.span),
+                _ => stuck(StuckReason::Unspecified, e.span),
             },
         }
     }
@@ -141,8 +138,8 @@ impl Run<'_> {
 
     /// `UNCHANGED e`
     fn unchanged(&mut self, e: &Expr) -> Result<bool, Stuck> {
-        if self.shifted {
-            return stuck(Why::NoState, e.span);
+        if self.under_prime {
+            return stuck(StuckReason::NoState, e.span);
         }
         if let ExprKind::Tuple(items) = &e.kind {
             let mut open = None;
@@ -158,7 +155,7 @@ impl Run<'_> {
             return open.map_or(Ok(true), Err);
         }
         let before = self.eval(e)?;
-        let after = self.shifted(true, |this| this.eval(e))?;
+        let after = self.under_prime(true, |this| this.eval(e))?;
         self.equal(&before, &after, e.span)
     }
 
@@ -188,7 +185,7 @@ impl Run<'_> {
             Ok(val) => self.is_member(&val, &set, span),
             Err(_) if self.is_empty(&set, span) == Ok(true) => Ok(false),
             Err(reason) => match &set {
-                Val::Lazy(lazy) if matches!(**lazy, Lazy::Range(low, high) if low > high) => Ok(false),
+                LazyValue::Lazy(lazy) if matches!(**lazy, Lazy::Range(low, high) if low > high) => Ok(false),
                 _ => Err(reason),
             },
         }
@@ -196,7 +193,7 @@ impl Run<'_> {
 
     /// Decides membership in a set whose evaluation is stuck, from its syntactic parts.
     #[expect(clippy::wildcard_enum_match_arm, reason = "other sets have no parts")]
-    fn is_member_of_parts(&mut self, val: &Val, set: &Expr, reason: &Stuck) -> Result<bool, Stuck> {
+    fn is_member_of_parts(&mut self, val: &LazyValue, set: &Expr, reason: &Stuck) -> Result<bool, Stuck> {
         match &set.kind {
             ExprKind::SetEnum(items) => {
                 let mut open = None;
@@ -268,7 +265,7 @@ impl Run<'_> {
     }
 
     /// `S \subseteq T`
-    fn is_part(&mut self, a: &Expr, b: &Expr, span: Span) -> Result<bool, Stuck> {
+    fn subset_formula(&mut self, a: &Expr, b: &Expr, span: Span) -> Result<bool, Stuck> {
         let a = self.eval(a)?;
         match self.eval(b) {
             Ok(b) => self.is_subset(&a, &b, span),

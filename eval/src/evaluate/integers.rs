@@ -51,11 +51,11 @@ use lang::ids::Id;
 use lang::source::Span;
 use lang::typed::{Binder, Expr, LocalId};
 
-use super::fragment::{Analysis, Fragment};
-use super::lazy::{Lazy, List, Val};
-use super::{Endless, Evaluator, Run, Stuck};
+use super::fragment::{Fragment, FragmentAnalysis};
+use super::lazy::{Lazy, LazyValue, MemberList};
+use super::{ContainsInfiniteSet, Evaluation, Evaluator, Stuck};
 use crate::instance::Constant;
-use crate::value::{Families, Family, Infinite, Value};
+use crate::value::{Families, Family, InfiniteSet, Value};
 
 /// The smallest interval that contains some integers.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -96,7 +96,7 @@ impl Hull {
                 true
             }
             Value::Bool(_) | Value::Str(_) | Value::Element(..) => true,
-            Value::Whole(_) | Value::Families(_) | Value::Sparse(_) => false,
+            Value::Infinite(_) | Value::Families(_) | Value::Sparse(_) => false,
             Value::Set(items) | Value::Tuple(items) | Value::Record(_, _, items) => {
                 items.iter().all(|item| self.add_value(item))
             }
@@ -112,7 +112,7 @@ impl Hull {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Rays {
     /// Whether the set is infinite.
-    is_endless: bool,
+    is_infinite: bool,
     within: Vec<bool>,
 }
 
@@ -126,7 +126,7 @@ struct Candidates {
 
 impl Rays {
     pub(super) fn is_finite(&self) -> bool {
-        !self.is_endless
+        !self.is_infinite
     }
 
     pub(super) fn is_empty(&self) -> bool {
@@ -134,29 +134,29 @@ impl Rays {
     }
 
     /// Whether this set is a subset of `other`. Both must use the same candidates.
-    pub(super) fn is_part_of(&self, other: &Self) -> bool {
-        self.within.iter().zip(&other.within).all(|(own, others)| !own || *others)
+    pub(super) fn is_subset_of(&self, other: &Self) -> bool {
+        self.within.iter().zip(&other.within).all(|(is_member, others)| !is_member || *others)
     }
 }
 
 /// The maximum width of the range of integers tried.
 const MAX_WIDTH: i64 = 1 << 14;
 
-impl Run<'_> {
+impl Evaluation<'_> {
     /// The range of integers that decides a quantifier whose first binder ranges over integers. Its two ends
     /// represent all integers beyond them.
-    pub(super) fn deciding(&mut self, e: &Expr, binders: &[Binder], body: &Expr) -> Option<(i64, i64)> {
+    pub(super) fn deciding_range(&mut self, e: &Expr, binders: &[Binder], body: &Expr) -> Option<(i64, i64)> {
         let key = (e.address(), binders.len());
         // The cache shared between states is not valid for a state in which a variable has families.
-        let own = self.has_families();
-        let known = if own {
+        let with_families = self.has_families();
+        let known = if with_families {
             self.fragments.get(&key).map(|(_, fragment)| fragment.clone())
         } else {
             self.evaluator.fragments.borrow().get(&key).map(|(_, fragment)| fragment.clone())
         };
         let fragment = known.unwrap_or_else(|| {
             let fragment = self.analysis().quantifier(binders, body).map(Rc::new);
-            if own {
+            if with_families {
                 self.fragments.insert(key, (e.clone(), fragment.clone()));
             } else {
                 self.evaluator.fragments.borrow_mut().insert(key, (e.clone(), fragment.clone()));
@@ -164,11 +164,11 @@ impl Run<'_> {
             fragment
         })?;
         let is_plain = |local: &LocalId| match self.env.get(local.index()).and_then(Option::as_ref) {
-            Some(Val::Is(Value::Whole(_) | Value::Families(_)) | Val::Lazy(_)) => false,
-            Some(Val::Is(_) | Val::Open(_)) | None => true,
+            Some(LazyValue::Plain(Value::Infinite(_) | Value::Families(_)) | LazyValue::Lazy(_)) => false,
+            Some(LazyValue::Plain(_) | LazyValue::Stuck(_)) | None => true,
         };
         if fragment.free.iter().all(is_plain) {
-            return self.ends(&fragment);
+            return self.required_range(&fragment);
         }
         // Some free locals are bound to lazy or infinite sets, so analyse again with their values.
         let mut analysis = self.analysis();
@@ -180,11 +180,11 @@ impl Run<'_> {
             }
         }
         let fragment = analysis.quantifier(binders, body)?;
-        self.ends(&fragment)
+        self.required_range(&fragment)
     }
 
-    fn analysis(&self) -> Analysis<'_> {
-        Analysis::new(self.evaluator, self.states)
+    fn analysis(&self) -> FragmentAnalysis<'_> {
+        FragmentAnalysis::new(self.evaluator, self.states)
     }
 
     /// Whether some variable is a set with families.
@@ -196,18 +196,18 @@ impl Run<'_> {
     }
 
     /// The range that the theorem requires for a fragment, in the current environment.
-    fn ends(&mut self, fragment: &Fragment) -> Option<(i64, i64)> {
+    fn required_range(&mut self, fragment: &Fragment) -> Option<(i64, i64)> {
         let mut hull = self.known_integers()?;
         hull.add_all(fragment.known);
         for local in &fragment.free {
             match self.env.get(local.index()).and_then(Option::as_ref) {
-                Some(Val::Is(value)) => {
+                Some(LazyValue::Plain(value)) => {
                     if !hull.add_value(value) {
                         return None;
                     }
                 }
-                Some(Val::Open(_)) | None => {}
-                Some(Val::Lazy(_)) => return None,
+                Some(LazyValue::Stuck(_)) | None => {}
+                Some(LazyValue::Lazy(_)) => return None,
             }
         }
         for needed in &fragment.needed {
@@ -223,7 +223,7 @@ impl Run<'_> {
                 Err(_) => return None,
             }
         }
-        widened(hull, fragment)
+        widen_range(hull, fragment)
     }
 
     /// The range of the integers in the states and constants, or `None` if they contain infinite sets.
@@ -237,12 +237,12 @@ impl Run<'_> {
                 hull = hull.and_then(|mut hull| hull.add_whole(value).then_some(hull));
             }
         }
-        self.hull = Some(hull.ok_or(Endless));
+        self.hull = Some(hull.ok_or(ContainsInfiniteSet));
         hull
     }
 
     /// The [`Rays`] of a set of integers or of family members.
-    pub(super) fn rays(&mut self, set: &Val, span: Span) -> Result<Option<Rays>, Stuck> {
+    pub(super) fn rays(&mut self, set: &LazyValue, span: Span) -> Result<Option<Rays>, Stuck> {
         let Some((low, high)) = self.range_of(&[set]) else { return Ok(None) };
         let candidates = candidates(set, low, high);
         self.rays_among(&candidates, set, span).map(Some)
@@ -252,8 +252,8 @@ impl Run<'_> {
     /// members.
     pub(super) fn rays_of_both(
         &mut self,
-        a: &Val,
-        b: &Val,
+        a: &LazyValue,
+        b: &LazyValue,
         span: Span,
     ) -> Result<Option<(Rays, Rays)>, Stuck> {
         let Some((low, high)) = self.range_of(&[a, b]) else { return Ok(None) };
@@ -263,8 +263,12 @@ impl Run<'_> {
 
     /// Enumerates a set of integers or of family members that is built from infinite sets but is itself
     /// finite.
-    pub(super) fn finitely_many(&mut self, set: &Val, span: Span) -> Result<Option<List>, Stuck> {
-        let Val::Lazy(lazy) = set else { return Ok(None) };
+    pub(super) fn enumerate_if_finite(
+        &mut self,
+        set: &LazyValue,
+        span: Span,
+    ) -> Result<Option<MemberList>, Stuck> {
+        let LazyValue::Lazy(lazy) = set else { return Ok(None) };
         match &**lazy {
             Lazy::Filter(base, _) | Lazy::Minus(base, _) if is_endless(base) || has_families(base) => {}
             Lazy::Intersect(a, b) if is_endless(a) && is_endless(b) => {}
@@ -290,11 +294,11 @@ impl Run<'_> {
             return Ok(None);
         }
         let members = candidates.items.into_iter().zip(&rays.within).filter(|(_, is_member)| **is_member);
-        Ok(Some(List::Vec(members.map(|(item, _)| item).collect())))
+        Ok(Some(MemberList::Vec(members.map(|(item, _)| item).collect())))
     }
 
-    fn range_of(&mut self, sets: &[&Val]) -> Option<(i64, i64)> {
-        let fragment = if sets.iter().any(|set| is_of_integers(set)) {
+    fn range_of(&mut self, sets: &[&LazyValue]) -> Option<(i64, i64)> {
+        let fragment = if sets.iter().any(|set| is_integer_set(set)) {
             self.analysis().sets(sets)?
         } else if let Some((first, others)) = sets.split_first()
             && has_families(first)
@@ -309,37 +313,47 @@ impl Run<'_> {
         }
         let mut hull = self.known_integers()?;
         hull.add_all(fragment.known);
-        widened(hull, &fragment)
+        widen_range(hull, &fragment)
     }
 
-    fn rays_among(&mut self, candidates: &Candidates, set: &Val, span: Span) -> Result<Rays, Stuck> {
+    fn rays_among(&mut self, candidates: &Candidates, set: &LazyValue, span: Span) -> Result<Rays, Stuck> {
         let mut within = Vec::with_capacity(candidates.items.len());
         for item in &candidates.items {
             self.step(span)?;
-            within.push(self.is_member(&Val::Is(item.clone()), set, span)?);
+            within.push(self.is_member(&LazyValue::Plain(item.clone()), set, span)?);
         }
         let is_endless = candidates.last.iter().any(|position| within.get(*position) == Some(&true));
-        Ok(Rays { is_endless, within })
+        Ok(Rays { is_infinite: is_endless, within })
     }
 
     /// The members of a set of integers in `low..=high`, or the members of a set with families whose integer
     /// is at most `high`.
-    pub(super) fn between(&mut self, set: &Val, low: i64, high: i64, span: Span) -> Result<List, Stuck> {
+    pub(super) fn members_between(
+        &mut self,
+        set: &LazyValue,
+        low: i64,
+        high: i64,
+        span: Span,
+    ) -> Result<MemberList, Stuck> {
         let mut items = Vec::new();
-        let is_whole = matches!(set, Val::Is(Value::Families(_)));
+        let is_whole = matches!(set, LazyValue::Plain(Value::Families(_)));
         for item in candidates(set, low, high).items {
-            if is_whole || self.is_member(&Val::Is(item.clone()), set, span)? {
+            if is_whole || self.is_member(&LazyValue::Plain(item.clone()), set, span)? {
                 items.push(item);
             }
         }
-        Ok(List::Vec(items))
+        Ok(MemberList::Vec(items))
     }
 
     /// Describes a set of integers that is bounded below and contains all large integers: returns its members
     /// below a threshold, and the threshold from which on every integer is a member. Returns `None` for any
     /// other set.
-    pub(super) fn numbers_from(&mut self, set: &Val, span: Span) -> Result<Option<(Vec<i64>, i64)>, Stuck> {
-        if let Val::Is(Value::Whole(Infinite::Nat)) = set {
+    pub(super) fn numbers_from(
+        &mut self,
+        set: &LazyValue,
+        span: Span,
+    ) -> Result<Option<(Vec<i64>, i64)>, Stuck> {
+        if let LazyValue::Plain(Value::Infinite(InfiniteSet::Nat)) = set {
             return Ok(Some((Vec::new(), 0)));
         }
         if !is_endless(set) {
@@ -356,7 +370,7 @@ impl Run<'_> {
 }
 
 /// The potential members of a set of integers in `low..=high`, or of a set with families up to `high`.
-fn candidates(set: &Val, low: i64, high: i64) -> Candidates {
+fn candidates(set: &LazyValue, low: i64, high: i64) -> Candidates {
     let mut others = Vec::new();
     let mut families = Vec::new();
     if !has_families(set) {
@@ -378,15 +392,15 @@ fn candidates(set: &Val, low: i64, high: i64) -> Candidates {
 }
 
 /// Collects values and families that together form a superset of `set`.
-fn add_candidates(set: &Val, others: &mut Vec<Value>, families: &mut Vec<Family>) {
+fn add_candidates(set: &LazyValue, others: &mut Vec<Value>, families: &mut Vec<Family>) {
     match set {
-        Val::Is(Value::Families(set)) => {
+        LazyValue::Plain(Value::Families(set)) => {
             others.extend(set.others().iter().cloned());
             families.extend(set.families().iter().cloned());
         }
-        Val::Is(Value::Set(items)) => others.extend(items.iter().cloned()),
-        Val::Is(_) | Val::Open(_) => {}
-        Val::Lazy(lazy) => match &**lazy {
+        LazyValue::Plain(Value::Set(items)) => others.extend(items.iter().cloned()),
+        LazyValue::Plain(_) | LazyValue::Stuck(_) => {}
+        LazyValue::Lazy(lazy) => match &**lazy {
             Lazy::Filter(base, _) | Lazy::Minus(base, _) => add_candidates(base, others, families),
             Lazy::Union(a, b) => {
                 add_candidates(a, others, families);
@@ -407,12 +421,12 @@ fn add_candidates(set: &Val, others: &mut Vec<Value>, families: &mut Vec<Family>
 }
 
 /// Whether a set is built from families and finitely many other values.
-pub(super) fn has_families(set: &Val) -> bool {
-    let is_listed = |set: &Val| matches!(set, Val::Is(Value::Set(_))) || has_families(set);
+pub(super) fn has_families(set: &LazyValue) -> bool {
+    let is_listed = |set: &LazyValue| matches!(set, LazyValue::Plain(Value::Set(_))) || has_families(set);
     match set {
-        Val::Is(Value::Families(_)) => true,
-        Val::Is(_) | Val::Open(_) => false,
-        Val::Lazy(lazy) => match &**lazy {
+        LazyValue::Plain(Value::Families(_)) => true,
+        LazyValue::Plain(_) | LazyValue::Stuck(_) => false,
+        LazyValue::Lazy(lazy) => match &**lazy {
             Lazy::Filter(base, _) | Lazy::Minus(base, _) => has_families(base),
             Lazy::Union(a, b) => (has_families(a) || has_families(b)) && is_listed(a) && is_listed(b),
             Lazy::Intersect(a, b) => has_families(a) || has_families(b),
@@ -430,16 +444,16 @@ pub(super) fn has_families(set: &Val) -> bool {
 }
 
 /// Whether a set is known to contain only integers.
-fn is_of_integers(set: &Val) -> bool {
-    matches!(set, Val::Lazy(lazy) if matches!(**lazy, Lazy::Range(..))) || is_endless(set)
+fn is_integer_set(set: &LazyValue) -> bool {
+    matches!(set, LazyValue::Lazy(lazy) if matches!(**lazy, Lazy::Range(..))) || is_endless(set)
 }
 
 /// Whether a set is built from `Nat` or `Int`.
-fn is_endless(set: &Val) -> bool {
+fn is_endless(set: &LazyValue) -> bool {
     match set {
-        Val::Is(Value::Whole(Infinite::Nat | Infinite::Int)) => true,
-        Val::Is(_) | Val::Open(_) => false,
-        Val::Lazy(lazy) => match &**lazy {
+        LazyValue::Plain(Value::Infinite(InfiniteSet::Nat | InfiniteSet::Int)) => true,
+        LazyValue::Plain(_) | LazyValue::Stuck(_) => false,
+        LazyValue::Lazy(lazy) => match &**lazy {
             Lazy::Union(a, b) => is_endless(a) || is_endless(b),
             Lazy::Intersect(a, b) => is_endless(a) && is_endless(b),
             Lazy::Minus(a, _) | Lazy::Filter(a, _) => is_endless(a),
@@ -465,7 +479,7 @@ fn is_scalar(sort: &lang::sort::Sort) -> bool {
 }
 
 /// The range from `L - T - D - 1` to `U + T + D + 1`, if it is not too wide.
-fn widened(hull: Hull, fragment: &Fragment) -> Option<(i64, i64)> {
+fn widen_range(hull: Hull, fragment: &Fragment) -> Option<(i64, i64)> {
     let (low, high) = hull.ends.unwrap_or((0, 0));
     let magnitude = low.unsigned_abs().max(high.unsigned_abs());
     let added = fragment.reach.scaled.checked_mul(magnitude)?.checked_add(fragment.reach.plain)?;
@@ -479,13 +493,13 @@ fn widened(hull: Hull, fragment: &Fragment) -> Option<(i64, i64)> {
 }
 
 /// The range of the integers in all constants and in the instance's values for `CHOOSE`.
-pub(super) fn of_constants(evaluator: &Evaluator<'_>) -> Option<Hull> {
+pub(super) fn constants_hull(evaluator: &Evaluator<'_>) -> Option<Hull> {
     let mut hull = Hull::default();
     let mut is_finite = true;
     for constant in &evaluator.instance.constants {
         match constant {
             // `Nat`, `Int` and `STRING` are recognized by name and contribute no integers.
-            Constant::Value(Value::Whole(_)) => {}
+            Constant::Value(Value::Infinite(_)) => {}
             Constant::Value(value) => is_finite &= hull.add_whole(value),
             Constant::Operator { entries, otherwise } => {
                 is_finite &= hull.add_value(otherwise);
@@ -495,7 +509,7 @@ pub(super) fn of_constants(evaluator: &Evaluator<'_>) -> Option<Hull> {
             }
         }
     }
-    for value in evaluator.instance.choices.of_nothing.values() {
+    for value in evaluator.instance.choices.without_witness.values() {
         is_finite &= hull.add_value(value);
     }
     for (candidates, value) in &evaluator.instance.choices.table {

@@ -16,13 +16,13 @@ use crate::value::Value;
 
 /// An intermediate result, or the binding of a local.
 #[derive(Clone, Debug)]
-pub(crate) enum Val {
+pub(crate) enum LazyValue {
     /// A plain value.
-    Is(Value),
+    Plain(Value),
     /// A lazy set or function.
     Lazy(Rc<Lazy>),
     /// A stuck argument. Any use of it is stuck.
-    Open(Stuck),
+    Stuck(Stuck),
 }
 
 /// A set or function that is not materialized, because it is infinite or large, or because membership tests
@@ -32,29 +32,29 @@ pub(crate) enum Lazy {
     /// `a..b`
     Range(i64, i64),
     /// `SUBSET S`
-    Power(Val),
+    Power(LazyValue),
     /// `[S -> T]`
-    Functions(Val, Val),
+    Functions(LazyValue, LazyValue),
     /// `[a : S, b : T]`
-    Records(RecordId, usize, Vec<Val>),
+    Records(RecordId, usize, Vec<LazyValue>),
     /// `S \X T`
-    Product(Vec<Val>),
+    Product(Vec<LazyValue>),
     /// `Seq(S)`
-    Sequences(Val),
+    Sequences(LazyValue),
     /// `S \cup T`
-    Union(Val, Val),
+    Union(LazyValue, LazyValue),
     /// `S \cap T`
-    Intersect(Val, Val),
+    Intersect(LazyValue, LazyValue),
     /// `S \ T`
-    Minus(Val, Val),
+    Minus(LazyValue, LazyValue),
     /// `UNION S`
-    BigUnion(Val),
+    BigUnion(LazyValue),
     /// `{x \in S : p}`
-    Filter(Val, Closure),
+    Filter(LazyValue, Closure),
     /// `{e : x \in S, y \in T}`
-    Map(Vec<Val>, Closure),
+    Map(Vec<LazyValue>, Closure),
     /// `[x \in S |-> e]`, with the results computed so far.
-    Function(Val, Closure, RefCell<BTreeMap<Value, Result<Val, Stuck>>>),
+    Function(LazyValue, Closure, RefCell<BTreeMap<Value, Result<LazyValue, Stuck>>>),
 }
 
 /// An expression with its captured environment.
@@ -65,12 +65,12 @@ pub(crate) struct Closure {
     /// The expression.
     pub(crate) body: Expr,
     /// The bindings of its other free locals.
-    pub(crate) captured: Vec<(LocalId, Val)>,
+    pub(crate) captured: Vec<(LocalId, LazyValue)>,
     /// Whether it is evaluated in the next state.
-    pub(crate) shifted: bool,
+    pub(crate) under_prime: bool,
 }
 
-impl Val {
+impl LazyValue {
     /// Wraps a lazy set or function.
     pub(crate) fn lazy(lazy: Lazy) -> Self {
         Self::Lazy(Rc::new(lazy))
@@ -82,15 +82,15 @@ impl Val {
     }
 }
 
-impl From<Value> for Val {
+impl From<Value> for LazyValue {
     fn from(value: Value) -> Self {
-        Self::Is(value)
+        Self::Plain(value)
     }
 }
 
 /// An indexable list of some or all members of a set.
 #[derive(Debug)]
-pub(crate) enum List {
+pub(crate) enum MemberList {
     /// The members of a materialized set.
     Slice(Arc<[Value]>),
     /// An explicit list.
@@ -101,7 +101,7 @@ pub(crate) enum List {
     Power(Arc<[Value]>),
 }
 
-impl List {
+impl MemberList {
     /// The maximum size of a set whose subsets are enumerated.
     pub(crate) const MAX_BITS: usize = 16;
 

@@ -7,12 +7,12 @@ use std::sync::Arc;
 
 use lang::source::Span;
 
-use super::lazy::{Lazy, Val};
-use super::tried::all_of;
-use super::{Run, Stuck, Why, stuck};
-use crate::value::{Infinite, Value};
+use super::enumerate::all_of;
+use super::lazy::{Lazy, LazyValue};
+use super::{Evaluation, Stuck, StuckReason, stuck};
+use crate::value::{InfiniteSet, Value};
 
-impl Run<'_> {
+impl Evaluation<'_> {
     /// Whether a value is in a finite set.
     pub(super) fn is_member_of(&self, a: &Value, items: &[Value], span: Span) -> Result<bool, Stuck> {
         if items.binary_search(a).is_ok() {
@@ -29,40 +29,41 @@ impl Run<'_> {
     }
 
     /// Whether a value is in a set.
-    pub(super) fn is_member(&mut self, val: &Val, set: &Val, span: Span) -> Result<bool, Stuck> {
+    pub(super) fn is_member(&mut self, val: &LazyValue, set: &LazyValue, span: Span) -> Result<bool, Stuck> {
         let lazy = match set {
-            Val::Open(reason) => return Err(reason.clone()),
-            Val::Is(Value::Set(items)) => {
+            LazyValue::Stuck(reason) => return Err(reason.clone()),
+            LazyValue::Plain(Value::Set(items)) => {
                 let value = match val {
-                    Val::Is(value) => value.clone(),
+                    LazyValue::Plain(value) => value.clone(),
                     val => {
                         if items.is_empty() {
                             return Ok(false);
                         }
-                        return self
-                            .any(items.iter(), |this, item| this.equal(val, &Val::Is(item.clone()), span));
+                        return self.any(items.iter(), |this, item| {
+                            this.equal(val, &LazyValue::Plain(item.clone()), span)
+                        });
                     }
                 };
                 return self.is_member_of(&value, items, span);
             }
-            Val::Is(Value::Whole(whole)) => {
+            LazyValue::Plain(Value::Infinite(whole)) => {
                 return match val {
-                    Val::Is(value) => Ok(whole.contains(value)),
-                    Val::Lazy(_) => Ok(false),
-                    Val::Open(reason) => Err(reason.clone()),
+                    LazyValue::Plain(value) => Ok(whole.contains(value)),
+                    LazyValue::Lazy(_) => Ok(false),
+                    LazyValue::Stuck(reason) => Err(reason.clone()),
                 };
             }
-            Val::Is(Value::Families(families)) => {
+            LazyValue::Plain(Value::Families(families)) => {
                 let value = self.force(val.clone(), span)?;
                 return match families.contains(&value) {
                     // A member may still be equal to the value, even though their fields have different
                     // sorts.
-                    false if self.evaluator.is_confusable => stuck(Why::Unspecified, span),
+                    false if self.evaluator.is_confusable => stuck(StuckReason::Unspecified, span),
                     is_member => Ok(is_member),
                 };
             }
-            Val::Is(_) => return stuck(Why::Unspecified, span),
-            Val::Lazy(lazy) => lazy,
+            LazyValue::Plain(_) => return stuck(StuckReason::Unspecified, span),
+            LazyValue::Lazy(lazy) => lazy,
         };
         // Count a step: a recursion that removes one element at a time from an infinite set nests lazy sets
         // without bound.
@@ -81,7 +82,7 @@ impl Run<'_> {
             Lazy::Product(sets) => match self.force(val.clone(), span)? {
                 Value::Tuple(items) if items.len() == sets.len() => self
                     .all(items.iter().zip(sets), |this, (item, set)| {
-                        this.is_member(&Val::Is(item.clone()), set, span)
+                        this.is_member(&LazyValue::Plain(item.clone()), set, span)
                     }),
                 _ => Ok(false),
             },
@@ -89,7 +90,7 @@ impl Run<'_> {
                 let value = self.force(val.clone(), span)?;
                 match (&value, super::terms::length(&value)) {
                     (Value::Function(entries), Some(_)) => self.all(entries.iter(), |this, (_, item)| {
-                        this.is_member(&Val::Is(item.clone()), base, span)
+                        this.is_member(&LazyValue::Plain(item.clone()), base, span)
                     }),
                     _ => Ok(false),
                 }
@@ -100,12 +101,14 @@ impl Run<'_> {
                 Ok(this.is_member(val, set, span)? == wanted)
             }),
             Lazy::BigUnion(sets) => {
-                let tried = self.tried(sets, span)?;
+                let tried = self.enumerate(sets, span)?;
                 let list = all_of(&tried.list);
-                if self.any(list.into_iter(), |this, set| this.is_member(val, &Val::Is(set), span))? {
+                if self
+                    .any(list.into_iter(), |this, set| this.is_member(val, &LazyValue::Plain(set), span))?
+                {
                     return Ok(true);
                 }
-                self.missing(tried.missing, span).map(|()| false)
+                self.require_complete(tried.missing, span).map(|()| false)
             }
             Lazy::Filter(base, closure) => match self.is_member(val, base, span) {
                 Ok(false) => Ok(false),
@@ -120,24 +123,25 @@ impl Run<'_> {
                 let found = self.any(all_of(&rows.list).into_iter(), |this, row| {
                     let Value::Tuple(row) = row else { return Ok(false) };
                     this.step(span)?;
-                    let image = this
-                        .enter(closure, row.iter().cloned().map(Val::Is), |this| this.eval(&closure.body))?;
+                    let image = this.enter(closure, row.iter().cloned().map(LazyValue::Plain), |this| {
+                        this.eval(&closure.body)
+                    })?;
                     this.equal(val, &image, span)
                 })?;
                 if found {
                     return Ok(true);
                 }
-                self.missing(rows.missing, span).map(|()| false)
+                self.require_complete(rows.missing, span).map(|()| false)
             }
-            Lazy::Function(..) => stuck(Why::Unspecified, span),
+            Lazy::Function(..) => stuck(StuckReason::Unspecified, span),
         }
     }
 
     /// Succeeds if an enumeration was complete, or if bounded mode allows ignoring the missing members.
-    pub(super) fn missing(&mut self, missing: Option<Why>, span: Span) -> Result<(), Stuck> {
+    pub(super) fn require_complete(&mut self, missing: Option<StuckReason>, span: Span) -> Result<(), Stuck> {
         match missing {
             None => Ok(()),
-            Some(Why::Infinite) => self.bounded(span),
+            Some(StuckReason::Infinite) => self.bounded(span),
             Some(why) => stuck(why, span),
         }
     }
@@ -171,17 +175,23 @@ impl Run<'_> {
     }
 
     /// `f \in [S -> T]`
-    fn is_function(&mut self, val: &Val, domain: &Val, range: &Val, span: Span) -> Result<bool, Stuck> {
+    fn is_function(
+        &mut self,
+        val: &LazyValue,
+        domain: &LazyValue,
+        range: &LazyValue,
+        span: Span,
+    ) -> Result<bool, Stuck> {
         match val {
-            Val::Is(Value::Function(entries)) => {
+            LazyValue::Plain(Value::Function(entries)) => {
                 let arguments: Value =
                     Value::Set(entries.iter().map(|(argument, _)| argument.clone()).collect());
-                let same = self.equal(&Val::Is(arguments), domain, span);
+                let same = self.equal(&LazyValue::Plain(arguments), domain, span);
                 if same == Ok(false) {
                     return Ok(false);
                 }
                 let within = self.all(entries.iter(), |this, (_, value)| {
-                    this.is_member(&Val::Is(value.clone()), range, span)
+                    this.is_member(&LazyValue::Plain(value.clone()), range, span)
                 });
                 match (same, within) {
                     (_, Ok(false)) => Ok(false),
@@ -189,25 +199,29 @@ impl Run<'_> {
                     (Ok(same), Ok(within)) => Ok(same && within),
                 }
             }
-            Val::Is(Value::Sparse(own)) => Ok(self.equal(&own.domain().into(), domain, span)?
-                && self
-                    .all(own.values(), |this, value| this.is_member(&value.clone().into(), range, span))?),
-            Val::Is(_) => Ok(false),
-            Val::Open(reason) => Err(reason.clone()),
-            Val::Lazy(lazy) => {
-                let Lazy::Function(own, closure, _) = &**lazy else { return Ok(false) };
-                if !self.equal(own, domain, span)? {
+            LazyValue::Plain(Value::Sparse(actual)) => {
+                Ok(self.equal(&actual.domain().into(), domain, span)?
+                    && self.all(actual.values(), |this, value| {
+                        this.is_member(&value.clone().into(), range, span)
+                    })?)
+            }
+            LazyValue::Plain(_) => Ok(false),
+            LazyValue::Stuck(reason) => Err(reason.clone()),
+            LazyValue::Lazy(lazy) => {
+                let Lazy::Function(actual, closure, _) = &**lazy else { return Ok(false) };
+                if !self.equal(actual, domain, span)? {
                     return Ok(false);
                 }
-                let tried = self.tried(own, span)?;
+                let tried = self.enumerate(actual, span)?;
                 let within = self.all(all_of(&tried.list).into_iter(), |this, argument| {
-                    let value = this.enter(closure, [Val::Is(argument)], |this| this.eval(&closure.body))?;
+                    let value =
+                        this.enter(closure, [LazyValue::Plain(argument)], |this| this.eval(&closure.body))?;
                     this.is_member(&value, range, span)
                 })?;
                 if !within {
                     return Ok(false);
                 }
-                self.missing(tried.missing, span).map(|()| true)
+                self.require_complete(tried.missing, span).map(|()| true)
             }
         }
     }
@@ -216,7 +230,7 @@ impl Run<'_> {
         &mut self,
         value: &Value,
         (sort, shape): (lang::sort::RecordId, usize),
-        sets: &[Val],
+        sets: &[LazyValue],
         span: Span,
     ) -> Result<bool, Stuck> {
         let Value::Record(own_sort, own_shape, values) = value else { return Ok(false) };
@@ -225,11 +239,12 @@ impl Run<'_> {
         }
         if *own_shape == shape {
             return self.all(values.iter().zip(sets), |this, (value, set)| {
-                this.is_member(&Val::Is(value.clone()), set, span)
+                this.is_member(&LazyValue::Plain(value.clone()), set, span)
             });
         }
         let record = &self.module.sorts.records[sort];
-        let (Some(own), Some(fields)) = (record.shapes.get(*own_shape), record.shapes.get(shape)) else {
+        let (Some(actual_fields), Some(fields)) = (record.shapes.get(*own_shape), record.shapes.get(shape))
+        else {
             return Ok(false);
         };
         let names = |fields: &[usize]| {
@@ -241,13 +256,13 @@ impl Run<'_> {
             names.sort_unstable();
             names
         };
-        if own.len() != fields.len() || names(own) != names(fields) {
+        if actual_fields.len() != fields.len() || names(actual_fields) != names(fields) {
             return Ok(false);
         }
-        for (field, value) in own.iter().zip(values.iter()) {
+        for (field, value) in actual_fields.iter().zip(values.iter()) {
             let set = fields.binary_search(field).ok().and_then(|slot| sets.get(slot));
             if let Some(set) = set
-                && self.is_member(&Val::Is(value.clone()), set, span) == Ok(false)
+                && self.is_member(&LazyValue::Plain(value.clone()), set, span) == Ok(false)
             {
                 return Ok(false);
             }
@@ -259,28 +274,32 @@ impl Run<'_> {
                 return Ok(false);
             }
         }
-        stuck(Why::Unspecified, span)
+        stuck(StuckReason::Unspecified, span)
     }
 
     /// `S \subseteq T`
-    pub(super) fn is_subset(&mut self, a: &Val, b: &Val, span: Span) -> Result<bool, Stuck> {
+    pub(super) fn is_subset(&mut self, a: &LazyValue, b: &LazyValue, span: Span) -> Result<bool, Stuck> {
         match (a, b) {
-            (Val::Open(reason), _) => return Err(reason.clone()),
-            (Val::Is(Value::Set(items)), _) => {
+            (LazyValue::Stuck(reason), _) => return Err(reason.clone()),
+            (LazyValue::Plain(Value::Set(items)), _) => {
                 let items = Arc::clone(items);
-                return self.all(items.iter(), |this, item| this.is_member(&Val::Is(item.clone()), b, span));
+                return self.all(items.iter(), |this, item| {
+                    this.is_member(&LazyValue::Plain(item.clone()), b, span)
+                });
             }
-            (Val::Is(Value::Whole(a)), Val::Is(Value::Whole(b))) => {
-                return Ok(a == b || (*a == Infinite::Nat && *b == Infinite::Int));
+            (LazyValue::Plain(Value::Infinite(a)), LazyValue::Plain(Value::Infinite(b))) => {
+                return Ok(a == b || (*a == InfiniteSet::Nat && *b == InfiniteSet::Int));
             }
-            (Val::Is(Value::Whole(_) | Value::Families(_)), Val::Is(Value::Set(_))) => return Ok(false),
-            (Val::Is(Value::Families(own)), Val::Is(Value::Families(others))) => {
-                return match own.is_part_of(others) {
-                    false if self.evaluator.is_confusable => stuck(Why::Unspecified, span),
+            (LazyValue::Plain(Value::Infinite(_) | Value::Families(_)), LazyValue::Plain(Value::Set(_))) => {
+                return Ok(false);
+            }
+            (LazyValue::Plain(Value::Families(families)), LazyValue::Plain(Value::Families(others))) => {
+                return match families.is_subset_of(others) {
+                    false if self.evaluator.is_confusable => stuck(StuckReason::Unspecified, span),
                     is_part => Ok(is_part),
                 };
             }
-            (Val::Lazy(a), Val::Lazy(b)) => {
+            (LazyValue::Lazy(a), LazyValue::Lazy(b)) => {
                 if let (Lazy::Power(a), Lazy::Power(b)) = (&**a, &**b) {
                     return self.is_subset(a, b, span);
                 }
@@ -291,26 +310,26 @@ impl Run<'_> {
             _ => {}
         }
         if let Some(rays) = self.rays_of_both(a, b, span)? {
-            return Ok(rays.0.is_part_of(&rays.1));
+            return Ok(rays.0.is_subset_of(&rays.1));
         }
-        let tried = self.tried(a, span)?;
+        let tried = self.enumerate(a, span)?;
         let within =
             self.all((0..tried.list.len()).filter_map(|position| tried.list.get(position)), |this, item| {
                 this.step(span)?;
-                this.is_member(&Val::Is(item), b, span)
+                this.is_member(&LazyValue::Plain(item), b, span)
             })?;
         if !within {
             return Ok(false);
         }
-        if tried.missing.is_none() || self.is_subset_by_form(a, b, span)? {
+        if tried.missing.is_none() || self.is_structural_subset(a, b, span)? {
             return Ok(true);
         }
-        self.missing(tried.missing, span).map(|()| true)
+        self.require_complete(tried.missing, span).map(|()| true)
     }
 
     /// Whether the structure of two sets shows that `a` is a subset of `b`.
-    fn is_subset_by_form(&mut self, a: &Val, b: &Val, span: Span) -> Result<bool, Stuck> {
-        if let (Val::Lazy(a), Val::Lazy(b)) = (a, b) {
+    fn is_structural_subset(&mut self, a: &LazyValue, b: &LazyValue, span: Span) -> Result<bool, Stuck> {
+        if let (LazyValue::Lazy(a), LazyValue::Lazy(b)) = (a, b) {
             match (&**a, &**b) {
                 (Lazy::Functions(domain, range), Lazy::Functions(other, wider)) => {
                     return Ok(self.equal(domain, other, span)? && self.is_subset(range, wider, span)?);
@@ -326,7 +345,7 @@ impl Run<'_> {
                 _ => {}
             }
         }
-        if let Val::Lazy(a) = a {
+        if let LazyValue::Lazy(a) = a {
             match &**a {
                 Lazy::Union(first, second) => {
                     return Ok(self.is_subset(first, b, span)? && self.is_subset(second, b, span)?);
@@ -341,7 +360,7 @@ impl Run<'_> {
                 _ => {}
             }
         }
-        if let Val::Lazy(b) = b
+        if let LazyValue::Lazy(b) = b
             && let Lazy::Union(first, second) = &**b
         {
             return Ok(

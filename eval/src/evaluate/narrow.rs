@@ -7,31 +7,32 @@
 
 use lang::typed::{Binder, Expr, ExprKind as K, LocalId, Quantifier, Time};
 
-use super::lazy::Val;
-use super::tried::all_of;
-use super::{Run, Stuck, Why};
+use super::enumerate::all_of;
+use super::lazy::LazyValue;
+use super::{Evaluation, Stuck, StuckReason};
 use crate::value::Value;
 
-impl Run<'_> {
+impl Evaluation<'_> {
     /// The members of `set` for which the first bound variable can make `body` equal to `decided`. Returns
     /// `None` if the body does not restrict it to finitely many.
-    pub(super) fn narrowed(
+    pub(super) fn narrow_domain(
         &mut self,
         binders: &[Binder],
-        set: &Val,
+        set: &LazyValue,
         body: &Expr,
         decided: bool,
     ) -> Option<Vec<Value>> {
-        let unknown =
-            |binder: &Binder| (binder.local, Val::Open(Stuck { why: Why::Infinite, span: body.span }));
+        let unknown = |binder: &Binder| {
+            (binder.local, LazyValue::Stuck(Stuck { reason: StuckReason::Infinite, span: body.span }))
+        };
         let name = binders.first()?.local;
         let mut possible =
-            self.with(binders.iter().map(unknown), |this| this.possible(name, body, decided))?;
+            self.with(binders.iter().map(unknown), |this| this.possible_values(name, body, decided))?;
         possible.sort_unstable();
         possible.dedup();
         let mut members = Vec::new();
         for value in possible {
-            if self.is_member(&Val::Is(value.clone()), set, body.span).ok()? {
+            if self.is_member(&LazyValue::Plain(value.clone()), set, body.span).ok()? {
                 members.push(value);
             }
         }
@@ -39,39 +40,41 @@ impl Run<'_> {
     }
 
     /// A finite superset of the values of `name` for which `formula` has the value `truth`.
-    fn possible(&mut self, name: LocalId, formula: &Expr, truth: bool) -> Option<Vec<Value>> {
+    fn possible_values(&mut self, name: LocalId, formula: &Expr, truth: bool) -> Option<Vec<Value>> {
         self.step(formula.span).ok()?;
         if !self.evaluator.free_locals(formula).contains(&name) {
             return None;
         }
         match (&formula.kind, truth) {
-            (K::Not(inner), _) => self.possible(name, inner, !truth),
+            (K::Not(inner), _) => self.possible_values(name, inner, !truth),
             (K::And(items), true) | (K::Or(items), false) => {
-                items.iter().find_map(|item| self.possible(name, item, truth))
+                items.iter().find_map(|item| self.possible_values(name, item, truth))
             }
             (K::Or(items), true) | (K::And(items), false) => {
                 let each: Option<Vec<_>> =
-                    items.iter().map(|item| self.possible(name, item, truth)).collect();
+                    items.iter().map(|item| self.possible_values(name, item, truth)).collect();
                 Some(each?.concat())
             }
-            (K::Implies(premise, _), false) => self.possible(name, premise, true),
+            (K::Implies(premise, _), false) => self.possible_values(name, premise, true),
             (K::In(element, set), true) if is_name(element, name) => self.all_members(set),
             (K::Equal(left, right), true) => {
-                [(left, right), (right, left)].into_iter().find_map(|(own, other)| {
-                    if is_name(own, name) {
+                [(left, right), (right, left)].into_iter().find_map(|(side, other)| {
+                    if is_name(side, name) {
                         return Some(vec![self.value(other).ok()?]);
                     }
-                    lists(own, name).then(|| self.all_members(other))?
+                    is_listed_in(side, name).then(|| self.all_members(other))?
                 })
             }
-            (K::Quantifier(Quantifier::Exists, binders, body), true) => self.for_some(name, binders, body),
+            (K::Quantifier(Quantifier::Exists, binders, body), true) => {
+                self.possible_values_under_exists(name, binders, body)
+            }
             (K::Apply(operator, args, Time::Now), _) if !self.module.operators[*operator].recursive => {
                 let definition = &self.module.operators[*operator];
                 let param = definition.params[args.iter().position(|arg| is_name(arg, name))?];
-                let vals: Vec<Val> =
-                    args.iter().map(|arg| self.eval(arg).unwrap_or_else(Val::Open)).collect();
+                let vals: Vec<LazyValue> =
+                    args.iter().map(|arg| self.eval(arg).unwrap_or_else(LazyValue::Stuck)).collect();
                 self.with(definition.params.iter().copied().zip(vals), |this| {
-                    this.possible(param, &definition.body, truth)
+                    this.possible_values(param, &definition.body, truth)
                 })
             }
             _ => None,
@@ -80,15 +83,20 @@ impl Run<'_> {
 
     /// Like `possible_values`, under an existential quantifier over `others`. A variable with an infinite
     /// domain is treated as unknown.
-    fn for_some(&mut self, name: LocalId, others: &[Binder], body: &Expr) -> Option<Vec<Value>> {
-        let Some((first, rest)) = others.split_first() else { return self.possible(name, body, true) };
+    fn possible_values_under_exists(
+        &mut self,
+        name: LocalId,
+        others: &[Binder],
+        body: &Expr,
+    ) -> Option<Vec<Value>> {
+        let Some((first, rest)) = others.split_first() else { return self.possible_values(name, body, true) };
         let vals = match first.domain.as_ref().and_then(|set| self.all_members(set)) {
-            Some(members) => members.into_iter().map(Val::Is).collect(),
-            None => vec![Val::Open(Stuck { why: Why::Infinite, span: body.span })],
+            Some(members) => members.into_iter().map(LazyValue::Plain).collect(),
+            None => vec![LazyValue::Stuck(Stuck { reason: StuckReason::Infinite, span: body.span })],
         };
-        let each = vals
-            .into_iter()
-            .map(|val| self.with([(first.local, val)], |this| this.for_some(name, rest, body)));
+        let each = vals.into_iter().map(|val| {
+            self.with([(first.local, val)], |this| this.possible_values_under_exists(name, rest, body))
+        });
         Some(each.collect::<Option<Vec<_>>>()?.concat())
     }
 
@@ -103,10 +111,10 @@ fn is_name(e: &Expr, name: LocalId) -> bool {
 }
 
 /// Whether `name` is syntactically an element of `set`.
-fn lists(set: &Expr, name: LocalId) -> bool {
+fn is_listed_in(set: &Expr, name: LocalId) -> bool {
     match &set.kind {
         K::SetEnum(items) => items.iter().any(|item| is_name(item, name)),
-        K::Union(left, right) => lists(left, name) || lists(right, name),
+        K::Union(left, right) => is_listed_in(left, name) || is_listed_in(right, name),
         _ => false,
     }
 }

@@ -9,43 +9,44 @@ use std::sync::Arc;
 use lang::source::Span;
 use lang::typed::{Binder, Expr, ExprKind, LocalId};
 
-use super::lazy::{Closure, Lazy, List, Val};
-use super::tried::all_of;
-use super::{MAX_ELEMENTS, Run, Stuck, Why, stuck};
+use super::enumerate::all_of;
+use super::lazy::{Closure, Lazy, LazyValue, MemberList};
+use super::{Evaluation, MAX_ELEMENTS, Stuck, StuckReason, stuck};
 use crate::value::{Family, Value};
 
-impl Run<'_> {
+impl Evaluation<'_> {
     /// Materializes a lazy set or function.
-    pub(super) fn force(&mut self, val: Val, span: Span) -> Result<Value, Stuck> {
+    pub(super) fn force(&mut self, val: LazyValue, span: Span) -> Result<Value, Stuck> {
         match val {
-            Val::Is(value) => Ok(value),
-            Val::Open(reason) => Err(reason),
-            Val::Lazy(lazy) => {
+            LazyValue::Plain(value) => Ok(value),
+            LazyValue::Stuck(reason) => Err(reason),
+            LazyValue::Lazy(lazy) => {
                 if let Lazy::Function(domain, closure, _) = &*lazy {
                     return self.force_function(domain, closure, span);
                 }
-                let list = self.members(&Val::Lazy(lazy), span)?;
+                let list = self.members(&LazyValue::Lazy(lazy), span)?;
                 if list.len() > MAX_ELEMENTS {
-                    return stuck(Why::TooLarge, span);
+                    return stuck(StuckReason::TooLarge, span);
                 }
                 match list {
-                    List::Slice(items) => Ok(Value::Set(items)),
-                    List::Vec(items) => self.set_of(items, span),
-                    list @ (List::Range(..) | List::Power(_)) => Ok(Value::set(all_of(&list))),
+                    MemberList::Slice(items) => Ok(Value::Set(items)),
+                    MemberList::Vec(items) => self.set_of(items, span),
+                    list @ (MemberList::Range(..) | MemberList::Power(_)) => Ok(Value::set(all_of(&list))),
                 }
             }
         }
     }
 
-    fn force_function(&mut self, domain: &Val, closure: &Closure, span: Span) -> Result<Value, Stuck> {
+    fn force_function(&mut self, domain: &LazyValue, closure: &Closure, span: Span) -> Result<Value, Stuck> {
         let list = self.members(domain, span)?;
         if list.len() > MAX_ELEMENTS {
-            return stuck(Why::TooLarge, span);
+            return stuck(StuckReason::TooLarge, span);
         }
         let mut entries = Vec::with_capacity(list.len());
         for argument in all_of(&list) {
             self.step(span)?;
-            let value = self.enter(closure, [Val::Is(argument.clone())], |this| this.value(&closure.body))?;
+            let value =
+                self.enter(closure, [LazyValue::Plain(argument.clone())], |this| this.value(&closure.body))?;
             entries.push((argument, value));
         }
         Ok(Value::function(entries))
@@ -66,60 +67,65 @@ impl Run<'_> {
     }
 
     /// `{x \in S : p}`
-    pub(super) fn filter(&mut self, binder: &Binder, body: &Expr, span: Span) -> Result<Val, Stuck> {
-        let Some(domain) = &binder.domain else { return stuck(Why::Infinite, span) };
+    pub(super) fn filter(&mut self, binder: &Binder, body: &Expr, span: Span) -> Result<LazyValue, Stuck> {
+        let Some(domain) = &binder.domain else { return stuck(StuckReason::Infinite, span) };
         let base = self.eval(domain)?;
-        let Some(list) = small(&base, span)? else {
-            return Ok(Val::lazy(Lazy::Filter(base, self.close(vec![binder.local], body))));
+        let Some(list) = members_if_small(&base, span)? else {
+            return Ok(LazyValue::lazy(Lazy::Filter(base, self.make_closure(vec![binder.local], body))));
         };
         let mut kept = Vec::new();
         for position in 0..list.len() {
             let Some(item) = list.get(position) else { break };
             self.step(span)?;
-            let before = self.bind(binder.local, Val::Is(item.clone()));
+            let before = self.bind(binder.local, LazyValue::Plain(item.clone()));
             let truth = self.truth(body);
             self.unbind(binder.local, before);
             match truth {
                 Ok(true) => kept.push(item),
                 Ok(false) => {}
                 // Stay lazy: some queries about the set may still be decidable.
-                Err(_) => return Ok(Val::lazy(Lazy::Filter(base, self.close(vec![binder.local], body)))),
+                Err(_) => {
+                    return Ok(LazyValue::lazy(Lazy::Filter(
+                        base,
+                        self.make_closure(vec![binder.local], body),
+                    )));
+                }
             }
         }
-        Ok(Val::Is(Value::Set(kept.into())))
+        Ok(LazyValue::Plain(Value::Set(kept.into())))
     }
 
     /// `{e : x \in S, y \in T}`
-    pub(super) fn map(&mut self, body: &Expr, binders: &[Binder], span: Span) -> Result<Val, Stuck> {
+    pub(super) fn map(&mut self, body: &Expr, binders: &[Binder], span: Span) -> Result<LazyValue, Stuck> {
         let mut sets = Vec::with_capacity(binders.len());
         for binder in binders {
-            let Some(domain) = &binder.domain else { return stuck(Why::Infinite, span) };
+            let Some(domain) = &binder.domain else { return stuck(StuckReason::Infinite, span) };
             sets.push(self.eval(domain)?);
         }
         if let ([binder], [set]) = (binders, &sets[..])
-            && let Some(list) = small(set, span)?
+            && let Some(list) = members_if_small(set, span)?
         {
             let mut items = Vec::with_capacity(list.len());
             for position in 0..list.len() {
                 let Some(item) = list.get(position) else { break };
                 self.step(span)?;
-                let before = self.bind(binder.local, Val::Is(item));
+                let before = self.bind(binder.local, LazyValue::Plain(item));
                 let image = self.value(body);
                 self.unbind(binder.local, before);
                 let Ok(image) = image else {
-                    return Ok(Val::lazy(Lazy::Map(sets, self.close(vec![binder.local], body))));
+                    return Ok(LazyValue::lazy(Lazy::Map(sets, self.make_closure(vec![binder.local], body))));
                 };
                 items.push(image);
             }
-            return self.set_of(items, span).map(Val::Is);
+            return self.set_of(items, span).map(LazyValue::Plain);
         }
         if let ([binder], [set]) = (binders, &sets[..])
             && let Some(families) = self.families(body, binder.local, set, span)?
         {
-            return Ok(Val::Is(families));
+            return Ok(LazyValue::Plain(families));
         }
-        let closure = self.close(binders.iter().map(|binder| binder.local).collect(), body);
-        Ok(Val::lazy(Lazy::Map(sets, closure)))
+        let closure = self.make_closure(binders.iter().map(|binder| binder.local).collect(), body);
+        Ok(LazyValue::lazy(Lazy::Map(sets, closure)))
     }
 
     /// Recognizes a set such as `{<<e, n>> : n \in Nat}` as a family: the integer occurs in one component of
@@ -128,15 +134,15 @@ impl Run<'_> {
         &mut self,
         body: &Expr,
         local: LocalId,
-        set: &Val,
+        set: &LazyValue,
         span: Span,
     ) -> Result<Option<Value>, Stuck> {
         let mut place = Vec::new();
-        if self.evaluator.is_confusable || !self.finds(body, local, &mut place) || place.is_empty() {
+        if self.evaluator.is_confusable || !self.path_to_local(body, local, &mut place) || place.is_empty() {
             return Ok(None);
         }
         let Some((numbers, least)) = self.numbers_from(set, span)? else { return Ok(None) };
-        let before = self.bind(local, Val::Is(Value::Int(least)));
+        let before = self.bind(local, LazyValue::Plain(Value::Int(least)));
         let pattern = self.value(body);
         self.unbind(local, before);
         // Stay lazy: some queries about the set may still be decidable.
@@ -148,23 +154,23 @@ impl Run<'_> {
     }
 
     /// Finds the path to the only occurrence of a local in nested tuples and records.
-    fn finds(&self, e: &Expr, local: LocalId, place: &mut Vec<usize>) -> bool {
+    fn path_to_local(&self, e: &Expr, local: LocalId, place: &mut Vec<usize>) -> bool {
         match &e.kind {
-            ExprKind::Local(own) => *own == local,
+            ExprKind::Local(id) => *id == local,
             ExprKind::Tuple(items) | ExprKind::Record(_, _, items) => {
                 let mut parts = items.iter().enumerate();
                 let mut mentions =
                     parts.by_ref().filter(|(_, item)| self.evaluator.free_locals(item).contains(&local));
                 let (Some((at, item)), None) = (mentions.next(), mentions.next()) else { return false };
                 place.push(at);
-                self.finds(item, local, place)
+                self.path_to_local(item, local, place)
             }
             _ => false,
         }
     }
 
-    pub(super) fn union(&mut self, a: Val, b: Val, span: Span) -> Result<Val, Stuck> {
-        if let (Val::Is(Value::Set(left)), Val::Is(Value::Set(right))) = (&a, &b) {
+    pub(super) fn union(&mut self, a: LazyValue, b: LazyValue, span: Span) -> Result<LazyValue, Stuck> {
+        if let (LazyValue::Plain(Value::Set(left)), LazyValue::Plain(Value::Set(right))) = (&a, &b) {
             if left.is_empty() {
                 return Ok(b);
             }
@@ -172,93 +178,104 @@ impl Run<'_> {
                 return Ok(a);
             }
             let items = left.iter().chain(right.iter()).cloned().collect();
-            return self.set_of(items, span).map(Val::Is);
+            return self.set_of(items, span).map(LazyValue::Plain);
         }
         if !self.evaluator.is_confusable {
             match (&a, &b) {
-                (Val::Is(Value::Families(families)), Val::Is(Value::Set(items)))
-                | (Val::Is(Value::Set(items)), Val::Is(Value::Families(families))) => {
-                    return Ok(Val::Is(families.and(items, &[])));
+                (LazyValue::Plain(Value::Families(families)), LazyValue::Plain(Value::Set(items)))
+                | (LazyValue::Plain(Value::Set(items)), LazyValue::Plain(Value::Families(families))) => {
+                    return Ok(LazyValue::Plain(families.union_with(items, &[])));
                 }
-                (Val::Is(Value::Families(left)), Val::Is(Value::Families(right))) => {
-                    return Ok(Val::Is(left.and(right.others(), right.families())));
+                (LazyValue::Plain(Value::Families(left)), LazyValue::Plain(Value::Families(right))) => {
+                    return Ok(LazyValue::Plain(left.union_with(right.others(), right.families())));
                 }
                 _ => {}
             }
         }
-        Ok(Val::lazy(Lazy::Union(a, b)))
+        Ok(LazyValue::lazy(Lazy::Union(a, b)))
     }
 
-    pub(super) fn intersection(&mut self, a: Val, b: Val, span: Span) -> Result<Val, Stuck> {
+    pub(super) fn intersection(
+        &mut self,
+        a: LazyValue,
+        b: LazyValue,
+        span: Span,
+    ) -> Result<LazyValue, Stuck> {
         let (finite, other) = match (&a, &b) {
-            (Val::Is(Value::Set(items)), _) => (Arc::clone(items), &b),
-            (_, Val::Is(Value::Set(items))) => (Arc::clone(items), &a),
-            _ => return Ok(Val::lazy(Lazy::Intersect(a, b))),
+            (LazyValue::Plain(Value::Set(items)), _) => (Arc::clone(items), &b),
+            (_, LazyValue::Plain(Value::Set(items))) => (Arc::clone(items), &a),
+            _ => return Ok(LazyValue::lazy(Lazy::Intersect(a, b))),
         };
-        self.chosen(&finite, other, true, span)
+        self.filter_by_membership(&finite, other, true, span)
     }
 
-    pub(super) fn difference(&mut self, a: Val, b: Val, span: Span) -> Result<Val, Stuck> {
+    pub(super) fn difference(&mut self, a: LazyValue, b: LazyValue, span: Span) -> Result<LazyValue, Stuck> {
         match &a {
-            Val::Is(Value::Set(items)) => {
+            LazyValue::Plain(Value::Set(items)) => {
                 let items = Arc::clone(items);
-                self.chosen(&items, &b, false, span)
+                self.filter_by_membership(&items, &b, false, span)
             }
-            Val::Is(Value::Families(families)) if !self.evaluator.is_confusable => {
+            LazyValue::Plain(Value::Families(families)) if !self.evaluator.is_confusable => {
                 let smaller = match &b {
-                    Val::Is(Value::Set(items)) => families.without(items).map(Val::Is),
+                    LazyValue::Plain(Value::Set(items)) => families.without(items).map(LazyValue::Plain),
                     _ => None,
                 };
-                Ok(smaller.unwrap_or_else(|| Val::lazy(Lazy::Minus(a.clone(), b))))
+                Ok(smaller.unwrap_or_else(|| LazyValue::lazy(Lazy::Minus(a.clone(), b))))
             }
-            _ => Ok(Val::lazy(Lazy::Minus(a, b))),
+            _ => Ok(LazyValue::lazy(Lazy::Minus(a, b))),
         }
     }
 
-    fn chosen(&mut self, items: &[Value], set: &Val, wanted: bool, span: Span) -> Result<Val, Stuck> {
+    fn filter_by_membership(
+        &mut self,
+        items: &[Value],
+        set: &LazyValue,
+        wanted: bool,
+        span: Span,
+    ) -> Result<LazyValue, Stuck> {
         let mut kept = Vec::new();
         for item in items {
-            if self.is_member(&Val::Is(item.clone()), set, span)? == wanted {
+            if self.is_member(&LazyValue::Plain(item.clone()), set, span)? == wanted {
                 kept.push(item.clone());
             }
         }
-        Ok(Val::Is(Value::Set(kept.into())))
+        Ok(LazyValue::Plain(Value::Set(kept.into())))
     }
 
     /// `UNION S`
-    pub(super) fn big_union(&mut self, sets: &Expr, span: Span) -> Result<Val, Stuck> {
+    pub(super) fn big_union(&mut self, sets: &Expr, span: Span) -> Result<LazyValue, Stuck> {
         let sets = self.eval(sets)?;
         match &sets {
-            Val::Is(Value::Set(items)) if items.iter().all(|item| matches!(item, Value::Set(_))) => {
+            LazyValue::Plain(Value::Set(items)) if items.iter().all(|item| matches!(item, Value::Set(_))) => {
                 let inner = items.iter().filter_map(|item| match item {
                     Value::Set(items) => Some(items.iter().cloned()),
                     _ => None,
                 });
-                self.set_of(inner.flatten().collect(), span).map(Val::Is)
+                self.set_of(inner.flatten().collect(), span).map(LazyValue::Plain)
             }
             // `UNION SUBSET S` is `S`.
-            Val::Lazy(lazy) => match &**lazy {
+            LazyValue::Lazy(lazy) => match &**lazy {
                 Lazy::Power(base) => Ok(base.clone()),
-                _ => Ok(Val::lazy(Lazy::BigUnion(sets))),
+                _ => Ok(LazyValue::lazy(Lazy::BigUnion(sets))),
             },
-            Val::Is(_) => Ok(Val::lazy(Lazy::BigUnion(sets))),
-            Val::Open(reason) => Err(reason.clone()),
+            LazyValue::Plain(_) => Ok(LazyValue::lazy(Lazy::BigUnion(sets))),
+            LazyValue::Stuck(reason) => Err(reason.clone()),
         }
     }
 }
 
 /// The members of a set, if it is cheap to enumerate.
-fn small(set: &Val, span: Span) -> Result<Option<List>, Stuck> {
+fn members_if_small(set: &LazyValue, span: Span) -> Result<Option<MemberList>, Stuck> {
     Ok(match set {
-        Val::Is(Value::Set(items)) => Some(List::Slice(Arc::clone(items))),
-        Val::Lazy(lazy) => match &**lazy {
+        LazyValue::Plain(Value::Set(items)) => Some(MemberList::Slice(Arc::clone(items))),
+        LazyValue::Lazy(lazy) => match &**lazy {
             Lazy::Range(low, high) if low > high || high.abs_diff(*low) < 1 << 12 => {
-                Some(List::Range(*low, *high))
+                Some(MemberList::Range(*low, *high))
             }
             _ => None,
         },
-        Val::Is(Value::Whole(_) | Value::Families(_)) => None,
-        Val::Is(_) => return stuck(Why::Unspecified, span),
-        Val::Open(reason) => return Err(reason.clone()),
+        LazyValue::Plain(Value::Infinite(_) | Value::Families(_)) => None,
+        LazyValue::Plain(_) => return stuck(StuckReason::Unspecified, span),
+        LazyValue::Stuck(reason) => return Err(reason.clone()),
     })
 }

@@ -5,20 +5,20 @@
 
 use lang::source::Span;
 
-use super::lazy::{Lazy, Val};
-use super::tried::all_of;
-use super::{Run, Stuck, Why, stuck};
+use super::enumerate::all_of;
+use super::lazy::{Lazy, LazyValue};
+use super::{Evaluation, Stuck, StuckReason, stuck};
 use crate::value::Value;
 
-impl Run<'_> {
+impl Evaluation<'_> {
     /// Whether a set is finite, if that is known.
-    pub(super) fn is_finite(&mut self, set: &Val, span: Span) -> Result<Option<bool>, Stuck> {
+    pub(super) fn is_finite(&mut self, set: &LazyValue, span: Span) -> Result<Option<bool>, Stuck> {
         let lazy = match set {
-            Val::Is(Value::Set(_)) => return Ok(Some(true)),
-            Val::Is(Value::Whole(_) | Value::Families(_)) => return Ok(Some(false)),
-            Val::Is(_) => return stuck(Why::Unspecified, span),
-            Val::Open(reason) => return Err(reason.clone()),
-            Val::Lazy(lazy) => lazy,
+            LazyValue::Plain(Value::Set(_)) => return Ok(Some(true)),
+            LazyValue::Plain(Value::Infinite(_) | Value::Families(_)) => return Ok(Some(false)),
+            LazyValue::Plain(_) => return stuck(StuckReason::Unspecified, span),
+            LazyValue::Stuck(reason) => return Err(reason.clone()),
+            LazyValue::Lazy(lazy) => lazy,
         };
         let both = |a: Option<bool>, b: Option<bool>| match (a, b) {
             (Some(false), _) | (_, Some(false)) => Some(false),
@@ -77,24 +77,24 @@ impl Run<'_> {
                 Some(true) => {
                     let mut result = Some(true);
                     for set in all_of(&self.members(sets, span)?) {
-                        result = both(result, self.is_finite(&Val::Is(set), span)?);
+                        result = both(result, self.is_finite(&LazyValue::Plain(set), span)?);
                     }
                     result
                 }
                 _ => None,
             },
-            Lazy::Function(..) => return stuck(Why::Unspecified, span),
+            Lazy::Function(..) => return stuck(StuckReason::Unspecified, span),
         })
     }
 
     /// Whether a set is empty.
-    pub(super) fn is_empty(&mut self, set: &Val, span: Span) -> Result<bool, Stuck> {
+    pub(super) fn is_empty(&mut self, set: &LazyValue, span: Span) -> Result<bool, Stuck> {
         let lazy = match set {
-            Val::Is(Value::Set(items)) => return Ok(items.is_empty()),
-            Val::Is(Value::Whole(_) | Value::Families(_)) => return Ok(false),
-            Val::Is(_) => return stuck(Why::Unspecified, span),
-            Val::Open(reason) => return Err(reason.clone()),
-            Val::Lazy(lazy) => lazy,
+            LazyValue::Plain(Value::Set(items)) => return Ok(items.is_empty()),
+            LazyValue::Plain(Value::Infinite(_) | Value::Families(_)) => return Ok(false),
+            LazyValue::Plain(_) => return stuck(StuckReason::Unspecified, span),
+            LazyValue::Stuck(reason) => return Err(reason.clone()),
+            LazyValue::Lazy(lazy) => lazy,
         };
         match &**lazy {
             Lazy::Range(low, high) => Ok(low > high),
@@ -111,26 +111,26 @@ impl Run<'_> {
                 if let Some(rays) = self.rays(set, span)? {
                     return Ok(rays.is_empty());
                 }
-                let tried = self.tried(set, span)?;
+                let tried = self.enumerate(set, span)?;
                 if tried.list.len() > 0 {
                     return Ok(false);
                 }
-                self.missing(tried.missing, span).map(|()| true)
+                self.require_complete(tried.missing, span).map(|()| true)
             }
-            Lazy::Function(..) => stuck(Why::Unspecified, span),
+            Lazy::Function(..) => stuck(StuckReason::Unspecified, span),
         }
     }
 
     /// The cardinality of a finite set. That of an infinite set is unspecified.
-    pub(super) fn count(&mut self, set: &Val, span: Span) -> Result<i64, Stuck> {
-        let too_large = Stuck { why: Why::TooLarge, span };
-        if let Val::Is(Value::Set(items)) = set {
+    pub(super) fn count(&mut self, set: &LazyValue, span: Span) -> Result<i64, Stuck> {
+        let too_large = Stuck { reason: StuckReason::TooLarge, span };
+        if let LazyValue::Plain(Value::Set(items)) = set {
             return i64::try_from(items.len()).map_err(|_| too_large);
         }
         if self.is_finite(set, span)? == Some(false) {
-            return stuck(Why::Unspecified, span);
+            return stuck(StuckReason::Unspecified, span);
         }
-        if let Val::Lazy(lazy) = set {
+        if let LazyValue::Lazy(lazy) = set {
             match &**lazy {
                 Lazy::Range(low, high) if low > high => return Ok(0),
                 Lazy::Range(low, high) => {
@@ -161,7 +161,7 @@ impl Run<'_> {
         }
         match self.force(set.clone(), span)? {
             Value::Set(items) => i64::try_from(items.len()).map_err(|_| too_large),
-            _ => stuck(Why::Unspecified, span),
+            _ => stuck(StuckReason::Unspecified, span),
         }
     }
 }

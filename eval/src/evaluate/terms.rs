@@ -11,18 +11,18 @@ use lang::sort::{RecordId, Sort};
 use lang::source::Span;
 use lang::typed::{Arithmetic, Binder, BuiltinSet, Expr, ExprKind};
 
-use super::lazy::{Lazy, Val};
-use super::{MAX_ELEMENTS, Run, Stuck, Why, stuck};
+use super::lazy::{Lazy, LazyValue};
+use super::{Evaluation, MAX_ELEMENTS, Stuck, StuckReason, stuck};
 use crate::instance::Constant;
-use crate::value::{Infinite, Sparse, Value};
+use crate::value::{InfiniteSet, Sparse, Value};
 
-impl Run<'_> {
+impl Evaluation<'_> {
     /// Borrows the value of an expression, if it is available without computation.
     pub(super) fn peek(&self, e: &Expr) -> Option<&Value> {
         match &e.kind {
             ExprKind::Local(local) => match self.env.get(local.index())?.as_ref()? {
-                Val::Is(value) => Some(value),
-                Val::Lazy(_) | Val::Open(_) => None,
+                LazyValue::Plain(value) => Some(value),
+                LazyValue::Lazy(_) | LazyValue::Stuck(_) => None,
             },
             ExprKind::Variable(variable, time) => self.state(*time)?.iter().as_slice().get(variable.index()),
             ExprKind::Constant(constant) => {
@@ -55,7 +55,7 @@ impl Run<'_> {
     /// The value of an expression, fully materialized.
     pub(super) fn value(&mut self, e: &Expr) -> Result<Value, Stuck> {
         match self.eval(e)? {
-            Val::Is(value) => Ok(value),
+            LazyValue::Plain(value) => Ok(value),
             val => self.force(val, e.span),
         }
     }
@@ -64,7 +64,7 @@ impl Run<'_> {
     pub(super) fn int(&mut self, e: &Expr) -> Result<i64, Stuck> {
         match &e.kind {
             ExprKind::Int(number) => {
-                i64::try_from(*number).map_err(|_| Stuck { why: Why::TooLarge, span: e.span })
+                i64::try_from(*number).map_err(|_| Stuck { reason: StuckReason::TooLarge, span: e.span })
             }
             ExprKind::Arithmetic(operator, a, b) => {
                 let (a, b) = (self.int(a)?, self.int(b)?);
@@ -76,7 +76,7 @@ impl Run<'_> {
                 }
                 match self.value(e)? {
                     Value::Int(number) => Ok(number),
-                    _ => stuck(Why::Unspecified, e.span),
+                    _ => stuck(StuckReason::Unspecified, e.span),
                 }
             }
         }
@@ -86,14 +86,14 @@ impl Run<'_> {
         items.iter().map(|item| self.value(item)).collect()
     }
 
-    fn evals(&mut self, items: &[Expr]) -> Result<Vec<Val>, Stuck> {
+    fn eval_all(&mut self, items: &[Expr]) -> Result<Vec<LazyValue>, Stuck> {
         items.iter().map(|item| self.eval(item)).collect()
     }
 
     /// Evaluates an expression to a possibly lazy value.
-    pub(super) fn eval(&mut self, e: &Expr) -> Result<Val, Stuck> {
+    pub(super) fn eval(&mut self, e: &Expr) -> Result<LazyValue, Stuck> {
         if let Some(value) = self.peek(e) {
-            return Ok(Val::Is(value.clone()));
+            return Ok(LazyValue::Plain(value.clone()));
         }
         let value = match &e.kind {
             ExprKind::Bool(_)
@@ -116,25 +116,25 @@ impl Run<'_> {
             ExprKind::Int(_) | ExprKind::Arithmetic(..) => Value::Int(self.int(e)?),
             ExprKind::Negate(a) => {
                 let number = self.int(a)?.checked_neg();
-                Value::Int(number.ok_or(Stuck { why: Why::TooLarge, span: e.span })?)
+                Value::Int(number.ok_or(Stuck { reason: StuckReason::TooLarge, span: e.span })?)
             }
             ExprKind::Str(text) => Value::Str(Arc::clone(text)),
             ExprKind::Local(local) => {
                 return match self.env.get(local.index()).and_then(Clone::clone) {
-                    Some(Val::Open(reason)) => Err(reason),
+                    Some(LazyValue::Stuck(reason)) => Err(reason),
                     Some(val) => Ok(val),
-                    None => stuck(Why::Unspecified, e.span),
+                    None => stuck(StuckReason::Unspecified, e.span),
                 };
             }
-            ExprKind::Variable(..) => return stuck(Why::NoState, e.span),
-            ExprKind::Constant(_) => return stuck(Why::Unspecified, e.span),
+            ExprKind::Variable(..) => return stuck(StuckReason::NoState, e.span),
+            ExprKind::Constant(_) => return stuck(StuckReason::Unspecified, e.span),
             ExprKind::ConstantApply(constant, args) => {
                 let args: Vec<Value> = args.iter().map(|arg| self.value(arg)).collect::<Result<_, _>>()?;
                 match self.instance.constants.iter().as_slice().get(constant.index()) {
                     Some(Constant::Operator { entries, otherwise }) => {
                         entries.get(&args).unwrap_or(otherwise).clone()
                     }
-                    Some(Constant::Value(_)) | None => return stuck(Why::Unspecified, e.span),
+                    Some(Constant::Value(_)) | None => return stuck(StuckReason::Unspecified, e.span),
                 }
             }
             ExprKind::Apply(operator, args, time) => {
@@ -144,7 +144,7 @@ impl Run<'_> {
             ExprKind::If(condition, then, otherwise) => {
                 return if self.truth(condition)? { self.eval(then) } else { self.eval(otherwise) };
             }
-            ExprKind::Choose(binder, body) => return self.choose(e, binder, body).map(Val::Is),
+            ExprKind::Choose(binder, body) => return self.choose(e, binder, body).map(LazyValue::Plain),
             ExprKind::SetEnum(items) => {
                 let items = items.iter().map(|item| self.value(item)).collect::<Result<_, _>>()?;
                 self.set_of(items, e.span)?
@@ -163,28 +163,28 @@ impl Run<'_> {
                 let (a, b) = (self.eval(a)?, self.eval(b)?);
                 return self.difference(a, b, e.span);
             }
-            ExprKind::Powerset(a) => return Ok(Val::lazy(Lazy::Power(self.eval(a)?))),
+            ExprKind::Powerset(a) => return Ok(LazyValue::lazy(Lazy::Power(self.eval(a)?))),
             ExprKind::BigUnion(a) => return self.big_union(a, e.span),
-            ExprKind::Range(a, b) => return Ok(Val::lazy(Lazy::Range(self.int(a)?, self.int(b)?))),
+            ExprKind::Range(a, b) => return Ok(LazyValue::lazy(Lazy::Range(self.int(a)?, self.int(b)?))),
             ExprKind::Builtin(set) => match set {
-                BuiltinSet::Nat => Value::Whole(Infinite::Nat),
-                BuiltinSet::Int => Value::Whole(Infinite::Int),
-                BuiltinSet::String => Value::Whole(Infinite::Str),
+                BuiltinSet::Nat => Value::Infinite(InfiniteSet::Nat),
+                BuiltinSet::Int => Value::Infinite(InfiniteSet::Int),
+                BuiltinSet::String => Value::Infinite(InfiniteSet::Str),
                 BuiltinSet::Boolean => Value::set([Value::Bool(false), Value::Bool(true)]),
             },
             ExprKind::RecordSet(sort, shape, sets) => {
-                return Ok(Val::lazy(Lazy::Records(*sort, *shape, self.evals(sets)?)));
+                return Ok(LazyValue::lazy(Lazy::Records(*sort, *shape, self.eval_all(sets)?)));
             }
             ExprKind::FunctionSet(a, b) => {
-                return Ok(Val::lazy(Lazy::Functions(self.eval(a)?, self.eval(b)?)));
+                return Ok(LazyValue::lazy(Lazy::Functions(self.eval(a)?, self.eval(b)?)));
             }
-            ExprKind::Product(items) => return Ok(Val::lazy(Lazy::Product(self.evals(items)?))),
-            ExprKind::SequenceSet(a) => return Ok(Val::lazy(Lazy::Sequences(self.eval(a)?))),
+            ExprKind::Product(items) => return Ok(LazyValue::lazy(Lazy::Product(self.eval_all(items)?))),
+            ExprKind::SequenceSet(a) => return Ok(LazyValue::lazy(Lazy::Sequences(self.eval(a)?))),
             ExprKind::Record(sort, shape, values) => Value::Record(*sort, *shape, self.values(values)?),
             ExprKind::Field(record, field) => return self.field(e, record, *field),
             ExprKind::FieldUpdate(record, field, value) => {
                 let Value::Record(sort, shape, values) = self.value(record)? else {
-                    return stuck(Why::Unspecified, e.span);
+                    return stuck(StuckReason::Unspecified, e.span);
                 };
                 match self.slot(sort, shape, *field) {
                     Some(slot) => {
@@ -195,7 +195,7 @@ impl Run<'_> {
                         Value::Record(sort, shape, values.into())
                     }
                     None if self.has_field_of_name(sort, shape, *field) => {
-                        return stuck(Why::Unspecified, e.span);
+                        return stuck(StuckReason::Unspecified, e.span);
                     }
                     // `EXCEPT` on a missing field leaves the record unchanged.
                     None => Value::Record(sort, shape, values),
@@ -217,28 +217,30 @@ impl Run<'_> {
             }
             ExprKind::Len(sequence) => {
                 if let Some(value) = self.peek(sequence) {
-                    Value::Int(length(value).ok_or(Stuck { why: Why::Unspecified, span: e.span })?)
+                    Value::Int(length(value).ok_or(Stuck { reason: StuckReason::Unspecified, span: e.span })?)
                 } else {
                     let value = self.value(sequence)?;
-                    Value::Int(length(&value).ok_or(Stuck { why: Why::Unspecified, span: e.span })?)
+                    Value::Int(
+                        length(&value).ok_or(Stuck { reason: StuckReason::Unspecified, span: e.span })?,
+                    )
                 }
             }
         };
-        Ok(Val::Is(value))
+        Ok(LazyValue::Plain(value))
     }
 
-    fn field(&mut self, e: &Expr, record: &Expr, field: usize) -> Result<Val, Stuck> {
+    fn field(&mut self, e: &Expr, record: &Expr, field: usize) -> Result<LazyValue, Stuck> {
         if let ExprKind::Record(sort, shape, values) = &record.kind
             && let Some(value) = self.slot(*sort, *shape, field).and_then(|slot| values.get(slot))
         {
             return self.eval(value);
         }
         let Value::Record(sort, shape, values) = self.value(record)? else {
-            return stuck(Why::Unspecified, e.span);
+            return stuck(StuckReason::Unspecified, e.span);
         };
         match self.slot(sort, shape, field).and_then(|slot| values.get(slot)) {
-            Some(value) => Ok(Val::Is(value.clone())),
-            None => stuck(Why::Unspecified, e.span),
+            Some(value) => Ok(LazyValue::Plain(value.clone())),
+            None => stuck(StuckReason::Unspecified, e.span),
         }
     }
 
@@ -250,15 +252,15 @@ impl Run<'_> {
         fields.filter_map(|position| record.fields.get(*position)).any(|found| found.name == wanted.name)
     }
 
-    fn component(&mut self, e: &Expr, tuple: &Expr, position: usize) -> Result<Val, Stuck> {
+    fn component(&mut self, e: &Expr, tuple: &Expr, position: usize) -> Result<LazyValue, Stuck> {
         if let ExprKind::Tuple(items) = &tuple.kind
             && let Some(item) = items.get(position)
         {
             return self.eval(item);
         }
         match self.value(tuple)? {
-            Value::Tuple(values) if position < values.len() => Ok(Val::Is(values[position].clone())),
-            _ => stuck(Why::Unspecified, e.span),
+            Value::Tuple(values) if position < values.len() => Ok(LazyValue::Plain(values[position].clone())),
+            _ => stuck(StuckReason::Unspecified, e.span),
         }
     }
 
@@ -272,90 +274,96 @@ impl Run<'_> {
                 entries[position].1 = self.value(value)?;
                 Ok(Value::Function(entries.into()))
             }
-            Value::Sparse(own) => Ok(Sparse::clone(own).except(argument, self.value(value)?).into()),
-            _ => stuck(Why::TooLarge, span),
+            Value::Sparse(sparse) => Ok(Sparse::clone(sparse).except(argument, self.value(value)?).into()),
+            _ => stuck(StuckReason::TooLarge, span),
         }
     }
 
     /// `f[x]`
-    fn index(&mut self, function: &Expr, argument: &Expr, span: Span) -> Result<Val, Stuck> {
+    fn index(&mut self, function: &Expr, argument: &Expr, span: Span) -> Result<LazyValue, Stuck> {
         let argument = self.eval(argument)?;
-        if let (Some(Value::Function(entries)), Val::Is(argument)) = (self.peek(function), &argument) {
+        if let (Some(Value::Function(entries)), LazyValue::Plain(argument)) = (self.peek(function), &argument)
+        {
             return match self.position(entries, argument, span)? {
-                Some(position) => Ok(Val::Is(entries[position].1.clone())),
-                None => stuck(Why::Unspecified, span),
+                Some(position) => Ok(LazyValue::Plain(entries[position].1.clone())),
+                None => stuck(StuckReason::Unspecified, span),
             };
         }
-        let function = self.deferred(function)?;
-        self.at(&function, argument, span)
+        let function = self.eval_deferred(function)?;
+        self.apply_function(&function, argument, span)
     }
 
     /// The value of a function at an argument.
-    pub(super) fn at(&mut self, function: &Val, argument: Val, span: Span) -> Result<Val, Stuck> {
+    pub(super) fn apply_function(
+        &mut self,
+        function: &LazyValue,
+        argument: LazyValue,
+        span: Span,
+    ) -> Result<LazyValue, Stuck> {
         match function {
-            Val::Is(Value::Function(entries)) => {
+            LazyValue::Plain(Value::Function(entries)) => {
                 let argument = self.force(argument, span)?;
                 match self.position(entries, &argument, span)? {
-                    Some(position) => Ok(Val::Is(entries[position].1.clone())),
-                    None => stuck(Why::Unspecified, span),
+                    Some(position) => Ok(LazyValue::Plain(entries[position].1.clone())),
+                    None => stuck(StuckReason::Unspecified, span),
                 }
             }
-            Val::Is(Value::Sparse(own)) => match own.at(&self.force(argument, span)?) {
+            LazyValue::Plain(Value::Sparse(sparse)) => match sparse.at(&self.force(argument, span)?) {
                 Some(value) => Ok(value.clone().into()),
-                None => stuck(Why::Unspecified, span),
+                None => stuck(StuckReason::Unspecified, span),
             },
-            Val::Lazy(lazy) => match &**lazy {
+            LazyValue::Lazy(lazy) => match &**lazy {
                 Lazy::Function(domain, closure, memo) => {
-                    if let Val::Is(argument) = &argument
+                    if let LazyValue::Plain(argument) = &argument
                         && let Some(known) = memo.borrow().get(argument)
                     {
                         return known.clone();
                     }
                     if !self.is_member(&argument, domain, span)? {
-                        return stuck(Why::Unspecified, span);
+                        return stuck(StuckReason::Unspecified, span);
                     }
                     self.step(span)?;
                     if self.n_calls >= super::MAX_CALLS {
-                        return stuck(Why::TooLarge, span);
+                        return stuck(StuckReason::TooLarge, span);
                     }
                     self.n_calls += 1;
                     let result = self.enter(closure, [argument.clone()], |this| this.eval(&closure.body));
                     self.n_calls -= 1;
-                    if let Val::Is(argument) = argument {
+                    if let LazyValue::Plain(argument) = argument {
                         memo.borrow_mut().insert(argument, result.clone());
                     }
                     result
                 }
-                _ => stuck(Why::Unspecified, span),
+                _ => stuck(StuckReason::Unspecified, span),
             },
-            Val::Is(_) => stuck(Why::Unspecified, span),
-            Val::Open(reason) => Err(reason.clone()),
+            LazyValue::Plain(_) => stuck(StuckReason::Unspecified, span),
+            LazyValue::Stuck(reason) => Err(reason.clone()),
         }
     }
 
     /// Like `eval`, but a function constructor stays lazy, so that its values are computed on demand.
-    pub(super) fn deferred(&mut self, e: &Expr) -> Result<Val, Stuck> {
+    pub(super) fn eval_deferred(&mut self, e: &Expr) -> Result<LazyValue, Stuck> {
         if let ExprKind::Function(Binder { local, domain: Some(domain) }, body) = &e.kind {
             let domain = self.eval(domain)?;
-            return Ok(Val::function(domain, self.close(vec![*local], body)));
+            return Ok(LazyValue::function(domain, self.make_closure(vec![*local], body)));
         }
         self.eval(e)
     }
 
     /// `[x \in S |-> e]`
-    fn function(&mut self, binder: &Binder, body: &Expr, span: Span) -> Result<Val, Stuck> {
-        let Some(domain) = &binder.domain else { return stuck(Why::Infinite, span) };
+    fn function(&mut self, binder: &Binder, body: &Expr, span: Span) -> Result<LazyValue, Stuck> {
+        let Some(domain) = &binder.domain else { return stuck(StuckReason::Infinite, span) };
         let domain = self.eval(domain)?;
-        if let Val::Is(Value::Whole(whole)) = domain
+        if let LazyValue::Plain(Value::Infinite(whole)) = domain
             && !self.evaluator.free_locals(body).contains(&binder.local)
             && let Ok(usual) = self.value(body)
         {
-            return Ok(Val::Is(Sparse::constant(whole, usual).into()));
+            return Ok(LazyValue::Plain(Sparse::constant(whole, usual).into()));
         }
         let list = match self.members(&domain, span) {
             Ok(list) if list.len() <= MAX_ELEMENTS => list,
-            Ok(_) | Err(Stuck { why: Why::Infinite | Why::TooLarge, .. }) => {
-                return Ok(Val::function(domain, self.close(vec![binder.local], body)));
+            Ok(_) | Err(Stuck { reason: StuckReason::Infinite | StuckReason::TooLarge, .. }) => {
+                return Ok(LazyValue::function(domain, self.make_closure(vec![binder.local], body)));
             }
             Err(reason) => return Err(reason),
         };
@@ -363,42 +371,42 @@ impl Run<'_> {
         for position in 0..list.len() {
             let Some(argument) = list.get(position) else { break };
             self.step(span)?;
-            let before = self.bind(binder.local, Val::Is(argument.clone()));
+            let before = self.bind(binder.local, LazyValue::Plain(argument.clone()));
             let value = self.value(body);
             self.unbind(binder.local, before);
             entries.push((argument, value?));
         }
-        Ok(Val::Is(Value::function(entries)))
+        Ok(LazyValue::Plain(Value::function(entries)))
     }
 
     /// `DOMAIN f`, also of records and tuples.
-    fn domain_of(&mut self, function: &Expr, span: Span) -> Result<Val, Stuck> {
+    fn domain_of(&mut self, function: &Expr, span: Span) -> Result<LazyValue, Stuck> {
         if let ExprKind::Function(Binder { domain: Some(domain), .. }, _) = &function.kind {
             return self.eval(domain);
         }
         if let ExprKind::Except(function, ..) = &function.kind {
             return self.domain_of(function, span);
         }
-        Ok(match self.deferred(function)? {
-            Val::Is(Value::Function(entries)) => {
-                Val::Is(Value::Set(entries.iter().map(|(argument, _)| argument.clone()).collect()))
+        Ok(match self.eval_deferred(function)? {
+            LazyValue::Plain(Value::Function(entries)) => {
+                LazyValue::Plain(Value::Set(entries.iter().map(|(argument, _)| argument.clone()).collect()))
             }
-            Val::Is(Value::Sparse(own)) => own.domain().into(),
-            Val::Is(Value::Record(sort, shape, _)) => {
+            LazyValue::Plain(Value::Sparse(sparse)) => sparse.domain().into(),
+            LazyValue::Plain(Value::Record(sort, shape, _)) => {
                 let record = &self.module.sorts.records[sort];
                 let fields = record.shapes.get(shape).into_iter().flatten();
                 let names = fields.filter_map(|field| record.fields.get(*field));
-                Val::Is(Value::set(names.map(|field| Value::Str(field.name.as_str().into()))))
+                LazyValue::Plain(Value::set(names.map(|field| Value::Str(field.name.as_str().into()))))
             }
-            Val::Is(Value::Tuple(items)) => {
-                Val::lazy(Lazy::Range(1, i64::try_from(items.len()).unwrap_or(i64::MAX)))
+            LazyValue::Plain(Value::Tuple(items)) => {
+                LazyValue::lazy(Lazy::Range(1, i64::try_from(items.len()).unwrap_or(i64::MAX)))
             }
-            Val::Lazy(lazy) => match &*lazy {
+            LazyValue::Lazy(lazy) => match &*lazy {
                 Lazy::Function(domain, ..) => domain.clone(),
-                _ => return stuck(Why::Unspecified, span),
+                _ => return stuck(StuckReason::Unspecified, span),
             },
-            Val::Is(_) => return stuck(Why::Unspecified, span),
-            Val::Open(reason) => return Err(reason),
+            LazyValue::Plain(_) => return stuck(StuckReason::Unspecified, span),
+            LazyValue::Stuck(reason) => return Err(reason),
         })
     }
 
@@ -442,15 +450,15 @@ fn arithmetic(operator: Arithmetic, a: i64, b: i64, span: Span) -> Result<i64, S
         Arithmetic::Add => a.checked_add(b),
         Arithmetic::Subtract => a.checked_sub(b),
         Arithmetic::Multiply => a.checked_mul(b),
-        Arithmetic::Divide | Arithmetic::Modulo if b <= 0 => return stuck(Why::Unspecified, span),
+        Arithmetic::Divide | Arithmetic::Modulo if b <= 0 => return stuck(StuckReason::Unspecified, span),
         Arithmetic::Divide => Some(a.div_euclid(b)),
         Arithmetic::Modulo => Some(a.rem_euclid(b)),
-        Arithmetic::Power if b < 0 || (a == 0 && b == 0) => return stuck(Why::Unspecified, span),
+        Arithmetic::Power if b < 0 || (a == 0 && b == 0) => return stuck(StuckReason::Unspecified, span),
         Arithmetic::Power => match a {
             0 | 1 => Some(a),
             -1 => Some(if b % 2 == 0 { 1 } else { -1 }),
             _ => u32::try_from(b).ok().and_then(|b| a.checked_pow(b)),
         },
     };
-    result.ok_or(Stuck { why: Why::TooLarge, span })
+    result.ok_or(Stuck { reason: StuckReason::TooLarge, span })
 }

@@ -9,20 +9,20 @@ use lang::ids::IdVec;
 use lang::sort::{RecordId, Sort, SortId};
 use lang::typed::Module;
 
-use crate::value::{Infinite, Value};
+use crate::value::{InfiniteSet, Value};
 
 /// The maximum number of candidates in a list.
-const MAX: usize = 4096;
+const MAX_CANDIDATES: usize = 4096;
 /// The maximum length of a sequence.
 const MAX_LENGTH: usize = 4;
 /// The maximum nesting depth of a recursive record sort.
 const MAX_DEPTH: usize = 2;
 
 /// The maximum number of fresh strings, or of negative numbers, in a set.
-const MAX_OWN: i64 = 4;
+const MAX_FRESH: i64 = 4;
 
 /// The inputs for enumerating candidate values.
-pub(super) struct Material<'m> {
+pub(super) struct ValueEnumerator<'m> {
     pub(super) module: &'m Module,
     /// The maximum size of a constant set of each sort. The sort may have more elements (see
     /// `Sizes::members`).
@@ -36,12 +36,12 @@ pub(super) struct Material<'m> {
     pub(super) outer: RefCell<Vec<RecordId>>,
 }
 
-impl Material<'_> {
+impl ValueEnumerator<'_> {
     /// Enumerates values of a sort, up to a limit.
     pub(super) fn values(&self, sort: &Sort) -> Vec<Value> {
         let mut values = match sort {
             Sort::Bool => vec![Value::Bool(true), Value::Bool(false)],
-            Sort::Int => self.integers.clone().rev().take(MAX).map(Value::Int).collect(),
+            Sort::Int => self.integers.clone().rev().take(MAX_CANDIDATES).map(Value::Int).collect(),
             Sort::Str => self.strings.clone(),
             // Elements outside every constant set come first, since a separately declared constant is usually
             // a model value. The others follow in descending order, so that the unnamed ones keep their
@@ -52,7 +52,7 @@ impl Material<'_> {
                 elements.map(|element| Value::Element(*id, element)).collect()
             }
             Sort::Set(element) => match &**element {
-                Sort::Set(inner) => self.families(inner),
+                Sort::Set(inner) => self.sets_of_sets(inner),
                 Sort::Bool
                 | Sort::Int
                 | Sort::Str
@@ -65,7 +65,7 @@ impl Material<'_> {
                 let (domain, values) = (self.members(from), self.values(to));
                 let mut all = functions(&domain, &values);
                 if **from == Sort::Int {
-                    all.truncate(MAX / 2);
+                    all.truncate(MAX_CANDIDATES / 2);
                     all.extend(sequences(domain.len().min(MAX_LENGTH), &values));
                 }
                 all
@@ -93,19 +93,20 @@ impl Material<'_> {
                 records
             }
         };
-        values.truncate(MAX);
+        values.truncate(MAX_CANDIDATES);
         values
     }
 
     /// Builds a fresh string, or a set of them, named after a constant. This suits constants that are
     /// compared with strings, as when a lock is either `"free"` or a process.
-    pub(super) fn own_strings(&self, name: &str, sort: &Sort) -> Option<Value> {
-        let text = |text: String| Some(Value::Str(text.into())).filter(|own| !self.strings.contains(own));
+    pub(super) fn fresh_strings(&self, name: &str, sort: &Sort) -> Option<Value> {
+        let text =
+            |text: String| Some(Value::Str(text.into())).filter(|string| !self.strings.contains(string));
         if *sort == Sort::Str {
             return text(name.to_owned());
         }
         let members =
-            (1..=(*self.integers.end()).clamp(1, MAX_OWN)).filter_map(|n| text(format!("{name}{n}")));
+            (1..=(*self.integers.end()).clamp(1, MAX_FRESH)).filter_map(|n| text(format!("{name}{n}")));
         (*sort == Sort::Set(Sort::Str.into())).then(|| Value::set(members))
     }
 
@@ -117,7 +118,7 @@ impl Material<'_> {
             }
             Sort::Int => {
                 let low = (*self.integers.start()).max(0);
-                (low..=*self.integers.end()).take(MAX).map(Value::Int).collect()
+                (low..=*self.integers.end()).take(MAX_CANDIDATES).map(Value::Int).collect()
             }
             Sort::Bool | Sort::Str | Sort::Set(_) | Sort::Function(..) | Sort::Tuple(_) | Sort::Record(_) => {
                 let mut values = self.values(sort);
@@ -130,13 +131,13 @@ impl Material<'_> {
 
     /// Enumerates sets, largest first. For integers it includes `Nat`, `Int` and sets with negative numbers.
     fn sets(&self, element: &Sort) -> Vec<Value> {
-        let mut sets = parts(&self.members(element), MAX);
+        let mut sets = subsets(&self.members(element), MAX_CANDIDATES);
         if matches!(element, Sort::Int) {
-            sets.insert(1.min(sets.len()), Value::Whole(Infinite::Nat));
-            sets.push(Value::Whole(Infinite::Int));
+            sets.insert(1.min(sets.len()), Value::Infinite(InfiniteSet::Nat));
+            sets.push(Value::Infinite(InfiniteSet::Int));
             // These precede the empty set, so that an assumption such as `S \cap Nat = {}` gets a nonempty
             // solution first.
-            let n_members = (*self.integers.end()).clamp(1, MAX_OWN);
+            let n_members = (*self.integers.end()).clamp(1, MAX_FRESH);
             let negative = (1..=n_members).rev().map(|n| Value::set((-n..0).map(Value::Int)));
             let mixed = Value::set((-1..n_members).map(Value::Int));
             let empty = sets.iter().position(|set| *set == Value::set([])).unwrap_or(sets.len());
@@ -147,13 +148,13 @@ impl Material<'_> {
 
     /// Enumerates sets of sets. The symmetric ones come first: all sets of size `k`, then all sets of size at
     /// least `k`, then other combinations of sizes. The asymmetric ones follow, smallest first.
-    fn families(&self, inner: &Sort) -> Vec<Value> {
+    fn sets_of_sets(&self, inner: &Sort) -> Vec<Value> {
         let universe = self.members(inner);
         let n = universe.len();
         if n > 12 {
             return vec![Value::set([Value::set(universe)]), Value::set([])];
         }
-        let sets = parts(&universe, 1 << 12);
+        let sets = subsets(&universe, 1 << 12);
         let size = |set: &Value| if let Value::Set(items) = set { items.len() } else { 0 };
         let of_sizes = |is_wanted: &dyn Fn(usize) -> bool| {
             Value::set(sets.iter().filter(|set| is_wanted(size(set))).cloned())
@@ -175,12 +176,12 @@ impl Material<'_> {
         }
         families.push(Value::set([]));
         let unique: indexmap::IndexSet<Value> = families.into_iter().collect();
-        unique.into_iter().take(MAX).collect()
+        unique.into_iter().take(MAX_CANDIDATES).collect()
     }
 }
 
 /// Enumerates subsets, largest first, up to `max`.
-fn parts(set: &[Value], max: usize) -> Vec<Value> {
+fn subsets(set: &[Value], max: usize) -> Vec<Value> {
     if set.len() > 12 {
         // There are too many, so take only the full set, those that lack one element, and the empty set.
         let without = |left: usize| {
@@ -211,7 +212,7 @@ fn functions(domain: &[Value], values: &[Value]) -> Vec<Value> {
         .into_iter()
         .map(|row| Value::function(domain.iter().cloned().zip(row).collect::<Vec<_>>()));
     let unique: indexmap::IndexSet<Value> = constant.chain(others).collect();
-    unique.into_iter().take(MAX).collect()
+    unique.into_iter().take(MAX_CANDIDATES).collect()
 }
 
 /// Enumerates sequences of the given values, longest first.
@@ -227,7 +228,7 @@ pub(super) fn product(columns: &[Vec<Value>]) -> Vec<Vec<Value>> {
         rows = rows
             .iter()
             .flat_map(|row| column.iter().map(|value| row.iter().cloned().chain([value.clone()]).collect()))
-            .take(MAX)
+            .take(MAX_CANDIDATES)
             .collect();
     }
     rows

@@ -13,9 +13,9 @@ use std::ops::RangeInclusive;
 
 use lang::ids::IdVec;
 use lang::sort::{Sort, SortId};
-use lang::typed::{ConstantId, Expr, ExprKind, FactKind, Module, apart};
+use lang::typed::{ConstantId, Expr, ExprKind, FactKind, Module, distinct_constants};
 
-use super::candidates::Material;
+use super::candidates::ValueEnumerator;
 use super::{Choices, Constant, Instance};
 use crate::evaluate::{Bounds, Evaluator, Moment};
 use crate::value::{Sparse, Value};
@@ -34,12 +34,12 @@ pub struct Sizes {
 
 /// An instance, with the assumptions that could not be decided for it.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Found {
+pub struct EnumeratedInstance {
     /// The instance.
     pub instance: Instance,
     /// The indices, among the module's facts, of the assumptions that the strict evaluator could not decide.
     /// With infinite sets restricted to the instance's integers, they are true or still undecided.
-    pub unsettled: Vec<usize>,
+    pub undecided: Vec<usize>,
 }
 
 impl Sizes {
@@ -74,7 +74,7 @@ impl Sizes {
 /// Enumerates the instances of these sizes that satisfy the module's assumptions, most natural first. In the
 /// most natural ones, model values are distinct, each sort has a constant set of full size, and there are as
 /// few extra elements as possible.
-pub fn instances<'m>(module: &'m Module, sizes: &'m Sizes) -> impl Iterator<Item = Found> + 'm {
+pub fn instances<'m>(module: &'m Module, sizes: &'m Sizes) -> impl Iterator<Item = EnumeratedInstance> + 'm {
     instances_until(module, sizes, &|| false)
 }
 
@@ -84,9 +84,9 @@ pub fn instances_until<'m>(
     module: &'m Module,
     sizes: &'m Sizes,
     is_over: &'m dyn Fn() -> bool,
-) -> impl Iterator<Item = Found> + 'm {
+) -> impl Iterator<Item = EnumeratedInstance> + 'm {
     let extra = extra_elements(module);
-    let apart = apart(module);
+    let apart = distinct_constants(module);
     let mut kinds = vec![(true, true), (false, true)];
     if !apart.is_empty() {
         kinds.extend([(true, false), (false, false)]);
@@ -96,25 +96,27 @@ pub fn instances_until<'m>(
         .flat_map(|kind| extra.clone().into_iter().map(move |extra| (kind, extra)))
         .collect();
     runs.into_iter().flat_map(move |((full, is_apart), extra)| {
-        let own = if is_apart { apart.clone() } else { Vec::new() };
+        let required_distinct = if is_apart { apart.clone() } else { Vec::new() };
         let apart = apart.clone();
-        Instances::new((module, sizes), &extra, (full, own), is_over).filter(move |found| {
-            let constants = &found.instance.constants;
-            (full || !is_full(module, sizes, &found.instance))
-                && (is_apart || !apart.iter().all(|pair| are_apart(constants, *pair)))
-        })
+        InstanceSearch::new((module, sizes), &extra, (full, required_distinct), is_over).filter(
+            move |found| {
+                let constants = &found.instance.constants;
+                (full || !is_full(module, sizes, &found.instance))
+                    && (is_apart || !apart.iter().all(|pair| are_distinct(constants, *pair)))
+            },
+        )
     })
 }
 
 impl Instance {
     /// Whether the constants that are presumed to be model values are distinct in this instance.
-    pub fn keeps_apart(&self, module: &Module) -> bool {
-        apart(module).into_iter().all(|pair| are_apart(&self.constants, pair))
+    pub fn has_distinct_model_values(&self, module: &Module) -> bool {
+        distinct_constants(module).into_iter().all(|pair| are_distinct(&self.constants, pair))
     }
 }
 
 /// Whether the first constant is outside the second (a set), or differs from it (an element).
-fn are_apart(constants: &IdVec<ConstantId, Constant>, (one, other): (ConstantId, ConstantId)) -> bool {
+fn are_distinct(constants: &IdVec<ConstantId, Constant>, (one, other): (ConstantId, ConstantId)) -> bool {
     let (Constant::Value(one), Constant::Value(other)) = (&constants[one], &constants[other]) else {
         return true;
     };
@@ -125,7 +127,8 @@ fn are_apart(constants: &IdVec<ConstantId, Constant>, (one, other): (ConstantId,
 fn is_full(module: &Module, sizes: &Sizes, instance: &Instance) -> bool {
     module.sorts.uninterpreted.ids().all(|sort| {
         let sets: Vec<ConstantId> = sets_of(module, sort).collect();
-        sets.is_empty() || sets.iter().any(|set| is_whole(&instance.constants[*set], sizes.members[sort]))
+        sets.is_empty()
+            || sets.iter().any(|set| has_full_size(&instance.constants[*set], sizes.members[sort]))
     })
 }
 
@@ -135,17 +138,17 @@ fn sets_of(module: &Module, sort: SortId) -> impl Iterator<Item = ConstantId> {
     module.constants.iter_enumerated().filter(move |(_, constant)| is_set(&constant.sort)).map(|(id, _)| id)
 }
 
-fn is_whole(constant: &Constant, members: u32) -> bool {
+fn has_full_size(constant: &Constant, members: u32) -> bool {
     matches!(constant, Constant::Value(Value::Set(items)) if items.len() == members as usize)
 }
 
 /// Enumerates the numbers of elements that each sort may need outside its constant sets, fewest first: up to
 /// one per scalar constant, plus one if a value outside a set is chosen, as is usual for `None`.
 fn extra_elements(module: &Module) -> Vec<IdVec<SortId, u32>> {
-    let beside = sorts_beside(module);
+    let beside = sorts_with_outside_choice(module);
     let mut all = vec![IdVec::new()];
     for sort in module.sorts.uninterpreted.ids() {
-        let is_element = |sort_of: &Sort| matches!(sort_of, Sort::Uninterpreted(own) if *own == sort);
+        let is_element = |sort_of: &Sort| matches!(sort_of, Sort::Uninterpreted(id) if *id == sort);
         let n_elements = module.constants.iter().filter(|constant| is_element(&constant.sort)).count();
         let min = u32::from(beside.contains(&sort));
         let max = min + u32::try_from(n_elements.min(3)).unwrap_or(0);
@@ -166,15 +169,15 @@ fn extra_elements(module: &Module) -> Vec<IdVec<SortId, u32>> {
 }
 
 /// The sorts for which the module chooses a value outside a set: `CHOOSE v : v \notin Value`.
-fn sorts_beside(module: &Module) -> BTreeSet<SortId> {
+fn sorts_with_outside_choice(module: &Module) -> BTreeSet<SortId> {
     let beside = all_expressions(module).filter_map(|expr| {
         let (ExprKind::Choose(binder, body), Sort::Uninterpreted(sort)) = (&expr.kind, &expr.sort) else {
             return None;
         };
         let ExprKind::Not(inner) = &body.kind else { return None };
         let ExprKind::In(element, _) = &inner.kind else { return None };
-        let is_own = matches!(element.kind, ExprKind::Local(id) if id == binder.local);
-        (binder.domain.is_none() && is_own).then_some(*sort)
+        let is_bound_variable = matches!(element.kind, ExprKind::Local(id) if id == binder.local);
+        (binder.domain.is_none() && is_bound_variable).then_some(*sort)
     });
     beside.collect()
 }
@@ -186,7 +189,7 @@ struct Level {
 }
 
 /// A depth-first search over the values of all constants.
-struct Instances<'m> {
+struct InstanceSearch<'m> {
     module: &'m Module,
     sizes: &'m Sizes,
     /// The instance under construction. Unassigned constants hold placeholders.
@@ -203,13 +206,13 @@ struct Instances<'m> {
     /// Whether each sort must have a constant set of full size.
     full: bool,
     /// The pairs of constants that must be distinct.
-    apart: Vec<(ConstantId, ConstantId)>,
+    distinct_pairs: Vec<(ConstantId, ConstantId)>,
     is_over: &'m dyn Fn() -> bool,
     /// Whether no instance remains, for example because an assumption without constants is false.
     is_impossible: bool,
 }
 
-impl<'m> Instances<'m> {
+impl<'m> InstanceSearch<'m> {
     fn new(
         (module, sizes): (&'m Module, &'m Sizes),
         extra: &IdVec<SortId, u32>,
@@ -230,9 +233,9 @@ impl<'m> Instances<'m> {
         let assumptions = assumptions(module);
         let mut defined = BTreeMap::new();
         for (_, statement) in &assumptions {
-            definitions(module, statement, &mut defined);
+            collect_definitions(module, statement, &mut defined);
         }
-        let order = order(module, &sizes.given, &mut defined);
+        let order = assignment_order(module, &sizes.given, &mut defined);
         let mut checks: BTreeMap<ConstantId, Vec<usize>> = BTreeMap::new();
         let mut is_impossible = false;
         let evaluator = Evaluator::new(module, &draft, Bounds::Bounded);
@@ -257,7 +260,7 @@ impl<'m> Instances<'m> {
             levels: Vec::new(),
             is_started: false,
             full,
-            apart,
+            distinct_pairs: apart,
             is_over,
             is_impossible,
         }
@@ -268,7 +271,7 @@ impl<'m> Instances<'m> {
         if let Some(given) = self.sizes.given.get(&constant) {
             return vec![given.clone()];
         }
-        let material = Material {
+        let enumerator = ValueEnumerator {
             module: self.module,
             members: &self.sizes.members,
             sizes: &self.draft.sizes,
@@ -280,12 +283,12 @@ impl<'m> Instances<'m> {
         if let Some(values) = self.values_by_definition(constant) {
             return values.into_iter().map(Constant::Value).collect();
         }
-        let arities = applications(self.module, constant);
+        let arities = argument_sorts(self.module, constant);
         let Some(args) = arities else {
-            let own = material.own_strings(&self.module.constants[constant].name, sort);
-            return own.into_iter().chain(material.values(sort)).map(Constant::Value).collect();
+            let fresh = enumerator.fresh_strings(&self.module.constants[constant].name, sort);
+            return fresh.into_iter().chain(enumerator.values(sort)).map(Constant::Value).collect();
         };
-        operators(&material, &args, result_of(self.module, constant).as_ref().unwrap_or(sort))
+        operator_candidates(&enumerator, &args, result_sort(self.module, constant).as_ref().unwrap_or(sort))
     }
 
     fn values_by_definition(&self, constant: ConstantId) -> Option<Vec<Value>> {
@@ -293,7 +296,7 @@ impl<'m> Instances<'m> {
         let evaluator = Evaluator::new(self.module, &self.draft, Bounds::Strict).until(self.is_over);
         // Among the functions on an infinite set, try only the constant ones.
         if let (ExprKind::FunctionSet(from, to), false) = (&definition.kind, is_equal)
-            && let [Ok(Value::Whole(all)), Ok(Value::Set(values))] =
+            && let [Ok(Value::Infinite(all)), Ok(Value::Set(values))] =
                 [from, to].map(|set| evaluator.value(set, Moment::default()))
         {
             return Some(values.iter().map(|value| Sparse::constant(all, value.clone()).into()).collect());
@@ -313,7 +316,7 @@ impl<'m> Instances<'m> {
                     | Value::Str(_)
                     | Value::Element(..)
                     | Value::Set(_)
-                    | Value::Whole(_)
+                    | Value::Infinite(_)
                     | Value::Families(_)
                     | Value::Sparse(_)
                     | Value::Function(_)
@@ -329,15 +332,15 @@ impl<'m> Instances<'m> {
     /// Whether the constraints that become checkable with this constant hold.
     fn holds(&self, constant: ConstantId) -> bool {
         if self.full
-            && let Some(sort) = self.completes(constant)
+            && let Some(sort) = self.completed_sort(constant)
             && !sets_of(self.module, sort)
-                .any(|set| is_whole(&self.draft.constants[set], self.sizes.members[sort]))
+                .any(|set| has_full_size(&self.draft.constants[set], self.sizes.members[sort]))
         {
             return false;
         }
         let has_value = |other: &ConstantId| self.levels.iter().any(|level| level.constant == *other);
-        let known = self.apart.iter().filter(|(one, other)| has_value(one) && has_value(other));
-        if !known.clone().all(|pair| are_apart(&self.draft.constants, *pair)) {
+        let known = self.distinct_pairs.iter().filter(|(one, other)| has_value(one) && has_value(other));
+        if !known.clone().all(|pair| are_distinct(&self.draft.constants, *pair)) {
             return false;
         }
         let evaluator = Evaluator::new(self.module, &self.draft, Bounds::Bounded).until(self.is_over);
@@ -354,7 +357,7 @@ impl<'m> Instances<'m> {
     }
 
     /// The sort for which this constant is the last constant set to be assigned.
-    fn completes(&self, constant: ConstantId) -> Option<SortId> {
+    fn completed_sort(&self, constant: ConstantId) -> Option<SortId> {
         let Sort::Set(element) = &self.module.constants[constant].sort else { return None };
         let Sort::Uninterpreted(sort) = **element else { return None };
         let sets: BTreeSet<ConstantId> = sets_of(self.module, sort).collect();
@@ -362,7 +365,7 @@ impl<'m> Instances<'m> {
         (last == Some(&constant)).then_some(sort)
     }
 
-    fn found(&self) -> Found {
+    fn current_instance(&self) -> EnumeratedInstance {
         let instance = self.draft.clone();
         let strict = Evaluator::new(self.module, &instance, Bounds::Strict).until(self.is_over);
         let unsettled = assumptions(self.module)
@@ -371,21 +374,21 @@ impl<'m> Instances<'m> {
             .map(|(position, _)| position)
             .collect();
         drop(strict);
-        Found { instance, unsettled }
+        EnumeratedInstance { instance, undecided: unsettled }
     }
 }
 
-impl Iterator for Instances<'_> {
-    type Item = Found;
+impl Iterator for InstanceSearch<'_> {
+    type Item = EnumeratedInstance;
 
-    fn next(&mut self) -> Option<Found> {
+    fn next(&mut self) -> Option<EnumeratedInstance> {
         if self.is_impossible {
             return None;
         }
         if !std::mem::replace(&mut self.is_started, true) {
             let Some(first) = self.order.first().copied() else {
                 self.is_impossible = true;
-                return Some(self.found());
+                return Some(self.current_instance());
             };
             let candidates = self.candidates(first).into_iter();
             self.levels.push(Level { constant: first, candidates });
@@ -407,7 +410,8 @@ impl Iterator for Instances<'_> {
             match self.order.get(self.levels.len()).copied() {
                 // An assumption whose evaluation was interrupted may be false.
                 None => {
-                    return Some(self.found()).filter(|own| own.unsettled.is_empty() || !(self.is_over)());
+                    return Some(self.current_instance())
+                        .filter(|enumerated| enumerated.undecided.is_empty() || !(self.is_over)());
                 }
                 Some(next) => {
                     let candidates = self.candidates(next).into_iter();
@@ -429,11 +433,11 @@ fn assumptions(module: &Module) -> Vec<(usize, &Expr)> {
 
 /// Collects the conjuncts of an assumption that have the form `c = e` or `c \in e` for a constant `c`.
 #[expect(clippy::wildcard_enum_match_arm, reason = "few forms define a constant")]
-fn definitions(module: &Module, formula: &Expr, into: &mut BTreeMap<ConstantId, (Expr, bool)>) {
+fn collect_definitions(module: &Module, formula: &Expr, into: &mut BTreeMap<ConstantId, (Expr, bool)>) {
     match &formula.kind {
-        ExprKind::And(items) => items.iter().for_each(|item| definitions(module, item, into)),
+        ExprKind::And(items) => items.iter().for_each(|item| collect_definitions(module, item, into)),
         ExprKind::Apply(operator, args, _) if args.is_empty() && !module.operators[*operator].recursive => {
-            definitions(module, &module.operators[*operator].body, into);
+            collect_definitions(module, &module.operators[*operator].body, into);
         }
         ExprKind::Equal(left, right) => {
             for (one, other) in [(left, right), (right, left)] {
@@ -453,7 +457,7 @@ fn definitions(module: &Module, formula: &Expr, into: &mut BTreeMap<ConstantId, 
 
 /// Orders the constants so that each follows those in its definition, dropping cyclic definitions. Sets
 /// precede their possible elements, and ties keep the order of declaration.
-fn order(
+fn assignment_order(
     module: &Module,
     given: &BTreeMap<ConstantId, Constant>,
     defined: &mut BTreeMap<ConstantId, (Expr, bool)>,
@@ -520,7 +524,7 @@ pub(super) fn all_expressions(module: &Module) -> impl Iterator<Item = &Expr> {
 }
 
 /// The argument sorts of a constant operator; `None` for a constant without parameters.
-fn applications(module: &Module, constant: ConstantId) -> Option<Vec<Sort>> {
+fn argument_sorts(module: &Module, constant: ConstantId) -> Option<Vec<Sort>> {
     all_expressions(module).find_map(|expr| {
         let ExprKind::ConstantApply(id, args) = &expr.kind else { return None };
         (*id == constant).then(|| args.iter().map(|arg| arg.sort.clone()).collect())
@@ -528,7 +532,7 @@ fn applications(module: &Module, constant: ConstantId) -> Option<Vec<Sort>> {
 }
 
 /// The result sort of a constant operator.
-fn result_of(module: &Module, constant: ConstantId) -> Option<Sort> {
+fn result_sort(module: &Module, constant: ConstantId) -> Option<Sort> {
     let is_applied = |expr: &&Expr| matches!(expr.kind, ExprKind::ConstantApply(id, _) if id == constant);
     all_expressions(module).find(is_applied).map(|expr| expr.sort.clone())
 }
@@ -549,11 +553,11 @@ fn strings(module: &Module) -> Vec<Value> {
 
 /// Enumerates interpretations of a constant operator: `=<`, `<` and `=` for a binary relation on one sort,
 /// then the constant operators, then all others if there are few.
-fn operators(material: &Material<'_>, args: &[Sort], result: &Sort) -> Vec<Constant> {
+fn operator_candidates(enumerator: &ValueEnumerator<'_>, args: &[Sort], result: &Sort) -> Vec<Constant> {
     let columns: Vec<Vec<Value>> = args
         .iter()
         .map(|sort| {
-            let mut values = material.values(sort);
+            let mut values = enumerator.values(sort);
             values.sort_unstable();
             values
         })
@@ -567,7 +571,7 @@ fn operators(material: &Material<'_>, args: &[Sort], result: &Sort) -> Vec<Const
             found.push(Constant::Operator { entries: entries.collect(), otherwise: Value::Bool(false) });
         }
     }
-    let results = material.values(result);
+    let results = enumerator.values(result);
     found.extend(
         results
             .iter()

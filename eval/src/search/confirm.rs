@@ -7,9 +7,9 @@
 
 use lang::typed::{Expr, ExprKind, FactKind};
 
-use super::{Predicate, Task, Trace};
-use crate::behaviour::Behaviour;
+use super::{Predicate, SearchTask, Trace};
 use crate::evaluate::{Bounds, Evaluator, Moment, Stuck};
+use crate::specification::SafetySpec;
 use crate::value::State;
 
 /// The result of checking a trace with the strict evaluator.
@@ -18,69 +18,74 @@ pub enum Confirmation {
     /// The trace is a prefix of a behavior, and violates the predicate.
     Confirmed,
     /// No formula rejects the trace, but one could not be evaluated.
-    Open(Stuck),
+    Undecided(Stuck),
     /// The trace is rejected: the formula at this span is false, or it is the predicate and true.
-    Denied(lang::source::Span),
+    Rejected(lang::source::Span),
 }
 
 /// Checks that a trace satisfies the specification and violates a predicate.
-pub fn confirm(task: Task<'_>, behaviour: &Behaviour, trace: &Trace, predicate: &Predicate) -> Confirmation {
-    confirm_until(task, behaviour, trace, predicate, &|| false)
+pub fn confirm_trace(
+    task: SearchTask<'_>,
+    behaviour: &SafetySpec,
+    trace: &Trace,
+    predicate: &Predicate,
+) -> Confirmation {
+    confirm_trace_until(task, behaviour, trace, predicate, &|| false)
 }
 
 /// Like [`confirm_trace`], but long evaluations remain undecided once `is_over` returns true.
-pub fn confirm_until(
-    task: Task<'_>,
-    behaviour: &Behaviour,
+pub fn confirm_trace_until(
+    task: SearchTask<'_>,
+    spec: &SafetySpec,
     trace: &Trace,
     predicate: &Predicate,
     is_over: &dyn Fn() -> bool,
 ) -> Confirmation {
     let evaluator = Evaluator::new(task.steps.module(), task.instance, Bounds::Strict).until(is_over);
-    ask(&evaluator, behaviour, trace, Some(predicate))
+    check_trace(&evaluator, spec, trace, Some(predicate))
 }
 
 /// Checks a trace with a strict evaluator and, if a predicate is given, that it is false in the last state.
-pub(super) fn ask(
+pub(super) fn check_trace(
     evaluator: &Evaluator<'_>,
-    behaviour: &Behaviour,
+    spec: &SafetySpec,
     trace: &Trace,
     predicate: Option<&Predicate>,
 ) -> Confirmation {
-    let mut questions: Vec<(&Expr, Moment<'_>, bool)> = Vec::new();
+    let mut checks: Vec<(&Expr, Moment<'_>, bool)> = Vec::new();
     for fact in &evaluator.module().facts {
         if matches!(fact.kind, FactKind::Assumption | FactKind::Axiom) {
-            questions.push((&fact.statement, Moment::default(), true));
+            checks.push((&fact.statement, Moment::default(), true));
         }
     }
-    let boxed = behaviour.next.iter().map(|(action, subscript)| {
+    let boxed = spec.next.iter().map(|(action, subscript)| {
         let kind = ExprKind::ActionBox(action.clone(), subscript.clone());
         Expr::new(kind, action.sort.clone(), action.span)
     });
     let boxed: Vec<Expr> = boxed.collect();
     if let Some(first) = trace.states.first() {
-        questions.extend(behaviour.init.iter().map(|init| (init, at(first), true)));
+        checks.extend(spec.init.iter().map(|init| (init, in_state(first), true)));
     }
     for pair in trace.states.windows(2) {
         let moment = Moment { now: pair.first(), next: pair.last() };
-        questions.extend(boxed.iter().map(|step| (step, moment, true)));
+        checks.extend(boxed.iter().map(|step| (step, moment, true)));
     }
     if let (Some(last), Some(predicate)) = (trace.states.last(), predicate) {
-        questions.push((&predicate.formula, at(last), false));
+        checks.push((&predicate.formula, in_state(last), false));
     }
     let mut open = None;
-    for (formula, moment, wanted) in questions {
+    for (formula, moment, wanted) in checks {
         match evaluator.formula(formula, moment) {
             Ok(truth) if truth == wanted => {}
-            Ok(_) => return Confirmation::Denied(formula.span),
+            Ok(_) => return Confirmation::Rejected(formula.span),
             Err(stuck) => {
                 open.get_or_insert(stuck);
             }
         }
     }
-    open.map_or(Confirmation::Confirmed, Confirmation::Open)
+    open.map_or(Confirmation::Confirmed, Confirmation::Undecided)
 }
 
-fn at(state: &State) -> Moment<'_> {
+fn in_state(state: &State) -> Moment<'_> {
     Moment { now: Some(state), next: None }
 }

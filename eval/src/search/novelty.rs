@@ -17,17 +17,17 @@ use crate::hash::FastHash;
 use crate::value::{State, Value};
 
 /// The number of pairs sampled when picking a rare one.
-const AMONG: usize = 12;
+const N_SAMPLED: usize = 12;
 /// The number of hash buckets for pairs.
 const MAX_PAIRS: u64 = 1 << 20;
 
 /// The pairs of facts that steps have made true.
 #[derive(Debug, Default)]
-pub(super) struct Novelty(IndexMap<u64, Met, FastHash>);
+pub(super) struct Novelty(IndexMap<u64, PairStats, FastHash>);
 
 /// The number of times that a pair was made true or picked, and the shallowest state that has it.
 #[derive(Clone, Copy, Debug)]
-struct Met {
+struct PairStats {
     n_times: usize,
     position: usize,
     depth: usize,
@@ -35,7 +35,7 @@ struct Met {
 
 /// A set element or a value, together with its path in the state.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-struct Fact {
+struct StateFact {
     /// A hash of everything except the elements of uninterpreted sorts.
     form: u64,
     elements: Vec<(SortId, u32)>,
@@ -43,22 +43,23 @@ struct Fact {
 
 impl Novelty {
     /// Counts the pairs that a step makes true. `position` and `depth` describe the state after it.
-    pub(super) fn note(&mut self, (before, after): (&State, &State), position: usize, depth: usize) {
-        let (old, all) = (facts(before), facts(after));
+    pub(super) fn record_step(&mut self, (before, after): (&State, &State), position: usize, depth: usize) {
+        let (old, all) = (state_facts(before), state_facts(after));
         for new in all.iter().filter(|fact| !old.contains(fact)) {
             for other in &all {
-                let met = self.0.entry(pair(new, other)).or_insert(Met { n_times: 0, position, depth });
-                met.n_times += 1;
-                if depth <= met.depth {
-                    (met.position, met.depth) = (position, depth);
+                let stats =
+                    self.0.entry(pair_hash(new, other)).or_insert(PairStats { n_times: 0, position, depth });
+                stats.n_times += 1;
+                if depth <= stats.depth {
+                    (stats.position, stats.depth) = (position, depth);
                 }
             }
         }
     }
 
     /// Picks the index of a state with a rare pair.
-    pub(super) fn rare(&mut self, dice: &Dice) -> Option<usize> {
-        let some = (0..AMONG.min(self.0.len())).map(|_| dice.below(self.0.len()));
+    pub(super) fn pick_rare_state(&mut self, dice: &Dice) -> Option<usize> {
+        let some = (0..N_SAMPLED.min(self.0.len())).map(|_| dice.below(self.0.len()));
         let rarest = some.min_by_key(|at| self.0[*at].n_times * self.0[*at].depth.pow(2))?;
         self.0[rarest].n_times += 1;
         Some(self.0[rarest].position)
@@ -70,27 +71,27 @@ fn hashed(parts: impl Hash) -> u64 {
 }
 
 /// Hashes two facts: their forms, and which of their elements are equal.
-fn pair(one: &Fact, other: &Fact) -> u64 {
+fn pair_hash(one: &StateFact, other: &StateFact) -> u64 {
     let elements = || one.elements.iter().chain(&other.elements);
-    let firsts = elements().map(|own| elements().position(|first| first == own));
+    let firsts = elements().map(|element| elements().position(|first| first == element));
     firsts.fold(hashed((one.form, other.form)), |hash, first| hashed((hash, first))) % MAX_PAIRS
 }
 
-fn facts(state: &State) -> Vec<Fact> {
+fn state_facts(state: &State) -> Vec<StateFact> {
     let mut facts = Vec::new();
     for (variable, value) in state.iter().enumerate() {
-        Fact::default().marked(variable).of(value, &mut facts);
+        StateFact::default().marked(variable).collect_facts(value, &mut facts);
     }
     facts
 }
 
-impl Fact {
+impl StateFact {
     /// Adds the facts of the value at this path.
-    fn of(self, value: &Value, facts: &mut Vec<Self>) {
+    fn collect_facts(self, value: &Value, facts: &mut Vec<Self>) {
         if let Value::Set(items) = value {
             facts.extend(items.iter().map(|item| self.clone().with(item)));
         } else if let Value::Function(entries) = value {
-            entries.iter().for_each(|(at, value)| self.clone().with(at).of(value, facts));
+            entries.iter().for_each(|(at, value)| self.clone().with(at).collect_facts(value, facts));
         } else {
             facts.push(self.with(value));
         }
@@ -110,7 +111,7 @@ impl Fact {
             Value::Function(entries) => self.marked(entries.len()),
             Value::Sparse(function) => self.marked(function.exceptions().len()),
             Value::Tuple(items) | Value::Record(_, _, items) => items.iter().fold(self, Self::with),
-            Value::Bool(_) | Value::Int(_) | Value::Str(_) | Value::Whole(_) | Value::Families(_) => {
+            Value::Bool(_) | Value::Int(_) | Value::Str(_) | Value::Infinite(_) | Value::Families(_) => {
                 self.marked(value)
             }
         }

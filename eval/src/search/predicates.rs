@@ -4,21 +4,21 @@
 use lang::typed::{Expr, ExprKind, FactKind, Module, Time};
 
 use super::Predicate;
-use crate::behaviour::{self, Behaviour};
+use crate::specification::{self, SafetySpec};
 use crate::successors::Reads;
 
 /// Collects the conjuncts of `P` for every theorem `Spec => []P` about this specification, and every theorem
 /// without primes or temporal operators.
-pub fn default_predicates(module: &Module, behaviour: &Behaviour) -> Vec<Predicate> {
+pub fn default_predicates(module: &Module, spec: &SafetySpec) -> Vec<Predicate> {
     let reads = Reads::new(module);
-    let mut found: Vec<Predicate> = Vec::new();
+    let mut collected: Vec<Predicate> = Vec::new();
     for fact in module.facts.iter().filter(|fact| fact.root && fact.kind == FactKind::Theorem) {
-        let predicates = if let Some(claim) = behaviour::claim(module, fact) {
-            if !is_same(&claim.behaviour, behaviour) {
+        let predicates = if let Some(claim) = specification::invariance_claim(module, fact) {
+            if !is_same_spec(&claim.spec, spec) {
                 continue;
             }
             claim.invariants.iter().flat_map(|invariant| conjuncts(module, &fact.name, invariant)).collect()
-        } else if !behaviour::is_temporal(module, &fact.statement)
+        } else if !specification::is_temporal(module, &fact.statement)
             && reads.of(&fact.statement, Time::Next).is_empty()
         {
             let reads_state = !reads.of(&fact.statement, Time::Now).is_empty();
@@ -27,19 +27,19 @@ pub fn default_predicates(module: &Module, behaviour: &Behaviour) -> Vec<Predica
             Vec::new()
         };
         for predicate in predicates {
-            if !found.iter().any(|known| known.formula.same_node(&predicate.formula)) {
-                found.push(predicate);
+            if !collected.iter().any(|known| known.formula.same_node(&predicate.formula)) {
+                collected.push(predicate);
             }
         }
     }
-    found
+    collected
 }
 
 /// Whether two specifications come from the same source locations.
-fn is_same(one: &Behaviour, other: &Behaviour) -> bool {
-    let spans = |behaviour: &Behaviour| {
-        let init = behaviour.init.iter().map(|formula| formula.span);
-        let next = behaviour.next.iter().flat_map(|(action, subscript)| [action.span, subscript.span]);
+fn is_same_spec(one: &SafetySpec, other: &SafetySpec) -> bool {
+    let spans = |spec: &SafetySpec| {
+        let init = spec.init.iter().map(|formula| formula.span);
+        let next = spec.next.iter().flat_map(|(action, subscript)| [action.span, subscript.span]);
         init.chain(next).collect::<Vec<_>>()
     };
     spans(one) == spans(other)
@@ -47,16 +47,22 @@ fn is_same(one: &Behaviour, other: &Behaviour) -> bool {
 
 /// Splits a formula into conjuncts, unfolding operators without parameters.
 pub fn conjuncts(module: &Module, name: &str, formula: &Expr) -> Vec<Predicate> {
-    let mut found = Vec::new();
+    let mut collected = Vec::new();
     let reads = Reads::new(module);
-    collect(module, &reads, name.to_owned(), formula, &mut found);
-    found
+    collect_conjuncts(module, &reads, name.to_owned(), formula, &mut collected);
+    collected
 }
 
-fn collect(module: &Module, reads: &Reads, name: String, formula: &Expr, into: &mut Vec<Predicate>) {
+fn collect_conjuncts(
+    module: &Module,
+    reads: &Reads,
+    name: String,
+    formula: &Expr,
+    into: &mut Vec<Predicate>,
+) {
     if let ExprKind::And(items) = &formula.kind {
         for (position, item) in items.iter().enumerate() {
-            collect(module, reads, format!("{name}.{}", position + 1), item, into);
+            collect_conjuncts(module, reads, format!("{name}.{}", position + 1), item, into);
         }
         return;
     }
@@ -65,7 +71,7 @@ fn collect(module: &Module, reads: &Reads, name: String, formula: &Expr, into: &
         && !module.operators[*operator].recursive
     {
         let operator = &module.operators[*operator];
-        return collect(module, reads, operator.name.clone(), &operator.body, into);
+        return collect_conjuncts(module, reads, operator.name.clone(), &operator.body, into);
     }
     let reads_state = !reads.of(formula, Time::Now).is_empty();
     into.push(Predicate { name, formula: formula.clone(), reads_state });

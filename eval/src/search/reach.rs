@@ -2,19 +2,19 @@
 
 use lang::typed::{Expr, Module};
 
-use super::confirm::ask;
+use super::confirm::check_trace;
 use super::symmetry::Symmetry;
-use super::{Confirmation, Task, Trace, Visited};
-use crate::behaviour::Behaviour;
+use super::{Confirmation, SearchTask, Trace, Visited};
 use crate::compiled::Generator;
-use crate::evaluate::{Bounds, Evaluator, Stuck, Why};
+use crate::evaluate::{Bounds, Evaluator, Stuck, StuckReason};
 use crate::instance::Instance;
-use crate::successors::{Steps, Trouble};
+use crate::specification::SafetySpec;
+use crate::successors::{SpecPlan, SuccessorError};
 use crate::value::{State, Value};
 
 /// The result of a reachability search.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Reach {
+pub enum Reachability {
     /// The state is reachable, and the strict evaluator confirmed each step. No shorter trace exists with
     /// `Nat` restricted to the instance's integers.
     Reached {
@@ -38,7 +38,7 @@ pub enum Reach {
         /// The number of states visited, up to symmetry.
         states: usize,
         /// The evaluation error, if there was one.
-        trouble: Option<Trouble>,
+        trouble: Option<SuccessorError>,
     },
 }
 
@@ -46,24 +46,24 @@ pub enum Reach {
 /// can end the search.
 ///
 /// Reaching a symmetric state suffices, because a permuted behavior is also a behavior.
-pub fn is_reachable(
+pub fn search_reachability(
     module: &Module,
-    behaviour: &Behaviour,
+    spec: &SafetySpec,
     instance: &Instance,
     state: &State,
     depth: usize,
     stop: &dyn Fn(usize) -> bool,
-) -> Reach {
-    let steps = Steps::new(module, behaviour);
-    let actions = behaviour.next.iter().map(|(action, _)| action);
-    let formulas: Vec<&Expr> = behaviour.init.iter().chain(actions).collect();
+) -> Reachability {
+    let steps = SpecPlan::new(module, spec);
+    let actions = spec.next.iter().map(|(action, _)| action);
+    let formulas: Vec<&Expr> = spec.init.iter().chain(actions).collect();
     // Infinite values are not permuted, so with symmetry the search might meet only a permuted copy of such a
     // state.
     let is_finite = state.iter().all(Value::is_finite);
     let symmetry = if is_finite { Symmetry::of(module, instance, &formulas) } else { Symmetry::none() };
-    let mut visited = Visited::new(Generator::new(Task::unchecked(&steps, instance), &symmetry));
+    let mut visited = Visited::new(Generator::new(SearchTask::unchecked(&steps, instance), &symmetry));
     if let Err(trouble) = visited.add_initial(usize::MAX, &|| false) {
-        return Reach::GaveUp { steps: 0, states: 0, trouble: Some(trouble) };
+        return Reachability::GaveUp { steps: 0, states: 0, trouble: Some(trouble) };
     }
     let (mut level, mut n_steps) = (0..visited.len(), 0);
     let position = 'search: loop {
@@ -71,7 +71,7 @@ pub fn is_reachable(
             break position;
         }
         if n_steps == depth {
-            return Reach::NotWithin { steps: depth, states: visited.len(), is_all: false };
+            return Reachability::NotWithin { steps: depth, states: visited.len(), is_all: false };
         }
         for position in level.clone() {
             let trouble = visited.expand(position, &|| false).err();
@@ -80,21 +80,21 @@ pub fn is_reachable(
                 break 'search position;
             }
             if trouble.is_some() || stop(visited.len()) {
-                return Reach::GaveUp { steps: n_steps, states: visited.len(), trouble };
+                return Reachability::GaveUp { steps: n_steps, states: visited.len(), trouble };
             }
         }
         level = level.end..visited.len();
         if level.is_empty() {
-            return Reach::NotWithin { steps: n_steps, states: visited.len(), is_all: true };
+            return Reachability::NotWithin { steps: n_steps, states: visited.len(), is_all: true };
         }
         n_steps += 1;
     };
     let trace = Trace { states: visited.path(position), labels: Vec::new() };
-    let stuck = match ask(&Evaluator::new(module, instance, Bounds::Strict), behaviour, &trace, None) {
-        Confirmation::Confirmed => return Reach::Reached { steps: n_steps },
-        Confirmation::Open(stuck) => stuck,
+    let stuck = match check_trace(&Evaluator::new(module, instance, Bounds::Strict), spec, &trace, None) {
+        Confirmation::Confirmed => return Reachability::Reached { steps: n_steps },
+        Confirmation::Undecided(stuck) => stuck,
         // The step is valid only with infinite sets restricted to the instance's integers.
-        Confirmation::Denied(span) => Stuck { why: Why::Infinite, span },
+        Confirmation::Rejected(span) => Stuck { reason: StuckReason::Infinite, span },
     };
-    Reach::GaveUp { steps: n_steps, states: visited.len(), trouble: Some(stuck.into()) }
+    Reachability::GaveUp { steps: n_steps, states: visited.len(), trouble: Some(stuck.into()) }
 }

@@ -2,15 +2,15 @@
 
 use lang::typed::{Expr, Module};
 
-use super::confirm::ask;
+use super::confirm::check_trace;
 use super::symmetry::Symmetry;
-use super::{Confirmation, Swarm, Task, Trace, Visited};
-use crate::behaviour::Refinement;
+use super::{Confirmation, SearchTask, Swarm, Trace, Visited};
 use crate::compiled::Generator;
-use crate::evaluate::behaviours::View;
+use crate::evaluate::temporal::TemporalPart;
 use crate::evaluate::{Bounds, Evaluator, Moment};
 use crate::instance::Instance;
-use crate::successors::{Stepper, Steps};
+use crate::specification::Refinement;
+use crate::successors::{SpecPlan, Stepper};
 use crate::value::State;
 
 /// Searches breadth-first for a trace whose last step violates a refinement, and confirms it with the strict
@@ -21,27 +21,27 @@ pub fn violating_step(
     instance: &Instance,
     stop: &dyn Fn(usize) -> bool,
 ) -> Option<Trace> {
-    let behaviour = &refinement.behaviour;
-    let steps = Steps::new(module, behaviour);
+    let spec = &refinement.spec;
+    let steps = SpecPlan::new(module, spec);
     let is_over = || stop(0);
     let evaluator = Evaluator::new(module, instance, Bounds::Strict).until(&is_over);
-    let actions = behaviour.next.iter().map(|(action, _)| action);
+    let actions = spec.next.iter().map(|(action, _)| action);
     let formulas: Vec<&Expr> =
-        behaviour.init.iter().chain(actions).chain(std::iter::once(&refinement.conclusion)).collect();
+        spec.init.iter().chain(actions).chain(std::iter::once(&refinement.conclusion)).collect();
     let symmetry = Symmetry::of(module, instance, &formulas);
     let violates = |before: &State, after: &State| {
         let moment = Moment { now: Some(before), next: Some(after) };
-        evaluator.seen(&refinement.conclusion, View::Step, moment) == Ok(false)
+        evaluator.temporal_part(&refinement.conclusion, TemporalPart::Step, moment) == Ok(false)
     };
-    let mut visited = Visited::new(Generator::new(Task::unchecked(&steps, instance), &symmetry));
+    let mut visited = Visited::new(Generator::new(SearchTask::unchecked(&steps, instance), &symmetry));
     visited.add_initial(usize::MAX, &is_over).ok()?;
     let mut position = 0;
     while position < visited.len() && !stop(visited.len()) {
         let successors = visited.expand(position, &is_over).ok()?;
         if let Some(after) = successors.into_iter().find(|after| violates(visited.state(position), after)) {
             let states = visited.path(position).into_iter().chain([after]).collect();
-            let found = Trace::through(&Stepper::new(&steps, instance), states)?;
-            return (ask(&evaluator, behaviour, &found, None) == Confirmation::Confirmed).then_some(found);
+            let trace = Trace::from_states(&Stepper::new(&steps, instance), states)?;
+            return (check_trace(&evaluator, spec, &trace, None) == Confirmation::Confirmed).then_some(trace);
         }
         position += 1;
     }
@@ -56,16 +56,16 @@ pub fn violating_walk(
     n_known: usize,
     is_over: &dyn Fn() -> bool,
 ) -> Option<Trace> {
-    let Task { steps, instance, .. } = swarm.task();
+    let SearchTask { steps, instance, .. } = swarm.task();
     let evaluator = Evaluator::new(steps.module(), instance, Bounds::Strict).until(is_over);
     let mut new = swarm.states().enumerate().skip(n_known).take_while(|_| !is_over());
     let (position, _) = new.find(|&(position, state)| {
-        let (view, moment) = match swarm.before(position) {
-            Some(before) => (View::Step, Moment { now: Some(before), next: Some(state) }),
-            None => (View::First, Moment { now: Some(state), next: None }),
+        let (view, moment) = match swarm.parent_state(position) {
+            Some(before) => (TemporalPart::Step, Moment { now: Some(before), next: Some(state) }),
+            None => (TemporalPart::InitialState, Moment { now: Some(state), next: None }),
         };
-        evaluator.seen(&refinement.conclusion, view, moment) == Ok(false)
+        evaluator.temporal_part(&refinement.conclusion, view, moment) == Ok(false)
     })?;
-    let found = swarm.trace(position)?;
-    (ask(&evaluator, &refinement.behaviour, &found, None) == Confirmation::Confirmed).then_some(found)
+    let trace = swarm.trace(position)?;
+    (check_trace(&evaluator, &refinement.spec, &trace, None) == Confirmation::Confirmed).then_some(trace)
 }

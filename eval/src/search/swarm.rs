@@ -13,25 +13,25 @@ use lang::ids::Id;
 
 use super::novelty::Novelty;
 use super::symmetry::Symmetry;
-use super::{Task, Trace};
+use super::{SearchTask, Trace};
 use crate::compiled::Generator;
 use crate::dice::Dice;
 use crate::hash::FastHash;
-use crate::successors::{ActionId, Stepper, Trouble};
+use crate::successors::{ActionId, Stepper, SuccessorError};
 use crate::value::State;
 
 /// The maximum number of steps in a walk, and the maximum distance from a start state.
-const WALK: usize = 40;
+const WALK_LENGTH: usize = 40;
 const MAX_DEPTH: usize = 80;
 /// The maximum number of steps in a novelty-guided walk.
-const SHORT_WALK: usize = 8;
+const SHORT_WALK_LENGTH: usize = 8;
 /// The weights assigned at random to actions. A walk accepts a step of an action with weight `n` once in `n`
 /// times.
 const RELUCTANCE: [usize; 5] = [1, 1, 2, 8, 32];
 /// After this many rejected steps, the one with the lowest penalty is taken.
 const MAX_OFFERS: usize = 24;
 /// The search ends after this many consecutive walks without a new state.
-const WALKS_IN_VAIN: usize = 30;
+const MAX_FRUITLESS_WALKS: usize = 30;
 
 /// The parent and depth of a state, on the shortest path seen.
 #[derive(Clone, Copy, Debug, Default)]
@@ -46,26 +46,26 @@ pub struct Swarm<'m> {
     generator: Generator<'m>,
     states: IndexMap<State, Origin, FastHash>,
     /// For each action taken, the indices of the new states that it produced.
-    after: IndexMap<usize, Vec<usize>>,
+    states_by_action: IndexMap<usize, Vec<usize>>,
     /// The start state of the walks, if they do not start in initial states.
     start: Option<State>,
     /// The novelty counts, if walks are guided by them.
     novelty: Option<Novelty>,
     dice: Dice,
-    n_in_vain: usize,
+    n_fruitless: usize,
     /// The evaluation error that last ended a walk, if any.
-    pub trouble: Option<Trouble>,
+    pub error: Option<SuccessorError>,
 }
 
 impl<'m> Swarm<'m> {
     /// Creates a swarm whose walks start in initial states.
-    pub fn new(task: Task<'m>, seed: u64) -> Self {
+    pub fn new(task: SearchTask<'m>, seed: u64) -> Self {
         Self::with(Generator::new(task, &Symmetry::none()), None, seed)
     }
 
     /// Creates a swarm of short walks that continue from states with rare features, to search for a
     /// violation.
-    pub fn curious(task: Task<'m>, seed: u64) -> Self {
+    pub fn with_novelty(task: SearchTask<'m>, seed: u64) -> Self {
         Self { novelty: Some(Novelty::default()), ..Self::new(task, seed) }
     }
 
@@ -80,17 +80,17 @@ impl<'m> Swarm<'m> {
         Self {
             generator,
             states,
-            after,
+            states_by_action: after,
             start,
             novelty: None,
             dice: Dice::new(seed),
-            n_in_vain: 0,
-            trouble: None,
+            n_fruitless: 0,
+            error: None,
         }
     }
 
     /// The task.
-    pub fn task(&self) -> Task<'m> {
+    pub fn task(&self) -> SearchTask<'m> {
         self.generator.task()
     }
 
@@ -106,24 +106,24 @@ impl<'m> Swarm<'m> {
 
     /// The number of distinct actions that have produced a new state.
     pub fn n_actions(&self) -> usize {
-        self.after.len()
+        self.states_by_action.len()
     }
 
     /// Whether the walks have stopped finding new states.
-    pub fn is_spent(&self) -> bool {
-        self.n_in_vain >= WALKS_IN_VAIN
+    pub fn is_saturated(&self) -> bool {
+        self.n_fruitless >= MAX_FRUITLESS_WALKS
     }
 
     /// Runs walks until about `n` states are known, no new ones are found, or `is_over` returns true.
     pub fn grow(&mut self, n: usize, is_over: &dyn Fn() -> bool) {
-        while self.states.len() < n && !self.is_spent() && !is_over() {
+        while self.states.len() < n && !self.is_saturated() && !is_over() {
             let n_before = self.states.len();
             if let Err(trouble) = self.walk(is_over) {
-                self.trouble = Some(trouble);
+                self.error = Some(trouble);
             }
-            self.n_in_vain = match self.states.len() {
-                0 => WALKS_IN_VAIN,
-                n if n == n_before => self.n_in_vain + 1,
+            self.n_fruitless = match self.states.len() {
+                0 => MAX_FRUITLESS_WALKS,
+                n if n == n_before => self.n_fruitless + 1,
                 _ => 0,
             };
         }
@@ -134,30 +134,30 @@ impl<'m> Swarm<'m> {
         let positions = std::iter::successors(Some(position), |at| self.states[*at].parent);
         let mut states: Vec<State> = positions.map(|at| self.states.keys()[at].clone()).collect();
         states.reverse();
-        Trace::through(&Stepper::new(self.task().steps, self.task().instance), states)
+        Trace::from_states(&Stepper::new(self.task().steps, self.task().instance), states)
     }
 
     /// The parent of the state at this position; `None` for a start state.
-    pub(super) fn before(&self, position: usize) -> Option<&State> {
+    pub(super) fn parent_state(&self, position: usize) -> Option<&State> {
         Some(self.states.get_index(self.states[position].parent?)?.0)
     }
 
-    fn walk(&mut self, is_over: &dyn Fn() -> bool) -> Result<(), Trouble> {
+    fn walk(&mut self, is_over: &dyn Fn() -> bool) -> Result<(), SuccessorError> {
         let Some(mut at) = self.start(is_over)? else { return Ok(()) };
         let actions = self.task().steps.actions.iter();
         let reluctance: Vec<usize> = actions.map(|_| RELUCTANCE[self.dice.below(RELUCTANCE.len())]).collect();
-        for _ in 0..if self.novelty.is_some() { SHORT_WALK } else { WALK } {
+        for _ in 0..if self.novelty.is_some() { SHORT_WALK_LENGTH } else { WALK_LENGTH } {
             let depth = self.states[at].depth + 1;
             if depth > MAX_DEPTH || is_over() {
                 break;
             }
             let Some((action, state)) = self.step(at, &reluctance, is_over)? else { break };
             let (n_before, from) = (self.states.len(), at);
-            at = self.note(state, Origin { parent: Some(at), depth });
+            at = self.record_state(state, Origin { parent: Some(at), depth });
             if at == n_before {
-                self.after.entry(action.index()).or_default().push(at);
+                self.states_by_action.entry(action.index()).or_default().push(at);
                 if let Some(novelty) = &mut self.novelty {
-                    novelty.note((&self.states.keys()[from], &self.states.keys()[at]), at, depth);
+                    novelty.record_step((&self.states.keys()[from], &self.states.keys()[at]), at, depth);
                 }
             }
         }
@@ -166,15 +166,16 @@ impl<'m> Swarm<'m> {
 
     /// Picks the start of a walk. Half of the walks continue from a state produced by a uniformly chosen
     /// action, which favors rare actions.
-    fn start(&mut self, is_over: &dyn Fn() -> bool) -> Result<Option<usize>, Trouble> {
+    fn start(&mut self, is_over: &dyn Fn() -> bool) -> Result<Option<usize>, SuccessorError> {
         if let Some(novelty) = &mut self.novelty
             && self.dice.below(4) != 0
-            && let Some(rare) = novelty.rare(&self.dice)
+            && let Some(rare) = novelty.pick_rare_state(&self.dice)
         {
             return Ok(Some(rare));
         }
         if self.dice.below(2) == 0
-            && let Some((_, states)) = self.after.get_index(self.dice.below(self.after.len()))
+            && let Some((_, states)) =
+                self.states_by_action.get_index(self.dice.below(self.states_by_action.len()))
         {
             // Prefer shallow states, which leave more room for further steps.
             let some = (0..3).filter_map(|_| self.dice.pick(states).copied());
@@ -184,7 +185,7 @@ impl<'m> Swarm<'m> {
             Some(state) => Some(state.clone()),
             None => self.generator.pick(None, (&self.dice, 1), &|_| 0, is_over)?.map(|(_, state)| state),
         };
-        Ok(first.map(|state| self.note(state, Origin::default())))
+        Ok(first.map(|state| self.record_state(state, Origin::default())))
     }
 
     /// Picks a non-stuttering step from the state at this position.
@@ -193,12 +194,12 @@ impl<'m> Swarm<'m> {
         from: usize,
         reluctance: &[usize],
         is_over: &dyn Fn() -> bool,
-    ) -> Result<Option<(ActionId, State)>, Trouble> {
+    ) -> Result<Option<(ActionId, State)>, SuccessorError> {
         let penalty = |action: ActionId| self.dice.below(reluctance[action.index()]);
         self.generator.pick(Some(&self.states.keys()[from]), (&self.dice, MAX_OFFERS), &penalty, is_over)
     }
 
-    fn note(&mut self, state: State, origin: Origin) -> usize {
+    fn record_state(&mut self, state: State, origin: Origin) -> usize {
         let entry = self.states.entry(state);
         let position = entry.index();
         let known = entry.or_insert(origin);

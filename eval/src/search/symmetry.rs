@@ -34,20 +34,20 @@ impl Permutation {
     }
 
     /// Applies the permutation to a value.
-    pub fn of(&self, value: &Value) -> Value {
-        let all = |items: &Arc<[Value]>| items.iter().map(|item| self.of(item)).collect();
+    pub fn permute(&self, value: &Value) -> Value {
+        let all = |items: &Arc<[Value]>| items.iter().map(|item| self.permute(item)).collect();
         match value {
-            Value::Bool(_) | Value::Int(_) | Value::Str(_) | Value::Whole(_) => value.clone(),
+            Value::Bool(_) | Value::Int(_) | Value::Str(_) | Value::Infinite(_) => value.clone(),
             Value::Families(set) => Value::of_families(
-                set.others().iter().map(|item| self.of(item)),
-                set.families().iter().map(|family| family.map(|pattern| self.of(pattern))),
+                set.others().iter().map(|item| self.permute(item)),
+                set.families().iter().map(|family| family.map(|pattern| self.permute(pattern))),
             ),
             Value::Element(sort, element) => Value::Element(*sort, self.apply(*sort, *element)),
-            Value::Set(items) => Value::set(items.iter().map(|item| self.of(item))),
-            Value::Sparse(own) => own.map(|value| self.of(value)).into(),
-            Value::Function(entries) => {
-                Value::function(entries.iter().map(|(argument, value)| (self.of(argument), self.of(value))))
-            }
+            Value::Set(items) => Value::set(items.iter().map(|item| self.permute(item))),
+            Value::Sparse(function) => function.map(|value| self.permute(value)).into(),
+            Value::Function(entries) => Value::function(
+                entries.iter().map(|(argument, value)| (self.permute(argument), self.permute(value))),
+            ),
             Value::Tuple(items) => Value::Tuple(all(items)),
             Value::Record(sort, shape, items) => Value::Record(*sort, *shape, all(items)),
         }
@@ -55,12 +55,12 @@ impl Permutation {
 
     fn fixes(&self, constant: &Constant) -> bool {
         match constant {
-            Constant::Value(value) => self.of(value) == *value,
+            Constant::Value(value) => self.permute(value) == *value,
             Constant::Operator { entries, otherwise } => {
                 let moved = entries.iter().map(|(args, value)| {
-                    (args.iter().map(|arg| self.of(arg)).collect::<Vec<Value>>(), self.of(value))
+                    (args.iter().map(|arg| self.permute(arg)).collect::<Vec<Value>>(), self.permute(value))
                 });
-                self.of(otherwise) == *otherwise
+                self.permute(otherwise) == *otherwise
                     && moved.collect::<std::collections::BTreeMap<_, _>>() == *entries
             }
         }
@@ -100,7 +100,7 @@ impl Symmetry {
             });
         let mut permutations = vec![Permutation { images: identity }];
         for sort in &permuted {
-            let orders = orders(instance.sizes[*sort]);
+            let orders = all_permutations(instance.sizes[*sort]);
             permutations = permutations
                 .iter()
                 .flat_map(|permutation| {
@@ -132,7 +132,7 @@ impl Symmetry {
 
 /// Partitions the elements of each sort into classes such that any permutation within the classes preserves
 /// these formulas. Unlike a [`Symmetry`], this has no size limit.
-pub fn interchangeable(
+pub fn interchangeable_classes(
     module: &Module,
     instance: &Instance,
     formulas: &[&Expr],
@@ -167,7 +167,7 @@ fn group_size(instance: &Instance, sorts: &[SortId]) -> usize {
 }
 
 /// All permutations of `0..n`, starting with the identity.
-fn orders(n: u32) -> Vec<Vec<u32>> {
+fn all_permutations(n: u32) -> Vec<Vec<u32>> {
     let mut orders: Vec<Vec<u32>> = vec![Vec::new()];
     for _ in 0..n {
         let longer = |order: &Vec<u32>| {
@@ -195,9 +195,9 @@ fn chosen_sorts(module: &Module, instance: &Instance, formulas: &[&Expr]) -> BTr
     while let Some(expr) = todo.pop() {
         if let ExprKind::Choose(binder, body) = &expr.kind
             && (!matches!(body.kind, ExprKind::Bool(false))
-                || instance.choices.of_nothing.contains_key(&expr.sort))
+                || instance.choices.without_witness.contains_key(&expr.sort))
         {
-            elements(module, &module.locals[binder.local].sort, &mut found);
+            collect_uninterpreted_sorts(module, &module.locals[binder.local].sort, &mut found);
         }
         if let ExprKind::Apply(operator, _, _) = &expr.kind
             && seen.insert(*operator)
@@ -209,7 +209,7 @@ fn chosen_sorts(module: &Module, instance: &Instance, formulas: &[&Expr]) -> BTr
     found
 }
 
-fn elements(module: &Module, sort: &Sort, into: &mut BTreeSet<SortId>) {
+fn collect_uninterpreted_sorts(module: &Module, sort: &Sort, into: &mut BTreeSet<SortId>) {
     module.sorts.visit(sort, &mut |part| {
         if let Sort::Uninterpreted(sort) = part {
             into.insert(*sort);

@@ -5,7 +5,7 @@ use indexmap::IndexMap;
 use crate::compiled::Generator;
 use crate::dice::Dice;
 use crate::hash::FastHash;
-use crate::successors::Trouble;
+use crate::successors::SuccessorError;
 use crate::value::State;
 
 /// The visited states of a search that evaluates typed formulas on them. Expanding them by position is
@@ -35,7 +35,7 @@ impl<'m> Visited<'m> {
     }
 
     /// Adds at most `limit` initial states.
-    pub fn add_initial(&mut self, limit: usize, is_over: &dyn Fn() -> bool) -> Result<(), Trouble> {
+    pub fn add_initial(&mut self, limit: usize, is_over: &dyn Fn() -> bool) -> Result<(), SuccessorError> {
         for state in self.generator.successors(None, is_over)?.into_iter().take(limit) {
             self.insert(state, None);
         }
@@ -43,7 +43,11 @@ impl<'m> Visited<'m> {
     }
 
     /// Adds the successors of the state at a position. Returns them all, whether new or not.
-    pub fn expand(&mut self, position: usize, is_over: &dyn Fn() -> bool) -> Result<Vec<State>, Trouble> {
+    pub fn expand(
+        &mut self,
+        position: usize,
+        is_over: &dyn Fn() -> bool,
+    ) -> Result<Vec<State>, SuccessorError> {
         let successors = self.generator.successors(Some(&self.states[position].0), is_over)?;
         for state in &successors {
             self.insert(state.clone(), Some(position));
@@ -57,7 +61,7 @@ impl<'m> Visited<'m> {
         position: usize,
         dice: &Dice,
         is_over: &dyn Fn() -> bool,
-    ) -> Result<Option<usize>, Trouble> {
+    ) -> Result<Option<usize>, SuccessorError> {
         let successors = self.generator.successors(Some(&self.states[position].0), is_over)?;
         Ok(dice.pick(&successors).map(|state| self.insert(state.clone(), Some(position))))
     }

@@ -10,28 +10,28 @@ use lang::typed::{Expr, ExprKind as K, LocalId, Time};
 
 use crate::dice::Dice;
 use crate::evaluate::{Evaluator, Moment};
-use crate::value::{Infinite, Value};
+use crate::value::{InfiniteSet, Value};
 
 /// The exclusive upper bound on the size of drawn sequences and subsets.
-const ITEMS: usize = 4;
+const MAX_ITEMS: usize = 4;
 /// The amount by which drawn numbers may exceed the instance's integers. Actions often require a number
 /// larger than all earlier ones.
-const BEYOND: i64 = 3;
+const INTEGER_MARGIN: i64 = 3;
 
 /// Draws random values in one state.
-pub(super) struct Draw<'a, 'm> {
+pub(super) struct ValueDrawer<'a, 'm> {
     pub(super) evaluator: &'a Evaluator<'m>,
     pub(super) moment: Moment<'a>,
     pub(super) dice: &'a Dice,
 }
 
-impl Draw<'_, '_> {
+impl ValueDrawer<'_, '_> {
     /// Draws an element of a set, with the given values for bound variables.
     pub(super) fn member(&self, set: &Expr, names: &[(LocalId, Value)]) -> Option<Value> {
         let Self { evaluator, moment, dice } = *self;
         let value = |e: &Expr| evaluator.value_with(e, names, moment).ok();
         let one = |of: &Expr| self.member(of, names);
-        let some = |of| (0..dice.below(ITEMS)).filter_map(move |_| one(of));
+        let some = |of| (0..dice.below(MAX_ITEMS)).filter_map(move |_| one(of));
         Some(match &set.kind {
             K::SetFilter(binder, condition) => {
                 let drawn = one(binder.domain.as_ref()?)?;
@@ -60,17 +60,17 @@ impl Draw<'_, '_> {
             }
             _ => match value(set)? {
                 Value::Set(items) => dice.pick(&items)?.clone(),
-                Value::Whole(Infinite::Nat) => self.number(0)?,
-                Value::Whole(Infinite::Int) => self.number(*evaluator.instance().integers.start())?,
+                Value::Infinite(InfiniteSet::Nat) => self.number(0)?,
+                Value::Infinite(InfiniteSet::Int) => self.number(*evaluator.instance().integers.start())?,
                 _ => return None,
             },
         })
     }
 
     /// Draws a value of a sort, for a variable that a step leaves unconstrained.
-    pub(super) fn anything(&self, sort: &Sort, depth: usize) -> Option<Value> {
-        let one = |of: &Sort| self.anything(of, depth.checked_sub(1)?);
-        let some = |of| (0..self.dice.below(ITEMS)).filter_map(move |_| one(of));
+    pub(super) fn value_of_sort(&self, sort: &Sort, depth: usize) -> Option<Value> {
+        let one = |of: &Sort| self.value_of_sort(of, depth.checked_sub(1)?);
+        let some = |of| (0..self.dice.below(MAX_ITEMS)).filter_map(move |_| one(of));
         Some(match sort {
             Sort::Bool => Value::Bool(self.dice.below(2) == 0),
             Sort::Int => self.number(-1)?,
@@ -92,7 +92,7 @@ impl Draw<'_, '_> {
     }
 
     fn number(&self, least: i64) -> Option<Value> {
-        let mut all = least..=self.evaluator.instance().integers.end().saturating_add(BEYOND);
+        let mut all = least..=self.evaluator.instance().integers.end().saturating_add(INTEGER_MARGIN);
         all.nth(self.dice.below(all.size_hint().0)).map(Value::Int)
     }
 }

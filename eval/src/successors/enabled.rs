@@ -19,11 +19,11 @@ use lang::ids::{Id, IdVec};
 use lang::sort::Sort;
 use lang::typed::{Expr, Module, Time, VariableId};
 
-use super::plan::{Planner, Step};
+use super::plan::{Plan, Planner};
 use super::reads::Reads;
-use super::walk::{Context, Walk, Walker};
+use super::walk::{Walk, WalkContext, Walker};
 use crate::env::Env;
-use crate::evaluate::{Evaluator, Moment, Stuck, Why};
+use crate::evaluate::{Evaluator, Moment, Stuck, StuckReason};
 use crate::value::{State, Value};
 
 /// The maximum number of next states tried for unassigned variables.
@@ -31,23 +31,23 @@ const MAX_TRIED: usize = 256;
 
 /// An action prepared for `ENABLED` queries.
 #[derive(Debug)]
-pub(crate) struct Enabling {
+pub(crate) struct EnabledQuery {
     action: Expr,
-    plan: Step,
+    plan: Plan,
     /// The variables that it reads in the next state.
-    next: Vec<VariableId>,
+    primed_variables: Vec<VariableId>,
 }
 
-impl Enabling {
+impl EnabledQuery {
     /// Builds the plan of an action.
     pub(crate) fn new(module: &Module, reads: &Reads, action: &Expr) -> Self {
         let plan = Planner::new(module, reads, Time::Next, "", action.span).plan_strictly(action);
         let next = reads.of(action, Time::Next).into_iter().collect();
-        Self { action: action.clone(), plan, next }
+        Self { action: action.clone(), plan, primed_variables: next }
     }
 
     /// Decides whether the action is enabled in a state, with the given bound variables.
-    pub(crate) fn ask(
+    pub(crate) fn is_enabled(
         &self,
         evaluator: &Evaluator<'_>,
         names: &Env,
@@ -56,7 +56,7 @@ impl Enabling {
         let mut open = None;
         let mut ending = |end: Result<Walk<'_>, Stuck>| {
             let answer = match end {
-                Ok(walk) => self.complete(evaluator, names, now, &walk.values),
+                Ok(walk) => self.complete_state(evaluator, names, now, &walk.values),
                 Err(stuck) => Err(stuck),
             };
             match answer {
@@ -65,34 +65,40 @@ impl Enabling {
             };
             if evaluator.is_exhausted() { ControlFlow::Break(false) } else { ControlFlow::Continue(()) }
         };
-        let mut context = Context { target: Time::Next, span: self.action.span, now, ending: &mut ending };
-        let walker = Walker { evaluator, is_counted: true, patience: None, dice: None };
+        let mut context =
+            WalkContext { target: Time::Next, span: self.action.span, now, on_end: &mut ending };
+        let walker = Walker { evaluator, is_counted: true, cancellation: None, dice: None };
         let end = walker.walk(walker.start(&self.plan, names.clone()), &mut context);
         if end == ControlFlow::Break(true) { Ok(true) } else { open.map_or(Ok(false), Err) }
     }
 
     /// Tries to complete a partial next state to one that satisfies the action.
-    fn complete(
+    fn complete_state(
         &self,
         evaluator: &Evaluator<'_>,
         names: &Env,
         now: Option<&State>,
         values: &[Option<Value>],
     ) -> Result<(), Stuck> {
-        let missing: Vec<VariableId> =
-            self.next.iter().copied().filter(|variable| values[variable.index()].is_none()).collect();
-        let worth: Vec<Vec<Value>> =
+        let missing: Vec<VariableId> = self
+            .primed_variables
+            .iter()
+            .copied()
+            .filter(|variable| values[variable.index()].is_none())
+            .collect();
+        let options: Vec<Vec<Value>> =
             missing.iter().map(|variable| candidates(evaluator, now, *variable)).collect();
-        let names = names.names();
+        let names = names.visible_bindings();
         // If no attempt succeeds, an untried value still might.
-        let mut open = Stuck { why: Why::Infinite, span: self.action.span };
-        let n_ways = worth.iter().fold(1, |ways: usize, worth| ways.saturating_mul(worth.len()));
-        for position in 0..n_ways.min(MAX_TRIED) {
+        let mut open = Stuck { reason: StuckReason::Infinite, span: self.action.span };
+        let n_combinations =
+            options.iter().fold(1, |ways: usize, options| ways.saturating_mul(options.len()));
+        for position in 0..n_combinations.min(MAX_TRIED) {
             let mut rest = position;
             let mut taken: Vec<Option<Value>> = values.to_vec();
-            for (variable, worth) in missing.iter().zip(&worth) {
-                taken[variable.index()] = worth.get(rest % worth.len()).cloned();
-                rest /= worth.len();
+            for (variable, options) in missing.iter().zip(&options) {
+                taken[variable.index()] = options.get(rest % options.len()).cloned();
+                rest /= options.len();
             }
             let mut state = IdVec::new();
             for value in taken {
@@ -116,11 +122,11 @@ fn candidates(evaluator: &Evaluator<'_>, now: Option<&State>, variable: Variable
     let instance = evaluator.instance();
     // In a partial state, a Boolean may be the placeholder for an unassigned variable.
     let has_sort = |value: &Value| !matches!(value, Value::Bool(_)) || *sort == Sort::Bool;
-    let kept = now.map(|state| state[variable].clone()).filter(has_sort);
+    let current = now.map(|state| state[variable].clone()).filter(has_sort);
     let others: Vec<Value> = match sort {
         Sort::Bool => vec![Value::Bool(false), Value::Bool(true)],
         Sort::Int => {
-            let near = match kept {
+            let near = match current {
                 Some(Value::Int(number)) => [number.checked_add(1), number.checked_sub(1)],
                 _ => [None, None],
             };
@@ -134,7 +140,7 @@ fn candidates(evaluator: &Evaluator<'_>, now: Option<&State>, variable: Variable
         Sort::Function(..) => vec![Value::function([])],
         Sort::Str | Sort::Tuple(_) | Sort::Record(_) => Vec::new(),
     };
-    let mut all: Vec<Value> = kept.into_iter().collect();
+    let mut all: Vec<Value> = current.into_iter().collect();
     for value in others {
         if !all.contains(&value) {
             all.push(value);

@@ -50,27 +50,27 @@ pub(super) struct Range {
 
 /// A node of an execution plan.
 #[derive(Clone, Debug)]
-pub(super) enum Step {
+pub(super) enum Plan {
     /// A conjunction.
-    All(Vec<Step>),
+    All(Vec<Plan>),
     /// A disjunction.
-    Any(Vec<Step>),
+    Any(Vec<Plan>),
     /// An existential quantifier.
-    Exists(Vec<Range>, Arc<Step>),
+    Exists(Vec<Range>, Arc<Plan>),
     /// A universal quantifier.
-    Forall(Vec<Range>, Arc<Step>),
+    Forall(Vec<Range>, Arc<Plan>),
     /// `x' = e`: the variable, `e`, and the whole formula.
     Assign(VariableId, Term, Expr),
     /// `x' \in S`: the variable, `S`, and the whole formula.
     Member(VariableId, Term, Expr),
     /// `UNCHANGED` for these variables.
-    Keep(Vec<VariableId>),
+    Unchanged(Vec<VariableId>),
     /// A conditional.
-    If(Term, Box<Step>, Box<Step>),
+    If(Term, Box<Plan>, Box<Plan>),
     /// An operator call: the arguments and the body.
-    Call(Vec<(LocalId, Expr)>, Arc<Step>),
+    Call(Vec<(LocalId, Expr)>, Arc<Plan>),
     /// A named subaction.
-    Named(ActionId, Arc<Step>),
+    Named(ActionId, Arc<Plan>),
     /// Any other formula, which must be true.
     Guard(Term),
 }
@@ -95,11 +95,11 @@ pub(super) struct Planner<'m> {
     /// The named subactions found so far.
     pub(super) actions: IdVec<ActionId, Action>,
     by_operator: BTreeMap<OperatorId, ActionId>,
-    bodies: BTreeMap<(OperatorId, Naming), Arc<Step>>,
+    bodies: BTreeMap<(OperatorId, Naming), Arc<Plan>>,
     /// The subaction being translated.
-    within: ActionId,
+    current_action: ActionId,
     /// Whether `b'` and `~b'` count as assignments to a Boolean variable.
-    takes_truths: bool,
+    assigns_booleans: bool,
 }
 
 impl<'m> Planner<'m> {
@@ -115,84 +115,84 @@ impl<'m> Planner<'m> {
             actions,
             by_operator: BTreeMap::new(),
             bodies: BTreeMap::new(),
-            within,
-            takes_truths: true,
+            current_action: within,
+            assigns_booleans: true,
         }
     }
 
     /// Builds the plan of a formula.
-    pub(super) fn plan(&mut self, formula: &Expr) -> Step {
-        self.step(formula, Naming::Outer(0))
+    pub(super) fn plan(&mut self, formula: &Expr) -> Plan {
+        self.plan_node(formula, Naming::Outer(0))
     }
 
     /// Builds a plan without subactions that assigns a variable only where the formula determines its value.
     /// In TLA+, `~b'` does not imply `b' = FALSE`.
-    pub(super) fn plan_strictly(mut self, formula: &Expr) -> Step {
-        self.takes_truths = false;
-        self.step(formula, Naming::Done)
+    pub(super) fn plan_strictly(mut self, formula: &Expr) -> Plan {
+        self.assigns_booleans = false;
+        self.plan_node(formula, Naming::Done)
     }
 
     fn term(&self, expr: &Expr) -> Term {
         Term { expr: expr.clone(), reads: self.reads.of(expr, self.target).into_iter().collect() }
     }
 
-    fn speaks(&self, expr: &Expr) -> bool {
+    fn mentions_target(&self, expr: &Expr) -> bool {
         !self.reads.of(expr, self.target).is_empty()
     }
 
     #[expect(clippy::wildcard_enum_match_arm, reason = "every other form is a guard")]
-    fn step(&mut self, formula: &Expr, naming: Naming) -> Step {
+    fn plan_node(&mut self, formula: &Expr, naming: Naming) -> Plan {
         use ExprKind as K;
-        if !self.speaks(formula) {
-            return Step::Guard(self.term(formula));
+        if !self.mentions_target(formula) {
+            return Plan::Guard(self.term(formula));
         }
         match &formula.kind {
-            K::And(items) => self.all(items, naming),
-            K::Or(items) => self.any(items, naming),
+            K::And(items) => self.plan_conjunction(items, naming),
+            K::Or(items) => self.plan_disjunction(items, naming),
             K::Implies(premise, conclusion) => {
-                let conclusion = Box::new(self.step(conclusion, Naming::Done));
-                Step::If(self.term(premise), conclusion, Box::new(Step::All(Vec::new())))
+                let conclusion = Box::new(self.plan_node(conclusion, Naming::Done));
+                Plan::If(self.term(premise), conclusion, Box::new(Plan::All(Vec::new())))
             }
             K::If(condition, then, otherwise) => {
-                let then = Box::new(self.step(then, naming));
-                let otherwise = Box::new(self.step(otherwise, naming));
-                Step::If(self.term(condition), then, otherwise)
+                let then = Box::new(self.plan_node(then, naming));
+                let otherwise = Box::new(self.plan_node(otherwise, naming));
+                Plan::If(self.term(condition), then, otherwise)
             }
             K::Quantifier(Quantifier::Exists, binders, body) => {
                 let ranges = self.ranges(binders);
-                Step::Exists(ranges, Arc::new(self.step(body, naming)))
+                Plan::Exists(ranges, Arc::new(self.plan_node(body, naming)))
             }
             K::Quantifier(Quantifier::Forall, binders, body) => {
                 let ranges = self.ranges(binders);
-                Step::Forall(ranges, Arc::new(self.step(body, Naming::Done)))
+                Plan::Forall(ranges, Arc::new(self.plan_node(body, Naming::Done)))
             }
-            K::Apply(operator, args, Time::Now) => self.call(formula, *operator, args, naming),
-            K::Equal(left, right) | K::Iff(left, right) => self.equal(formula, left, right),
-            K::In(item, set) => match self.assigned(item) {
-                Some(variable) => Step::Member(variable, self.term(set), formula.clone()),
-                None => Step::Guard(self.term(formula)),
+            K::Apply(operator, args, Time::Now) => self.plan_call(formula, *operator, args, naming),
+            K::Equal(left, right) | K::Iff(left, right) => self.plan_equation(formula, left, right),
+            K::In(item, set) => match self.target_variable(item) {
+                Some(variable) => Plan::Member(variable, self.term(set), formula.clone()),
+                None => Plan::Guard(self.term(formula)),
             },
-            K::Variable(..) => self.truth(formula, formula, true),
-            K::Not(inner) => self.truth(formula, inner, false),
+            K::Variable(..) => self.plan_boolean(formula, formula, true),
+            K::Not(inner) => self.plan_boolean(formula, inner, false),
             K::Unchanged(inner) if self.target == Time::Next => match variables_of(self.module, inner) {
-                Some(variables) => Step::Keep(variables),
-                None => Step::Guard(self.term(formula)),
+                Some(variables) => Plan::Unchanged(variables),
+                None => Plan::Guard(self.term(formula)),
             },
             K::Temporal("<<A>>_v", operands) => match operands.as_slice() {
                 [action, subscript] => {
                     let stutter =
                         Expr::new(K::Unchanged(subscript.clone()), formula.sort.clone(), subscript.span);
                     let changes = Expr::new(K::Not(stutter), formula.sort.clone(), subscript.span);
-                    Step::All(vec![self.step(action, naming), self.step(&changes, Naming::Done)])
+                    Plan::All(vec![self.plan_node(action, naming), self.plan_node(&changes, Naming::Done)])
                 }
-                _ => Step::Guard(self.term(formula)),
+                _ => Plan::Guard(self.term(formula)),
             },
             K::ActionBox(action, subscript) => {
                 let stutter =
                     Expr::new(K::Unchanged(subscript.clone()), formula.sort.clone(), subscript.span);
-                Step::Any(vec![self.step(action, naming), self.step(&stutter, Naming::Done)])
+                Plan::Any(vec![self.plan_node(action, naming), self.plan_node(&stutter, Naming::Done)])
             }
-            _ => Step::Guard(self.term(formula)),
+            _ => Plan::Guard(self.term(formula)),
         }
     }
 
@@ -204,7 +204,7 @@ impl<'m> Planner<'m> {
         binders.iter().map(range).collect()
     }
 
-    fn all(&mut self, items: &[Expr], naming: Naming) -> Step {
+    fn plan_conjunction(&mut self, items: &[Expr], naming: Naming) -> Plan {
         // Subactions are named within a conjunct only if it is the only one that branches into operator
         // calls.
         let named = match naming {
@@ -219,17 +219,17 @@ impl<'m> Planner<'m> {
         };
         let mut steps = Vec::with_capacity(items.len());
         for (position, item) in items.iter().enumerate() {
-            let own = if named == Some(position) { naming } else { Naming::Done };
-            steps.push(self.step(item, own));
+            let item_naming = if named == Some(position) { naming } else { Naming::Done };
+            steps.push(self.plan_node(item, item_naming));
         }
-        Step::All(steps)
+        Plan::All(steps)
     }
 
     /// Whether a formula branches into operator calls, as a typical next-state relation does.
     #[expect(clippy::wildcard_enum_match_arm, reason = "other forms do not branch into operators")]
     fn branches(&self, formula: &Expr) -> bool {
         match &formula.kind {
-            ExprKind::Or(items) => items.iter().any(|item| self.speaks(item) && self.is_call(item)),
+            ExprKind::Or(items) => items.iter().any(|item| self.mentions_target(item) && self.is_call(item)),
             ExprKind::Quantifier(Quantifier::Exists, _, body) => self.branches(body) || self.is_call(body),
             _ => false,
         }
@@ -238,69 +238,70 @@ impl<'m> Planner<'m> {
     #[expect(clippy::wildcard_enum_match_arm, reason = "other forms are not calls")]
     fn is_call(&self, formula: &Expr) -> bool {
         match &formula.kind {
-            ExprKind::Apply(_, _, Time::Now) => self.speaks(formula),
+            ExprKind::Apply(_, _, Time::Now) => self.mentions_target(formula),
             ExprKind::Or(items) => items.iter().any(|item| self.is_call(item)),
             ExprKind::Quantifier(Quantifier::Exists, _, body) => self.is_call(body),
             _ => false,
         }
     }
 
-    fn any(&mut self, items: &[Expr], naming: Naming) -> Step {
+    fn plan_disjunction(&mut self, items: &[Expr], naming: Naming) -> Plan {
         let mut steps = Vec::with_capacity(items.len());
         for (position, item) in items.iter().enumerate() {
-            let is_named = matches!(naming, Naming::Outer(_)) && self.speaks(item) && !self.is_call(item);
+            let is_named =
+                matches!(naming, Naming::Outer(_)) && self.mentions_target(item) && !self.is_call(item);
             if !is_named {
-                steps.push(self.step(item, naming));
+                steps.push(self.plan_node(item, naming));
                 continue;
             }
-            let name = format!("{}.{}", self.actions[self.within].name, position + 1);
+            let name = format!("{}.{}", self.actions[self.current_action].name, position + 1);
             let action =
                 self.actions.push(Action { name, params: Vec::new(), span: item.span, is_group: false });
-            self.actions[self.within].is_group = true;
-            let step = self.step(item, Naming::Done);
-            steps.push(Step::Named(action, Arc::new(step)));
+            self.actions[self.current_action].is_group = true;
+            let step = self.plan_node(item, Naming::Done);
+            steps.push(Plan::Named(action, Arc::new(step)));
         }
-        Step::Any(steps)
+        Plan::Any(steps)
     }
 
-    fn call(&mut self, formula: &Expr, id: OperatorId, args: &[Expr], naming: Naming) -> Step {
+    fn plan_call(&mut self, formula: &Expr, id: OperatorId, args: &[Expr], naming: Naming) -> Plan {
         let operator = &self.module.operators[id];
         if operator.recursive {
-            return Step::Guard(self.term(formula));
+            return Plan::Guard(self.term(formula));
         }
         // Arguments that mention target variables are substituted into the body; the others are evaluated at
         // the call.
         let pairs = operator.params.iter().copied().zip(args);
-        let (speaking, plain): (Vec<_>, Vec<_>) = pairs.partition(|(_, arg)| self.speaks(arg));
+        let (substituted, plain): (Vec<_>, Vec<_>) = pairs.partition(|(_, arg)| self.mentions_target(arg));
         let inner = match naming {
             Naming::Outer(0) => Naming::Outer(1),
             Naming::Outer(_) | Naming::Inner => Naming::Inner,
             Naming::Done => Naming::Done,
         };
-        let outer = self.within;
-        let action = (naming != Naming::Done).then(|| self.named(id));
-        let body = if speaking.is_empty() {
+        let outer = self.current_action;
+        let action = (naming != Naming::Done).then(|| self.enter_action(id));
+        let body = if substituted.is_empty() {
             if let Some(body) = self.bodies.get(&(id, inner)) {
                 body.clone()
             } else {
-                let body = Arc::new(self.step(&operator.body, inner));
+                let body = Arc::new(self.plan_node(&operator.body, inner));
                 self.bodies.insert((id, inner), body.clone());
                 body
             }
         } else {
-            let values = speaking.into_iter().map(|(param, arg)| (param, arg.clone())).collect();
-            Arc::new(self.step(&substitute(&operator.body, &values), inner))
+            let values = substituted.into_iter().map(|(param, arg)| (param, arg.clone())).collect();
+            Arc::new(self.plan_node(&substitute(&operator.body, &values), inner))
         };
-        self.within = outer;
+        self.current_action = outer;
         let body = match action {
-            Some(action) => Arc::new(Step::Named(action, body)),
+            Some(action) => Arc::new(Plan::Named(action, body)),
             None => body,
         };
-        Step::Call(plain.into_iter().map(|(param, arg)| (param, arg.clone())).collect(), body)
+        Plan::Call(plain.into_iter().map(|(param, arg)| (param, arg.clone())).collect(), body)
     }
 
     /// Enters the subaction of an operator, creating it if needed.
-    fn named(&mut self, id: OperatorId) -> ActionId {
+    fn enter_action(&mut self, id: OperatorId) -> ActionId {
         let operator = &self.module.operators[id];
         let action = *self.by_operator.entry(id).or_insert_with(|| {
             self.actions.push(Action {
@@ -310,18 +311,18 @@ impl<'m> Planner<'m> {
                 is_group: false,
             })
         });
-        self.actions[self.within].is_group = true;
-        self.within = action;
+        self.actions[self.current_action].is_group = true;
+        self.current_action = action;
         action
     }
 
-    fn equal(&mut self, formula: &Expr, left: &Expr, right: &Expr) -> Step {
+    fn plan_equation(&mut self, formula: &Expr, left: &Expr, right: &Expr) -> Plan {
         for (one, other) in [(left, right), (right, left)] {
-            if let Some(variable) = self.assigned(one) {
-                return Step::Assign(variable, self.term(other), formula.clone());
+            if let Some(variable) = self.target_variable(one) {
+                return Plan::Assign(variable, self.term(other), formula.clone());
             }
         }
-        if let (Some(lefts), Some(rights)) = (self.parts(left), self.parts(right))
+        if let (Some(lefts), Some(rights)) = (self.tuple_components(left), self.tuple_components(right))
             && lefts.len() == rights.len()
         {
             let steps = lefts.iter().zip(&rights).map(|(left, right)| {
@@ -338,19 +339,19 @@ impl<'m> Planner<'m> {
                 Expr::new(kind, formula.sort.clone(), formula.span)
             });
             let steps: Vec<Expr> = steps.collect();
-            return Step::All(steps.iter().map(|step| self.step(step, Naming::Done)).collect());
+            return Plan::All(steps.iter().map(|step| self.plan_node(step, Naming::Done)).collect());
         }
-        Step::Guard(self.term(formula))
+        Plan::Guard(self.term(formula))
     }
 
     /// The components of a tuple literal, or of a possibly primed operator without parameters that is defined
     /// as one.
     #[expect(clippy::wildcard_enum_match_arm, reason = "other forms are not tuple literals")]
-    fn parts(&self, tuple: &Expr) -> Option<Vec<Expr>> {
+    fn tuple_components(&self, tuple: &Expr) -> Option<Vec<Expr>> {
         match &tuple.kind {
             ExprKind::Tuple(items) => Some(items.clone()),
             ExprKind::Apply(id, args, time) if args.is_empty() => {
-                let parts = self.parts(&self.module.operators[*id].body)?;
+                let parts = self.tuple_components(&self.module.operators[*id].body)?;
                 match time {
                     Time::Now => Some(parts),
                     Time::Next => parts.iter().map(primed).collect(),
@@ -361,17 +362,17 @@ impl<'m> Planner<'m> {
     }
 
     /// Translates `b'` or `~b'` for a Boolean variable.
-    fn truth(&self, formula: &Expr, inner: &Expr, value: bool) -> Step {
-        match self.assigned(inner).filter(|_| self.takes_truths) {
+    fn plan_boolean(&self, formula: &Expr, inner: &Expr, value: bool) -> Plan {
+        match self.target_variable(inner).filter(|_| self.assigns_booleans) {
             Some(variable) => {
                 let value = Expr::new(ExprKind::Bool(value), formula.sort.clone(), formula.span);
-                Step::Assign(variable, Term { expr: value, reads: Vec::new() }, formula.clone())
+                Plan::Assign(variable, Term { expr: value, reads: Vec::new() }, formula.clone())
             }
-            None => Step::Guard(self.term(formula)),
+            None => Plan::Guard(self.term(formula)),
         }
     }
 
-    fn assigned(&self, expr: &Expr) -> Option<VariableId> {
+    fn target_variable(&self, expr: &Expr) -> Option<VariableId> {
         if let ExprKind::Variable(variable, time) = expr.kind
             && time == self.target
         {

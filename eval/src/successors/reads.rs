@@ -57,9 +57,9 @@ impl Reads {
             return;
         }
         if time == Time::Next
-            && let Some(kept) = kept(expr)
+            && let Some(subscript) = implicitly_primed(expr)
         {
-            self.collect(kept, Time::Now, into);
+            self.collect(subscript, Time::Now, into);
         }
         expr.for_each_child(&mut |child| self.collect(child, time, into));
     }
@@ -67,7 +67,7 @@ impl Reads {
 
 /// The subexpression that is primed implicitly: the operand of `UNCHANGED`, or the subscript of an action.
 #[expect(clippy::wildcard_enum_match_arm, reason = "other forms have explicit primes")]
-fn kept(expr: &Expr) -> Option<&Expr> {
+fn implicitly_primed(expr: &Expr) -> Option<&Expr> {
     match &expr.kind {
         ExprKind::Unchanged(inner) => Some(inner),
         ExprKind::ActionBox(_, subscript) => Some(subscript),

@@ -4,7 +4,7 @@
 //! until a variable is assigned (`waiting`), and the values assigned so far. A branch forks the walk, and a
 //! walk yields a state when `todo` is empty.
 
-mod ahead;
+mod lookahead;
 
 use std::cell::Cell;
 use std::collections::BTreeSet;
@@ -16,26 +16,26 @@ use lang::sort::Sort;
 use lang::source::Span;
 use lang::typed::{Expr, ExprKind, LocalId, Time, VariableId};
 
-use super::draw::Draw;
-use super::plan::{ActionId, Range, Step, Term};
-use super::{Steps, Transition, Trouble};
+use super::draw::ValueDrawer;
+use super::plan::{ActionId, Plan, Range, Term};
+use super::{SpecPlan, SuccessorError, Transition};
 use crate::dice::Dice;
 use crate::env::Env;
-use crate::evaluate::{Bounds, Evaluator, MORE_STACK, Moment, RED_ZONE, Stuck, Why};
+use crate::evaluate::{Bounds, Evaluator, MORE_STACK, Moment, RED_ZONE, Stuck, StuckReason};
 use crate::instance::Instance;
-use crate::value::{Infinite, State, Value};
+use crate::value::{InfiniteSet, State, Value};
 
 /// The maximum number of integers enumerated.
 const MAX_INTEGERS: i64 = 1 << 16;
 
 /// The number of plan nodes executed between checks for cancellation.
-const PATIENCE: u32 = 256;
+const POLL_INTERVAL: u32 = 256;
 
 /// A variable with at most this many values is enumerated without first looking ahead at the guards.
-const FEW: usize = 4;
+const LOOKAHEAD_THRESHOLD: usize = 4;
 
 /// The maximum number of stuck paths that a random step skips.
-const MAX_TROUBLES: usize = 32;
+const MAX_STUCK_PATHS: usize = 32;
 /// The number of draws from a set that cannot be enumerated.
 const DRAWS: usize = 12;
 /// The maximum nesting depth of a random value for an unconstrained variable.
@@ -44,7 +44,7 @@ const MAX_NESTING: usize = 4;
 /// Interprets the actions of a behavior on an instance. It labels steps, and computes the successors that
 /// compiled code cannot; searches use [`crate::compiled::Generator`].
 pub struct Stepper<'m> {
-    steps: &'m Steps<'m>,
+    steps: &'m SpecPlan<'m>,
     evaluator: Evaluator<'m>,
     is_over: Option<&'m dyn Fn() -> bool>,
 }
@@ -52,16 +52,16 @@ pub struct Stepper<'m> {
 /// The state of one path through a plan.
 #[derive(Clone)]
 pub(super) struct Walk<'p> {
-    todo: Vec<(&'p Step, Env)>,
-    waiting: Vec<(&'p Step, Env)>,
+    todo: Vec<(&'p Plan, Env)>,
+    waiting: Vec<(&'p Plan, Env)>,
     pub(super) values: Vec<Option<Value>>,
     action: ActionId,
-    at: Env,
-    taken: Env,
+    action_env: Env,
+    witnesses: Env,
 }
 
 /// The data shared by all paths through a plan. `B` is the result of an early exit.
-pub(super) struct Context<'v, B> {
+pub(super) struct WalkContext<'v, B> {
     /// Whether the target variables are primed.
     pub(super) target: Time,
     /// The span of the whole formula.
@@ -69,7 +69,7 @@ pub(super) struct Context<'v, B> {
     /// The state before the step.
     pub(super) now: Option<&'v State>,
     /// Receives each completed path, or the reason why a path is stuck.
-    pub(super) ending: &'v mut dyn FnMut(Result<Walk<'_>, Stuck>) -> ControlFlow<B>,
+    pub(super) on_end: &'v mut dyn FnMut(Result<Walk<'_>, Stuck>) -> ControlFlow<B>,
 }
 
 /// The plan interpreter.
@@ -80,22 +80,22 @@ pub(super) struct Walker<'w, 'm> {
     /// Whether the walk is part of evaluating an expression, and counts toward that evaluation's step limit.
     pub(super) is_counted: bool,
     /// The cancellation check, if any.
-    pub(super) patience: Option<Patience<'w>>,
+    pub(super) cancellation: Option<Cancellation<'w>>,
     /// The random source that shuffles branches. Without one, they are tried in source order.
     pub(super) dice: Option<&'w Dice>,
 }
 
 /// A cancellation callback that is polled at intervals.
 #[derive(Clone, Copy)]
-pub(super) struct Patience<'w> {
+pub(super) struct Cancellation<'w> {
     is_over: &'w dyn Fn() -> bool,
     n_steps: &'w Cell<u32>,
 }
 
-impl Patience<'_> {
+impl Cancellation<'_> {
     fn is_over(&self) -> bool {
         self.n_steps.set(self.n_steps.get().wrapping_add(1));
-        self.n_steps.get().is_multiple_of(PATIENCE) && (self.is_over)()
+        self.n_steps.get().is_multiple_of(POLL_INTERVAL) && (self.is_over)()
     }
 }
 
@@ -103,21 +103,21 @@ impl Patience<'_> {
 struct Items {
     values: Arc<[Value]>,
     /// Whether the enumeration is complete.
-    is_all: bool,
+    is_complete: bool,
 }
 
 /// The possible assignments to some bound variables.
 struct Bindings {
     /// For each assignment, the extended environment and the new bindings.
-    ways: Vec<(Env, Vec<(LocalId, Value)>)>,
+    assignments: Vec<(Env, Vec<(LocalId, Value)>)>,
     /// Whether the list is complete.
-    is_all: bool,
+    is_complete: bool,
 }
 
 impl<'m> Stepper<'m> {
     /// Creates an interpreter for `steps` on `instance`. Variables over `Nat` or `Int` take the instance's
     /// integers.
-    pub fn new(steps: &'m Steps<'m>, instance: &'m Instance) -> Self {
+    pub fn new(steps: &'m SpecPlan<'m>, instance: &'m Instance) -> Self {
         Self { steps, evaluator: Evaluator::new(steps.module, instance, Bounds::Bounded), is_over: None }
     }
 
@@ -128,7 +128,7 @@ impl<'m> Stepper<'m> {
     }
 
     /// The specification.
-    pub fn steps(&self) -> &'m Steps<'m> {
+    pub fn steps(&self) -> &'m SpecPlan<'m> {
         self.steps
     }
 
@@ -138,33 +138,41 @@ impl<'m> Stepper<'m> {
     }
 
     /// Computes the initial states, without duplicates, in order of discovery.
-    pub fn initial(&self) -> Result<Vec<State>, Trouble> {
+    pub fn initial(&self) -> Result<Vec<State>, SuccessorError> {
         let mut found: indexmap::IndexSet<State> = indexmap::IndexSet::new();
         let mut visit = |transition: Transition| {
             found.insert(transition.state);
         };
-        self.all(None, &mut visit)?;
+        self.for_each_transition(None, &mut visit)?;
         Ok(found.into_iter().collect())
     }
 
     /// Visits the transitions from a state. Several may lead to the same successor.
-    pub fn transitions(&self, state: &State, found: &mut dyn FnMut(Transition)) -> Result<(), Trouble> {
-        self.all(Some(state), found)
+    pub fn transitions(
+        &self,
+        state: &State,
+        found: &mut dyn FnMut(Transition),
+    ) -> Result<(), SuccessorError> {
+        self.for_each_transition(Some(state), found)
     }
 
     /// Finds a transition between two given states. All variables are assigned in advance, so this only
     /// checks the action.
     pub fn step_to(&self, state: &State, next: &State) -> Option<Transition> {
-        let mut ending = |end: Result<Walk<'_>, Stuck>| match end
-            .map_err(Trouble::from)
+        let mut on_end = |end: Result<Walk<'_>, Stuck>| match end
+            .map_err(SuccessorError::from)
             .and_then(|walk| self.transition(walk, Time::Next))
         {
             Ok(transition) => ControlFlow::Break(transition),
             Err(_) => ControlFlow::Continue(()),
         };
-        let mut context =
-            Context { target: Time::Next, span: self.steps.next_span, now: Some(state), ending: &mut ending };
-        let walker = Walker { evaluator: &self.evaluator, is_counted: false, patience: None, dice: None };
+        let mut context = WalkContext {
+            target: Time::Next,
+            span: self.steps.next_span,
+            now: Some(state),
+            on_end: &mut on_end,
+        };
+        let walker = Walker { evaluator: &self.evaluator, is_counted: false, cancellation: None, dice: None };
         let mut walk = walker.start(&self.steps.next, Env::default());
         walk.values = next.iter().cloned().map(Some).collect();
         walker.walk(walk, &mut context).break_value()
@@ -172,30 +180,34 @@ impl<'m> Stepper<'m> {
 
     /// Offers the transitions from a state, or the initial states, in random order until `is_taken` accepts
     /// one. Stuck paths are skipped, up to a limit, and are an error only if nothing is accepted.
-    pub(crate) fn at_random(
+    pub(crate) fn offer_at_random(
         &self,
         now: Option<&State>,
         dice: &Dice,
         is_taken: &mut dyn FnMut(Transition) -> bool,
-    ) -> Result<(), Trouble> {
-        let mut troubles = Vec::new();
+    ) -> Result<(), SuccessorError> {
+        let mut errors = Vec::new();
         let ended = self.walk(now, Some(dice), &mut |end| match end.map(&mut *is_taken) {
             Ok(true) => ControlFlow::Break(Ok(())),
             Ok(false) => ControlFlow::Continue(()),
-            Err(trouble) if troubles.len() == MAX_TROUBLES => ControlFlow::Break(Err(trouble)),
+            Err(trouble) if errors.len() == MAX_STUCK_PATHS => ControlFlow::Break(Err(trouble)),
             Err(trouble) => {
-                troubles.push(trouble);
+                errors.push(trouble);
                 ControlFlow::Continue(())
             }
         });
-        ended.break_value().unwrap_or_else(|| troubles.pop().map_or(Ok(()), Err))
+        ended.break_value().unwrap_or_else(|| errors.pop().map_or(Ok(()), Err))
     }
 
-    fn all(&self, now: Option<&State>, found: &mut dyn FnMut(Transition)) -> Result<(), Trouble> {
-        let mut ending = |end: Result<Transition, Trouble>| {
+    fn for_each_transition(
+        &self,
+        now: Option<&State>,
+        found: &mut dyn FnMut(Transition),
+    ) -> Result<(), SuccessorError> {
+        let mut on_end = |end: Result<Transition, SuccessorError>| {
             end.map(&mut *found).map_or_else(ControlFlow::Break, ControlFlow::Continue)
         };
-        self.walk(now, None, &mut ending).break_value().map_or(Ok(()), Err)
+        self.walk(now, None, &mut on_end).break_value().map_or(Ok(()), Err)
     }
 
     /// Executes the next-state action from `now`, or the initial predicate if `now` is `None`.
@@ -203,24 +215,24 @@ impl<'m> Stepper<'m> {
         &self,
         now: Option<&State>,
         dice: Option<&Dice>,
-        found: &mut dyn FnMut(Result<Transition, Trouble>) -> ControlFlow<B>,
+        found: &mut dyn FnMut(Result<Transition, SuccessorError>) -> ControlFlow<B>,
     ) -> ControlFlow<B> {
         let (plan, target, span) = match now {
             None => (&self.steps.init, Time::Now, self.steps.init_span),
             Some(_) => (&self.steps.next, Time::Next, self.steps.next_span),
         };
-        let mut ending = |end: Result<Walk<'_>, Stuck>| {
-            found(end.map_err(Trouble::from).and_then(|walk| self.transition(walk, target)))
+        let mut on_end = |end: Result<Walk<'_>, Stuck>| {
+            found(end.map_err(SuccessorError::from).and_then(|walk| self.transition(walk, target)))
         };
-        let mut context = Context { target, span, now, ending: &mut ending };
+        let mut context = WalkContext { target, span, now, on_end: &mut on_end };
         let n_steps = Cell::new(0);
-        let patience = self.is_over.map(|is_over| Patience { is_over, n_steps: &n_steps });
-        let walker = Walker { evaluator: &self.evaluator, is_counted: false, patience, dice };
+        let patience = self.is_over.map(|is_over| Cancellation { is_over, n_steps: &n_steps });
+        let walker = Walker { evaluator: &self.evaluator, is_counted: false, cancellation: patience, dice };
         walker.walk(walker.start(plan, Env::default()), &mut context)
     }
 
     /// Converts a completed walk to a transition, unless a variable is unassigned.
-    fn transition(&self, walk: Walk<'_>, target: Time) -> Result<Transition, Trouble> {
+    fn transition(&self, walk: Walk<'_>, target: Time) -> Result<Transition, SuccessorError> {
         let missing = walk.values.iter().position(Option::is_none).map(VariableId::from_index);
         if let Some(variable) = missing {
             let within = match target {
@@ -229,115 +241,117 @@ impl<'m> Stepper<'m> {
                 Time::Next => self.steps.actions[walk.action].span,
             };
             // A node that is still deferred reads an unassigned variable.
-            let reader = walk.waiting.first().and_then(|(step, _)| unread(step, &walk.values));
+            let reader = walk.waiting.first().and_then(|(step, _)| unassigned_read(step, &walk.values));
             let (variable, read_at) =
                 reader.map_or((variable, None), |(variable, span)| (variable, Some(span)));
-            return Err(Trouble::NotAssigned { variable, within, read_at });
+            return Err(SuccessorError::NotAssigned { variable, within, read_at });
         }
         let mut state = IdVec::new();
         for value in walk.values.into_iter().flatten() {
             state.push(value);
         }
-        let Walk { action, at, taken, .. } = walk;
-        Ok(Transition { state: Arc::new(state), action, at, taken })
+        let Walk { action, action_env: at, witnesses: taken, .. } = walk;
+        Ok(Transition { state: Arc::new(state), action, action_env: at, witnesses: taken })
     }
 }
 
 impl Walker<'_, '_> {
     /// Starts a walk at a plan node, in the given environment.
-    pub(super) fn start<'p>(&self, step: &'p Step, env: Env) -> Walk<'p> {
+    pub(super) fn start<'p>(&self, step: &'p Plan, env: Env) -> Walk<'p> {
         Walk {
             todo: vec![(step, env)],
             waiting: Vec::new(),
             values: vec![None; self.evaluator.module().variables.len()],
             action: ActionId::from_index(0),
-            at: Env::default(),
-            taken: Env::default(),
+            action_env: Env::default(),
+            witnesses: Env::default(),
         }
     }
 
     /// Continues a walk along all its branches.
-    pub(super) fn walk<B>(&self, walk: Walk<'_>, context: &mut Context<'_, B>) -> ControlFlow<B> {
+    pub(super) fn walk<B>(&self, walk: Walk<'_>, context: &mut WalkContext<'_, B>) -> ControlFlow<B> {
         stacker::maybe_grow(RED_ZONE, MORE_STACK, || self.walk_on(walk, context))
     }
 
-    fn walk_on<B>(&self, mut walk: Walk<'_>, context: &mut Context<'_, B>) -> ControlFlow<B> {
+    fn walk_on<B>(&self, mut walk: Walk<'_>, context: &mut WalkContext<'_, B>) -> ControlFlow<B> {
         while let Some((step, env)) = walk.todo.pop() {
             if self.is_counted
                 && let Err(stuck) = self.evaluator.charge(context.span)
             {
-                return (context.ending)(Err(stuck));
+                return (context.on_end)(Err(stuck));
             }
-            if self.patience.is_some_and(|patience| patience.is_over()) {
-                return (context.ending)(Err(Stuck { why: Why::TooLarge, span: context.span }));
+            if self.cancellation.is_some_and(|patience| patience.is_over()) {
+                return (context.on_end)(Err(Stuck { reason: StuckReason::TooLarge, span: context.span }));
             }
             if !is_ready(step, &walk.values) {
                 walk.waiting.push((step, env));
                 continue;
             }
             match step {
-                Step::All(items) => walk.todo.extend(items.iter().rev().map(|item| (item, env.clone()))),
-                Step::Any(items) => {
-                    for item in self.in_turn(items) {
+                Plan::All(items) => walk.todo.extend(items.iter().rev().map(|item| (item, env.clone()))),
+                Plan::Any(items) => {
+                    for item in self.branch_order(items) {
                         let mut fork = walk.clone();
                         fork.todo.push((item, env.clone()));
                         self.walk(fork, context)?;
                     }
                     return ControlFlow::Continue(());
                 }
-                Step::Guard(term) => match self.formula(&term.expr, term, &env, &walk, context) {
+                Plan::Guard(term) => match self.formula(&term.expr, term, &env, &walk, context) {
                     Ok(true) => {}
                     Ok(false) => return ControlFlow::Continue(()),
-                    Err(stuck) => return self.doomed(walk, stuck, context),
+                    Err(stuck) => return self.handle_stuck(walk, stuck, context),
                 },
-                Step::Assign(variable, term, formula) => {
+                Plan::Assign(variable, term, formula) => {
                     let outcome = if walk.values[variable.index()].is_none() {
                         self.value(&term.expr, term, &env, &walk, context).map(|value| {
                             walk.assign(*variable, value);
                             true
                         })
                     } else {
-                        self.again(*variable, formula, term, &env, &walk, context)
+                        self.check_assigned(*variable, formula, term, &env, &walk, context)
                     };
                     match outcome {
                         Ok(true) => {}
                         Ok(false) => return ControlFlow::Continue(()),
-                        Err(stuck) => return self.doomed(walk, stuck, context),
+                        Err(stuck) => return self.handle_stuck(walk, stuck, context),
                     }
                 }
-                Step::Member(variable, term, formula) if walk.values[variable.index()].is_some() => {
-                    match self.again(*variable, formula, term, &env, &walk, context) {
+                Plan::Member(variable, term, formula) if walk.values[variable.index()].is_some() => {
+                    match self.check_assigned(*variable, formula, term, &env, &walk, context) {
                         Ok(true) => {}
                         Ok(false) => return ControlFlow::Continue(()),
-                        Err(stuck) => return self.doomed(walk, stuck, context),
+                        Err(stuck) => return self.handle_stuck(walk, stuck, context),
                     }
                 }
-                Step::Member(variable, term, _) => {
+                Plan::Member(variable, term, _) => {
                     let items = match self.items(term, &env, &walk, context) {
-                        Ok(items) if items.is_all => items.values,
+                        Ok(items) if items.is_complete => items.values,
                         // The set cannot be enumerated, but another conjunct may assign the variable.
                         Ok(_) => {
                             walk.waiting.push((step, env));
                             continue;
                         }
-                        Err(Stuck { why: Why::Infinite | Why::TooLarge, .. }) if self.is_counted => {
+                        Err(Stuck { reason: StuckReason::Infinite | StuckReason::TooLarge, .. })
+                            if self.is_counted =>
+                        {
                             walk.waiting.push((step, env));
                             continue;
                         }
-                        Err(stuck) => return self.doomed(walk, stuck, context),
+                        Err(stuck) => return self.handle_stuck(walk, stuck, context),
                     };
-                    for item in self.in_turn(&items) {
+                    for item in self.branch_order(&items) {
                         let mut fork = walk.clone();
                         fork.assign(*variable, item.clone());
                         self.walk(fork, context)?;
                     }
                     return ControlFlow::Continue(());
                 }
-                Step::Keep(variables) => {
+                Plan::Unchanged(variables) => {
                     for variable in variables {
                         let Some(kept) = context.now.map(|state| state[*variable].clone()) else {
-                            let stuck = Stuck { why: Why::NoState, span: context.span };
-                            return self.doomed(walk, stuck, context);
+                            let stuck = Stuck { reason: StuckReason::NoState, span: context.span };
+                            return self.handle_stuck(walk, stuck, context);
                         };
                         let Some(value) = &walk.values[variable.index()] else {
                             walk.assign(*variable, kept);
@@ -346,71 +360,76 @@ impl Walker<'_, '_> {
                         match self.evaluator.are_equal(value, &kept, context.span) {
                             Ok(true) => {}
                             Ok(false) => return ControlFlow::Continue(()),
-                            Err(stuck) => return self.doomed(walk, stuck, context),
+                            Err(stuck) => return self.handle_stuck(walk, stuck, context),
                         }
                     }
                 }
-                Step::If(condition, then, otherwise) => {
+                Plan::If(condition, then, otherwise) => {
                     match self.formula(&condition.expr, condition, &env, &walk, context) {
                         Ok(true) => walk.todo.push((then, env)),
                         Ok(false) => walk.todo.push((otherwise, env)),
-                        Err(stuck) => return self.doomed(walk, stuck, context),
+                        Err(stuck) => return self.handle_stuck(walk, stuck, context),
                     }
                 }
-                Step::Call(args, body) => walk.todo.push((body, self.called(args, &env, context))),
-                Step::Named(action, body) => {
+                Plan::Call(args, body) => walk.todo.push((body, self.call_env(args, &env, context))),
+                Plan::Named(action, body) => {
                     walk.action = *action;
-                    walk.at = env.clone();
+                    walk.action_env = env.clone();
                     walk.todo.push((body, env));
                 }
-                Step::Forall(ranges, body) => {
+                Plan::Forall(ranges, body) => {
                     let ways = match self.bindings(ranges, None, &env, &walk, context) {
-                        Ok(Bindings { ways, is_all: true }) => ways,
-                        Ok(_) => return self.doomed(walk, endless(ranges, context), context),
-                        Err(stuck) => return self.doomed(walk, stuck, context),
+                        Ok(Bindings { assignments: ways, is_complete: true }) => ways,
+                        Ok(_) => {
+                            return self.handle_stuck(walk, infinite_domain_error(ranges, context), context);
+                        }
+                        Err(stuck) => return self.handle_stuck(walk, stuck, context),
                     };
                     walk.todo.extend(ways.into_iter().rev().map(|(env, _)| (&**body, env)));
                 }
-                Step::Exists(ranges, body) => {
+                Plan::Exists(ranges, body) => {
                     let mut bindings = match self.bindings(ranges, Some(body), &env, &walk, context) {
                         Ok(bindings) => bindings,
-                        Err(stuck) => return self.doomed(walk, stuck, context),
+                        Err(stuck) => return self.handle_stuck(walk, stuck, context),
                     };
                     if let Some(dice) = self.dice {
-                        dice.shuffle(&mut bindings.ways);
+                        dice.shuffle(&mut bindings.assignments);
                     }
-                    for (env, taken) in bindings.ways {
+                    for (env, taken) in bindings.assignments {
                         let mut fork = walk.clone();
                         for (local, value) in taken {
-                            fork.taken = fork.taken.with(local, value);
+                            fork.witnesses = fork.witnesses.with(local, value);
                         }
                         fork.todo.push((body, env));
                         self.walk(fork, context)?;
                     }
-                    if bindings.is_all {
+                    if bindings.is_complete {
                         return ControlFlow::Continue(());
                     }
-                    return self.doomed(walk, endless(ranges, context), context);
+                    return self.handle_stuck(walk, infinite_domain_error(ranges, context), context);
                 }
             }
         }
-        self.end(walk, context)
+        self.finish(walk, context)
     }
 
     /// Finishes a walk. An unassigned variable is unconstrained, so a random walk draws a value for it.
-    fn end<B>(&self, mut walk: Walk<'_>, context: &mut Context<'_, B>) -> ControlFlow<B> {
+    fn finish<B>(&self, mut walk: Walk<'_>, context: &mut WalkContext<'_, B>) -> ControlFlow<B> {
         let drawn = self.dice.and_then(|dice| {
             let variable = VariableId::from_index(walk.values.iter().position(Option::is_none)?);
-            let draw = Draw { evaluator: self.evaluator, moment: Moment::default(), dice };
-            Some((variable, draw.anything(&self.evaluator.module().variables[variable].sort, MAX_NESTING)?))
+            let draw = ValueDrawer { evaluator: self.evaluator, moment: Moment::default(), dice };
+            Some((
+                variable,
+                draw.value_of_sort(&self.evaluator.module().variables[variable].sort, MAX_NESTING)?,
+            ))
         });
-        let Some((variable, value)) = drawn else { return (context.ending)(Ok(walk)) };
+        let Some((variable, value)) = drawn else { return (context.on_end)(Ok(walk)) };
         walk.assign(variable, value);
         self.walk(walk, context)
     }
 
     /// Iterates over branches, shuffled if the walk is random.
-    fn in_turn<'i, T>(&self, items: &'i [T]) -> impl Iterator<Item = &'i T> {
+    fn branch_order<'i, T>(&self, items: &'i [T]) -> impl Iterator<Item = &'i T> {
         let mut order = Vec::new();
         if let Some(dice) = self.dice {
             order.extend(0..items.len());
@@ -421,39 +440,44 @@ impl Walker<'_, '_> {
 
     /// Handles a stuck subexpression. The path is dropped if a remaining guard is false, since `FALSE /\ p`
     /// is false for any `p`; otherwise the error is reported.
-    fn doomed<B>(&self, mut walk: Walk<'_>, stuck: Stuck, context: &mut Context<'_, B>) -> ControlFlow<B> {
+    fn handle_stuck<B>(
+        &self,
+        mut walk: Walk<'_>,
+        stuck: Stuck,
+        context: &mut WalkContext<'_, B>,
+    ) -> ControlFlow<B> {
         while let Some((step, env)) = walk.todo.pop() {
             match step {
-                Step::All(items) => walk.todo.extend(items.iter().rev().map(|item| (item, env.clone()))),
-                Step::Guard(term) if is_ready(step, &walk.values) => {
+                Plan::All(items) => walk.todo.extend(items.iter().rev().map(|item| (item, env.clone()))),
+                Plan::Guard(term) if is_ready(step, &walk.values) => {
                     if self.formula(&term.expr, term, &env, &walk, context) == Ok(false) {
                         return ControlFlow::Continue(());
                     }
                 }
-                Step::Guard(_)
-                | Step::Any(_)
-                | Step::Exists(..)
-                | Step::Forall(..)
-                | Step::Assign(..)
-                | Step::Member(..)
-                | Step::Keep(_)
-                | Step::If(..)
-                | Step::Call(..)
-                | Step::Named(..) => {}
+                Plan::Guard(_)
+                | Plan::Any(_)
+                | Plan::Exists(..)
+                | Plan::Forall(..)
+                | Plan::Assign(..)
+                | Plan::Member(..)
+                | Plan::Unchanged(_)
+                | Plan::If(..)
+                | Plan::Call(..)
+                | Plan::Named(..) => {}
             }
         }
-        (context.ending)(Err(stuck))
+        (context.on_end)(Err(stuck))
     }
 
     /// Evaluates an assignment to an already assigned variable as a guard.
-    fn again<B>(
+    fn check_assigned<B>(
         &self,
         variable: VariableId,
         formula: &Expr,
         term: &Term,
         env: &Env,
         walk: &Walk<'_>,
-        context: &Context<'_, B>,
+        context: &WalkContext<'_, B>,
     ) -> Result<bool, Stuck> {
         let mut reads = term.reads.clone();
         reads.push(variable);
@@ -467,10 +491,10 @@ impl Walker<'_, '_> {
         term: &Term,
         env: &Env,
         walk: &Walk<'_>,
-        context: &Context<'_, B>,
+        context: &WalkContext<'_, B>,
     ) -> Result<bool, Stuck> {
-        let partial = partial(term, walk);
-        self.evaluator.formula_with(formula, &env.names(), moment(context, partial.as_ref()))
+        let partial = partial_state(term, walk);
+        self.evaluator.formula_with(formula, &env.visible_bindings(), moment(context, partial.as_ref()))
     }
 
     fn value<B>(
@@ -479,22 +503,22 @@ impl Walker<'_, '_> {
         term: &Term,
         env: &Env,
         walk: &Walk<'_>,
-        context: &Context<'_, B>,
+        context: &WalkContext<'_, B>,
     ) -> Result<Value, Stuck> {
-        let partial = partial(term, walk);
-        self.evaluator.value_with(expr, &env.names(), moment(context, partial.as_ref()))
+        let partial = partial_state(term, walk);
+        self.evaluator.value_with(expr, &env.visible_bindings(), moment(context, partial.as_ref()))
     }
 
     /// Builds the environment for an operator's body. The arguments read no target variables, and an
     /// undefined argument matters only if the body uses it.
-    fn called<B>(&self, args: &[(LocalId, Expr)], env: &Env, context: &Context<'_, B>) -> Env {
+    fn call_env<B>(&self, args: &[(LocalId, Expr)], env: &Env, context: &WalkContext<'_, B>) -> Env {
         args.iter().fold(env.clone(), |inner, (param, arg)| {
             let value = if let ExprKind::Local(name) = arg.kind {
                 env.get(name).cloned()
             } else {
-                self.evaluator.value_with(arg, &env.names(), moment(context, None)).ok()
+                self.evaluator.value_with(arg, &env.visible_bindings(), moment(context, None)).ok()
             };
-            value.map_or_else(|| inner.without(*param), |value| inner.with(*param, value))
+            value.map_or_else(|| inner.with_undefined(*param), |value| inner.with(*param, value))
         })
     }
 
@@ -504,36 +528,38 @@ impl Walker<'_, '_> {
         term: &Term,
         env: &Env,
         walk: &Walk<'_>,
-        context: &Context<'_, B>,
+        context: &WalkContext<'_, B>,
     ) -> Result<Items, Stuck> {
-        let listed = self.listed(term, env, walk, context);
-        let (Some(dice), Err(_) | Ok(Items { is_all: false, .. })) = (self.dice, &listed) else {
+        let listed = self.enumerate_set(term, env, walk, context);
+        let (Some(dice), Err(_) | Ok(Items { is_complete: false, .. })) = (self.dice, &listed) else {
             return listed;
         };
-        let (partial, names) = (partial(term, walk), env.names());
-        let draw = Draw { evaluator: self.evaluator, moment: moment(context, partial.as_ref()), dice };
+        let (partial, names) = (partial_state(term, walk), env.visible_bindings());
+        let draw = ValueDrawer { evaluator: self.evaluator, moment: moment(context, partial.as_ref()), dice };
         let drawn: BTreeSet<Value> = (0..DRAWS).filter_map(|_| draw.member(&term.expr, &names)).collect();
         if drawn.is_empty() {
             listed
         } else {
-            Ok(Items { values: drawn.into_iter().collect(), is_all: true })
+            Ok(Items { values: drawn.into_iter().collect(), is_complete: true })
         }
     }
 
     /// Enumerates a set, restricting an infinite one to the instance's integers.
-    fn listed<B>(
+    fn enumerate_set<B>(
         &self,
         term: &Term,
         env: &Env,
         walk: &Walk<'_>,
-        context: &Context<'_, B>,
+        context: &WalkContext<'_, B>,
     ) -> Result<Items, Stuck> {
         let span = term.expr.span;
         let integers = &self.evaluator.instance().integers;
         match self.value(&term.expr, term, env, walk, context)? {
-            Value::Set(values) => Ok(Items { values, is_all: true }),
-            Value::Whole(Infinite::Nat) => self.integers(span, (*integers.start()).max(0)..=*integers.end()),
-            Value::Whole(Infinite::Int) => self.integers(span, integers.clone()),
+            Value::Set(values) => Ok(Items { values, is_complete: true }),
+            Value::Infinite(InfiniteSet::Nat) => {
+                self.integers(span, (*integers.start()).max(0)..=*integers.end())
+            }
+            Value::Infinite(InfiniteSet::Int) => self.integers(span, integers.clone()),
             Value::Families(set) => {
                 let mut values = set.others().to_vec();
                 for family in set.families() {
@@ -544,9 +570,9 @@ impl Walker<'_, '_> {
                 }
                 values.sort_unstable();
                 values.dedup();
-                Ok(Items { values: values.into(), is_all: false })
+                Ok(Items { values: values.into(), is_complete: false })
             }
-            Value::Whole(Infinite::Str) => Err(Stuck { why: Why::Infinite, span }),
+            Value::Infinite(InfiniteSet::Str) => Err(Stuck { reason: StuckReason::Infinite, span }),
             Value::Bool(_)
             | Value::Int(_)
             | Value::Str(_)
@@ -554,16 +580,16 @@ impl Walker<'_, '_> {
             | Value::Function(_)
             | Value::Sparse(_)
             | Value::Tuple(_)
-            | Value::Record(..) => Err(Stuck { why: Why::Unspecified, span }),
+            | Value::Record(..) => Err(Stuck { reason: StuckReason::Unspecified, span }),
         }
     }
 
     fn integers(&self, span: Span, range: RangeInclusive<i64>) -> Result<Items, Stuck> {
         let is_all = self.evaluator.bounded(span).is_ok();
         if range.end().saturating_sub(*range.start()) >= MAX_INTEGERS {
-            return Err(Stuck { why: Why::TooLarge, span });
+            return Err(Stuck { reason: StuckReason::TooLarge, span });
         }
-        Ok(Items { values: range.map(Value::Int).collect(), is_all })
+        Ok(Items { values: range.map(Value::Int).collect(), is_complete: is_all })
     }
 
     /// Enumerates the assignments to these bound variables, pruning some for which the guards of `wanted` are
@@ -571,21 +597,21 @@ impl Walker<'_, '_> {
     fn bindings<B>(
         &self,
         ranges: &[Range],
-        wanted: Option<&Step>,
+        wanted: Option<&Plan>,
         env: &Env,
         walk: &Walk<'_>,
-        context: &Context<'_, B>,
+        context: &WalkContext<'_, B>,
     ) -> Result<Bindings, Stuck> {
         let mut ways = vec![(env.clone(), Vec::new())];
         let mut is_all = true;
         for (position, range) in ranges.iter().enumerate() {
             let items = match &range.domain {
                 Some(domain) => self.items(domain, env, walk, context)?,
-                None => self.sort(range)?,
+                None => self.enumerate_sort(range)?,
             };
-            is_all &= items.is_all;
+            is_all &= items.is_complete;
             if let Some(step) = wanted
-                && (items.values.len() > FEW || position + 1 < ranges.len())
+                && (items.values.len() > LOOKAHEAD_THRESHOLD || position + 1 < ranges.len())
             {
                 ways.retain(|(env, _)| {
                     env.iter().next().is_none() || !self.rules_out(&ranges[position..], step, env, context)
@@ -601,12 +627,12 @@ impl Walker<'_, '_> {
             }
             ways = longer;
         }
-        Ok(Bindings { ways, is_all })
+        Ok(Bindings { assignments: ways, is_complete: is_all })
     }
 
     /// Enumerates the sort of a variable that has no domain. In TLA+ it ranges over all values, so strict
     /// evaluation treats this as incomplete.
-    fn sort(&self, range: &Range) -> Result<Items, Stuck> {
+    fn enumerate_sort(&self, range: &Range) -> Result<Items, Stuck> {
         let symbol = &self.evaluator.module().locals[range.local];
         let values = match &symbol.sort {
             Sort::Bool => [false, true].map(Value::Bool).into(),
@@ -618,17 +644,17 @@ impl Walker<'_, '_> {
                 return self.integers(symbol.span, self.evaluator.instance().integers.clone());
             }
             Sort::Str | Sort::Set(_) | Sort::Function(..) | Sort::Tuple(_) | Sort::Record(_) => {
-                return Err(Stuck { why: Why::Infinite, span: symbol.span });
+                return Err(Stuck { reason: StuckReason::Infinite, span: symbol.span });
             }
         };
-        Ok(Items { values, is_all: !self.evaluator.is_strict() })
+        Ok(Items { values, is_complete: !self.evaluator.is_strict() })
     }
 }
 
 /// The error for bound variables whose values cannot all be enumerated.
-fn endless<B>(ranges: &[Range], context: &Context<'_, B>) -> Stuck {
+fn infinite_domain_error<B>(ranges: &[Range], context: &WalkContext<'_, B>) -> Stuck {
     let span = ranges.iter().find_map(|range| range.domain.as_ref()).map(|domain| domain.expr.span);
-    Stuck { why: Why::Infinite, span: span.unwrap_or(context.span) }
+    Stuck { reason: StuckReason::Infinite, span: span.unwrap_or(context.span) }
 }
 
 impl Walk<'_> {
@@ -648,37 +674,37 @@ impl Walk<'_> {
 }
 
 /// The expressions that are evaluated on entry to a plan node.
-fn terms(step: &Step) -> Vec<&Term> {
+fn entry_terms(step: &Plan) -> Vec<&Term> {
     match step {
-        Step::Assign(_, term, _) | Step::Member(_, term, _) | Step::Guard(term) | Step::If(term, _, _) => {
+        Plan::Assign(_, term, _) | Plan::Member(_, term, _) | Plan::Guard(term) | Plan::If(term, _, _) => {
             vec![term]
         }
-        Step::Exists(ranges, _) | Step::Forall(ranges, _) => {
+        Plan::Exists(ranges, _) | Plan::Forall(ranges, _) => {
             ranges.iter().filter_map(|range| range.domain.as_ref()).collect()
         }
-        Step::All(_) | Step::Any(_) | Step::Keep(_) | Step::Call(..) | Step::Named(..) => Vec::new(),
+        Plan::All(_) | Plan::Any(_) | Plan::Unchanged(_) | Plan::Call(..) | Plan::Named(..) => Vec::new(),
     }
 }
 
 /// An unassigned variable that a plan node reads on entry, with the location.
-fn unread(step: &Step, values: &[Option<Value>]) -> Option<(VariableId, Span)> {
+fn unassigned_read(step: &Plan, values: &[Option<Value>]) -> Option<(VariableId, Span)> {
     let unread = |term: &&Term| term.reads.iter().find(|id| values[id.index()].is_none()).copied();
-    terms(step).iter().find_map(|term| Some((unread(term)?, term.expr.span)))
+    entry_terms(step).iter().find_map(|term| Some((unread(term)?, term.expr.span)))
 }
 
-fn is_ready(step: &Step, values: &[Option<Value>]) -> bool {
+fn is_ready(step: &Plan, values: &[Option<Value>]) -> bool {
     match step {
-        Step::Guard(term) => term.reads.iter().all(|id| values[id.index()].is_some()),
-        Step::All(_) | Step::Any(_) | Step::Keep(_) | Step::Call(..) | Step::Named(..) => true,
-        Step::Assign(..) | Step::Member(..) | Step::If(..) | Step::Exists(..) | Step::Forall(..) => {
-            unread(step, values).is_none()
+        Plan::Guard(term) => term.reads.iter().all(|id| values[id.index()].is_some()),
+        Plan::All(_) | Plan::Any(_) | Plan::Unchanged(_) | Plan::Call(..) | Plan::Named(..) => true,
+        Plan::Assign(..) | Plan::Member(..) | Plan::If(..) | Plan::Exists(..) | Plan::Forall(..) => {
+            unassigned_read(step, values).is_none()
         }
     }
 }
 
 /// Builds a state from the values assigned so far, if the term reads any. Unassigned variables get a
 /// placeholder, which is never read.
-fn partial(term: &Term, walk: &Walk<'_>) -> Option<State> {
+fn partial_state(term: &Term, walk: &Walk<'_>) -> Option<State> {
     if term.reads.is_empty() {
         return None;
     }
@@ -689,7 +715,7 @@ fn partial(term: &Term, walk: &Walk<'_>) -> Option<State> {
     Some(Arc::new(state))
 }
 
-fn moment<'s, B>(context: &'s Context<'_, B>, partial: Option<&'s State>) -> Moment<'s> {
+fn moment<'s, B>(context: &'s WalkContext<'_, B>, partial: Option<&'s State>) -> Moment<'s> {
     match context.target {
         Time::Now => Moment { now: partial, next: None },
         Time::Next => Moment { now: context.now, next: partial },

@@ -14,7 +14,7 @@ use std::sync::Arc;
 use super::Value;
 
 /// The maximum number of members that a removal may split off from a family as individual values.
-const MAX_APART: u64 = 1 << 12;
+const MAX_SPLIT_OFF: u64 = 1 << 12;
 
 /// A family: values that differ only in one integer component, which takes all values from a lower bound on,
 /// as in `{<<a, n>> : n \in Nat}`.
@@ -23,7 +23,7 @@ pub struct Family {
     /// The common pattern of the members, with 0 in the varying component.
     pattern: Value,
     /// The path to the varying component, as indices into nested tuples and records.
-    place: Arc<[usize]>,
+    path: Arc<[usize]>,
     /// The lower bound.
     least: i64,
 }
@@ -42,7 +42,7 @@ impl Family {
         if place.is_empty() || !matches!(at(value, place)?, Value::Int(_)) {
             return None;
         }
-        Some(Self { pattern: with(value, place, &Value::Int(0)), place: place.into(), least })
+        Some(Self { pattern: with(value, place, &Value::Int(0)), path: place.into(), least })
     }
 
     /// The pattern with `number` in the varying component.
@@ -52,13 +52,13 @@ impl Family {
 
     /// The pattern with `item` in the varying component.
     pub(crate) fn with(&self, item: &Value) -> Value {
-        with(&self.pattern, &self.place, item)
+        with(&self.pattern, &self.path, item)
     }
 
     /// The integer in the varying component of `value`, if the rest of it matches the pattern.
     fn number(&self, value: &Value) -> Option<i64> {
-        let Value::Int(number) = at(value, &self.place)? else { return None };
-        (with(value, &self.place, &Value::Int(0)) == self.pattern).then_some(*number)
+        let Value::Int(number) = at(value, &self.path)? else { return None };
+        (with(value, &self.path, &Value::Int(0)) == self.pattern).then_some(*number)
     }
 
     /// Whether the family contains a value.
@@ -72,8 +72,8 @@ impl Family {
     }
 
     /// The path to the varying component.
-    pub fn place(&self) -> &[usize] {
-        &self.place
+    pub fn path(&self) -> &[usize] {
+        &self.path
     }
 
     /// The lower bound.
@@ -105,17 +105,17 @@ impl Families {
 
     /// Whether this set is a subset of `other`. Infinitely many members of one family can only lie in the
     /// same family of `other`, whose lower bound is minimal.
-    pub fn is_part_of(&self, other: &Self) -> bool {
-        let same = |own: &Family, others: &Family| own.pattern == others.pattern && own.place == others.place;
+    pub fn is_subset_of(&self, other: &Self) -> bool {
+        let same =
+            |family: &Family, others: &Family| family.pattern == others.pattern && family.path == others.path;
         self.others.iter().all(|value| other.contains(value))
-            && self
-                .families
-                .iter()
-                .all(|own| other.families.iter().any(|others| same(own, others) && others.least <= own.least))
+            && self.families.iter().all(|family| {
+                other.families.iter().any(|others| same(family, others) && others.least <= family.least)
+            })
     }
 
     /// The union of this set with more values and families.
-    pub fn and(&self, values: &[Value], families: &[Family]) -> Value {
+    pub fn union_with(&self, values: &[Value], families: &[Family]) -> Value {
         let others = self.others.iter().chain(values).cloned();
         of_families(others, self.families.iter().chain(families).cloned())
     }
@@ -129,7 +129,7 @@ impl Families {
             let Some(last) = gone.into_iter().filter(|number| *number >= family.least).max() else {
                 continue;
             };
-            if family.least.abs_diff(last) > MAX_APART {
+            if family.least.abs_diff(last) > MAX_SPLIT_OFF {
                 return None;
             }
             others.extend((family.least..last).map(|number| family.member(number)));
@@ -149,7 +149,7 @@ pub(super) fn of_families(
     let mut families: Vec<Family> = families.into_iter().collect();
     families.sort_unstable();
     // Among families that differ only in their lower bound, the lowest sorts first and is kept.
-    families.dedup_by(|later, earlier| later.pattern == earlier.pattern && later.place == earlier.place);
+    families.dedup_by(|later, earlier| later.pattern == earlier.pattern && later.path == earlier.path);
     if families.is_empty() {
         return Value::set(others);
     }
@@ -181,7 +181,7 @@ fn at<'v>(value: &'v Value, place: &[usize]) -> Option<&'v Value> {
         | Value::Str(_)
         | Value::Element(..)
         | Value::Set(_)
-        | Value::Whole(_)
+        | Value::Infinite(_)
         | Value::Families(_)
         | Value::Sparse(_)
         | Value::Function(_) => None,
@@ -203,7 +203,7 @@ fn with(value: &Value, place: &[usize], item: &Value) -> Value {
         | Value::Str(_)
         | Value::Element(..)
         | Value::Set(_)
-        | Value::Whole(_)
+        | Value::Infinite(_)
         | Value::Families(_)
         | Value::Sparse(_)
         | Value::Function(_) => value.clone(),
@@ -250,13 +250,13 @@ mod tests {
     }
 
     #[test]
-    fn members_come_and_go() {
+    fn adds_and_removes_members() {
         let whole = of_families([pair(3, 3)], [row(1, 0)]);
         let set = families(&whole).without(&[pair(1, 2), pair(3, 3), pair(4, 4)]).expect("few");
         assert_eq!(set, of_families([pair(1, 0), pair(1, 1)], [row(1, 3)]));
-        assert_eq!(families(&set).and(&[pair(1, 2), pair(3, 3)], &[]), whole);
-        assert!(families(&set).is_part_of(families(&whole)));
-        assert!(!families(&whole).is_part_of(families(&set)));
+        assert_eq!(families(&set).union_with(&[pair(1, 2), pair(3, 3)], &[]), whole);
+        assert!(families(&set).is_subset_of(families(&whole)));
+        assert!(!families(&whole).is_subset_of(families(&set)));
         assert!(families(&set).contains(&pair(1, 1000)) && !families(&set).contains(&pair(1, 2)));
         assert_eq!(families(&whole).without(&[pair(1, 1 << 40)]), None);
         // One value in two families.
@@ -266,7 +266,7 @@ mod tests {
     }
 
     #[test]
-    fn a_place_holds_a_number() {
+    fn the_varying_component_is_an_integer() {
         assert_eq!(Family::new(&Value::Int(1), &[], 0), None);
         assert_eq!(Family::new(&pair(1, 2), &[2], 0), None);
         assert_eq!(Family::new(&Value::Tuple([Value::Bool(true)].into()), &[0], 0), None);

@@ -10,7 +10,7 @@ use lang::ast;
 use lang::check::check_sorts;
 use lang::ids::IdVec;
 use lang::parse::parse;
-use lang::resolve::{Lost, resolve};
+use lang::resolve::{UnparsedNames, resolve};
 use lang::sort::SortId;
 use lang::source::SourceMap;
 use lang::typed::{Expr, Module};
@@ -36,7 +36,7 @@ pub(crate) fn module(body: &str) -> Module {
     let text =
         format!("---- MODULE Test ----\nEXTENDS Integers, FiniteSets, Sequences, TLC, Bags\n{body}\n====\n");
     let parsed = parse(sources.add("test", text.as_str()), &text);
-    let resolved = resolve(&parsed.value, &library, Lost::default());
+    let resolved = resolve(&parsed.value, &library, UnparsedNames::default());
     let checked = check_sorts(&resolved.value);
     let problems = [parsed.diagnostics, resolved.diagnostics, checked.diagnostics].concat();
     assert_eq!(problems, Vec::new(), "{body}");

@@ -4,17 +4,17 @@
 use indexmap::IndexSet;
 use lang::sort::Sort;
 
+use super::evaluate::MAX_ARGS;
 use super::grammar::{Grammar, Variant};
-use super::terms::{Literal, Op, Term, positions};
-use super::truths::MAX_ARGS;
+use super::terms::{Literal, Op, Term, set_bits};
 use crate::expr::is_scalar;
 
 /// The maximum cost of an atom, and of an atom that applies a predicate of the vocabulary.
 const MAX_COST: u32 = 8;
 const MAX_COST_OF_CALLS: u32 = 5;
 /// The extra cost of comparing values of different roles, and of a quantifier inside an atom.
-const UNRELATED: u32 = 4;
-const QUANTIFIER: u32 = 2;
+const UNRELATED_ROLE_COST: u32 = 4;
+const QUANTIFIER_COST: u32 = 2;
 /// The maximum number of terms considered as summands.
 const MAX_SUMMANDS: usize = 10;
 
@@ -28,7 +28,7 @@ impl Grammar<'_> {
             // "No such message exists" reads better as a clause over all messages, so the negation costs
             // more.
             let more = match (op, args.first().map(|set| &self.terms[*set].sort)) {
-                (Op::Has(fields), Some(Sort::Set(of))) if matches!(**of, Sort::Record(_)) => {
+                (Op::HasMember(fields), Some(Sort::Set(of))) if matches!(**of, Sort::Record(_)) => {
                     fields.count_ones()
                 }
                 (Op::Exists, _) => 1,
@@ -41,20 +41,20 @@ impl Grammar<'_> {
     }
 
     fn atoms(&mut self, names: &[Term], most: usize) -> Vec<Term> {
-        let values = self.values(names);
+        let values = self.enumerate_terms(names);
         let mut later = self.comparisons(&values);
         let mut all: IndexSet<Term> = IndexSet::new();
         for cost in 0..=MAX_COST {
             if all.len() >= most {
                 break;
             }
-            if cost == QUANTIFIER + 1 {
-                later.extend(self.arithmetic(names, &values));
-                later.extend(self.quantified(names));
+            if cost == QUANTIFIER_COST + 1 {
+                later.extend(self.arithmetic_atoms(names, &values));
+                later.extend(self.quantified_atoms(names));
             }
             all.extend(later.extract_if(.., |atom| self.terms[*atom].cost <= cost));
             if cost <= MAX_COST_OF_CALLS {
-                all.extend(self.conditions(&values, cost));
+                all.extend(self.predicate_atoms(&values, cost));
             }
         }
         all.sort_by_cached_key(|atom| self.terms[*atom].cost);
@@ -64,7 +64,7 @@ impl Grammar<'_> {
     /// Builds an atom whose cost is that of its arguments plus `more`.
     fn atom(&mut self, op: Op, args: &[Term], more: u32) -> Term {
         let cost = more + args.iter().map(|arg| self.terms[*arg].cost).sum::<u32>();
-        self.terms.make(op, args, (Sort::Bool, self.terms[args[0]].role), cost)
+        self.terms.intern(op, args, (Sort::Bool, self.terms[args[0]].role), cost)
     }
 
     fn is_constant(&self, term: Term) -> bool {
@@ -75,42 +75,42 @@ impl Grammar<'_> {
     fn comparisons(&mut self, values: &[Term]) -> Vec<Term> {
         let mut all = Vec::new();
         for (position, &one) in values.iter().enumerate() {
-            let about = self.terms[one].clone();
-            let is_sequence = self.terms.vocabulary.sequences.contains(&about.role);
-            if about.sort == Sort::Bool {
+            let info = self.terms[one].clone();
+            let is_sequence = self.terms.vocabulary.sequences.contains(&info.role);
+            if info.sort == Sort::Bool {
                 all.push(one);
                 continue;
             }
-            if about.reads_state && (is_sequence || matches!(about.sort, Sort::Set(_))) {
+            if info.reads_state && (is_sequence || matches!(info.sort, Sort::Set(_))) {
                 all.push(self.atom(Op::IsEmpty, &[one], 0));
             }
             if let Some((sort, role)) = self.element(one) {
-                for member in self.fitting(values, &sort, role) {
-                    let is_own =
-                        matches!(self.terms.node(member), (Op::Name { .. }, [set, ..]) if *set == one);
-                    if !(is_own || self.is_constant(member) && self.is_constant(one)) {
+                for member in self.matching_terms(values, &sort, role) {
+                    let is_its_domain =
+                        matches!(self.terms.node(member), (Op::Bound { .. }, [set, ..]) if *set == one);
+                    if !(is_its_domain || self.is_constant(member) && self.is_constant(one)) {
                         all.push(self.atom(Op::In, &[member, one], self.is_constant(one).into()));
                     }
                 }
             }
-            let related = self.fitting(&values[..position], &about.sort, about.role);
+            let related = self.matching_terms(&values[..position], &info.sort, info.role);
             for &other in &values[..position] {
                 let are_constant = [one, other].map(|term| self.is_constant(term));
                 let pair = if are_constant[0] { [other, one] } else { [one, other] };
                 if related.contains(&other) && are_constant != [true; 2] {
-                    self.compare(pair, 0, &mut all);
+                    self.add_comparisons(pair, 0, &mut all);
                 } else if are_constant == [false; 2]
-                    && self.terms[other].sort == about.sort
-                    && !matches!(about.sort, Sort::Str | Sort::Function(..))
+                    && self.terms[other].sort == info.sort
+                    && !matches!(info.sort, Sort::Str | Sort::Function(..))
                 {
-                    self.compare(pair, UNRELATED, &mut all);
+                    self.add_comparisons(pair, UNRELATED_ROLE_COST, &mut all);
                 }
             }
         }
         all
     }
 
-    fn compare(&mut self, [one, other]: [Term; 2], more: u32, all: &mut Vec<Term>) {
+    fn add_comparisons(&mut self, [one, other]: [Term; 2], more: u32, all: &mut Vec<Term>) {
         let order = match self.terms[one].sort {
             Sort::Int => Some(Op::Less),
             Sort::Set(_) => Some(Op::Subset),
@@ -127,7 +127,7 @@ impl Grammar<'_> {
 
     /// Builds the atoms of exactly this cost that apply a predicate of the vocabulary, or assert that a set
     /// has a record with given fields.
-    fn conditions(&mut self, values: &[Term], cost: u32) -> Vec<Term> {
+    fn predicate_atoms(&mut self, values: &[Term], cost: u32) -> Vec<Term> {
         let words =
             self.terms.vocabulary.words.iter_enumerated().filter(|(_, word)| word.body.sort == Sort::Bool);
         let mut all: Vec<Term> = words.flat_map(|(id, _)| self.calls(id, values, cost)).collect();
@@ -138,7 +138,7 @@ impl Grammar<'_> {
             let columns = self.columns(values, &sort, role);
             if (1..=64).contains(&columns.len()) {
                 for variant in self.variants(&sort, role) {
-                    self.members_with(set, &variant, &columns, cost, &mut all);
+                    self.add_member_atoms(set, &variant, &columns, cost, &mut all);
                 }
             }
         }
@@ -147,7 +147,7 @@ impl Grammar<'_> {
 
     /// Builds the atoms asserting that `set` has an element with given values in some fields, most specific
     /// first.
-    fn members_with(
+    fn add_member_atoms(
         &mut self,
         set: Term,
         variant: &Variant,
@@ -158,24 +158,24 @@ impl Grammar<'_> {
         let usable = variant.fields.iter().copied().filter(|at| !columns[*at].is_empty());
         let usable: Vec<usize> = usable.take(MAX_ARGS - 2).collect();
         for choice in (u64::from(variant.tag.is_none())..1 << usable.len()).rev() {
-            let fields: Vec<usize> = positions(choice).map(|at| usable[at]).collect();
-            let own = self.terms[set].cost + u32::from(fields.len() < variant.fields.len());
-            let Some(left) = cost.checked_sub(own) else { continue };
+            let fields: Vec<usize> = set_bits(choice).map(|at| usable[at]).collect();
+            let base_cost = self.terms[set].cost + u32::from(fields.len() < variant.fields.len());
+            let Some(left) = cost.checked_sub(base_cost) else { continue };
             let chosen: Vec<Vec<Term>> = fields.iter().map(|at| columns[*at].clone()).collect();
-            for values in self.arguments(&chosen, left) {
+            for values in self.argument_lists(&chosen, left) {
                 let mut parts: Vec<(usize, Term)> =
                     fields.iter().copied().zip(values).chain(variant.tag).collect();
                 parts.sort_unstable();
-                let op = Op::Has(parts.iter().map(|(at, _)| 1 << at).sum());
+                let op = Op::HasMember(parts.iter().map(|(at, _)| 1 << at).sum());
                 let args: Vec<Term> =
                     [set].into_iter().chain(parts.iter().map(|(_, value)| *value)).collect();
-                all.push(self.terms.make(op, &args, (Sort::Bool, self.terms[set].role), cost));
+                all.push(self.terms.intern(op, &args, (Sort::Bool, self.terms[set].role), cost));
             }
         }
     }
 
     /// Builds the arithmetic atoms: comparisons with successors, cardinalities and sums of two numbers.
-    fn arithmetic(&mut self, names: &[Term], values: &[Term]) -> Vec<Term> {
+    fn arithmetic_atoms(&mut self, names: &[Term], values: &[Term]) -> Vec<Term> {
         let vocabulary = self.terms.vocabulary;
         let mut all = Vec::new();
         let cheap: Vec<Term> = values.iter().copied().filter(|term| self.terms[*term].cost <= 1).collect();
@@ -183,10 +183,10 @@ impl Grammar<'_> {
         let (constants, mut numbers): (Vec<Term>, Vec<Term>) =
             cheap.iter().copied().filter(is_counter).partition(|term| self.is_constant(*term));
         for &number in &numbers {
-            let about = self.terms[number].clone();
-            let next = self.terms.make(Op::Successor, &[number], (Sort::Int, about.role), about.cost + 1);
+            let info = self.terms[number].clone();
+            let next = self.terms.intern(Op::Successor, &[number], (Sort::Int, info.role), info.cost + 1);
             for &other in numbers.iter().filter(|other| **other != number) {
-                let more = if self.terms[other].role == about.role { 0 } else { UNRELATED };
+                let more = if self.terms[other].role == info.role { 0 } else { UNRELATED_ROLE_COST };
                 all.extend([
                     self.atom(Op::Equal, &[other, next], more),
                     self.atom(Op::Less, &[next, other], more),
@@ -198,16 +198,16 @@ impl Grammar<'_> {
         }
         numbers.truncate(MAX_SUMMANDS);
         let counters = numbers.clone();
-        for size in if vocabulary.has_sizes { self.sizes(names, &cheap) } else { Vec::new() } {
+        for size in if vocabulary.uses_cardinality { self.cardinalities(names, &cheap) } else { Vec::new() } {
             for number in &counters {
-                self.compare([size, *number], UNRELATED, &mut all);
+                self.add_comparisons([size, *number], UNRELATED_ROLE_COST, &mut all);
             }
             numbers.push(size);
         }
         for (position, &one) in counters.iter().enumerate() {
             for &other in numbers[position + 1..].iter().take(MAX_SUMMANDS) {
-                let cost = self.terms[one].cost + self.terms[other].cost + UNRELATED;
-                let sum = self.terms.make(Op::Sum, &[one, other], (Sort::Int, self.terms[one].role), cost);
+                let cost = self.terms[one].cost + self.terms[other].cost + UNRELATED_ROLE_COST;
+                let sum = self.terms.intern(Op::Sum, &[one, other], (Sort::Int, self.terms[one].role), cost);
                 for &total in counters.iter().chain(&constants).filter(|total| ![one, other].contains(total))
                 {
                     all.extend([
@@ -222,20 +222,20 @@ impl Grammar<'_> {
 
     /// Builds the cardinalities of the sets in `values`, and of the subsets of a constant set that satisfy an
     /// atom.
-    fn sizes(&mut self, names: &[Term], values: &[Term]) -> Vec<Term> {
+    fn cardinalities(&mut self, names: &[Term], values: &[Term]) -> Vec<Term> {
         let number = (Sort::Int, self.roles.fresh());
         let mut all = Vec::new();
         for &set in values {
             if self.terms[set].reads_state && self.element(set).is_some() {
-                all.push(self.terms.make(Op::Size, &[set], number.clone(), 1));
+                all.push(self.terms.intern(Op::Size, &[set], number.clone(), 1));
             }
         }
         for set in if names.is_empty() { self.domains.clone() } else { Vec::new() } {
-            for (name, atoms) in self.said_of_members(names, set, 0) {
+            for (name, atoms) in self.atoms_over_members(names, set, 0) {
                 all.extend(
                     atoms
                         .into_iter()
-                        .map(|atom| self.terms.make(Op::Count, &[name, atom], number.clone(), 2)),
+                        .map(|atom| self.terms.intern(Op::Count, &[name, atom], number.clone(), 2)),
                 );
             }
         }
@@ -244,10 +244,10 @@ impl Grammar<'_> {
 
     /// Builds the atoms asserting that a predicate holds for some or all elements of a constant set, or for
     /// all members of some quorum.
-    fn quantified(&mut self, names: &[Term]) -> Vec<Term> {
+    fn quantified_atoms(&mut self, names: &[Term]) -> Vec<Term> {
         let mut all = Vec::new();
         for set in self.domains.clone() {
-            for (name, atoms) in self.said_of_members(names, set, names.len()) {
+            for (name, atoms) in self.atoms_over_members(names, set, names.len()) {
                 let is_bound = |atom: &Term| matches!(self.terms.node(*atom), (Op::Less, sides) if sides.contains(&name));
                 let simple = atoms.iter().copied().filter(|atom| self.terms[*atom].cost == 1);
                 let (bounds, others): (Vec<Term>, Vec<Term>) = simple.partition(is_bound);
@@ -257,20 +257,22 @@ impl Grammar<'_> {
                     bounds.iter().flat_map(|bound| others.iter().map(move |other| (*bound, *other)))
                 {
                     let within = self.atom(Op::Not, &[bound], 0);
-                    all.push(self.atom(Op::Exists, &[name, within, other], QUANTIFIER));
+                    all.push(self.atom(Op::Exists, &[name, within, other], QUANTIFIER_COST));
                 }
                 for atom in atoms {
-                    let denied = self.atom(Op::Not, &[atom], 0);
-                    all.extend([atom, denied].map(|body| self.atom(Op::Exists, &[name, body], QUANTIFIER)));
+                    let negation = self.atom(Op::Not, &[atom], 0);
+                    all.extend(
+                        [atom, negation].map(|body| self.atom(Op::Exists, &[name, body], QUANTIFIER_COST)),
+                    );
                 }
             }
-            for quorum in self.names_in(set, names.len()) {
-                for (member, atoms) in self.said_of_members(names, quorum, names.len() + 1) {
+            for quorum in self.bound_variables_in(set, names.len()) {
+                for (member, atoms) in self.atoms_over_members(names, quorum, names.len() + 1) {
                     for atom in atoms {
                         for exception in [self.atom(Op::Not, &[atom], 0), atom] {
                             let some = self.atom(Op::Exists, &[member, exception], 0);
                             let none = self.atom(Op::Not, &[some], 0);
-                            all.push(self.atom(Op::Exists, &[quorum, none], QUANTIFIER + 1));
+                            all.push(self.atom(Op::Exists, &[quorum, none], QUANTIFIER_COST + 1));
                         }
                     }
                 }
@@ -281,20 +283,20 @@ impl Grammar<'_> {
 
     /// Returns bound variables over a set of scalars, each with the cheap atoms that mention both it and the
     /// state.
-    fn said_of_members(&mut self, names: &[Term], set: Term, slot: usize) -> Vec<(Term, Vec<Term>)> {
-        let mut members = self.names_in(set, slot);
+    fn atoms_over_members(&mut self, names: &[Term], set: Term, slot: usize) -> Vec<(Term, Vec<Term>)> {
+        let mut members = self.bound_variables_in(set, slot);
         members.retain(|name| is_scalar(&self.terms[*name].sort));
-        let said = |name: Term| {
-            let mut values = self.values(&[names, &[name]].concat());
+        let with_atoms = |name: Term| {
+            let mut values = self.enumerate_terms(&[names, &[name]].concat());
             values.retain(|term| self.terms[*term].cost <= 1);
             let mut atoms = self.comparisons(&values);
-            atoms.extend([1, 2].into_iter().flat_map(|cost| self.conditions(&values, cost)));
+            atoms.extend([1, 2].into_iter().flat_map(|cost| self.predicate_atoms(&values, cost)));
             atoms.retain(|atom| {
-                let about = &self.terms[*atom];
-                about.reads_state && about.depth() == slot + 1 && (1..=2).contains(&about.cost)
+                let info = &self.terms[*atom];
+                info.reads_state && info.depth() == slot + 1 && (1..=2).contains(&info.cost)
             });
             (name, atoms)
         };
-        members.into_iter().map(said).collect()
+        members.into_iter().map(with_atoms).collect()
     }
 }

@@ -1,14 +1,14 @@
 //! Finds a minimum-cost hitting set by branch and bound: a few literals of which at least one is true in each
 //! row of a table.
 
-use super::terms::positions;
+use super::terms::set_bits;
 
 /// The maximum number of branches explored per call.
 const MAX_BRANCHES: usize = 3_000;
 
 /// The constraints on a cover.
 #[derive(Clone, Copy)]
-pub(crate) struct Limits<'a> {
+pub(crate) struct CoverLimits<'a> {
     /// The cost of each literal, ascending.
     pub(crate) costs: &'a [u32],
     pub(crate) cost: u32,
@@ -27,10 +27,14 @@ pub(crate) enum NoCover {
 
 /// Finds the cheapest subset of `allowed` that covers all `rows`, as ascending indices. `allowed` and each
 /// row are bit sets of literals.
-pub(crate) fn cover(rows: &[Vec<u64>], allowed: &[u64], limits: Limits<'_>) -> Result<Vec<usize>, NoCover> {
+pub(crate) fn cheapest_cover(
+    rows: &[Vec<u64>],
+    allowed: &[u64],
+    limits: CoverLimits<'_>,
+) -> Result<Vec<usize>, NoCover> {
     let mut counted = Vec::with_capacity(rows.len());
     for row in rows.iter().rev() {
-        match row.iter().zip(allowed).map(|(own, allowed)| (own & allowed).count_ones()).sum::<u32>() {
+        match row.iter().zip(allowed).map(|(bits, allowed)| (bits & allowed).count_ones()).sum::<u32>() {
             0 => return Err(NoCover::AtAll),
             count => counted.push((count, row.as_slice())),
         }
@@ -38,34 +42,35 @@ pub(crate) fn cover(rows: &[Vec<u64>], allowed: &[u64], limits: Limits<'_>) -> R
     // Branching on the row with the fewest literals keeps the search tree small.
     counted.sort_by_key(|(count, _)| *count);
     let rows: Vec<&[u64]> = counted.into_iter().map(|(_, row)| row).collect();
-    let mut search = Search { limits, below: limits.cost + 1, chosen: Vec::new(), best: None, n_branches: 0 };
+    let mut search =
+        CoverSearch { limits, cost_bound: limits.cost + 1, chosen: Vec::new(), best: None, n_branches: 0 };
     search.extend(&rows, allowed, 0);
     search.best.ok_or(NoCover::WithinLimits)
 }
 
-struct Search<'a> {
-    limits: Limits<'a>,
+struct CoverSearch<'a> {
+    limits: CoverLimits<'a>,
     /// The exclusive upper bound on the cost of a better cover.
-    below: u32,
+    cost_bound: u32,
     chosen: Vec<usize>,
     best: Option<Vec<usize>>,
     n_branches: usize,
 }
 
-impl Search<'_> {
+impl CoverSearch<'_> {
     /// Extends the chosen literals, which cost `spent` and leave the rows in `open` uncovered.
     fn extend(&mut self, open: &[&[u64]], allowed: &[u64], spent: u32) {
-        let Limits { costs, n_literals, .. } = self.limits;
-        let Some(first) = open.first() else { return self.found(spent) };
+        let CoverLimits { costs, n_literals, .. } = self.limits;
+        let Some(first) = open.first() else { return self.record_cover(spent) };
         self.n_branches += 1;
-        let n_affordable = costs.partition_point(|cost| spent + cost < self.below);
+        let n_affordable = costs.partition_point(|cost| spent + cost < self.cost_bound);
         let allowed = &allowed[..n_affordable.div_ceil(64).min(allowed.len())];
         for (word, bits) in allowed.iter().enumerate() {
             let in_all =
                 open.iter().try_fold(*bits, |bits, row| Some(bits & row[word]).filter(|bits| *bits != 0));
-            for literal in positions(in_all.unwrap_or(0)).map(|bit| 64 * word + bit) {
+            for literal in set_bits(in_all.unwrap_or(0)).map(|bit| 64 * word + bit) {
                 self.chosen.push(literal);
-                self.found(spent + costs[literal]);
+                self.record_cover(spent + costs[literal]);
                 self.chosen.pop();
             }
         }
@@ -74,9 +79,9 @@ impl Search<'_> {
         }
         let (mut untried, mut rest) = (allowed.to_vec(), Vec::new());
         for (word, bits) in allowed.iter().enumerate() {
-            for bit in positions(bits & first[word]) {
+            for bit in set_bits(bits & first[word]) {
                 let spent = spent + costs[64 * word + bit];
-                if spent + costs[0] >= self.below || self.n_branches > MAX_BRANCHES {
+                if spent + costs[0] >= self.cost_bound || self.n_branches > MAX_BRANCHES {
                     return;
                 }
                 untried[word] &= !(1 << bit);
@@ -89,9 +94,9 @@ impl Search<'_> {
         }
     }
 
-    fn found(&mut self, cost: u32) {
-        if cost < self.below && !(self.limits.is_banned)(&self.chosen) {
-            self.below = cost;
+    fn record_cover(&mut self, cost: u32) {
+        if cost < self.cost_bound && !(self.limits.is_banned)(&self.chosen) {
+            self.cost_bound = cost;
             self.best.insert(self.chosen.clone()).sort_unstable();
         }
     }
@@ -101,23 +106,27 @@ impl Search<'_> {
 mod tests {
     use super::*;
 
-    const ANY: Limits<'_> = Limits { costs: &[2, 2, 3, 5], cost: 9, n_literals: 3, is_banned: &|_| false };
+    const ANY: CoverLimits<'_> =
+        CoverLimits { costs: &[2, 2, 3, 5], cost: 9, n_literals: 3, is_banned: &|_| false };
 
-    fn covered(allowed: u64, limits: Limits<'_>) -> Result<Vec<usize>, NoCover> {
-        cover(&[vec![0b1001], vec![0b1110]], &[allowed], limits)
+    fn covered(allowed: u64, limits: CoverLimits<'_>) -> Result<Vec<usize>, NoCover> {
+        cheapest_cover(&[vec![0b1001], vec![0b1110]], &[allowed], limits)
     }
 
     #[test]
-    fn the_cheapest_is_taken_of_what_is_allowed() {
+    fn picks_the_cheapest_allowed_cover() {
         assert_eq!(covered(0b1111, ANY), Ok(vec![0, 1]));
         assert_eq!(covered(0b0101, ANY), Ok(vec![0, 2]));
-        assert_eq!(covered(0b1111, Limits { n_literals: 1, ..ANY }), Ok(vec![3]));
-        assert_eq!(covered(0b1111, Limits { is_banned: &|own| own.contains(&0), ..ANY }), Ok(vec![3]));
+        assert_eq!(covered(0b1111, CoverLimits { n_literals: 1, ..ANY }), Ok(vec![3]));
+        assert_eq!(
+            covered(0b1111, CoverLimits { is_banned: &|chosen| chosen.contains(&0), ..ANY }),
+            Ok(vec![3])
+        );
     }
 
     #[test]
-    fn it_is_told_whether_wider_limits_would_help() {
-        assert_eq!(covered(0b1111, Limits { cost: 3, ..ANY }), Err(NoCover::WithinLimits));
+    fn reports_whether_wider_limits_would_help() {
+        assert_eq!(covered(0b1111, CoverLimits { cost: 3, ..ANY }), Err(NoCover::WithinLimits));
         assert_eq!(covered(0b0110, ANY), Err(NoCover::AtAll));
     }
 }

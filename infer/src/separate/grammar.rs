@@ -9,11 +9,11 @@ use std::collections::BTreeMap;
 use indexmap::IndexSet;
 use lang::sort::Sort;
 
+use super::evaluate::MAX_ARGS;
 use super::terms::{Op, Term, Terms};
-use super::truths::MAX_ARGS;
 use crate::expr::{is_scalar, part_sorts};
 use crate::vocabulary::roles::{Part, Role, Roles};
-use crate::vocabulary::{Usage, WordId};
+use crate::vocabulary::{WordId, WordKind};
 
 /// The maximum cost of a term, the maximum depth of indexing and field access, and the maximum number of
 /// terms per scope.
@@ -21,7 +21,7 @@ const MAX_COST: u32 = 2;
 const MAX_DEPTH: usize = 4;
 const MAX_TERMS: usize = 200;
 /// The extra cost of a nested function application such as `f[g[p]]`.
-const NESTED: u32 = 2;
+const NESTED_INDEX_COST: u32 = 2;
 /// The maximum number of argument lists tried for one word.
 const MAX_CALLS: usize = 200;
 
@@ -46,16 +46,17 @@ impl<'m> Grammar<'m> {
     pub(crate) fn new(terms: Terms<'m>) -> Self {
         let vocabulary = terms.vocabulary;
         let mut grammar = Self { roles: vocabulary.roles.clone(), terms, domains: Vec::new() };
-        grammar.domains = vocabulary.all(Usage::Domain).map(|(id, _)| grammar.word(id, &[])).collect();
+        grammar.domains =
+            vocabulary.words_of_kind(WordKind::Domain).map(|(id, _)| grammar.apply_word(id, &[])).collect();
         grammar
     }
 
     /// Enumerates the terms over these bound variables, cheapest first.
-    pub(crate) fn values(&mut self, names: &[Term]) -> Vec<Term> {
+    pub(crate) fn enumerate_terms(&mut self, names: &[Term]) -> Vec<Term> {
         let Terms { module, vocabulary, .. } = self.terms;
         let mut wholes = names.to_vec();
         for (id, symbol) in module.variables.iter_enumerated() {
-            wholes.push(self.terms.make(
+            wholes.push(self.terms.intern(
                 Op::Variable(id),
                 &[],
                 (symbol.sort.clone(), vocabulary.variables[id]),
@@ -76,7 +77,7 @@ impl<'m> Grammar<'m> {
                 }
             }
             for whole in wholes {
-                self.parts(whole, &keys, MAX_DEPTH, &mut all);
+                self.add_parts(whole, &keys, MAX_DEPTH, &mut all);
             }
             all.sort_by_cached_key(|term| self.terms[*term].cost);
             all.truncate(MAX_TERMS);
@@ -85,42 +86,45 @@ impl<'m> Grammar<'m> {
     }
 
     /// Adds a term, its fields, and its applications to `keys`, recursively.
-    fn parts(&mut self, whole: Term, keys: &[Term], depth: usize, all: &mut IndexSet<Term>) {
+    fn add_parts(&mut self, whole: Term, keys: &[Term], depth: usize, all: &mut IndexSet<Term>) {
         all.insert(whole);
         let Some(depth) = depth.checked_sub(1) else { return };
-        let about = self.terms[whole].clone();
+        let info = self.terms[whole].clone();
         let vocabulary = self.terms.vocabulary;
-        if let Sort::Function(from, to) = &about.sort {
-            let [key, result] = [Part::Argument, Part::Result].map(|part| self.roles.part(about.role, part));
-            if vocabulary.sequences.contains(&about.role) {
-                all.insert(self.terms.make(Op::Size, &[whole], (Sort::Int, key), about.cost));
-            } else if vocabulary.partial.contains(&about.role) {
+        if let Sort::Function(from, to) = &info.sort {
+            let [key, result] = [Part::Argument, Part::Result].map(|part| self.roles.part(info.role, part));
+            if vocabulary.sequences.contains(&info.role) {
+                all.insert(self.terms.intern(Op::Size, &[whole], (Sort::Int, key), info.cost));
+            } else if vocabulary.partial.contains(&info.role) {
                 all.insert(self.domain(whole, from));
             }
-            for key in [self.fitting(keys, from, key), self.tuples(keys, from, key)].concat() {
-                let cost = about.cost + self.cost_as_argument(key);
+            for key in [self.matching_terms(keys, from, key), self.tuples(keys, from, key)].concat() {
+                let cost = info.cost + self.cost_as_argument(key);
                 if cost <= MAX_COST {
                     // There are very many terms `f[g[p]]`. Those that occur in the module are words, which
                     // are cheaper.
                     let is_nested = self.terms[key].cost > 0 && self.terms[key].slots != 0;
-                    let cost = cost + if is_nested { NESTED } else { 0 };
-                    let part = self.terms.make(Op::Index, &[whole, key], ((**to).clone(), result), cost);
-                    self.parts(part, keys, depth, all);
+                    let cost = cost + if is_nested { NESTED_INDEX_COST } else { 0 };
+                    let part = self.terms.intern(Op::Index, &[whole, key], ((**to).clone(), result), cost);
+                    self.add_parts(part, keys, depth, all);
                 }
             }
         }
-        let sorts = part_sorts(self.terms.module, &about.sort);
+        let sorts = part_sorts(self.terms.module, &info.sort);
         let fields = match self.terms.node(whole) {
-            (Op::Name { tag: Some(at), .. }, &[_, value]) => {
-                let variants = self.variants(&about.sort, about.role).into_iter();
-                variants.filter(|own| own.tag == Some((at, value))).flat_map(|own| own.fields).collect()
+            (Op::Bound { tag: Some(at), .. }, &[_, value]) => {
+                let variants = self.variants(&info.sort, info.role).into_iter();
+                variants
+                    .filter(|variant| variant.tag == Some((at, value)))
+                    .flat_map(|variant| variant.fields)
+                    .collect()
             }
             _ => (0..sorts.len()).collect::<Vec<_>>(),
         };
         for at in fields {
-            let role = self.roles.part(about.role, Part::Field(at));
-            let part = self.terms.make(Op::Part(at), &[whole], (sorts[at].clone(), role), about.cost);
-            self.parts(part, keys, depth, all);
+            let role = self.roles.part(info.role, Part::Field(at));
+            let part = self.terms.intern(Op::Part(at), &[whole], (sorts[at].clone(), role), info.cost);
+            self.add_parts(part, keys, depth, all);
         }
     }
 
@@ -130,61 +134,61 @@ impl<'m> Grammar<'m> {
             return Vec::new();
         }
         let columns = self.columns(values, sort, role);
-        let rows = self.arguments(&columns, 0);
-        rows.iter().map(|row| self.terms.make(Op::Tuple, row, (sort.clone(), role), 0)).collect()
+        let rows = self.argument_lists(&columns, 0);
+        rows.iter().map(|row| self.terms.intern(Op::Tuple, row, (sort.clone(), role), 0)).collect()
     }
 
     /// For each field of a record or tuple, the terms in `values` that fit its sort and role.
     pub(crate) fn columns(&mut self, values: &[Term], sort: &Sort, role: Role) -> Vec<Vec<Term>> {
         let sorts = part_sorts(self.terms.module, sort);
         let column = |(at, sort)| {
-            let own = self.roles.part(role, Part::Field(at));
-            self.fitting(values, sort, own)
+            let field_role = self.roles.part(role, Part::Field(at));
+            self.matching_terms(values, sort, field_role)
         };
         sorts.iter().enumerate().map(column).collect()
     }
 
     fn domain(&mut self, function: Term, from: &Sort) -> Term {
         let key = self.roles.part(self.terms[function].role, Part::Argument);
-        let set = (Sort::Set(from.clone().into()), self.roles.made_of([(Part::Element, key)]));
-        self.terms.make(Op::Domain, &[function], set, self.terms[function].cost)
+        let set = (Sort::Set(from.clone().into()), self.roles.with_parts([(Part::Element, key)]));
+        self.terms.intern(Op::Domain, &[function], set, self.terms[function].cost)
     }
 
     /// Enumerates the variables that can be bound after `names`. They range over constant sets, sets in the
     /// state (such as messages), sequence indices, and intervals between counters.
-    pub(crate) fn next_names(&mut self, names: &[Term]) -> Vec<Term> {
+    pub(crate) fn next_bound_variables(&mut self, names: &[Term]) -> Vec<Term> {
         let vocabulary = self.terms.vocabulary;
         let mut sets = self.domains.clone();
         let covered: Vec<Role> =
             sets.iter().map(|set| self.roles.part(self.terms[*set].role, Part::Element)).collect();
-        sets.extend(vocabulary.all(Usage::Window).map(|(id, _)| self.word(id, &[])));
-        for term in self.values(names) {
-            let about = self.terms[term].clone();
-            if !about.reads_state || about.cost > 1 || matches!(self.terms.node(term).0, Op::Word(_)) {
+        sets.extend(vocabulary.words_of_kind(WordKind::Window).map(|(id, _)| self.apply_word(id, &[])));
+        for term in self.enumerate_terms(names) {
+            let info = self.terms[term].clone();
+            if !info.reads_state || info.cost > 1 || matches!(self.terms.node(term).0, Op::Word(_)) {
                 continue;
             }
-            match &about.sort {
+            match &info.sort {
                 Sort::Set(of)
-                    if !is_scalar(of) || !covered.contains(&self.roles.part(about.role, Part::Element)) =>
+                    if !is_scalar(of) || !covered.contains(&self.roles.part(info.role, Part::Element)) =>
                 {
                     sets.push(term);
                 }
-                Sort::Function(from, _) if vocabulary.sequences.contains(&about.role) => {
+                Sort::Function(from, _) if vocabulary.sequences.contains(&info.role) => {
                     sets.push(self.domain(term, from));
                 }
                 _ => {}
             }
         }
-        sets.into_iter().flat_map(|set| self.names_in(set, names.len())).collect()
+        sets.into_iter().flat_map(|set| self.bound_variables_in(set, names.len())).collect()
     }
 
     /// Creates one bound variable for each variant of the elements of a set.
-    pub(crate) fn names_in(&mut self, set: Term, slot: usize) -> Vec<Term> {
+    pub(crate) fn bound_variables_in(&mut self, set: Term, slot: usize) -> Vec<Term> {
         let Some((sort, role)) = self.element(set) else { return Vec::new() };
         let variants = self.variants(&sort, role).into_iter();
         let name = |Variant { tag, .. }| {
             let args: Vec<Term> = [set].into_iter().chain(tag.map(|(_, value)| value)).collect();
-            self.terms.make(Op::Name { slot, tag: tag.map(|(at, _)| at) }, &args, (sort.clone(), role), 0)
+            self.terms.intern(Op::Bound { slot, tag: tag.map(|(at, _)| at) }, &args, (sort.clone(), role), 0)
         };
         variants.map(name).collect()
     }
@@ -205,13 +209,13 @@ impl<'m> Grammar<'m> {
         for at in
             (0..sorts.len()).filter(|at| sorts[*at] != Sort::Int && 2 * having(*at).count() > forms().count())
         {
-            let own = self.roles.part(role, Part::Field(at));
+            let entry = self.roles.part(role, Part::Field(at));
             if having(at).all(Option::is_some) || sorts[at] == Sort::Str && having(at).any(Option::is_some) {
                 tags.insert(
                     at,
                     vocabulary
-                        .all(Usage::Literal)
-                        .filter(|(_, word)| word.role == own)
+                        .words_of_kind(WordKind::Literal)
+                        .filter(|(_, word)| word.role == entry)
                         .map(|(id, _)| id)
                         .collect(),
                 );
@@ -219,8 +223,8 @@ impl<'m> Grammar<'m> {
         }
         let best = tags
             .iter()
-            .filter(|(_, own)| own.len() > 1)
-            .max_by_key(|(at, own)| (having(**at).count(), own.len()));
+            .filter(|(_, entry)| entry.len() > 1)
+            .max_by_key(|(at, entry)| (having(**at).count(), entry.len()));
         let Some((at, values)) = best else {
             let fields = (0..sorts.len())
                 .filter(|at| having(*at).count() == forms().count() && !tags.contains_key(at));
@@ -228,12 +232,16 @@ impl<'m> Grammar<'m> {
         };
         let variant = |value: &WordId| {
             let with = |tag: Option<WordId>| forms().filter(move |form| form.fields.get(at) == Some(&tag));
-            let own = with(Some(*value).filter(|own| with(Some(*own)).next().is_some()));
+            let entry = with(Some(*value).filter(|entry| with(Some(*entry)).next().is_some()));
             let is_in_all =
-                |field: &usize| field != at && own.clone().all(|form| form.fields.contains_key(field));
-            let fields =
-                own.clone().take(1).flat_map(|form| form.fields.keys().copied()).filter(is_in_all).collect();
-            Variant { tag: Some((*at, self.word(*value, &[]))), fields }
+                |field: &usize| field != at && entry.clone().all(|form| form.fields.contains_key(field));
+            let fields = entry
+                .clone()
+                .take(1)
+                .flat_map(|form| form.fields.keys().copied())
+                .filter(is_in_all)
+                .collect();
+            Variant { tag: Some((*at, self.apply_word(*value, &[]))), fields }
         };
         values.iter().map(variant).collect()
     }
@@ -246,27 +254,29 @@ impl<'m> Grammar<'m> {
         let columns: Vec<Vec<Term>> = word
             .params
             .iter()
-            .map(|(param, role)| self.fitting(values, &module.locals[*param].sort, *role))
+            .map(|(param, role)| self.matching_terms(values, &module.locals[*param].sort, *role))
             .collect();
-        self.arguments(&columns, left).iter().map(|args| self.word(id, args)).collect()
+        self.argument_lists(&columns, left).iter().map(|args| self.apply_word(id, args)).collect()
     }
 
-    fn word(&mut self, id: WordId, args: &[Term]) -> Term {
+    fn apply_word(&mut self, id: WordId, args: &[Term]) -> Term {
         let word = &self.terms.vocabulary.words[id];
         let cost = word.cost + args.iter().map(|arg| self.cost_as_argument(*arg)).sum::<u32>();
-        self.terms.make(Op::Word(id), args, (word.body.sort.clone(), word.role), cost)
+        self.terms.intern(Op::Word(id), args, (word.body.sort.clone(), word.role), cost)
     }
 
     /// Enumerates the argument lists, with one term from each column, that have exactly this cost.
-    pub(crate) fn arguments(&self, columns: &[Vec<Term>], cost: u32) -> Vec<Vec<Term>> {
+    pub(crate) fn argument_lists(&self, columns: &[Vec<Term>], cost: u32) -> Vec<Vec<Term>> {
         let Some((last, others)) = columns.split_last() else {
             return Vec::from_iter((cost == 0).then(Vec::new));
         };
         let mut found = Vec::new();
-        for own in 0..=cost {
+        for last_cost in 0..=cost {
             let terms: Vec<Term> =
-                last.iter().copied().filter(|term| self.cost_as_argument(*term) == own).collect();
-            for row in if terms.is_empty() { Vec::new() } else { self.arguments(others, cost - own) } {
+                last.iter().copied().filter(|term| self.cost_as_argument(*term) == last_cost).collect();
+            for row in
+                if terms.is_empty() { Vec::new() } else { self.argument_lists(others, cost - last_cost) }
+            {
                 found.extend(terms.iter().map(|term| [&row[..], &[*term]].concat()));
             }
         }
@@ -277,23 +287,23 @@ impl<'m> Grammar<'m> {
     /// The cost of a term as an argument. A literal or `f[m.by]` costs extra, because it only gives a special
     /// case of the formula with a bound variable or `f[p]`.
     fn cost_as_argument(&self, term: Term) -> u32 {
-        let about = &self.terms[term];
+        let info = &self.terms[term];
         let is_of_field = matches!(self.terms.node(term), (Op::Index, [_, key]) if matches!(self.terms.node(*key).0, Op::Part(_)));
-        if about.slots == 0 && !about.reads_state && is_scalar(&about.sort) {
-            about.cost + 2
+        if info.slots == 0 && !info.reads_state && is_scalar(&info.sort) {
+            info.cost + 2
         } else {
-            about.cost.max((about.slots == 0).into()) + u32::from(is_of_field)
+            info.cost.max((info.slots == 0).into()) + u32::from(is_of_field)
         }
     }
 
     /// The terms in `values` that have the given sort and role.
-    pub(crate) fn fitting(&mut self, values: &[Term], sort: &Sort, role: Role) -> Vec<Term> {
+    pub(crate) fn matching_terms(&mut self, values: &[Term], sort: &Sort, role: Role) -> Vec<Term> {
         let mut fits = |term: &Term| {
-            let own = &self.terms[*term];
-            own.sort == *sort
-                && (own.role == role
+            let info = &self.terms[*term];
+            info.sort == *sort
+                && (info.role == role
                     || matches!(sort, Sort::Set(_))
-                        && self.roles.part(own.role, Part::Element) == self.roles.part(role, Part::Element))
+                        && self.roles.part(info.role, Part::Element) == self.roles.part(role, Part::Element))
         };
         values.iter().copied().filter(|term| fits(term)).collect()
     }

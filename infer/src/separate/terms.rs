@@ -15,8 +15,8 @@ use lang::typed::{
 };
 use vcgen::expr::{and, equal, not};
 
-use crate::candidate::{Candidate, Name};
-use crate::expr::{is_literal, name, part};
+use crate::candidate::{BoundVariable, Candidate};
+use crate::expr::{is_literal, local_expr, project};
 use crate::vocabulary::roles::Role;
 use crate::vocabulary::{N_SLOTS, Vocabulary, WordId};
 
@@ -30,7 +30,7 @@ define_id! {
 pub(crate) enum Op {
     /// A bound variable that ranges over the first argument. With a `tag`, only over the records in which
     /// that field equals the second argument.
-    Name {
+    Bound {
         slot: usize,
         tag: Option<usize>,
     },
@@ -52,7 +52,7 @@ pub(crate) enum Op {
     Subset,
     IsEmpty,
     /// Some element of the first argument has the remaining arguments in the fields of this bit set.
-    Has(u64),
+    HasMember(u64),
     /// The remaining arguments are all true for some value of the first, which is a bound variable.
     Exists,
     /// The number of values of the first argument, a bound variable, for which the second is true.
@@ -61,7 +61,7 @@ pub(crate) enum Op {
 
 /// The attributes of a term.
 #[derive(Clone, Debug)]
-pub(crate) struct About {
+pub(crate) struct TermInfo {
     pub(crate) sort: Sort,
     pub(crate) role: Role,
     /// A measure of syntactic size.
@@ -71,7 +71,7 @@ pub(crate) struct About {
     pub(crate) reads_state: bool,
 }
 
-impl About {
+impl TermInfo {
     /// The number of leading slots that need values before the term can be evaluated.
     pub(crate) fn depth(&self) -> usize {
         (u8::BITS - self.slots.leading_zeros()) as usize
@@ -84,7 +84,7 @@ pub(crate) type Literal = (Term, bool);
 /// A universally quantified disjunction of literals.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) struct Clause {
-    pub(crate) names: Vec<Term>,
+    pub(crate) bound_variables: Vec<Term>,
     pub(crate) literals: Vec<Literal>,
 }
 
@@ -92,18 +92,18 @@ pub(crate) struct Clause {
 pub(crate) struct Terms<'m> {
     pub(crate) module: &'m Module,
     pub(crate) vocabulary: &'m Vocabulary,
-    all: IndexMap<(Op, Box<[Term]>), About, FastHash>,
+    all: IndexMap<(Op, Box<[Term]>), TermInfo, FastHash>,
 }
 
 impl Index<Term> for Terms<'_> {
-    type Output = About;
-    fn index(&self, term: Term) -> &About {
+    type Output = TermInfo;
+    fn index(&self, term: Term) -> &TermInfo {
         &self.all[term.index()]
     }
 }
 
 /// The indices of the set bits, in ascending order.
-pub(crate) fn positions(mut bits: u64) -> impl Iterator<Item = usize> {
+pub(crate) fn set_bits(mut bits: u64) -> impl Iterator<Item = usize> {
     std::iter::from_fn(move || {
         let lowest = (bits != 0).then(|| bits.trailing_zeros() as usize);
         bits &= bits.wrapping_sub(1);
@@ -125,10 +125,10 @@ impl<'m> Terms<'m> {
         (*op, args)
     }
 
-    pub(crate) fn make(&mut self, op: Op, args: &[Term], (sort, role): (Sort, Role), cost: u32) -> Term {
+    pub(crate) fn intern(&mut self, op: Op, args: &[Term], (sort, role): (Sort, Role), cost: u32) -> Term {
         let mut slots = args.iter().fold(0, |slots, arg| slots | self[*arg].slots);
         let mut reads_state = args.iter().any(|arg| self[*arg].reads_state);
-        if let Op::Name { slot, .. } = op {
+        if let Op::Bound { slot, .. } = op {
             slots |= 1 << slot;
         } else if let Op::Exists | Op::Count = op {
             slots &= !(1 << (self[args[0]].depth() - 1));
@@ -138,45 +138,53 @@ impl<'m> Terms<'m> {
         reads_state |= matches!(op, Op::Variable(_));
         let entry = self.all.entry((op, args.into()));
         let term = Term::from_index(entry.index());
-        entry.or_insert(About { sort, role, cost, slots, reads_state });
+        entry.or_insert(TermInfo { sort, role, cost, slots, reads_state });
         term
     }
 
     /// Whether every bound variable of a clause occurs in a literal or has a tag.
-    pub(crate) fn uses_all_names(&self, clause: &Clause) -> bool {
-        let tagged =
-            clause.names.iter().filter(|name| matches!(self.node(**name).0, Op::Name { tag: Some(_), .. }));
+    pub(crate) fn uses_all_bound_variables(&self, clause: &Clause) -> bool {
+        let tagged = clause
+            .bound_variables
+            .iter()
+            .filter(|name| matches!(self.node(**name).0, Op::Bound { tag: Some(_), .. }));
         let all = clause.literals.iter().map(|(atom, _)| atom).chain(tagged);
-        all.fold(0, |slots, term| slots | self[*term].slots).count_ones() as usize == clause.names.len()
+        all.fold(0, |slots, term| slots | self[*term].slots).count_ones() as usize
+            == clause.bound_variables.len()
     }
 
     /// Converts a clause to typed expressions.
-    pub(crate) fn candidate(&self, clause: &Clause, cost: u32) -> Candidate {
-        let names = clause.names.iter().map(|own| {
-            let Binder { local, domain } = self.binder(*own);
-            Name { local, set: domain.expect("a bound variable has a domain"), role: self[*own].role }
+    pub(crate) fn to_candidate(&self, clause: &Clause, cost: u32) -> Candidate {
+        let names = clause.bound_variables.iter().map(|variable| {
+            let Binder { local, domain } = self.binder(*variable);
+            BoundVariable {
+                local,
+                set: domain.expect("a bound variable has a domain"),
+                role: self[*variable].role,
+            }
         });
-        let tags = clause.names.iter().filter_map(|own| Some((self.tag(*own)?, false)));
-        let literals = clause.literals.iter().map(|(atom, sign)| (self.expr(*atom), *sign));
-        Candidate { names: names.collect(), literals: tags.chain(literals).collect(), cost }
+        let tags =
+            clause.bound_variables.iter().filter_map(|variable| Some((self.tag_equation(*variable)?, false)));
+        let literals = clause.literals.iter().map(|(atom, sign)| (self.to_expr(*atom), *sign));
+        Candidate { bound_variables: names.collect(), literals: tags.chain(literals).collect(), cost }
     }
 
-    fn binder(&self, own: Term) -> Binder {
-        let local = self.vocabulary.names[&self[own].sort][self[own].depth() - 1];
-        Binder { local, domain: Some(self.expr(self.node(own).1[0])) }
+    fn binder(&self, variable: Term) -> Binder {
+        let local = self.vocabulary.bound_variables[&self[variable].sort][self[variable].depth() - 1];
+        Binder { local, domain: Some(self.to_expr(self.node(variable).1[0])) }
     }
 
     /// The equation for the tag field of a bound variable, if it has a tag.
-    fn tag(&self, own: Term) -> Option<Expr> {
-        let (Op::Name { tag: Some(at), .. }, &[_, value]) = self.node(own) else { return None };
-        Some(equal(&part(self.module, &self.expr(own), at), &self.expr(value)))
+    fn tag_equation(&self, variable: Term) -> Option<Expr> {
+        let (Op::Bound { tag: Some(at), .. }, &[_, value]) = self.node(variable) else { return None };
+        Some(equal(&project(self.module, &self.to_expr(variable), at), &self.to_expr(value)))
     }
 
-    fn expr(&self, term: Term) -> Expr {
+    fn to_expr(&self, term: Term) -> Expr {
         let (op, terms) = self.node(term);
-        let args: Vec<Expr> = terms.iter().map(|arg| self.expr(*arg)).collect();
+        let args: Vec<Expr> = terms.iter().map(|arg| self.to_expr(*arg)).collect();
         let arg = |at: usize| args[at].clone();
-        let beside = |kind, sort: &Sort| Expr::new(kind, sort.clone(), args[0].span);
+        let make_expr = |kind, sort: &Sort| Expr::new(kind, sort.clone(), args[0].span);
         let is_set = args.first().is_some_and(|first| matches!(first.sort, Sort::Set(_)));
         let kind = match op {
             Op::Variable(id) => {
@@ -190,50 +198,50 @@ impl<'m> Terms<'m> {
                     &word.params.iter().map(|(param, _)| *param).zip(args).collect(),
                 );
             }
-            Op::Part(at) => return part(self.module, &args[0], at),
+            Op::Part(at) => return project(self.module, &args[0], at),
             Op::Not => return not(&args[0]),
             Op::Equal => return equal(&args[0], &args[1]),
-            Op::Name { slot, .. } => K::Local(self.vocabulary.names[&self[term].sort][slot]),
+            Op::Bound { slot, .. } => K::Local(self.vocabulary.bound_variables[&self[term].sort][slot]),
             Op::Tuple => K::Tuple(args.clone()),
             Op::Index => K::Index(arg(0), arg(1)),
             Op::Domain if self.vocabulary.sequences.contains(&self[terms[0]].role) => {
-                K::Range(beside(K::Int(1), &Sort::Int), beside(K::Len(arg(0)), &Sort::Int))
+                K::Range(make_expr(K::Int(1), &Sort::Int), make_expr(K::Len(arg(0)), &Sort::Int))
             }
             Op::Domain => K::Domain(arg(0)),
             Op::Size if is_set => K::Cardinality(arg(0)),
             Op::Size => K::Len(arg(0)),
-            Op::Successor => K::Arithmetic(Arithmetic::Add, arg(0), beside(K::Int(1), &Sort::Int)),
+            Op::Successor => K::Arithmetic(Arithmetic::Add, arg(0), make_expr(K::Int(1), &Sort::Int)),
             Op::Sum => K::Arithmetic(Arithmetic::Add, arg(0), arg(1)),
             Op::Less => K::Compare(Comparison::Less, arg(0), arg(1)),
             Op::In => K::In(arg(0), arg(1)),
             Op::Subset => K::SubsetEq(arg(0), arg(1)),
-            Op::IsEmpty if is_set => K::Equal(arg(0), beside(K::SetEnum(Vec::new()), &args[0].sort)),
-            Op::IsEmpty => K::Equal(beside(K::Len(arg(0)), &Sort::Int), beside(K::Int(0), &Sort::Int)),
-            Op::Has(fields) => self.has(&args[0], fields, &args[1..]),
+            Op::IsEmpty if is_set => K::Equal(arg(0), make_expr(K::SetEnum(Vec::new()), &args[0].sort)),
+            Op::IsEmpty => K::Equal(make_expr(K::Len(arg(0)), &Sort::Int), make_expr(K::Int(0), &Sort::Int)),
+            Op::HasMember(fields) => self.has_member_expr(&args[0], fields, &args[1..]),
             Op::Exists => {
-                let parts = self.tag(terms[0]).into_iter().chain(args[1..].iter().cloned());
+                let parts = self.tag_equation(terms[0]).into_iter().chain(args[1..].iter().cloned());
                 K::Quantifier(Quantifier::Exists, vec![self.binder(terms[0])], and(parts, args[0].span))
             }
             Op::Count => {
                 let sort = Sort::Set(args[0].sort.clone().into());
-                K::Cardinality(beside(K::SetFilter(self.binder(terms[0]), arg(1)), &sort))
+                K::Cardinality(make_expr(K::SetFilter(self.binder(terms[0]), arg(1)), &sort))
             }
         };
-        beside(kind, &self[term].sort)
+        make_expr(kind, &self[term].sort)
     }
 
     /// Builds `\E m \in set : m.a = x /\ m.b = y`, or `<<x, y>> \in set`.
-    fn has(&self, set: &Expr, fields: u64, values: &[Expr]) -> K {
+    fn has_member_expr(&self, set: &Expr, fields: u64, values: &[Expr]) -> K {
         let Sort::Set(of) = &set.sort else { unreachable!("only sets have members") };
         if matches!(&**of, Sort::Tuple(parts) if parts.len() == values.len()) {
             return K::In(Expr::new(K::Tuple(values.to_vec()), (**of).clone(), set.span), set.clone());
         }
-        let local = self.vocabulary.names[&**of][N_SLOTS - 1];
-        let member = name(self.module, local);
-        let mut parts: Vec<(usize, &Expr)> = positions(fields).zip(values).collect();
+        let local = self.vocabulary.bound_variables[&**of][N_SLOTS - 1];
+        let member = local_expr(self.module, local);
+        let mut parts: Vec<(usize, &Expr)> = set_bits(fields).zip(values).collect();
         // The tag comes first, because it guarantees that the other fields exist.
         parts.sort_by_key(|(_, value)| value.sort == Sort::Int || !is_literal(value));
-        let parts = parts.into_iter().map(|(at, value)| equal(&part(self.module, &member, at), value));
+        let parts = parts.into_iter().map(|(at, value)| equal(&project(self.module, &member, at), value));
         K::Quantifier(
             Quantifier::Exists,
             vec![Binder { local, domain: Some(set.clone()) }],

@@ -15,7 +15,7 @@ use lang::typed::{
 };
 use vcgen::expr::free_locals;
 
-use super::Usage;
+use super::WordKind;
 use super::roles::{Part, Role, Roles};
 use crate::expr::is_scalar;
 
@@ -26,9 +26,9 @@ pub(super) const MAX_PARTS: u32 = 50;
 
 /// An occurrence of an expression, with its roles.
 #[derive(Clone, Debug)]
-pub(super) struct Met {
+pub(super) struct Occurrence {
     pub(super) expr: Expr,
-    pub(super) usage: Usage,
+    pub(super) usage: WordKind,
     pub(super) role: Role,
     /// The roles of its direct subexpressions. `free` holds those of its free variables.
     pub(super) parts: Vec<Role>,
@@ -37,72 +37,77 @@ pub(super) struct Met {
 
 /// The results of the flow analysis.
 #[derive(Debug, Default)]
-pub(super) struct Notes {
+pub(super) struct FlowFacts {
     pub(super) roles: Roles,
     pub(super) variables: IdVec<VariableId, Role>,
-    pub(super) met: Vec<Met>,
+    pub(super) occurrences: Vec<Occurrence>,
     pub(super) records: Vec<(Expr, Role)>,
     pub(super) binders: Vec<(Binder, Role)>,
     pub(super) counters: Vec<Role>,
     pub(super) sequences: Vec<Role>,
     pub(super) partial: Vec<Role>,
-    pub(super) has_sizes: bool,
+    pub(super) uses_cardinality: bool,
 }
 
 /// The state of the flow analysis.
-pub(super) struct Flow<'m> {
+pub(super) struct FlowAnalysis<'m> {
     module: &'m Module,
     reads: Reads,
     constants: IdVec<ConstantId, Role>,
     locals: BTreeMap<LocalId, Role>,
     calls: BTreeMap<(OperatorId, Vec<Role>), Role>,
-    pub(super) notes: Notes,
+    pub(super) facts: FlowFacts,
 }
 
-impl<'m> Flow<'m> {
+impl<'m> FlowAnalysis<'m> {
     pub(super) fn new(module: &'m Module) -> Self {
-        let mut notes = Notes::default();
+        let mut notes = FlowFacts::default();
         notes.variables = module.variables.iter().map(|_| notes.roles.fresh()).collect();
         let constants = module.constants.iter().map(|_| notes.roles.fresh()).collect();
         let (locals, calls) = Default::default();
-        Self { module, reads: Reads::new(module), constants, locals, calls, notes }
+        Self { module, reads: Reads::new(module), constants, locals, calls, facts: notes }
     }
 
     /// Analyzes an expression and returns its role. Predicates and terms are collected only if
     /// `collects_phrases` is set.
-    pub(super) fn read(&mut self, e: &Expr, is_spoken: bool) -> Role {
+    pub(super) fn analyze(&mut self, e: &Expr, collects_phrases: bool) -> Role {
         if self.is_literal(e) {
             // Each occurrence of a literal gets a fresh role: two variables that both start at 0 need not be
             // related.
-            let role = self.notes.roles.fresh();
-            self.note(e, Usage::Literal, role, Vec::new());
+            let role = self.facts.roles.fresh();
+            self.record_occurrence(e, WordKind::Literal, role, Vec::new());
             return role;
         }
-        let mut parts: Vec<Role> = e.binders().iter().map(|binder| self.bind(binder, is_spoken)).collect();
+        let mut parts: Vec<Role> =
+            e.binders().iter().map(|binder| self.bind(binder, collects_phrases)).collect();
         let mut children = Vec::new();
         e.for_each_child(&mut |child| children.push(child));
         let n_domains = e.binders().iter().filter(|binder| binder.domain.is_some()).count();
-        let n_counters = self.notes.counters.len();
+        let n_counters = self.facts.counters.len();
         for child in &children[n_domains..] {
             // The 1 in `x + 1` or `1..n` is not a value of any variable, so it is not collected.
             let is_operand = matches!((&e.kind, &child.kind), (K::Arithmetic(..) | K::Range(..), K::Int(_)));
-            parts.push(if is_operand { self.notes.roles.fresh() } else { self.read(child, is_spoken) });
+            parts.push(if is_operand {
+                self.facts.roles.fresh()
+            } else {
+                self.analyze(child, collects_phrases)
+            });
         }
         if let K::Range(..) = e.kind {
             // The subtraction in `0..n - 1` does not make `n` a counter.
-            self.notes.counters.truncate(n_counters);
+            self.facts.counters.truncate(n_counters);
         }
         let role = match &e.kind {
-            K::Apply(operator, ..) => self.call(*operator, &parts, is_spoken),
-            _ => self.combined(e, &parts),
+            K::Apply(operator, ..) => self.analyze_call(*operator, &parts, collects_phrases),
+            _ => self.combine_roles(e, &parts),
         };
         match &e.kind {
-            K::FunctionSet(from, _) => self.domain(from, parts[0]),
-            K::Constant(_) => self.domain(e, role),
+            K::FunctionSet(from, _) => self.record_domain(from, parts[0]),
+            K::Constant(_) => self.record_domain(e, role),
             _ => {}
         }
-        if is_spoken && e.n_parts() <= MAX_PARTS && self.reads.of(e, Time::Next).is_empty() {
-            self.note(e, Usage::Phrase, role, parts);
+        if collects_phrases && e.n_nodes() <= MAX_PARTS && self.reads.of(e, Time::Next).is_empty() {
+            self.record_occurrence(e, WordKind::Phrase, role, parts);
         }
         role
     }
@@ -121,58 +126,66 @@ impl<'m> Flow<'m> {
         }
     }
 
-    fn note(&mut self, e: &Expr, usage: Usage, role: Role, parts: Vec<Role>) {
-        let free = free_locals(e).into_iter().map(|local| (local, self.local(local))).collect();
-        self.notes.met.push(Met { expr: e.clone(), usage, role, parts, free });
+    fn record_occurrence(&mut self, e: &Expr, usage: WordKind, role: Role, parts: Vec<Role>) {
+        let free = free_locals(e).into_iter().map(|local| (local, self.local_role(local))).collect();
+        self.facts.occurrences.push(Occurrence { expr: e.clone(), usage, role, parts, free });
     }
 
-    fn local(&mut self, local: LocalId) -> Role {
-        *self.locals.entry(local).or_insert_with(|| self.notes.roles.fresh())
+    fn local_role(&mut self, local: LocalId) -> Role {
+        *self.locals.entry(local).or_insert_with(|| self.facts.roles.fresh())
     }
 
-    fn bind(&mut self, binder: &Binder, is_spoken: bool) -> Role {
-        let role = self.notes.roles.fresh();
+    fn bind(&mut self, binder: &Binder, collects_phrases: bool) -> Role {
+        let role = self.facts.roles.fresh();
         if let Some(domain) = &binder.domain {
-            let set = self.read(domain, is_spoken);
-            self.domain(domain, set);
-            self.notes.roles.put(set, Part::Element, role);
+            let set = self.analyze(domain, collects_phrases);
+            self.record_domain(domain, set);
+            self.facts.roles.unify_part(set, Part::Element, role);
         }
         self.locals.insert(binder.local, role);
-        self.notes.binders.push((binder.clone(), role));
+        self.facts.binders.push((binder.clone(), role));
         role
     }
 
-    fn domain(&mut self, set: &Expr, role: Role) {
+    fn record_domain(&mut self, set: &Expr, role: Role) {
         if matches!(set.sort, Sort::Set(_)) && self.is_rigid(set) && free_locals(set).is_empty() {
-            self.note(set, Usage::Domain, role, Vec::new());
+            self.record_occurrence(set, WordKind::Domain, role, Vec::new());
         }
     }
 
-    fn call(&mut self, id: OperatorId, args: &[Role], is_spoken: bool) -> Role {
+    fn analyze_call(&mut self, id: OperatorId, args: &[Role], collects_phrases: bool) -> Role {
         let operator = &self.module.operators[id];
-        let roots = args.iter().filter(|_| !operator.recursive).map(|arg| self.notes.roles.root(*arg));
+        let roots = args.iter().filter(|_| !operator.recursive).map(|arg| self.facts.roles.root(*arg));
         let key = (id, roots.collect());
         if let Some(known) = self.calls.get(&key) {
             return *known;
         }
-        let role = self.notes.roles.fresh();
+        let role = self.facts.roles.fresh();
         if self.calls.len() >= MAX_CALLS {
             return role;
         }
         self.calls.insert(key, role);
         self.locals.extend(operator.params.iter().copied().zip(args.iter().copied()));
         // The body of a constant operator such as `Max` is irrelevant to the protocol.
-        let body = self.read(&operator.body, is_spoken && !self.is_rigid(&operator.body));
-        self.notes.roles.unify(role, body)
+        let body = self.analyze(&operator.body, collects_phrases && !self.is_rigid(&operator.body));
+        self.facts.roles.unify(role, body)
     }
 
     /// Computes the role of an expression from those of its bound variables and subexpressions.
-    fn combined(&mut self, e: &Expr, parts: &[Role]) -> Role {
-        let Notes { roles, variables, counters, sequences, partial, records, has_sizes, .. } =
-            &mut self.notes;
-        let set_of = |roles: &mut Roles, element| roles.made_of([(Part::Element, element)]);
+    fn combine_roles(&mut self, e: &Expr, parts: &[Role]) -> Role {
+        let FlowFacts {
+            roles,
+            variables,
+            counters,
+            sequences,
+            partial,
+            records,
+            uses_cardinality: has_sizes,
+            ..
+        } = &mut self.facts;
+        let set_of = |roles: &mut Roles, element| roles.with_parts([(Part::Element, element)]);
         let all = |part: Part| parts.iter().map(move |role| (part, *role));
-        let places: Vec<Part> = match &e.kind {
+        let positions: Vec<Part> = match &e.kind {
             K::Record(id, shape, _) | K::RecordSet(id, shape, _) => {
                 self.module.sorts.records[*id].shapes[*shape].iter().copied().map(Part::Field).collect()
             }
@@ -181,11 +194,11 @@ impl<'m> Flow<'m> {
             _ => (0..parts.len()).map(Part::Field).collect(),
         };
         match (&e.kind, parts) {
-            (K::Local(local), _) => self.local(*local),
+            (K::Local(local), _) => self.local_role(*local),
             (K::Variable(id, _), _) => variables[*id],
             (K::Constant(id), _) => self.constants[*id],
             (K::ConstantApply(id, _), _) => {
-                let args = roles.made_of(places.into_iter().zip(parts.iter().copied()));
+                let args = roles.with_parts(positions.into_iter().zip(parts.iter().copied()));
                 let whole = roles.unify(self.constants[*id], args);
                 roles.part(whole, Part::Result)
             }
@@ -194,7 +207,7 @@ impl<'m> Flow<'m> {
                 roles.fresh()
             }
             (K::In(..), &[element, set]) => {
-                roles.put(set, Part::Element, element);
+                roles.unify_part(set, Part::Element, element);
                 roles.fresh()
             }
             (K::Arithmetic(Arithmetic::Add | Arithmetic::Subtract, ..), &[a, b]) => {
@@ -205,32 +218,32 @@ impl<'m> Flow<'m> {
                 roles.unify(a, b)
             }
             (K::Choose(..) | K::Negate(_), &[first, ..]) => first,
-            (K::SetEnum(_) | K::Range(..) | K::Powerset(_), _) => roles.made_of(all(Part::Element)),
+            (K::SetEnum(_) | K::Range(..) | K::Powerset(_), _) => roles.with_parts(all(Part::Element)),
             (K::SetFilter(..), &[element, _]) | (K::SetMap(..), &[.., element]) => set_of(roles, element),
             (K::BigUnion(_), &[sets]) => roles.part(sets, Part::Element),
             (K::Record(..) | K::Tuple(_) | K::Function(..) | K::Sequence(_), _) => {
-                let role = roles.made_of(places.into_iter().zip(parts.iter().copied()));
+                let role = roles.with_parts(positions.into_iter().zip(parts.iter().copied()));
                 sequences.extend(matches!(e.kind, K::Sequence(_)).then_some(role));
                 records.extend(matches!(e.kind, K::Record(..)).then(|| (e.clone(), role)));
                 role
             }
             (K::RecordSet(..) | K::Product(_) | K::FunctionSet(..) | K::SequenceSet(_), _) => {
                 let elements: Vec<Role> = parts.iter().map(|set| roles.part(*set, Part::Element)).collect();
-                let element = roles.made_of(places.into_iter().zip(elements));
+                let element = roles.with_parts(positions.into_iter().zip(elements));
                 set_of(roles, element)
             }
             (K::Field(_, at) | K::Component(_, at), &[whole]) => roles.part(whole, Part::Field(*at)),
             (K::FieldUpdate(_, at, _), &[whole, value]) => {
-                roles.put(whole, Part::Field(*at), value);
+                roles.unify_part(whole, Part::Field(*at), value);
                 whole
             }
             (K::Index(..), &[function, key]) => {
-                roles.put(function, Part::Argument, key);
+                roles.unify_part(function, Part::Argument, key);
                 roles.part(function, Part::Result)
             }
             (K::Except(..), &[function, key, value]) => {
-                roles.put(function, Part::Argument, key);
-                roles.put(function, Part::Result, value);
+                roles.unify_part(function, Part::Argument, key);
+                roles.unify_part(function, Part::Result, value);
                 function
             }
             (K::Domain(_), &[function]) => {

@@ -56,18 +56,18 @@ impl Roles {
     }
 
     /// Creates a role with these parts.
-    pub(crate) fn made_of(&mut self, parts: impl IntoIterator<Item = (Part, Role)>) -> Role {
+    pub(crate) fn with_parts(&mut self, parts: impl IntoIterator<Item = (Part, Role)>) -> Role {
         let whole = self.fresh();
         for (part, role) in parts {
-            self.put(whole, part, role);
+            self.unify_part(whole, part, role);
         }
         whole
     }
 
     /// Records that values of `role` flow into a part of `whole`.
-    pub(crate) fn put(&mut self, whole: Role, part: Part, role: Role) {
-        let own = self.part(whole, part);
-        self.unify(own, role);
+    pub(crate) fn unify_part(&mut self, whole: Role, part: Part, role: Role) {
+        let part_role = self.part(whole, part);
+        self.unify(part_role, role);
     }
 
     pub(crate) fn unify(&mut self, one: Role, other: Role) -> Role {
@@ -77,8 +77,8 @@ impl Roles {
             self.parents[younger] = older;
             for (part, role) in std::mem::take(&mut self.parts[younger]) {
                 let whole = self.root(older);
-                let own = *self.parts[whole].entry(part).or_insert(role);
-                self.unify(own, role);
+                let part_role = *self.parts[whole].entry(part).or_insert(role);
+                self.unify(part_role, role);
             }
         }
         older
@@ -90,12 +90,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn parts_follow_their_wholes_also_in_circles() {
+    fn unifying_cyclic_roles_unifies_their_parts() {
         let mut roles = Roles::default();
         let [a, b, other] = [(); 3].map(|()| roles.fresh());
-        let [one, two] = [a, b].map(|element| roles.made_of([(Part::Element, element)]));
-        roles.put(one, Part::Result, one);
-        roles.put(two, Part::Result, two);
+        let [one, two] = [a, b].map(|element| roles.with_parts([(Part::Element, element)]));
+        roles.unify_part(one, Part::Result, one);
+        roles.unify_part(two, Part::Result, two);
         roles.unify(one, two);
         assert_eq!(roles.root(a), roles.root(b));
         assert_ne!(roles.root(a), roles.root(other));

@@ -10,7 +10,7 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 use engine::driver::{self, Front, Until};
-use engine::load::Loaded;
+use engine::load::LoadedModule;
 use engine::resources::StageTimes;
 use lang::ast::{Bound, Expr, ExprKind, OperatorDef, Pattern, Unit, UnitKind};
 use lang::parse;
@@ -25,10 +25,10 @@ const PREFIX: &str = "Unused_";
 
 /// Returns the module extended with the synthetic definitions that pass sort checking, and the bodies of
 /// those definitions.
-pub(crate) fn with_uses(front: &Front, typed: &Module) -> (Module, Vec<typed::Expr>) {
+pub(crate) fn with_synthetic_uses(front: &Front, typed: &Module) -> (Module, Vec<typed::Expr>) {
     let mut used: Vec<Unit> = Vec::new();
     let mut best = typed.clone();
-    for text in uses(front, typed) {
+    for text in synthetic_uses(front, typed) {
         let mut sources = front.sources.clone();
         let text = format!("---- MODULE Uses ----\n{text}\n====");
         let file = sources.add("uses", text.as_str());
@@ -36,9 +36,9 @@ pub(crate) fn with_uses(front: &Front, typed: &Module) -> (Module, Vec<typed::Ex
         let mut root = front.ast.clone();
         root.units.extend(used.iter().cloned().chain(parsed.value.units.clone()));
         let library = front.library.clone();
-        let loaded = Loaded {
+        let loaded = LoadedModule {
             diagnostics: parsed.diagnostics,
-            ..Loaded::of_parsed(sources, root, library, front.model.clone())
+            ..LoadedModule::from_parsed(sources, root, library, front.model.clone())
         };
         let tried = driver::front(Path::new("uses"), loaded, StageTimes::default(), Until::Typed);
         if let Some(module) = tried.typed.filter(|module| has_same_sorts(module, typed)) {
@@ -46,21 +46,28 @@ pub(crate) fn with_uses(front: &Front, typed: &Module) -> (Module, Vec<typed::Ex
             used.extend(parsed.value.units);
         }
     }
-    let made = best.operators.iter().filter(|operator| operator.name.starts_with(PREFIX));
-    let made = made.map(|operator| operator.body.clone()).collect();
-    (best, made)
+    let synthetic = best.operators.iter().filter(|operator| operator.name.starts_with(PREFIX));
+    let synthetic = synthetic.map(|operator| operator.body.clone()).collect();
+    (best, synthetic)
 }
 
 /// The predicates without parameters that a conjunct may mention: those defined before the theorems to prove.
-pub(crate) fn predicates(front: &Front, module: &Module, protocol: &Protocol) -> Vec<typed::Expr> {
+pub(crate) fn usable_predicates(front: &Front, module: &Module, protocol: &Protocol) -> Vec<typed::Expr> {
     let file = front.ast.span.file;
     let theorems = protocol.theorems.iter().map(|position| module.facts[*position].span);
     let end = theorems.filter(|span| span.file == file).map(|span| span.start).min().unwrap_or(u32::MAX);
-    let known: Vec<String> =
-        protocol.behaviour.init.iter().chain(&protocol.written).map(|own| print(module, own)).collect();
-    let is_new = |own: &typed::Expr| {
-        let name = print(module, own);
-        (own.span.file != file || own.span.start < end) && !name.starts_with(PREFIX) && !known.contains(&name)
+    let known: Vec<String> = protocol
+        .behaviour
+        .init
+        .iter()
+        .chain(&protocol.written)
+        .map(|predicate| print(module, predicate))
+        .collect();
+    let is_new = |predicate: &typed::Expr| {
+        let name = print(module, predicate);
+        (predicate.span.file != file || predicate.span.start < end)
+            && !name.starts_with(PREFIX)
+            && !known.contains(&name)
     };
     state_predicates(module).into_iter().filter(is_new).collect()
 }
@@ -75,7 +82,7 @@ fn has_same_sorts(one: &Module, other: &Module) -> bool {
 
 /// Generates a definition that uses each unused predicate. A parameter ranges over the same set as bound
 /// variables of that name elsewhere in the module.
-fn uses(front: &Front, typed: &Module) -> Vec<String> {
+fn synthetic_uses(front: &Front, typed: &Module) -> Vec<String> {
     let root = &front.ast;
     let mut sets: BTreeMap<String, String> = BTreeMap::new();
     for unit in &root.units {
@@ -84,7 +91,7 @@ fn uses(front: &Front, typed: &Module) -> Vec<String> {
             UnitKind::Assume(assume) => &assume.body,
             _ => continue,
         };
-        note_sets(body, &mut sets);
+        record_domains(body, &mut sets);
     }
     let theorems = root.units.iter().filter(|unit| matches!(unit.kind, UnitKind::Theorem(_)));
     let here = theorems.filter(|unit| unit.span.file == root.span.file).map(|unit| unit.span.start);
@@ -95,10 +102,10 @@ fn uses(front: &Front, typed: &Module) -> Vec<String> {
         _ => None,
     });
     let unused = unused.filter(|def| typed.operators.iter().all(|operator| operator.name != def.name.text));
-    unused.filter_map(|def| used(def, &sets)).collect()
+    unused.filter_map(|def| synthetic_use(def, &sets)).collect()
 }
 
-fn used(def: &OperatorDef, sets: &BTreeMap<String, String>) -> Option<String> {
+fn synthetic_use(def: &OperatorDef, sets: &BTreeMap<String, String>) -> Option<String> {
     let name = &def.name.text;
     let params: Vec<&str> = def.params.iter().map(|param| param.name.text.as_str()).collect();
     let stem = |param: &str| param.trim_end_matches(|c: char| c.is_ascii_digit()).to_owned();
@@ -112,7 +119,7 @@ fn used(def: &OperatorDef, sets: &BTreeMap<String, String>) -> Option<String> {
 }
 
 /// Records the named set that each bound variable ranges over.
-fn note_sets(e: &Expr, sets: &mut BTreeMap<String, String>) {
+fn record_domains(e: &Expr, sets: &mut BTreeMap<String, String>) {
     let bounds: &[Bound] = match e.kind.as_ref() {
         ExprKind::Quantifier { bounds, .. }
         | ExprKind::SetMap { bounds, .. }
@@ -130,5 +137,5 @@ fn note_sets(e: &Expr, sets: &mut BTreeMap<String, String>) {
             }
         }
     }
-    e.for_each_child(|child| note_sets(child, sets));
+    e.for_each_child(|child| record_domains(child, sets));
 }

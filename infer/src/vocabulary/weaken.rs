@@ -9,31 +9,33 @@ use lang::sort::Sort;
 use lang::typed::{Comparison, Expr, ExprKind as K, LocalId, Module, Quantifier, Time};
 use vcgen::expr::{any, map_children, or};
 
-use super::flow::Notes;
+use super::flow::FlowFacts;
 use super::roles::{Part, Role};
 use super::{Word, WordId};
-use crate::expr::{formula, name};
+use crate::expr::{formula, local_expr};
 
 /// Builds the weakened forms of a quorum condition, with the same parameters.
-pub(super) fn weakened(
+pub(super) fn weaken_quorum_condition(
     module: &Module,
-    notes: &mut Notes,
+    notes: &mut FlowFacts,
     word: &Word,
     all: &IdVec<WordId, Word>,
 ) -> Vec<Expr> {
-    let Some((member, deed)) = deed(&word.body).filter(|_| word.body.sort == Sort::Bool) else {
+    let Some((member, predicate)) = member_condition(&word.body).filter(|_| word.body.sort == Sort::Bool)
+    else {
         return Vec::new();
     };
     let Some(&(_, role)) = notes.binders.iter().find(|(binder, _)| binder.local == member) else {
         return Vec::new();
     };
-    let (numbers, role) = (numbers_of(module, notes, member, role), notes.roles.root(role));
+    let (numbers, role) = (member_numbers(module, notes, member, role), notes.roles.root(role));
     let mut early = Vec::new();
-    for (round, own) in word.params.iter().filter(|(param, _)| module.locals[*param].sort == Sort::Int) {
-        for (number, _) in numbers.iter().filter(|(_, role)| role == own) {
+    for (round, round_role) in word.params.iter().filter(|(param, _)| module.locals[*param].sort == Sort::Int)
+    {
+        for (number, _) in numbers.iter().filter(|(_, role)| role == round_role) {
             early.push(formula(
-                K::Compare(Comparison::LessEqual, number.clone(), name(module, *round)),
-                &deed,
+                K::Compare(Comparison::LessEqual, number.clone(), local_expr(module, *round)),
+                &predicate,
             ));
         }
         // If no variable holds a member's round, use a guard that mentions both a member and a round.
@@ -42,31 +44,36 @@ pub(super) fn weakened(
             .filter(|guard| numbers.is_empty() && guard.body.sort == Sort::Bool && guard.params.len() == 2)
         {
             let value = |(wanted, local): (Role, LocalId)| {
-                Some((guard.params.iter().find(|(_, role)| *role == wanted)?.0, name(module, local)))
+                Some((guard.params.iter().find(|(_, role)| *role == wanted)?.0, local_expr(module, local)))
             };
-            let values = [(role, member), (*own, *round)].into_iter().map(value).collect::<Option<_>>();
-            early.extend(values.filter(|_| role != *own).map(|values| substitute(&guard.body, &values)));
+            let values =
+                [(role, member), (*round_role, *round)].into_iter().map(value).collect::<Option<_>>();
+            early.extend(
+                values.filter(|_| role != *round_role).map(|values| substitute(&guard.body, &values)),
+            );
         }
     }
     early
         .into_iter()
-        .map(|is_early| replaced(&word.body, &deed, &or([deed.clone(), is_early], deed.span)))
+        .map(|is_early| {
+            replace_node(&word.body, &predicate, &or([predicate.clone(), is_early], predicate.span))
+        })
         .collect()
 }
 
 /// Extracts `a` and `P` from `\E Q \in Quorums : \A a \in Q : P`, or from a formula that contains
 /// `{a \in S : P}`.
-fn deed(condition: &Expr) -> Option<(LocalId, Expr)> {
+fn member_condition(condition: &Expr) -> Option<(LocalId, Expr)> {
     if let K::Quantifier(Quantifier::Exists, quorums, body) = &condition.kind {
-        let K::Quantifier(Quantifier::Forall, members, deed) = &body.kind else { return None };
+        let K::Quantifier(Quantifier::Forall, members, predicate) = &body.kind else { return None };
         let ([quorum], [member]) = (&quorums[..], &members[..]) else { return None };
         let is_of_it = matches!(member.domain.as_ref()?.kind, K::Local(set) if set == quorum.local);
-        return is_of_it.then(|| (member.local, deed.clone()));
+        return is_of_it.then(|| (member.local, predicate.clone()));
     }
     let mut found = None;
     any(condition, &mut |part| {
-        if let K::SetFilter(member, deed) = &part.kind {
-            found = Some((member.local, deed.clone()));
+        if let K::SetFilter(member, predicate) = &part.kind {
+            found = Some((member.local, predicate.clone()));
         }
         found.is_some()
     });
@@ -74,29 +81,34 @@ fn deed(condition: &Expr) -> Option<(LocalId, Expr)> {
 }
 
 /// The integer terms `f[a]` and `f[a].n` for a member `a` and a state variable `f`.
-fn numbers_of(module: &Module, notes: &mut Notes, member: LocalId, role: Role) -> Vec<(Expr, Role)> {
-    let Notes { roles, variables, .. } = notes;
-    let mut found = Vec::new();
+fn member_numbers(module: &Module, notes: &mut FlowFacts, member: LocalId, role: Role) -> Vec<(Expr, Role)> {
+    let FlowFacts { roles, variables, .. } = notes;
+    let mut terms = Vec::new();
     for (id, symbol) in module.variables.iter_enumerated() {
         let Sort::Function(_, to) = &symbol.sort else { continue };
         if roles.part(variables[id], Part::Argument) != roles.root(role) {
             continue;
         }
-        let made = |kind, sort: &Sort| Expr::new(kind, sort.clone(), symbol.span);
-        let value = made(K::Index(made(K::Variable(id, Time::Now), &symbol.sort), name(module, member)), to);
-        let own = roles.part(variables[id], Part::Result);
+        let make_expr = |kind, sort: &Sort| Expr::new(kind, sort.clone(), symbol.span);
+        let value = make_expr(
+            K::Index(make_expr(K::Variable(id, Time::Now), &symbol.sort), local_expr(module, member)),
+            to,
+        );
+        let result_role = roles.part(variables[id], Part::Result);
         if let Sort::Record(record) = **to {
             for (at, field) in module.sorts.records[record].fields.iter().enumerate() {
-                found
-                    .push((made(K::Field(value.clone(), at), &field.sort), roles.part(own, Part::Field(at))));
+                terms.push((
+                    make_expr(K::Field(value.clone(), at), &field.sort),
+                    roles.part(result_role, Part::Field(at)),
+                ));
             }
         }
-        found.push((value, own));
+        terms.push((value, result_role));
     }
-    found.retain(|(value, _)| value.sort == Sort::Int);
-    found
+    terms.retain(|(value, _)| value.sort == Sort::Int);
+    terms
 }
 
-fn replaced(e: &Expr, old: &Expr, new: &Expr) -> Expr {
-    if e.same_node(old) { new.clone() } else { map_children(e, &mut |child| replaced(child, old, new)) }
+fn replace_node(e: &Expr, old: &Expr, new: &Expr) -> Expr {
+    if e.same_node(old) { new.clone() } else { map_children(e, &mut |child| replace_node(child, old, new)) }
 }

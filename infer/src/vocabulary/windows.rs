@@ -6,7 +6,7 @@ use lang::typed::{Arithmetic, Comparison, Expr, ExprKind as K, VariableId};
 use vcgen::expr::{any, map_children};
 
 /// For a guard `a < b` between variables, returns `a` and the interval `a..b - 1`.
-pub(super) fn window(guard: &Expr) -> Option<(VariableId, Expr)> {
+pub(super) fn window_of_guard(guard: &Expr) -> Option<(VariableId, Expr)> {
     let K::Compare(Comparison::Less, low, high) = &guard.kind else { return None };
     let (K::Variable(behind, _), K::Variable(..)) = (&low.kind, &high.kind) else { return None };
     let int = |kind| Expr::new(kind, Sort::Int, guard.span);
@@ -15,7 +15,7 @@ pub(super) fn window(guard: &Expr) -> Option<(VariableId, Expr)> {
 }
 
 /// For `f[e]` where `e` is computed from a counter, replaces the counter with a bound variable.
-pub(super) fn anywhere(
+pub(super) fn generalize_lookup(
     lookup: &Expr,
     counter: VariableId,
     name: &mut dyn FnMut(&Expr) -> Expr,
@@ -27,13 +27,17 @@ pub(super) fn anywhere(
         found.is_some()
     });
     let name = name(&found.filter(|_| !is_counter(key, counter))?);
-    Some(replaced(lookup, counter, &name))
+    Some(replace_counter(lookup, counter, &name))
 }
 
 fn is_counter(e: &Expr, counter: VariableId) -> bool {
-    matches!(e.kind, K::Variable(own, _) if own == counter)
+    matches!(e.kind, K::Variable(variable, _) if variable == counter)
 }
 
-fn replaced(e: &Expr, counter: VariableId, by: &Expr) -> Expr {
-    if is_counter(e, counter) { by.clone() } else { map_children(e, &mut |part| replaced(part, counter, by)) }
+fn replace_counter(e: &Expr, counter: VariableId, by: &Expr) -> Expr {
+    if is_counter(e, counter) {
+        by.clone()
+    } else {
+        map_children(e, &mut |part| replace_counter(part, counter, by))
+    }
 }

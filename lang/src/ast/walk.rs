@@ -116,7 +116,7 @@ fn local_mut<'a>(unit: &'a mut Unit, found: &mut Vec<&'a mut Expr>) {
 
 impl Module {
     /// The modules that this one extends or instantiates, except those nested in it.
-    pub fn referenced(&self) -> Vec<String> {
+    pub fn referenced_modules(&self) -> Vec<String> {
         let mut found = Vec::new();
         let mut inner = BTreeSet::new();
         collect(self, &mut found, &mut inner);
@@ -334,7 +334,7 @@ E == [][N]_v /\ WF_v(N) /\ \EE w : l(z) :: h!F(1)!<<(2) /\ G(LAMBDA y : y + 1)
 ===="#;
 
     #[test]
-    fn what_can_be_changed_is_what_is_visited() {
+    fn mutable_and_shared_walks_agree() {
         let file = SourceMap::default().add("M", ALL);
         let parsed = crate::parse::parse(file, ALL);
         assert!(!parsed.has_errors(), "{:?}", parsed.diagnostics);

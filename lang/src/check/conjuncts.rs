@@ -4,10 +4,10 @@
 
 #![allow(clippy::wildcard_enum_match_arm, reason = "few forms are conjunctions")]
 
-use super::{close, reach};
+use super::{mark_dependencies, mark_mentioned};
 use crate::ids::Id;
 use crate::resolved::{Expr, ExprKind, Fact, Level, Module};
-use crate::typed::{LeftOut, Quantifier};
+use crate::typed::{DroppedConjunct, Quantifier};
 
 /// Definitions can double the number of conjuncts at each level; beyond this number they are not unfolded.
 const MAX_CONJUNCTS: usize = 64;
@@ -62,10 +62,10 @@ pub(super) fn join(whole: &Expr, parts: &[Expr]) -> Expr {
 }
 
 /// Describes a dropped conjunct of `fact`.
-pub(super) fn left_out(module: &Module, fact: &Fact, conjunct: &Expr) -> LeftOut {
+pub(super) fn describe_dropped(module: &Module, fact: &Fact, conjunct: &Expr) -> DroppedConjunct {
     let mut reached = vec![false; module.defs.len()];
-    reach(conjunct, &mut reached);
-    close(module, &mut reached);
+    mark_mentioned(conjunct, &mut reached);
+    mark_dependencies(module, &mut reached);
     let bodies = module.defs.iter_enumerated().filter(|(def, _)| reached[def.index()]);
     let mut pending: Vec<&Expr> = bodies.map(|(_, def)| &def.body).chain([conjunct]).collect();
     let mut constants = std::collections::BTreeSet::new();
@@ -86,7 +86,7 @@ pub(super) fn left_out(module: &Module, fact: &Fact, conjunct: &Expr) -> LeftOut
         }
         expr.kind.for_each_child(|child| pending.push(child));
     }
-    LeftOut {
+    DroppedConjunct {
         fact: fact.name.clone(),
         constants,
         is_disequality: is_disequality(conjunct),

@@ -9,14 +9,14 @@ use std::sync::Arc;
 use indexmap::{IndexMap, IndexSet};
 
 use super::infer::{Infer, InstanceId};
-use super::said::open_records;
+use super::sort_assumptions::open_records;
 use super::unify::{ClassId, Node, SortVar};
 use crate::ids::{Id, IdVec};
 use crate::resolved;
 use crate::resolved::{DefId, ExprKind as From};
 use crate::sort::{FURTHER, RecordField, RecordId, RecordSort, Sort, SortId, SortTable};
 use crate::source::Span;
-use crate::stack::deeper;
+use crate::stack::with_stack_growth;
 use crate::typed;
 use crate::typed::{Binder, Expr, ExprKind, LocalId, OperatorId, Symbol};
 
@@ -26,7 +26,7 @@ pub(crate) struct Emit<'a> {
     sorts: SortTable,
     records: IndexMap<ClassId, RecordId>,
     /// The sort shared by all sort variables that remain unconstrained.
-    anything: Option<SortId>,
+    any_sort: Option<SortId>,
     /// The record classes whose records may have fields that the module does not mention.
     open: BTreeSet<ClassId>,
     operators: IdVec<OperatorId, typed::Operator>,
@@ -42,7 +42,7 @@ struct Cursor {
     sorts: std::vec::IntoIter<SortVar>,
     calls: std::vec::IntoIter<Option<InstanceId>>,
     /// The operator being emitted, which a recursive call applies.
-    itself: OperatorId,
+    current_operator: OperatorId,
 }
 
 impl<'a> Emit<'a> {
@@ -55,7 +55,7 @@ impl<'a> Emit<'a> {
             open,
             sorts: SortTable::default(),
             records: IndexMap::new(),
-            anything: None,
+            any_sort: None,
             operators: IdVec::new(),
             locals: IdVec::new(),
             scope,
@@ -133,20 +133,20 @@ impl<'a> Emit<'a> {
             }
             Node::Record(class) => Sort::Record(self.record(class, var)),
             Node::Free | Node::Error | Node::Link(_) => {
-                let id = self.anything(var);
+                let id = self.any_sort(var);
                 Sort::Uninterpreted(id)
             }
         }
     }
 
     /// The sort shared by all unconstrained sort variables. The first `var` supplies its span.
-    fn anything(&mut self, var: SortVar) -> SortId {
-        if let Some(id) = self.anything {
+    fn any_sort(&mut self, var: SortVar) -> SortId {
+        if let Some(id) = self.any_sort {
             return id;
         }
         let name = self.unused_name("Any");
-        let id = self.sorts.uninterpreted.push((name, self.infer.store.why(var)));
-        self.anything = Some(id);
+        let id = self.sorts.uninterpreted.push((name, self.infer.store.origin(var)));
+        self.any_sort = Some(id);
         id
     }
 
@@ -174,7 +174,7 @@ impl<'a> Emit<'a> {
             }
         }
         if self.open.contains(&class) {
-            self.add_further_fields(&mut record, var);
+            self.add_unnamed_field(&mut record, var);
         }
         self.sorts.records[id] = record;
         id
@@ -182,9 +182,9 @@ impl<'a> Emit<'a> {
 
     /// Allows the records of a sort to have more fields than the module mentions: each shape is duplicated
     /// with an extra field that TLA+ cannot name.
-    fn add_further_fields(&mut self, record: &mut RecordSort, var: SortVar) {
+    fn add_unnamed_field(&mut self, record: &mut RecordSort, var: SortVar) {
         let further = record.fields.len();
-        let sort = Sort::Uninterpreted(self.anything(var));
+        let sort = Sort::Uninterpreted(self.any_sort(var));
         record.fields.push(RecordField { name: FURTHER.to_owned(), sort });
         let with_more = |shape: &Vec<usize>| shape.iter().copied().chain([further]).collect();
         record.shapes.extend(record.shapes.iter().map(with_more).collect::<Vec<Vec<usize>>>());
@@ -196,7 +196,7 @@ impl<'a> Emit<'a> {
     }
 
     /// The shape with these fields, and the values in the order of its fields.
-    fn shaped(
+    fn order_fields(
         &self,
         record: RecordId,
         names: &[(resolved::Name, resolved::Expr)],
@@ -205,12 +205,12 @@ impl<'a> Emit<'a> {
     ) -> (usize, Vec<Expr>) {
         let positions =
             names.iter().zip(sorts).map(|((name, _), sort)| self.field_position(record, &name.text, sort));
-        let mut placed: Vec<(usize, Expr)> = positions.zip(values).collect();
-        placed.sort_by_key(|(position, _)| *position);
-        let positions: Vec<usize> = placed.iter().map(|(position, _)| *position).collect();
+        let mut by_position: Vec<(usize, Expr)> = positions.zip(values).collect();
+        by_position.sort_by_key(|(position, _)| *position);
+        let positions: Vec<usize> = by_position.iter().map(|(position, _)| *position).collect();
         let shapes = &self.sorts.records[record].shapes;
         let shape = shapes.iter().position(|shape| *shape == positions).unwrap_or_default();
-        (shape, placed.into_iter().map(|(_, value)| value).collect())
+        (shape, by_position.into_iter().map(|(_, value)| value).collect())
     }
 
     /// The operator of an instance.
@@ -230,7 +230,7 @@ impl<'a> Emit<'a> {
         let definition = &module.defs[def];
         let params = definition.params.iter().zip(&key);
         let params = params.map(|(param, sort)| self.bind(*param, sort.clone())).collect();
-        let mut body = deeper(|| self.body(&definition.body, id));
+        let mut body = with_stack_growth(|| self.body(&definition.body, id));
         if definition.recursive {
             // The first walk has emitted all that the body needs; now the operator's own id is known.
             body = self.body(&definition.body, id);
@@ -256,7 +256,7 @@ impl<'a> Emit<'a> {
         let mut cursor = Cursor {
             sorts: instance.sorts.clone().into_iter(),
             calls: instance.calls.clone().into_iter(),
-            itself: OperatorId::from_index(self.operators.len()),
+            current_operator: OperatorId::from_index(self.operators.len()),
         };
         self.expr(body, &mut cursor)
     }
@@ -315,7 +315,7 @@ impl<'a> Emit<'a> {
                 let args = self.exprs(args, cursor);
                 match call {
                     Some(Some(call)) => ExprKind::Apply(self.operator(*def, call), args, *time),
-                    Some(None) => ExprKind::Apply(cursor.itself, args, *time),
+                    Some(None) => ExprKind::Apply(cursor.current_operator, args, *time),
                     None => ExprKind::Bool(true),
                 }
             }
@@ -344,7 +344,7 @@ impl<'a> Emit<'a> {
                 let a = self.expr(a, cursor);
                 let b = self.expr(b, cursor);
                 // The sorts can differ only in the body of `CHOOSE v : v \notin S`.
-                if element(&b.sort) == a.sort { ExprKind::In(a, b) } else { ExprKind::Bool(false) }
+                if element_sort(&b.sort) == a.sort { ExprKind::In(a, b) } else { ExprKind::Bool(false) }
             }
             From::SubsetEq(a, b) => ExprKind::SubsetEq(self.expr(a, cursor), self.expr(b, cursor)),
             From::SetEnum(items) => ExprKind::SetEnum(self.exprs(items, cursor)),
@@ -364,9 +364,9 @@ impl<'a> Emit<'a> {
             From::Range(a, b) => ExprKind::Range(self.expr(a, cursor), self.expr(b, cursor)),
             From::RecordSet(fields) => {
                 let values = self.values(fields, cursor);
-                let sorts: Vec<Sort> = values.iter().map(|value| element(&value.sort)).collect();
-                if let Sort::Record(record) = element(&sort) {
-                    let (shape, values) = self.shaped(record, fields, values, &sorts);
+                let sorts: Vec<Sort> = values.iter().map(|value| element_sort(&value.sort)).collect();
+                if let Sort::Record(record) = element_sort(&sort) {
+                    let (shape, values) = self.order_fields(record, fields, values, &sorts);
                     ExprKind::RecordSet(record, shape, values)
                 } else {
                     ExprKind::SetEnum(Vec::new())
@@ -376,7 +376,7 @@ impl<'a> Emit<'a> {
                 let values = self.values(fields, cursor);
                 let sorts: Vec<Sort> = values.iter().map(|value| value.sort.clone()).collect();
                 if let Sort::Record(record) = sort {
-                    let (shape, values) = self.shaped(record, fields, values, &sorts);
+                    let (shape, values) = self.order_fields(record, fields, values, &sorts);
                     ExprKind::Record(record, shape, values)
                 } else {
                     ExprKind::Tuple(values)
@@ -386,13 +386,13 @@ impl<'a> Emit<'a> {
             From::Product(items) => ExprKind::Product(self.exprs(items, cursor)),
             From::Field(record, name) => {
                 let record = self.expr(record, cursor);
-                let position = self.position(&record, name, &sort);
+                let position = self.position_in_record(&record, name, &sort);
                 ExprKind::Field(record, position)
             }
             From::FieldUpdate(record, name, value) => {
                 let record = self.expr(record, cursor);
                 let value = self.expr(value, cursor);
-                let position = self.position(&record, name, &value.sort);
+                let position = self.position_in_record(&record, name, &value.sort);
                 ExprKind::FieldUpdate(record, position, value)
             }
             From::Tuple(items) => {
@@ -420,14 +420,14 @@ impl<'a> Emit<'a> {
                         let index = usize::try_from(*index - 1).unwrap_or_default();
                         ExprKind::Component(function, index)
                     }
-                    (Sort::Record(id), _) => self.field_of_name(&function, *id, argument, &sort),
+                    (Sort::Record(id), _) => self.index_record(&function, *id, argument, &sort),
                     _ => ExprKind::Index(function, argument),
                 }
             }
             From::Except(f, x, e) => {
                 let (f, x, e) = (self.expr(f, cursor), self.expr(x, cursor), self.expr(e, cursor));
                 match (&f.sort, &x.kind) {
-                    (Sort::Tuple(parts), ExprKind::Int(index)) => with_part(&f, parts, *index, &e),
+                    (Sort::Tuple(parts), ExprKind::Int(index)) => replace_component(&f, parts, *index, &e),
                     _ => ExprKind::Except(f, x, e),
                 }
             }
@@ -463,25 +463,25 @@ impl<'a> Emit<'a> {
 
     /// `r[name]`: applies the record as a function, whose value is unspecified if `name` is not one of its
     /// fields.
-    fn field_of_name(&mut self, record: &Expr, id: RecordId, name: Expr, sort: &Sort) -> ExprKind {
+    fn index_record(&mut self, record: &Expr, id: RecordId, name: Expr, sort: &Sort) -> ExprKind {
         let span = record.span;
         let fields = &self.sorts.records[id].fields;
         let known = fields.iter().filter(|field| field.name != FURTHER);
         let names: Vec<Arc<str>> = known.map(|field| field.name.as_str().into()).collect();
         if let ExprKind::Str(text) = &name.kind
-            && let Some(position) = names.iter().position(|own| own == text)
+            && let Some(position) = names.iter().position(|argument| argument == text)
         {
             return ExprKind::Field(record.clone(), position);
         }
         let string = |text: &Arc<str>| Expr::new(ExprKind::Str(Arc::clone(text)), Sort::Str, span);
         let local = self.locals.push(Symbol { name: "field".to_owned(), sort: Sort::Str, span });
-        let own = Expr::new(ExprKind::Local(local), Sort::Str, span);
+        let argument = Expr::new(ExprKind::Local(local), Sort::Str, span);
         let value =
             |position: usize| Expr::new(ExprKind::Field(record.clone(), position), sort.clone(), span);
         let last = names.len().saturating_sub(1);
         let body = names[..last].iter().enumerate().rev().fold(value(last), |otherwise, (position, text)| {
-            let is_own = Expr::new(ExprKind::Equal(own.clone(), string(text)), Sort::Bool, span);
-            Expr::new(ExprKind::If(is_own, value(position), otherwise), sort.clone(), span)
+            let is_this_field = Expr::new(ExprKind::Equal(argument.clone(), string(text)), Sort::Bool, span);
+            Expr::new(ExprKind::If(is_this_field, value(position), otherwise), sort.clone(), span)
         });
         let domain = ExprKind::SetEnum(names.iter().map(string).collect());
         let domain = Expr::new(domain, Sort::Set(Sort::Str.into()), span);
@@ -490,7 +490,7 @@ impl<'a> Emit<'a> {
         ExprKind::Index(Expr::new(ExprKind::Function(binder, body), function, span), name)
     }
 
-    fn position(&self, record: &Expr, name: &resolved::Name, sort: &Sort) -> usize {
+    fn position_in_record(&self, record: &Expr, name: &resolved::Name, sort: &Sort) -> usize {
         if let Sort::Record(id) = record.sort { self.field_position(id, &name.text, sort) } else { 0 }
     }
 
@@ -515,7 +515,7 @@ impl<'a> Emit<'a> {
             locals: IdVec::new(),
             facts,
             inherited: Vec::new(),
-            assumed_sorts: Vec::new(),
+            implicit_assumptions: Vec::new(),
             left_out: Vec::new(),
             may_disable_actions: false,
         };
@@ -539,7 +539,7 @@ impl<'a> Emit<'a> {
     }
 }
 
-fn element(sort: &Sort) -> Sort {
+fn element_sort(sort: &Sort) -> Sort {
     match sort {
         Sort::Set(element) => element.as_ref().clone(),
         Sort::Bool
@@ -553,7 +553,7 @@ fn element(sort: &Sort) -> Sort {
 }
 
 /// `[tuple EXCEPT ![index] = value]`, as a tuple literal with one component replaced.
-fn with_part(tuple: &Expr, parts: &[Sort], index: i128, value: &Expr) -> ExprKind {
+fn replace_component(tuple: &Expr, parts: &[Sort], index: i128, value: &Expr) -> ExprKind {
     let part = |(position, sort): (usize, &Sort)| {
         if i128::try_from(position + 1) == Ok(index) {
             value.clone()

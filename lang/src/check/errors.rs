@@ -25,7 +25,7 @@ pub(crate) enum SortError {
 
 impl SortError {
     /// Whether the error is due to missing information rather than to a conflict.
-    pub(crate) fn is_of_ignorance(&self) -> bool {
+    pub(crate) fn is_underconstrained(&self) -> bool {
         match self {
             Self::AmbiguousField { .. } | Self::UnknownField { .. } | Self::UnknownRecord { .. } => true,
             Self::Mismatch { .. }

@@ -19,37 +19,37 @@ use crate::source::Span;
 
 /// The result of an attempt to solve a deferred constraint.
 enum Progress {
-    Settled,
+    Solved,
     Open,
 }
 
 /// The sort of the component at `index`, counted from 1.
-fn part(parts: &[SortVar], index: i128) -> Option<SortVar> {
+fn component_sort(parts: &[SortVar], index: i128) -> Option<SortVar> {
     let index = index.checked_sub(1)?;
     usize::try_from(index).ok().and_then(|index| parts.get(index).copied())
 }
 
 impl Infer<'_> {
     /// Solves all deferred constraints, and reports those that remain.
-    pub(crate) fn settle(&mut self) {
-        self.settle_deferred();
+    pub(crate) fn solve_constraints(&mut self) {
+        self.solve_deferred();
         // A field that is only given `{}` and never read has no constraint, but gets the sort that it has
         // elsewhere.
-        while !self.is_partial && self.adopt_agreed_versions(&self.rigid()) {}
+        while !self.is_partial && self.adopt_agreed_versions(&self.rigid_sorts()) {}
         self.store.default_literals();
         self.store.join_same_records();
-        self.refuse_endless();
+        self.reject_infinite_records();
     }
 
-    fn settle_deferred(&mut self) {
+    fn solve_deferred(&mut self) {
         loop {
-            let rigid = self.rigid();
+            let rigid = self.rigid_sorts();
             let deferred = std::mem::take(&mut self.deferred);
             let before = deferred.len();
-            for question in deferred {
-                match self.try_settle(&question, &rigid) {
-                    Progress::Settled => {}
-                    Progress::Open => self.deferred.push(question),
+            for constraint in deferred {
+                match self.try_solve(&constraint, &rigid) {
+                    Progress::Solved => {}
+                    Progress::Open => self.deferred.push(constraint),
                 }
             }
             if self.deferred.is_empty() {
@@ -63,24 +63,24 @@ impl Infer<'_> {
                         || self.default_record()
                         || self.default_function()
                         || self.store.default_literals()
-                        || self.join_like_versions(&rigid)
+                        || self.join_compatible_versions(&rigid)
                         || self.default_empty()
-                        || self.default_beside(&rigid))
+                        || self.default_choose_outside(&rigid))
             };
             if stuck && !guess() {
                 break;
             }
         }
-        for question in std::mem::take(&mut self.deferred) {
-            self.report_open(&question);
+        for constraint in std::mem::take(&mut self.deferred) {
+            self.report_unsolved(&constraint);
         }
     }
 
-    fn try_settle(&mut self, question: &Deferred, rigid: &IndexSet<SortVar>) -> Progress {
-        match question {
+    fn try_solve(&mut self, constraint: &Deferred, rigid: &IndexSet<SortVar>) -> Progress {
+        match constraint {
             Deferred::Field { record, field, tags, result, at } => match self.store.node(*record).clone() {
                 Node::Free => Progress::Open,
-                Node::Error => Progress::Settled,
+                Node::Error => Progress::Solved,
                 Node::Record(class) => {
                     let versions = self.versions(class, field, tags);
                     let fitting: Vec<SortVar> = versions
@@ -92,18 +92,18 @@ impl Infer<'_> {
                         ([], _) => Progress::Open,
                         ([(only, _)], _) | (_, [only]) => {
                             self.require(*result, *only, *at);
-                            Progress::Settled
+                            Progress::Solved
                         }
                         ([(first, _), ..], []) => {
                             self.require(*result, *first, *at);
-                            Progress::Settled
+                            Progress::Solved
                         }
                         (_, [first, rest @ ..]) => {
                             if !rest.iter().all(|version| self.store.same(*first, *version)) {
                                 return Progress::Open;
                             }
                             self.require(*result, *first, *at);
-                            Progress::Settled
+                            Progress::Solved
                         }
                     }
                 }
@@ -117,32 +117,32 @@ impl Infer<'_> {
                 | Node::Tuple(_)
                 | Node::Literal(_) => {
                     let found = self.render(*record);
-                    let because = self.store.why(*record);
+                    let because = self.store.origin(*record);
                     let expected = format!("a record with `{field}`");
                     self.report(SortError::Mismatch { expected, found, at: *at, because });
-                    Progress::Settled
+                    Progress::Solved
                 }
             },
             Deferred::Empty { from } if *self.store.node(*from) == Node::Free => Progress::Open,
-            Deferred::Empty { .. } => Progress::Settled,
-            Deferred::Beside { chosen, elements } => {
+            Deferred::Empty { .. } => Progress::Solved,
+            Deferred::ChooseOutside { chosen, elements } => {
                 let is_open = |sort: SortVar| *self.store.node(sort) == Node::Free;
                 if self.store.root(*chosen) == self.store.root(*elements) {
-                    return Progress::Settled;
+                    return Progress::Solved;
                 }
                 if is_open(*chosen) || is_open(*elements) {
                     return Progress::Open;
                 }
                 self.unify_if_same(*chosen, *elements, rigid);
-                Progress::Settled
+                Progress::Solved
             }
             Deferred::Domain { function, result, at, why } => match self.store.node(*function).clone() {
                 Node::Free => Progress::Open,
-                Node::Error => Progress::Settled,
+                Node::Error => Progress::Solved,
                 Node::Record(_) => {
                     let name = self.store.add(Node::Str, *why);
                     self.require(name, *result, *why);
-                    Progress::Settled
+                    Progress::Solved
                 }
                 Node::Link(_)
                 | Node::Bool
@@ -156,29 +156,29 @@ impl Infer<'_> {
                     let to = self.store.free(*why);
                     let expected = self.store.add(Node::Function(*result, to), *why);
                     self.require(expected, *function, *at);
-                    Progress::Settled
+                    Progress::Solved
                 }
             },
             Deferred::Index { function, index, result, at } => match self.store.node(*function).clone() {
                 Node::Free => Progress::Open,
-                Node::Error => Progress::Settled,
+                Node::Error => Progress::Solved,
                 // A component of a literal has the same sort whether the literal is a tuple or a sequence.
-                Node::Literal(parts) if part(&parts, *index).is_some() => {
-                    if let Some(part) = part(&parts, *index) {
+                Node::Literal(parts) if component_sort(&parts, *index).is_some() => {
+                    if let Some(part) = component_sort(&parts, *index) {
                         self.require(*result, part, *at);
                     }
-                    Progress::Settled
+                    Progress::Solved
                 }
                 Node::Tuple(parts) => {
-                    if let Some(part) = part(&parts, *index) {
+                    if let Some(part) = component_sort(&parts, *index) {
                         self.require(*result, part, *at);
                     } else {
                         let found = self.render(*function);
-                        let because = self.store.why(*function);
+                        let because = self.store.origin(*function);
                         let expected = format!("a tuple of at least {index} components");
                         self.report(SortError::Mismatch { expected, found, at: *at, because });
                     }
-                    Progress::Settled
+                    Progress::Solved
                 }
                 Node::Link(_)
                 | Node::Bool
@@ -192,7 +192,7 @@ impl Infer<'_> {
                     let from = self.store.add(Node::Int, *at);
                     let expected = self.store.add(Node::Function(from, *result), *at);
                     self.require(expected, *function, *at);
-                    Progress::Settled
+                    Progress::Solved
                 }
             },
         }
@@ -224,7 +224,7 @@ impl Infer<'_> {
     /// The unknown sorts of constants, which defaults must not determine because the constants are arbitrary.
     /// The versions of an ambiguous field of a constant are exempt, since the defaults exist to choose among
     /// them.
-    fn rigid(&self) -> IndexSet<SortVar> {
+    fn rigid_sorts(&self) -> IndexSet<SortVar> {
         let mut versions: IndexSet<SortVar> = IndexSet::new();
         for (class, name) in self.ambiguous_fields() {
             for (version, _) in self.store.versions(class, &name, &[]) {
@@ -280,8 +280,8 @@ impl Infer<'_> {
     }
 
     /// Unifies the compatible versions of a field, if nothing else selects one.
-    fn join_like_versions(&mut self, rigid: &IndexSet<SortVar>) -> bool {
-        let open = self.deferred.iter().filter_map(|question| match question {
+    fn join_compatible_versions(&mut self, rigid: &IndexSet<SortVar>) -> bool {
+        let open = self.deferred.iter().filter_map(|constraint| match constraint {
             Deferred::Field { record, field, tags, .. } => {
                 if let Node::Record(class) = self.store.node(*record) {
                     Some(self.versions(*class, field, tags))
@@ -292,7 +292,7 @@ impl Infer<'_> {
             Deferred::Index { .. }
             | Deferred::Domain { .. }
             | Deferred::Empty { .. }
-            | Deferred::Beside { .. } => None,
+            | Deferred::ChooseOutside { .. } => None,
         });
         let joined = open.filter(|versions| versions.len() > 1).find_map(|versions| {
             let (first, rest) = versions.split_first()?;
@@ -311,7 +311,7 @@ impl Infer<'_> {
         let open: Vec<(SortVar, String, Span)> = self
             .deferred
             .iter()
-            .filter_map(|question| match question {
+            .filter_map(|constraint| match constraint {
                 Deferred::Field { record, field, at, .. } if *self.store.node(*record) == Node::Free => {
                     Some((self.store.root(*record), field.clone(), *at))
                 }
@@ -319,7 +319,7 @@ impl Infer<'_> {
                 | Deferred::Index { .. }
                 | Deferred::Domain { .. }
                 | Deferred::Empty { .. }
-                | Deferred::Beside { .. } => None,
+                | Deferred::ChooseOutside { .. } => None,
             })
             .filter(|(record, _, _)| constants.contains(record))
             .collect();
@@ -339,7 +339,7 @@ impl Infer<'_> {
     /// Defaults a value of unknown sort that is indexed by a number, or passed to `DOMAIN`, to a function.
     fn default_function(&mut self) -> bool {
         let is_open = |infer: &Self, function: SortVar| *infer.store.node(function) == Node::Free;
-        let open = self.deferred.iter().find_map(|question| match question {
+        let open = self.deferred.iter().find_map(|constraint| match constraint {
             Deferred::Index { function, result, at, .. } if is_open(self, *function) => {
                 Some((*function, None, Some(*result), *at, *at))
             }
@@ -350,7 +350,7 @@ impl Infer<'_> {
             | Deferred::Field { .. }
             | Deferred::Domain { .. }
             | Deferred::Empty { .. }
-            | Deferred::Beside { .. } => None,
+            | Deferred::ChooseOutside { .. } => None,
         });
         let Some((function, from, to, at, why)) = open else { return false };
         let from = from.unwrap_or_else(|| self.store.add(Node::Int, why));
@@ -363,7 +363,7 @@ impl Infer<'_> {
     /// Defaults `<<>>` to a sequence if its argument sort is unknown, unless that sort belongs to a constant.
     fn default_empty(&mut self) -> bool {
         let constants = self.constant_leaves(Store::leaves);
-        let is_empty = |question: &Deferred| matches!(question, Deferred::Empty { .. });
+        let is_empty = |constraint: &Deferred| matches!(constraint, Deferred::Empty { .. });
         let Some(position) = self.deferred.iter().position(is_empty) else { return false };
         if let Deferred::Empty { from } = self.deferred.remove(position)
             && *self.store.node(from) == Node::Free
@@ -376,10 +376,10 @@ impl Infer<'_> {
 
     /// Defaults `CHOOSE v : v \notin S` to the element sort of `S`, if it is unconstrained and that sort can
     /// have a value outside `S`. This excludes numbers, strings and Booleans, which `S` may exhaust.
-    fn default_beside(&mut self, rigid: &IndexSet<SortVar>) -> bool {
-        let is_beside = |question: &Deferred| matches!(question, Deferred::Beside { .. });
+    fn default_choose_outside(&mut self, rigid: &IndexSet<SortVar>) -> bool {
+        let is_beside = |constraint: &Deferred| matches!(constraint, Deferred::ChooseOutside { .. });
         let Some(position) = self.deferred.iter().position(is_beside) else { return false };
-        if let Deferred::Beside { chosen, elements } = self.deferred.remove(position) {
+        if let Deferred::ChooseOutside { chosen, elements } = self.deferred.remove(position) {
             let has_more =
                 matches!(self.store.node(elements), Node::Free | Node::Set(_) | Node::Uninterpreted(_));
             if has_more || *self.store.node(chosen) != Node::Free {
@@ -400,8 +400,8 @@ impl Infer<'_> {
         }
     }
 
-    fn report_open(&mut self, question: &Deferred) {
-        let Deferred::Field { record, field, tags, at, .. } = question else { return };
+    fn report_unsolved(&mut self, constraint: &Deferred) {
+        let Deferred::Field { record, field, tags, at, .. } = constraint else { return };
         let error = match self.store.node(*record) {
             Node::Record(class) => {
                 let versions = self.versions(*class, field, tags);

@@ -11,20 +11,24 @@ use std::sync::Arc;
 use crate::ids::IdVec;
 use crate::resolved::{Binder, Expr, ExprKind as K, Level, LocalId, Module, Name};
 use crate::source::Span;
-use crate::stack::deeper;
+use crate::stack::with_stack_growth;
 use crate::typed::Time;
 
 /// Rewrites the records whose field names all also occur as string literals, and the products at the given
 /// spans. Returns `None` if there are none.
-pub(super) fn as_functions(module: &Module, places: &[Span]) -> Option<Module> {
-    let mut reading =
-        Reading { fields: fields(module), places, locals: module.locals.clone(), is_changed: false };
-    let mut module = module.map_formulas(&mut |expr| reading.rewritten(expr));
-    module.locals = reading.locals;
-    reading.is_changed.then_some(module)
+pub(super) fn as_functions(module: &Module, product_spans: &[Span]) -> Option<Module> {
+    let mut rewriter = FunctionRewriter {
+        fields: fields_used_as_strings(module),
+        product_spans,
+        locals: module.locals.clone(),
+        is_changed: false,
+    };
+    let mut module = module.map_formulas(&mut |expr| rewriter.rewrite(expr));
+    module.locals = rewriter.locals;
+    rewriter.is_changed.then_some(module)
 }
 
-fn fields(module: &Module) -> BTreeSet<String> {
+fn fields_used_as_strings(module: &Module) -> BTreeSet<String> {
     let (mut strings, mut shapes) = (BTreeSet::new(), Vec::new());
     let bodies = module.defs.iter().map(|def| &def.body);
     let mut waiting: Vec<&Expr> = bodies.chain(module.facts.iter().map(|fact| &fact.statement)).collect();
@@ -40,32 +44,34 @@ fn fields(module: &Module) -> BTreeSet<String> {
     shapes.into_iter().flatten().map(|(name, _)| name.text.clone()).collect()
 }
 
-struct Reading<'a> {
+struct FunctionRewriter<'a> {
     /// The field names of the records that become functions.
     fields: BTreeSet<String>,
-    places: &'a [Span],
+    product_spans: &'a [Span],
     locals: IdVec<LocalId, Name>,
     is_changed: bool,
 }
 
-impl Reading<'_> {
+impl FunctionRewriter<'_> {
     #[expect(clippy::wildcard_enum_match_arm, reason = "all other forms stay as they are")]
-    fn rewritten(&mut self, expr: &Expr) -> Expr {
+    fn rewrite(&mut self, expr: &Expr) -> Expr {
         let make = |kind| Expr::new(kind, expr.level, expr.span);
-        let is_keyed = |own: &Self, fields: &[(Name, Expr)]| {
-            fields.iter().all(|(name, _)| own.fields.contains(&name.text))
+        let is_keyed = |rewriter: &Self, fields: &[(Name, Expr)]| {
+            fields.iter().all(|(name, _)| rewriter.fields.contains(&name.text))
         };
-        let kind = deeper(|| expr.kind.map_children(|child| self.rewritten(child)));
+        let kind = with_stack_growth(|| expr.kind.map_children(|child| self.rewrite(child)));
         let function = match kind {
-            K::Field(record, name) if self.fields.contains(&name.text) => K::Index(record, text(&name)),
-            K::FieldUpdate(record, name, value) if self.fields.contains(&name.text) => {
-                K::Except(record, text(&name), value)
+            K::Field(record, name) if self.fields.contains(&name.text) => {
+                K::Index(record, string_literal(&name))
             }
-            K::Record(fields) if is_keyed(self, &fields) => self.function(&fields, &make),
-            K::RecordSet(fields) if is_keyed(self, &fields) => self.functions(&fields, &make),
-            K::Product(sets) if self.places.contains(&expr.span) => {
+            K::FieldUpdate(record, name, value) if self.fields.contains(&name.text) => {
+                K::Except(record, string_literal(&name), value)
+            }
+            K::Record(fields) if is_keyed(self, &fields) => self.record_as_function(&fields, &make),
+            K::RecordSet(fields) if is_keyed(self, &fields) => self.record_set_as_functions(&fields, &make),
+            K::Product(sets) if self.product_spans.contains(&expr.span) => {
                 let binders: Vec<Binder> = sets.into_iter().map(|set| self.binder(set)).collect();
-                let parts = binders.iter().map(|binder| named(binder, expr.span)).collect();
+                let parts = binders.iter().map(|binder| bound_variable(binder, expr.span)).collect();
                 K::SetMap(binders, make(K::Tuple(parts)))
             }
             kind => return make(kind),
@@ -75,10 +81,10 @@ impl Reading<'_> {
     }
 
     /// `[x \in {"a", "b"} |-> IF x = "a" THEN d ELSE e]`
-    fn function(&mut self, fields: &[(Name, Expr)], make: &dyn Fn(K) -> Expr) -> K {
-        let binder = self.binder(names(fields, make));
+    fn record_as_function(&mut self, fields: &[(Name, Expr)], make: &dyn Fn(K) -> Expr) -> K {
+        let binder = self.binder(field_name_set(fields, make));
         let case = |otherwise: Option<Expr>, (name, value): &(Name, Expr)| {
-            let is_it = make(K::Equal(named(&binder, name.span), text(name)));
+            let is_it = make(K::Equal(bound_variable(&binder, name.span), string_literal(name)));
             Some(
                 otherwise
                     .map_or_else(|| value.clone(), |otherwise| make(K::If(is_it, value.clone(), otherwise))),
@@ -88,19 +94,19 @@ impl Reading<'_> {
     }
 
     /// `{f \in [{"a", "b"} -> S \cup T] : f["a"] \in S /\ f["b"] \in T}`
-    fn functions(&mut self, fields: &[(Name, Expr)], make: &dyn Fn(K) -> Expr) -> K {
+    fn record_set_as_functions(&mut self, fields: &[(Name, Expr)], make: &dyn Fn(K) -> Expr) -> K {
         let sets = fields.iter().map(|(_, set)| set.clone());
         let Some(values) = sets.reduce(|some, more| make(K::Union(some, more))) else { return K::Error };
-        let all = K::FunctionSet(names(fields, make), values);
+        let all = K::FunctionSet(field_name_set(fields, make), values);
         if fields.len() == 1 {
             return all;
         }
         let binder = self.binder(make(all));
-        let placed = |(name, set): &(Name, Expr)| {
-            make(K::In(make(K::Index(named(&binder, name.span), text(name))), set.clone()))
+        let membership = |(name, set): &(Name, Expr)| {
+            make(K::In(make(K::Index(bound_variable(&binder, name.span), string_literal(name))), set.clone()))
         };
-        let placed = make(K::And(fields.iter().map(placed).collect()));
-        K::SetFilter(binder, placed)
+        let membership = make(K::And(fields.iter().map(membership).collect()));
+        K::SetFilter(binder, membership)
     }
 
     fn binder(&mut self, set: Expr) -> Binder {
@@ -109,14 +115,14 @@ impl Reading<'_> {
     }
 }
 
-fn names(fields: &[(Name, Expr)], make: &dyn Fn(K) -> Expr) -> Expr {
-    make(K::SetEnum(fields.iter().map(|(name, _)| text(name)).collect()))
+fn field_name_set(fields: &[(Name, Expr)], make: &dyn Fn(K) -> Expr) -> Expr {
+    make(K::SetEnum(fields.iter().map(|(name, _)| string_literal(name)).collect()))
 }
 
-fn text(name: &Name) -> Expr {
+fn string_literal(name: &Name) -> Expr {
     Expr::new(K::Str(Arc::from(name.text.as_str())), Level::Constant, name.span)
 }
 
-fn named(binder: &Binder, span: Span) -> Expr {
+fn bound_variable(binder: &Binder, span: Span) -> Expr {
     Expr::new(K::Local(binder.local, Time::Now), Level::Constant, span)
 }

@@ -14,7 +14,7 @@ use super::unify::{Clash, Node, Shape, SortVar, Store};
 use crate::ids::{Id, IdVec, define_id};
 use crate::resolved::{Binder, DefId, Expr, ExprKind, LocalId, Module, Name};
 use crate::source::Span;
-use crate::stack::deeper;
+use crate::stack::with_stack_growth;
 use crate::typed::BuiltinSet;
 
 /// The limit on instances, beyond which inference reports an error.
@@ -35,9 +35,9 @@ pub(crate) struct Instance {
     /// The called instances in visiting order; `None` is a recursive call.
     pub(crate) calls: Vec<Option<InstanceId>>,
     /// The recursive definition being walked, and the result sort of its recursive calls.
-    itself: Option<(DefId, SortVar)>,
+    recursion: Option<(DefId, SortVar)>,
     /// Whether it contains a sort error.
-    pub(crate) broken: bool,
+    pub(crate) has_errors: bool,
 }
 
 impl Instance {
@@ -68,7 +68,7 @@ pub(crate) enum Deferred {
     /// `<<>>` is a function with the argument sort `from`, which defaults to `Int`.
     Empty { from: SortVar },
     /// `CHOOSE v : v \notin S`. Such a value exists for any `S`, but need not have the sort `elements`.
-    Beside { chosen: SortVar, elements: SortVar },
+    ChooseOutside { chosen: SortVar, elements: SortVar },
 }
 
 /// An equation `local.field = "value"` that holds in the subformula being walked.
@@ -94,12 +94,12 @@ pub(crate) struct Infer<'a> {
     shared: IndexMap<(DefId, Vec<usize>), InstanceId>,
     locals: Vec<Option<SortVar>>,
     /// The tags that the enclosing formulas fix, such as `m.type = "1b"`.
-    known: Vec<Tag>,
+    tags_in_scope: Vec<Tag>,
     /// The instance being walked.
     current: Instance,
     gave_up: bool,
     /// The variable `v`, while the body of `CHOOSE v : v \notin S` is walked.
-    beside: Option<LocalId>,
+    outside_variable: Option<LocalId>,
     /// Whether the module has errors, in which case unknown sorts get no defaults.
     pub(super) is_partial: bool,
 }
@@ -124,10 +124,10 @@ impl<'a> Infer<'a> {
             schemes: vec![None; module.defs.len()],
             shared: IndexMap::new(),
             locals: vec![None; module.locals.len()],
-            known: Vec::new(),
+            tags_in_scope: Vec::new(),
             current: Instance::default(),
             gave_up: false,
-            beside: None,
+            outside_variable: None,
             is_partial,
         }
     }
@@ -153,8 +153,8 @@ impl<'a> Infer<'a> {
     }
 
     /// Whether there is a sort error or an erroneous expression.
-    pub(crate) fn is_broken(&self) -> bool {
-        !self.errors.is_empty() || self.instances.iter().any(|instance| instance.broken)
+    pub(crate) fn has_errors(&self) -> bool {
+        !self.errors.is_empty() || self.instances.iter().any(|instance| instance.has_errors)
     }
 
     /// Infers a definition in isolation. Its dependencies must already be inferred.
@@ -164,7 +164,7 @@ impl<'a> Infer<'a> {
         }
         let mark = self.deferred.len();
         let instance = self.walk_def(def);
-        let scheme = if instance.broken || self.is_fixed(&instance) {
+        let scheme = if instance.has_errors || self.is_fixed(&instance) {
             Scheme::Mono(self.instances.push(instance))
         } else {
             self.deferred.truncate(mark);
@@ -184,7 +184,7 @@ impl<'a> Infer<'a> {
             }
             if definition.recursive {
                 let result = infer.store.free(definition.span);
-                infer.current.itself = Some((def, result));
+                infer.current.recursion = Some((def, result));
                 infer.expect(&definition.body, result);
             } else {
                 infer.infer(&definition.body);
@@ -197,21 +197,21 @@ impl<'a> Infer<'a> {
         let errors = self.errors.len();
         body(self);
         let mut instance = std::mem::replace(&mut self.current, outer);
-        instance.broken |= self.errors.len() > errors;
+        instance.has_errors |= self.errors.len() > errors;
         instance
     }
 
     /// Whether the sorts of an instance depend on constants and variables alone.
     fn is_fixed(&self, instance: &Instance) -> bool {
-        let mut own = IndexSet::new();
+        let mut leaves = IndexSet::new();
         for sort in instance.params.iter().copied().chain(instance.result()) {
-            self.store.leaves(sort, &mut own);
+            self.store.leaves(sort, &mut leaves);
         }
-        if own.is_empty() {
+        if leaves.is_empty() {
             return true;
         }
         let global = self.global_leaves();
-        own.iter().all(|leaf| global.contains(leaf))
+        leaves.iter().all(|leaf| global.contains(leaf))
     }
 
     /// The unknown sorts and record classes in constants and variables.
@@ -242,13 +242,13 @@ impl<'a> Infer<'a> {
         if !self.errors.contains(&error) {
             self.errors.push(error);
         }
-        self.current.broken = true;
+        self.current.has_errors = true;
     }
 
     /// Unifies `found`, the sort of the expression at `at`, with `expected`, and reports a failure.
     pub(crate) fn require(&mut self, expected: SortVar, found: SortVar, at: Span) {
         // Rendered before unification, which may leave both half unified.
-        let because = self.store.why(expected);
+        let because = self.store.origin(expected);
         let before = (self.store.node(expected).clone(), self.store.node(found).clone());
         if matches!(before, (Node::Free, Node::Free)) || before.0 == before.1 {
             // Cannot fail, and is the common case.
@@ -332,7 +332,7 @@ impl<'a> Infer<'a> {
         if let ExprKind::If(condition, then, otherwise) = &expr.kind {
             self.current.sorts.push(expected);
             self.expect_bool(condition);
-            self.knowing(condition, |infer| infer.expect(then, expected));
+            self.with_tags_of(condition, |infer| infer.expect(then, expected));
             self.expect(otherwise, expected);
         } else {
             let found = self.infer(expr);
@@ -410,7 +410,7 @@ impl<'a> Infer<'a> {
         let span = expr.span;
         match &expr.kind {
             ExprKind::Error | ExprKind::Unsupported(_) => {
-                self.current.broken = true;
+                self.current.has_errors = true;
                 self.store.add(Node::Error, span)
             }
             ExprKind::Bool(_) => self.store.add(Node::Bool, span),
@@ -439,7 +439,7 @@ impl<'a> Infer<'a> {
             // Each conjunct matters only where the others hold, so their tags apply to it.
             ExprKind::And(items) => {
                 let items: Vec<&Expr> = items.iter().collect();
-                self.knowing(expr, |infer| infer.bools(&items, span))
+                self.with_tags_of(expr, |infer| infer.bools(&items, span))
             }
             ExprKind::Or(items) => {
                 let items: Vec<&Expr> = items.iter().collect();
@@ -447,7 +447,7 @@ impl<'a> Infer<'a> {
             }
             ExprKind::Implies(a, b) => {
                 self.bools(&[a], span);
-                self.knowing(a, |infer| infer.bools(&[b], span))
+                self.with_tags_of(a, |infer| infer.bools(&[b], span))
             }
             ExprKind::Iff(a, b) => self.bools(&[a, b], span),
             ExprKind::Equal(a, b) => {
@@ -457,7 +457,7 @@ impl<'a> Infer<'a> {
             }
             ExprKind::If(condition, then, otherwise) => {
                 self.expect_bool(condition);
-                let sort = self.knowing(condition, |infer| infer.infer(then));
+                let sort = self.with_tags_of(condition, |infer| infer.infer(then));
                 self.expect(otherwise, sort);
                 sort
             }
@@ -467,16 +467,17 @@ impl<'a> Infer<'a> {
             }
             ExprKind::Choose(binder, body) => {
                 let sort = self.one_binder(binder);
-                let own = is_beside(binder, body).then_some(binder.local);
-                let outer = std::mem::replace(&mut self.beside, own);
+                let outside = is_choose_outside(binder, body).then_some(binder.local);
+                let outer = std::mem::replace(&mut self.outside_variable, outside);
                 self.expect_bool(body);
-                self.beside = outer;
+                self.outside_variable = outer;
                 sort
             }
-            ExprKind::In(a, set) if matches!(a.kind, ExprKind::Local(id, _) if self.beside == Some(id)) => {
+            ExprKind::In(a, set) if matches!(a.kind, ExprKind::Local(id, _) if self.outside_variable == Some(id)) =>
+            {
                 let chosen = self.infer(a);
                 let elements = self.elements(set);
-                self.deferred.push(Deferred::Beside { chosen, elements });
+                self.deferred.push(Deferred::ChooseOutside { chosen, elements });
                 self.store.add(Node::Bool, span)
             }
             ExprKind::In(a, set) => {
@@ -536,7 +537,7 @@ impl<'a> Infer<'a> {
                 let record = self.record(fields, Self::elements, set_tags, span);
                 self.set_of(record, span)
             }
-            ExprKind::Record(fields) => self.record(fields, Self::infer, own_tag, span),
+            ExprKind::Record(fields) => self.record(fields, Self::infer, literal_tag, span),
             ExprKind::FunctionSet(a, b) => {
                 let from = self.elements(a);
                 let to = self.elements(b);
@@ -714,26 +715,26 @@ impl<'a> Infer<'a> {
     fn inherit_tags(&mut self, binder: &Binder) {
         let Some(domain) = &binder.domain else { return };
         let ExprKind::SetFilter(filtered, condition) = &domain.kind else { return };
-        let mark = self.known.len();
-        learn(condition, &mut self.known);
-        let learnt = self.known.split_off(mark);
-        let about = learnt.into_iter().filter(|tag| tag.local == filtered.local);
-        self.known.extend(about.map(|tag| Tag { local: binder.local, ..tag }));
+        let mark = self.tags_in_scope.len();
+        collect_tags(condition, &mut self.tags_in_scope);
+        let collected = self.tags_in_scope.split_off(mark);
+        let about = collected.into_iter().filter(|tag| tag.local == filtered.local);
+        self.tags_in_scope.extend(about.map(|tag| Tag { local: binder.local, ..tag }));
     }
 
     /// The tags that the context fixes for a record.
     fn known_tags(&self, record: &Expr) -> Vec<(String, String)> {
         let ExprKind::Local(local, _) = record.kind else { return Vec::new() };
-        let about = self.known.iter().filter(|tag| tag.local == local);
+        let about = self.tags_in_scope.iter().filter(|tag| tag.local == local);
         about.map(|tag| (tag.field.clone(), tag.value.clone())).collect()
     }
 
     /// Runs `walk` with the tags of `condition` in scope.
-    fn knowing<R>(&mut self, condition: &Expr, walk: impl FnOnce(&mut Self) -> R) -> R {
-        let mark = self.known.len();
-        learn(condition, &mut self.known);
+    fn with_tags_of<R>(&mut self, condition: &Expr, walk: impl FnOnce(&mut Self) -> R) -> R {
+        let mark = self.tags_in_scope.len();
+        collect_tags(condition, &mut self.tags_in_scope);
         let result = walk(self);
-        self.known.truncate(mark);
+        self.tags_in_scope.truncate(mark);
         result
     }
 
@@ -768,8 +769,8 @@ impl<'a> Infer<'a> {
         let call = self.current.calls.len();
         // Reserve the slot of this call before the calls in its arguments.
         self.current.calls.push(None);
-        if let Some((own, result)) = self.current.itself
-            && own == def
+        if let Some((recursive_def, result)) = self.current.recursion
+            && recursive_def == def
         {
             // Recursion is monomorphic.
             for (arg, param) in args.iter().zip(self.current.params.clone()) {
@@ -783,8 +784,8 @@ impl<'a> Infer<'a> {
             for (arg, param) in args.iter().zip(params) {
                 self.expect(arg, param);
             }
-            if self.instances[id].broken {
-                self.current.broken = true;
+            if self.instances[id].has_errors {
+                self.current.has_errors = true;
                 return self.store.add(Node::Error, span);
             }
             return self.instances[id].result().unwrap_or_else(|| self.store.free(span));
@@ -811,27 +812,27 @@ impl<'a> Infer<'a> {
             if !std::mem::replace(&mut self.gave_up, true) {
                 self.report(SortError::TooManyInstances { at: span });
             }
-            self.current.broken = true;
+            self.current.has_errors = true;
             return self.store.add(Node::Error, span);
         }
-        let instance = deeper(|| self.walk_def(def));
+        let instance = with_stack_growth(|| self.walk_def(def));
         for ((param, sort), arg) in instance.params.iter().zip(&sorts).zip(args) {
             self.require(*param, *sort, arg.span);
         }
         let result = instance.result().unwrap_or_else(|| self.store.free(span));
-        let broken = instance.broken || self.is_too_large(result, span);
+        let broken = instance.has_errors || self.is_too_large(result, span);
         let id = self.instances.push(instance);
         self.current.calls[call] = Some(id);
         if broken {
-            self.current.broken = true;
+            self.current.has_errors = true;
             return self.store.add(Node::Error, span);
         }
-        self.share(def, &sorts, result, id);
+        self.cache_instance(def, &sorts, result, id);
         result
     }
 
     /// Caches an instance for later uses at the same argument sorts, if these determine the result sort.
-    fn share(&mut self, def: DefId, args: &[SortVar], result: SortVar, id: InstanceId) {
+    fn cache_instance(&mut self, def: DefId, args: &[SortVar], result: SortVar, id: InstanceId) {
         let (mut in_args, mut in_result) = (IndexSet::new(), IndexSet::new());
         for arg in args {
             self.store.leaves(*arg, &mut in_args);
@@ -848,22 +849,22 @@ impl<'a> Infer<'a> {
 }
 
 /// Whether a `CHOOSE` has the form `CHOOSE v : v \notin S /\ v \notin T /\ ...`.
-fn is_beside(binder: &Binder, body: &Expr) -> bool {
-    let is_own = |part: &Expr| {
+fn is_choose_outside(binder: &Binder, body: &Expr) -> bool {
+    let is_non_membership = |part: &Expr| {
         let ExprKind::Not(inner) = &part.kind else { return false };
         let ExprKind::In(element, _) = &inner.kind else { return false };
         matches!(element.kind, ExprKind::Local(id, _) if id == binder.local)
     };
     let parts =
         if let ExprKind::And(items) = &body.kind { items.as_slice() } else { std::slice::from_ref(body) };
-    binder.domain.is_none() && parts.iter().all(is_own)
+    binder.domain.is_none() && parts.iter().all(is_non_membership)
 }
 
 /// Collects the tags that a formula fixes.
-fn learn(condition: &Expr, known: &mut Vec<Tag>) {
+fn collect_tags(condition: &Expr, known: &mut Vec<Tag>) {
     if let ExprKind::And(items) = &condition.kind {
         for item in items {
-            learn(item, known);
+            collect_tags(item, known);
         }
     }
     let ExprKind::Equal(a, b) = &condition.kind else { return };
@@ -873,13 +874,13 @@ fn learn(condition: &Expr, known: &mut Vec<Tag>) {
 }
 
 /// The tag of a field in a record literal, if its value is a string literal.
-fn own_tag(value: &Expr) -> Option<Vec<String>> {
+fn literal_tag(value: &Expr) -> Option<Vec<String>> {
     if let ExprKind::Str(text) = &value.kind { Some(vec![text.to_string()]) } else { None }
 }
 
 /// The tags of a field in a set of records, if its set consists of string literals.
 fn set_tags(value: &Expr) -> Option<Vec<String>> {
     let ExprKind::SetEnum(items) = &value.kind else { return None };
-    let tags: Vec<Vec<String>> = items.iter().filter_map(own_tag).collect();
+    let tags: Vec<Vec<String>> = items.iter().filter_map(literal_tag).collect();
     (!items.is_empty() && tags.len() == items.len()).then(|| tags.into_iter().flatten().collect())
 }

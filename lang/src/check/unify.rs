@@ -47,7 +47,7 @@ pub(crate) enum Node {
 #[derive(Clone, Debug)]
 struct Entry {
     node: Node,
-    why: Span,
+    origin: Span,
 }
 
 /// One variant of a record sort: its fields and tags.
@@ -86,7 +86,7 @@ impl Shape {
 
 /// The memo table of a coinductive comparison of record classes.
 #[derive(Debug, Default)]
-struct Compared {
+struct ComparisonMemo {
     /// The pairs that are assumed equal: those being compared, and those that are equal if these are.
     assumed: IndexSet<(ClassId, ClassId)>,
     /// The pairs that differ under any assumption.
@@ -117,7 +117,7 @@ pub(crate) struct Store {
 impl Store {
     /// A new sort.
     pub(crate) fn add(&mut self, node: Node, why: Span) -> SortVar {
-        self.entries.push(Entry { node, why })
+        self.entries.push(Entry { node, origin: why })
     }
 
     /// A new unknown sort.
@@ -147,8 +147,8 @@ impl Store {
     }
 
     /// The span that determined the sort.
-    pub(crate) fn why(&self, var: SortVar) -> Span {
-        self.entries[self.root(var)].why
+    pub(crate) fn origin(&self, var: SortVar) -> Span {
+        self.entries[self.root(var)].origin
     }
 
     /// The shapes of a class.
@@ -228,15 +228,15 @@ impl Store {
             }
             (Node::Literal(items), Node::Function(from, to)) => {
                 self.bind(a, b)?;
-                self.sequence(items, from, to)
+                self.unify_sequence(items, from, to)
             }
             (Node::Function(from, to), Node::Literal(items)) => {
                 self.bind(b, a)?;
-                self.sequence(items, from, to)
+                self.unify_sequence(items, from, to)
             }
             // Literals of different lengths must both be sequences.
             (Node::Literal(items), Node::Literal(others)) => {
-                let why = self.why(a);
+                let why = self.origin(a);
                 let (from, to) = (self.add(Node::Int, why), self.free(why));
                 let sequence = self.add(Node::Function(from, to), why);
                 self.bind(a, sequence)?;
@@ -264,8 +264,8 @@ impl Store {
     }
 
     /// Unifies the items of a literal with the values of a function on integers.
-    fn sequence(&mut self, items: Vec<SortVar>, from: SortVar, to: SortVar) -> Result<(), Clash> {
-        let number = self.add(Node::Int, self.why(from));
+    fn unify_sequence(&mut self, items: Vec<SortVar>, from: SortVar, to: SortVar) -> Result<(), Clash> {
+        let number = self.add(Node::Int, self.origin(from));
         self.unify(number, from)?;
         items.into_iter().try_for_each(|item| self.unify(to, item))
     }
@@ -468,21 +468,21 @@ impl Store {
 
     /// Finds a record sort with one shape that directly contains itself. Returns the sort, the span of the
     /// recursive field, and the span that determined the sort.
-    pub(crate) fn endless_record(&self) -> Option<(SortVar, Span, Span)> {
+    pub(crate) fn find_infinite_record(&self) -> Option<(SortVar, Span, Span)> {
         let mut done = IndexSet::new();
-        self.classes.ids().find_map(|class| self.endless_from(class, &mut Vec::new(), &mut done))
+        self.classes.ids().find_map(|class| self.find_infinite_record_from(class, &mut Vec::new(), &mut done))
     }
 
     /// Searches depth first from `class`; `around` is the path of classes and fields that leads to it.
-    fn endless_from(
+    fn find_infinite_record_from(
         &self,
         class: ClassId,
         around: &mut Vec<(ClassId, Span)>,
         done: &mut IndexSet<ClassId>,
     ) -> Option<(SortVar, Span, Span)> {
-        if let Some((_, field)) = around.iter().find(|(own, _)| *own == class) {
+        if let Some((_, field)) = around.iter().find(|(ancestor, _)| *ancestor == class) {
             let record = self.records[class];
-            return Some((record, *field, self.why(record)));
+            return Some((record, *field, self.origin(record)));
         }
         let [shape] = self.classes[class].as_slice() else { return None };
         if !done.insert(class) {
@@ -490,7 +490,10 @@ impl Store {
         }
         for (name, sort) in &shape.fields {
             around.push((class, name.span));
-            let found = self.parts(*sort).into_iter().find_map(|part| self.endless_from(part, around, done));
+            let found = self
+                .contained_records(*sort)
+                .into_iter()
+                .find_map(|part| self.find_infinite_record_from(part, around, done));
             around.pop();
             if found.is_some() {
                 return found;
@@ -500,11 +503,11 @@ impl Store {
     }
 
     /// The record classes that every value of a sort contains directly or in a tuple.
-    fn parts(&self, var: SortVar) -> Vec<ClassId> {
+    fn contained_records(&self, var: SortVar) -> Vec<ClassId> {
         match self.node(var) {
             Node::Record(class) => vec![*class],
             Node::Tuple(items) | Node::Literal(items) => {
-                items.iter().flat_map(|item| self.parts(*item)).collect()
+                items.iter().flat_map(|item| self.contained_records(*item)).collect()
             }
             Node::Link(_)
             | Node::Free
@@ -565,11 +568,11 @@ impl Store {
     /// Whether two sorts are structurally equal, as far as they are known. Record sorts are equal if they
     /// have the same shapes with equal field sorts.
     pub(crate) fn same(&self, a: SortVar, b: SortVar) -> bool {
-        self.same_under(a, b, &mut Compared::default())
+        self.same_under(a, b, &mut ComparisonMemo::default())
     }
 
     /// Like [`Store::same`], assuming that the record classes being compared are equal.
-    fn same_under(&self, a: SortVar, b: SortVar, compared: &mut Compared) -> bool {
+    fn same_under(&self, a: SortVar, b: SortVar, compared: &mut ComparisonMemo) -> bool {
         let (a, b) = (self.root(a), self.root(b));
         if a == b {
             return true;
@@ -605,7 +608,7 @@ impl Store {
     }
 
     /// Whether each of the shapes is among the others, with the same sorts.
-    fn covers(&self, shapes: &[Shape], others: &[Shape], compared: &mut Compared) -> bool {
+    fn covers(&self, shapes: &[Shape], others: &[Shape], compared: &mut ComparisonMemo) -> bool {
         shapes.iter().all(|shape| {
             others.iter().filter(|other| other.agrees(shape)).any(|other| {
                 shape.fields.iter().all(|(name, sort)| {
@@ -631,7 +634,7 @@ impl Store {
         }
         for classes in by_names.values() {
             let mut distinct: Vec<SortVar> = Vec::new();
-            let mut compared = Compared::default();
+            let mut compared = ComparisonMemo::default();
             for class in classes {
                 let sort = self.records[*class];
                 let same = |known: &&SortVar| {

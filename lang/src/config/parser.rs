@@ -171,7 +171,9 @@ impl Parser {
 
     fn single(&mut self, keyword: &Name, field: fn(&mut Config) -> &mut Option<Name>) -> Parsed<()> {
         let name = self.identifier()?;
-        field(&mut self.config).replace(name).map_or(Ok(()), |first| Err(twice(keyword, first.span)))
+        field(&mut self.config)
+            .replace(name)
+            .map_or(Ok(()), |first| Err(duplicate_section(keyword, first.span)))
     }
 
     fn list(&mut self, field: fn(&mut Config) -> &mut Vec<Name>) -> Parsed<()> {
@@ -191,7 +193,7 @@ impl Parser {
             return self.expected("`TRUE` or `FALSE`");
         }
         let before = self.config.check_deadlock.replace((is_checked, keyword.span.to(self.last)));
-        before.map_or(Ok(()), |(_, first)| Err(twice(keyword, first)))
+        before.map_or(Ok(()), |(_, first)| Err(duplicate_section(keyword, first)))
     }
 
     fn binding(&mut self, mut name: Name) -> Parsed<()> {
@@ -305,7 +307,7 @@ fn unknown_keyword(word: &Name) -> Diagnostic {
         .help(help)
 }
 
-fn twice(keyword: &Name, first: Span) -> Box<Diagnostic> {
+fn duplicate_section(keyword: &Name, first: Span) -> Box<Diagnostic> {
     let error = invalid(format!("`{}` occurs twice", keyword.text), keyword.span, "the second");
     error.because(first, "the first").help("remove one of them").into()
 }

@@ -1,8 +1,8 @@
 //! Syntax errors as data, and their conversion to [`Diagnostic`], which holds all message text.
 
-use crate::copied::meant;
+use crate::copied_text::intended_text;
 use crate::diag::{Code, Diagnostic};
-use crate::notation::instead_of;
+use crate::notation::tla_equivalent;
 use crate::source::Span;
 
 /// A syntax error in a module.
@@ -246,7 +246,7 @@ impl From<ParseError> for Diagnostic {
                         format!("not TLA+, here and in {n_more} more places")
                     },
                 );
-                error.help(match meant(character) {
+                error.help(match intended_text(character) {
                     Some("") => "delete this invisible character".to_owned(),
                     Some(" ") => "write an ordinary space".to_owned(),
                     Some(text) => format!("write `{text}`"),
@@ -261,7 +261,7 @@ impl From<ParseError> for Diagnostic {
                     at,
                     "unknown operator",
                 );
-                match (instead_of(&text), similar) {
+                match (tla_equivalent(&text), similar) {
                     (Some(instead), _) => error.help(format!("write {instead}")),
                     (None, Some(similar)) => error.help(format!("did you mean `{similar}`?")),
                     (None, None) => error.help("for a set difference, put a space after the `\\`"),
@@ -324,7 +324,7 @@ impl From<ParseError> for Diagnostic {
             ParseError::PrecedenceConflict { left, right, readings: [first, second] } => {
                 let foreign =
                     first.split_whitespace().find(|word| matches!(*word, "&&" | "||" | "//" | "--"));
-                let help = match foreign.and_then(instead_of) {
+                let help = match foreign.and_then(tla_equivalent) {
                     Some(instead) => format!("write {instead}, or put one of the two in parentheses"),
                     None => "put one of the two in parentheses".to_owned(),
                 };

@@ -215,13 +215,13 @@ impl<'s> Builder<'s> {
             && before.text == operator.text
         {
             operands.push(last.value);
-            return self.grown(start, end, kind, grown);
+            return self.rebuild_checked(start, end, kind, grown);
         }
         if matches!(kind.as_ref(), ExprKind::Infix { operator: before, .. } if before.text == operator.text)
             && let ExprKind::Infix { operator, left, right } = *kind
         {
             let operands = vec![left, right, last.value];
-            return self.grown(start, end, Box::new(ExprKind::Chain { operator, operands }), grown);
+            return self.rebuild_checked(start, end, Box::new(ExprKind::Chain { operator, operands }), grown);
         }
         let sides = Tall { value: Expr { kind, span }, height }.and(last);
         self.node(start, end, sides.map(|(left, right)| ExprKind::Infix { operator, left, right }))
@@ -232,14 +232,14 @@ impl<'s> Builder<'s> {
         let Tall { value: Expr { mut kind, span }, height } = first;
         if let ExprKind::Product(factors) = kind.as_mut() {
             factors.push(last.value);
-            return self.grown(start, end, kind, height.max(last.height + 1));
+            return self.rebuild_checked(start, end, kind, height.max(last.height + 1));
         }
         let sides = Tall { value: Expr { kind, span }, height }.and(last);
         self.node(start, end, sides.map(|(left, right)| ExprKind::Product(vec![left, right])))
     }
 
     /// Rebuilds a node that gained an operand, or an error node if it now exceeds [`MAX_HEIGHT`].
-    fn grown(&mut self, start: u32, end: u32, kind: Box<ExprKind>, height: u32) -> Tree {
+    fn rebuild_checked(&mut self, start: u32, end: u32, kind: Box<ExprKind>, height: u32) -> Tree {
         if height > MAX_HEIGHT {
             return self.node(start, end, Tall { value: ExprKind::Error, height });
         }

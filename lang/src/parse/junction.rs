@@ -309,7 +309,7 @@ impl<'s> LayoutPass<'_, 's> {
         let Some(List { conjunction, column, context: first }) = ended else { return false };
         if let Some((bracket, opening)) = self.bracket()
             && bracket > first
-            && pairs(self.unit[opening].kind, token.kind)
+            && brackets_match(self.unit[opening].kind, token.kind)
         {
             let at = self.span(token);
             let opening = self.span(self.unit[opening]);
@@ -504,7 +504,7 @@ impl<'s> LayoutPass<'_, 's> {
         // A stray closing bracket does not close a bracket whose match is elsewhere.
         while let Some((_, opening)) = self.bracket() {
             let opening = self.unit[opening];
-            if pairs(opening.kind, token.kind) {
+            if brackets_match(opening.kind, token.kind) {
                 self.close_inner();
                 let at = self.innermost_start();
                 self.pop();
@@ -521,7 +521,7 @@ impl<'s> LayoutPass<'_, 's> {
             self.close_inner();
             self.abandon_bracket(Some(token));
             let outer = self.bracket().map(|(_, outer)| self.unit[outer]);
-            if !outer.is_some_and(|outer| pairs(outer.kind, token.kind) || !outer.paired) {
+            if !outer.is_some_and(|outer| brackets_match(outer.kind, token.kind) || !outer.paired) {
                 // Treat the token as closing the abandoned bracket, although their kinds differ.
                 return;
             }
@@ -585,12 +585,12 @@ impl<'s> LayoutPass<'_, 's> {
 }
 
 /// A synthetic token with empty text, spanning from `start` to the end of `place`.
-pub(super) fn virtual_token(kind: Kind, start: u32, place: Token<'_>) -> Token<'_> {
-    Token { kind, text: "", start, begins_definition: false, paired: false, ..place }
+pub(super) fn virtual_token(kind: Kind, start: u32, anchor: Token<'_>) -> Token<'_> {
+    Token { kind, text: "", start, begins_definition: false, paired: false, ..anchor }
 }
 
 /// Whether `closing` matches `opening`, however `opening` was classified.
-fn pairs(opening: Kind, closing: Kind) -> bool {
+fn brackets_match(opening: Kind, closing: Kind) -> bool {
     match closing {
         Kind::RightParen => opening == Kind::LeftParen,
         Kind::RightBrace => {

@@ -11,7 +11,7 @@ use logos::Logos;
 use super::errors::ParseError;
 use super::operators;
 use super::token::{Kind, TAB, Token};
-use crate::copied::meant;
+use crate::copied_text::intended_text;
 use crate::source::{FileId, LINE_ENDS, Span};
 
 /// The output of the lexer.
@@ -85,8 +85,8 @@ pub(super) fn lex(file: FileId, text: &str, start: usize) -> Lexed<'_> {
                 last.end = offset(range.end);
             } else {
                 let character = text[range.clone()].chars().next().unwrap_or('?');
-                let kind = meant(character);
-                let is_same = |error: &&mut ParseError| matches!(error, ParseError::UnknownCharacter { character, .. } if meant(*character) == kind);
+                let kind = intended_text(character);
+                let is_same = |error: &&mut ParseError| matches!(error, ParseError::UnknownCharacter { character, .. } if intended_text(*character) == kind);
                 let same = kind.and_then(|_| errors.iter_mut().find(is_same));
                 // Report characters with the same suggested replacement once.
                 if let Some(ParseError::UnknownCharacter { n_more, .. }) = same {
@@ -180,7 +180,7 @@ pub(super) fn lex(file: FileId, text: &str, start: usize) -> Lexed<'_> {
                     let command = lexer.slice();
                     errors.push(ParseError::UnknownOperator {
                         text: command.to_owned(),
-                        similar: similar(command),
+                        similar: closest_command(command),
                         at: reader.span(range.start, range.end),
                     });
                     tokens.push(reader.token(Kind::Broken, range.start, range.end));
@@ -408,16 +408,16 @@ fn command_kind(command: &str) -> Option<Kind> {
 }
 
 /// The known command closest to a misspelled one, if any is close.
-fn similar(command: &str) -> Option<&'static str> {
+fn closest_command(command: &str) -> Option<&'static str> {
     let best = operators::COMMANDS
         .iter()
-        .map(|known| (distance(command, known), *known))
+        .map(|known| (edit_distance(command, known), *known))
         .min_by_key(|(distance, known)| (*distance, std::cmp::Reverse(known.len())))?;
     (best.0 <= 2 && best.1.len() > 3).then_some(best.1)
 }
 
 /// The Levenshtein distance between two words; only the first 32 characters of `from` count.
-fn distance(from: &str, to: &str) -> usize {
+fn edit_distance(from: &str, to: &str) -> usize {
     strsim::levenshtein(&from.chars().take(32).collect::<String>(), to)
 }
 

@@ -24,13 +24,13 @@ pub(super) const MAX_ATTEMPTS: usize = 3 * MAX_REPORTED;
 
 /// A part of a declaration that may be replaced.
 #[derive(Clone, Debug)]
-pub(super) struct Part {
+pub(super) struct ReplaceablePart {
     range: Range<usize>,
     /// Whether it is the head of a definition, which is replaced by a name.
     is_head: bool,
 }
 
-impl Part {
+impl ReplaceablePart {
     /// Whether the part contains no error that has already been reported.
     pub(super) fn is_fresh(&self, tokens: &[Token<'_>]) -> bool {
         tokens[self.range.clone()].iter().all(|token| token.kind != Kind::Broken)
@@ -59,7 +59,7 @@ impl Part {
 
 /// The parts that enclose the token at `error`, smallest first. The token that terminates a part counts as
 /// inside it, because an incomplete part is detected only at that token.
-pub(super) fn parts_around(tokens: &[Token<'_>], error: usize) -> Vec<Part> {
+pub(super) fn parts_around(tokens: &[Token<'_>], error: usize) -> Vec<ReplaceablePart> {
     let root = Frame { kind: Construct::Root, open: 0, piece: 0, segment: 0, head: None };
     let mut pass = PartFinder { error, frames: vec![root], parts: Vec::new() };
     for (at, token) in tokens.iter().enumerate() {
@@ -120,7 +120,7 @@ struct PartFinder {
     error: usize,
     frames: Vec<Frame>,
     /// The parts that contain the error.
-    parts: Vec<Part>,
+    parts: Vec<ReplaceablePart>,
 }
 
 impl PartFinder {
@@ -183,7 +183,7 @@ impl PartFinder {
             }
             Kind::Colon => {
                 if self.unwind(at, |kind| kind == Construct::Binder) {
-                    self.turn(at, Construct::Tail);
+                    self.change_construct(at, Construct::Tail);
                 } else {
                     self.unwind(at, Construct::is_closed);
                     self.next_piece(at, at + 1);
@@ -274,12 +274,12 @@ impl PartFinder {
     /// `THEN` after `IF`, `ELSE` after `THEN`, `IN` after `LET`.
     fn advance(&mut self, at: usize, from: Construct, to: Construct) {
         if self.unwind(at, |kind| kind == from) {
-            self.turn(at, to);
+            self.change_construct(at, to);
         }
     }
 
     /// Changes the kind of the innermost construct for the tokens after `at`.
-    fn turn(&mut self, at: usize, kind: Construct) {
+    fn change_construct(&mut self, at: usize, kind: Construct) {
         self.next_piece(at, at + 1);
         if let Some(top) = self.frames.last_mut() {
             top.kind = kind;
@@ -310,7 +310,7 @@ impl PartFinder {
             top.piece = at + 1;
             top.segment = at + 1;
             if (head..=at).contains(&self.error) {
-                self.parts.push(Part { range: head..at, is_head: true });
+                self.parts.push(ReplaceablePart { range: head..at, is_head: true });
             }
         }
     }
@@ -331,7 +331,7 @@ impl PartFinder {
 
     fn emit(&mut self, range: Range<usize>) {
         if range.start <= self.error && self.error <= range.end {
-            self.parts.push(Part { range, is_head: false });
+            self.parts.push(ReplaceablePart { range, is_head: false });
         }
     }
 }

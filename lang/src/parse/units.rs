@@ -11,7 +11,7 @@ use super::shape::Partners;
 use super::token::{Kind, Token};
 
 /// A part of a module.
-pub(super) enum Part<'s> {
+pub(super) enum ModulePart<'s> {
     /// A declaration.
     Declaration {
         /// Its tokens, without those of the steps.
@@ -24,7 +24,11 @@ pub(super) enum Part<'s> {
 }
 
 /// Splits the tokens between a module's header and its `====`.
-pub(super) fn split<'s>(tokens: &[Token<'s>], partners: &Partners, range: Range<usize>) -> Vec<Part<'s>> {
+pub(super) fn split<'s>(
+    tokens: &[Token<'s>],
+    partners: &Partners,
+    range: Range<usize>,
+) -> Vec<ModulePart<'s>> {
     let mut pass = Splitter::default();
     let mut lets = 0_usize;
     let mut at = range.start;
@@ -39,7 +43,7 @@ pub(super) fn split<'s>(tokens: &[Token<'s>], partners: &Partners, range: Range<
                 lets = 0;
                 at = if tokens.get(at + 1).is_some_and(|next| next.kind == Kind::Module) {
                     let end = inner_end(tokens, at).min(range.end);
-                    pass.parts.push(Part::Module(at..end));
+                    pass.parts.push(ModulePart::Module(at..end));
                     end
                 } else {
                     at + 1
@@ -86,7 +90,7 @@ fn inner_end(tokens: &[Token<'_>], at: usize) -> usize {
 
 #[derive(Default)]
 struct Splitter<'s> {
-    parts: Vec<Part<'s>>,
+    parts: Vec<ModulePart<'s>>,
     /// The tokens of the current declaration.
     tokens: Vec<Token<'s>>,
     /// The steps of its proof so far.
@@ -166,7 +170,7 @@ impl<'s> Splitter<'s> {
     fn add(&mut self, token: Token<'s>) {
         self.citing |= token.kind == Kind::Def;
         self.assuming |= token.kind == Kind::Assume;
-        let token = if token.kind == Kind::Step { cited(token) } else { token };
+        let token = if token.kind == Kind::Step { as_citation(token) } else { token };
         self.steps.last_mut().unwrap_or(&mut self.tokens).push(token);
     }
 
@@ -177,13 +181,13 @@ impl<'s> Splitter<'s> {
         self.citing = false;
         self.assuming = false;
         if !tokens.is_empty() {
-            self.parts.push(Part::Declaration { tokens, steps });
+            self.parts.push(ModulePart::Declaration { tokens, steps });
         }
     }
 }
 
 /// Turns a step name into a citation, dropping trailing dots.
-fn cited(token: Token<'_>) -> Token<'_> {
+fn as_citation(token: Token<'_>) -> Token<'_> {
     let text = token.text.trim_end_matches('.');
     let end = token.end - super::lexer::offset(token.text.len() - text.len());
     Token { kind: Kind::CitedStep, text, end, ..token }

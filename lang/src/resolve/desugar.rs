@@ -6,10 +6,10 @@
 //! - `CASE` is a nested `IF` if its guards are mutually exclusive. Otherwise it is defined as in *Specifying
 //!   Systems*, `CHOOSE v : (p /\ v = a) \/ (q /\ v = b)`, which leaves the choice of arm unspecified.
 
-use super::Ctx;
+use super::Resolver;
 use super::errors::ResolveError;
-use super::exclusive::exclude;
-use super::parts::MAX_COPIED;
+use super::exclusive::are_exclusive;
+use super::extract::MAX_COPIED;
 use super::prime::{error, unsupported};
 use super::scope::Meaning;
 use crate::ast;
@@ -18,7 +18,7 @@ use crate::resolved::{Binder, Expr, ExprKind, Level, LocalId};
 use crate::source::{FileId, Span};
 use crate::typed::Time;
 
-impl<'a> Ctx<'a> {
+impl<'a> Resolver<'a> {
     /// Binds the variables of a list of bounds. The domains are resolved first, so they cannot see these
     /// variables.
     pub(super) fn bounds(&mut self, bounds: &'a [ast::Bound]) -> Vec<Binder> {
@@ -203,7 +203,7 @@ impl<'a> Ctx<'a> {
         let exclusive = arms
             .iter()
             .enumerate()
-            .all(|(i, (guard, _))| arms[..i].iter().all(|(earlier, _)| exclude(earlier, guard)));
+            .all(|(i, (guard, _))| arms[..i].iter().all(|(earlier, _)| are_exclusive(earlier, guard)));
         if !exclusive && !self.is_model_checking() {
             return self.case_by_choice(arms, other, span);
         }
@@ -289,7 +289,7 @@ impl<'a> Ctx<'a> {
             ast::UnitKind::Instance(instance) => self.bound_instance(instance, &owner),
             ast::UnitKind::Recursive(announced) => {
                 for declared in announced {
-                    self.announce_bound(declared);
+                    self.declare_recursive_local(declared);
                 }
             }
             // The grammar allows none of these in a `LET`.

@@ -1,7 +1,7 @@
 //! Name resolution and level errors as data, and their conversion to diagnostics.
 
 use crate::diag::{Code, Diagnostic};
-use crate::notation::instead_of;
+use crate::notation::tla_equivalent;
 use crate::resolved::Level;
 use crate::source::Span;
 
@@ -62,7 +62,7 @@ pub(crate) enum ResolveError {
     InnerTheorem { module: String, at: Span },
 }
 
-fn level(level: Level) -> &'static str {
+fn level_name(level: Level) -> &'static str {
     match level {
         Level::Constant => "constant",
         Level::State => "state",
@@ -137,7 +137,7 @@ impl From<ResolveError> for Diagnostic {
                         .because(later, "defined later, here")
                         .help(format!("move the definition of `{name}` above this use")),
                     (None, Some(module), _) => error.help(format!("add `EXTENDS {module}`")),
-                    (None, None, similar) => error.help(match (instead_of(&name), similar) {
+                    (None, None, similar) => error.help(match (tla_equivalent(&name), similar) {
                         (Some(instead), _) => format!("write {instead}"),
                         (None, Some(similar)) => format!("did you mean `{similar}`?"),
                         (None, None) => format!("define `{name}` above, or declare it"),
@@ -153,7 +153,7 @@ impl From<ResolveError> for Diagnostic {
                 );
                 match module {
                     Some(module) => error.help(format!("add `EXTENDS {module}`, which defines it")),
-                    None => error.help(match instead_of(&symbol) {
+                    None => error.help(match tla_equivalent(&symbol) {
                         Some(instead) => format!("write {instead}, or define it above"),
                         None => format!("define it above, `a {symbol} b == ...`"),
                     }),
@@ -162,14 +162,14 @@ impl From<ResolveError> for Diagnostic {
             ResolveError::ArityMismatch { name, expected, found, at, declared } => {
                 let error = Self::error(
                     Code("arity-mismatch"),
-                    format!("`{name}` takes {} but is given {found}", count(expected)),
+                    format!("`{name}` takes {} but is given {found}", count_arguments(expected)),
                     at,
-                    format!("{} expected", count(expected)),
+                    format!("{} expected", count_arguments(expected)),
                 )
                 .help(match (expected, found) {
                     (0, _) => format!("write `{name}[...]` to apply a function, or `{name}` alone"),
-                    (_, 0) => format!("write `{name}(...)` with {}", count(expected)),
-                    _ => format!("write {} here", count(expected)),
+                    (_, 0) => format!("write `{name}(...)` with {}", count_arguments(expected)),
+                    _ => format!("write {} here", count_arguments(expected)),
                 });
                 match declared {
                     Some(declared) => error.because(declared, "declared here"),
@@ -203,11 +203,11 @@ impl From<ResolveError> for Diagnostic {
                 Code("wrong-level"),
                 format!(
                     "{context} must be of {} level, but this is of {} level",
-                    level(allowed),
-                    level(found)
+                    level_name(allowed),
+                    level_name(found)
                 ),
                 at,
-                format!("of {} level", level(found)),
+                format!("of {} level", level_name(found)),
             )
             .note(match found {
                 Level::Constant => "a constant expression depends on no state",
@@ -284,7 +284,7 @@ impl From<ResolveError> for Diagnostic {
             .help("pass it to a higher-order operator, or write `[x \\in S |-> e]`"),
             ResolveError::OperatorExpected { arity, at } => Self::error(
                 Code("operator-expected"),
-                format!("expected an operator that takes {}", count(arity)),
+                format!("expected an operator that takes {}", count_arguments(arity)),
                 at,
                 "this is a value",
             )
@@ -317,7 +317,7 @@ impl From<ResolveError> for Diagnostic {
     }
 }
 
-fn count(arity: usize) -> String {
+fn count_arguments(arity: usize) -> String {
     match arity {
         0 => "no arguments".to_owned(),
         1 => "1 argument".to_owned(),

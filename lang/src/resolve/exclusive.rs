@@ -7,22 +7,22 @@ use crate::typed::Comparison;
 
 /// Whether two guards cannot both hold. This is detected if one has a conjunct that negates a conjunct of the
 /// other, equates the same term with different literals, or compares the same terms in a contradictory way.
-pub(super) fn exclude(a: &Expr, b: &Expr) -> bool {
+pub(super) fn are_exclusive(a: &Expr, b: &Expr) -> bool {
     if let ExprKind::And(items) = &a.kind {
-        return items.iter().any(|item| exclude(item, b));
+        return items.iter().any(|item| are_exclusive(item, b));
     }
     if let ExprKind::And(items) = &b.kind {
-        return items.iter().any(|item| exclude(a, item));
+        return items.iter().any(|item| are_exclusive(a, item));
     }
     let is_negation =
-        |one: &Expr, other: &Expr| matches!(&one.kind, ExprKind::Not(inner) if same(inner, other));
+        |one: &Expr, other: &Expr| matches!(&one.kind, ExprKind::Not(inner) if is_same_expr(inner, other));
     is_negation(a, b) || is_negation(b, a) || have_disjoint_literals(a, b) || have_disjoint_orderings(a, b)
 }
 
 /// Whether both guards restrict the same term to disjoint sets of literals.
 fn have_disjoint_literals(a: &Expr, b: &Expr) -> bool {
     let (Some((one, first)), Some((other, second))) = (literals(a), literals(b)) else { return false };
-    same(one, other) && !first.iter().any(|item| second.iter().any(|known| same(item, known)))
+    is_same_expr(one, other) && !first.iter().any(|item| second.iter().any(|known| is_same_expr(item, known)))
 }
 
 /// For `x = "a"` or `x \in {1, 2}`, the term `x` and the literals.
@@ -45,10 +45,12 @@ fn have_disjoint_orderings(a: &Expr, b: &Expr) -> bool {
     let (Some((left, right, signs)), Some((other_left, other_right, others))) = (signs(a), signs(b)) else {
         return false;
     };
-    let apart = |others: [bool; 3]| !signs.iter().zip(others).any(|(own, other)| *own && other);
+    let is_disjoint = |others: [bool; 3]| !signs.iter().zip(others).any(|(allowed, other)| *allowed && other);
     let [less, equal, greater] = others;
-    (same(left, other_left) && same(right, other_right) && apart(others))
-        || (same(left, other_right) && same(right, other_left) && apart([greater, equal, less]))
+    (is_same_expr(left, other_left) && is_same_expr(right, other_right) && is_disjoint(others))
+        || (is_same_expr(left, other_right)
+            && is_same_expr(right, other_left)
+            && is_disjoint([greater, equal, less]))
 }
 
 /// The operands of a comparison, and whether it allows the first to be less than, equal to and greater than
@@ -63,7 +65,7 @@ fn signs(guard: &Expr) -> Option<(&Expr, &Expr, [bool; 3])> {
 }
 
 /// Whether two expressions are syntactically equal.
-fn same(a: &Expr, b: &Expr) -> bool {
+fn is_same_expr(a: &Expr, b: &Expr) -> bool {
     match (&a.kind, &b.kind) {
         (ExprKind::Local(..), ExprKind::Local(..))
         | (ExprKind::Variable(..), ExprKind::Variable(..))
@@ -107,5 +109,5 @@ fn same_operands(a: &Expr, b: &Expr) -> bool {
     let (mut first, mut second) = (Vec::new(), Vec::new());
     a.kind.for_each_child(|child| first.push(child));
     b.kind.for_each_child(|child| second.push(child));
-    first.len() == second.len() && first.into_iter().zip(second).all(|(a, b)| same(a, b))
+    first.len() == second.len() && first.into_iter().zip(second).all(|(a, b)| is_same_expr(a, b))
 }

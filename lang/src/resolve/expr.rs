@@ -5,11 +5,11 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use super::errors::ResolveError;
+use super::extract::MAX_TERMS;
 use super::modules::Primitive;
-use super::parts::MAX_TERMS;
 use super::prime::{error, unsupported};
 use super::scope::Meaning;
-use super::{Ctx, name};
+use super::{Resolver, name};
 use crate::ast;
 use crate::resolved::{Expr, ExprKind, Level, Name};
 use crate::source::Span;
@@ -18,7 +18,7 @@ use crate::typed::{BuiltinSet, Quantifier, Time};
 /// Subexpressions nested deeper than this become definitions, so that no later pass overflows the stack.
 pub(super) const MAX_DEPTH: usize = 250;
 
-impl<'a> Ctx<'a> {
+impl<'a> Resolver<'a> {
     /// Resolves an expression.
     pub(super) fn expr(&mut self, expr: &'a ast::Expr) -> Expr {
         if self.depth >= MAX_DEPTH {
@@ -34,10 +34,10 @@ impl<'a> Ctx<'a> {
         let span = expr.span;
         let kind = match expr.kind.as_ref() {
             ast::ExprKind::Error => ExprKind::Error,
-            ast::ExprKind::Name(name) => return self.named(name, &[], span),
+            ast::ExprKind::Name(name) => return self.resolve_named(name, &[], span),
             ast::ExprKind::Apply { operator, args } => {
                 let args: Vec<&ast::Expr> = args.iter().collect();
-                return self.named(operator, &args, span);
+                return self.resolve_named(operator, &args, span);
             }
             ast::ExprKind::Number(digits) if digits.contains('.') => {
                 return unsupported("a decimal number", span, "scale it to an integer");
@@ -47,7 +47,9 @@ impl<'a> Ctx<'a> {
                 Err(_) if digits.contains('.') => {
                     return unsupported("a number with a fraction", span, "use integers");
                 }
-                Err(_) => return unsupported("a number this large", span, "integers are limited to 127 bits"),
+                Err(_) => {
+                    return unsupported("a number this large", span, "integers are limited to 127 bits");
+                }
             },
             ast::ExprKind::Str(text) => ExprKind::Str(Arc::from(text.as_str())),
             ast::ExprKind::Path(steps) => return self.path(steps, span),
@@ -67,7 +69,7 @@ impl<'a> Ctx<'a> {
             ast::ExprKind::Prefix { operator, operand } => return self.prefix(operator, operand, span),
             ast::ExprKind::Postfix { operator, operand } => {
                 if operator.text != "'" {
-                    return self.named(operator, &[operand], span);
+                    return self.resolve_named(operator, &[operand], span);
                 }
                 let operand = self.expr(operand);
                 return self.prime(&operand, span);
@@ -215,7 +217,7 @@ impl<'a> Ctx<'a> {
         } else if let Some(entry) = self.scope.get(symbol) {
             entry.meaning.clone()
         } else {
-            return self.unknown(operator, span);
+            return self.report_unknown_name(operator, span);
         };
         // The flat chain becomes a nested tree, which must stay within the depth limit.
         let is_long = self.depth + items.len() > MAX_DEPTH;
@@ -254,7 +256,7 @@ impl<'a> Ctx<'a> {
             return self.junction(symbol == "/\\", items, span);
         }
         if !is_language_operator(symbol) {
-            return self.named(operator, &[left, right], span);
+            return self.resolve_named(operator, &[left, right], span);
         }
         let a = self.expr(left);
         let b = self.expr(right);
@@ -296,7 +298,7 @@ impl<'a> Ctx<'a> {
 
     fn prefix(&mut self, operator: &'a ast::Name, operand: &'a ast::Expr, span: Span) -> Expr {
         if !is_language_prefix(&operator.text) {
-            return self.named(operator, &[operand], span);
+            return self.resolve_named(operator, &[operand], span);
         }
         let operand = self.expr(operand);
         self.unary(&operator.text, operand, span)
@@ -322,7 +324,7 @@ impl<'a> Ctx<'a> {
     }
 
     /// Resolves a name or symbol applied to zero or more arguments.
-    fn named(&mut self, operator: &'a ast::Name, args: &[&'a ast::Expr], span: Span) -> Expr {
+    fn resolve_named(&mut self, operator: &'a ast::Name, args: &[&'a ast::Expr], span: Span) -> Expr {
         if args.is_empty() {
             let kind = match operator.text.as_str() {
                 "TRUE" => Some(ExprKind::Bool(true)),
@@ -341,15 +343,15 @@ impl<'a> Ctx<'a> {
                     self.expr(arg);
                 }
             }
-            return self.unknown(operator, span);
+            return self.report_unknown_name(operator, span);
         };
         let declared = entry.span;
         let meaning = entry.meaning.clone();
-        self.applied(&meaning, operator, args, declared, span)
+        self.apply_meaning(&meaning, operator, args, declared, span)
     }
 
     /// Applies `meaning` to unresolved arguments.
-    pub(super) fn applied(
+    pub(super) fn apply_meaning(
         &mut self,
         meaning: &Meaning,
         operator: &'a ast::Name,
@@ -387,7 +389,7 @@ impl<'a> Ctx<'a> {
             return self.wrong_arity(&operator.text, meaning.arity(), args.len(), span, declared);
         }
         if let Meaning::Template { template, values, .. } = meaning {
-            return self.specialise(*template, values, args, span);
+            return self.specialize(*template, values, args, span);
         }
         if let Meaning::Primitive { primitive: Primitive::Unsupported, name, module, .. } = meaning {
             for arg in args.iter().filter(|arg| !may_be_operator(arg)) {

@@ -17,11 +17,11 @@ use std::rc::Rc;
 
 use indexmap::{IndexMap, IndexSet};
 
-use super::Ctx;
+use super::Resolver;
 use super::errors::ResolveError;
-use super::overrides::Site;
+use super::overrides::OverrideSite;
 use super::prime::{free_locals, meaning_of, unsupported};
-use super::scope::{Entry, Inner, Instance, Meaning, Role};
+use super::scope::{Entry, Instance, Meaning, NestedModule, ResolutionRole};
 use crate::ast;
 use crate::ids::Id;
 use crate::near::near;
@@ -35,7 +35,7 @@ enum ModuleRef<'a> {
     /// A top-level module.
     Top(&'a ast::Module),
     /// A nested module.
-    Within(Inner<'a>),
+    Within(NestedModule<'a>),
 }
 
 impl<'a> ModuleRef<'a> {
@@ -49,13 +49,13 @@ impl<'a> ModuleRef<'a> {
 
 /// A constant or a variable of a module.
 #[derive(Clone, Copy, Debug)]
-struct Declared<'a> {
+struct ModuleParameter<'a> {
     name: &'a ast::Name,
     arity: usize,
     variable: bool,
 }
 
-impl<'a> Ctx<'a> {
+impl<'a> Resolver<'a> {
     fn find(&self, name: &str) -> Option<ModuleRef<'a>> {
         let inner = self.scope.inner(name).map(ModuleRef::Within);
         inner.or_else(|| self.library.get(name).copied().map(ModuleRef::Top))
@@ -66,7 +66,7 @@ impl<'a> Ctx<'a> {
         for extended in &module.extends {
             let Some(found) = self.find(&extended.text) else {
                 // Already reported by `modules::order`, unless this is a nested module.
-                self.missing(extended);
+                self.report_missing_module(extended);
                 self.scope.open = true;
                 continue;
             };
@@ -75,7 +75,7 @@ impl<'a> Ctx<'a> {
                 self.scope.open = true;
                 continue;
             }
-            let exporter = self.resolved(found);
+            let exporter = self.resolve_extended(found);
             let Some(exporter) = self.finished.get(&exporter).cloned() else { continue };
             self.scope.open |= exporter.open;
             for before in self.scope.inherit(found.module(), &exporter) {
@@ -118,10 +118,10 @@ impl<'a> Ctx<'a> {
     }
 
     /// The scope id of a module that the current one extends, resolving it in the current role if necessary.
-    fn resolved(&mut self, found: ModuleRef<'a>) -> usize {
+    fn resolve_extended(&mut self, found: ModuleRef<'a>) -> usize {
         match (found, self.scope.role.clone()) {
             (ModuleRef::Top(module), role) => {
-                if matches!(role, Role::Instance(_)) && !self.is_closed(found) {
+                if matches!(role, ResolutionRole::Instance(_)) && !self.is_closed(found) {
                     if let Some(done) = self.scope.extended(module) {
                         return done;
                     }
@@ -130,7 +130,7 @@ impl<'a> Ctx<'a> {
                     scope.extend_like(&self.scope);
                     return self.in_scope(scope, module);
                 }
-                self.owned(module)
+                self.resolve_directly(module)
             }
             (ModuleRef::Within(inner), role) => {
                 let mut scope = self.new_scope(role, self.scope.prefix.clone());
@@ -142,18 +142,18 @@ impl<'a> Ctx<'a> {
     }
 
     /// The scope id of a module resolved directly (not as an instance), resolving it if necessary.
-    fn owned(&mut self, module: &'a ast::Module) -> usize {
+    fn resolve_directly(&mut self, module: &'a ast::Module) -> usize {
         if let Some(done) = self.owned.get(module.name.text.as_str()) {
             return *done;
         }
-        let scope = self.new_scope(Role::Own { facts: false }, String::new());
+        let scope = self.new_scope(ResolutionRole::Direct { facts: false }, String::new());
         let id = self.in_scope(scope, module);
         self.owned.insert(module.name.text.as_str(), id);
         id
     }
 
     /// Reports a module that was not found, once.
-    fn missing(&mut self, name: &ast::Name) {
+    fn report_missing_module(&mut self, name: &ast::Name) {
         let again = |error: &ResolveError| matches!(error, ResolveError::UnknownModule { name: known, .. } if *known == name.text);
         if !self.errors.iter().any(again) {
             self.errors.push(ResolveError::UnknownModule { name: name.text.clone(), at: name.span });
@@ -163,7 +163,7 @@ impl<'a> Ctx<'a> {
     /// Inside an instance, declares a constant or variable as its substituted expression and returns true.
     /// Outside an instance, returns false.
     pub(super) fn declare_substituted(&mut self, name: &ast::Name) -> bool {
-        let Role::Instance(substitution) = &self.scope.role else { return false };
+        let ResolutionRole::Instance(substitution) = &self.scope.role else { return false };
         let meaning = substitution.get(&name.text).cloned().unwrap_or(Meaning::Broken);
         self.declare(name, meaning, false);
         true
@@ -171,13 +171,13 @@ impl<'a> Ctx<'a> {
 
     /// The constants and variables of a module and of the modules that it extends, except those that its
     /// enclosing module already has.
-    fn declared(&self, found: ModuleRef<'a>) -> Vec<Declared<'a>> {
+    fn module_parameters(&self, found: ModuleRef<'a>) -> Vec<ModuleParameter<'a>> {
         let around = match found {
             ModuleRef::Top(_) => None,
             ModuleRef::Within(inner) => Some(self.scope_of(inner.scope)),
         };
         let scope = around.unwrap_or(&self.scope);
-        let mut all: IndexMap<&str, Declared<'a>> = IndexMap::new();
+        let mut all: IndexMap<&str, ModuleParameter<'a>> = IndexMap::new();
         let mut seen: IndexSet<*const ast::Module> = IndexSet::new();
         let mut waiting = vec![found.module()];
         while let Some(module) = waiting.pop() {
@@ -186,7 +186,7 @@ impl<'a> Ctx<'a> {
             }
             for unit in &module.units {
                 let mut add = |name: &'a ast::Name, arity, variable| {
-                    all.entry(name.text.as_str()).or_insert(Declared { name, arity, variable });
+                    all.entry(name.text.as_str()).or_insert(ModuleParameter { name, arity, variable });
                 };
                 match &unit.kind {
                     ast::UnitKind::Constants(decls) => {
@@ -216,7 +216,7 @@ impl<'a> Ctx<'a> {
 
     /// Whether a module is top-level and declares nothing that could be substituted.
     fn is_closed(&self, found: ModuleRef<'a>) -> bool {
-        matches!(found, ModuleRef::Top(_)) && self.declared(found).is_empty()
+        matches!(found, ModuleRef::Top(_)) && self.module_parameters(found).is_empty()
     }
 
     /// `INSTANCE M WITH ...` at the top of a module.
@@ -265,7 +265,7 @@ impl<'a> Ctx<'a> {
         let params: Vec<LocalId> = def.params.iter().map(|param| self.param(&param.name)).collect();
         let mut rigid_locals = Vec::new();
         let prefix = format!("{owner}{}!", def.name.text);
-        let site = Site::Export(prefix.clone());
+        let site = OverrideSite::Export(prefix.clone());
         let made = self.instantiate(&def.instance, prefix.clone(), &mut rigid_locals);
         self.scope.leave(mark);
         let Some((mut exports, open)) = made else { return Meaning::Broken };
@@ -288,7 +288,7 @@ impl<'a> Ctx<'a> {
         rigid: &mut Vec<LocalId>,
     ) -> Option<(IndexMap<String, Entry>, bool)> {
         let Some(found) = self.find(&instance.module.text) else {
-            self.missing(&instance.module);
+            self.report_missing_module(&instance.module);
             self.resolve_lost(instance);
             return None;
         };
@@ -300,16 +300,16 @@ impl<'a> Ctx<'a> {
             self.errors.push(ResolveError::ModuleCycle { names, at: instance.module.span });
             return None;
         }
-        let declared = self.declared(found);
+        let declared = self.module_parameters(found);
         let substitution = self.substitution(instance, module, &declared, rigid);
         let scope = if self.is_closed(found) {
-            self.owned(module)
+            self.resolve_directly(module)
         } else {
             // A parameter may receive a state-dependent argument, in which case a constant is no longer
             // replaced by a constant.
             let fixed = rigid.iter().all(|local| !self.is_param[local.index()]);
             let plain = fixed && is_renaming(&declared, &substitution);
-            let mut scope = self.new_scope(Role::Instance(Rc::new(substitution)), prefix);
+            let mut scope = self.new_scope(ResolutionRole::Instance(Rc::new(substitution)), prefix);
             scope.plain = plain;
             if let ModuleRef::Within(inner) = found {
                 scope.surround(self.scope_of(inner.scope), inner.visible);
@@ -337,7 +337,7 @@ impl<'a> Ctx<'a> {
         &mut self,
         instance: &'a ast::Instance,
         module: &ast::Module,
-        declared: &[Declared<'a>],
+        declared: &[ModuleParameter<'a>],
         rigid: &mut Vec<LocalId>,
     ) -> IndexMap<String, Meaning> {
         let mut substitution: IndexMap<String, Meaning> = IndexMap::new();
@@ -363,14 +363,14 @@ impl<'a> Ctx<'a> {
                 });
                 continue;
             }
-            let meaning = self.substituted(value, of, has_variables, rigid);
+            let meaning = self.explicit_substitution(value, of, has_variables, rigid);
             substitution.insert(name.text.clone(), meaning);
         }
         for of in declared {
             if substitution.contains_key(&of.name.text) {
                 continue;
             }
-            let meaning = self.implied(of, module, instance.module.span, has_variables, rigid);
+            let meaning = self.implicit_substitution(of, module, instance.module.span, has_variables, rigid);
             substitution.insert(of.name.text.clone(), meaning);
         }
         substitution
@@ -382,10 +382,10 @@ impl<'a> Ctx<'a> {
     }
 
     /// Resolves the explicit substitution `c <- e`.
-    fn substituted(
+    fn explicit_substitution(
         &mut self,
         value: &'a ast::Expr,
-        of: &Declared<'a>,
+        of: &ModuleParameter<'a>,
         has_variables: bool,
         rigid: &mut Vec<LocalId>,
     ) -> Meaning {
@@ -426,9 +426,9 @@ impl<'a> Ctx<'a> {
     }
 
     /// Resolves the implicit substitution `c <- c` for a constant or variable that `WITH` does not list.
-    fn implied(
+    fn implicit_substitution(
         &mut self,
-        of: &Declared<'a>,
+        of: &ModuleParameter<'a>,
         module: &ast::Module,
         at: Span,
         has_variables: bool,
@@ -470,11 +470,11 @@ impl<'a> Ctx<'a> {
     fn may_substitute(
         &mut self,
         value: &Expr,
-        of: &Declared<'a>,
+        of: &ModuleParameter<'a>,
         has_variables: bool,
         rigid: &mut Vec<LocalId>,
     ) -> bool {
-        let allowed = allowed(of, has_variables);
+        let allowed = max_substitute_level(of, has_variables);
         if value.level > allowed {
             let context =
                 if of.variable { "the substitute for a variable" } else { "the substitute for a constant" };
@@ -490,10 +490,10 @@ impl<'a> Ctx<'a> {
     /// Declares a nested module, which can then be extended or instantiated. It is also resolved once on
     /// trial, so that its errors are reported even if it is never used.
     pub(super) fn inner_module(&mut self, module: &'a ast::Module) {
-        let inner = Inner { module, scope: self.scope.id, visible: self.scope.n_declared() };
-        if matches!(self.scope.role, Role::Own { .. }) {
+        let inner = NestedModule { module, scope: self.scope.id, visible: self.scope.n_declared() };
+        if matches!(self.scope.role, ResolutionRole::Direct { .. }) {
             self.trial(|ctx| {
-                let mut scope = ctx.new_scope(Role::Own { facts: false }, String::new());
+                let mut scope = ctx.new_scope(ResolutionRole::Direct { facts: false }, String::new());
                 scope.surround(&ctx.scope, inner.visible);
                 ctx.in_scope(scope, module);
             });
@@ -511,7 +511,7 @@ impl<'a> Ctx<'a> {
 
 /// The highest level of an expression that may be substituted for `of`. In a module without variables nothing
 /// is primed, so a constant may be replaced by anything but a temporal formula.
-fn allowed(of: &Declared<'_>, has_variables: bool) -> Level {
+fn max_substitute_level(of: &ModuleParameter<'_>, has_variables: bool) -> Level {
     match (of.variable, has_variables) {
         (true, _) => Level::State,
         (false, true) => Level::Constant,
@@ -520,7 +520,7 @@ fn allowed(of: &Declared<'_>, has_variables: bool) -> Level {
 }
 
 /// Whether the substitution maps the variables to distinct variables.
-fn is_renaming(declared: &[Declared<'_>], substitution: &IndexMap<String, Meaning>) -> bool {
+fn is_renaming(declared: &[ModuleParameter<'_>], substitution: &IndexMap<String, Meaning>) -> bool {
     let mut seen = IndexSet::new();
     declared.iter().filter(|declared| declared.variable).all(|declared| {
         match substitution.get(&declared.name.text) {

@@ -121,7 +121,7 @@ const DEFINED: &[(&str, &[&str])] = &[
 ];
 
 /// The standard module that provides an operator.
-pub(crate) fn provider(operator: &str) -> Option<&'static str> {
+pub(crate) fn providing_module(operator: &str) -> Option<&'static str> {
     let provides = |operators: Operators| operators.iter().any(|(name, _, _)| *name == operator);
     let built_in = STANDARD.iter().find(|(_, operators)| provides(operators)).map(|(name, _)| *name);
     let defined = || DEFINED.iter().find(|(_, names)| names.contains(&operator)).map(|(name, _)| *name);
@@ -165,7 +165,7 @@ pub(crate) fn pragma(module: &ast::Module, def: &ast::OperatorDef) -> Option<boo
 }
 
 /// The modules reachable from `root`, each after those that it extends; `root` is the last.
-pub(crate) fn order<'a>(
+pub(crate) fn dependency_order<'a>(
     root: &'a ast::Module,
     library: &'a [ast::Module],
     errors: &mut Vec<ResolveError>,

@@ -9,21 +9,21 @@ use super::errors::ResolveError;
 use super::expr::belongs_to_language;
 use super::prime::error;
 use super::scope::Meaning;
-use super::{Ctx, modules};
+use super::{Resolver, modules};
 use crate::ast;
 use crate::resolved::{Expr, LocalId};
 use crate::source::Span;
 
 /// The names that unparsable text may have declared.
 #[derive(Clone, Debug, Default)]
-pub struct Lost {
+pub struct UnparsedNames {
     /// Specific names.
     pub names: BTreeSet<String>,
     /// Any name at all, because an `EXTENDS` or `INSTANCE` could not be parsed.
     pub any: bool,
 }
 
-impl Ctx<'_> {
+impl Resolver<'_> {
     /// A new local.
     pub(super) fn fresh(&mut self, name: &ast::Name, param: bool) -> LocalId {
         self.is_param.push(param);
@@ -42,14 +42,14 @@ impl Ctx<'_> {
         let bound = self.scope.bind(&name.text, meaning, name.span);
         let bound = if belongs_to_language(&name.text) { Err(None) } else { bound };
         if let Err(before) = bound
-            && !self.templates.again()
+            && !self.templates.is_repeated_resolution()
         {
             self.errors.push(ResolveError::DuplicateName { name: name.text.clone(), at: name.span, before });
         }
     }
 
     /// Reports an undeclared name, once, and returns an error expression in its place.
-    pub(super) fn unknown(&mut self, name: &ast::Name, span: Span) -> Expr {
+    pub(super) fn report_unknown_name(&mut self, name: &ast::Name, span: Span) -> Expr {
         let last = |full: &String| full.rsplit(['.', '!']).next() == Some(name.text.as_str());
         if self.defining.iter().any(last) {
             if self.reported.insert(name.text.clone()) {
@@ -65,13 +65,13 @@ impl Ctx<'_> {
         if excused || !self.reported.insert(name.text.clone()) {
             return error(span);
         }
-        let module = modules::provider(&name.text);
+        let module = modules::providing_module(&name.text);
         let is_word = name.text.chars().all(|c| c.is_alphanumeric() || c == '_');
         self.errors.push(if is_word {
             ResolveError::UnknownName {
                 name: name.text.clone(),
                 at: name.span,
-                similar: self.scope.similar(&name.text, |meaning| !matches!(meaning, Meaning::Broken)),
+                similar: self.scope.closest_name(&name.text, |meaning| !matches!(meaning, Meaning::Broken)),
                 later: self.defined.get(&name.text).copied(),
                 module,
                 is_sibling_binder: self.sibling_binders.contains(&name.text.as_str()),

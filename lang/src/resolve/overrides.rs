@@ -11,8 +11,8 @@
 
 use indexmap::IndexMap;
 
-use super::Ctx;
-use super::scope::{Entry, Meaning, Role};
+use super::Resolver;
+use super::scope::{Entry, Meaning, ResolutionRole};
 use crate::ast;
 use crate::config::{Binding, Replacement, Value};
 use crate::diag::{Code, Diagnostic};
@@ -29,7 +29,7 @@ pub(super) struct Override<'a> {
     name: &'a str,
     /// Its declaration; primitives have none.
     declared: Option<Span>,
-    site: Site,
+    site: OverrideSite,
     arity: usize,
     /// The level of the replacement.
     level: Level,
@@ -39,7 +39,7 @@ pub(super) struct Override<'a> {
 
 /// Where the replacement takes effect.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum Site {
+pub(super) enum OverrideSite {
     /// At the declaration.
     Declaration,
     /// Wherever a user's module imports it from a standard module.
@@ -61,15 +61,18 @@ pub(super) struct Overrides<'a> {
 }
 
 /// The result of the first pass.
-pub(super) struct Plan<'a> {
+pub(super) struct OverridePlan<'a> {
     overrides: Vec<Override<'a>>,
     /// The names that the root module has.
     taken: Vec<String>,
 }
 
-impl<'a> Ctx<'a> {
+impl<'a> Resolver<'a> {
     /// Finds the declaration that each binding replaces.
-    pub(super) fn plan_overrides(&self, bindings: &'a [Binding]) -> Result<Plan<'a>, Vec<Diagnostic>> {
+    pub(super) fn plan_overrides(
+        &self,
+        bindings: &'a [Binding],
+    ) -> Result<OverridePlan<'a>, Vec<Diagnostic>> {
         let mut overrides: Vec<Override<'a>> = Vec::new();
         let mut errors = Vec::new();
         for binding in bindings {
@@ -82,7 +85,7 @@ impl<'a> Ctx<'a> {
             }
         }
         let taken = self.root_scope().exports().map(|(name, _)| name.clone()).collect();
-        if errors.is_empty() { Ok(Plan { overrides, taken }) } else { Err(errors) }
+        if errors.is_empty() { Ok(OverridePlan { overrides, taken }) } else { Err(errors) }
     }
 
     fn plan_override(&self, binding: &'a Binding, all: &[Binding]) -> Result<Override<'a>, Box<Diagnostic>> {
@@ -90,8 +93,8 @@ impl<'a> Ctx<'a> {
         let (prefix, short) = name.text.rsplit_once('!').unwrap_or(("", &name.text));
         let entry = match self.configured_entry(name, module.as_ref()) {
             // `a = a` for an undeclared `a` only introduces a model value.
-            Err(_) if is_own_value(binding) && module.is_none() => {
-                let (site, level, meaning) = (Site::Declaration, Level::Constant, Meaning::Broken);
+            Err(_) if is_model_value_binding(binding) && module.is_none() => {
+                let (site, level, meaning) = (OverrideSite::Declaration, Level::Constant, Meaning::Broken);
                 return Ok(Override {
                     bindings: vec![binding],
                     name: short,
@@ -160,13 +163,13 @@ impl<'a> Ctx<'a> {
         }
         let home = entry.span.and_then(|span| self.library.values().find(|known| contains(known.span, span)));
         let site = match home {
-            _ if !prefix.is_empty() => Site::Export(format!("{prefix}!")),
-            _ if entry.span.is_none() => Site::StandardImport,
-            Some(home) if home.standard => Site::StandardImport,
+            _ if !prefix.is_empty() => OverrideSite::Export(format!("{prefix}!")),
+            _ if entry.span.is_none() => OverrideSite::StandardImport,
+            Some(home) if home.standard => OverrideSite::StandardImport,
             Some(home) if module.is_none() && !self.owned.contains_key(home.name.text.as_str()) => {
-                Site::InstanceImport
+                OverrideSite::InstanceImport
             }
-            Some(_) | None => Site::Declaration,
+            Some(_) | None => OverrideSite::Declaration,
         };
         let meaning = Meaning::Broken;
         Ok(Override {
@@ -206,8 +209,8 @@ impl<'a> Ctx<'a> {
     }
 
     /// Declares the model values and the stubs, before the second pass.
-    pub(super) fn declare_stubs(&mut self, plan: Plan<'a>) {
-        let Plan { mut overrides, taken } = plan;
+    pub(super) fn declare_stubs(&mut self, plan: OverridePlan<'a>) {
+        let OverridePlan { mut overrides, taken } = plan;
         let bindings: Vec<&Binding> = overrides.iter().flat_map(|planned| planned.bindings.clone()).collect();
         let mut names = Vec::new();
         for binding in &bindings {
@@ -220,11 +223,12 @@ impl<'a> Ctx<'a> {
             if self.overrides.model_values.contains_key(model_value) {
                 continue;
             }
-            let own = overrides.iter().find(|it| it.name == model_value && is_own_value(it.bindings[0]));
-            span = own.and_then(|own| own.declared).unwrap_or(span);
+            let self_binding =
+                overrides.iter().find(|it| it.name == model_value && is_model_value_binding(it.bindings[0]));
+            span = self_binding.and_then(|self_binding| self_binding.declared).unwrap_or(span);
             // The prover identifies constants by their names.
             let mut text = model_value.to_owned();
-            while !self.is_model_checking() && own.is_none() && taken.contains(&text) {
+            while !self.is_model_checking() && self_binding.is_none() && taken.contains(&text) {
                 text.push('_');
             }
             let id = self.out.constants.push(Constant { name: Name { text, span }, arity: 0 });
@@ -237,7 +241,7 @@ impl<'a> Ctx<'a> {
                 text: binding.name.text.clone(),
                 span: planned.declared.unwrap_or(binding.name.span),
             };
-            planned.meaning = if is_own_value(binding) {
+            planned.meaning = if is_model_value_binding(binding) {
                 Meaning::Constant { id: self.overrides.model_values[&name.text], arity }
             } else if binding.to == Replacement::Constant {
                 Meaning::Constant {
@@ -270,7 +274,7 @@ impl<'a> Ctx<'a> {
 
     /// The replacement of the name that is declared here, if it has one.
     pub(super) fn override_of_declaration(&self, name: &ast::Name) -> Option<Meaning> {
-        self.override_at(&Site::Declaration, &name.text, Some(name.span))
+        self.override_at(&OverrideSite::Declaration, &name.text, Some(name.span))
     }
 
     /// Resolves a replaced definition of a named instance after all: as in TLC, `I!Op` is the original `Op`,
@@ -288,8 +292,9 @@ impl<'a> Ctx<'a> {
     /// The entry as it is imported into the current module.
     pub(super) fn override_import(&self, name: &str, entry: Entry) -> Entry {
         let is_user_module = self.open_modules.last().is_some_and(|module| !module.standard);
-        let is_own = matches!(self.scope.role, Role::Own { .. });
-        let sites = [(is_user_module, Site::StandardImport), (is_own, Site::InstanceImport)];
+        let is_direct = matches!(self.scope.role, ResolutionRole::Direct { .. });
+        let sites =
+            [(is_user_module, OverrideSite::StandardImport), (is_direct, OverrideSite::InstanceImport)];
         let replaced = sites
             .iter()
             .filter(|(applies, _)| *applies)
@@ -297,7 +302,12 @@ impl<'a> Ctx<'a> {
         Entry { meaning: replaced.unwrap_or(entry.meaning), ..entry }
     }
 
-    pub(super) fn override_at(&self, site: &Site, name: &str, declared: Option<Span>) -> Option<Meaning> {
+    pub(super) fn override_at(
+        &self,
+        site: &OverrideSite,
+        name: &str,
+        declared: Option<Span>,
+    ) -> Option<Meaning> {
         let matches = |it: &&Override<'_>| it.site == *site && it.name == name && it.declared == declared;
         self.overrides.all.iter().rev().find(matches).map(|it| it.meaning.clone())
     }
@@ -369,7 +379,7 @@ impl<'a> Ctx<'a> {
 }
 
 /// Whether the binding is `a = a`.
-fn is_own_value(binding: &Binding) -> bool {
+fn is_model_value_binding(binding: &Binding) -> bool {
     binding.args.is_empty() && binding.to == Replacement::Value(Value::Model(binding.name.text.clone()))
 }
 

@@ -1,6 +1,6 @@
 //! Resolves paths (names with `!`): definitions of instances, and subexpressions of definitions.
 
-use super::Ctx;
+use super::Resolver;
 use super::errors::ResolveError;
 use super::prime::{error, meaning_of, unsupported};
 use super::scope::{Meaning, Values};
@@ -10,7 +10,7 @@ use crate::resolved::{Expr, Level};
 use crate::source::Span;
 
 /// The target of a path.
-enum Target<'a> {
+enum PathTarget<'a> {
     /// A whole definition or declaration, to be applied to `args`.
     Whole { meaning: Meaning, name: &'a ast::Name, args: &'a [ast::Expr], declared: Option<Span> },
     /// The subexpression that `steps` select from a definition applied to `args`.
@@ -19,18 +19,18 @@ enum Target<'a> {
     Broken,
 }
 
-impl<'a> Ctx<'a> {
+impl<'a> Resolver<'a> {
     /// The value of a path.
     pub(super) fn path(&mut self, steps: &'a [ast::PathStep], span: Span) -> Expr {
         match self.target(steps, span) {
-            Target::Whole { meaning, name, args, declared } => {
+            PathTarget::Whole { meaning, name, args, declared } => {
                 let args: Vec<&ast::Expr> = args.iter().collect();
-                self.applied(&meaning, name, &args, declared, span)
+                self.apply_meaning(&meaning, name, &args, declared, span)
             }
-            Target::Part { meaning, values, args, steps } => {
-                self.part((&meaning, &values), args, steps, span)
+            PathTarget::Part { meaning, values, args, steps } => {
+                self.resolve_subexpression((&meaning, &values), args, steps, span)
             }
-            Target::Broken => error(span),
+            PathTarget::Broken => error(span),
         }
     }
 
@@ -38,8 +38,8 @@ impl<'a> Ctx<'a> {
     pub(super) fn path_head(&mut self, steps: &'a [ast::PathStep]) -> Option<Meaning> {
         let span = steps.first()?.span.to(steps.last()?.span);
         match self.target(steps, span) {
-            Target::Whole { meaning, .. } => Some(meaning),
-            Target::Part { .. } => {
+            PathTarget::Whole { meaning, .. } => Some(meaning),
+            PathTarget::Part { .. } => {
                 let refused = unsupported(
                     "a subexpression of a definition used as an operator",
                     span,
@@ -47,25 +47,25 @@ impl<'a> Ctx<'a> {
                 );
                 Some(meaning_of(&refused))
             }
-            Target::Broken => None,
+            PathTarget::Broken => None,
         }
     }
 
-    fn target(&mut self, steps: &'a [ast::PathStep], span: Span) -> Target<'a> {
-        let Some((first, rest)) = steps.split_first() else { return Target::Broken };
+    fn target(&mut self, steps: &'a [ast::PathStep], span: Span) -> PathTarget<'a> {
+        let Some((first, rest)) = steps.split_first() else { return PathTarget::Broken };
         let ast::Selector::Name(begin) = &first.selector else {
             self.errors.push(ResolveError::Unsupported {
                 what: "a path that does not begin with a name".to_owned(),
                 at: first.span,
                 help: Some("begin it with the name of a definition or an instance".to_owned()),
             });
-            return Target::Broken;
+            return PathTarget::Broken;
         };
         let mut name = begin;
         let Some(entry) = self.scope.get(&name.text) else {
-            let stand_in = self.unknown(name, span);
+            let stand_in = self.report_unknown_name(name, span);
             let meaning = meaning_of(&stand_in);
-            return Target::Whole { meaning, name, args: &[], declared: None };
+            return PathTarget::Whole { meaning, name, args: &[], declared: None };
         };
         let (mut meaning, mut declared) = (entry.meaning.clone(), entry.span);
         let mut args = first.args.as_slice();
@@ -77,8 +77,8 @@ impl<'a> Ctx<'a> {
             }
             let instance = match &meaning {
                 Meaning::Instance(instance) => std::rc::Rc::clone(instance),
-                Meaning::Broken => return Target::Broken,
-                Meaning::Unsupported(_) => return Target::Whole { meaning, name, args: &[], declared },
+                Meaning::Broken => return PathTarget::Broken,
+                Meaning::Unsupported(_) => return PathTarget::Whole { meaning, name, args: &[], declared },
                 Meaning::Local(_)
                 | Meaning::Component { .. }
                 | Meaning::Constant { .. }
@@ -91,24 +91,24 @@ impl<'a> Ctx<'a> {
                 | Meaning::Opaque { .. }
                 | Meaning::Fact(_)
                 | Meaning::Pragma { .. } => {
-                    return Target::Part { meaning, values, args, steps: &rest[position..] };
+                    return PathTarget::Part { meaning, values, args, steps: &rest[position..] };
                 }
             };
             if instance.params.len() != args.len() {
                 self.wrong_arity(&name.text, instance.params.len(), args.len(), first.span, declared);
-                return Target::Broken;
+                return PathTarget::Broken;
             }
             for ((param, rigid), arg) in instance.params.iter().zip(&instance.rigid).zip(args) {
                 let value = self.expr(arg);
                 if *rigid && value.level > Level::Constant {
                     self.at_most(&value, Level::Constant, "the substitute for a constant");
-                    return Target::Broken;
+                    return PathTarget::Broken;
                 }
                 values.insert(*param, value);
             }
             let ast::Selector::Name(inside) = &step.selector else {
                 self.errors.push(ResolveError::InstanceMisplaced { name: name.text.clone(), at: span });
-                return Target::Broken;
+                return PathTarget::Broken;
             };
             let Some(entry) = instance.exports.get(&inside.text) else {
                 if !(instance.open || self.lost.any || self.lost.names.contains(&inside.text)) {
@@ -120,13 +120,13 @@ impl<'a> Ctx<'a> {
                         similar: near(&inside.text, names).cloned(),
                     });
                 }
-                return Target::Broken;
+                return PathTarget::Broken;
             };
             (meaning, declared) = (entry.meaning.clone(), entry.span);
             (name, args) = (inside, step.args.as_slice());
         }
         let meaning = self.with_values(&meaning, &values);
-        Target::Whole { meaning, name, args, declared }
+        PathTarget::Whole { meaning, name, args, declared }
     }
 
     /// Substitutes `values` for the instance's parameters in a meaning that the instance exports.

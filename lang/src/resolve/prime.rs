@@ -9,7 +9,7 @@ use std::sync::Arc;
 
 use indexmap::IndexMap;
 
-use super::Ctx;
+use super::Resolver;
 use super::errors::ResolveError;
 use super::scope::Meaning;
 use crate::ids::Id;
@@ -17,7 +17,7 @@ use crate::resolved::{Binder, DefId, Expr, ExprKind, Level, LocalId, Unsupported
 use crate::source::Span;
 use crate::typed::Time;
 
-impl Ctx<'_> {
+impl Resolver<'_> {
     /// Builds an expression, computing its level and checking the levels of its operands.
     pub(super) fn make(&mut self, kind: ExprKind, span: Span) -> Expr {
         let level = self.level_of(&kind);
@@ -148,7 +148,7 @@ impl Ctx<'_> {
     /// argument (usually the text of a message) is replaced by `TRUE`, so that it need not be well sorted.
     pub(super) fn apply(&mut self, id: DefId, mut args: Vec<Expr>, time: Time, span: Span) -> Expr {
         if self.is_open(id) {
-            return self.opened(id, args, time, span);
+            return self.inline_open_definition(id, args, time, span);
         }
         let def = &self.out.defs[id];
         for (arg, _) in args.iter_mut().zip(&def.unused).filter(|(_, unused)| **unused) {
@@ -261,8 +261,8 @@ impl Ctx<'_> {
 }
 
 /// The locals that are free in `body`, except those in `excluded`, in order of occurrence.
-pub(super) fn free_locals(body: &Expr, own: &[LocalId]) -> Vec<LocalId> {
-    let mut bound = own.to_vec();
+pub(super) fn free_locals(body: &Expr, excluded: &[LocalId]) -> Vec<LocalId> {
+    let mut bound = excluded.to_vec();
     let mut free = Vec::new();
     collect_free(body, &mut bound, &mut free);
     free

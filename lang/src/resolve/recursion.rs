@@ -13,7 +13,7 @@
 
 use indexmap::IndexMap;
 
-use super::Ctx;
+use super::Resolver;
 use super::errors::ResolveError;
 use super::prime::{error, free_locals, unsupported};
 use super::scope::{Entry, Meaning};
@@ -24,7 +24,7 @@ use crate::typed::Time;
 
 /// A forward-declared name whose definition is not yet complete.
 #[derive(Clone, Debug)]
-pub(super) struct Pending {
+pub(super) struct ForwardDeclaration {
     name: String,
     span: Span,
     /// The number of definitions that enclose the declaration; the definition must be at the same depth.
@@ -40,12 +40,12 @@ pub(super) struct Pending {
 #[derive(Clone, Debug, Default)]
 pub(super) struct Recursion {
     /// Placeholders.
-    pending: IndexMap<DefId, Pending>,
+    pending: IndexMap<DefId, ForwardDeclaration>,
     /// Open definitions, which are inlined at their uses.
     open: IndexMap<DefId, ()>,
 }
 
-impl Ctx<'_> {
+impl Resolver<'_> {
     /// Creates a placeholder for a later definition.
     pub(super) fn placeholder(&mut self, name: &ast::Name) -> DefId {
         let id = self.out.defs.push(Def {
@@ -60,12 +60,14 @@ impl Ctx<'_> {
             span: name.span,
         });
         let (name, span, depth) = (name.text.clone(), name.span, self.defining.len());
-        self.recursion.pending.insert(id, Pending { name, span, depth, is_begun: false, forwards: false });
+        self.recursion
+            .pending
+            .insert(id, ForwardDeclaration { name, span, depth, is_begun: false, forwards: false });
         id
     }
 
     /// Declares `RECURSIVE Op(_)` at module level.
-    pub(super) fn announce(&mut self, declared: &ast::Param, local: bool) {
+    pub(super) fn declare_recursive(&mut self, declared: &ast::Param, local: bool) {
         let id = self.placeholder(&declared.name);
         self.recursion.pending[&id].forwards = self.is_model_checking() && self.captures_nothing();
         let meaning = Meaning::Def { id, captured: Vec::new(), arity: declared.arity };
@@ -96,7 +98,7 @@ impl Ctx<'_> {
     }
 
     /// Declares `RECURSIVE Op(_)` in a `LET`.
-    pub(super) fn announce_bound(&mut self, declared: &ast::Param) {
+    pub(super) fn declare_recursive_local(&mut self, declared: &ast::Param) {
         let id = self.placeholder(&declared.name);
         let meaning = Meaning::Def { id, captured: Vec::new(), arity: declared.arity };
         self.bind(&declared.name, meaning);
@@ -104,7 +106,7 @@ impl Ctx<'_> {
 
     /// The placeholder of `name`, if it was declared `RECURSIVE`. Reports an error if the declared arity
     /// differs.
-    pub(super) fn announced(&mut self, name: &ast::Name, arity: usize) -> Option<DefId> {
+    pub(super) fn declared_placeholder(&mut self, name: &ast::Name, arity: usize) -> Option<DefId> {
         let entry = self.scope.get(&name.text)?;
         let declared = entry.span;
         let Meaning::Def { id, arity: expected, .. } = entry.meaning else { return None };
@@ -136,11 +138,18 @@ impl Ctx<'_> {
     }
 
     /// Inlines an open definition at a use.
-    pub(super) fn opened(&mut self, id: DefId, args: Vec<Expr>, time: Time, span: Span) -> Expr {
+    pub(super) fn inline_open_definition(
+        &mut self,
+        id: DefId,
+        args: Vec<Expr>,
+        time: Time,
+        span: Span,
+    ) -> Expr {
         let def = &self.out.defs[id];
         if def.recursive {
             let other = self.pending_in(&def.body);
-            if self.defining.last().is_some_and(|own| *own == format!("{}{other}", self.scope.prefix)) {
+            if self.defining.last().is_some_and(|current| *current == format!("{}{other}", self.scope.prefix))
+            {
                 // The two definitions are merged when the other is complete.
                 return self.make(ExprKind::Apply(id, args, time), span);
             }
@@ -160,7 +169,7 @@ impl Ctx<'_> {
     }
 
     /// Marks a forward-declared definition as unsupported.
-    pub(super) fn refuse(&mut self, placeholder: DefId, why: Expr) {
+    pub(super) fn mark_unsupported(&mut self, placeholder: DefId, why: Expr) {
         self.recursion.pending.shift_remove(&placeholder);
         self.out.defs[placeholder].body = why;
     }
@@ -172,7 +181,7 @@ impl Ctx<'_> {
     }
 
     /// Reports a fact that uses a forward-declared name before its definition.
-    pub(super) fn no_placeholder(&mut self, statement: &Expr) {
+    pub(super) fn reject_placeholders(&mut self, statement: &Expr) {
         let found = self.recursion.pending.iter().find(|(id, _)| mentions(statement, **id));
         if let Some((_, pending)) = found {
             let (name, later) = (pending.name.clone(), self.defined.get(&pending.name).copied());
@@ -217,8 +226,8 @@ impl Ctx<'_> {
             self.forward(placeholder, id);
         } else if let Some(placeholder) = placeholder {
             let partner = self.recursion.open.keys().copied().find(|open| {
-                let (own, other) = (&self.out.defs[id].body, &self.out.defs[*open]);
-                other.recursive && mentions(own, *open) && mentions(&other.body, placeholder)
+                let (this_body, other) = (&self.out.defs[id].body, &self.out.defs[*open]);
+                other.recursive && mentions(this_body, *open) && mentions(&other.body, placeholder)
             });
             if let Some(partner) = partner {
                 return self.merge(partner, id, placeholder);
@@ -259,21 +268,21 @@ impl Ctx<'_> {
         let number = |which: i128| Expr::new(ExprKind::Int(which), Level::Constant, span);
         let name = |text: &str| ast::Name { text: text.to_owned(), span };
         let which = self.fresh(&name("which"), true);
-        let own: Vec<LocalId> = one.params.iter().map(|param| self.copy_as_param(*param)).collect();
+        let shared_params: Vec<LocalId> = one.params.iter().map(|param| self.copy_as_param(*param)).collect();
         let mut bodies = Vec::new();
         for def in [&one, &two] {
             let calls = [(first, 0), (placeholder, 1)];
             let body = calls.into_iter().fold(def.body.clone(), |body, (from, which)| {
-                self.renamed(&body, from, second, &[number(which)])
+                self.redirect_calls(&body, from, second, &[number(which)])
             });
-            let args = own.iter().map(|param| local(*param, span));
+            let args = shared_params.iter().map(|param| local(*param, span));
             let map = def.params.iter().copied().zip(args).collect();
             bodies.push(self.substitute(&body, &map));
         }
         let [left, right] = [bodies[0].clone(), bodies[1].clone()];
         let is_first = self.make(ExprKind::Equal(local(which, span), number(0)), span);
         let body = self.make(ExprKind::If(is_first, left, right), span);
-        let params: Vec<LocalId> = std::iter::once(which).chain(own).collect();
+        let params: Vec<LocalId> = std::iter::once(which).chain(shared_params).collect();
         self.out.defs[second] = Def {
             name: format!("{}_{}", one.name, two.name),
             owner: None,
@@ -320,9 +329,10 @@ impl Ctx<'_> {
             self.out.defs[id].body = unsupported(what, span, help);
             return;
         }
-        let own = params[..n_captured].iter().copied().map(|param| local(param, span)).collect::<Vec<Expr>>();
+        let captured_args =
+            params[..n_captured].iter().copied().map(|param| local(param, span)).collect::<Vec<Expr>>();
         self.out.defs[id].recursive = true;
-        self.out.defs[id].body = self.renamed(&body, placeholder, id, &own);
+        self.out.defs[id].body = self.redirect_calls(&body, placeholder, id, &captured_args);
     }
 
     /// Updates the open definitions that mention `placeholder`. At module level, where nothing is captured,
@@ -336,7 +346,7 @@ impl Ctx<'_> {
             }
             let span = self.out.defs[open].span;
             let outer: Vec<Expr> = captured.iter().map(|name| local(*name, span)).collect();
-            let body = self.renamed(&body, placeholder, id, &outer);
+            let body = self.redirect_calls(&body, placeholder, id, &outer);
             self.out.defs[open].body = body.clone();
             if !outer.is_empty() || self.recursion.pending.keys().any(|other| mentions(&body, *other)) {
                 continue;
@@ -344,8 +354,8 @@ impl Ctx<'_> {
             // A body may only mention definitions with smaller ids, so add the definition again at the end.
             let new = self.out.defs.push(self.out.defs[open].clone());
             if self.out.defs[open].recursive {
-                let own: Vec<Expr> = Vec::new();
-                self.out.defs[new].body = self.renamed(&body, open, new, &own);
+                let no_args: Vec<Expr> = Vec::new();
+                self.out.defs[new].body = self.redirect_calls(&body, open, new, &no_args);
             }
             self.out.defs[open].body = error(span);
             self.out.defs[open].recursive = false;
@@ -356,11 +366,11 @@ impl Ctx<'_> {
 
     /// Replaces applications of `from` in `expr` by applications of `to`, prepending the arguments `first`.
     #[expect(clippy::wildcard_enum_match_arm, reason = "only applications are renamed")]
-    fn renamed(&mut self, expr: &Expr, from: DefId, to: DefId, first: &[Expr]) -> Expr {
+    fn redirect_calls(&mut self, expr: &Expr, from: DefId, to: DefId, first: &[Expr]) -> Expr {
         if !mentions(expr, from) {
             return expr.clone();
         }
-        let kind = expr.kind.map_children(|child| self.renamed(child, from, to, first));
+        let kind = expr.kind.map_children(|child| self.redirect_calls(child, from, to, first));
         let kind = match kind {
             ExprKind::Apply(id, args, time) if id == from => {
                 ExprKind::Apply(to, first.iter().cloned().chain(args).collect(), time)
@@ -377,7 +387,7 @@ fn local(id: LocalId, span: Span) -> Expr {
 
 /// Whether an expression applies a definition.
 fn mentions(expr: &Expr, id: DefId) -> bool {
-    if matches!(expr.kind, ExprKind::Apply(own, _, _) if own == id) {
+    if matches!(expr.kind, ExprKind::Apply(callee, _, _) if callee == id) {
         return true;
     }
     let mut found = false;

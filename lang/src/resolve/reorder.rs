@@ -6,12 +6,12 @@
 
 use indexmap::{IndexMap, IndexSet};
 
-use super::Ctx;
+use super::Resolver;
 use super::recursion::Recursion;
 use crate::diag::{Code, Diagnostic};
 use crate::ids::IdVec;
 use crate::resolved::{Def, DefId, Expr, ExprKind, Level, Proof};
-use crate::stack::deeper;
+use crate::stack::with_stack_growth;
 use crate::typed::Time;
 
 struct Reordering {
@@ -21,7 +21,7 @@ struct Reordering {
     path: IndexSet<DefId>,
 }
 
-impl Ctx<'_> {
+impl Resolver<'_> {
     /// Restores the invariant that a body mentions only earlier definitions; fails if overrides form a cycle.
     pub(super) fn reorder_definitions(&mut self) -> Result<(), Box<Diagnostic>> {
         self.recursion = Recursion::default();
@@ -69,7 +69,7 @@ impl Ctx<'_> {
             if let ExprKind::Apply(callee, ..) = expr.kind
                 && !(callee == id && def.recursive)
             {
-                deeper(|| self.move_definition(callee, order))?;
+                with_stack_growth(|| self.move_definition(callee, order))?;
             }
             expr.kind.for_each_child(|child| waiting.push(child));
         }

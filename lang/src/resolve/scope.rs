@@ -149,7 +149,7 @@ pub(crate) struct Entry {
 
 /// A nested module.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Inner<'a> {
+pub(crate) struct NestedModule<'a> {
     /// Its syntax tree.
     pub(crate) module: &'a ast::Module,
     /// The id of the enclosing scope.
@@ -160,9 +160,9 @@ pub(crate) struct Inner<'a> {
 
 /// How a module is being resolved.
 #[derive(Clone, Debug)]
-pub(crate) enum Role {
+pub(crate) enum ResolutionRole {
     /// Directly; `facts` is true if its assumptions and theorems become facts.
-    Own { facts: bool },
+    Direct { facts: bool },
     /// As an instance, with the substitution for its constants and variables, by name.
     Instance(Rc<IndexMap<String, Meaning>>),
 }
@@ -176,7 +176,7 @@ pub(crate) struct Scope<'a> {
     /// A unique id; a module has one scope for each time that it is resolved.
     pub(crate) id: usize,
     /// How the module is being resolved.
-    pub(crate) role: Role,
+    pub(crate) role: ResolutionRole,
     /// The prefix of the full names of its definitions.
     pub(crate) prefix: String,
     /// Whether the module's variables are still variables; false in an instance that substitutes expressions
@@ -189,13 +189,13 @@ pub(crate) struct Scope<'a> {
     /// The scope id of each directly or indirectly extended module, keyed by the module's address.
     extended: Rc<IndexMap<usize, usize>>,
     module: Rc<IndexMap<String, Entry>>,
-    inner: Rc<IndexMap<&'a str, Inner<'a>>>,
+    inner: Rc<IndexMap<&'a str, NestedModule<'a>>>,
     bound: Bound,
 }
 
 impl<'a> Scope<'a> {
     /// A scope without names.
-    pub(crate) fn new(id: usize, role: Role, prefix: String) -> Self {
+    pub(crate) fn new(id: usize, role: ResolutionRole, prefix: String) -> Self {
         Self {
             id,
             role,
@@ -268,13 +268,13 @@ impl<'a> Scope<'a> {
     }
 
     /// Declares a nested module; `Err` holds another module with the same name.
-    pub(crate) fn declare_inner(&mut self, inner: Inner<'a>) -> Result<(), &'a ast::Module> {
+    pub(crate) fn declare_inner(&mut self, inner: NestedModule<'a>) -> Result<(), &'a ast::Module> {
         let known = Rc::make_mut(&mut self.inner).entry(inner.module.name.text.as_str()).or_insert(inner);
         if std::ptr::eq(known.module, inner.module) { Ok(()) } else { Err(known.module) }
     }
 
     /// The nested module called `name`.
-    pub(crate) fn inner(&self, name: &str) -> Option<Inner<'a>> {
+    pub(crate) fn inner(&self, name: &str) -> Option<NestedModule<'a>> {
         self.inner.get(name).copied()
     }
 
@@ -320,7 +320,7 @@ impl<'a> Scope<'a> {
     }
 
     /// Binds a name until [`Scope::leave`], shadowing any other meaning without an error.
-    pub(crate) fn hide(&mut self, name: &str, meaning: Meaning) {
+    pub(crate) fn shadow(&mut self, name: &str, meaning: Meaning) {
         self.bound.push((name.to_owned(), Entry { meaning, span: None, local: true, standard: false }));
     }
 
@@ -351,7 +351,7 @@ impl<'a> Scope<'a> {
     }
 
     /// The visible name most like `name`, if one is close.
-    pub(crate) fn similar(&self, name: &str, accept: impl Fn(&Meaning) -> bool) -> Option<String> {
+    pub(crate) fn closest_name(&self, name: &str, accept: impl Fn(&Meaning) -> bool) -> Option<String> {
         let bound = self.bound.iter().map(|(name, entry)| (name, entry));
         let accepted = bound.chain(self.module.iter()).filter(|(_, entry)| accept(&entry.meaning));
         near(name, accepted.map(|(candidate, _)| candidate)).cloned()

@@ -9,7 +9,7 @@
 //! `IF`. The body of a binder is selected by giving values for its variables. Other selections are
 //! unsupported.
 
-use super::Ctx;
+use super::Resolver;
 use super::errors::ResolveError;
 use super::prime::{error, unsupported};
 use super::scope::{Meaning, Values};
@@ -43,10 +43,10 @@ struct Step<'a> {
     span: Span,
 }
 
-impl<'a> Ctx<'a> {
+impl<'a> Resolver<'a> {
     /// Resolves the subexpression that `steps` select from a definition applied to `args`. `values` are
     /// substituted for the parameters of the instance that contains the definition.
-    pub(super) fn part(
+    pub(super) fn resolve_subexpression(
         &mut self,
         (meaning, values): (&Meaning, &Values),
         args: &'a [ast::Expr],
@@ -87,9 +87,7 @@ impl<'a> Ctx<'a> {
                 });
                 error(span)
             }
-            Err(SelectError::Unsupported(what, at)) => {
-                unsupported(what, at, "give the subexpression a name")
-            }
+            Err(SelectError::Unsupported(what, at)) => unsupported(what, at, "give the subexpression a name"),
             Err(SelectError::Reported) => error(span),
         }
     }
@@ -123,22 +121,25 @@ impl<'a> Ctx<'a> {
         }
         let next = match step.selector {
             ast::Selector::Body => selection,
-            ast::Selector::Name(name) => self.labelled(selection, name, step, values)?,
+            ast::Selector::Name(name) => self.select_label(selection, name, step, values)?,
             ast::Selector::Operand(number) => {
                 operand(selection, Some(*number)).ok_or(SelectError::Missing(step.span))??
             }
             ast::Selector::First => operand(selection, Some(1)).ok_or(SelectError::Missing(step.span))??,
             ast::Selector::Last => operand(selection, None).ok_or(SelectError::Missing(step.span))??,
             ast::Selector::Inside => {
-                return Err(SelectError::Unsupported("`!@`, a subexpression used as an operator,", step.span));
+                return Err(SelectError::Unsupported(
+                    "`!@`, a subexpression used as an operator,",
+                    step.span,
+                ));
             }
-            ast::Selector::Instantiate => self.instantiated(selection, step, values)?,
+            ast::Selector::Instantiate => self.select_binder_body(selection, step, values)?,
         };
         self.select(next, rest, values)
     }
 
     /// Selects a labeled subexpression, or a `LET` definition, by name.
-    fn labelled(
+    fn select_label(
         &mut self,
         selection: Selection<'a>,
         label: &ast::Name,
@@ -148,7 +149,7 @@ impl<'a> Ctx<'a> {
         let Selection::Expr(root) = selection else { return Err(SelectError::Missing(step.span)) };
         let mut around = Vec::new();
         match find_label(root, &label.text, &mut around, 0) {
-            Some(Target::Label { params, body }) => {
+            Some(LabelTarget::Label { params, body }) => {
                 // The label's parameters list the variables bound between the root of the search and the
                 // label.
                 if params.len() != step.args.len() {
@@ -167,7 +168,7 @@ impl<'a> Ctx<'a> {
                 }
                 Ok(Selection::Expr(body))
             }
-            Some(Target::Definition { params, body }) => {
+            Some(LabelTarget::Definition { params, body }) => {
                 if params.len() != step.args.len() || params.iter().any(|param| param.arity > 0) {
                     self.wrong_arity(&label.text, params.len(), step.args.len(), step.span, Some(label.span));
                     return Err(SelectError::Reported);
@@ -193,7 +194,7 @@ impl<'a> Ctx<'a> {
 
     /// Selects `!(a, b)`: the body of a binder, with these values for its variables.
     #[expect(clippy::wildcard_enum_match_arm, reason = "few forms bind names")]
-    fn instantiated(
+    fn select_binder_body(
         &mut self,
         selection: Selection<'a>,
         step: &Step<'a>,
@@ -239,7 +240,7 @@ impl<'a> Ctx<'a> {
 }
 
 /// A label or `LET` definition that a name in a path can select.
-enum Target<'a> {
+enum LabelTarget<'a> {
     Label { params: &'a [ast::Name], body: &'a ast::Expr },
     Definition { params: &'a [ast::Param], body: &'a ast::Expr },
 }
@@ -259,13 +260,13 @@ fn find_label<'a>(
     name: &str,
     around: &mut Vec<Enclosing<'a>>,
     depth: usize,
-) -> Option<Target<'a>> {
+) -> Option<LabelTarget<'a>> {
     // Labels are not expected at this depth; the limit protects the stack.
     if depth > super::expr::MAX_DEPTH {
         return None;
     }
     if let ast::ExprKind::Label { name: label, params, body } = expr.kind.as_ref() {
-        return (label.text == name).then_some(Target::Label { params, body });
+        return (label.text == name).then_some(LabelTarget::Label { params, body });
     }
     let mark = around.len();
     if let ast::ExprKind::Let { definitions, body } = expr.kind.as_ref() {
@@ -273,7 +274,7 @@ fn find_label<'a>(
             if let ast::UnitKind::Operator(def) = &unit.kind
                 && def.name.text == name
             {
-                return Some(Target::Definition { params: &def.params, body: &def.body });
+                return Some(LabelTarget::Definition { params: &def.params, body: &def.body });
             }
             around.push(Enclosing::Let(unit));
         }

@@ -10,7 +10,7 @@ use std::rc::Rc;
 
 use indexmap::{IndexMap, IndexSet};
 
-use super::Ctx;
+use super::Resolver;
 use super::errors::ResolveError;
 use super::expr::language_operator;
 use super::prime::{error, meaning_of, unsupported};
@@ -26,7 +26,7 @@ const MAX_SPECIALIZATIONS: usize = 10_000;
 
 /// A definition as written, to be resolved again.
 #[derive(Clone, Debug)]
-pub(super) struct Source<'a> {
+pub(super) struct DefinitionSource<'a> {
     /// Its full name.
     pub(super) name: String,
     /// The span of its name.
@@ -60,18 +60,18 @@ struct Specialization {
 /// All templates of a pass, and their specializations.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Templates<'a> {
-    all: Vec<Source<'a>>,
+    all: Vec<DefinitionSource<'a>>,
     made: IndexMap<(usize, Vec<OperatorKey>), Specialization>,
     /// Definitions that have no owner.
     free_standing: IndexSet<DefId>,
     /// The syntax of each resolved definition.
-    sources: IndexMap<DefId, Source<'a>>,
+    sources: IndexMap<DefId, DefinitionSource<'a>>,
     /// The templates that may call themselves with the same operator arguments.
     recursive: IndexSet<usize>,
     /// The templates that are being resolved.
     open: Vec<usize>,
     /// The number of enclosing bodies that are being resolved for a second time.
-    again: usize,
+    is_repeated_resolution: usize,
 }
 
 impl<'a> Templates<'a> {
@@ -91,7 +91,7 @@ impl<'a> Templates<'a> {
     }
 
     /// The syntax of a definition.
-    pub(super) fn source(&self, def: DefId) -> Option<&Source<'a>> {
+    pub(super) fn source(&self, def: DefId) -> Option<&DefinitionSource<'a>> {
         self.sources.get(&def)
     }
 
@@ -109,14 +109,14 @@ impl<'a> Templates<'a> {
     }
 
     /// Whether the current text has been resolved before, so that any name clash has already been reported.
-    pub(super) fn again(&self) -> bool {
-        self.again > 0
+    pub(super) fn is_repeated_resolution(&self) -> bool {
+        self.is_repeated_resolution > 0
     }
 }
 
-impl<'a> Ctx<'a> {
+impl<'a> Resolver<'a> {
     /// Records the syntax of a definition, for subexpression references.
-    pub(super) fn remember(
+    pub(super) fn record_source(
         &mut self,
         meaning: &Meaning,
         params: &'a [ast::Param],
@@ -126,7 +126,7 @@ impl<'a> Ctx<'a> {
         let Meaning::Def { id, .. } = *meaning else { return };
         let def = &self.out.defs[id];
         let (name, span) = (def.name.clone(), def.span);
-        let source = Source { name, span, params, body, scope: self.scope.id, bound };
+        let source = DefinitionSource { name, span, params, body, scope: self.scope.id, bound };
         self.templates.sources.insert(id, source);
     }
 
@@ -138,7 +138,7 @@ impl<'a> Ctx<'a> {
         name: String,
         announced: Option<DefId>,
     ) -> Meaning {
-        let source = Source {
+        let source = DefinitionSource {
             name,
             span: def.name.span,
             params: &def.params,
@@ -147,7 +147,7 @@ impl<'a> Ctx<'a> {
             bound: self.scope.bound().clone(),
         };
         if let (Some(placeholder), true) = (announced, self.is_model_checking() && self.captures_nothing()) {
-            self.refuse(
+            self.mark_unsupported(
                 placeholder,
                 unsupported("an operator that is used before its definition", def.name.span, ""),
             );
@@ -164,7 +164,7 @@ impl<'a> Ctx<'a> {
             let help = "write a recursive definition for each operator that is passed";
             let refused = unsupported(what, def.name.span, help);
             let meaning = meaning_of(&refused);
-            self.refuse(placeholder, refused.clone());
+            self.mark_unsupported(placeholder, refused.clone());
             self.scope.redeclare(&def.name.text, meaning.clone(), def.name.span);
             self.check_template_body(def, &source);
             return meaning;
@@ -176,7 +176,7 @@ impl<'a> Ctx<'a> {
     }
 
     /// Resolves a body with opaque operator arguments, only to report its errors.
-    fn check_template_body(&mut self, def: &'a ast::OperatorDef, source: &Source<'a>) {
+    fn check_template_body(&mut self, def: &'a ast::OperatorDef, source: &DefinitionSource<'a>) {
         self.trial(|ctx| {
             let mark = ctx.scope.enter();
             for param in &def.params {
@@ -215,17 +215,17 @@ impl<'a> Ctx<'a> {
     /// Runs `act` in the scope in which `source` was defined.
     pub(super) fn in_defining_scope<T>(
         &mut self,
-        source: &Source<'a>,
+        source: &DefinitionSource<'a>,
         act: impl FnOnce(&mut Self) -> T,
     ) -> T {
         let scope = self.scope_of(source.scope).with_bound(source.bound.clone());
         let outer = std::mem::replace(&mut self.scope, scope);
         let at = std::mem::take(&mut self.at);
         let defining = std::mem::replace(&mut self.defining, vec![source.name.clone()]);
-        self.templates.again += 1;
+        self.templates.is_repeated_resolution += 1;
         self.suspended.push(outer);
         let result = act(self);
-        self.templates.again -= 1;
+        self.templates.is_repeated_resolution -= 1;
         self.defining = defining;
         self.at = at;
         if let Some(outer) = self.suspended.pop() {
@@ -241,7 +241,7 @@ impl<'a> Ctx<'a> {
     }
 
     /// Applies a template to arguments, whose number must match its arity.
-    pub(super) fn specialise(
+    pub(super) fn specialize(
         &mut self,
         template: usize,
         values: &Values,
@@ -257,7 +257,7 @@ impl<'a> Ctx<'a> {
                 rest.push(self.expr(arg));
             }
         }
-        let key: Option<Vec<OperatorKey>> = operators.iter().map(passed).collect();
+        let key: Option<Vec<OperatorKey>> = operators.iter().map(operator_key).collect();
         let is_made = key.is_some_and(|passed| self.templates.made.contains_key(&(template, passed)));
         if self.templates.open.contains(&template) && !is_made {
             let what = format!("the recursive definition of `{}`", source.name);
@@ -289,16 +289,16 @@ impl<'a> Ctx<'a> {
     fn make_from(
         &mut self,
         template: usize,
-        source: &Source<'a>,
+        source: &DefinitionSource<'a>,
         operators: &[Meaning],
         span: Span,
     ) -> Option<(DefId, Vec<Expr>)> {
-        let passed: Vec<OperatorKey> = operators.iter().map(passed).collect::<Option<_>>()?;
+        let passed: Vec<OperatorKey> = operators.iter().map(operator_key).collect::<Option<_>>()?;
         let key = (template, passed);
         if let Some(Specialization { id, captured }) = self.templates.made.get(&key) {
             return Some((*id, captured.clone()));
         }
-        let names: Vec<String> = key.1.iter().map(|passed| self.title(passed)).collect();
+        let names: Vec<String> = key.1.iter().map(|passed| self.argument_name(passed)).collect();
         let name = format!("{}[{}]", source.name, names.join(", "));
         let placeholder = self.templates.recursive.contains(&template).then(|| {
             let id = self.stub(&ast::Name { text: name.clone(), span: source.span }, 0, Level::Constant);
@@ -307,12 +307,12 @@ impl<'a> Ctx<'a> {
         });
         let first = self.out.defs.len();
         self.templates.open.push(template);
-        let result = Source { name: name.clone(), ..source.clone() };
+        let result = DefinitionSource { name: name.clone(), ..source.clone() };
         let meaning = self.in_defining_scope(&result, |ctx| {
-            let mut own: Vec<LocalId> = Vec::new();
+            let mut capture_params: Vec<LocalId> = Vec::new();
             let mut stand_ins = Vec::new();
             for operator in operators {
-                stand_ins.push(ctx.abstract_captures(operator, &mut own, span));
+                stand_ins.push(ctx.abstract_captures(operator, &mut capture_params, span));
             }
             let mut stand_ins = stand_ins.into_iter();
             for param in source.params {
@@ -320,11 +320,11 @@ impl<'a> Ctx<'a> {
                     let meaning = stand_ins.next().unwrap_or(Meaning::Broken);
                     ctx.bind(&param.name, meaning);
                 } else {
-                    own.push(ctx.param(&param.name));
+                    capture_params.push(ctx.param(&param.name));
                 }
             }
             let body = ctx.expr(source.body);
-            ctx.define(name, own, body, source.span, first, None)
+            ctx.define(name, capture_params, body, source.span, first, None)
         });
         self.templates.open.pop();
         let Meaning::Def { id, captured, .. } = meaning else { return None };
@@ -337,19 +337,24 @@ impl<'a> Ctx<'a> {
     }
 
     /// Replaces the captured variables of `operator` by fresh parameters, appended to `capture_params`.
-    fn abstract_captures(&mut self, operator: &Meaning, own: &mut Vec<LocalId>, span: Span) -> Meaning {
+    fn abstract_captures(
+        &mut self,
+        operator: &Meaning,
+        capture_params: &mut Vec<LocalId>,
+        span: Span,
+    ) -> Meaning {
         let Meaning::Def { id, captured, arity } = operator else { return operator.clone() };
         let mut stand_ins = Vec::with_capacity(captured.len());
         for position in 0..captured.len() {
             let local = self.copy_as_param(self.out.defs[*id].params[position]);
-            own.push(local);
+            capture_params.push(local);
             stand_ins.push(Expr::new(ExprKind::Local(local, Time::Now), Level::Constant, span));
         }
         Meaning::Def { id: *id, captured: stand_ins, arity: *arity }
     }
 
     /// The name of an operator argument, as used in the name of a specialization.
-    fn title(&self, passed: &OperatorKey) -> String {
+    fn argument_name(&self, passed: &OperatorKey) -> String {
         match passed {
             OperatorKey::Def(id, _) => self.out.defs[*id].name.clone(),
             OperatorKey::Constant(id) => self.out.constants[*id].name.text.clone(),
@@ -376,7 +381,7 @@ impl<'a> Ctx<'a> {
                     return Meaning::Symbol { symbol: Rc::from(symbol), arity };
                 }
                 let Some(entry) = self.scope.get(symbol) else {
-                    let stand_in = self.unknown(name, arg.span);
+                    let stand_in = self.report_unknown_name(name, arg.span);
                     return meaning_of(&stand_in);
                 };
                 (entry.meaning.clone(), name.text.clone())
@@ -409,18 +414,18 @@ impl<'a> Ctx<'a> {
         let owner = self.defining.last().map(|owner| format!("{owner}.")).unwrap_or_default();
         let name = format!("{owner}LAMBDA");
         let mark = self.scope.enter();
-        let own: Vec<LocalId> = params.iter().map(|param| self.param(param)).collect();
+        let lambda_params: Vec<LocalId> = params.iter().map(|param| self.param(param)).collect();
         let inner = self.out.defs.len();
         self.defining.push(name.clone());
         let body = self.expr(body);
         self.defining.pop();
         self.scope.leave(mark);
-        self.define(name, own, body, span, inner, None)
+        self.define(name, lambda_params, body, span, inner, None)
     }
 }
 
 /// The identity of an operator argument; `None` if it is erroneous or opaque.
-fn passed(meaning: &Meaning) -> Option<OperatorKey> {
+fn operator_key(meaning: &Meaning) -> Option<OperatorKey> {
     match meaning {
         Meaning::Def { id, captured, .. } => Some(OperatorKey::Def(*id, captured.len())),
         Meaning::Constant { id, .. } => Some(OperatorKey::Constant(*id)),

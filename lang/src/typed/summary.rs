@@ -17,7 +17,7 @@ pub enum Form {
     /// It involves sequence lengths: `Len(s)`, `IsSequence(s)`, `Seq(S)`.
     Length,
     /// A cardinality is compared with 1 or 2, or offset by it: `Cardinality(S) - 1`.
-    Few,
+    SmallCardinality,
     /// A conditional.
     If,
     /// A formula, or a term that rewriting may simplify, unlike a value built from names and literals.
@@ -38,9 +38,9 @@ pub(super) struct Summary {
 impl Summary {
     pub(super) fn of(kind: &ExprKind, sort: &Sort) -> Self {
         let reducible = if *sort == Sort::Bool || is_reducible(kind) { bit(Form::Reducible) } else { 0 };
-        let mut summary = Self { forms: own_forms(kind) | reducible, names: 0, n_parts: 1 };
+        let mut summary = Self { forms: top_level_forms(kind) | reducible, names: 0, n_parts: 1 };
         if let ExprKind::Local(id) = kind {
-            summary.names = Self::name(*id);
+            summary.names = Self::local_bit(*id);
         }
         kind.for_each_child(&mut |child| {
             summary.forms |= child.summary.forms;
@@ -50,7 +50,7 @@ impl Summary {
         summary
     }
 
-    pub(super) fn name(local: LocalId) -> u64 {
+    pub(super) fn local_bit(local: LocalId) -> u64 {
         1 << (local.index() % 64)
     }
 
@@ -73,7 +73,7 @@ fn bit(form: Form) -> u8 {
         Form::State => 2,
         Form::Apply => 4,
         Form::Length => 8,
-        Form::Few => 16,
+        Form::SmallCardinality => 16,
         Form::If => 32,
         Form::Reducible => 64,
     }
@@ -107,7 +107,7 @@ fn is_reducible(kind: &ExprKind) -> bool {
 
 /// The forms of the top node of an expression.
 #[expect(clippy::wildcard_enum_match_arm, reason = "few kinds are of a form that is looked for")]
-fn own_forms(kind: &ExprKind) -> u8 {
+fn top_level_forms(kind: &ExprKind) -> u8 {
     match kind {
         ExprKind::Quantifier(..)
         | ExprKind::SetMap(..)
@@ -122,9 +122,10 @@ fn own_forms(kind: &ExprKind) -> u8 {
         | ExprKind::Compare(_, left, right)
         | ExprKind::Arithmetic(Arithmetic::Add | Arithmetic::Subtract, left, right) => {
             let is_size = |side: &Expr| matches!(side.kind, ExprKind::Cardinality(_));
-            let is_few = |side: &Expr| matches!(side.kind, ExprKind::Int(1 | 2));
-            let is_own = (is_size(left) && is_few(right)) || (is_few(left) && is_size(right));
-            if is_own { bit(Form::Few) } else { 0 }
+            let is_small = |side: &Expr| matches!(side.kind, ExprKind::Int(1 | 2));
+            let is_small_cardinality =
+                (is_size(left) && is_small(right)) || (is_small(left) && is_size(right));
+            if is_small_cardinality { bit(Form::SmallCardinality) } else { 0 }
         }
         _ => 0,
     }
@@ -143,7 +144,7 @@ mod tests {
     }
 
     #[test]
-    fn forms_and_names_of_parts_are_told() {
+    fn summary_includes_subexpressions() {
         let [x, y] = [0, 1].map(LocalId::from_index);
         let variable = expr(ExprKind::Variable(VariableId::from_index(0), Time::Now));
         let body = expr(ExprKind::And(vec![expr(ExprKind::Local(x)), variable]));
@@ -152,15 +153,15 @@ mod tests {
         let all = expr(ExprKind::Quantifier(Quantifier::Forall, vec![binder], body));
         assert!(all.has(Form::State) && all.has(Form::Binder) && all.has(Form::Length));
         assert!(all.may_mention(x) && all.may_mention(y) && !all.may_mention(LocalId::from_index(2)));
-        assert!(all.may_mention_any(Expr::names([x])) && !all.may_mention_any(Expr::names([])));
+        assert!(all.may_mention_any(Expr::local_mask([x])) && !all.may_mention_any(Expr::local_mask([])));
     }
 
     #[test]
     fn shared_parts_count_as_often_as_they_occur() {
         let twice = |part: Expr| expr(ExprKind::Iff(part.clone(), part));
-        assert_eq!(twice(twice(expr(ExprKind::Bool(true)))).n_parts(), 7);
+        assert_eq!(twice(twice(expr(ExprKind::Bool(true)))).n_nodes(), 7);
         let many = (0..100).fold(expr(ExprKind::Bool(true)), |part, _| twice(part));
-        assert_eq!(many.n_parts(), u32::MAX);
+        assert_eq!(many.n_nodes(), u32::MAX);
     }
 
     #[test]

@@ -5,12 +5,12 @@
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
-use eval::behaviour;
+use eval::specification;
 use lang::ids::Id;
 use lang::sort::Sort;
 use lang::source::SourceMap;
 use lang::typed::{Expr, ExprKind, FactKind, Module, Operator, OperatorId, Quantifier, Time};
-use refute::Question;
+use refute::CounterexampleQuery;
 
 /// Reads a module and the standard modules that it extends.
 pub fn module(name: &str, text: &str) -> Module {
@@ -20,8 +20,8 @@ pub fn module(name: &str, text: &str) -> Module {
     let mut library = parsed.value.split_off(1);
     let root = parsed.value.remove(0);
     let mut seen: BTreeSet<String> = library.iter().map(|module| module.name.text.clone()).collect();
-    let mut wanted = root.referenced();
-    wanted.extend(library.iter().flat_map(lang::ast::Module::referenced));
+    let mut wanted = root.referenced_modules();
+    wanted.extend(library.iter().flat_map(lang::ast::Module::referenced_modules));
     while let Some(module) = wanted.pop() {
         let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
         let below = std::fs::read_dir(root.join("specs")).expect("specs").flatten().map(|entry| entry.path());
@@ -32,11 +32,11 @@ pub fn module(name: &str, text: &str) -> Module {
             let file = sources.add(module, text.as_str());
             let mut parsed = lang::parse::parse(file, &text).value;
             parsed.standard = path.starts_with(root.join("stdlib"));
-            wanted.extend(parsed.referenced());
+            wanted.extend(parsed.referenced_modules());
             library.push(parsed);
         }
     }
-    let resolved = lang::resolve::resolve(&root, &library, lang::resolve::Lost::default());
+    let resolved = lang::resolve::resolve(&root, &library, lang::resolve::UnparsedNames::default());
     let checked = lang::check::check_sorts(&resolved.value);
     let errors: Vec<_> =
         parsed.diagnostics.iter().chain(&resolved.diagnostics).chain(&checked.diagnostics).collect();
@@ -99,7 +99,7 @@ fn primed(module: &mut Module, formula: &Expr) -> Expr {
 }
 
 /// A named query, with its module and formulas.
-pub type Asked = (String, Module, Box<dyn Fn(&Module) -> Question<'_>>);
+pub type Asked = (String, Module, Box<dyn Fn(&Module) -> CounterexampleQuery<'_>>);
 
 /// All questions that the theorems and lemmas of a module ask, by name: `Invariance.step.MsgInv2a.1`,
 /// `Invariance.init.AccInv.2`, `VotedOnce`.
@@ -113,13 +113,13 @@ pub fn questions(module: &Module) -> Vec<Asked> {
     let mut found: Vec<Asked> = Vec::new();
     let mut earlier: Vec<Expr> = Vec::new();
     for fact in module.facts.iter().filter(|fact| fact.kind == FactKind::Theorem && fact.root) {
-        let Some(claim) = behaviour::claim(module, fact) else {
-            if !behaviour::is_temporal(module, &fact.statement) {
+        let Some(claim) = specification::invariance_claim(module, fact) else {
+            if !specification::is_temporal(module, &fact.statement) {
                 let (assumptions, goal) = (assumptions.clone(), fact.statement.clone());
                 found.push((
                     fact.name.clone(),
                     module.clone(),
-                    Box::new(move |module| Question {
+                    Box::new(move |module| CounterexampleQuery {
                         module,
                         assumptions: assumptions.clone(),
                         before: Vec::new(),
@@ -135,11 +135,11 @@ pub fn questions(module: &Module) -> Vec<Asked> {
             leaves(module, "", invariant, &mut goals);
         }
         for (name, goal) in goals {
-            let (init, at_first, assumed) = (claim.behaviour.init.clone(), goal.clone(), assumptions.clone());
+            let (init, at_first, assumed) = (claim.spec.init.clone(), goal.clone(), assumptions.clone());
             found.push((
                 format!("{}.init.{name}", fact.name),
                 module.clone(),
-                Box::new(move |module| Question {
+                Box::new(move |module| CounterexampleQuery {
                     module,
                     assumptions: assumed.clone(),
                     before: init.clone(),
@@ -149,12 +149,12 @@ pub fn questions(module: &Module) -> Vec<Asked> {
             ));
             let mut changed = module.clone();
             let after = primed(&mut changed, &goal);
-            let (step, assumed) = (claim.behaviour.next[0].0.clone(), assumptions.clone());
+            let (step, assumed) = (claim.spec.next[0].0.clone(), assumptions.clone());
             let before: Vec<Expr> = claim.invariants.iter().chain(&earlier).cloned().collect();
             found.push((
                 format!("{}.step.{name}", fact.name),
                 changed,
-                Box::new(move |module| Question {
+                Box::new(move |module| CounterexampleQuery {
                     module,
                     assumptions: assumed.clone(),
                     before: before.clone(),
@@ -167,7 +167,7 @@ pub fn questions(module: &Module) -> Vec<Asked> {
                 found.push((
                     format!("{}.implied.{name}", fact.name),
                     module.clone(),
-                    Box::new(move |module| Question {
+                    Box::new(move |module| CounterexampleQuery {
                         module,
                         assumptions: assumed.clone(),
                         before: earlier.clone(),

@@ -8,48 +8,48 @@ const MAX_LISTED: usize = 20;
 
 /// Why a query does not identify one obligation.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum NotFound {
+pub enum LookupError {
     /// The query is ambiguous: the first matching ids, and the number of matches.
-    Several(Vec<String>, usize),
+    Ambiguous(Vec<String>, usize),
     /// Nothing matches; these ids share the longest prefix with the query.
-    Nothing(Vec<String>),
+    NoMatch(Vec<String>),
 }
 
 /// Finds the obligation that a query names. The first of these interpretations that matches anything wins:
 /// the exact id, leading path segments, trailing path segments, a glob, any prefix.
-pub fn find(tree: &ProofTree, meant: &str) -> Result<ObligationIdx, NotFound> {
+pub fn find_obligation(tree: &ProofTree, query: &str) -> Result<ObligationIdx, LookupError> {
     let ids: Vec<&str> = tree.obligations.iter().map(|obligation| obligation.id.as_str()).collect();
-    let found = matching(&ids, meant);
+    let found = matching(&ids, query);
     match found.as_slice() {
-        [only] => tree.obligations.ids().nth(*only).ok_or_else(|| NotFound::Nothing(Vec::new())),
-        [] => Err(NotFound::Nothing(near(&ids, meant))),
+        [only] => tree.obligations.ids().nth(*only).ok_or_else(|| LookupError::NoMatch(Vec::new())),
+        [] => Err(LookupError::NoMatch(closest_ids(&ids, query))),
         several => {
             let listed = several.iter().take(MAX_LISTED).map(|position| ids[*position].to_owned());
-            Err(NotFound::Several(listed.collect(), several.len()))
+            Err(LookupError::Ambiguous(listed.collect(), several.len()))
         }
     }
 }
 
 /// The indices of the ids that match a query.
-fn matching(ids: &[&str], meant: &str) -> Vec<usize> {
-    let pattern = Pattern::new(meant).ok();
-    let readings: [&dyn Fn(&str) -> bool; 5] = [
-        &|id| id == meant,
-        &|id| id.strip_prefix(meant).is_some_and(|rest| rest.starts_with('.')),
-        &|id| id.strip_suffix(meant).is_some_and(|rest| rest.ends_with('.')),
+fn matching(ids: &[&str], query: &str) -> Vec<usize> {
+    let pattern = Pattern::new(query).ok();
+    let matchers: [&dyn Fn(&str) -> bool; 5] = [
+        &|id| id == query,
+        &|id| id.strip_prefix(query).is_some_and(|rest| rest.starts_with('.')),
+        &|id| id.strip_suffix(query).is_some_and(|rest| rest.ends_with('.')),
         &|id| pattern.as_ref().is_some_and(|pattern| pattern.matches(id)),
-        &|id| !meant.is_empty() && id.starts_with(meant),
+        &|id| !query.is_empty() && id.starts_with(query),
     ];
     let all = |reads: &dyn Fn(&str) -> bool| {
         ids.iter().enumerate().filter(|(_, id)| reads(id)).map(|(position, _)| position).collect::<Vec<_>>()
     };
-    readings.into_iter().map(all).find(|found| !found.is_empty()).unwrap_or_default()
+    matchers.into_iter().map(all).find(|found| !found.is_empty()).unwrap_or_default()
 }
 
 /// The ids that share the longest prefix with a query, ignoring case.
-fn near(ids: &[&str], meant: &str) -> Vec<String> {
+fn closest_ids(ids: &[&str], query: &str) -> Vec<String> {
     let common = |id: &str| {
-        id.chars().zip(meant.chars()).take_while(|(own, other)| own.eq_ignore_ascii_case(other)).count()
+        id.chars().zip(query.chars()).take_while(|(actual, other)| actual.eq_ignore_ascii_case(other)).count()
     };
     let most = ids.iter().map(|id| common(id)).max().unwrap_or(0);
     let nearest = ids.iter().filter(|id| most > 0 && common(id) == most);
@@ -63,18 +63,18 @@ mod tests {
     const IDS: [&str; 5] =
         ["Inv.init.1", "Inv.step.A.1", "Inv.step.A.1.new", "Inv.step.B.f[x]", "Lemma.2.new"];
 
-    fn found(meant: &str) -> Vec<&'static str> {
-        matching(&IDS, meant).into_iter().map(|position| IDS[position]).collect()
+    fn found(query: &str) -> Vec<&'static str> {
+        matching(&IDS, query).into_iter().map(|position| IDS[position]).collect()
     }
 
     #[test]
-    fn an_id_means_itself_though_it_begins_another() {
+    fn an_exact_id_wins_over_a_prefix() {
         assert_eq!(found("Inv.step.A.1"), ["Inv.step.A.1"]);
         assert_eq!(found("Inv.step.B.f[x]"), ["Inv.step.B.f[x]"]);
     }
 
     #[test]
-    fn beginnings_ends_and_globs_mean_what_they_match() {
+    fn prefixes_suffixes_and_globs_match() {
         assert_eq!(found("Inv.init"), ["Inv.init.1"]);
         assert_eq!(found("A.1.new"), ["Inv.step.A.1.new"]);
         assert_eq!(found("Inv.*.new"), ["Inv.step.A.1.new"]);
@@ -84,8 +84,11 @@ mod tests {
     }
 
     #[test]
-    fn what_begins_most_alike_is_near() {
-        assert_eq!(near(&IDS, "Inv.step.C.1"), ["Inv.step.A.1", "Inv.step.A.1.new", "Inv.step.B.f[x]"]);
-        assert_eq!(near(&IDS, "zzz"), Vec::<String>::new());
+    fn suggestions_share_the_longest_prefix() {
+        assert_eq!(
+            closest_ids(&IDS, "Inv.step.C.1"),
+            ["Inv.step.A.1", "Inv.step.A.1.new", "Inv.step.B.f[x]"]
+        );
+        assert_eq!(closest_ids(&IDS, "zzz"), Vec::<String>::new());
     }
 }

@@ -2,50 +2,52 @@
 
 use std::fmt::Write as _;
 
-use engine::words::counted;
+use engine::wording::counted;
 
-use crate::explanation::steps::Step;
-use crate::explanation::{Assumed, CameAbout, Closing, Explanation, Needed, Written};
-use crate::text::{Style, seconds, units};
+use crate::explanation::derivation::DerivationStep;
+use crate::explanation::{
+    Derivation, DroppedHypothesis, ExplainedHypothesis, Explanation, ProofResult, WrittenStatement,
+};
+use crate::text::{Style, format_resource_units, format_seconds};
 
 /// Formulas with more characters than this are truncated, except with `-v`.
 const MAX_TEXT: usize = 240;
 /// Maximum number of consecutive rewrites shown, except with `-v`.
 const MAX_EQUATIONS: usize = 10;
 /// Maximum number of dependent obligations, or of hypotheses as written, listed without `-v`.
-const MAX_OFFERS: usize = 6;
+const MAX_LISTED: usize = 6;
 
 /// Renders an explanation. Verbose styles show all hypotheses and do not truncate formulas.
 pub fn render(explanation: &Explanation, style: Style) -> String {
-    let mut page = Page { out: String::new(), is_whole: style.detail > 1, is_cut: false };
+    let mut page = ExplanationWriter { out: String::new(), show_all: style.detail > 1, is_truncated: false };
     let Explanation { id, kind, verdict, says, .. } = explanation;
     page.line(0, &format!("{id}: {kind}"));
     page.line(0, &format!("{verdict}: {says}"));
     if style.detail > 0 {
-        page.path(explanation);
-        page.claim(explanation.claim.as_ref());
-        page.hypotheses(explanation);
-        page.came_about(explanation);
-        page.closing(&explanation.closing);
-        page.notes(&explanation.notes);
-        page.without(&explanation.without);
-        page.rest(explanation);
+        page.write_origin(explanation);
+        page.write_statement(explanation.claim.as_ref());
+        page.write_hypotheses(explanation);
+        page.write_derivation(explanation);
+        page.write_result(&explanation.closing);
+        page.write_notes(&explanation.notes);
+        page.write_dropped_hypotheses(&explanation.without);
+        page.write_dependents_and_commands(explanation);
     }
-    if page.is_cut {
+    if page.is_truncated {
         page.line(0, "");
         page.line(0, "(`-v` shows everything)");
     }
     page.out
 }
 
-struct Page {
+struct ExplanationWriter {
     out: String,
-    is_whole: bool,
+    show_all: bool,
     /// Whether anything was omitted that `-v` would show.
-    is_cut: bool,
+    is_truncated: bool,
 }
 
-impl Page {
+impl ExplanationWriter {
     fn line(&mut self, indent: usize, text: &str) {
         let _ = writeln!(self.out, "{:indent$}{text}", "");
     }
@@ -56,14 +58,14 @@ impl Page {
     }
 
     fn formula(&mut self, text: &str) -> String {
-        if self.is_whole || text.chars().count() <= MAX_TEXT {
+        if self.show_all || text.chars().count() <= MAX_TEXT {
             return text.to_owned();
         }
-        self.is_cut = true;
+        self.is_truncated = true;
         format!("{}...", text.chars().take(MAX_TEXT - 3).collect::<String>())
     }
 
-    fn path(&mut self, explanation: &Explanation) {
+    fn write_origin(&mut self, explanation: &Explanation) {
         self.heading("ORIGIN");
         for split in &explanation.path {
             self.line(2, &format!("{}: {}", split.name, split.title));
@@ -73,17 +75,17 @@ impl Page {
         }
     }
 
-    fn claim(&mut self, claim: Option<&Written>) {
-        let Some(Written { before, step, goal, is_after }) = claim else { return };
+    fn write_statement(&mut self, claim: Option<&WrittenStatement>) {
+        let Some(WrittenStatement { before, step, goal, is_after }) = claim else { return };
         self.heading("STATEMENT AS WRITTEN");
         if !before.is_empty() {
             self.line(2, if step.is_some() { "assume before the step" } else { "assume" });
-            let shown = if self.is_whole { before.len() } else { before.len().min(MAX_OFFERS) };
+            let shown = if self.show_all { before.len() } else { before.len().min(MAX_LISTED) };
             for known in &before[..shown] {
                 let known = self.formula(known);
                 self.line(6, &known);
             }
-            self.left_out(6, before.len() - shown, "more");
+            self.write_omitted_count(6, before.len() - shown, "more");
         }
         if let Some((name, parts)) = step {
             self.line(2, &format!("step {name}"));
@@ -97,34 +99,39 @@ impl Page {
         self.line(6, &goal);
     }
 
-    fn left_out(&mut self, indent: usize, n: usize, what: &str) {
+    fn write_omitted_count(&mut self, indent: usize, n: usize, what: &str) {
         if n > 0 {
-            self.is_cut = true;
+            self.is_truncated = true;
             self.line(indent, &format!("({n} {what})"));
         }
     }
 
-    fn hypotheses(&mut self, explanation: &Explanation) {
+    fn write_hypotheses(&mut self, explanation: &Explanation) {
         self.heading("GOAL AND HYPOTHESES (* used by the proof)");
         let goal = self.formula(&explanation.goal);
         self.line(2, "goal");
         self.line(6, &goal);
-        let is_shown = |own: &&Assumed| self.is_whole || own.is_used || own.tier == 0;
-        let shown: Vec<&Assumed> = explanation.hypotheses.iter().filter(is_shown).collect();
-        for Assumed { label, formula, origin, rests_on, tier, is_used } in &shown {
+        let is_shown =
+            |hypothesis: &&ExplainedHypothesis| self.show_all || hypothesis.is_used || hypothesis.tier == 0;
+        let shown: Vec<&ExplainedHypothesis> = explanation.hypotheses.iter().filter(is_shown).collect();
+        for ExplainedHypothesis { label, formula, origin, rests_on, tier, is_used } in &shown {
             let mark = if *is_used { '*' } else { ' ' };
             self.line(0, &format!("{mark} {label} (tier {tier}): {origin}"));
             let formula = self.formula(formula);
             self.line(6, &formula);
-            if self.is_whole && !rests_on.is_empty() {
+            if self.show_all && !rests_on.is_empty() {
                 self.line(6, &format!("depends on {}", rests_on.join(", ")));
             }
         }
-        self.left_out(2, explanation.hypotheses.len() - shown.len(), "more in later tiers, not used");
+        self.write_omitted_count(
+            2,
+            explanation.hypotheses.len() - shown.len(),
+            "more in later tiers, not used",
+        );
     }
 
-    fn came_about(&mut self, explanation: &Explanation) {
-        let Some(CameAbout { written, steps }) = &explanation.came_about else { return };
+    fn write_derivation(&mut self, explanation: &Explanation) {
+        let Some(Derivation { written, steps }) = &explanation.came_about else { return };
         self.heading("DERIVATION (before ~> after)");
         self.line(2, "as written");
         let written = self.formula(written);
@@ -150,22 +157,23 @@ impl Page {
     }
 
     /// Writes a sequence of subterm rewrites, omitting trivial ones.
-    fn equations(&mut self, steps: &[Step]) {
-        let told: Vec<&Step> = steps.iter().filter(|step| self.is_whole || !step.is_trivial).collect();
-        let shown = if self.is_whole { told.len() } else { told.len().min(MAX_EQUATIONS) };
-        for step in &told[..shown] {
+    fn equations(&mut self, steps: &[DerivationStep]) {
+        let visible: Vec<&DerivationStep> =
+            steps.iter().filter(|step| self.show_all || !step.is_trivial).collect();
+        let shown = if self.show_all { visible.len() } else { visible.len().min(MAX_EQUATIONS) };
+        for step in &visible[..shown] {
             self.equation(2, step);
         }
-        let n_trivial = steps.len() - told.len();
-        self.left_out(2, told.len() - shown, "more rewrites");
-        self.left_out(
+        let n_trivial = steps.len() - visible.len();
+        self.write_omitted_count(2, visible.len() - shown, "more rewrites");
+        self.write_omitted_count(
             2,
             n_trivial,
             if n_trivial == 1 { "trivial rewrite" } else { "trivial rewrites" },
         );
     }
 
-    fn equation(&mut self, indent: usize, step: &Step) {
+    fn equation(&mut self, indent: usize, step: &DerivationStep) {
         self.line(indent, &step.rule);
         let (before, after) = (self.formula(&step.before), self.formula(&step.after));
         if before.chars().count() + after.chars().count() < 100 {
@@ -174,7 +182,7 @@ impl Page {
             self.line(indent + 4, &before);
             self.line(indent + 1, &format!("~> {after}"));
         }
-        if self.is_whole {
+        if self.show_all {
             for since in step.since.iter().filter(|since| !since.is_trivial) {
                 self.equation(indent + 8, since);
             }
@@ -182,7 +190,7 @@ impl Page {
     }
 
     /// Writes a step that replaces the whole goal. The previous goal is already printed above it.
-    fn step(&mut self, step: &Step) {
+    fn step(&mut self, step: &DerivationStep) {
         self.line(2, &step.rule);
         for since in &step.since {
             let (before, after) = (self.formula(&since.before), self.formula(&since.after));
@@ -192,18 +200,18 @@ impl Page {
         self.line(3, &format!("~> {after}"));
     }
 
-    fn closing(&mut self, closing: &Closing) {
-        let Closing { means, how, stage, tier, rlimit, time_s, core, uses_goal } = closing;
+    fn write_result(&mut self, closing: &ProofResult) {
+        let ProofResult { means, how, stage, tier, rlimit, time_s, core, uses_goal } = closing;
         self.heading("RESULT");
         self.line(2, how);
         if let Some([stage, n_stages]) = stage {
             let tier = tier.map(|tier| format!(", with hypotheses up to tier {tier}")).unwrap_or_default();
             let time = std::time::Duration::try_from_secs_f64(*time_s).unwrap_or_default();
             self.line(2, &format!("stage {stage} of {n_stages}{tier}"));
-            self.line(2, &format!("cost: {}, {}", units(*rlimit), seconds(time)));
+            self.line(2, &format!("cost: {}, {}", format_resource_units(*rlimit), format_seconds(time)));
         }
         if means.is_some() {
-            let core = if core.is_empty() { "none".to_owned() } else { engine::words::listed(core) };
+            let core = if core.is_empty() { "none".to_owned() } else { engine::wording::listed(core) };
             self.line(2, &format!("hypotheses used: {core}"));
             if *means == Some("Z3") && !uses_goal {
                 self.line(2, "the proof does not use the goal: the hypotheses are contradictory");
@@ -211,7 +219,7 @@ impl Page {
         }
     }
 
-    fn notes(&mut self, notes: &[String]) {
+    fn write_notes(&mut self, notes: &[String]) {
         if notes.is_empty() {
             return;
         }
@@ -221,12 +229,12 @@ impl Page {
         }
     }
 
-    fn without(&mut self, without: &[Needed]) {
+    fn write_dropped_hypotheses(&mut self, without: &[DroppedHypothesis]) {
         if without.is_empty() {
             return;
         }
         self.heading("EFFECT OF DROPPING EACH HYPOTHESIS");
-        for Needed { label, found, states } in without {
+        for DroppedHypothesis { label, found, states } in without {
             let what = match *found {
                 "still-proved" => "still proved, the others suffice",
                 "fails" => "refuted, confirmed by the evaluator",
@@ -240,7 +248,7 @@ impl Page {
         }
     }
 
-    fn rest(&mut self, explanation: &Explanation) {
+    fn write_dependents_and_commands(&mut self, explanation: &Explanation) {
         self.heading("USED BY");
         match &explanation.needed_by {
             Some([theorem, alternative]) => {
@@ -254,11 +262,11 @@ impl Page {
                 2,
                 &format!("it is available as a hypothesis to {}", counted(offers.len(), "obligation")),
             );
-            let shown = if self.is_whole { offers.len() } else { offers.len().min(MAX_OFFERS) };
+            let shown = if self.show_all { offers.len() } else { offers.len().min(MAX_LISTED) };
             for offer in &offers[..shown] {
                 self.line(6, &format!("{}, as `{}`", offer.id, offer.label));
             }
-            self.left_out(6, offers.len() - shown, "more");
+            self.write_omitted_count(6, offers.len() - shown, "more");
         }
         self.heading("TO REPRODUCE");
         self.line(2, &explanation.reproduce);

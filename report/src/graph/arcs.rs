@@ -3,7 +3,7 @@
 
 use std::fmt::Write as _;
 
-use super::{Drawing, LINE, edge_path, escaped, nth, open_node, short, width_of};
+use super::{Drawing, LINE, edge_path, escape_xml, index_to_f64, open_node, truncate_name, width_of};
 use crate::picture::graphs::{Edge, Graph, NodeKind};
 
 /// The maximum horizontal extent of an arc.
@@ -24,16 +24,19 @@ pub fn draw(title: String, graph: &Graph) -> Drawing {
     let place = |node: usize| shown.iter().position(|it| *it == node).unwrap_or_default();
     let length = |edge: &Edge| place(edge.from).abs_diff(place(edge.to));
     let longest = graph.edges.iter().filter(is_drawn).map(length).max().unwrap_or(1);
-    let reach = REACH.min(20.0 + 12.0 * nth(longest));
-    let out = |edge: &Edge| 12.0 + (reach - 12.0) * (nth(length(edge)) / nth(longest.max(1))).powf(0.75);
-    let farthest = |is_down: bool| {
-        let own = graph.edges.iter().filter(is_drawn).filter(|edge| (edge.from < edge.to) == is_down);
-        own.map(out).fold(0.0, f64::max)
+    let reach = REACH.min(20.0 + 12.0 * index_to_f64(longest));
+    let out = |edge: &Edge| {
+        12.0 + (reach - 12.0) * (index_to_f64(length(edge)) / index_to_f64(longest.max(1))).powf(0.75)
     };
-    let widest = shown.iter().map(|node| width_of(&short(&graph.nodes[*node].name))).fold(0.0, f64::max);
+    let farthest = |is_down: bool| {
+        let edges = graph.edges.iter().filter(is_drawn).filter(|edge| (edge.from < edge.to) == is_down);
+        edges.map(out).fold(0.0, f64::max)
+    };
+    let widest =
+        shown.iter().map(|node| width_of(&truncate_name(&graph.nodes[*node].name))).fold(0.0, f64::max);
     let left = farthest(false) + 14.0;
     let right = left + 22.0 + widest + 12.0;
-    let y = |node: usize| 14.0 + LINE * nth(place(node));
+    let y = |node: usize| 14.0 + LINE * index_to_f64(place(node));
     let mut body = String::new();
     for edge in graph.edges.iter().filter(is_drawn) {
         let (side, x) = if edge.from < edge.to { (1.0, right) } else { (-1.0, left) };
@@ -49,7 +52,7 @@ pub fn draw(title: String, graph: &Graph) -> Drawing {
         body.push_str(&edge_path(graph, edge, &path, &head));
     }
     for node in shown.iter().copied() {
-        let name = short(&graph.nodes[node].name);
+        let name = truncate_name(&graph.nodes[node].name);
         let (y, text) = (y(node), left + 22.0);
         let _ = writeln!(
             body,
@@ -64,10 +67,15 @@ pub fn draw(title: String, graph: &Graph) -> Drawing {
             from = text + width_of(&name) + 6.0,
             sign = sign(graph, node, left + 11.0, y),
             base = y + 4.0,
-            label = escaped(&name),
+            label = escape_xml(&name),
         );
     }
-    Drawing { title, width: right + farthest(true) + 14.0, height: 16.0 + LINE * nth(shown.len()), body }
+    Drawing {
+        title,
+        width: right + farthest(true) + 14.0,
+        height: 16.0 + LINE * index_to_f64(shown.len()),
+        body,
+    }
 }
 
 /// The symbol for a node's kind.

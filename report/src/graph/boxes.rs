@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use super::{CHARACTER, escaped, width_of};
+use super::{CHARACTER, escape_xml, width_of};
 
 /// The height of a line of text.
 const TEXT: f64 = 18.0;
@@ -25,7 +25,7 @@ impl Piece {
     pub(super) fn text(text: &str, limit: usize) -> Self {
         let mut piece = Self::default();
         for line in lines(text, limit) {
-            let (y, line_text) = (piece.height + 13.0, escaped(&line));
+            let (y, line_text) = (piece.height + 13.0, escape_xml(&line));
             let _ = write!(piece.body, "<text x=\"0\" y=\"{y:.0}\">{line_text}</text>");
             piece.height += TEXT;
             piece.width = piece.width.max(width_of(&line));

@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use super::{escaped, told};
+use super::{edge_tooltip, escape_xml};
 use crate::picture::graphs::{Graph, NodeKind};
 use crate::picture::matrix::Matrix;
 
@@ -23,7 +23,7 @@ pub fn graph(title: &str, graph: &Graph) -> String {
     }
     for edge in &graph.edges {
         let style = if edge.by_solver == 0 { ", style=dashed" } else { "" };
-        let tooltip = quoted(&told(graph, edge));
+        let tooltip = quoted(&edge_tooltip(graph, edge));
         let _ = writeln!(out, "  n{} -> n{} [tooltip={tooltip}{style}];", edge.from, edge.to);
     }
     out.push_str("}\n");
@@ -34,17 +34,17 @@ pub fn graph(title: &str, graph: &Graph) -> String {
 pub fn matrix(title: &str, matrix: &Matrix) -> String {
     let mut rows = String::from("<tr><td></td>");
     for column in &matrix.columns {
-        let _ = write!(rows, "<td>{}</td>", escaped(column));
+        let _ = write!(rows, "<td>{}</td>", escape_xml(column));
     }
     rows.push_str("</tr>");
     for row in &matrix.rows {
-        let _ = write!(rows, "\n    <tr><td align=\"left\">{}</td>", escaped(&row.name));
+        let _ = write!(rows, "\n    <tr><td align=\"left\">{}</td>", escape_xml(&row.name));
         for cell in &row.cells {
             match cell {
                 None => rows.push_str("<td></td>"),
                 Some(cell) => {
-                    let words = escaped(&format!("{}, rlimit {}", cell.mark.word(), cell.rlimit));
-                    let _ = write!(rows, "<td href=\"#\" tooltip=\"{words}\">{}</td>", cell.mark.sign());
+                    let words = escape_xml(&format!("{}, rlimit {}", cell.mark.label(), cell.rlimit));
+                    let _ = write!(rows, "<td href=\"#\" tooltip=\"{words}\">{}</td>", cell.mark.symbol());
                 }
             }
         }

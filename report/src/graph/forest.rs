@@ -31,7 +31,10 @@ impl<'v> Forest<'v> {
         };
         let pairs: BTreeSet<(&Value, &Value)> = pairs.iter().map(pair).collect::<Option<_>>()?;
         let nodes: BTreeSet<&Value> = pairs.iter().flat_map(|(above, below)| [*above, *below]).collect();
-        if pairs.is_empty() || nodes.len() > MAX_NODES || !nodes.iter().all(|node| is_like(node, &nodes)) {
+        if pairs.is_empty()
+            || nodes.len() > MAX_NODES
+            || !nodes.iter().all(|node| has_common_sort(node, &nodes))
+        {
             return None;
         }
         let above =
@@ -47,11 +50,11 @@ impl<'v> Forest<'v> {
                 (_, _) => return None,
             }
         }
-        (forest.n_below_roots() == nodes.len()).then_some(forest)
+        (forest.n_reachable() == nodes.len()).then_some(forest)
     }
 
     /// The number of nodes reachable from the roots, which excludes nodes on a cycle.
-    fn n_below_roots(&self) -> usize {
+    fn n_reachable(&self) -> usize {
         let mut open = self.roots.clone();
         let mut n = 0;
         while let Some(node) = open.pop() {
@@ -63,7 +66,7 @@ impl<'v> Forest<'v> {
 }
 
 /// Whether a node has the same sort as the others, as far as its value shows.
-fn is_like(node: &Value, nodes: &BTreeSet<&Value>) -> bool {
+fn has_common_sort(node: &Value, nodes: &BTreeSet<&Value>) -> bool {
     let kind = |value: &Value| match value {
         Value::Element(sort, _) => (std::mem::discriminant(value), Some(*sort)),
         _ => (std::mem::discriminant(value), None),
@@ -103,7 +106,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_tree_is_none() {
+    fn other_relations_are_rejected() {
         assert_eq!(shown(&[]), None);
         assert_eq!(shown(&[("a", "c"), ("b", "c")]), None, "two parents");
         assert_eq!(shown(&[("a", "b"), ("b", "a")]), None, "a cycle");

@@ -9,7 +9,7 @@ use layout::core::style::StyleAttr;
 use layout::std_shapes::shapes::{Arrow, Element, ShapeKind};
 use layout::topo::layout::VisualGraph;
 
-use super::{Drawing, LINE, edge_path, escaped, nth, open_node, short, width_of};
+use super::{Drawing, LINE, edge_path, escape_xml, index_to_f64, open_node, truncate_name, width_of};
 use crate::picture::graphs::Graph;
 
 /// The margin around the drawing.
@@ -28,7 +28,7 @@ pub fn draw(title: String, graph: &Graph) -> Drawing {
         .iter()
         .enumerate()
         .map(|(position, node)| {
-            let size = Point::new(width_of(&short(&node.name)) + 28.0, LINE + 6.0);
+            let size = Point::new(width_of(&truncate_name(&node.name)) + 28.0, LINE + 6.0);
             let shape = ShapeKind::new_box(&position.to_string());
             visual.add_node(Element::create(shape, StyleAttr::simple(), Orientation::TopToBottom, size))
         })
@@ -37,26 +37,26 @@ pub fn draw(title: String, graph: &Graph) -> Drawing {
         let arrow = Arrow::simple_with_properties("", position.to_string());
         visual.add_edge(arrow, handles[edge.to], handles[edge.from]);
     }
-    let mut placed = Placed::default();
+    let mut placed = LayoutRecorder::default();
     visual.do_it(false, false, false, &mut placed);
     placed.drawing(title, graph)
 }
 
 /// An edge's index, the points of its path, and whether its arrowhead is at the end.
-type Placing = (usize, Vec<(Point, Point)>, bool);
+type PlacedEdge = (usize, Vec<(Point, Point)>, bool);
 
 /// A backend for `layout-rs` that records positions instead of drawing.
 #[derive(Default)]
-struct Placed {
+struct LayoutRecorder {
     /// Corner and size of each box, in the order in which they were drawn.
     boxes: Vec<(Point, Point)>,
     /// The node index of each box.
     nodes: Vec<usize>,
     /// The path of each edge.
-    arrows: Vec<Placing>,
+    arrows: Vec<PlacedEdge>,
 }
 
-impl RenderBackend for Placed {
+impl RenderBackend for LayoutRecorder {
     fn draw_rect(
         &mut self,
         xy: Point,
@@ -94,7 +94,7 @@ impl RenderBackend for Placed {
     }
 }
 
-impl Placed {
+impl LayoutRecorder {
     fn drawing(self, title: String, graph: &Graph) -> Drawing {
         let arrows = self.arrows.iter().flat_map(|(_, path, _)| path.iter().flat_map(|(a, b)| [*a, *b]));
         let corners = self.boxes.iter().flat_map(|(xy, size)| [*xy, xy.add(*size)]);
@@ -118,10 +118,10 @@ impl Placed {
                  height=\"{height:.1}\" rx=\"{radius}\"/><text x=\"{middle:.1}\" y=\"{base:.1}\" \
                  text-anchor=\"middle\">{label}</text></g>",
                 open = open_node(graph, *node),
-                radius = nth(3),
+                radius = index_to_f64(3),
                 middle = left + width / 2.0,
                 base = top + height / 2.0 + 4.0,
-                label = escaped(&short(&graph.nodes[*node].name)),
+                label = escape_xml(&truncate_name(&graph.nodes[*node].name)),
             );
         }
         let (width, height) = (x(most(|point| point.x)) + MARGIN, y(most(|point| point.y)) + MARGIN);

@@ -29,39 +29,39 @@ const MARGIN: f64 = 16.0;
 
 /// Why a state cannot be drawn.
 #[derive(Clone, Debug, thiserror::Error)]
-pub enum Undrawn {
+pub enum DrawError {
     /// The module has no such operator.
     #[error("no operator without parameters is named `{0}`")]
-    Unknown(String),
+    UnknownOperator(String),
     /// The operator cannot be evaluated in a state.
     #[error("`{0}` cannot be evaluated: {1}")]
-    Stuck(String, eval::evaluate::Why, Span),
+    EvaluationFailed(String, eval::evaluate::StuckReason, Span),
 }
 
 /// Draws the states of a module in a finite instance.
-pub struct Artist<'m> {
+pub struct StateDrawer<'m> {
     module: &'m Module,
     names: &'m Names<'m>,
     evaluator: Evaluator<'m>,
     operator: Option<&'m Operator>,
 }
 
-impl<'m> Artist<'m> {
+impl<'m> StateDrawer<'m> {
     /// Prepares to draw the value of the named operator, or the variables if there is none.
     pub fn new(
         module: &'m Module,
         instance: &'m Instance,
         names: &'m Names<'m>,
         operator: Option<&str>,
-    ) -> Result<Self, Undrawn> {
+    ) -> Result<Self, DrawError> {
         let operator = operator.map(|name| self::operator(module, name)).transpose()?;
         Ok(Self { module, names, evaluator: Evaluator::new(module, instance, Bounds::Bounded), operator })
     }
 
     /// Whether a drawing is more informative than text: the state contains a sequence or a tree, or the user
     /// chose an operator to draw.
-    pub fn is_worth_it(&self, state: &State) -> bool {
-        self.operator.is_some() || state.iter().any(is_pictorial)
+    pub fn is_worth_drawing(&self, state: &State) -> bool {
+        self.operator.is_some() || state.iter().any(has_sequence_or_tree)
     }
 
     /// Draws a state below its caption, highlighting the parts that differ from `before`.
@@ -70,13 +70,13 @@ impl<'m> Artist<'m> {
         (title, text): (&str, &str),
         state: &State,
         before: Option<&State>,
-    ) -> Result<Drawing, Undrawn> {
+    ) -> Result<Drawing, DrawError> {
         let now = self.parts(state)?;
         let before = before.map(|before| self.parts(before)).transpose()?;
         let panels: Vec<Piece> = now
             .iter()
             .map(|(name, value)| {
-                let old = before.iter().flatten().find(|(own, _)| own == name);
+                let old = before.iter().flatten().find(|(old_name, _)| old_name == name);
                 let class = if old.is_some_and(|(_, old)| old != value) { "g-changed" } else { "g-panel" };
                 let heading = Piece::text(name, LINE);
                 column(&[heading, self.piece(value)], 2.0).framed(class)
@@ -94,14 +94,15 @@ impl<'m> Artist<'m> {
     }
 
     /// The parts to draw: the variables, or the fields of the operator's record, or the operator's value.
-    fn parts(&self, state: &State) -> Result<Vec<(String, Value)>, Undrawn> {
+    fn parts(&self, state: &State) -> Result<Vec<(String, Value)>, DrawError> {
         let Some(operator) = self.operator else {
             let variables = self.module.variables.iter().zip(state.iter());
             return Ok(variables.map(|(symbol, value)| (symbol.name.clone(), value.clone())).collect());
         };
         let moment = Moment { now: Some(state), next: None };
         let value = self.evaluator.value(&operator.body, moment);
-        let value = value.map_err(|stuck| Undrawn::Stuck(operator.name.clone(), stuck.why, stuck.span))?;
+        let value = value
+            .map_err(|stuck| DrawError::EvaluationFailed(operator.name.clone(), stuck.reason, stuck.span))?;
         Ok(self.fields(&value).unwrap_or_else(|| vec![(operator.name.clone(), value)]))
     }
 
@@ -138,12 +139,12 @@ impl<'m> Artist<'m> {
                     entries.iter().map(|(argument, value)| (self.names.value(argument), self.piece(value)));
                 table(&entries.collect::<Vec<(String, Piece)>>(), LINE / 2)
             }
-            Value::Record(..) if is_pictorial(value) => {
+            Value::Record(..) if has_sequence_or_tree(value) => {
                 let fields = self.fields(value).into_iter().flatten();
                 let fields = fields.map(|(name, value)| (name, self.piece(&value)));
                 table(&fields.collect::<Vec<(String, Piece)>>(), LINE / 2)
             }
-            Value::Tuple(items) if is_pictorial(value) => {
+            Value::Tuple(items) if has_sequence_or_tree(value) => {
                 column(&items.iter().map(|item| self.piece(item)).collect::<Vec<Piece>>(), 4.0)
             }
             _ => self.text(value),
@@ -187,10 +188,10 @@ impl<'m> Artist<'m> {
 }
 
 /// Looks up an operator without parameters by name.
-pub fn operator<'m>(module: &'m Module, name: &str) -> Result<&'m Operator, Undrawn> {
+pub fn operator<'m>(module: &'m Module, name: &str) -> Result<&'m Operator, DrawError> {
     let mut operators = module.operators.iter();
     let found = operators.find(|operator| operator.name == name && operator.params.is_empty());
-    found.ok_or_else(|| Undrawn::Unknown(name.to_owned()))
+    found.ok_or_else(|| DrawError::UnknownOperator(name.to_owned()))
 }
 
 /// Whether to draw a function as a row of cells. A sequence of functions, such as the logs of replicas
@@ -206,16 +207,18 @@ fn is_composite(value: &Value) -> bool {
 }
 
 /// Whether a value contains a sequence or a tree, which is clearer as a drawing than as text.
-fn is_pictorial(value: &Value) -> bool {
+fn has_sequence_or_tree(value: &Value) -> bool {
     match value {
-        Value::Function(entries) => is_log(entries) || entries.iter().any(|(_, value)| is_pictorial(value)),
+        Value::Function(entries) => {
+            is_log(entries) || entries.iter().any(|(_, value)| has_sequence_or_tree(value))
+        }
         Value::Set(items) => Forest::of(items).is_some(),
-        Value::Tuple(items) | Value::Record(_, _, items) => items.iter().any(is_pictorial),
+        Value::Tuple(items) | Value::Record(_, _, items) => items.iter().any(has_sequence_or_tree),
         Value::Bool(_)
         | Value::Int(_)
         | Value::Str(_)
         | Value::Element(..)
-        | Value::Whole(_)
+        | Value::Infinite(_)
         | Value::Families(_)
         | Value::Sparse(_) => false,
     }

@@ -5,8 +5,8 @@ use engine::driver::needed;
 use engine::driver::{Proof, Run};
 use engine::evidence;
 use engine::resources::StageTimes;
-use engine::verdict::{ObligationVerdict, Standing, VacuityVerdict};
-use engine::words::kind_word;
+use engine::verdict::{ObligationVerdict, TheoremStatus, VacuityVerdict};
+use engine::wording::kind_name;
 use lang::diag::Diagnostic;
 use solver::backend::UnknownReason;
 use studies::vacuity::contradictions::subject_text;
@@ -16,12 +16,12 @@ use vcgen::print;
 
 use super::{
     Counterexample, Module, ModuleHead, ModuleRest, Obligation, Other, Reach, Recheck, Rechecked, Simulates,
-    Theorem, Vacuity, Wall, message, millis, standing_word,
+    Theorem, Vacuity, Wall, message, millis, status_name,
 };
 use crate::assumptions::{assumed_sorts, withheld_assumptions};
-use crate::findings::{counterexample, remarks};
-use crate::text::simulated;
-use crate::{Request, status, verdict_words};
+use crate::findings::{obligation_counterexample, run_level_problems};
+use crate::text::simulated_steps;
+use crate::{Request, describe_verdict, exit_status};
 
 /// Collects the results for one file.
 pub(super) fn module<'a>(run: &'a Run, found: &'a [Diagnostic], request: &Request) -> Module<'a> {
@@ -35,8 +35,8 @@ pub(super) fn module<'a>(run: &'a Run, found: &'a [Diagnostic], request: &Reques
             verified: proof.is_some_and(|proof| proof.verdicts.is_verified())
                 && ((run.model.is_none() && proof.is_some_and(|proof| proof.kernel.is_none()))
                     || engine::driver::exit(run) == engine::exit::ExitStatus::Proved),
-            exit_code: status(run, request).code(),
-            remarks: proof.map(remarks).unwrap_or_default(),
+            exit_code: exit_status(run, request).code(),
+            remarks: proof.map(run_level_problems).unwrap_or_default(),
         },
         diagnostics: run
             .front
@@ -61,7 +61,7 @@ pub(super) fn module<'a>(run: &'a Run, found: &'a [Diagnostic], request: &Reques
 }
 
 fn others(proof: &Proof) -> Vec<Other<'_>> {
-    let all = proof.others.iter().map(|(module, other)| Other {
+    let all = proof.imports.iter().map(|(module, other)| Other {
         module,
         proved: other.proved.iter().map(String::as_str).collect(),
         obligations: other.n_obligations,
@@ -76,23 +76,23 @@ fn theorems<'a>(run: &'a Run, proof: &'a Proof) -> Vec<Theorem<'a>> {
         .zip(&proof.verdicts.theorems)
         .map(|(plan, verdict)| Theorem {
             name: &plan.name,
-            verdict: standing_word(&verdict.standing),
+            verdict: status_name(&verdict.status),
             by: verdict.alternative.map(|idx| plan.alternatives[idx].name.as_str()),
-            simulates: simulated(proof, plan, verdict)
+            simulates: simulated_steps(proof, plan, verdict)
                 .into_iter()
                 .map(|(branch, step)| Simulates { branch, step })
                 .collect(),
             obligations: verdict.needed.len(),
-            blocked_on: match &verdict.standing {
-                Standing::Blocked { on } => on,
-                Standing::Proved
-                | Standing::Partial
-                | Standing::Refuted(_)
-                | Standing::Failed(_)
-                | Standing::NoProof
-                | Standing::Assumed
-                | Standing::Vacuous
-                | Standing::NotSelected => &[],
+            blocked_on: match &verdict.status {
+                TheoremStatus::Blocked { on } => on,
+                TheoremStatus::Proved
+                | TheoremStatus::Partial
+                | TheoremStatus::Refuted(_)
+                | TheoremStatus::NotProved(_)
+                | TheoremStatus::NoProof
+                | TheoremStatus::Assumed
+                | TheoremStatus::Vacuous
+                | TheoremStatus::NotSelected => &[],
             },
             uses: verdict.uses.iter().map(String::as_str).collect(),
             hints: plan.hints,
@@ -113,10 +113,10 @@ fn obligations<'a>(run: &'a Run, proof: &'a Proof) -> Vec<Obligation<'a>> {
             continue;
         }
         let verdict = &proof.verdicts.obligations[obligation_idx];
-        let (word, detail) = verdict_words(verdict);
+        let (word, detail) = describe_verdict(verdict);
         obligations.push(Obligation {
             id: &obligation.id,
-            kind: kind_word(&obligation.kind),
+            kind: kind_name(&obligation.kind),
             verdict: word,
             reason: reason_word(verdict),
             detail,
@@ -141,7 +141,7 @@ fn counterexample_of(
     obligation_idx: ObligationIdx,
     verdict: &ObligationVerdict,
 ) -> Option<Counterexample> {
-    let told = counterexample(run, decomposition, obligation_idx, verdict)?;
+    let told = obligation_counterexample(run, decomposition, obligation_idx, verdict)?;
     let reach = match verdict {
         ObligationVerdict::Refuted(refutation) => refutation.reach.as_ref(),
         ObligationVerdict::PossibleCounterexample(_)
@@ -152,24 +152,28 @@ fn counterexample_of(
     };
     let reach = reach.map(|reach| {
         let (verdict, states, steps) = match reach {
-            evidence::Reach::Violated(behaviour) => ("violated", None, Some(behaviour.trace.labels.len())),
-            evidence::Reach::Reached { n_steps } => ("reached", None, Some(*n_steps)),
-            evidence::Reach::Never { n_states } => ("never", Some(*n_states), None),
-            evidence::Reach::NotMet { n_states, depth } => ("not-met", Some(*n_states), Some(*depth)),
-            evidence::Reach::Unknown(_) => ("unknown", None, None),
+            evidence::Reachability::Violated(behaviour) => {
+                ("violated", None, Some(behaviour.trace.labels.len()))
+            }
+            evidence::Reachability::Reached { n_steps } => ("reached", None, Some(*n_steps)),
+            evidence::Reachability::Unreachable { n_states } => ("never", Some(*n_states), None),
+            evidence::Reachability::BudgetExhausted { n_states, depth } => {
+                ("not-met", Some(*n_states), Some(*depth))
+            }
+            evidence::Reachability::Unknown(_) => ("unknown", None, None),
         };
-        Reach { verdict, steps, states, text: told.reach.clone(), behaviour: told.behaviour.clone() }
+        Reach { verdict, steps, states, text: told.reachability.clone(), behaviour: told.trace.clone() }
     });
     Some(Counterexample {
         confirmed: matches!(verdict, ObligationVerdict::Refuted(_)),
-        refutes_theorem: matches!(verdict, ObligationVerdict::Refuted(found) if found.is_of_theorem),
+        refutes_theorem: matches!(verdict, ObligationVerdict::Refuted(found) if found.refutes_theorem),
         constants: told.instance,
         action: told.action,
         before: told.before.into_iter().map(|reading| (reading.variable, reading.value)).collect(),
         changed: told.changed,
         image: told.image,
-        why: told.why,
-        known: told.known,
+        why: told.evaluation,
+        known: told.hypotheses,
         reach,
         itf: told.itf,
     })
@@ -224,11 +228,11 @@ fn vacuity<'a>(run: &'a Run, proof: &'a Proof) -> Vec<Vacuity<'a>> {
     decomposition.tree.vacuity.iter().zip(&proof.verdicts.vacuity).map(one).collect()
 }
 
-fn rechecked<'a>(run: &'a Run, rechecked: &'a engine::recheck::Rechecked) -> Option<Recheck<'a>> {
+fn rechecked<'a>(run: &'a Run, rechecked: &'a engine::recheck::RecheckResults) -> Option<Recheck<'a>> {
     let tree = &run.front.decomposition.as_ref()?.tree;
-    let (confirmed, closed) = rechecked.closed();
-    let one = |whole: &'a engine::recheck::WholeChecked| {
-        let (opinion, detail) = whole.opinion.words();
+    let (confirmed, closed) = rechecked.closed_counts();
+    let one = |whole: &'a engine::recheck::RecheckedFormula| {
+        let (opinion, detail) = whole.outcome.keyword_and_detail();
         Rechecked {
             id: &whole.id,
             opinion,
@@ -243,7 +247,7 @@ fn rechecked<'a>(run: &'a Run, rechecked: &'a engine::recheck::Rechecked) -> Opt
         confirmed,
         rlimit: rechecked.rlimit(),
         time_ms: millis(rechecked.time),
-        conjuncts: rechecked.wholes.iter().map(one).collect(),
+        conjuncts: rechecked.formulas.iter().map(one).collect(),
     })
 }
 
@@ -256,7 +260,7 @@ fn wall(times: &StageTimes) -> Wall {
         lower: millis(times.lower),
         solve: millis(times.solve),
         search: millis(times.search),
-        others: millis(times.others),
+        others: millis(times.imported),
         total: millis(times.total()),
     }
 }

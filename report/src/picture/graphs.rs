@@ -11,13 +11,13 @@ use engine::driver::{Proof, Run};
 use indexmap::IndexMap;
 use lang::typed::FactKind;
 use serde::Serialize;
-use studies::vacuity::usage::{Item, Uses};
+use studies::vacuity::usage::{Item, ProofUses};
 use vcgen::decompose::Decomposition;
 use vcgen::lower::hypothesis_of;
-use vcgen::obligation::{Means, ObligationIdx, Source};
+use vcgen::obligation::{ClosingMethod, ObligationIdx, Source};
 
-use super::texts::lines_under;
-use crate::json::standing_word;
+use super::texts::source_excerpt;
+use crate::json::status_name;
 
 /// A dependency graph.
 #[derive(Clone, Debug, Serialize)]
@@ -72,24 +72,24 @@ pub struct Edge {
 
 /// Identifies a node before indices are assigned.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-enum Key {
+enum NodeKey {
     Fact(usize),
     Inherited(usize),
     Conjunct(usize),
 }
 
 /// For each edge, the number of obligations proved by the solver and by decomposition.
-type Counts = BTreeMap<(Key, Key), (usize, usize)>;
+type EdgeCounts = BTreeMap<(NodeKey, NodeKey), (usize, usize)>;
 
 impl Graph {
     /// The nodes that a node uses, and the nodes that use it.
-    pub fn neighbours(&self, node: usize) -> (Vec<usize>, Vec<usize>) {
+    pub fn neighbors(&self, node: usize) -> (Vec<usize>, Vec<usize>) {
         let helpers = self.edges.iter().filter(|edge| edge.to == node).map(|edge| edge.from);
         let helped = self.edges.iter().filter(|edge| edge.from == node).map(|edge| edge.to);
         (helpers.collect(), helped.collect())
     }
 
-    fn of(subject: String, nodes: IndexMap<Key, Node>, counts: &Counts) -> Self {
+    fn of(subject: String, nodes: IndexMap<NodeKey, Node>, counts: &EdgeCounts) -> Self {
         let edges = counts.iter().filter_map(|((from, to), (by_solver, by_rewriting))| {
             let (from, to) = (nodes.get_index_of(from)?, nodes.get_index_of(to)?);
             Some(Edge { from, to, by_solver: *by_solver, by_rewriting: *by_rewriting })
@@ -101,20 +101,20 @@ impl Graph {
 }
 
 /// For each invariant with several conjuncts, the graph of the conjuncts' dependencies and users.
-pub fn helps(run: &Run) -> Vec<Graph> {
+pub fn conjunct_graphs(run: &Run) -> Vec<Graph> {
     let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) else {
         return Vec::new();
     };
-    let uses = Uses::of(decomposition, proof);
+    let uses = ProofUses::new(decomposition, proof);
     let theorems = 0..decomposition.tree.theorems.len();
-    theorems.filter_map(|theorem_idx| of_invariant(run, proof, decomposition, &uses, theorem_idx)).collect()
+    theorems.filter_map(|theorem_idx| conjunct_graph(run, proof, decomposition, &uses, theorem_idx)).collect()
 }
 
-fn of_invariant(
+fn conjunct_graph(
     run: &Run,
     proof: &Proof,
     decomposition: &Decomposition,
-    uses: &Uses<'_>,
+    uses: &ProofUses<'_>,
     theorem_idx: usize,
 ) -> Option<Graph> {
     let plan = &decomposition.tree.theorems[theorem_idx];
@@ -122,16 +122,16 @@ fn of_invariant(
     if conjuncts.len() < 2 {
         return None;
     }
-    let mut counts = Counts::new();
+    let mut counts = EdgeCounts::new();
     let key = |item: &Item| match item {
-        Item::Fact(fact_idx) => Some(Key::Fact(*fact_idx)),
-        Item::Conjunct(owner, position) if *owner == theorem_idx => Some(Key::Conjunct(*position)),
+        Item::Fact(fact_idx) => Some(NodeKey::Fact(*fact_idx)),
+        Item::Conjunct(owner, position) if *owner == theorem_idx => Some(NodeKey::Conjunct(*position)),
         Item::Conjunct(..) | Item::Obligation(_) => None,
     };
     for (position, conjunct) in conjuncts.iter().enumerate() {
         for idx in &conjunct.obligations {
-            let items = through_helpers(decomposition, uses, theorem_idx, *idx);
-            count(&mut counts, proof, *idx, Key::Conjunct(position), items.iter().filter_map(key));
+            let items = transitive_uses(decomposition, uses, theorem_idx, *idx);
+            count_uses(&mut counts, proof, *idx, NodeKey::Conjunct(position), items.iter().filter_map(key));
         }
     }
     for (user_idx, user) in decomposition.tree.theorems.iter().enumerate() {
@@ -140,31 +140,31 @@ fn of_invariant(
         }
         for idx in &proof.verdicts.theorems[user_idx].needed {
             let items = uses.by_obligation(user_idx, *idx);
-            let items = items.iter().filter_map(key).filter(|key| matches!(key, Key::Conjunct(_)));
-            count(&mut counts, proof, *idx, Key::Fact(user.fact), items);
+            let items = items.iter().filter_map(key).filter(|key| matches!(key, NodeKey::Conjunct(_)));
+            count_uses(&mut counts, proof, *idx, NodeKey::Fact(user.fact), items);
         }
     }
-    let is_user = |fact_idx: &usize| counts.keys().any(|(_, to)| *to == Key::Fact(*fact_idx));
+    let is_user = |fact_idx: &usize| counts.keys().any(|(_, to)| *to == NodeKey::Fact(*fact_idx));
     let (above, below): (Vec<usize>, Vec<usize>) = linked_facts(&counts).into_iter().partition(is_user);
-    let fact = |fact_idx: usize| (Key::Fact(fact_idx), fact_node(run, proof, decomposition, fact_idx));
-    let mut nodes: IndexMap<Key, Node> = below.into_iter().map(fact).collect();
+    let fact = |fact_idx: usize| (NodeKey::Fact(fact_idx), fact_node(run, proof, decomposition, fact_idx));
+    let mut nodes: IndexMap<NodeKey, Node> = below.into_iter().map(fact).collect();
     nodes.extend(conjuncts.iter().enumerate().map(|(position, conjunct)| {
         let node = Node {
             name: conjunct.name.clone(),
             kind: NodeKind::Conjunct,
             standing: None,
-            text: lines_under(&run.front.sources, conjunct.span),
+            text: source_excerpt(&run.front.sources, conjunct.span),
         };
-        (Key::Conjunct(position), node)
+        (NodeKey::Conjunct(position), node)
     }));
     nodes.extend(above.into_iter().map(fact));
     Some(Graph::of(plan.name.clone(), nodes, &counts))
 }
 
 /// The items that an obligation's proof uses, directly or through helper lemmas.
-fn through_helpers(
+fn transitive_uses(
     decomposition: &Decomposition,
-    uses: &Uses<'_>,
+    uses: &ProofUses<'_>,
     theorem_idx: usize,
     obligation_idx: ObligationIdx,
 ) -> BTreeSet<Item> {
@@ -183,12 +183,12 @@ fn through_helpers(
 }
 
 /// Counts an obligation on the edge to `to` from each other node that its proof uses.
-fn count(
-    counts: &mut Counts,
+fn count_uses(
+    counts: &mut EdgeCounts,
     proof: &Proof,
     obligation_idx: ObligationIdx,
-    to: Key,
-    used: impl Iterator<Item = Key>,
+    to: NodeKey,
+    used: impl Iterator<Item = NodeKey>,
 ) {
     let Some(Finding::Proved { means, .. }) = proof.attempts.get(&obligation_idx).map(|it| &it.finding)
     else {
@@ -197,72 +197,76 @@ fn count(
     for from in used.filter(|from| *from != to) {
         let (by_solver, by_rewriting) = counts.entry((from, to)).or_default();
         match means {
-            Means::Z3 => *by_solver += 1,
-            Means::Frame | Means::Increment | Means::Rewriting => *by_rewriting += 1,
+            ClosingMethod::Z3 => *by_solver += 1,
+            ClosingMethod::Frame | ClosingMethod::Increment | ClosingMethod::Rewriting => *by_rewriting += 1,
         }
     }
 }
 
 /// The graph of the facts that each theorem uses, according to the cores of its obligations.
-pub fn proof(run: &Run) -> Option<Graph> {
+pub fn theorem_graph(run: &Run) -> Option<Graph> {
     let (proof, decomposition) = (run.proof.as_ref()?, run.front.decomposition.as_ref()?);
     let tree = &decomposition.tree;
-    let mut counts = Counts::new();
+    let mut counts = EdgeCounts::new();
     for (plan, verdict) in tree.theorems.iter().zip(&proof.verdicts.theorems) {
         for idx in &verdict.needed {
-            count(
+            count_uses(
                 &mut counts,
                 proof,
                 *idx,
-                Key::Fact(plan.fact),
-                facts(decomposition, proof, *idx).into_iter(),
+                NodeKey::Fact(plan.fact),
+                used_facts(decomposition, proof, *idx).into_iter(),
             );
         }
     }
     let module = &decomposition.program.module;
     let linked = linked_facts(&counts);
-    let own = module.facts.iter().enumerate();
-    let own = own.filter(|(fact_idx, fact)| fact.root || linked.contains(fact_idx));
-    let mut nodes: IndexMap<Key, Node> = own
-        .map(|(fact_idx, _)| (Key::Fact(fact_idx), fact_node(run, proof, decomposition, fact_idx)))
+    let shown = module.facts.iter().enumerate();
+    let shown = shown.filter(|(fact_idx, fact)| fact.root || linked.contains(fact_idx));
+    let mut nodes: IndexMap<NodeKey, Node> = shown
+        .map(|(fact_idx, _)| (NodeKey::Fact(fact_idx), fact_node(run, proof, decomposition, fact_idx)))
         .collect();
     let inherited: BTreeSet<usize> = counts.keys().filter_map(|(from, _)| from.inherited()).collect();
     nodes.extend(
         inherited
             .into_iter()
-            .map(|position| (Key::Inherited(position), inherited_node(proof, decomposition, position))),
+            .map(|position| (NodeKey::Inherited(position), inherited_node(proof, decomposition, position))),
     );
     Some(Graph::of(module.name.clone(), nodes, &counts))
 }
 
 /// The facts that the proof of an obligation uses.
-fn facts(decomposition: &Decomposition, proof: &Proof, obligation_idx: ObligationIdx) -> BTreeSet<Key> {
+fn used_facts(
+    decomposition: &Decomposition,
+    proof: &Proof,
+    obligation_idx: ObligationIdx,
+) -> BTreeSet<NodeKey> {
     let Some(Finding::Proved { core, .. }) = proof.attempts.get(&obligation_idx).map(|it| &it.finding) else {
         return BTreeSet::new();
     };
     let obligation = &decomposition.tree.obligations[obligation_idx];
     let labels: BTreeSet<&str> = core.iter().map(|label| hypothesis_of(label)).collect();
     let used = obligation.hypotheses.iter().filter(|it| labels.contains(it.label.as_str()));
-    let sources = used.flat_map(|hypothesis| &hypothesis.sources).chain(&obligation.rests_on);
+    let sources = used.flat_map(|hypothesis| &hypothesis.sources).chain(&obligation.dependencies);
     let keys = sources.filter_map(|source| match source {
-        Source::Fact(fact_idx) => Some(Key::Fact(*fact_idx)),
-        Source::Inherited(position) => Some(Key::Inherited(*position)),
+        Source::Fact(fact_idx) => Some(NodeKey::Fact(*fact_idx)),
+        Source::Inherited(position) => Some(NodeKey::Inherited(*position)),
         Source::Obligation(_) | Source::Definition(_) => None,
     });
     keys.collect()
 }
 
 /// The facts that are an endpoint of some edge.
-fn linked_facts(counts: &Counts) -> BTreeSet<usize> {
+fn linked_facts(counts: &EdgeCounts) -> BTreeSet<usize> {
     let keys = counts.keys().flat_map(|(from, to)| [*from, *to]);
     let facts = keys.filter_map(|key| match key {
-        Key::Fact(fact_idx) => Some(fact_idx),
-        Key::Inherited(_) | Key::Conjunct(_) => None,
+        NodeKey::Fact(fact_idx) => Some(fact_idx),
+        NodeKey::Inherited(_) | NodeKey::Conjunct(_) => None,
     });
     facts.collect()
 }
 
-impl Key {
+impl NodeKey {
     fn inherited(self) -> Option<usize> {
         match self {
             Self::Inherited(position) => Some(position),
@@ -274,21 +278,21 @@ impl Key {
 fn fact_node(run: &Run, proof: &Proof, decomposition: &Decomposition, fact_idx: usize) -> Node {
     let fact = &decomposition.program.module.facts[fact_idx];
     let mut plans = decomposition.tree.theorems.iter().zip(&proof.verdicts.theorems);
-    let own = plans.find(|(plan, _)| plan.fact == fact_idx);
+    let theorem = plans.find(|(plan, _)| plan.fact == fact_idx);
     Node {
         name: fact.name.clone(),
         kind: match fact.kind {
             FactKind::Assumption | FactKind::Axiom => NodeKind::Assumption,
             FactKind::Theorem => NodeKind::Theorem,
         },
-        standing: own.map(|(_, verdict)| standing_word(&verdict.standing)),
+        standing: theorem.map(|(_, verdict)| status_name(&verdict.status)),
         text: run.front.sources.text(fact.statement.span).to_owned(),
     }
 }
 
 fn inherited_node(proof: &Proof, decomposition: &Decomposition, position: usize) -> Node {
     let theorem = &decomposition.program.module.inherited[position];
-    let other = proof.others.get(&theorem.module);
+    let other = proof.imports.get(&theorem.module);
     let is_proved = other.is_some_and(|other| other.proved.contains(&theorem.fact));
     Node {
         name: theorem.name(),

@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use engine::driver::Proof;
 use engine::verdict::{ObligationVerdict, VacuityVerdict};
 use serde::Serialize;
-use vcgen::obligation::{Means, ObligationIdx, ProofTree};
+use vcgen::obligation::{ClosingMethod, ObligationIdx, ProofTree};
 
 /// The result of an obligation. Later variants are more expensive or worse.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
@@ -58,7 +58,7 @@ impl Mark {
     ];
 
     /// The one-character symbol.
-    pub fn sign(self) -> &'static str {
+    pub fn symbol(self) -> &'static str {
         match self {
             Self::Frame => "F",
             Self::Increment => "I",
@@ -74,7 +74,7 @@ impl Mark {
     }
 
     /// The label shown to users.
-    pub fn word(self) -> &'static str {
+    pub fn label(self) -> &'static str {
         match self {
             Self::Frame => "frame",
             Self::Increment => "increment",
@@ -112,7 +112,7 @@ impl Mark {
     }
 
     /// The CSS class: `good`, `open` or `bad`.
-    pub fn mood(self) -> &'static str {
+    pub fn css_class(self) -> &'static str {
         match self {
             Self::Frame | Self::Increment | Self::Rewriting | Self::Z3 | Self::Consistent => "good",
             Self::NotChecked
@@ -125,13 +125,13 @@ impl Mark {
     }
 }
 
-impl From<Means> for Mark {
-    fn from(means: Means) -> Self {
+impl From<ClosingMethod> for Mark {
+    fn from(means: ClosingMethod) -> Self {
         match means {
-            Means::Frame => Self::Frame,
-            Means::Increment => Self::Increment,
-            Means::Rewriting => Self::Rewriting,
-            Means::Z3 => Self::Z3,
+            ClosingMethod::Frame => Self::Frame,
+            ClosingMethod::Increment => Self::Increment,
+            ClosingMethod::Rewriting => Self::Rewriting,
+            ClosingMethod::Z3 => Self::Z3,
         }
     }
 }

@@ -14,11 +14,11 @@ use serde::Serialize;
 use vcgen::obligation::{Conjunct, ObligationIdx, ObligationKind, ProofTree, TheoremPlan};
 
 use super::mark::{Mark, Marks, marks};
-use super::texts::lines_under;
-use crate::text::branch;
+use super::texts::source_excerpt;
+use crate::text::group_heading;
 
 /// The exclusive upper bounds of the cost classes, in resource units. One more class lies above the last.
-pub const COSTS: [u64; 7] = [3_000, 10_000, 30_000, 100_000, 300_000, 1_000_000, 3_000_000];
+pub const COST_BOUNDS: [u64; 7] = [3_000, 10_000, 30_000, 100_000, 300_000, 1_000_000, 3_000_000];
 
 /// The matrix of an invariant.
 #[derive(Clone, Debug, Serialize)]
@@ -64,8 +64,8 @@ pub struct Cell {
 }
 
 /// The cost class of a number of resource units.
-pub fn class(rlimit: u64) -> usize {
-    if rlimit == 0 { 0 } else { 1 + COSTS.iter().take_while(|end| **end <= rlimit).count() }
+pub fn cost_class(rlimit: u64) -> usize {
+    if rlimit == 0 { 0 } else { 1 + COST_BOUNDS.iter().take_while(|end| **end <= rlimit).count() }
 }
 
 /// The matrices of a run, in the order of its theorems.
@@ -91,20 +91,21 @@ fn matrix(
     for (row, conjunct) in conjuncts.iter().enumerate() {
         owners.extend(conjunct.obligations.iter().map(|idx| (*idx, row)));
     }
-    let own: Vec<ObligationIdx> = obligations(tree, proof, plan);
-    if conjuncts.is_empty() || own.is_empty() {
+    let attempted: Vec<ObligationIdx> = obligations(tree, proof, plan);
+    if conjuncts.is_empty() || attempted.is_empty() {
         return None;
     }
-    let columns: IndexSet<String> = own.iter().map(|idx| branch(&tree.obligations[*idx].kind)).collect();
+    let columns: IndexSet<String> =
+        attempted.iter().map(|idx| group_heading(&tree.obligations[*idx].kind)).collect();
     let mut helpers: IndexSet<String> = IndexSet::new();
     let mut filled: IndexMap<(usize, usize), Vec<ObligationIdx>> = IndexMap::new();
-    for idx in own {
+    for idx in attempted {
         let kind = &tree.obligations[idx].kind;
         let row = owners
             .get(&idx)
             .copied()
-            .unwrap_or_else(|| conjuncts.len() + helpers.insert_full(helper(kind)).0);
-        let column = columns.get_index_of(&branch(kind)).unwrap_or_default();
+            .unwrap_or_else(|| conjuncts.len() + helpers.insert_full(helper_row_name(kind)).0);
+        let column = columns.get_index_of(&group_heading(kind)).unwrap_or_default();
         filled.entry((row, column)).or_default().push(idx);
     }
     let cell = |obligations: &Vec<ObligationIdx>| cell(tree, proof, marks, verdict, obligations);
@@ -113,7 +114,7 @@ fn matrix(
     };
     let of_conjunct = |(row, conjunct): (usize, &Conjunct)| Row {
         name: conjunct.name.clone(),
-        text: Some(lines_under(&run.front.sources, conjunct.span)),
+        text: Some(source_excerpt(&run.front.sources, conjunct.span)),
         is_helper: false,
         cells: cells(row),
     };
@@ -130,7 +131,7 @@ fn matrix(
 
 /// The attempted obligations of a theorem that belong in its matrix.
 fn obligations(tree: &ProofTree, proof: &Proof, plan: &TheoremPlan) -> Vec<ObligationIdx> {
-    let is_own = |idx: &ObligationIdx| {
+    let belongs = |idx: &ObligationIdx| {
         let obligation = &tree.obligations[*idx];
         let is_shown = match obligation.kind {
             ObligationKind::Initiation
@@ -142,13 +143,13 @@ fn obligations(tree: &ProofTree, proof: &Proof, plan: &TheoremPlan) -> Vec<Oblig
             | ObligationKind::Termination { .. }
             | ObligationKind::Vacuity => false,
         };
-        is_shown && engine::verdict::root(tree, obligation.node) == plan.node
+        is_shown && engine::verdict::root_node(tree, obligation.node) == plan.node
     };
-    proof.attempts.keys().copied().filter(is_own).collect()
+    proof.attempts.keys().copied().filter(belongs).collect()
 }
 
 /// The row name for obligations that belong to no conjunct.
-fn helper(kind: &ObligationKind) -> String {
+fn helper_row_name(kind: &ObligationKind) -> String {
     match kind {
         ObligationKind::Continuity { operator, .. } => format!("{operator}, continuity"),
         ObligationKind::Initiation
@@ -172,12 +173,12 @@ fn cell(
     let rlimit = attempts.iter().map(|attempt| attempt.rlimit).sum();
     let needed = obligations.iter().any(|idx| verdict.needed.contains(idx));
     // An unproved helper lemma that nothing needs must not spoil the mark of a needed cell.
-    let weighty = obligations.iter().filter(|idx| !needed || verdict.needed.contains(idx));
+    let relevant = obligations.iter().filter(|idx| !needed || verdict.needed.contains(idx));
     Some(Cell {
-        mark: weighty.filter_map(|idx| marks.get(idx)).max().copied()?,
+        mark: relevant.filter_map(|idx| marks.get(idx)).max().copied()?,
         rlimit,
         time_ms: super::super::json::millis(attempts.iter().map(|attempt| attempt.time).sum()),
-        class: class(rlimit),
+        class: cost_class(rlimit),
         is_needed: needed,
         obligations: obligations.iter().map(|idx| tree.obligations[*idx].id.clone()).collect(),
     })
@@ -189,7 +190,7 @@ mod tests {
 
     #[test]
     fn costs_have_classes() {
-        let classes = [0, 1, 2_999, 3_000, 9_999, 10_000, 2_999_999, 3_000_000, u64::MAX].map(class);
+        let classes = [0, 1, 2_999, 3_000, 9_999, 10_000, 2_999_999, 3_000_000, u64::MAX].map(cost_class);
         assert_eq!(classes, [0, 1, 1, 2, 2, 3, 7, 8, 8]);
     }
 }

@@ -6,9 +6,9 @@ use std::collections::BTreeMap;
 
 use engine::driver::Run;
 use engine::driver::needed;
-use engine::elsewhere;
 use engine::identity;
-use engine::verdict::{Standing, VacuityVerdict};
+use engine::imported;
+use engine::verdict::{TheoremStatus, VacuityVerdict};
 use indexmap::IndexMap;
 use lang::ids::Id;
 use lang::source::Span;
@@ -18,18 +18,18 @@ use studies::size;
 use vcgen::obligation::{ObligationIdx, TheoremPlan};
 
 use super::mark::{Mark, marks};
-use super::texts::{declaration, lines_under};
-use super::tree::{Standings, mood};
-use crate::assumptions::on_page;
+use super::texts::{declaration, source_excerpt};
+use super::tree::{StatusBadge, status_class};
+use crate::assumptions::assumptions_for_html;
 use crate::json::millis;
-use crate::text::{branch, simulated, status_label};
+use crate::text::{group_heading, simulated_steps, status_label};
 
 /// Number of obligations listed as the most expensive.
 const N_COSTLIEST: usize = 12;
 
 /// Summary statistics of a run.
 #[derive(Clone, Debug, Serialize)]
-pub struct Figures {
+pub struct Statistics {
     /// The number of theorems.
     pub n_theorems: usize,
     /// The number of proved theorems.
@@ -64,7 +64,7 @@ pub struct Theorem {
     /// The path of its node in the tree.
     pub path: String,
     /// The status of the theorem.
-    pub standing: Standings,
+    pub standing: StatusBadge,
     /// The source text of the statement.
     pub text: String,
     /// The line number.
@@ -94,7 +94,7 @@ pub struct Action {
 
 /// One of the most expensive obligations.
 #[derive(Clone, Debug, Serialize)]
-pub struct Costly {
+pub struct ExpensiveObligation {
     /// The id of the obligation.
     pub id: String,
     /// The result.
@@ -109,7 +109,7 @@ pub struct Costly {
 
 /// A fact that this run uses without proving it.
 #[derive(Clone, Debug, Serialize)]
-pub struct Assumed {
+pub struct AssumedFact {
     /// The kind of fact, such as `assumption`, `axiom` or `theorem without proof`.
     pub kind: String,
     /// The name of the fact.
@@ -123,7 +123,7 @@ pub struct Assumed {
 }
 
 /// Computes the summary statistics of a run.
-pub fn figures(run: &Run) -> Option<Figures> {
+pub fn statistics(run: &Run) -> Option<Statistics> {
     let (proof, decomposition) = (run.proof.as_ref()?, run.front.decomposition.as_ref()?);
     let tree = &decomposition.tree;
     let needed = needed(proof);
@@ -133,10 +133,10 @@ pub fn figures(run: &Run) -> Option<Figures> {
         *tally.entry(*mark).or_default() += 1;
     }
     let vacuity = &proof.verdicts.vacuity;
-    let is_proved = |standing: &Standing| *standing == Standing::Proved;
-    Some(Figures {
+    let is_proved = |standing: &TheoremStatus| *standing == TheoremStatus::Proved;
+    Some(Statistics {
         n_theorems: tree.theorems.len(),
-        n_theorems_proved: proof.verdicts.theorems.iter().filter(|it| is_proved(&it.standing)).count(),
+        n_theorems_proved: proof.verdicts.theorems.iter().filter(|it| is_proved(&it.status)).count(),
         n_obligations: needed.len(),
         tally,
         rlimit: needed.iter().filter_map(|idx| proof.attempts.get(idx)).map(|it| it.rlimit).sum(),
@@ -162,13 +162,13 @@ pub fn theorems(run: &Run) -> Vec<Theorem> {
     let one = |(plan, verdict): (&TheoremPlan, &engine::verdict::TheoremVerdict)| {
         let statement = decomposition.program.module.facts[plan.fact].statement.span;
         let attempts = verdict.needed.iter().filter_map(|idx| proof.attempts.get(idx));
-        let simulates = simulated(proof, plan, verdict).into_iter();
+        let simulates = simulated_steps(proof, plan, verdict).into_iter();
         Theorem {
             name: plan.name.clone(),
             path: tree.nodes[plan.node].path.clone(),
-            standing: Standings {
-                word: status_label(&verdict.standing).to_owned(),
-                mood: mood(&verdict.standing),
+            standing: StatusBadge {
+                word: status_label(&verdict.status).to_owned(),
+                mood: status_class(&verdict.status),
             },
             text: run.front.sources.text(statement).to_owned(),
             line: run.front.sources.line_col(plan.span).0,
@@ -176,16 +176,16 @@ pub fn theorems(run: &Run) -> Vec<Theorem> {
             n_obligations: verdict.needed.len(),
             rlimit: attempts.map(|attempt| attempt.rlimit).sum(),
             uses: verdict.uses.iter().cloned().collect(),
-            blocked_on: match &verdict.standing {
-                Standing::Blocked { on } => on.clone(),
-                Standing::Proved
-                | Standing::Partial
-                | Standing::Refuted(_)
-                | Standing::Failed(_)
-                | Standing::NoProof
-                | Standing::Assumed
-                | Standing::Vacuous
-                | Standing::NotSelected => Vec::new(),
+            blocked_on: match &verdict.status {
+                TheoremStatus::Blocked { on } => on.clone(),
+                TheoremStatus::Proved
+                | TheoremStatus::Partial
+                | TheoremStatus::Refuted(_)
+                | TheoremStatus::NotProved(_)
+                | TheoremStatus::NoProof
+                | TheoremStatus::Assumed
+                | TheoremStatus::Vacuous
+                | TheoremStatus::NotSelected => Vec::new(),
             },
             simulates: simulates.map(|(branch, step)| (branch.to_owned(), step.to_owned())).collect(),
         }
@@ -199,7 +199,7 @@ pub fn actions(run: &Run) -> Vec<Action> {
     let mut found: IndexMap<String, Span> = IndexMap::new();
     for obligation in &decomposition.tree.obligations {
         if let Some(action) = obligation.action {
-            found.entry(branch(&obligation.kind)).or_insert(action);
+            found.entry(group_heading(&obligation.kind)).or_insert(action);
         }
     }
     let action = |(name, span): (String, Span)| {
@@ -210,7 +210,7 @@ pub fn actions(run: &Run) -> Vec<Action> {
 }
 
 /// The most expensive obligations that the theorems need.
-pub fn costliest(run: &Run) -> Vec<Costly> {
+pub fn costliest(run: &Run) -> Vec<ExpensiveObligation> {
     let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) else {
         return Vec::new();
     };
@@ -223,7 +223,7 @@ pub fn costliest(run: &Run) -> Vec<Costly> {
     let most = costliest.first().map_or(1, cost);
     let one = |idx: &ObligationIdx| {
         let (attempt, mark) = (proof.attempts.get(idx)?, marks.get(idx)?);
-        Some(Costly {
+        Some(ExpensiveObligation {
             id: tree.obligations[*idx].id.clone(),
             mark: *mark,
             rlimit: attempt.rlimit,
@@ -241,7 +241,7 @@ fn percent(part: u64, whole: u64) -> f64 {
 }
 
 /// Lists the assumptions, axioms, implicit assumptions, omitted theorems and imported theorems.
-pub fn assumed(run: &Run) -> Vec<Assumed> {
+pub fn assumed(run: &Run) -> Vec<AssumedFact> {
     let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) else {
         return Vec::new();
     };
@@ -254,37 +254,37 @@ pub fn assumed(run: &Run) -> Vec<Assumed> {
             FactKind::Axiom => "axiom",
             FactKind::Theorem => return None,
         };
-        Some(Assumed {
+        Some(AssumedFact {
             kind: kind.to_owned(),
             name: fact.name.clone(),
-            text: lines_under(sources, fact.statement.span),
+            text: source_excerpt(sources, fact.statement.span),
             place: place(fact.span),
             remark: None,
         })
     });
-    let omitted = decomposition.tree.theorems.iter().filter(|plan| plan.omitted).map(|plan| Assumed {
+    let omitted = decomposition.tree.theorems.iter().filter(|plan| plan.omitted).map(|plan| AssumedFact {
         kind: "theorem without proof".to_owned(),
         name: plan.name.clone(),
         text: sources.text(module.facts[plan.fact].statement.span).to_owned(),
         place: place(plan.span),
         remark: Some("its proof is OMITTED, so theorems that depend on it do not count as proved".to_owned()),
     });
-    let used = elsewhere::used(decomposition, &proof.attempts).into_iter();
+    let used = imported::used_theorems(decomposition, &proof.attempts).into_iter();
     let inherited = used.map(|position| {
         let theorem: &Inherited = &module.inherited[position];
-        let other = proof.others.get(&theorem.module);
+        let other = proof.imports.get(&theorem.module);
         let is_proved = other.is_some_and(|other| other.proved.contains(&theorem.fact));
         let cost = other.map_or_else(String::new, |other| {
             format!(" with {} obligations, rlimit {}", other.n_obligations, other.rlimit)
         });
         let proved = if is_proved { "proved" } else { "NOT proved" };
-        Assumed {
+        AssumedFact {
             kind: format!("theorem of module {}", theorem.module),
             name: theorem.name(),
-            text: lines_under(sources, theorem.span),
+            text: source_excerpt(sources, theorem.span),
             place: place(theorem.span),
             remark: Some(format!("{proved} in a run of that module{cost}")),
         }
     });
-    given.chain(on_page(run)).chain(omitted).chain(inherited).collect()
+    given.chain(assumptions_for_html(run)).chain(omitted).chain(inherited).collect()
 }

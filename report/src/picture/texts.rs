@@ -11,7 +11,7 @@ const MAX_LINES: usize = 8;
 
 /// A formula or a source excerpt.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-pub struct Text {
+pub struct SharedText {
     /// The kind of text.
     pub kind: TextKind,
     /// The label of a hypothesis, or a source location such as `paxos.pax:12`.
@@ -19,7 +19,7 @@ pub struct Text {
     /// The text.
     pub text: String,
     /// For a hypothesis, the facts and obligations that it depends on.
-    pub from: Vec<From>,
+    pub from: Vec<Dependency>,
 }
 
 /// The kind of an interned text.
@@ -36,7 +36,7 @@ pub enum TextKind {
 
 /// A fact or obligation that a hypothesis depends on.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-pub struct From {
+pub struct Dependency {
     /// The name of the fact, or the id of the obligation.
     pub name: String,
     /// Whether it is an obligation.
@@ -45,25 +45,25 @@ pub struct From {
 
 /// An interner for texts.
 #[derive(Clone, Debug, Default)]
-pub struct Texts {
-    entries: IndexSet<Text>,
+pub struct TextTable {
+    entries: IndexSet<SharedText>,
 }
 
-impl Texts {
+impl TextTable {
     /// Interns a text and returns its index.
-    pub fn position(&mut self, kind: TextKind, name: &str, text: &str, from: Vec<From>) -> usize {
-        let text = Text { kind, name: name.to_owned(), text: text.to_owned(), from };
+    pub fn intern(&mut self, kind: TextKind, name: &str, text: &str, from: Vec<Dependency>) -> usize {
+        let text = SharedText { kind, name: name.to_owned(), text: text.to_owned(), from };
         self.entries.insert_full(text).0
     }
 
     /// All texts, in order.
-    pub fn into_entries(self) -> Vec<Text> {
+    pub fn into_entries(self) -> Vec<SharedText> {
         self.entries.into_iter().collect()
     }
 }
 
 /// The source lines that a span touches, without their common indentation.
-pub fn lines_under(sources: &SourceMap, span: Span) -> String {
+pub fn source_excerpt(sources: &SourceMap, span: Span) -> String {
     let text = &sources.files[span.file].text;
     let start = text[..span.start as usize].rfind('\n').map_or(0, |newline| newline + 1);
     let end = text[span.end as usize..].find('\n').map_or(text.len(), |at| span.end as usize + at);
@@ -94,10 +94,10 @@ mod tests {
 
     #[test]
     fn equal_texts_have_one_position() {
-        let mut texts = Texts::default();
-        let positions = ["a", "b", "a"].map(|text| texts.position(TextKind::Goal, "", text, Vec::new()));
+        let mut texts = TextTable::default();
+        let positions = ["a", "b", "a"].map(|text| texts.intern(TextKind::Goal, "", text, Vec::new()));
         assert_eq!(positions, [0, 1, 0]);
-        assert_eq!(texts.position(TextKind::Hypothesis, "", "a", Vec::new()), 2);
+        assert_eq!(texts.intern(TextKind::Hypothesis, "", "a", Vec::new()), 2);
         assert_eq!(texts.into_entries().len(), 3);
     }
 
@@ -105,7 +105,7 @@ mod tests {
     fn lines_are_whole_and_unindented() {
         let mut sources = SourceMap::default();
         let file = sources.add("a.pax", "A ==\n    /\\ x\n\n      /\\ y\n");
-        assert_eq!(lines_under(&sources, Span { file, start: 11, end: 23 }), "/\\ x\n\n  /\\ y");
-        assert_eq!(lines_under(&sources, Span { file, start: 0, end: 1 }), "A ==");
+        assert_eq!(source_excerpt(&sources, Span { file, start: 11, end: 23 }), "/\\ x\n\n  /\\ y");
+        assert_eq!(source_excerpt(&sources, Span { file, start: 0, end: 1 }), "A ==");
     }
 }

@@ -4,11 +4,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use engine::attempt::{Finding, without};
+use engine::attempt::{Finding, without_withdrawn};
 use engine::driver::needed;
 use engine::driver::{Proof, Run};
-use engine::verdict::Standing;
-use engine::words::kind_word;
+use engine::verdict::TheoremStatus;
+use engine::wording::kind_name;
 use lang::source::Span;
 use serde::Serialize;
 use vcgen::decompose::Decomposition;
@@ -17,14 +17,14 @@ use vcgen::obligation::{Hypothesis, NodeId, ObligationIdx, ObligationKind, Sourc
 use vcgen::print::SharedPrinter;
 
 use super::mark::{Mark, Marks, marks};
-use super::texts::{From, TextKind, Texts, lines_under};
+use super::texts::{Dependency, TextKind, TextTable, source_excerpt};
+use crate::describe_verdict;
 use crate::json::millis;
 use crate::text::status_label;
-use crate::verdict_words;
 
 /// A node of the tree.
 #[derive(Clone, Debug, Serialize)]
-pub struct Branch {
+pub struct TreeNode {
     /// The full path of the node.
     pub path: String,
     /// The path relative to the parent.
@@ -32,7 +32,7 @@ pub struct Branch {
     /// A short description.
     pub title: String,
     /// The status, if the node is a theorem or an alternative.
-    pub standing: Option<Standings>,
+    pub standing: Option<StatusBadge>,
     /// The number of obligations in the subtree with each mark.
     pub tally: BTreeMap<Mark, usize>,
     /// Resource units spent on the subtree.
@@ -40,14 +40,14 @@ pub struct Branch {
     /// The number of obligations in the subtree that were not attempted.
     pub untried: usize,
     /// The child nodes.
-    pub children: Vec<Branch>,
+    pub children: Vec<TreeNode>,
     /// The node's obligation, if it has one that was attempted.
     pub leaf: Option<Leaf>,
 }
 
 /// The status of a theorem or an alternative.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct Standings {
+pub struct StatusBadge {
     /// The label shown to users.
     pub word: String,
     /// The CSS class: `good`, `open`, `bad`, or `idle` if it is not needed or not selected.
@@ -93,26 +93,26 @@ pub struct Leaf {
 }
 
 /// Builds the tree of a run: a root for each theorem, and for obligations that belong to none.
-pub fn tree(run: &Run, texts: &mut Texts) -> Vec<Branch> {
+pub fn tree(run: &Run, texts: &mut TextTable) -> Vec<TreeNode> {
     let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) else {
         return Vec::new();
     };
-    let mut grower = Grower {
+    let mut builder = TreeBuilder {
         run,
         proof,
         decomposition,
         marks: marks(&decomposition.tree, proof),
         needed: needed(proof),
-        standings: standings(proof, decomposition),
+        statuses: node_statuses(proof, decomposition),
         printer: SharedPrinter::new(&decomposition.program),
         texts,
     };
     let nodes = decomposition.tree.nodes.iter_enumerated();
     let roots: Vec<NodeId> = nodes.filter(|(_, node)| node.parent.is_none()).map(|(id, _)| id).collect();
-    roots.into_iter().map(|root| grower.branch(root, "")).filter(|it| !it.is_idle()).collect()
+    roots.into_iter().map(|root| builder.build_node(root, "")).filter(|it| !it.is_idle()).collect()
 }
 
-impl Branch {
+impl TreeNode {
     /// Whether the subtree has no attempted obligation and no status worth showing.
     fn is_idle(&self) -> bool {
         self.tally.is_empty() && self.standing.as_ref().is_none_or(|it| it.mood == "idle")
@@ -120,10 +120,10 @@ impl Branch {
 }
 
 /// The status of each theorem and each alternative, by node.
-fn standings(proof: &Proof, decomposition: &Decomposition) -> BTreeMap<NodeId, Standings> {
+fn node_statuses(proof: &Proof, decomposition: &Decomposition) -> BTreeMap<NodeId, StatusBadge> {
     let mut all = BTreeMap::new();
     for (plan, verdict) in decomposition.tree.theorems.iter().zip(&proof.verdicts.theorems) {
-        let is_proved = verdict.standing == Standing::Proved;
+        let is_proved = verdict.status == TheoremStatus::Proved;
         for (position, alternative) in plan.alternatives.iter().enumerate() {
             let is_chosen = verdict.alternative == Some(position);
             let (word, mood) = match (is_chosen, is_proved) {
@@ -131,53 +131,53 @@ fn standings(proof: &Proof, decomposition: &Decomposition) -> BTreeMap<NodeId, S
                 (true, false) => ("came closest", "open"),
                 (false, _) => ("not needed", "idle"),
             };
-            all.insert(alternative.node, Standings { word: word.to_owned(), mood });
+            all.insert(alternative.node, StatusBadge { word: word.to_owned(), mood });
         }
-        let mood = mood(&verdict.standing);
-        all.insert(plan.node, Standings { word: status_label(&verdict.standing).to_owned(), mood });
+        let mood = status_class(&verdict.status);
+        all.insert(plan.node, StatusBadge { word: status_label(&verdict.status).to_owned(), mood });
     }
     all
 }
 
 /// The CSS class of a status: `good`, `open`, `bad`, or `idle`.
-pub fn mood(standing: &Standing) -> &'static str {
+pub fn status_class(standing: &TheoremStatus) -> &'static str {
     match standing {
-        Standing::Proved => "good",
-        Standing::Refuted(_) | Standing::Vacuous => "bad",
-        Standing::Partial
-        | Standing::Failed(_)
-        | Standing::NoProof
-        | Standing::Blocked { .. }
-        | Standing::Assumed => "open",
-        Standing::NotSelected => "idle",
+        TheoremStatus::Proved => "good",
+        TheoremStatus::Refuted(_) | TheoremStatus::Vacuous => "bad",
+        TheoremStatus::Partial
+        | TheoremStatus::NotProved(_)
+        | TheoremStatus::NoProof
+        | TheoremStatus::Blocked { .. }
+        | TheoremStatus::Assumed => "open",
+        TheoremStatus::NotSelected => "idle",
     }
 }
 
-struct Grower<'a> {
+struct TreeBuilder<'a> {
     run: &'a Run,
     proof: &'a Proof,
     decomposition: &'a Decomposition,
     marks: Marks,
     needed: BTreeSet<ObligationIdx>,
-    standings: BTreeMap<NodeId, Standings>,
+    statuses: BTreeMap<NodeId, StatusBadge>,
     printer: SharedPrinter<'a>,
-    texts: &'a mut Texts,
+    texts: &'a mut TextTable,
 }
 
-impl Grower<'_> {
-    fn branch(&mut self, node_id: NodeId, above: &str) -> Branch {
+impl TreeBuilder<'_> {
+    fn build_node(&mut self, node_id: NodeId, above: &str) -> TreeNode {
         let node = &self.decomposition.tree.nodes[node_id];
         let name = node.path.strip_prefix(above).map_or(node.path.as_str(), |it| it.trim_start_matches('.'));
-        let mut branch = Branch {
+        let mut branch = TreeNode {
             path: node.path.clone(),
             name: name.to_owned(),
             title: node.title.clone(),
-            standing: self.standings.get(&node_id).cloned(),
+            standing: self.statuses.get(&node_id).cloned(),
             tally: BTreeMap::new(),
             rlimit: 0,
             untried: 0,
             children: Vec::new(),
-            leaf: node.obligation.and_then(|idx| self.leaf(idx)),
+            leaf: node.obligation.and_then(|idx| self.build_leaf(idx)),
         };
         match &branch.leaf {
             Some(leaf) => {
@@ -187,7 +187,7 @@ impl Grower<'_> {
             None => branch.untried = node.obligation.map_or(0, |_| 1),
         }
         for child in &node.children {
-            let child = self.branch(*child, &node.path);
+            let child = self.build_node(*child, &node.path);
             branch.rlimit += child.rlimit;
             branch.untried += child.untried;
             for (mark, n) in &child.tally {
@@ -197,14 +197,14 @@ impl Grower<'_> {
                 branch.children.push(child);
             }
         }
-        branch.shortened()
+        branch.collapse_single_child()
     }
 
-    fn leaf(&mut self, idx: ObligationIdx) -> Option<Leaf> {
+    fn build_leaf(&mut self, idx: ObligationIdx) -> Option<Leaf> {
         let attempt = self.proof.attempts.get(&idx)?;
         let mark = *self.marks.get(&idx)?;
         let tree = &self.decomposition.tree;
-        let obligation = without(tree, idx, &self.proof.withdrawn);
+        let obligation = without_withdrawn(tree, idx, &self.proof.withdrawn);
         let core: &[String] = match &attempt.finding {
             Finding::Proved { core, .. } => core,
             Finding::PossibleCounterexample { .. } | Finding::Unknown(_) | Finding::Failed(_) => &[],
@@ -213,47 +213,47 @@ impl Grower<'_> {
         let is_used = |hypothesis: &Hypothesis| labels.contains(&hypothesis.label.as_str());
         // If decomposition closed the obligation, the solver never saw it and unused hypotheses are
         // irrelevant.
-        let is_put = obligation.closed.is_none();
-        let statement = self.printer.statement(&obligation, |hypothesis| is_put || is_used(hypothesis));
+        let was_queried = obligation.closed.is_none();
+        let statement = self.printer.statement(&obligation, |hypothesis| was_queried || is_used(hypothesis));
         let (mut used, mut others) = (Vec::new(), Vec::new());
         for (position, text) in &statement.hypotheses {
             let hypothesis = &obligation.hypotheses[*position];
-            let from = hypothesis.sources.iter().filter_map(|source| self.from(source)).collect();
-            let text = self.texts.position(TextKind::Hypothesis, &hypothesis.label, text, from);
+            let from = hypothesis.sources.iter().filter_map(|source| self.dependency(source)).collect();
+            let text = self.texts.intern(TextKind::Hypothesis, &hypothesis.label, text, from);
             if is_used(hypothesis) { used.push(text) } else { others.push(text) }
         }
-        let is_own = |label: &&str| obligation.hypotheses.iter().any(|known| known.label == **label);
-        let background = labels.iter().filter(|label| **label != GOAL && !is_own(label));
+        let is_hypothesis = |label: &&str| obligation.hypotheses.iter().any(|known| known.label == **label);
+        let background = labels.iter().filter(|label| **label != GOAL && !is_hypothesis(label));
         let [title, ..] = obligation.kind.descriptions();
         let verdict = self.proof.verdicts.obligations.get(&idx);
         let is_check = obligation.kind == ObligationKind::Vacuity;
         Some(Leaf {
             id: obligation.id.clone(),
-            kind: kind_word(&obligation.kind),
+            kind: kind_name(&obligation.kind),
             title,
             mark,
-            detail: if is_check { None } else { verdict.and_then(|verdict| verdict_words(verdict).1) },
+            detail: if is_check { None } else { verdict.and_then(|verdict| describe_verdict(verdict).1) },
             is_needed: is_check || self.needed.contains(&idx),
             rlimit: attempt.rlimit,
             time_ms: millis(attempt.time),
             stage: attempt.n_stages,
-            source: self.place(obligation.span),
-            action: obligation.action.map(|span| self.place(span)),
-            goal: self.texts.position(TextKind::Goal, "", &statement.goal, Vec::new()),
+            source: self.intern_source(obligation.span),
+            action: obligation.action.map(|span| self.intern_source(span)),
+            goal: self.texts.intern(TextKind::Goal, "", &statement.goal, Vec::new()),
             used,
             others,
             background: background.map(|label| (*label).to_owned()).collect(),
             rests_on: obligation
-                .rests_on
+                .dependencies
                 .iter()
-                .filter_map(|source| self.from(source))
+                .filter_map(|source| self.dependency(source))
                 .map(|from| from.name)
                 .collect(),
         })
     }
 
     /// The name of a hypothesis's source; `None` for definitions, which are not worth listing.
-    fn from(&self, source: &Source) -> Option<From> {
+    fn dependency(&self, source: &Source) -> Option<Dependency> {
         let module = &self.decomposition.program.module;
         let (name, is_obligation) = match source {
             Source::Fact(fact_idx) => (module.facts[*fact_idx].name.clone(), false),
@@ -261,20 +261,20 @@ impl Grower<'_> {
             Source::Inherited(position) => (module.inherited[*position].name(), false),
             Source::Definition(_) => return None,
         };
-        Some(From { name, is_obligation })
+        Some(Dependency { name, is_obligation })
     }
 
     /// Interns the source lines under a span.
-    fn place(&mut self, span: Span) -> usize {
+    fn intern_source(&mut self, span: Span) -> usize {
         let sources = &self.run.front.sources;
         let place = format!("{}:{}", sources.files[span.file].name, sources.line_col(span).0);
-        self.texts.position(TextKind::Source, &place, &lines_under(sources, span), Vec::new())
+        self.texts.intern(TextKind::Source, &place, &source_excerpt(sources, span), Vec::new())
     }
 }
 
-impl Branch {
+impl TreeNode {
     /// Merges a node with its child if only one child was attempted.
-    fn shortened(mut self) -> Self {
+    fn collapse_single_child(mut self) -> Self {
         if self.leaf.is_some() || self.standing.is_some() || self.children.len() != 1 {
             return self;
         }

@@ -11,7 +11,7 @@ use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::thread;
 
-use super::{Discharged, InProgress, Job, NotProved, Outcome, Slice, begin};
+use super::{Discharged, InProgress, Job, NotProved, Outcome, Slice, start_job};
 use crate::backend::{Backend, Limits, SolverError, UnknownReason};
 use crate::panic_text;
 
@@ -66,7 +66,7 @@ pub enum Round {
 const DROPPED: &str = "not tried with the full budget, because a counterexample was found";
 
 /// The progress of a job.
-enum State {
+enum JobState {
     Waiting,
     InProgress(InProgress),
     Done(Discharged),
@@ -75,7 +75,7 @@ enum State {
 /// The scheduler's state: the jobs, their progress, and the workers' backends.
 struct Rounds<'a, J> {
     jobs: &'a [J],
-    states: Vec<Mutex<State>>,
+    states: Vec<Mutex<JobState>>,
     backends: Vec<Mutex<Option<Box<dyn Backend + Send>>>>,
     limits: Limits,
     make_backend: &'a (dyn Fn(usize) -> Box<dyn Backend + Send> + Sync),
@@ -97,11 +97,12 @@ pub fn discharge<J: Borrow<Job> + Sync>(
     stop: &AtomicBool,
     hooks: Hooks<'_>,
 ) -> Vec<Option<Discharged>> {
-    let states = jobs.iter().map(|_| Mutex::new(State::Waiting)).collect();
+    let states = jobs.iter().map(|_| Mutex::new(JobState::Waiting)).collect();
     let backends = (0..n_workers.clamp(1, jobs.len().max(1))).map(|_| Mutex::new(None)).collect();
     let has_started = jobs.iter().map(|_| AtomicBool::new(false)).collect();
     let Hooks { on_start, on_done, triage } = hooks;
-    let rounds = Rounds { jobs, states, backends, limits, make_backend, stop, on_start, on_done, has_started };
+    let rounds =
+        Rounds { jobs, states, backends, limits, make_backend, stop, on_start, on_done, has_started };
     let all: Vec<usize> = (0..jobs.len()).collect();
     let mut open = rounds.run_and_triage(&all, Round::Cheap, triage);
     let mut n_at_a_time = FIRST_BATCH_SIZE;
@@ -110,20 +111,22 @@ pub fn discharge<J: Borrow<Job> + Sync>(
         let hard = rounds.run_and_triage(&now, Round::Moderate, triage);
         rounds.run(&hard, Slice { largest: u32::MAX, is_probing: false, shallow: None });
         open = later;
-        let hopeless = rounds.hopeless(&now);
-        let is_hopeless = |job_idx: usize| rounds.theorem(job_idx).is_some_and(|own| hopeless.contains(own));
+        let hopeless = rounds.abandoned_theorems(&now);
+        let is_hopeless = |job_idx: usize| {
+            rounds.theorem(job_idx).is_some_and(|theorem_name| hopeless.contains(theorem_name))
+        };
         open.retain(|job_idx| !(is_hopeless(*job_idx) && rounds.abandon(*job_idx, None)));
         n_at_a_time *= BATCH_GROWTH;
     }
-    let result = |state: Mutex<State>| match state.into_inner().unwrap_or_else(PoisonError::into_inner) {
-        State::Done(done) => Some(done),
-        State::Waiting | State::InProgress(_) => None,
+    let result = |state: Mutex<JobState>| match state.into_inner().unwrap_or_else(PoisonError::into_inner) {
+        JobState::Done(done) => Some(done),
+        JobState::Waiting | JobState::InProgress(_) => None,
     };
     rounds.states.into_iter().map(result).collect()
 }
 
 impl<J: Borrow<Job> + Sync> Rounds<'_, J> {
-    fn state(&self, job_idx: usize) -> MutexGuard<'_, State> {
+    fn state(&self, job_idx: usize) -> MutexGuard<'_, JobState> {
         self.states[job_idx].lock().unwrap_or_else(PoisonError::into_inner)
     }
 
@@ -145,10 +148,10 @@ impl<J: Borrow<Job> + Sync> Rounds<'_, J> {
     }
 
     /// The theorems for which every job in `tried` failed.
-    fn hopeless(&self, tried: &[usize]) -> BTreeSet<&str> {
+    fn abandoned_theorems(&self, tried: &[usize]) -> BTreeSet<&str> {
         let is_open = |job_idx: &usize| match &*self.state(*job_idx) {
-            State::Done(done) => matches!(done.outcome, Outcome::Proved { .. }),
-            State::Waiting | State::InProgress(_) => true,
+            JobState::Done(done) => matches!(done.outcome, Outcome::Proved { .. }),
+            JobState::Waiting | JobState::InProgress(_) => true,
         };
         let theorems = |is_wanted: &dyn Fn(&usize) -> bool| -> BTreeSet<&str> {
             tried
@@ -190,15 +193,16 @@ impl<J: Borrow<Job> + Sync> Rounds<'_, J> {
         let mut state = self.state(job_idx);
         let mut so_far = match &*state {
             // If the budgets are so large that no stage was cheap, the job is not abandoned.
-            State::InProgress(begun) if begun.next > 0 || reason.is_some() => begun.so_far.clone(),
-            State::Waiting | State::InProgress(_) | State::Done(_) => return false,
+            JobState::InProgress(begun) if begun.next > 0 || reason.is_some() => begun.so_far.clone(),
+            JobState::Waiting | JobState::InProgress(_) | JobState::Done(_) => return false,
         };
         if let Some(reason) = reason {
-            so_far.outcome = Outcome::NotProved(NotProved::Unknown(UnknownReason::Incomplete(reason.to_owned())));
+            so_far.outcome =
+                Outcome::NotProved(NotProved::Unknown(UnknownReason::Incomplete(reason.to_owned())));
         }
         self.announce_start(job_idx);
         (self.on_done)(job_idx, &so_far);
-        *state = State::Done(so_far);
+        *state = JobState::Done(so_far);
         true
     }
 
@@ -223,7 +227,7 @@ impl<J: Borrow<Job> + Sync> Rounds<'_, J> {
                 work(0);
             }
         });
-        let is_open = |job_idx: &usize| !matches!(*self.state(*job_idx), State::Done(_));
+        let is_open = |job_idx: &usize| !matches!(*self.state(*job_idx), JobState::Done(_));
         wanted.iter().copied().filter(is_open).collect()
     }
 
@@ -237,27 +241,31 @@ impl<J: Borrow<Job> + Sync> Rounds<'_, J> {
     ) {
         let job = self.jobs[job_idx].borrow();
         let mut state = self.state(job_idx);
-        let known = std::mem::replace(&mut *state, State::Waiting);
+        let known = std::mem::replace(&mut *state, JobState::Waiting);
         if slice.largest > CHEAP {
             self.announce_start(job_idx);
         }
         let attempt = catch_unwind(AssertUnwindSafe(|| {
             let backend = &mut **backend.get_or_insert_with(|| (self.make_backend)(worker_idx));
             let mut begun = match known {
-                State::Waiting => begin(job, self.limits, backend),
-                State::InProgress(begun) => begun,
-                State::Done(_) => return known,
+                JobState::Waiting => start_job(job, self.limits, backend),
+                JobState::InProgress(begun) => begun,
+                JobState::Done(_) => return known,
             };
             begun.advance(&job.vc, slice, self.limits, backend, self.stop);
             // A job that the user interrupted has no result.
             let is_through = begun.next == job.vc.stages.len() && !self.stop.load(Ordering::Relaxed);
-            if begun.is_settled || is_through { State::Done(begun.so_far) } else { State::InProgress(begun) }
+            if begun.is_settled || is_through {
+                JobState::Done(begun.so_far)
+            } else {
+                JobState::InProgress(begun)
+            }
         }));
         *state = attempt.unwrap_or_else(|payload| {
             *backend = None;
-            State::Done(Discharged::failed(SolverError::Internal(panic_text(&*payload))))
+            JobState::Done(Discharged::failed(SolverError::Internal(panic_text(&*payload))))
         });
-        if let State::Done(done) = &*state {
+        if let JobState::Done(done) = &*state {
             self.announce_start(job_idx);
             (self.on_done)(job_idx, done);
         }

@@ -2,7 +2,7 @@
 
 use lang::ids::Id;
 use solver::backend::{Check, Limits};
-use vcgen::vc::{Labelled, Quant, Stage, Symbol, SymbolId, Term, VarId, Vc, VcSort, VcSortId};
+use vcgen::vc::{LabeledHypothesis, Quant, Stage, Symbol, SymbolId, Term, VarId, Vc, VcSort, VcSortId};
 
 /// A condition under construction.
 #[derive(Default)]
@@ -25,7 +25,12 @@ impl Builder {
     }
 
     pub(crate) fn suppose(&mut self, label: &str, tier: u8, formula: Term) {
-        self.vc.hypotheses.push(Labelled { label: label.to_owned(), tier, is_close: false, formula });
+        self.vc.hypotheses.push(LabeledHypothesis {
+            label: label.to_owned(),
+            tier,
+            is_close: false,
+            formula,
+        });
     }
 
     /// `\A x, y, ... : body`, with one trigger if `body` returns trigger terms.

@@ -35,7 +35,7 @@ fn reply(name: &str, script: &str) -> Reply {
     let fake = Fake::new(name, script);
     // Retry: a process forked by another test may still hold the newly written script open.
     for _ in 0..50 {
-        match fake.cvc5.ask("(check-sat)\n", &AtomicBool::new(false)) {
+        match fake.cvc5.check("(check-sat)\n", &AtomicBool::new(false)) {
             Ok(reply) => return reply,
             Err(_) => std::thread::sleep(Duration::from_millis(20)),
         }
@@ -85,7 +85,7 @@ fn a_run_that_is_stopped_stops_it() {
     let fake = Fake::new("stopped", "exec sleep 60");
     std::thread::sleep(Duration::from_millis(50));
     let start = Instant::now();
-    let reply = fake.cvc5.ask("", &AtomicBool::new(true));
+    let reply = fake.cvc5.check("", &AtomicBool::new(true));
     assert!(matches!(reply, Ok(Reply::Stopped) | Err(_)));
     assert!(start.elapsed() < Duration::from_secs(30));
 }
@@ -94,5 +94,5 @@ fn a_run_that_is_stopped_stops_it() {
 fn a_program_that_is_not_there_is_an_error() {
     let cvc5 = Cvc5::new(PathBuf::from("/nowhere/cvc5"), Duration::from_secs(1));
     assert!(cvc5.version().is_err());
-    assert!(cvc5.ask("", &AtomicBool::new(false)).is_err());
+    assert!(cvc5.check("", &AtomicBool::new(false)).is_err());
 }

@@ -5,7 +5,7 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use solver::backend::{Answer, Backend, Check, Limits, SolverError, UnknownReason};
-use solver::discharge::{Hooks, Discharged, Job, NotProved, Outcome, Said, discharge};
+use solver::discharge::{Discharged, Hooks, Job, NotProved, Outcome, SatResultKind, discharge};
 use solver::model::Model;
 use solver::scripted::Scripted;
 use solver::z3::Z3;
@@ -43,7 +43,7 @@ fn the_first_unsat_ends_the_stages() {
     let done = scripted(job(simple(), stages), &[Ok(unknown("first")), Ok(unsat()), Ok(unsat())]);
     assert_eq!(done.outcome, Outcome::Proved { core: vec!["men are mortal".to_owned()] });
     assert_eq!(done.stages.iter().map(|stage| stage.tier).collect::<Vec<_>>(), [0, 1]);
-    assert_eq!(done.stages[1].said, Said::Unsat);
+    assert_eq!(done.stages[1].said, SatResultKind::Unsat);
     assert_eq!(done.rlimit_total, 2);
 }
 
@@ -155,7 +155,14 @@ fn every_job_is_reported_once_when_it_begins_and_once_when_it_is_done() {
         assert!(begun.lock().unwrap().contains(&index), "what is done has begun");
         seen.lock().unwrap().push(index);
     };
-    discharge(&jobs, 3, limits(), &make, &AtomicBool::new(false), Hooks { on_start: &on_start, on_done: &on_done, triage: None });
+    discharge(
+        &jobs,
+        3,
+        limits(),
+        &make,
+        &AtomicBool::new(false),
+        Hooks { on_start: &on_start, on_done: &on_done, triage: None },
+    );
     for told in [seen, begun] {
         let mut told = told.into_inner().unwrap();
         told.sort_unstable();
@@ -195,8 +202,7 @@ fn a_panic_fails_one_job_only() {
     let jobs = [job(simple(), vec![stage(0)]), job(fragile, vec![stage(0)]), job(simple(), vec![stage(0)])];
     let make = |_| -> Box<dyn Backend + Send> { Box::new(Fragile) };
     for n_workers in [1, 2] {
-        let results =
-            discharge(&jobs, n_workers, limits(), &make, &AtomicBool::new(false), Hooks::NONE);
+        let results = discharge(&jobs, n_workers, limits(), &make, &AtomicBool::new(false), Hooks::NONE);
         let outcomes: Vec<_> = results.into_iter().map(|result| result.unwrap().outcome).collect();
         assert!(matches!(outcomes[0], Outcome::Proved { .. }));
         assert!(matches!(&outcomes[1], Outcome::NotProved(NotProved::Failed(SolverError::Internal(_)))));

@@ -14,12 +14,12 @@ use std::collections::BTreeSet;
 use engine::exit::ExitStatus;
 use serde::Serialize;
 
-use super::matching::{Matching, Resplit, match_up};
-use super::{Baseline, By, Entry};
+use super::matching::{Matching, Resplit, match_baselines};
+use super::{Baseline, Entry, ProofMethod};
 
 /// Two costs count as equal if they differ by at most one part in `TOLERANCE_DIVISOR`. Differences of 3 in
 /// 10,000 have been measured between processors.
-const SAME: u64 = 100;
+const TOLERANCE_DIVISOR: u64 = 100;
 
 /// The thresholds above which cost increases are reported.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -138,47 +138,47 @@ impl Comparison {
 }
 
 /// The ids of the verification conditions whose medians must be measured: those that are new or changed.
-pub fn wanted(old: &Baseline, new: &Baseline) -> Vec<String> {
-    if !old.is_of_same_solver(new) {
+pub fn ids_needing_medians(old: &Baseline, new: &Baseline) -> Vec<String> {
+    if !old.has_same_solver(new) {
         return Vec::new();
     }
-    let matching = match_up(old, new);
+    let matching = match_baselines(old, new);
     let same: BTreeSet<&str> = matching
         .pairs
         .iter()
         .filter(|(old, new)| old.has_same_key(new))
         .map(|(_, new)| new.id.as_str())
         .collect();
-    let conditions = new.entries().filter(|entry| entry.closed.cost().is_some());
+    let conditions = new.entries().filter(|entry| entry.method.cost().is_some());
     conditions.map(|entry| entry.id.clone()).filter(|id| !same.contains(id.as_str())).collect()
 }
 
 /// Compares a run with the recorded baseline. The medians of [`ids_needing_medians`] must have been
 /// measured, where possible.
 pub fn compare(old: &Baseline, new: &Baseline, thresholds: &Thresholds) -> Comparison {
-    let matching = match_up(old, new);
-    let mut judge = Judge {
-        has_costs: old.is_of_same_solver(new),
+    let matching = match_baselines(old, new);
+    let mut comparer = BaselineComparer {
+        has_costs: old.has_same_solver(new),
         thresholds,
         total: (0, 0),
         out: Comparison { n_same: 0, n_changed: 0, total: None, changes: Vec::new(), findings: Vec::new() },
     };
-    if !judge.has_costs {
+    if !comparer.has_costs {
         let detail = format!(
             "the baseline was recorded with {}, encoding {}, but this run uses {}, encoding {}: costs are \
              not compared",
             old.solver, old.encoding, new.solver, new.encoding
         );
-        judge.tell(Level::Note, Kind::Solver, "", detail);
+        comparer.report(Level::Note, Kind::Solver, "", detail);
     }
-    judge.obligations(&matching);
+    comparer.compare_structure(&matching);
     for (old, new) in &matching.pairs {
-        judge.pair(old, new);
+        comparer.compare_pair(old, new);
     }
     for resplit in &matching.resplit {
-        judge.resplit(resplit);
+        comparer.compare_resplit(resplit);
     }
-    let mut out = judge.finish();
+    let mut out = comparer.finish();
     out.changes.sort_by(|one, other| {
         other.ratio.total_cmp(&one.ratio).then_with(|| one.subject.cmp(&other.subject))
     });
@@ -186,7 +186,7 @@ pub fn compare(old: &Baseline, new: &Baseline, thresholds: &Thresholds) -> Compa
     out
 }
 
-struct Judge<'a> {
+struct BaselineComparer<'a> {
     /// Whether costs can be compared.
     has_costs: bool,
     thresholds: &'a Thresholds,
@@ -194,86 +194,94 @@ struct Judge<'a> {
     out: Comparison,
 }
 
-impl Judge<'_> {
-    fn tell(&mut self, level: Level, kind: Kind, subject: &str, detail: String) {
+impl BaselineComparer<'_> {
+    fn report(&mut self, level: Level, kind: Kind, subject: &str, detail: String) {
         self.out.findings.push(Finding { level, kind, subject: subject.to_owned(), detail });
     }
 
     /// Reports structural differences, ignoring costs.
-    fn obligations(&mut self, matching: &Matching<'_>) {
+    fn compare_structure(&mut self, matching: &Matching<'_>) {
         for (path, n_obligations) in &matching.gone {
             let detail =
                 format!("no longer part of the proof; the baseline has {n_obligations} obligations for it");
-            self.tell(Level::Error, Kind::Gone, path, detail);
+            self.report(Level::Error, Kind::Gone, path, detail);
         }
         for (theorem, before, now) in &matching.rules {
-            self.tell(Level::Note, Kind::Rule, theorem, format!("the proof rule changed from {before} to {now}"));
+            self.report(
+                Level::Note,
+                Kind::Rule,
+                theorem,
+                format!("the proof rule changed from {before} to {now}"),
+            );
         }
         for name in &matching.edited {
-            self.tell(Level::Note, Kind::Edited, name, "the formula changed".to_owned());
+            self.report(Level::Note, Kind::Edited, name, "the formula changed".to_owned());
         }
         for entry in &matching.added {
-            self.tell(Level::Note, Kind::Added, &entry.id, closed_text(entry));
+            self.report(Level::Note, Kind::Added, &entry.id, describe_method(entry));
         }
         for entry in &matching.dropped {
-            self.tell(Level::Note, Kind::Dropped, &entry.id, "no longer needed".to_owned());
+            self.report(Level::Note, Kind::Dropped, &entry.id, "no longer needed".to_owned());
         }
     }
 
-    fn pair(&mut self, old: &Entry, new: &Entry) {
-        let (Some(before), Some(after)) = (old.closed.cost(), new.closed.cost()) else {
-            if old.closed.word() != new.closed.word() {
-                let detail = format!("closed by {} before; {} now", old.closed.word(), closed_text(new));
-                self.tell(Level::Note, Kind::Closed, &new.id, detail);
+    fn compare_pair(&mut self, old: &Entry, new: &Entry) {
+        let (Some(before), Some(after)) = (old.method.cost(), new.method.cost()) else {
+            if old.method.keyword() != new.method.keyword() {
+                let detail =
+                    format!("closed by {} before; {} now", old.method.keyword(), describe_method(new));
+                self.report(Level::Note, Kind::Closed, &new.id, detail);
             }
-            self.count(median(old).unwrap_or(0), median(new));
+            self.add_to_total(median(old).unwrap_or(0), median(new));
             return;
         };
         if old.has_same_key(new) {
             self.out.n_same += 1;
-            self.count(before.median.unwrap_or(0), before.median);
-            if before.usual.abs_diff(after.usual).saturating_mul(SAME) > before.usual {
+            self.add_to_total(before.median.unwrap_or(0), before.median);
+            if before.default_seed_cost.abs_diff(after.default_seed_cost).saturating_mul(TOLERANCE_DIVISOR)
+                > before.default_seed_cost
+            {
                 let detail = format!(
                     "the query and the solver are unchanged, but the cost is {} and the baseline has {}: \
                      costs should be deterministic",
-                    after.usual, before.usual
+                    after.default_seed_cost, before.default_seed_cost
                 );
-                self.tell(Level::Error, Kind::Inconsistent, &new.id, detail);
+                self.report(Level::Error, Kind::Inconsistent, &new.id, detail);
             }
             return;
         }
         self.out.n_changed += 1;
-        self.count(before.median.unwrap_or(0), after.median);
-        self.costs(&new.id, before.median.unwrap_or(0), after.median);
+        self.add_to_total(before.median.unwrap_or(0), after.median);
+        self.compare_costs(&new.id, before.median.unwrap_or(0), after.median);
     }
 
-    fn resplit(&mut self, resplit: &Resplit<'_>) {
+    fn compare_resplit(&mut self, resplit: &Resplit<'_>) {
         let Resplit { name, before, after } = resplit;
         let ids = |entries: &[&Entry]| match entries {
             [] => "nothing".to_owned(),
             _ => entries.iter().map(|entry| format!("`{}`", entry.id)).collect::<Vec<_>>().join(", "),
         };
         let detail = format!("split into different cases: {} instead of {}", ids(after), ids(before));
-        self.tell(Level::Note, Kind::Resplit, name, detail);
+        self.report(Level::Note, Kind::Resplit, name, detail);
         let before: u64 = before.iter().filter_map(|entry| median(entry)).sum();
-        let after = after.iter().map(|entry| entry.closed.cost().map_or(Some(0), |cost| cost.median)).sum();
-        self.count(before, after);
-        self.costs(name, before, after);
+        let after = after.iter().map(|entry| entry.method.cost().map_or(Some(0), |cost| cost.median)).sum();
+        self.add_to_total(before, after);
+        self.compare_costs(name, before, after);
     }
 
-    fn count(&mut self, before: u64, after: Option<u64>) {
+    fn add_to_total(&mut self, before: u64, after: Option<u64>) {
         self.total.0 = self.total.0.saturating_add(before);
         self.total.1 = self.total.1.saturating_add(after.unwrap_or(0));
     }
 
     /// Compares the recorded and current medians of a changed condition or conjunct.
-    fn costs(&mut self, subject: &str, before: u64, after: Option<u64>) {
+    fn compare_costs(&mut self, subject: &str, before: u64, after: Option<u64>) {
         if !self.has_costs {
             return;
         }
         let Some(after) = after else {
             let detail = "most trials with other seeds timed out: try a higher `--timeout`";
-            return self.tell(Level::Error, Kind::NoMedian, subject, detail.to_owned());
+            return self.report(Level::Error, Kind::NoMedian, subject, detail.to_owned());
         };
         if before == 0 {
             // The solver was not needed here before. The change is reported elsewhere, and its cost counts in
@@ -290,7 +298,7 @@ impl Judge<'_> {
         if let Some((level, limit)) = level {
             let detail =
                 format!("costs {ratio:.1} times as much: {before} before, {after} now (limit {limit})");
-            self.tell(level, Kind::Costlier, subject, detail);
+            self.report(level, Kind::Costlier, subject, detail);
         }
         self.out.changes.push(Change { subject: subject.to_owned(), before, after, ratio: rounded(ratio) });
     }
@@ -304,7 +312,7 @@ impl Judge<'_> {
                 let detail = format!(
                     "total cost: {before} before, {after} now, {ratio:.2} times as much (limit {max_total})"
                 );
-                self.tell(Level::Error, Kind::Total, "", detail);
+                self.report(Level::Error, Kind::Total, "", detail);
             }
             self.out.total = Some((before, after));
         }
@@ -313,17 +321,21 @@ impl Judge<'_> {
 }
 
 fn median(entry: &Entry) -> Option<u64> {
-    match entry.closed.cost() {
+    match entry.method.cost() {
         Some(cost) => cost.median,
         None => Some(0),
     }
 }
 
-fn closed_text(entry: &Entry) -> String {
-    match &entry.closed {
-        By::Z3(cost) => format!("closed by z3 at cost {}", cost.median.unwrap_or(cost.usual)),
-        By::Nothing => "not proved".to_owned(),
-        By::Frame | By::Increment | By::Rewriting => format!("closed by {}", entry.closed.word()),
+fn describe_method(entry: &Entry) -> String {
+    match &entry.method {
+        ProofMethod::Z3(cost) => {
+            format!("closed by z3 at cost {}", cost.median.unwrap_or(cost.default_seed_cost))
+        }
+        ProofMethod::NotProved => "not proved".to_owned(),
+        ProofMethod::Frame | ProofMethod::Increment | ProofMethod::Rewriting => {
+            format!("closed by {}", entry.method.keyword())
+        }
     }
 }
 
@@ -339,40 +351,47 @@ fn rounded(ratio: f64) -> f64 {
 
 #[cfg(test)]
 mod tests {
-    use super::super::{About, Cost, Theorem};
+    use super::super::{Cost, FormulaKey, Theorem};
     use super::*;
 
     /// A baseline of one theorem, from the name, key and cost of each condition. The cost is also the median.
     fn baseline(conditions: &[(&str, &str, u64)]) -> Baseline {
         let entries = conditions.iter().map(|(id, key, cost)| Entry {
             id: format!("T.{id}"),
-            about: Some(About { place: String::new(), formula: (*id).to_owned() }),
-            closed: By::Z3(Cost { key: (*key).to_owned(), usual: *cost, median: Some(*cost) }),
+            formula_key: Some(FormulaKey { action: String::new(), formula: (*id).to_owned() }),
+            method: ProofMethod::Z3(Cost {
+                key: (*key).to_owned(),
+                default_seed_cost: *cost,
+                median: Some(*cost),
+            }),
         });
         let (name, by) = ("T".to_owned(), "direct".to_owned());
-        let theorem = Theorem { name, by, is_helper: false, entries: entries.collect() };
+        let theorem = Theorem { name, rule: by, is_helper: false, entries: entries.collect() };
         let (solver, encoding) = ("Z3".to_owned(), "e".to_owned());
         Baseline { solver, encoding, rlimit: None, configuration: None, theorems: vec![theorem] }
     }
 
     /// The findings for a change, and the exit code of the check.
-    fn told(old: &[(&str, &str, u64)], new: &[(&str, &str, u64)]) -> (Vec<(Level, Kind)>, u8) {
+    fn findings_for(old: &[(&str, &str, u64)], new: &[(&str, &str, u64)]) -> (Vec<(Level, Kind)>, u8) {
         let comparison = compare(&baseline(old), &baseline(new), &Thresholds::default());
-        let told = comparison.findings.iter().map(|finding| (finding.level, finding.kind)).collect();
-        (told, comparison.exit().code())
+        let findings = comparison.findings.iter().map(|finding| (finding.level, finding.kind)).collect();
+        (findings, comparison.exit().code())
     }
 
     #[test]
     fn the_same_condition_costs_the_same() {
-        assert_eq!(told(&[("a", "k", 7)], &[("a", "k", 7)]), (vec![], 0));
-        assert_eq!(told(&[("a", "k", 7)], &[("a", "k", 8)]), (vec![(Level::Error, Kind::Inconsistent)], 6));
-        assert_eq!(told(&[("a", "k", 10_000)], &[("a", "k", 9_900)]), (vec![], 0));
+        assert_eq!(findings_for(&[("a", "k", 7)], &[("a", "k", 7)]), (vec![], 0));
+        assert_eq!(
+            findings_for(&[("a", "k", 7)], &[("a", "k", 8)]),
+            (vec![(Level::Error, Kind::Inconsistent)], 6)
+        );
+        assert_eq!(findings_for(&[("a", "k", 10_000)], &[("a", "k", 9_900)]), (vec![], 0));
         let inconsistent = (vec![(Level::Error, Kind::Inconsistent)], 6);
-        assert_eq!(told(&[("a", "k", 10_000)], &[("a", "k", 10_101)]), inconsistent);
+        assert_eq!(findings_for(&[("a", "k", 10_000)], &[("a", "k", 10_101)]), inconsistent);
     }
 
     #[test]
-    fn another_text_may_cost_more_up_to_a_limit() {
+    fn a_changed_condition_may_cost_more_up_to_a_limit() {
         let steady = ("b", "s", 1_000_000);
         for (before, after, expected) in [
             (20_000, 60_000, None),
@@ -386,7 +405,7 @@ mod tests {
         ] {
             let expected: Vec<(Level, Kind)> =
                 expected.map(|level| (level, Kind::Costlier)).into_iter().collect();
-            let (found, code) = told(&[("a", "k", before), steady], &[("a", "l", after), steady]);
+            let (found, code) = findings_for(&[("a", "k", before), steady], &[("a", "l", after), steady]);
             assert_eq!(found, expected, "{before} {after}");
             assert_eq!(
                 code == 6,
@@ -397,22 +416,22 @@ mod tests {
     }
 
     #[test]
-    fn many_small_increases_count_together_and_what_is_new_does_not() {
+    fn small_increases_add_up_and_new_obligations_do_not_count() {
         let old: Vec<(&str, &str, u64)> = vec![("a", "k", 50_000), ("b", "l", 50_000)];
-        let (found, code) = told(&old, &[("a", "m", 80_000), ("b", "n", 80_000)]);
+        let (found, code) = findings_for(&old, &[("a", "m", 80_000), ("b", "n", 80_000)]);
         assert_eq!((found, code), (vec![(Level::Error, Kind::Total)], 6));
-        let (found, code) = told(&old, &[old[0], old[1], ("c", "o", 900_000)]);
+        let (found, code) = findings_for(&old, &[old[0], old[1], ("c", "o", 900_000)]);
         assert_eq!((found, code), (vec![(Level::Note, Kind::Added)], 0));
         // A removed obligation does not offset increases elsewhere.
-        let (found, code) = told(&[("a", "k", 900_000), ("b", "l", 50_000)], &[("b", "m", 140_000)]);
+        let (found, code) = findings_for(&[("a", "k", 900_000), ("b", "l", 50_000)], &[("b", "m", 140_000)]);
         assert_eq!((found.len(), code), (2, 6), "{found:?}");
         assert!(found.contains(&(Level::Error, Kind::Total)), "{found:?}");
     }
 
     #[test]
-    fn a_cost_that_nobody_knows_is_no_success() {
+    fn an_unknown_cost_is_not_success() {
         let mut new = baseline(&[("a", "l", 7)]);
-        if let By::Z3(cost) = &mut new.theorems[0].entries[0].closed {
+        if let ProofMethod::Z3(cost) = &mut new.theorems[0].entries[0].method {
             cost.median = None;
         }
         let comparison = compare(&baseline(&[("a", "k", 7)]), &new, &Thresholds::default());

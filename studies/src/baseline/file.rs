@@ -14,7 +14,7 @@ use anyhow::{Context, Result, anyhow};
 use engine::cache::folder;
 use thiserror::Error;
 
-use super::{About, Baseline, By, Cost, Entry, Theorem};
+use super::{Baseline, Cost, Entry, FormulaKey, ProofMethod, Theorem};
 
 /// The version of the format, which changes whenever an older reader would misread a newer file.
 pub const VERSION: u32 = 1;
@@ -26,7 +26,7 @@ pub const ABOUT_DIGITS: usize = 8;
 /// The first word of the file.
 const MAGIC: &str = "paxprove-baseline";
 /// The header comment that explains the file to its reader.
-const REMARKS: &str = "\
+const HEADER_COMMENT: &str = "\
 # How the theorems are proved, and what that costs: `paxprove baseline write` writes this, `check` compares.
 # Each line: obligation, digest of its formula, what closed it; of z3: key of the condition, cost, median of 5 seeds.
 ";
@@ -36,7 +36,7 @@ const CONFLICT: [&str; 4] = ["<<<<<<<", "|||||||", "=======", ">>>>>>>"];
 /// A syntax error in a baseline file.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
 #[error("line {line}: {problem}")]
-pub struct Malformed {
+pub struct BaselineSyntaxError {
     /// The line, from 1.
     pub line: usize,
     /// The problem, and how to fix it.
@@ -44,7 +44,7 @@ pub struct Malformed {
 }
 
 /// The default path of a module's baseline: next to the module.
-pub fn usual_path(module: &Path) -> PathBuf {
+pub fn default_path(module: &Path) -> PathBuf {
     module.with_extension("baseline")
 }
 
@@ -69,27 +69,27 @@ pub fn read(path: &Path) -> Result<Baseline> {
 
 /// Writes a baseline atomically.
 pub fn write(path: &Path, baseline: &Baseline) -> Result<()> {
-    folder::write(path, print(baseline).as_bytes())
+    folder::write_atomically(path, print(baseline).as_bytes())
         .with_context(|| format!("cannot write `{}`", path.display()))
 }
 
 /// Prints a baseline. All its medians must be known.
 pub fn print(baseline: &Baseline) -> String {
     let Baseline { solver, encoding, rlimit, configuration, theorems } = baseline;
-    let mut out = format!("{MAGIC} {VERSION}\n{REMARKS}solver {solver}\nencoding {encoding}\n");
+    let mut out = format!("{MAGIC} {VERSION}\n{HEADER_COMMENT}solver {solver}\nencoding {encoding}\n");
     if let Some(rlimit) = rlimit {
         let _ = writeln!(out, "rlimit {rlimit}");
     }
     if let Some(name) = configuration {
         let _ = writeln!(out, "configuration {name}");
     }
-    for Theorem { name, by, is_helper, entries } in theorems {
+    for Theorem { name, rule: by, is_helper, entries } in theorems {
         let _ = writeln!(out, "\n{} {name} by {by}", if *is_helper { HELPER } else { THEOREM });
         let mut place = "";
         for entry in entries {
-            if let Some(about) = entry.about.as_ref().filter(|about| about.place != place) {
-                place = &about.place;
-                let _ = writeln!(out, " {}", if place.is_empty() { NOWHERE } else { place });
+            if let Some(about) = entry.formula_key.as_ref().filter(|about| about.action != place) {
+                place = &about.action;
+                let _ = writeln!(out, " {}", if place.is_empty() { NO_ACTION } else { place });
             }
             print_entry(&mut out, entry);
         }
@@ -106,13 +106,13 @@ const HELPER: &str = "helper";
 const END: &str = "end";
 
 /// The heading that ends a list of actions, before obligations that belong to no action.
-const NOWHERE: &str = "-";
+const NO_ACTION: &str = "-";
 
 fn print_entry(out: &mut String, entry: &Entry) {
-    let Entry { id, about, closed } = entry;
+    let Entry { id, formula_key: about, method: closed } = entry;
     let digest = about.as_ref().map_or("-", |about| &about.formula);
-    let mut line = format!("  {id:<52} {digest:<ABOUT_DIGITS$} {}", closed.word());
-    if let Some(Cost { key, usual, median }) = closed.cost() {
+    let mut line = format!("  {id:<52} {digest:<ABOUT_DIGITS$} {}", closed.keyword());
+    if let Some(Cost { key, default_seed_cost: usual, median }) = closed.cost() {
         let _ = write!(line, " {key} {usual:>8} {:>8}", median.unwrap_or_default());
     }
     out.push_str(&line);
@@ -120,14 +120,14 @@ fn print_entry(out: &mut String, entry: &Entry) {
 }
 
 /// Parses a baseline.
-pub fn parse(text: &str) -> Result<Baseline, Malformed> {
+pub fn parse(text: &str) -> Result<Baseline, BaselineSyntaxError> {
     let numbered = text.lines().enumerate().map(|(position, line)| (position + 1, line.trim_end()));
     let mut lines = Vec::new();
     for (number, line) in numbered {
         if CONFLICT.iter().any(|marker| line.starts_with(marker)) {
             let problem = "unresolved merge conflict: take either side, then regenerate the file with \
                 `paxprove baseline write`";
-            return Err(at(number, problem));
+            return Err(syntax_error(number, problem));
         }
         if !line.is_empty() && !line.starts_with('#') {
             lines.push((number, line));
@@ -135,9 +135,9 @@ pub fn parse(text: &str) -> Result<Baseline, Malformed> {
     }
     let (last, is_whole) = lines.pop().map_or((1, false), |(number, line)| (number, line == END));
     let mut lines = lines.into_iter().peekable();
-    version(lines.next())?;
+    check_version(lines.next())?;
     if !is_whole {
-        return Err(at(last, &format!("`{END}` is missing: the file is truncated")));
+        return Err(syntax_error(last, &format!("`{END}` is missing: the file is truncated")));
     }
     let mut baseline = Baseline {
         solver: String::new(),
@@ -150,11 +150,14 @@ pub fn parse(text: &str) -> Result<Baseline, Malformed> {
         let is_it = |(_, line): &(usize, &str)| line.split(' ').next() == Some(name);
         lines.next_if(is_it).map(|(number, line)| (number, line[name.len()..].trim()))
     };
-    let missing = |name: &str| at(1, &format!("`{name}` is missing"));
+    let missing = |name: &str| syntax_error(1, &format!("`{name}` is missing"));
     field("solver").ok_or_else(|| missing("solver"))?.1.clone_into(&mut baseline.solver);
     field("encoding").ok_or_else(|| missing("encoding"))?.1.clone_into(&mut baseline.encoding);
     if let Some((number, rlimit)) = field("rlimit") {
-        baseline.rlimit = Some(u32::try_from(digits(number, rlimit)?).map_err(|_| at(number, "the number is too large"))?);
+        baseline.rlimit = Some(
+            u32::try_from(parse_number(number, rlimit)?)
+                .map_err(|_| syntax_error(number, "the number is too large"))?,
+        );
     }
     baseline.configuration = field("configuration").map(|(_, name)| name.to_owned());
     let mut place = String::new();
@@ -162,32 +165,33 @@ pub fn parse(text: &str) -> Result<Baseline, Malformed> {
     for (number, line) in lines {
         if let Some(heading) = parse_heading(number, line)? {
             if baseline.theorems.iter().any(|theorem| theorem.name == heading.name) {
-                return Err(at(number, &format!("`{}` occurs twice", heading.name)));
+                return Err(syntax_error(number, &format!("`{}` occurs twice", heading.name)));
             }
             baseline.theorems.push(heading);
             place.clear();
             continue;
         }
         let Some(theorem) = baseline.theorems.last_mut() else {
-            return Err(at(number, "expected `theorem NAME by RULE` first"));
+            return Err(syntax_error(number, "expected `theorem NAME by RULE` first"));
         };
         if let Some(entry) = line.strip_prefix("  ") {
             let entry = parse_entry(number, entry, &place)?;
             if !ids.insert(entry.id.clone()) {
-                return Err(at(number, &format!("`{}` occurs twice", entry.id)));
+                return Err(syntax_error(number, &format!("`{}` occurs twice", entry.id)));
             }
             theorem.entries.push(entry);
         } else if let Some(named) = line.strip_prefix(' ') {
-            place = if named == NOWHERE { String::new() } else { named.to_owned() };
+            place = if named == NO_ACTION { String::new() } else { named.to_owned() };
         } else {
-            return Err(at(number, &format!("cannot parse `{line}`")));
+            return Err(syntax_error(number, &format!("cannot parse `{line}`")));
         }
     }
     Ok(baseline)
 }
 
-fn version(first: Option<(usize, &str)>) -> Result<(), Malformed> {
-    let not_one = |number| at(number, &format!("expected `{MAGIC} {VERSION}`: this is not a baseline"));
+fn check_version(first: Option<(usize, &str)>) -> Result<(), BaselineSyntaxError> {
+    let not_one =
+        |number| syntax_error(number, &format!("expected `{MAGIC} {VERSION}`: this is not a baseline"));
     let (number, line) = first.ok_or_else(|| not_one(1))?;
     let version = line.strip_prefix(MAGIC).and_then(|rest| rest.trim().parse::<u32>().ok());
     match version.ok_or_else(|| not_one(number))? {
@@ -197,77 +201,78 @@ fn version(first: Option<(usize, &str)>) -> Result<(), Malformed> {
                 "format {newer} is newer than this program, which supports format {VERSION}: use a newer \
                  `paxprove`"
             );
-            Err(at(number, &problem))
+            Err(syntax_error(number, &problem))
         }
         _ => Err(not_one(number)),
     }
 }
 
 /// Parses a theorem heading into a theorem without entries. Returns `None` if the line is not a heading.
-fn parse_heading(number: usize, line: &str) -> Result<Option<Theorem>, Malformed> {
+fn parse_heading(number: usize, line: &str) -> Result<Option<Theorem>, BaselineSyntaxError> {
     let Some((word @ (THEOREM | HELPER), rest)) = line.split_once(' ') else { return Ok(None) };
-    let (name, by) =
-        rest.split_once(" by ").ok_or_else(|| at(number, &format!("expected `{word} NAME by RULE`")))?;
+    let (name, by) = rest
+        .split_once(" by ")
+        .ok_or_else(|| syntax_error(number, &format!("expected `{word} NAME by RULE`")))?;
     let (name, by) = (name.to_owned(), by.to_owned());
-    Ok(Some(Theorem { name, by, is_helper: word == HELPER, entries: Vec::new() }))
+    Ok(Some(Theorem { name, rule: by, is_helper: word == HELPER, entries: Vec::new() }))
 }
 
-fn parse_entry(number: usize, line: &str, place: &str) -> Result<Entry, Malformed> {
+fn parse_entry(number: usize, line: &str, place: &str) -> Result<Entry, BaselineSyntaxError> {
     let line = line.trim_start();
     // An id may contain spaces after commas, in a list of operator arguments such as `Fold[+, F]`. The rest
     // of the line has no commas.
-    let is_end = |&(at, own): &(usize, char)| own.is_whitespace() && !line[..at].ends_with(',');
+    let is_end = |&(at, character): &(usize, char)| character.is_whitespace() && !line[..at].ends_with(',');
     let (id, rest) = line.split_at(line.char_indices().find(is_end).map_or(line.len(), |(at, _)| at));
     let words: Vec<&str> = rest.split_whitespace().collect();
     let [digest, word, costs @ ..] = words.as_slice() else {
-        return Err(at(number, "expected an obligation, a digest and a proof method"));
+        return Err(syntax_error(number, "expected an obligation, a digest and a proof method"));
     };
     let about = match *digest {
         "-" => None,
         digest => {
-            hexadecimal(number, digest, ABOUT_DIGITS)?;
-            Some(About { place: place.to_owned(), formula: digest.to_owned() })
+            check_hexadecimal(number, digest, ABOUT_DIGITS)?;
+            Some(FormulaKey { action: place.to_owned(), formula: digest.to_owned() })
         }
     };
     let closed = match (*word, costs) {
-        ("frame", []) => By::Frame,
-        ("increment", []) => By::Increment,
-        ("rewriting", []) => By::Rewriting,
+        ("frame", []) => ProofMethod::Frame,
+        ("increment", []) => ProofMethod::Increment,
+        ("rewriting", []) => ProofMethod::Rewriting,
         ("z3", [key, usual, median]) => {
-            hexadecimal(number, key, KEY_DIGITS)?;
-            let (usual, median) = (digits(number, usual)?, digits(number, median)?);
-            By::Z3(Cost { key: (*key).to_owned(), usual, median: Some(median) })
+            check_hexadecimal(number, key, KEY_DIGITS)?;
+            let (usual, median) = (parse_number(number, usual)?, parse_number(number, median)?);
+            ProofMethod::Z3(Cost { key: (*key).to_owned(), default_seed_cost: usual, median: Some(median) })
         }
-        ("z3", _) => return Err(at(number, "expected key, cost and median after `z3`")),
+        ("z3", _) => return Err(syntax_error(number, "expected key, cost and median after `z3`")),
         ("frame" | "increment" | "rewriting", _) => {
-            return Err(at(number, &format!("unexpected text after `{word}`")));
+            return Err(syntax_error(number, &format!("unexpected text after `{word}`")));
         }
         _ => {
-            return Err(at(
+            return Err(syntax_error(
                 number,
                 &format!("unknown proof method `{word}`: expected frame, increment, rewriting or z3"),
             ));
         }
     };
-    Ok(Entry { id: id.to_owned(), about, closed })
+    Ok(Entry { id: id.to_owned(), formula_key: about, method: closed })
 }
 
-fn hexadecimal(number: usize, text: &str, n_digits: usize) -> Result<(), Malformed> {
+fn check_hexadecimal(number: usize, text: &str, n_digits: usize) -> Result<(), BaselineSyntaxError> {
     let is_digit = |c: char| c.is_ascii_digit() || ('a'..='f').contains(&c);
     if text.len() == n_digits && text.chars().all(is_digit) {
         Ok(())
     } else {
-        Err(at(number, &format!("`{text}` is not {n_digits} hexadecimal digits")))
+        Err(syntax_error(number, &format!("`{text}` is not {n_digits} hexadecimal digits")))
     }
 }
 
-fn digits(number: usize, text: &str) -> Result<u64, Malformed> {
+fn parse_number(number: usize, text: &str) -> Result<u64, BaselineSyntaxError> {
     let value = text.chars().all(|c| c.is_ascii_digit()).then(|| text.parse().ok()).flatten();
-    value.ok_or_else(|| at(number, &format!("`{text}` is not a number")))
+    value.ok_or_else(|| syntax_error(number, &format!("`{text}` is not a number")))
 }
 
-fn at(line: usize, problem: &str) -> Malformed {
-    Malformed { line, problem: problem.to_owned() }
+fn syntax_error(line: usize, problem: &str) -> BaselineSyntaxError {
+    BaselineSyntaxError { line, problem: problem.to_owned() }
 }
 
 #[cfg(test)]
@@ -275,9 +280,18 @@ mod tests {
     use super::*;
 
     fn baseline() -> Baseline {
-        let about = |place: &str| Some(About { place: place.to_owned(), formula: "0123abcd".to_owned() });
-        let z3 = By::Z3(Cost { key: "0123456789abcdef".to_owned(), usual: 12, median: Some(u64::MAX - 1) });
-        let entry = |id: &str, about: Option<About>, closed: By| Entry { id: id.to_owned(), about, closed };
+        let about =
+            |place: &str| Some(FormulaKey { action: place.to_owned(), formula: "0123abcd".to_owned() });
+        let z3 = ProofMethod::Z3(Cost {
+            key: "0123456789abcdef".to_owned(),
+            default_seed_cost: 12,
+            median: Some(u64::MAX - 1),
+        });
+        let entry = |id: &str, about: Option<FormulaKey>, closed: ProofMethod| Entry {
+            id: id.to_owned(),
+            formula_key: about,
+            method: closed,
+        };
         Baseline {
             configuration: Some("Small.cfg".to_owned()),
             solver: "Z3 1.2 (own)".to_owned(),
@@ -286,20 +300,20 @@ mod tests {
             theorems: vec![
                 Theorem {
                     name: "T".to_owned(),
-                    by: "set induction".to_owned(),
+                    rule: "set induction".to_owned(),
                     is_helper: false,
                     entries: vec![
                         entry("T.base.1", None, z3.clone()),
-                        entry("T.1", about(""), By::Rewriting),
-                        entry("T.init.1#2", about("init"), By::Frame),
+                        entry("T.1", about(""), ProofMethod::Rewriting),
+                        entry("T.init.1#2", about("init"), ProofMethod::Frame),
                         entry("T.step.A.then.continuity.X[+, F]", None, z3.clone()),
-                        entry("T.step.A.then.1", about("A.then"), By::Increment),
+                        entry("T.step.A.then.1", about("A.then"), ProofMethod::Increment),
                         entry("T.2", about(""), z3),
                     ],
                 },
                 Theorem {
                     name: "U".to_owned(),
-                    by: "termination".to_owned(),
+                    rule: "termination".to_owned(),
                     is_helper: true,
                     entries: Vec::new(),
                 },
@@ -308,16 +322,16 @@ mod tests {
     }
 
     #[test]
-    fn what_is_written_is_read_back() {
+    fn printing_and_parsing_round_trip() {
         for rlimit in [None, Some(7)] {
-            let own = Baseline { rlimit, ..baseline() };
-            assert_eq!(parse(&print(&own)), Ok(own.clone()));
-            assert_eq!(parse(&print(&own).replace('\n', "\r\n")), Ok(own));
+            let original = Baseline { rlimit, ..baseline() };
+            assert_eq!(parse(&print(&original)), Ok(original.clone()));
+            assert_eq!(parse(&print(&original).replace('\n', "\r\n")), Ok(original));
         }
     }
 
     #[test]
-    fn each_mistake_is_told_with_its_line() {
+    fn each_error_has_its_line_number() {
         let text = print(&baseline());
         for (from, to, line, part) in [
             ("paxprove-baseline 1", "paxprove-baseline 2", 1, "newer than this program"),
@@ -343,15 +357,15 @@ mod tests {
         ] {
             let changed = text.replacen(from, to, 1);
             assert_ne!(changed, text, "{from}");
-            let Malformed { line: own, problem } = parse(&changed).unwrap_err();
+            let BaselineSyntaxError { line: error_line, problem } = parse(&changed).unwrap_err();
             assert!(problem.contains(part), "{from} -> {to}: {problem}");
-            assert_eq!(own, line, "{from} -> {to}: {problem}");
+            assert_eq!(error_line, line, "{from} -> {to}: {problem}");
         }
         assert!(parse("").is_err());
     }
 
     #[test]
-    fn a_text_that_is_cut_short_is_noticed() {
+    fn truncation_is_detected() {
         let text = print(&baseline());
         for end in 0..text.len() - 1 {
             assert!(parse(&text[..end]).is_err(), "{end}");

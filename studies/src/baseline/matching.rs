@@ -11,7 +11,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::{About, Baseline, By, Entry, Theorem};
+use super::{Baseline, Entry, FormulaKey, ProofMethod, Theorem};
 
 /// The correspondence between a baseline and a run.
 #[derive(Debug, Default)]
@@ -44,12 +44,12 @@ pub(super) struct Resplit<'a> {
 }
 
 /// Matches the recorded baseline, `old`, to the current one, `new`.
-pub(super) fn match_up<'a>(old: &'a Baseline, new: &'a Baseline) -> Matching<'a> {
+pub(super) fn match_baselines<'a>(old: &'a Baseline, new: &'a Baseline) -> Matching<'a> {
     let mut out = Matching::default();
     let ids: BTreeSet<&str> = new.entries().map(|entry| entry.id.as_str()).collect();
     for theorem in &old.theorems {
-        match new.theorems.iter().find(|own| own.name == theorem.name) {
-            Some(own) => match_theorem(theorem, own, &ids, &mut out),
+        match new.theorems.iter().find(|current| current.name == theorem.name) {
+            Some(current) => match_theorem(theorem, current, &ids, &mut out),
             None if theorem.is_helper => out.dropped.extend(&theorem.entries),
             None => {
                 out.gone.insert(theorem.name.clone(), theorem.entries.len());
@@ -63,55 +63,58 @@ pub(super) fn match_up<'a>(old: &'a Baseline, new: &'a Baseline) -> Matching<'a>
 }
 
 /// Obligations grouped by formula and action.
-type Groups<'a> = BTreeMap<&'a About, Vec<&'a Entry>>;
+type Groups<'a> = BTreeMap<&'a FormulaKey, Vec<&'a Entry>>;
 
 fn match_theorem<'a>(old: &'a Theorem, new: &'a Theorem, ids: &BTreeSet<&str>, out: &mut Matching<'a>) {
-    if old.by != new.by {
-        out.rules.push((&old.name, &old.by, &new.by));
+    if old.rule != new.rule {
+        out.rules.push((&old.name, &old.rule, &new.rule));
     }
     let (old_groups, new_groups) = (groups(old), groups(new));
-    let mut left = Left { old: old.entries.iter().collect(), new: new.entries.iter().collect() };
-    let key = |entry: &Entry| entry.closed.cost().map(|cost| cost.key.clone());
+    let mut unpaired = Unpaired { old: old.entries.iter().collect(), new: new.entries.iter().collect() };
+    let key = |entry: &Entry| entry.method.cost().map(|cost| cost.key.clone());
     let has_key = |old: &Entry, new: &Entry| key(old).is_some() && key(old) == key(new);
-    let has_about = |old: &Entry, new: &Entry| old.about.is_some() && old.about == new.about;
-    left.pair(out, |old, new| old.id == new.id && has_key(old, new));
-    left.pair(out, has_key);
-    left.pair(out, |old, new| old.id == new.id && has_about(old, new));
-    left.pair(out, |old, new| has_about(old, new) && tail(&old_groups, old) == tail(&new_groups, new));
-    left.pair(out, |old, new| old.id == new.id);
+    let has_about =
+        |old: &Entry, new: &Entry| old.formula_key.is_some() && old.formula_key == new.formula_key;
+    unpaired.pair(out, |old, new| old.id == new.id && has_key(old, new));
+    unpaired.pair(out, has_key);
+    unpaired.pair(out, |old, new| old.id == new.id && has_about(old, new));
+    unpaired.pair(out, |old, new| {
+        has_about(old, new) && case_suffix(&old_groups, old) == case_suffix(&new_groups, new)
+    });
+    unpaired.pair(out, |old, new| old.id == new.id);
 
-    let heirs = heirs(&old_groups, &new_groups);
+    let successors = find_successors(&old_groups, &new_groups);
     for (about, entries) in &old_groups {
-        let heir = heirs.get(about).copied();
+        let successor = successors.get(about).copied();
         let name = common_path(entries);
-        let before = left.take_old(|entry| entry.about.as_ref() == Some(*about));
-        let Some(heir) = heir else {
-            if old.by != new.by && is_said_elsewhere(about, &new_groups) {
+        let before = unpaired.take_old(|entry| entry.formula_key.as_ref() == Some(*about));
+        let Some(successor) = successor else {
+            if old.rule != new.rule && is_proved_by_new_rule(about, &new_groups) {
                 out.dropped.extend(before);
             } else {
-                *out.gone.entry(empty_path(&name, ids)).or_default() += entries.len();
+                *out.gone.entry(shortest_removed_prefix(&name, ids)).or_default() += entries.len();
             }
             continue;
         };
-        if heir != *about {
+        if successor != *about {
             out.edited.push(name.clone());
         }
-        let after = left.take_new(|entry| entry.about.as_ref() == Some(heir));
+        let after = unpaired.take_new(|entry| entry.formula_key.as_ref() == Some(successor));
         if !before.is_empty() || !after.is_empty() {
             out.resplit.push(Resplit { name, before, after });
         }
     }
-    out.dropped.append(&mut left.old);
-    out.added.append(&mut left.new);
+    out.dropped.append(&mut unpaired.old);
+    out.added.append(&mut unpaired.new);
 }
 
 /// The obligations that are not yet paired.
-struct Left<'a> {
+struct Unpaired<'a> {
     old: Vec<&'a Entry>,
     new: Vec<&'a Entry>,
 }
 
-impl<'a> Left<'a> {
+impl<'a> Unpaired<'a> {
     fn pair(&mut self, out: &mut Matching<'a>, is_same: impl Fn(&Entry, &Entry) -> bool) {
         let new = &mut self.new;
         self.old.retain(|old| {
@@ -139,7 +142,7 @@ fn take<'a>(from: &mut Vec<&'a Entry>, is_wanted: impl Fn(&Entry) -> bool) -> Ve
 fn groups(theorem: &Theorem) -> Groups<'_> {
     let mut groups = Groups::new();
     for entry in &theorem.entries {
-        if let Some(about) = &entry.about {
+        if let Some(about) = &entry.formula_key {
             groups.entry(about).or_default().push(entry);
         }
     }
@@ -147,17 +150,17 @@ fn groups(theorem: &Theorem) -> Groups<'_> {
 }
 
 /// A test, on their obligations, of whether the second formula may be an edited version of the first.
-type IsHeir = dyn Fn(&[&Entry], &[&Entry]) -> bool;
+type IsSuccessor = dyn Fn(&[&Entry], &[&Entry]) -> bool;
 
 /// Maps each recorded formula to its successor: itself, or a new formula in its position.
-fn heirs<'a>(old: &Groups<'a>, new: &Groups<'a>) -> BTreeMap<&'a About, &'a About> {
-    let mut heirs: BTreeMap<&About, &About> = BTreeMap::new();
+fn find_successors<'a>(old: &Groups<'a>, new: &Groups<'a>) -> BTreeMap<&'a FormulaKey, &'a FormulaKey> {
+    let mut successors: BTreeMap<&FormulaKey, &FormulaKey> = BTreeMap::new();
     for about in old.keys() {
         if let Some((same, _)) = new.get_key_value(about) {
-            heirs.insert(about, same);
+            successors.insert(about, same);
         }
     }
-    let mut free: Vec<&About> = new.keys().copied().filter(|about| !old.contains_key(about)).collect();
+    let mut free: Vec<&FormulaKey> = new.keys().copied().filter(|about| !old.contains_key(about)).collect();
     let has_same_id =
         |old: &[&Entry], new: &[&Entry]| old.iter().any(|old| new.iter().any(|new| old.id == new.id));
     let is_near = |old: &[&Entry], new: &[&Entry]| {
@@ -170,25 +173,27 @@ fn heirs<'a>(old: &Groups<'a>, new: &Groups<'a>) -> BTreeMap<&'a About, &'a Abou
         let (old, new) = (common_path(old), common_path(new));
         old.rsplit_once('.').map(|(above, _)| above) == new.rsplit_once('.').map(|(above, _)| above)
     };
-    let passes: [&IsHeir; 3] = [&has_same_id, &is_near, &has_same_parent];
-    for is_heir in passes {
+    let passes: [&IsSuccessor; 3] = [&has_same_id, &is_near, &has_same_parent];
+    for is_successor in passes {
         for (about, entries) in old {
-            if heirs.contains_key(about) {
+            if successors.contains_key(about) {
                 continue;
             }
-            let found = free.iter().position(|own| own.place == about.place && is_heir(entries, &new[own]));
+            let found = free.iter().position(|candidate| {
+                candidate.action == about.action && is_successor(entries, &new[candidate])
+            });
             if let Some(position) = found {
-                heirs.insert(about, free.remove(position));
+                successors.insert(about, free.remove(position));
             }
         }
     }
-    heirs
+    successors
 }
 
 /// Whether the theorem's new rule still proves this formula, either under any action or by proving the
 /// theorem as a whole.
-fn is_said_elsewhere(about: &About, new: &Groups<'_>) -> bool {
-    new.is_empty() || new.keys().any(|own| own.formula == about.formula)
+fn is_proved_by_new_rule(about: &FormulaKey, new: &Groups<'_>) -> bool {
+    new.is_empty() || new.keys().any(|key| key.formula == about.formula)
 }
 
 /// The longest common path prefix of the entries' ids.
@@ -202,8 +207,8 @@ fn common_path(entries: &[&Entry]) -> String {
 }
 
 /// The part of an obligation's id that follows the path of its formula.
-fn tail(groups: &Groups<'_>, entry: &Entry) -> Option<String> {
-    let path = common_path(groups.get(entry.about.as_ref()?)?);
+fn case_suffix(groups: &Groups<'_>, entry: &Entry) -> Option<String> {
+    let path = common_path(groups.get(entry.formula_key.as_ref()?)?);
     entry.id.strip_prefix(&path).map(str::to_owned)
 }
 
@@ -213,7 +218,7 @@ fn is_below(id: &str, path: &str) -> bool {
 
 /// The shortest prefix of `path` that no longer has any obligation, or `path` itself if there is none. This
 /// reports a removed theorem or action once, rather than once per conjunct.
-fn empty_path(path: &str, ids: &BTreeSet<&str>) -> String {
+fn shortest_removed_prefix(path: &str, ids: &BTreeSet<&str>) -> String {
     let ends = path.match_indices('.').map(|(end, _)| end).chain([path.len()]);
     let mut above = ends.map(|end| &path[..end]);
     above.find(|above| !ids.iter().any(|id| is_below(id, above))).unwrap_or(path).to_owned()
@@ -222,8 +227,8 @@ fn empty_path(path: &str, ids: &BTreeSet<&str>) -> String {
 impl Entry {
     /// Whether both entries have the same verification condition.
     pub(super) fn has_same_key(&self, other: &Self) -> bool {
-        match (&self.closed, &other.closed) {
-            (By::Z3(own), By::Z3(other)) => own.key == other.key,
+        match (&self.method, &other.method) {
+            (ProofMethod::Z3(cost), ProofMethod::Z3(other)) => cost.key == other.key,
             _ => false,
         }
     }
@@ -234,9 +239,9 @@ mod tests {
     use super::*;
 
     fn entry(id: &str, place: &str, formula: &str) -> Entry {
-        let about =
-            (!formula.is_empty()).then(|| About { place: place.to_owned(), formula: formula.to_owned() });
-        Entry { id: id.to_owned(), about, closed: By::Rewriting }
+        let about = (!formula.is_empty())
+            .then(|| FormulaKey { action: place.to_owned(), formula: formula.to_owned() });
+        Entry { id: id.to_owned(), formula_key: about, method: ProofMethod::Rewriting }
     }
 
     /// A baseline of one theorem, from lines `id place formula`.
@@ -245,8 +250,12 @@ mod tests {
             let words: Vec<&str> = line.split(' ').collect();
             entry(words[0], words.get(1).unwrap_or(&""), words.get(2).unwrap_or(&""))
         });
-        let theorem =
-            Theorem { name: "T".to_owned(), by: by.to_owned(), is_helper: false, entries: entries.collect() };
+        let theorem = Theorem {
+            name: "T".to_owned(),
+            rule: by.to_owned(),
+            is_helper: false,
+            entries: entries.collect(),
+        };
         Baseline {
             solver: String::new(),
             encoding: String::new(),
@@ -256,13 +265,16 @@ mod tests {
         }
     }
 
-    fn told(old: &[&str], new: &[&str]) -> String {
-        told_by(("induction", old), ("induction", new))
+    fn describe_matching(old: &[&str], new: &[&str]) -> String {
+        describe_matching_with_rules(("induction", old), ("induction", new))
     }
 
-    fn told_by((old_by, old): (&str, &[&str]), (new_by, new): (&str, &[&str])) -> String {
+    fn describe_matching_with_rules(
+        (old_by, old): (&str, &[&str]),
+        (new_by, new): (&str, &[&str]),
+    ) -> String {
         let (old, new) = (baseline(old_by, old), baseline(new_by, new));
-        let matching = match_up(&old, &new);
+        let matching = match_baselines(&old, &new);
         let ids =
             |entries: &[&Entry]| entries.iter().map(|entry| entry.id.as_str()).collect::<Vec<_>>().join(",");
         let mut out = Vec::new();
@@ -284,11 +296,11 @@ mod tests {
 
     #[test]
     fn conjuncts_in_another_order_are_the_same() {
-        assert_eq!(told(&TWO, &TWO), "");
+        assert_eq!(describe_matching(&TWO, &TWO), "");
         let swapped =
             ["T.init.I.1 init b", "T.init.I.2 init a", "T.A.I.1 A b", "T.A.I.2.old A a", "T.A.I.2.new A a"];
         assert_eq!(
-            told(&TWO, &swapped),
+            describe_matching(&TWO, &swapped),
             "T.init.I.1 is T.init.I.2; T.init.I.2 is T.init.I.1; T.A.I.1.old is T.A.I.2.old; \
              T.A.I.1.new is T.A.I.2.new; T.A.I.2 is T.A.I.1"
         );
@@ -304,28 +316,37 @@ mod tests {
             "T.A.I.1.2 A a",
             "T.A.I.2.x A b",
         ];
-        assert_eq!(told(&TWO, &other), "T.A.I.2 is T.A.I.2.x; T.A.I.1: T.A.I.1.new -> T.A.I.1.1,T.A.I.1.2");
+        assert_eq!(
+            describe_matching(&TWO, &other),
+            "T.A.I.2 is T.A.I.2.x; T.A.I.1: T.A.I.1.new -> T.A.I.1.1,T.A.I.1.2"
+        );
     }
 
     #[test]
-    fn a_conjunct_that_is_gone_is_gone_whatever_the_others_are_called() {
+    fn a_removed_conjunct_is_detected_despite_renumbering() {
         // The last of two is removed, so the remaining one loses its number.
         assert_eq!(
-            told(&TWO, &["T.init.I init a", "T.A.I.old A a", "T.A.I.new A a"]),
+            describe_matching(&TWO, &["T.init.I init a", "T.A.I.old A a", "T.A.I.new A a"]),
             "T.init.I.1 is T.init.I; T.A.I.1.old is T.A.I.old; T.A.I.1.new is T.A.I.new; \
              gone T.A.I.2 1; gone T.init.I.2 1"
         );
         // The first of two is removed.
-        assert!(told(&TWO, &["T.init.I init b", "T.A.I A b"]).contains("gone T.A.I.1 2; gone T.init.I.1 1"));
+        assert!(
+            describe_matching(&TWO, &["T.init.I init b", "T.A.I A b"])
+                .contains("gone T.A.I.1 2; gone T.init.I.1 1")
+        );
         // One of two is removed, and the other is edited.
-        assert!(told(&TWO, &["T.init.I init c", "T.A.I A c"]).contains("gone T.A.I.2 1; gone T.init.I.2 1"));
+        assert!(
+            describe_matching(&TWO, &["T.init.I init c", "T.A.I A c"])
+                .contains("gone T.A.I.2 1; gone T.init.I.2 1")
+        );
     }
 
     #[test]
-    fn what_has_nothing_below_it_is_told_by_the_shortest_path() {
-        assert_eq!(told(&TWO, &TWO[..2]), "gone T.A 3");
+    fn a_removed_subtree_is_reported_by_its_shortest_path() {
+        assert_eq!(describe_matching(&TWO, &TWO[..2]), "gone T.A 3");
         assert_eq!(
-            told(&TWO, &[&TWO[..2], &["T.B.I.1 B a", "T.B.I.2 B b"]].concat()),
+            describe_matching(&TWO, &[&TWO[..2], &["T.B.I.1 B a", "T.B.I.2 B b"]].concat()),
             "gone T.A 3; added T.B.I.1; added T.B.I.2"
         );
     }
@@ -334,29 +355,32 @@ mod tests {
     fn an_edited_conjunct_is_not_gone() {
         let edited: Vec<String> = TWO.iter().map(|line| line.replace(" b", " c")).collect();
         let edited: Vec<&str> = edited.iter().map(String::as_str).collect();
-        assert_eq!(told(&TWO, &edited), "edited T.A.I.2; edited T.init.I.2");
+        assert_eq!(describe_matching(&TWO, &edited), "edited T.A.I.2; edited T.init.I.2");
     }
 
     #[test]
-    fn helpers_come_and_go() {
+    fn helpers_may_be_added_and_dropped() {
         assert_eq!(
-            told(&["T.A.1 A a", "T.A.c.X"], &["T.A.1 A a", "T.A.c.Y"]),
+            describe_matching(&["T.A.1 A a", "T.A.c.X"], &["T.A.1 A a", "T.A.c.Y"]),
             "dropped T.A.c.X; added T.A.c.Y"
         );
     }
 
     #[test]
-    fn another_rule_has_to_speak_of_the_same() {
+    fn a_new_rule_must_prove_the_same_formulas() {
         assert_eq!(
-            told_by(("induction", &["T.A.1 A a"]), ("implied", &["T.1  a"])),
+            describe_matching_with_rules(("induction", &["T.A.1 A a"]), ("implied", &["T.1  a"])),
             "dropped T.A.1; added T.1"
         );
         assert_eq!(
-            told_by(("direct", &["T.1  a"]), ("natural induction", &["T.base"])),
+            describe_matching_with_rules(("direct", &["T.1  a"]), ("natural induction", &["T.base"])),
             "dropped T.1; added T.base"
         );
         assert_eq!(
-            told_by(("induction", &["T.A.1 A a", "T.A.2 A b"]), ("implied", &["T.1  a"])),
+            describe_matching_with_rules(
+                ("induction", &["T.A.1 A a", "T.A.2 A b"]),
+                ("implied", &["T.1  a"])
+            ),
             "gone T.A 2; dropped T.A.1; added T.1".replace("gone T.A 2", "gone T.A 1")
         );
     }

@@ -17,9 +17,9 @@ use lang::ast::{Module, Statement, Theorem, Unit, UnitKind};
 use lang::sort::Sort;
 use lang::source::Span;
 
-use self::forms::{bound_names, truth};
-use self::walk::Walk;
-use super::reach::{Reach, Sign, UnitId, Use, definition, implication};
+use self::forms::{bool_literal, bound_names};
+use self::walk::MutationWalk;
+use super::reach::{DefinitionReach, Polarity, UnitId, UseRole, definition, implication};
 use super::{Effect, Mutant, Role};
 
 /// The sorts of expressions and bound variables, by span.
@@ -27,8 +27,8 @@ pub type Sorts = BTreeMap<Span, Sort>;
 
 /// Generates the candidate mutants of all modules; the root module comes first. `final_properties` holds the
 /// indices of the root's theorems that are final properties rather than lemmas or inductive invariants.
-pub fn candidates(modules: &[&Module], sorts: &Sorts, ends: &[usize]) -> Vec<Mutant> {
-    let reach = Reach::new(modules.to_vec());
+pub fn candidate_mutants(modules: &[&Module], sorts: &Sorts, final_properties: &[usize]) -> Vec<Mutant> {
+    let reach = DefinitionReach::new(modules.to_vec());
     let mut found = Vec::new();
     for (module_idx, module) in modules.iter().enumerate() {
         let mut theorem_idx = 0;
@@ -37,19 +37,34 @@ pub fn candidates(modules: &[&Module], sorts: &Sorts, ends: &[usize]) -> Vec<Mut
             match &unit.kind {
                 UnitKind::Theorem(theorem) => {
                     if module_idx == 0 {
-                        in_theorem(&reach, sorts, this, theorem, theorem_idx, ends, &mut found);
+                        mutate_theorem(
+                            &reach,
+                            sorts,
+                            this,
+                            theorem,
+                            theorem_idx,
+                            final_properties,
+                            &mut found,
+                        );
                     }
                     theorem_idx += 1;
                 }
                 UnitKind::Assume(assume) => {
                     let name = assume.name.as_ref().map_or("ASSUME", |name| &name.text);
-                    let mut walk = Walk::new(&reach, sorts, this, name, Role::Assumption, Sign::Positive);
-                    walk.propose("drop", &assume.body, Effect::Weakens, truth(true, assume.body.span), None);
-                    walk.either(&assume.body, Sign::Positive);
-                    found.append(&mut walk.found);
+                    let mut walk =
+                        MutationWalk::new(&reach, sorts, this, name, Role::Assumption, Polarity::Positive);
+                    walk.propose(
+                        "drop",
+                        &assume.body,
+                        Effect::Weakens,
+                        bool_literal(true, assume.body.span),
+                        None,
+                    );
+                    walk.formula_or_term(&assume.body, Polarity::Positive);
+                    found.append(&mut walk.mutants);
                 }
                 UnitKind::Operator(_) | UnitKind::Function(_) => {
-                    in_definition(&reach, sorts, this, unit, ends, &mut found);
+                    mutate_definition(&reach, sorts, this, unit, final_properties, &mut found);
                 }
                 UnitKind::Constants(_)
                 | UnitKind::Variables(_)
@@ -66,8 +81,8 @@ pub fn candidates(modules: &[&Module], sorts: &Sorts, ends: &[usize]) -> Vec<Mut
 
 /// Mutates a theorem. A lemma can be dropped as a whole. In `Spec => []P`, `P` is mutated if it is written
 /// inline.
-fn in_theorem(
-    reach: &Reach<'_>,
+fn mutate_theorem(
+    reach: &DefinitionReach<'_>,
     sorts: &Sorts,
     this: UnitId,
     theorem: &Theorem,
@@ -82,20 +97,20 @@ fn in_theorem(
     let is_end = ends.contains(&theorem_idx);
     if reach.is_temporal(statement) {
         let role = if is_end { Role::Property } else { Role::Invariant };
-        let mut walk = Walk::new(reach, sorts, this, name, role, Sign::Positive);
+        let mut walk = MutationWalk::new(reach, sorts, this, name, role, Polarity::Positive);
         if let Some((_, right)) = implication(statement) {
             walk.claim(statement, right);
         }
-        found.append(&mut walk.found);
+        found.append(&mut walk.mutants);
     } else if !is_end {
-        let mut walk = Walk::new(reach, sorts, this, name, Role::Lemma, Sign::Positive);
-        walk.propose("drop", statement, Effect::Weakens, truth(true, statement.span), None);
-        found.append(&mut walk.found);
+        let mut walk = MutationWalk::new(reach, sorts, this, name, Role::Lemma, Polarity::Positive);
+        walk.propose("drop", statement, Effect::Weakens, bool_literal(true, statement.span), None);
+        found.append(&mut walk.mutants);
     }
 }
 
-fn in_definition(
-    reach: &Reach<'_>,
+fn mutate_definition(
+    reach: &DefinitionReach<'_>,
     sorts: &Sorts,
     this: UnitId,
     unit: &Unit,
@@ -115,11 +130,11 @@ fn in_definition(
     let mut roles: Vec<Role> = uses
         .keys()
         .map(|used| match used {
-            Use::Assumption => Role::Assumption,
-            Use::Initial => Role::Initial,
-            Use::Action => Role::Action,
-            Use::Statement(theorem_idx) if ends.contains(theorem_idx) => Role::Property,
-            Use::Statement(_) => Role::Invariant,
+            UseRole::Assumption => Role::Assumption,
+            UseRole::Initial => Role::Initial,
+            UseRole::Action => Role::Action,
+            UseRole::Statement(theorem_idx) if ends.contains(theorem_idx) => Role::Property,
+            UseRole::Statement(_) => Role::Invariant,
         })
         .collect();
     roles.sort_unstable();
@@ -131,8 +146,8 @@ fn in_definition(
         _ => Role::Common,
     };
     let mut signs = uses.values();
-    let first = signs.next().copied().unwrap_or(Sign::Both);
-    let sign = if signs.all(|sign| *sign == first) { first } else { Sign::Both };
+    let first = signs.next().copied().unwrap_or(Polarity::Both);
+    let sign = if signs.all(|sign| *sign == first) { first } else { Polarity::Both };
     let params = match &unit.kind {
         UnitKind::Operator(def) => def.params.iter().filter(|it| it.arity == 0).map(|it| &it.name).collect(),
         UnitKind::Function(def) => bound_names(&def.bounds),
@@ -146,10 +161,10 @@ fn in_definition(
         | UnitKind::Module(_)
         | UnitKind::Use(_) => Vec::new(),
     };
-    let mut walk = Walk::new(reach, sorts, this, name, role, sign);
+    let mut walk = MutationWalk::new(reach, sorts, this, name, role, sign);
     walk.scope.extend(params.into_iter().cloned());
-    walk.either(body, Sign::Positive);
-    found.append(&mut walk.found);
+    walk.formula_or_term(body, Polarity::Positive);
+    found.append(&mut walk.mutants);
 }
 
 /// Makes names unique by numbering all repetitions after the first.

@@ -16,7 +16,7 @@ use lang::ast::{Bound, Expr, ExprKind, Instance, Module, Statement, Theorem, Uni
 
 /// The polarity of a subformula: how weakening it affects the enclosing formula.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Sign {
+pub enum Polarity {
     /// The enclosing formula gets weaker.
     Positive,
     /// The enclosing formula gets stronger.
@@ -25,7 +25,7 @@ pub enum Sign {
     Both,
 }
 
-impl Sign {
+impl Polarity {
     /// The polarity under a negation.
     #[must_use]
     pub fn flipped(self) -> Self {
@@ -38,7 +38,7 @@ impl Sign {
 
     /// Composes polarities: `other` is relative to a subformula of polarity `self`.
     #[must_use]
-    pub fn times(self, other: Self) -> Self {
+    pub fn compose(self, other: Self) -> Self {
         match other {
             Self::Positive => self,
             Self::Negative => self.flipped(),
@@ -47,14 +47,14 @@ impl Sign {
     }
 
     /// Joins the polarities of two occurrences.
-    fn and(self, other: Self) -> Self {
+    fn join(self, other: Self) -> Self {
         if self == other { self } else { Self::Both }
     }
 }
 
 /// The role in which a definition is used.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Use {
+pub enum UseRole {
     /// Part of an `ASSUME` or `AXIOM`.
     Assumption,
     /// Part of the initial predicate of a specification.
@@ -70,7 +70,7 @@ pub type UnitId = (usize, usize);
 
 /// The result of the reachability analysis for a set of modules.
 #[derive(Debug)]
-pub struct Reach<'a> {
+pub struct DefinitionReach<'a> {
     /// The modules, the root first.
     modules: Vec<&'a Module>,
     /// Definitions by name.
@@ -80,10 +80,10 @@ pub struct Reach<'a> {
     /// The definitions that contain a temporal operator.
     temporal: BTreeSet<&'a str>,
     /// The roles of each reached definition, with its polarity in each.
-    uses: BTreeMap<UnitId, BTreeMap<Use, Sign>>,
+    uses: BTreeMap<UnitId, BTreeMap<UseRole, Polarity>>,
 }
 
-impl<'a> Reach<'a> {
+impl<'a> DefinitionReach<'a> {
     /// Runs the analysis, starting from the assumptions of all modules and the theorems of the root, which
     /// comes first.
     pub fn new(modules: Vec<&'a Module>) -> Self {
@@ -104,7 +104,7 @@ impl<'a> Reach<'a> {
     }
 
     /// The roles of a definition, or `None` if it is not reached.
-    pub fn uses(&self, unit: UnitId) -> Option<&BTreeMap<Use, Sign>> {
+    pub fn uses(&self, unit: UnitId) -> Option<&BTreeMap<UseRole, Polarity>> {
         self.uses.get(&unit)
     }
 
@@ -142,17 +142,17 @@ impl<'a> Reach<'a> {
     }
 
     fn follow_roots(&mut self) {
-        let mut todo: Vec<Waiting<'a>> = Vec::new();
+        let mut todo: Vec<WorkItem<'a>> = Vec::new();
         let mut theorem_idx = 0;
         for (module_idx, module) in self.modules.clone().into_iter().enumerate() {
             for unit in &module.units {
                 match &unit.kind {
                     UnitKind::Assume(assume) => {
-                        todo.push(Waiting {
+                        todo.push(WorkItem {
                             expr: &assume.body,
                             module_idx,
-                            as_what: Use::Assumption,
-                            sign: Sign::Positive,
+                            role: UseRole::Assumption,
+                            sign: Polarity::Positive,
                         });
                     }
                     UnitKind::Theorem(theorem) if module_idx == 0 => {
@@ -172,29 +172,29 @@ impl<'a> Reach<'a> {
                 }
             }
         }
-        while let Some(Waiting { expr, module_idx, as_what, sign }) = todo.pop() {
+        while let Some(WorkItem { expr, module_idx, role: as_what, sign }) = todo.pop() {
             let mut references = Vec::new();
-            references_in(expr, sign, &mut references);
+            collect_references(expr, sign, &mut references);
             for Reference { path, name, sign } in references {
-                let (found, given) = self.find(module_idx, &path, name);
+                let (found, given) = self.resolve_name(module_idx, &path, name);
                 // An expression substituted for a constant or variable may occur with any polarity in the
                 // instance.
-                todo.extend(given.into_iter().map(|(expr, module_idx)| Waiting {
+                todo.extend(given.into_iter().map(|(expr, module_idx)| WorkItem {
                     expr,
                     module_idx,
-                    as_what,
-                    sign: Sign::Both,
+                    role: as_what,
+                    sign: Polarity::Both,
                 }));
                 for unit_id in found {
                     let uses = self.uses.entry(unit_id).or_default();
                     let known = uses.get(&as_what).copied();
-                    let joined = known.map_or(sign, |known| known.and(sign));
+                    let joined = known.map_or(sign, |known| known.join(sign));
                     if known != Some(joined) {
                         uses.insert(as_what, joined);
-                        todo.extend(self.body(unit_id).map(|expr| Waiting {
+                        todo.extend(self.body(unit_id).map(|expr| WorkItem {
                             expr,
                             module_idx: unit_id.0,
-                            as_what,
+                            role: as_what,
                             sign: joined,
                         }));
                     }
@@ -206,22 +206,27 @@ impl<'a> Reach<'a> {
     /// Resolves `name`, qualified by the instance names in `path`, to the definitions that it may denote.
     /// Also returns the expressions that those instances substitute for constants and variables, each with
     /// the module where it occurs.
-    fn find(&self, module_idx: usize, path: &[&str], name: &str) -> (Vec<UnitId>, Vec<(&'a Expr, usize)>) {
+    fn resolve_name(
+        &self,
+        module_idx: usize,
+        path: &[&str],
+        name: &str,
+    ) -> (Vec<UnitId>, Vec<(&'a Expr, usize)>) {
         let mut at = Some(module_idx);
-        let mut given = Vec::new();
+        let mut substituted = Vec::new();
         for step in path {
             let instance = at.and_then(|at| Some((at, self.instance(at, step)?)));
-            let Some((own, instance)) = instance else {
+            let Some((in_module, instance)) = instance else {
                 at = None;
                 break;
             };
-            given.extend(instance.substitutions.iter().map(|(_, value)| (value, own)));
+            substituted.extend(instance.substitutions.iter().map(|(_, value)| (value, in_module)));
             at = self.modules.iter().position(|module| module.name.text == instance.module.text);
         }
         let all = self.named.get(name).cloned().unwrap_or_default();
-        let own: Vec<UnitId> =
+        let in_module: Vec<UnitId> =
             all.iter().filter(|(module_idx, _)| Some(*module_idx) == at).copied().collect();
-        (if own.is_empty() { all } else { own }, given)
+        (if in_module.is_empty() { all } else { in_module }, substituted)
     }
 
     /// Looks up a named instance in a module.
@@ -236,30 +241,30 @@ impl<'a> Reach<'a> {
         definition(&self.modules[module_idx].units[unit_idx]).map(|(_, body)| body)
     }
 
-    fn theorem(&self, theorem: &'a Theorem, theorem_idx: usize, todo: &mut Vec<Waiting<'a>>) {
-        let as_what = Use::Statement(theorem_idx);
-        let waiting = |expr, sign| Waiting { expr, module_idx: 0, as_what, sign };
+    fn theorem(&self, theorem: &'a Theorem, theorem_idx: usize, todo: &mut Vec<WorkItem<'a>>) {
+        let as_what = UseRole::Statement(theorem_idx);
+        let waiting = |expr, sign| WorkItem { expr, module_idx: 0, role: as_what, sign };
         match &theorem.statement {
             Statement::Formula(formula) => match implication(formula) {
                 Some((left, right)) if self.is_temporal(formula) => {
-                    self.system(left, todo);
-                    todo.push(waiting(right, Sign::Positive));
+                    self.split_specification(left, todo);
+                    todo.push(waiting(right, Polarity::Positive));
                 }
-                _ => todo.push(waiting(formula, Sign::Positive)),
+                _ => todo.push(waiting(formula, Polarity::Positive)),
             },
             // The assumptions and the goal of a sequent are all followed with mixed polarity.
             Statement::AssumeProve(sequent) => {
                 let mut sequents = vec![sequent];
                 while let Some(sequent) = sequents.pop() {
-                    todo.push(waiting(&sequent.goal, Sign::Both));
+                    todo.push(waiting(&sequent.goal, Polarity::Both));
                     for assumption in &sequent.assumptions {
                         match assumption {
                             lang::ast::Assumption::Formula(formula) => {
-                                todo.push(waiting(formula, Sign::Both));
+                                todo.push(waiting(formula, Polarity::Both));
                             }
                             lang::ast::Assumption::Sequent(inner) => sequents.push(inner),
                             lang::ast::Assumption::New { domain, .. } => {
-                                todo.extend(domain.iter().map(|domain| waiting(domain, Sign::Both)));
+                                todo.extend(domain.iter().map(|domain| waiting(domain, Polarity::Both)));
                             }
                         }
                     }
@@ -270,8 +275,13 @@ impl<'a> Reach<'a> {
 
     /// Splits a specification: `N` in `[][N]_v` is an action, non-temporal conjuncts are initial predicates,
     /// and fairness is ignored because safety does not depend on it.
-    fn system(&self, expr: &'a Expr, todo: &mut Vec<Waiting<'a>>) {
-        let found = |expr, as_what, module_idx| Waiting { expr, module_idx, as_what, sign: Sign::Positive };
+    fn split_specification(&self, expr: &'a Expr, todo: &mut Vec<WorkItem<'a>>) {
+        let found = |expr, as_what, module_idx| WorkItem {
+            expr,
+            module_idx,
+            role: as_what,
+            sign: Polarity::Positive,
+        };
         let mut waiting = vec![(expr, 0)];
         let mut seen: BTreeSet<UnitId> = BTreeSet::new();
         while let Some((expr, at)) = waiting.pop() {
@@ -280,13 +290,13 @@ impl<'a> Reach<'a> {
                 ExprKind::Prefix { operator, operand } if operator.text == "[]" => {
                     waiting.push((operand, at));
                 }
-                ExprKind::ActionBox { action, .. } => todo.push(found(action, Use::Action, at)),
+                ExprKind::ActionBox { action, .. } => todo.push(found(action, UseRole::Action, at)),
                 ExprKind::Fairness { .. } => {}
-                _ if !self.is_temporal(expr) => todo.push(found(expr, Use::Initial, at)),
+                _ if !self.is_temporal(expr) => todo.push(found(expr, UseRole::Initial, at)),
                 ExprKind::Name(_) | ExprKind::Apply { .. } | ExprKind::Path(_) => {
                     let names = names(expr);
                     let Some((name, path)) = names.split_last() else { continue };
-                    for unit_id in self.find(at, path, name).0 {
+                    for unit_id in self.resolve_name(at, path, name).0 {
                         if seen.insert(unit_id) {
                             waiting.extend(self.body(unit_id).map(|body| (body, unit_id.0)));
                         }
@@ -379,44 +389,47 @@ fn names(expr: &Expr) -> Vec<&str> {
 }
 
 /// A worklist item: an expression whose names are still to be followed, with its module, role and polarity.
-struct Waiting<'a> {
+struct WorkItem<'a> {
     expr: &'a Expr,
     module_idx: usize,
-    as_what: Use,
-    sign: Sign,
+    role: UseRole,
+    sign: Polarity,
 }
 
 /// An occurrence of a name, with its instance qualifiers and its polarity.
 struct Reference<'a> {
     path: Vec<&'a str>,
     name: &'a str,
-    sign: Sign,
+    sign: Polarity,
 }
 
 /// Collects all occurrences of names in an expression.
-fn references_in<'a>(expr: &'a Expr, sign: Sign, into: &mut Vec<Reference<'a>>) {
+fn collect_references<'a>(expr: &'a Expr, sign: Polarity, into: &mut Vec<Reference<'a>>) {
     let mut waiting = vec![(expr, sign)];
     while let Some((expr, sign)) = waiting.pop() {
         let mut path = names(expr);
         into.extend(path.pop().map(|name| Reference { path, name, sign }));
-        for_each_signed(expr, sign, |child, sign| waiting.push((child, sign)));
+        for_each_with_polarity(expr, sign, |child, sign| waiting.push((child, sign)));
     }
 }
 
 /// Calls `visit` on each operand of a formula, with its polarity.
-fn for_each_signed<'a>(expr: &'a Expr, sign: Sign, mut visit: impl FnMut(&'a Expr, Sign)) {
-    let domains = |bounds: &'a [Bound], visit: &mut dyn FnMut(&'a Expr, Sign)| {
-        bounds.iter().filter_map(|bound| bound.domain.as_ref()).for_each(|domain| visit(domain, Sign::Both));
+fn for_each_with_polarity<'a>(expr: &'a Expr, sign: Polarity, mut visit: impl FnMut(&'a Expr, Polarity)) {
+    let domains = |bounds: &'a [Bound], visit: &mut dyn FnMut(&'a Expr, Polarity)| {
+        bounds
+            .iter()
+            .filter_map(|bound| bound.domain.as_ref())
+            .for_each(|domain| visit(domain, Polarity::Both));
     };
     match expr.kind.as_ref() {
         ExprKind::Paren(inner) | ExprKind::Label { body: inner, .. } => visit(inner, sign),
         ExprKind::Junction { items, .. } => items.iter().for_each(|item| visit(item, sign)),
-        ExprKind::Chain { operator, operands } if is_junctor(&operator.text) => {
+        ExprKind::Chain { operator, operands } if is_and_or(&operator.text) => {
             for operand in operands {
                 visit(operand, sign);
             }
         }
-        ExprKind::Infix { operator, left, right } if is_junctor(&operator.text) => {
+        ExprKind::Infix { operator, left, right } if is_and_or(&operator.text) => {
             visit(left, sign);
             visit(right, sign);
         }
@@ -432,20 +445,20 @@ fn for_each_signed<'a>(expr: &'a Expr, sign: Sign, mut visit: impl FnMut(&'a Exp
             visit(body, sign);
         }
         ExprKind::If { condition, then, otherwise } => {
-            visit(condition, Sign::Both);
+            visit(condition, Polarity::Both);
             visit(then, sign);
             visit(otherwise, sign);
         }
         ExprKind::Let { body, .. } => {
             expr.for_each_child(|child| {
                 let is_body = std::ptr::eq(child, body);
-                visit(child, if is_body { sign } else { Sign::Both });
+                visit(child, if is_body { sign } else { Polarity::Both });
             });
         }
-        _ => expr.for_each_child(|child| visit(child, Sign::Both)),
+        _ => expr.for_each_child(|child| visit(child, Polarity::Both)),
     }
 }
 
-fn is_junctor(symbol: &str) -> bool {
+fn is_and_or(symbol: &str) -> bool {
     matches!(symbol, "/\\" | "\\/")
 }

@@ -17,7 +17,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::Mutant;
-use super::run::{Fate, Judged, Judging};
+use super::run::{Fate, MutantResult, MutationOptions};
 
 /// One line of a mutation log.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -38,14 +38,14 @@ pub struct Line {
 
 /// The outcomes read from a log.
 #[derive(Debug, Default)]
-pub struct Known {
-    judged: IndexMap<String, Judged>,
+pub struct RecordedOutcomes {
+    judged: IndexMap<String, MutantResult>,
     /// The line numbers that could not be parsed.
     pub damaged: Vec<usize>,
     ends_in_line: bool,
 }
 
-impl Known {
+impl RecordedOutcomes {
     /// Reads a log. A missing file is an empty log.
     pub fn read(path: &Path) -> Result<Self> {
         let mut bytes = Vec::new();
@@ -68,7 +68,7 @@ impl Known {
             }
             match serde_json::from_slice::<Line>(line) {
                 Ok(Line { key, mutant: _, place: _, change: _, fate, because }) => {
-                    known.judged.insert(key, Judged { fate, because });
+                    known.judged.insert(key, MutantResult { fate, because });
                 }
                 Err(_) => known.damaged.push(line_idx + 1),
             }
@@ -77,18 +77,18 @@ impl Known {
     }
 
     /// The recorded outcome of the mutant with this key.
-    pub fn of(&self, key: &str) -> Option<&Judged> {
+    pub fn look_up(&self, key: &str) -> Option<&MutantResult> {
         self.judged.get(key)
     }
 }
 
 /// A log that is open for appending.
 #[derive(Debug)]
-pub struct Log {
+pub struct MutationLog {
     file: File,
 }
 
-impl Log {
+impl MutationLog {
     /// Creates a new log; fails if the file exists.
     pub fn create(path: &Path) -> Result<Self> {
         let file = OpenOptions::new().write(true).create_new(true).open(path);
@@ -99,7 +99,7 @@ impl Log {
     }
 
     /// Opens the log that `known` was read from, creating it if necessary.
-    pub fn append(path: &Path, known: &Known) -> Result<Self> {
+    pub fn append(path: &Path, known: &RecordedOutcomes) -> Result<Self> {
         let file = OpenOptions::new().append(true).create(true).open(path);
         let mut file = file.with_context(|| format!("cannot write `{}`", path.display()))?;
         if known.ends_in_line {
@@ -110,12 +110,18 @@ impl Log {
     }
 
     /// Appends a line with a single write.
-    pub fn add(&mut self, sources: &SourceMap, mutant: &Mutant, key: &str, judged: &Judged) -> Result<()> {
+    pub fn add(
+        &mut self,
+        sources: &SourceMap,
+        mutant: &Mutant,
+        key: &str,
+        judged: &MutantResult,
+    ) -> Result<()> {
         let line = Line {
             key: key.to_owned(),
             mutant: mutant.name.clone(),
-            place: mutant.place_text(sources),
-            change: mutant.change(),
+            place: mutant.location_text(sources),
+            change: mutant.describe_change(),
             fate: judged.fate,
             because: judged.because.clone(),
         };
@@ -126,7 +132,7 @@ impl Log {
 }
 
 /// The key of a mutant: a hash of everything that its outcome depends on.
-pub fn key(sources: &SourceMap, mutant: &Mutant, judging: &Judging<'_>) -> String {
+pub fn key(sources: &SourceMap, mutant: &Mutant, judging: &MutationOptions<'_>) -> String {
     let mut hasher = blake3::Hasher::new();
     // The length prefix makes the boundaries between strings unambiguous.
     let mut add = |text: &str| {
@@ -134,7 +140,7 @@ pub fn key(sources: &SourceMap, mutant: &Mutant, judging: &Judging<'_>) -> Strin
     };
     add(identity::VERSION);
     add(&identity::z3_version());
-    let Judging { solving, is_exhaustive } = judging;
+    let MutationOptions { solving, is_exhaustive } = judging;
     let Solving { limits, rlimit, search, .. } = solving;
     add(&format!("{limits:?} {rlimit:?} {search:?} {is_exhaustive}"));
     for file in &sources.files {
@@ -153,18 +159,18 @@ mod tests {
         r#"{"key":"1","mutant":"A.1.drop","place":"a.pax:1:1","change":"c","fate":"survives","because":""}"#;
 
     #[test]
-    fn damaged_lines_are_told_and_do_not_count() {
+    fn corrupt_lines_are_reported_and_ignored() {
         let text = format!("{LINE}\n{{\"key\":\"2\",\n\n{}", LINE.replace("\"1\"", "\"3\""));
-        let known = Known::parse(text.as_bytes());
+        let known = RecordedOutcomes::parse(text.as_bytes());
         assert_eq!(known.damaged, [2]);
         assert!(known.ends_in_line);
-        assert_eq!(known.of("1").map(|judged| judged.fate), Some(Fate::Survives));
-        assert_eq!(known.of("2"), None);
-        assert!(known.of("3").is_some());
+        assert_eq!(known.look_up("1").map(|judged| judged.fate), Some(Fate::Survives));
+        assert_eq!(known.look_up("2"), None);
+        assert!(known.look_up("3").is_some());
     }
 
     #[test]
-    fn an_unknown_fate_is_damage() {
-        assert_eq!(Known::parse(LINE.replace("survives", "flourishes").as_bytes()).damaged, [1]);
+    fn an_unknown_outcome_is_corruption() {
+        assert_eq!(RecordedOutcomes::parse(LINE.replace("survives", "flourishes").as_bytes()).damaged, [1]);
     }
 }

@@ -5,8 +5,8 @@
 //! not depend on earlier queries, so reuse only saves time. A mutant is abandoned at the first failed
 //! obligation that one of its theorems cannot do without, regardless of the other obligations.
 
-mod because;
 mod parallel;
+mod reason;
 mod spec;
 mod table;
 mod watch;
@@ -20,7 +20,7 @@ use engine::driver::{self, exit};
 use engine::driver::{Front, Run, Until};
 use engine::event::Event;
 use engine::exit::ExitStatus;
-use engine::load::Loaded;
+use engine::load::LoadedModule;
 use engine::model::ConfiguredModel;
 use engine::resources::StageTimes;
 use engine::select::Selection;
@@ -32,17 +32,17 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use solver::backend::Backend;
 
-use self::because::because;
 use self::parallel::in_parallel;
-use self::spec::{ends, sorts};
-use self::table::{Recorder, Replayer, Table};
-use self::watch::Watch;
+use self::reason::describe_outcome;
+use self::spec::{final_property_indices, sorts_by_span};
+use self::table::{Recorder, Replayer, ResultTable};
+use self::watch::FailureWatch;
 use super::Mutant;
-use super::operators::candidates;
+use super::operators::candidate_mutants;
 
 /// The options for running mutants.
 #[derive(Clone, Copy)]
-pub struct Judging<'a> {
+pub struct MutationOptions<'a> {
     /// The solver options. Its number of workers is the number of mutants run in parallel.
     pub solving: Solving<'a>,
     /// Whether to try all obligations of a mutant, even after one fails.
@@ -96,7 +96,7 @@ impl Fate {
 
 /// The outcome of a mutant, with its evidence.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Judged {
+pub struct MutantResult {
     /// The outcome.
     pub fate: Fate,
     /// The obligation, premises or message that shows the outcome; empty for a survivor.
@@ -104,29 +104,29 @@ pub struct Judged {
 }
 
 /// A spec with its proof result and its mutants.
-pub struct Subject {
+pub struct MutationTarget {
     /// The result of proving the original spec.
     pub run: Run,
     /// Its mutants, in source order.
     pub mutants: Vec<Mutant>,
     /// The number of candidates rejected because of name or sort errors.
-    pub n_no_spec: usize,
+    pub n_ill_formed: usize,
     /// The number of candidates that are identical to the spec or to another mutant.
-    pub n_same: usize,
-    material: Material,
+    pub n_duplicates: usize,
+    material: MutantInputs,
 }
 
 /// The inputs needed to build and run mutants.
-struct Material {
+struct MutantInputs {
     file: PathBuf,
-    table: Table,
+    table: ResultTable,
     sources: SourceMap,
     model: Option<ConfiguredModel>,
     /// The root, then the modules that it refers to.
     modules: Vec<ast::Module>,
 }
 
-impl Subject {
+impl MutationTarget {
     /// Whether the original spec is proved. If it is not, its mutants are uninformative.
     pub fn is_proved(&self) -> bool {
         exit(&self.run) == ExitStatus::Proved
@@ -135,9 +135,13 @@ impl Subject {
 }
 
 /// Proves a spec and finds its mutants.
-pub fn subject(file: &Path, loaded: Loaded, judging: &Judging<'_>) -> Result<Subject> {
-    let table = Table::default();
-    let material = Material {
+pub fn prepare_target(
+    file: &Path,
+    loaded: LoadedModule,
+    options: &MutationOptions<'_>,
+) -> Result<MutationTarget> {
+    let table = ResultTable::default();
+    let material = MutantInputs {
         file: file.to_owned(),
         table: table.clone(),
         sources: loaded.sources.clone(),
@@ -146,42 +150,48 @@ pub fn subject(file: &Path, loaded: Loaded, judging: &Judging<'_>) -> Result<Sub
     };
     let front = driver::front(file, loaded, StageTimes::default(), Until::Obligations);
     let record = |worker_idx: usize| -> Box<dyn Backend + Send> {
-        Box::new(Recorder { inner: backend(judging, worker_idx), table: table.clone() })
+        Box::new(Recorder { inner: backend(options, worker_idx), table: table.clone() })
     };
-    let solving =
-        Solving { backends: &record, search: None, strengthens: false, persists: false, ..judging.solving };
+    let solving = Solving {
+        backends: &record,
+        search: None,
+        may_redecompose: false,
+        may_retry: false,
+        ..options.solving
+    };
     let run = driver::prove(front, &Selection::default(), &solving)?;
-    let mut subject = Subject { run, mutants: Vec::new(), n_no_spec: 0, n_same: 0, material };
-    find_mutants(&mut subject, judging);
+    let mut subject = MutationTarget { run, mutants: Vec::new(), n_ill_formed: 0, n_duplicates: 0, material };
+    find_mutants(&mut subject, options);
     Ok(subject)
 }
 
-fn backend(judging: &Judging<'_>, worker_idx: usize) -> Box<dyn Backend + Send> {
-    judging.solving.backends.backend(worker_idx, judging.solving.stop)
+fn backend(options: &MutationOptions<'_>, worker_idx: usize) -> Box<dyn Backend + Send> {
+    options.solving.backends.backend(worker_idx, options.solving.stop)
 }
 
 /// Keeps the candidates that are well formed, dropping those that duplicate the spec or an earlier candidate.
-fn find_mutants(subject: &mut Subject, judging: &Judging<'_>) {
+fn find_mutants(subject: &mut MutationTarget, options: &MutationOptions<'_>) {
     let Some(typed) = &subject.run.front.typed else {
         return;
     };
     let modules: Vec<&ast::Module> =
         subject.material.modules.iter().filter(|module| !module.standard).collect();
-    let candidates = candidates(&modules, &sorts(typed), &ends(&subject.run));
+    let candidates =
+        candidate_mutants(&modules, &sorts_by_span(typed), &final_property_indices(&subject.run));
     let material = &subject.material;
-    let texts = in_parallel(judging.solving.n_workers, &candidates, judging.solving.stop, |mutant| {
-        let front = mutated(material, mutant, Until::Typed);
+    let texts = in_parallel(options.solving.n_workers, &candidates, options.solving.stop, |mutant| {
+        let front = analyze_mutant(material, mutant, Until::Typed);
         Some(front.typed.map(|typed| lang::print_typed::module(&typed)))
     });
     let mut seen = IndexSet::from([lang::print_typed::module(typed)]);
     for (mutant, text) in candidates.into_iter().zip(texts) {
         match text.flatten() {
-            None => subject.n_no_spec += 1,
+            None => subject.n_ill_formed += 1,
             Some(text) => {
                 if seen.insert(text) {
                     subject.mutants.push(mutant);
                 } else {
-                    subject.n_same += 1;
+                    subject.n_duplicates += 1;
                 }
             }
         }
@@ -189,66 +199,70 @@ fn find_mutants(subject: &mut Subject, judging: &Judging<'_>) {
 }
 
 /// Runs the front end on a mutant, up to the stage `until`.
-fn mutated(material: &Material, mutant: &Mutant, until: Until) -> Front {
+fn analyze_mutant(material: &MutantInputs, mutant: &Mutant, until: Until) -> Front {
     // A mutant's module index counts only non-standard modules.
-    let own: Vec<usize> =
+    let user_modules: Vec<usize> =
         (0..material.modules.len()).filter(|idx| !material.modules[*idx].standard).collect();
-    let modules: Vec<&ast::Module> = own.iter().map(|idx| &material.modules[*idx]).collect();
+    let modules: Vec<&ast::Module> = user_modules.iter().map(|idx| &material.modules[*idx]).collect();
     let (position, changed) = mutant.apply(&modules);
     let mut all = material.modules.clone();
-    all[own[position]] = changed;
+    all[user_modules[position]] = changed;
     let root = all.remove(0);
-    let loaded = Loaded::of_parsed(material.sources.clone(), root, all, material.model.clone());
+    let loaded = LoadedModule::from_parsed(material.sources.clone(), root, all, material.model.clone());
     driver::front(&material.file, loaded, StageTimes::default(), until)
 }
 
 /// Runs mutants, calling `on_done` from any thread as each finishes. A mutant that was not finished because
 /// of an interrupt has no result.
-pub fn judge(
-    subject: &Subject,
+pub fn run_mutants(
+    subject: &MutationTarget,
     mutants: &[&Mutant],
-    judging: &Judging<'_>,
-    on_done: &(dyn Fn(usize, &Judged) + Sync),
-) -> Vec<Option<Judged>> {
-    let places: Vec<usize> = (0..mutants.len()).collect();
+    options: &MutationOptions<'_>,
+    on_done: &(dyn Fn(usize, &MutantResult) + Sync),
+) -> Vec<Option<MutantResult>> {
+    let indices: Vec<usize> = (0..mutants.len()).collect();
     let material = &subject.material;
-    in_parallel(judging.solving.n_workers, &places, judging.solving.stop, |place| {
-        let judged = judge_one(material, mutants[*place], judging)?;
-        on_done(*place, &judged);
+    in_parallel(options.solving.n_workers, &indices, options.solving.stop, |index| {
+        let judged = run_mutant(material, mutants[*index], options)?;
+        on_done(*index, &judged);
         Some(judged)
     })
 }
 
-fn judge_one(material: &Material, mutant: &Mutant, judging: &Judging<'_>) -> Option<Judged> {
-    let front = mutated(material, mutant, Until::Obligations);
+fn run_mutant(
+    material: &MutantInputs,
+    mutant: &Mutant,
+    options: &MutationOptions<'_>,
+) -> Option<MutantResult> {
+    let front = analyze_mutant(material, mutant, Until::Obligations);
     let Some(decomposition) = &front.decomposition else {
         let because = front.diagnostics.first().map(|it| it.message.clone()).unwrap_or_default();
-        return Some(Judged { fate: Fate::NoSpec, because });
+        return Some(MutantResult { fate: Fate::NoSpec, because });
     };
-    let watch = Watch::new(decomposition, judging.is_exhaustive);
+    let watch = FailureWatch::new(decomposition, options.is_exhaustive);
     let make_backend = |worker_idx: usize| -> Box<dyn Backend + Send> {
         Box::new(Replayer {
             table: material.table.clone(),
             is_enough: Arc::clone(&watch.is_enough),
-            inner: backend(judging, worker_idx),
+            inner: backend(options, worker_idx),
         })
     };
-    let tell = |event: Event<'_>| watch.see(event);
+    let tell = |event: Event<'_>| watch.observe(event);
     // Invariant inference and retries are off: if they could rescue a mutant, its first failure would mean
     // nothing.
     let solving = Solving {
         n_workers: 1,
         backends: &make_backend,
-        tell: &tell,
-        strengthens: false,
-        persists: false,
-        ..judging.solving
+        on_event: &tell,
+        may_redecompose: false,
+        may_retry: false,
+        ..options.solving
     };
     let run = match driver::prove(front, &Selection::default(), &solving) {
         Ok(run) => run,
-        Err(error) => return Some(Judged { fate: Fate::NoSpec, because: format!("{error:#}") }),
+        Err(error) => return Some(MutantResult { fate: Fate::NoSpec, because: format!("{error:#}") }),
     };
-    if judging.solving.stop.is_set() {
+    if options.solving.stop.is_set() {
         return None;
     }
     let fate = match exit(&run) {
@@ -268,7 +282,7 @@ fn judge_one(material: &Material, mutant: &Mutant, judging: &Judging<'_>) -> Opt
         ExitStatus::Usage => Fate::NoSpec,
         ExitStatus::Internal => Fate::Disagreement,
     };
-    Some(Judged { fate, because: because(&run, fate, watch.failed()) })
+    Some(MutantResult { fate, because: describe_outcome(&run, fate, watch.failed()) })
 }
 
 /// Whether a counterexample to some obligation was confirmed.

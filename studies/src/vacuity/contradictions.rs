@@ -3,21 +3,21 @@
 
 use engine::driver::Proof;
 use engine::unfinished::is_untried;
-use engine::vacuity::contradiction::{Contradiction, Part, Role};
+use engine::vacuity::contradiction::{Contradiction, ContradictionPremise, PremiseKind};
 use engine::verdict::VacuityVerdict;
-use engine::words::listed;
+use engine::wording::listed;
 use lang::diag::{Code, Diagnostic};
 use vcgen::decompose::Decomposition;
 use vcgen::obligation::{VacuityCheck, VacuitySubject};
 
 /// The diagnostic of each vacuity check, if any. Each contradiction is reported only once.
-pub fn by_check(decomposition: &Decomposition, proof: &Proof) -> Vec<Option<Diagnostic>> {
+pub fn diagnostics_by_check(decomposition: &Decomposition, proof: &Proof) -> Vec<Option<Diagnostic>> {
     let checks = decomposition.tree.vacuity.iter().zip(&proof.verdicts.vacuity);
     let are_assumptions_contradictory = checks.clone().any(|(check, verdict)| {
         check.subject == VacuitySubject::Assumptions
             && matches!(verdict, VacuityVerdict::Contradictory { .. })
     });
-    let mut told: Vec<Option<Diagnostic>> = Vec::new();
+    let mut diagnostics: Vec<Option<Diagnostic>> = Vec::new();
     for (check, verdict) in checks {
         let finding = match verdict {
             VacuityVerdict::NoneFound | VacuityVerdict::NotSelected => None,
@@ -26,30 +26,31 @@ pub fn by_check(decomposition: &Decomposition, proof: &Proof) -> Vec<Option<Diag
             {
                 None
             }
-            VacuityVerdict::NotChecked(why) => Some(unchecked(decomposition, check, why)),
+            VacuityVerdict::NotChecked(why) => Some(unchecked_diagnostic(decomposition, check, why)),
             VacuityVerdict::Contradictory { core } => match proof.contradictions.get(&check.obligation) {
                 Some(contradiction) => {
                     let is_of_assumptions = are_assumptions_contradictory
                         && check.subject != VacuitySubject::Assumptions
-                        && contradiction.parts.iter().all(|part| part.role == Role::Fact);
-                    (!is_of_assumptions).then(|| explained(check, contradiction))
+                        && contradiction.premises.iter().all(|part| part.role == PremiseKind::Fact);
+                    (!is_of_assumptions).then(|| contradiction_diagnostic(check, contradiction))
                 }
-                None => Some(unexplained(decomposition, check, core)),
+                None => Some(core_diagnostic(decomposition, check, core)),
             },
         };
         let is_same = |other: &Diagnostic, finding: &Diagnostic| {
             (other.code, &other.primary, &other.secondary)
                 == (finding.code, &finding.primary, &finding.secondary)
         };
-        let finding = finding.filter(|finding| !told.iter().flatten().any(|other| is_same(other, finding)));
-        told.push(finding);
+        let finding =
+            finding.filter(|finding| !diagnostics.iter().flatten().any(|other| is_same(other, finding)));
+        diagnostics.push(finding);
     }
-    told
+    diagnostics
 }
 
-fn explained(check: &VacuityCheck, contradiction: &Contradiction) -> Diagnostic {
-    let names = names(&contradiction.parts);
-    let are_involved = |role: Role| contradiction.parts.iter().any(|part| part.role == role);
+fn contradiction_diagnostic(check: &VacuityCheck, contradiction: &Contradiction) -> Diagnostic {
+    let names = premise_names(&contradiction.premises);
+    let are_involved = |role: PremiseKind| contradiction.premises.iter().any(|part| part.role == role);
     let (code, message, help) = match &check.subject {
         VacuitySubject::Assumptions => match &contradiction.emptied_set {
             Some(set) => (
@@ -57,20 +58,26 @@ fn explained(check: &VacuityCheck, contradiction: &Contradiction) -> Diagnostic 
                 format!("{} can hold only if `{set}` is empty", listed(&names)),
                 format!("fix the assumption, or write `ASSUME {set} = {{}}` if that is intended"),
             ),
-            None => (Code("contradiction"), contradictory(&names), "weaken or fix one of them".to_owned()),
+            None => (
+                Code("contradiction"),
+                describe_contradiction(&names),
+                "weaken or fix one of them".to_owned(),
+            ),
         },
-        _ if !are_involved(Role::Condition) && !names.is_empty() => {
-            let message = format!("no state satisfies the invariant: {}", contradictory(&names));
+        _ if !are_involved(PremiseKind::Condition) && !names.is_empty() => {
+            let message = format!("no state satisfies the invariant: {}", describe_contradiction(&names));
             (Code("contradiction"), message, "weaken or fix one of them".to_owned())
         }
         VacuitySubject::Initial { theorem } => {
-            let message =
-                format!("the specification of `{theorem}` has no initial state: {}", conditions(&names));
+            let message = format!(
+                "the specification of `{theorem}` has no initial state: {}",
+                describe_conditions(&names)
+            );
             (Code("no-initial-state"), message, "fix one of the conditions".to_owned())
         }
         VacuitySubject::Action { theorem: _, branch } => {
-            let message = format!("`{branch}` is never enabled: {}", conditions(&names));
-            let help = if are_involved(Role::Conjunct) {
+            let message = format!("`{branch}` is never enabled: {}", describe_conditions(&names));
+            let help = if are_involved(PremiseKind::Conjunct) {
                 "check whether the condition or the invariant is wrong".to_owned()
             } else {
                 "fix one of the conditions, or remove the action".to_owned()
@@ -78,17 +85,17 @@ fn explained(check: &VacuityCheck, contradiction: &Contradiction) -> Diagnostic 
             (Code("dead-action"), message, help)
         }
     };
-    let mut parts = contradiction.parts.iter();
+    let mut parts = contradiction.premises.iter();
     let first = parts.next();
     let span = first.map_or(check.span, |part| part.span);
     let label = match (&contradiction.instance, first) {
         (Some(instance), _) => instance.to_string(),
-        (None, Some(part)) => label(part),
+        (None, Some(part)) => primary_label(part),
         (None, None) => "this".to_owned(),
     };
     let mut finding = Diagnostic::error(code, message, span, label);
     for part in parts {
-        finding = finding.because(part.span, label_of_other(part));
+        finding = finding.because(part.span, secondary_label(part));
     }
     if !contradiction.is_minimal {
         finding = finding.note("this set may not be minimal: minimization did not finish");
@@ -99,11 +106,11 @@ fn explained(check: &VacuityCheck, contradiction: &Contradiction) -> Diagnostic 
     } else if check.subject == VacuitySubject::Assumptions {
         finding = finding.note("anything follows from these, so no theorem of the module counts as proved");
     }
-    finding.help(case_help(contradiction).unwrap_or(help))
+    finding.help(instantiation_help(contradiction).unwrap_or(help))
 }
 
 /// A suggested fix for a quantifier instance that is false.
-fn case_help(contradiction: &Contradiction) -> Option<String> {
+fn instantiation_help(contradiction: &Contradiction) -> Option<String> {
     let instance = contradiction.instance.as_ref().filter(|instance| instance.is_false)?;
     let of_set = |wanted: &[&str]| {
         instance.values.iter().find(|(_, value)| wanted.contains(&value.as_str())).map(|(name, _)| name)
@@ -115,7 +122,7 @@ fn case_help(contradiction: &Contradiction) -> Option<String> {
     Some(format!("require `{name}` to be finite or bounded: `IsFiniteSet({name}) => ...`"))
 }
 
-fn contradictory(names: &[String]) -> String {
+fn describe_contradiction(names: &[String]) -> String {
     match names {
         [] => "the premises contradict each other".to_owned(),
         [one] => format!("`{one}` contradicts itself"),
@@ -123,7 +130,7 @@ fn contradictory(names: &[String]) -> String {
     }
 }
 
-fn conditions(names: &[String]) -> String {
+fn describe_conditions(names: &[String]) -> String {
     if names.is_empty() {
         "its conditions contradict each other".to_owned()
     } else {
@@ -131,7 +138,7 @@ fn conditions(names: &[String]) -> String {
     }
 }
 
-fn names(parts: &[Part]) -> Vec<String> {
+fn premise_names(parts: &[ContradictionPremise]) -> Vec<String> {
     let mut names: Vec<String> = Vec::new();
     for name in parts.iter().filter_map(|part| part.name.as_ref()) {
         if !names.contains(name) {
@@ -141,21 +148,23 @@ fn names(parts: &[Part]) -> Vec<String> {
     names
 }
 
-fn label(part: &Part) -> String {
+fn primary_label(part: &ContradictionPremise) -> String {
     match part.role {
-        Role::Condition => "this condition".to_owned(),
-        Role::Conjunct | Role::Fact => "this cannot hold".to_owned(),
+        PremiseKind::Condition => "this condition".to_owned(),
+        PremiseKind::Conjunct | PremiseKind::Fact => "this cannot hold".to_owned(),
     }
 }
 
-fn label_of_other(part: &Part) -> String {
+fn secondary_label(part: &ContradictionPremise) -> String {
     match (part.role, &part.name) {
-        (Role::Condition, _) | (_, None) => "and this condition".to_owned(),
-        (Role::Conjunct | Role::Fact, Some(name)) => format!("together with this part of `{name}`"),
+        (PremiseKind::Condition, _) | (_, None) => "and this condition".to_owned(),
+        (PremiseKind::Conjunct | PremiseKind::Fact, Some(name)) => {
+            format!("together with this part of `{name}`")
+        }
     }
 }
 
-fn unexplained(decomposition: &Decomposition, check: &VacuityCheck, core: &[String]) -> Diagnostic {
+fn core_diagnostic(decomposition: &Decomposition, check: &VacuityCheck, core: &[String]) -> Diagnostic {
     let id = &decomposition.tree.obligations[check.obligation].id;
     let message = format!("`{id}`: {} contradict each other", subject_text(&check.subject));
     Diagnostic::error(Code("contradiction"), message, check.span, "anything follows from these")
@@ -163,7 +172,7 @@ fn unexplained(decomposition: &Decomposition, check: &VacuityCheck, core: &[Stri
         .help("weaken or fix one of them")
 }
 
-fn unchecked(decomposition: &Decomposition, check: &VacuityCheck, why: &str) -> Diagnostic {
+fn unchecked_diagnostic(decomposition: &Decomposition, check: &VacuityCheck, why: &str) -> Diagnostic {
     let id = &decomposition.tree.obligations[check.obligation].id;
     let message =
         format!("`{id}`: could not check whether {} contradict each other", subject_text(&check.subject));

@@ -6,62 +6,64 @@
 
 use std::collections::BTreeSet;
 
-use engine::attempt::{Attempt, Finding, Solving, of_result};
+use engine::attempt::{Attempt, Finding, Solving, attempt_from_result};
 use engine::driver::Run;
 use engine::select::Selection;
 use engine::vacuity::conjunct_name;
-use engine::vacuity::solve::{Sufficient, holds, shrink};
-use engine::words::listed;
+use engine::vacuity::solve::{MinimizedCore, is_provable, minimize_hypotheses};
+use engine::wording::listed;
 use lang::diag::{Code, Diagnostic};
 use solver::discharge::Job;
-use vcgen::decompose::probes::{Probe, Subject, Surrounding, probes};
+use vcgen::decompose::probes::{EnclosingCondition, Probe, ProbeKind, probes};
 use vcgen::obligation::{Hypothesis, Obligation, Source};
 use vcgen::program::Program;
 
-use super::{Answer, Kind, Row, not_found, row};
+use super::{VacuityKind, VacuityResult, VacuityRow, interpret_non_unsat, new_row};
 
 /// The default resource limit of each stage of a probe.
 const BUDGET: u32 = 1_000_000;
 
 /// Runs the selected probes of a run's module.
-pub fn rows(run: &Run, selection: &Selection, solving: &Solving<'_>) -> Vec<Row> {
+pub fn run_probes(run: &Run, selection: &Selection, solving: &Solving<'_>) -> Vec<VacuityRow> {
     let Some(decomposition) = &run.front.decomposition else {
         return Vec::new();
     };
     let program = &decomposition.program;
-    let mut found = probes(program);
-    found.retain(|probe| selection.selects(&probe.obligation.id, Some(&probe.theorem)));
+    let mut selected = probes(program);
+    selected.retain(|probe| selection.selects(&probe.obligation.id, Some(&probe.theorem)));
     // Redundancy probes come last, so that a vacuous conjunct is reported as vacuous rather than as
     // redundant.
-    found.sort_by_key(|probe| matches!(probe.subject, Subject::Redundant));
-    let attempts = attempts(program, &found, solving);
-    let mut idle: BTreeSet<(&str, &str)> = BTreeSet::new();
-    let mut rows: Vec<Row> = Vec::new();
-    for (probe, attempt) in found.iter().zip(&attempts) {
+    selected.sort_by_key(|probe| matches!(probe.subject, ProbeKind::Redundant));
+    let attempts = solve_probes(program, &selected, solving);
+    let mut vacuous_conjuncts: BTreeSet<(&str, &str)> = BTreeSet::new();
+    let mut rows: Vec<VacuityRow> = Vec::new();
+    for (probe, attempt) in selected.iter().zip(&attempts) {
         let answer = match &attempt.finding {
-            Finding::Proved { .. } if idle.contains(&(probe.theorem.as_str(), probe.part.as_str())) => {
-                Some((Kind::Redundant, Answer::FoundAlready))
+            Finding::Proved { .. }
+                if vacuous_conjuncts.contains(&(probe.theorem.as_str(), probe.part.as_str())) =>
+            {
+                Some((VacuityKind::Redundant, VacuityResult::AlreadyReported))
             }
             Finding::Proved { .. } => {
-                if let Subject::Surroundings { parts: _, of } = &probe.subject {
-                    idle.extend(of.iter().map(|name| (probe.theorem.as_str(), name.as_str())));
+                if let ProbeKind::VacuousConjunct { parts: _, of } = &probe.subject {
+                    vacuous_conjuncts.extend(of.iter().map(|name| (probe.theorem.as_str(), name.as_str())));
                 }
-                told(program, probe, solving, &rows)
+                report_probe(program, probe, solving, &rows)
             }
             Finding::PossibleCounterexample { .. } | Finding::Unknown(_) | Finding::Failed(_) => {
-                Some((kind(probe), not_found(&attempt.finding)))
+                Some((probe_kind(probe), interpret_non_unsat(&attempt.finding)))
             }
         };
         if let Some((kind, answer)) = answer {
-            let row = row(kind, probe.obligation.id.clone(), answer, Some(attempt));
-            rows.push(Row { witness: probe.witness.clone(), question: probe.question.clone(), ..row });
+            let row = new_row(kind, probe.obligation.id.clone(), answer, Some(attempt));
+            rows.push(VacuityRow { witness: probe.witness.clone(), question: probe.question.clone(), ..row });
         }
     }
     rows
 }
 
 /// Solves the probes, and returns one attempt for each.
-fn attempts(program: &Program, probes: &[Probe], solving: &Solving<'_>) -> Vec<Attempt> {
+fn solve_probes(program: &Program, probes: &[Probe], solving: &Solving<'_>) -> Vec<Attempt> {
     let open = probes.iter().filter(|probe| probe.obligation.closed.is_none());
     let jobs: Vec<Job> = open
         .map(|probe| {
@@ -77,47 +79,58 @@ fn attempts(program: &Program, probes: &[Probe], solving: &Solving<'_>) -> Vec<A
         .iter()
         .filter_map(|probe| match &probe.obligation.closed {
             Some(closed) => Some(Attempt::closed(closed)),
-            None => results.next().map(|(job, result)| of_result(&job.vc, result)),
+            None => results.next().map(|(job, result)| attempt_from_result(&job.vc, result)),
         })
         .collect()
 }
 
-fn kind(probe: &Probe) -> Kind {
+fn probe_kind(probe: &Probe) -> VacuityKind {
     match &probe.subject {
-        Subject::Redundant => Kind::Redundant,
-        Subject::Alternative => Kind::Disjunct,
-        Subject::Surroundings { parts, of: _ } => match parts.last() {
-            Some(part) if part.is_domain => Kind::Domain,
-            Some(_) | None => Kind::Antecedent,
+        ProbeKind::Redundant => VacuityKind::Redundant,
+        ProbeKind::DisabledDisjunct => VacuityKind::Disjunct,
+        ProbeKind::VacuousConjunct { parts, of: _ } => match parts.last() {
+            Some(part) if part.is_domain => VacuityKind::Domain,
+            Some(_) | None => VacuityKind::Antecedent,
         },
     }
 }
 
 /// Builds the finding for a probe that was proved. It is `AlreadyReported` if `rows` already report it.
-fn told(program: &Program, probe: &Probe, solving: &Solving<'_>, rows: &[Row]) -> Option<(Kind, Answer)> {
+fn report_probe(
+    program: &Program,
+    probe: &Probe,
+    solving: &Solving<'_>,
+    rows: &[VacuityRow],
+) -> Option<(VacuityKind, VacuityResult)> {
     let (kind, finding) = match &probe.subject {
-        Subject::Redundant => (Kind::Redundant, redundant(program, probe, solving)),
-        Subject::Alternative => (Kind::Disjunct, alternative(program, probe, solving)),
-        Subject::Surroundings { parts, of: _ } => {
-            let (part, obligation) = outermost(program, &probe.obligation, parts, solving)?;
-            let kind = if part.is_domain { Kind::Domain } else { Kind::Antecedent };
-            (kind, surrounding(program, probe, part, &obligation, solving))
+        ProbeKind::Redundant => (VacuityKind::Redundant, redundant_conjunct_warning(program, probe, solving)),
+        ProbeKind::DisabledDisjunct => {
+            (VacuityKind::Disjunct, dead_disjunct_warning(program, probe, solving))
+        }
+        ProbeKind::VacuousConjunct { parts, of: _ } => {
+            let (part, obligation) = outermost_dead_premise(program, &probe.obligation, parts, solving)?;
+            let kind = if part.is_domain { VacuityKind::Domain } else { VacuityKind::Antecedent };
+            (kind, dead_premise_warning(program, probe, part, &obligation, solving))
         }
     };
-    let is_told = rows.iter().any(|row| match &row.answer {
-        Answer::Found(other) => (other.code, &other.primary) == (finding.code, &finding.primary),
-        Answer::Witnessed
-        | Answer::Fine
-        | Answer::NoneFound
-        | Answer::FoundAlready
-        | Answer::Unsettled(_) => false,
+    let is_reported = rows.iter().any(|row| match &row.result {
+        VacuityResult::Found(other) => (other.code, &other.primary) == (finding.code, &finding.primary),
+        VacuityResult::Witnessed
+        | VacuityResult::NonVacuous
+        | VacuityResult::NoneFound
+        | VacuityResult::AlreadyReported
+        | VacuityResult::Inconclusive(_) => false,
     });
-    Some((kind, if is_told { Answer::FoundAlready } else { Answer::Found(Box::new(finding)) }))
+    Some((
+        kind,
+        if is_reported { VacuityResult::AlreadyReported } else { VacuityResult::Found(Box::new(finding)) },
+    ))
 }
 
-fn redundant(program: &Program, probe: &Probe, solving: &Solving<'_>) -> Diagnostic {
-    let reasons = reasons(program, &probe.obligation, solving, |hypothesis| !is_definition(hypothesis));
-    let names = names(program, &probe.theorem, &reasons);
+fn redundant_conjunct_warning(program: &Program, probe: &Probe, solving: &Solving<'_>) -> Diagnostic {
+    let reasons =
+        minimal_hypotheses(program, &probe.obligation, solving, |hypothesis| !is_definition(hypothesis));
+    let names = hypothesis_names(program, &probe.theorem, &reasons);
     let part = conjunct_name(&probe.theorem, &probe.part);
     let message = if names.is_empty() {
         format!("conjunct `{part}` is always true")
@@ -125,14 +138,15 @@ fn redundant(program: &Program, probe: &Probe, solving: &Solving<'_>) -> Diagnos
         format!("conjunct `{part}` follows from {}", listed(&names))
     };
     let finding = Diagnostic::error(Code("redundant-conjunct"), message, probe.span, "this is redundant");
-    because(finding, probe, &reasons)
+    add_reason_labels(finding, probe, &reasons)
         .warning()
         .help("remove it, or state it as a lemma that follows from the invariant")
 }
 
-fn alternative(program: &Program, probe: &Probe, solving: &Solving<'_>) -> Diagnostic {
-    let reasons = reasons(program, &probe.obligation, solving, |hypothesis| !is_definition(hypothesis));
-    let names = names(program, &probe.theorem, &reasons);
+fn dead_disjunct_warning(program: &Program, probe: &Probe, solving: &Solving<'_>) -> Diagnostic {
+    let reasons =
+        minimal_hypotheses(program, &probe.obligation, solving, |hypothesis| !is_definition(hypothesis));
+    let names = hypothesis_names(program, &probe.theorem, &reasons);
     let why = if names.is_empty() {
         "it contradicts the other conditions".to_owned()
     } else {
@@ -140,53 +154,55 @@ fn alternative(program: &Program, probe: &Probe, solving: &Solving<'_>) -> Diagn
     };
     let message = format!("a disjunct in the guard of `{}` is never true: {why}", probe.part);
     let finding = Diagnostic::error(Code("dead-alternative"), message, probe.span, "this is never true here");
-    because(finding, probe, &reasons).warning().help("remove it, or fix the formula that it contradicts")
+    add_reason_labels(finding, probe, &reasons)
+        .warning()
+        .help("remove it, or fix the formula that it contradicts")
 }
 
-fn surrounding(
+fn dead_premise_warning(
     program: &Program,
     probe: &Probe,
-    part: &Surrounding,
+    part: &EnclosingCondition,
     obligation: &Obligation,
     solving: &Solving<'_>,
 ) -> Diagnostic {
-    let reasons = reasons(program, obligation, solving, |hypothesis| !is_definition(hypothesis));
-    let names = names(program, &probe.theorem, &reasons);
+    let reasons = minimal_hypotheses(program, obligation, solving, |hypothesis| !is_definition(hypothesis));
+    let names = hypothesis_names(program, &probe.theorem, &reasons);
     let why = if names.is_empty() { String::new() } else { format!(", because of {}", listed(&names)) };
-    let said = conjunct_name(&probe.theorem, &probe.part);
+    let conjunct = conjunct_name(&probe.theorem, &probe.part);
     let (code, message, label, help) = if part.is_domain {
         (
             Code("empty-domain"),
-            format!("`{said}` quantifies over an empty set{why}"),
+            format!("`{conjunct}` quantifies over an empty set{why}"),
             "this is always empty",
             "fix the set, or remove the conjunct: it is vacuously true",
         )
     } else {
         (
             Code("dead-antecedent"),
-            format!("`{said}` has a premise that is never true{why}"),
+            format!("`{conjunct}` has a premise that is never true{why}"),
             "this is never true here",
             "fix the premise, or remove the conjunct: it is vacuously true",
         )
     };
     let finding = Diagnostic::error(code, message, part.span, label);
-    because(finding, probe, &reasons).warning().help(help)
+    add_reason_labels(finding, probe, &reasons).warning().help(help)
 }
 
 /// Finds the outermost enclosing premise or domain that, together with those outside it, contradicts the
 /// hypotheses. Returns it with the obligation that shows this.
-fn outermost<'p>(
+fn outermost_dead_premise<'p>(
     program: &Program,
     obligation: &Obligation,
-    parts: &'p [Surrounding],
+    parts: &'p [EnclosingCondition],
     solving: &Solving<'_>,
-) -> Option<(&'p Surrounding, Obligation)> {
+) -> Option<(&'p EnclosingCondition, Obligation)> {
     for (position, part) in parts.iter().enumerate() {
         let further_in: Vec<&String> = parts[position + 1..].iter().flat_map(|part| &part.labels).collect();
-        let mut less = obligation.clone();
-        less.hypotheses.retain(|hypothesis| !further_in.contains(&&hypothesis.label));
-        if further_in.is_empty() || holds(program, &less, solving) {
-            return Some((part, less));
+        let mut reduced = obligation.clone();
+        reduced.hypotheses.retain(|hypothesis| !further_in.contains(&&hypothesis.label));
+        if further_in.is_empty() || is_provable(program, &reduced, solving) {
+            return Some((part, reduced));
         }
     }
     None
@@ -194,7 +210,7 @@ fn outermost<'p>(
 
 /// A minimal set of hypotheses that proves the obligation. Only those that satisfy `is_removable` may be
 /// dropped.
-fn reasons(
+fn minimal_hypotheses(
     program: &Program,
     obligation: &Obligation,
     solving: &Solving<'_>,
@@ -204,8 +220,8 @@ fn reasons(
         return Vec::new();
     }
     let removable: Vec<bool> = obligation.hypotheses.iter().map(is_removable).collect();
-    match shrink(program, obligation, &removable, solving) {
-        Some(Sufficient { positions, is_minimal: _ }) => {
+    match minimize_hypotheses(program, obligation, &removable, solving) {
+        Some(MinimizedCore { positions, is_minimal: _ }) => {
             positions.into_iter().map(|position| obligation.hypotheses[position].clone()).collect()
         }
         None => Vec::new(),
@@ -217,7 +233,7 @@ fn is_definition(hypothesis: &Hypothesis) -> bool {
 }
 
 /// Whether a hypothesis is one of the probe's own conditions.
-fn is_own(hypothesis: &Hypothesis) -> bool {
+fn is_probe_condition(hypothesis: &Hypothesis) -> bool {
     let is_numbered = |prefix: &str| {
         hypothesis
             .label
@@ -228,9 +244,9 @@ fn is_own(hypothesis: &Hypothesis) -> bool {
 }
 
 /// The names of the facts and conjuncts among `reasons`.
-fn names(program: &Program, theorem: &str, reasons: &[Hypothesis]) -> Vec<String> {
+fn hypothesis_names(program: &Program, theorem: &str, reasons: &[Hypothesis]) -> Vec<String> {
     let mut names: Vec<String> = Vec::new();
-    for reason in reasons.iter().filter(|reason| !is_own(reason) && !is_definition(reason)) {
+    for reason in reasons.iter().filter(|reason| !is_probe_condition(reason) && !is_definition(reason)) {
         let name = match reason.sources.first() {
             Some(Source::Fact(fact_idx)) if !reason.label.contains('.') => {
                 program.module.facts[*fact_idx].name.clone()
@@ -246,15 +262,18 @@ fn names(program: &Program, theorem: &str, reasons: &[Hypothesis]) -> Vec<String
 }
 
 /// Adds to a diagnostic a secondary label for each reason.
-fn because(mut finding: Diagnostic, probe: &Probe, reasons: &[Hypothesis]) -> Diagnostic {
+fn add_reason_labels(mut finding: Diagnostic, probe: &Probe, reasons: &[Hypothesis]) -> Diagnostic {
     for reason in reasons.iter().filter(|reason| !is_definition(reason)) {
         let span = reason.formula.span;
         if span == finding.primary.span || finding.secondary.iter().any(|label| label.span == span) {
             continue;
         }
-        let label =
-            if is_own(reason) { "and this".to_owned() } else { format!("because of `{}`", reason.label) };
-        if !(is_own(reason) && matches!(probe.subject, Subject::Surroundings { .. })) {
+        let label = if is_probe_condition(reason) {
+            "and this".to_owned()
+        } else {
+            format!("because of `{}`", reason.label)
+        };
+        if !(is_probe_condition(reason) && matches!(probe.subject, ProbeKind::VacuousConjunct { .. })) {
             finding = finding.because(span, label);
         }
     }

@@ -10,15 +10,15 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use engine::attempt::Finding;
 use engine::driver::{Proof, Run};
-use engine::verdict::Standing;
-use engine::words::listed;
+use engine::verdict::TheoremStatus;
+use engine::wording::listed;
 use lang::ast::{self, UnitKind};
 use lang::diag::{Code, Diagnostic};
 use lang::typed::FactKind;
 use vcgen::decompose::Decomposition;
 use vcgen::obligation::{Conjunct, NodeId, ObligationIdx, ProofTree, Source};
 
-use super::{Answer, Kind, Row, row};
+use super::{VacuityKind, VacuityResult, VacuityRow, new_row};
 
 /// An item that a proof may depend on.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -33,7 +33,7 @@ pub enum Item {
 }
 
 /// Checks for unused items. If a theorem is unproved, returns a single inconclusive row.
-pub fn rows(run: &Run) -> Vec<Row> {
+pub fn check_usage(run: &Run) -> Vec<VacuityRow> {
     let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) else {
         return Vec::new();
     };
@@ -41,27 +41,32 @@ pub fn rows(run: &Run) -> Vec<Row> {
         return Vec::new();
     }
     let theorems = decomposition.tree.theorems.iter().zip(&proof.verdicts.theorems);
-    let unproved = theorems.filter(|(_, verdict)| verdict.standing != Standing::Proved);
+    let unproved = theorems.filter(|(_, verdict)| verdict.status != TheoremStatus::Proved);
     let (vacuous, open): (Vec<_>, Vec<_>) =
-        unproved.partition(|(_, verdict)| verdict.standing == Standing::Vacuous);
+        unproved.partition(|(_, verdict)| verdict.status == TheoremStatus::Vacuous);
     if !open.is_empty() {
         let names: Vec<String> = open.iter().map(|(plan, _)| plan.name.clone()).collect();
         let why =
             format!("usage is computed from proofs, and these theorems are not proved: {}", listed(&names));
-        return vec![row(Kind::Use, "all hypotheses".to_owned(), Answer::Unsettled(why), None)];
+        return vec![new_row(
+            VacuityKind::Use,
+            "all hypotheses".to_owned(),
+            VacuityResult::Inconclusive(why),
+            None,
+        )];
     }
     // A vacuous theorem must be fixed first, whatever its proof uses.
     if !vacuous.is_empty() {
         return Vec::new();
     }
-    let uses = Uses::of(decomposition, proof);
-    let mut rows = facts(&run.front.ast, decomposition, &uses);
-    rows.extend(conjuncts(decomposition, &uses));
+    let uses = ProofUses::new(decomposition, proof);
+    let mut rows = check_facts(&run.front.ast, decomposition, &uses);
+    rows.extend(check_conjuncts(decomposition, &uses));
     rows
 }
 
 /// Checks whether each assumption and lemma of the root module is used.
-fn facts(ast: &ast::Module, decomposition: &Decomposition, uses: &Uses<'_>) -> Vec<Row> {
+fn check_facts(ast: &ast::Module, decomposition: &Decomposition, uses: &ProofUses<'_>) -> Vec<VacuityRow> {
     let in_use: BTreeSet<Item> = uses.by_theorem.values().flatten().copied().collect();
     let mut rows = Vec::new();
     for (fact_idx, fact) in decomposition.program.module.facts.iter().enumerate() {
@@ -75,20 +80,18 @@ fn facts(ast: &ast::Module, decomposition: &Decomposition, uses: &Uses<'_>) -> V
             continue;
         }
         let answer = if in_use.contains(&Item::Fact(fact_idx)) {
-            Answer::Fine
+            VacuityResult::NonVacuous
         } else {
             let message = format!("{word} `{}` is not used by any proof", fact.name);
             let help = match fact.kind {
                 FactKind::Assumption | FactKind::Axiom => "remove it: the theorems hold without it",
-                FactKind::Theorem => {
-                    "remove it, or state it as a `THEOREM` if it is a goal in itself"
-                }
+                FactKind::Theorem => "remove it, or state it as a `THEOREM` if it is a goal in itself",
             };
             let finding =
                 Diagnostic::error(Code("unused-hypothesis"), message, fact.span, "no proof depends on this");
-            Answer::Found(Box::new(finding.warning().help(help)))
+            VacuityResult::Found(Box::new(finding.warning().help(help)))
         };
-        rows.push(row(Kind::Use, fact.name.clone(), answer, None));
+        rows.push(new_row(VacuityKind::Use, fact.name.clone(), answer, None));
     }
     rows
 }
@@ -118,19 +121,19 @@ fn is_lemma(ast: &ast::Module, span: lang::source::Span) -> bool {
 /// For each invariant that other theorems use, checks whether they need each of its conjuncts, directly or
 /// through other conjuncts. An invariant that nothing uses is a goal in itself, so its conjuncts are not
 /// checked.
-fn conjuncts(decomposition: &Decomposition, uses: &Uses<'_>) -> Vec<Row> {
+fn check_conjuncts(decomposition: &Decomposition, uses: &ProofUses<'_>) -> Vec<VacuityRow> {
     let mut rows = Vec::new();
     for (theorem_idx, plan) in decomposition.tree.theorems.iter().enumerate() {
-        let own = uses.conjuncts(theorem_idx);
+        let theorem_conjuncts = uses.conjuncts(theorem_idx);
         let of_others = uses.by_theorem.iter().filter(|(user, _)| **user != theorem_idx);
         let by_others: BTreeSet<Item> = of_others.flat_map(|(_, items)| items.iter().copied()).collect();
-        if !plan.root || own.len() < 2 || !by_others.contains(&Item::Fact(plan.fact)) {
+        if !plan.root || theorem_conjuncts.len() < 2 || !by_others.contains(&Item::Fact(plan.fact)) {
             continue;
         }
         let needed = uses.needed_conjuncts(theorem_idx, &by_others);
-        for (position, conjunct) in own.iter().enumerate() {
+        for (position, conjunct) in theorem_conjuncts.iter().enumerate() {
             let answer = if needed.contains(&position) {
-                Answer::Fine
+                VacuityResult::NonVacuous
             } else {
                 let message = format!(
                     "conjunct `{}` of `{}` is not needed by any other theorem, directly or indirectly",
@@ -143,16 +146,16 @@ fn conjuncts(decomposition: &Decomposition, uses: &Uses<'_>) -> Vec<Row> {
                     "no other theorem depends on this",
                 );
                 let help = "remove it from the invariant, unless it is a goal in itself";
-                Answer::Found(Box::new(finding.warning().help(help)))
+                VacuityResult::Found(Box::new(finding.warning().help(help)))
             };
-            rows.push(row(Kind::Use, format!("{}.{}", plan.name, conjunct.name), answer, None));
+            rows.push(new_row(VacuityKind::Use, format!("{}.{}", plan.name, conjunct.name), answer, None));
         }
     }
     rows
 }
 
 /// The dependency relation between proofs and the items that they use.
-pub struct Uses<'a> {
+pub struct ProofUses<'a> {
     decomposition: &'a Decomposition,
     proof: &'a Proof,
     /// The conjunct that each obligation belongs to.
@@ -161,9 +164,9 @@ pub struct Uses<'a> {
     by_theorem: BTreeMap<usize, BTreeSet<Item>>,
 }
 
-impl<'a> Uses<'a> {
+impl<'a> ProofUses<'a> {
     /// Computes the dependencies of a run's proofs.
-    pub fn of(decomposition: &'a Decomposition, proof: &'a Proof) -> Self {
+    pub fn new(decomposition: &'a Decomposition, proof: &'a Proof) -> Self {
         let mut uses = Self { decomposition, proof, owners: BTreeMap::new(), by_theorem: BTreeMap::new() };
         let theorems = &decomposition.tree.theorems;
         for theorem_idx in 0..theorems.len() {
@@ -189,7 +192,7 @@ impl<'a> Uses<'a> {
     /// The items that the proof of one obligation of a theorem uses directly.
     pub fn by_obligation(&self, theorem_idx: usize, obligation_idx: ObligationIdx) -> BTreeSet<Item> {
         let obligation = &self.decomposition.tree.obligations[obligation_idx];
-        let mut items: BTreeSet<Item> = self.by_sources(&obligation.rests_on);
+        let mut items: BTreeSet<Item> = self.by_sources(&obligation.dependencies);
         let core = match self.proof.attempts.get(&obligation_idx).map(|attempt| &attempt.finding) {
             Some(Finding::Proved { core, .. }) => core.as_slice(),
             Some(Finding::PossibleCounterexample { .. } | Finding::Unknown(_) | Finding::Failed(_))
@@ -198,11 +201,11 @@ impl<'a> Uses<'a> {
         let labels: BTreeSet<&str> = core.iter().map(|label| vcgen::lower::hypothesis_of(label)).collect();
         for label in labels {
             // The label may name a conjunct of the theorem's own invariant, in the pre-state.
-            items.extend(self.position(theorem_idx, label));
+            items.extend(self.find_conjunct(theorem_idx, label));
             let hypothesis = obligation.hypotheses.iter().find(|hypothesis| hypothesis.label == label);
             let Some(hypothesis) = hypothesis else { continue };
             items.extend(self.by_sources(&hypothesis.sources));
-            items.extend(self.of_earlier(label, &hypothesis.sources));
+            items.extend(self.earlier_conjuncts(label, &hypothesis.sources));
         }
         items
     }
@@ -239,14 +242,14 @@ impl<'a> Uses<'a> {
     }
 
     /// Looks up a theorem's conjunct by name.
-    fn position(&self, theorem_idx: usize, name: &str) -> Option<Item> {
+    fn find_conjunct(&self, theorem_idx: usize, name: &str) -> Option<Item> {
         let position = self.conjuncts(theorem_idx).iter().position(|conjunct| conjunct.name == name)?;
         Some(Item::Conjunct(theorem_idx, position))
     }
 
     /// The conjuncts of an earlier invariant that a hypothesis asserts: the one that its label names, or all
     /// of them if it names none.
-    fn of_earlier(&self, label: &str, sources: &[Source]) -> Vec<Item> {
+    fn earlier_conjuncts(&self, label: &str, sources: &[Source]) -> Vec<Item> {
         let [Source::Fact(fact_idx)] = sources else { return Vec::new() };
         let theorems = &self.decomposition.tree.theorems;
         let Some(theorem_idx) = theorems.iter().position(|plan| plan.fact == *fact_idx) else {
@@ -254,7 +257,7 @@ impl<'a> Uses<'a> {
         };
         let prefix = format!("{}.", theorems[theorem_idx].name);
         let name = label.trim_end_matches('\'').strip_prefix(&prefix).unwrap_or_default();
-        match self.position(theorem_idx, name) {
+        match self.find_conjunct(theorem_idx, name) {
             Some(item) => vec![item],
             None => (0..self.conjuncts(theorem_idx).len())
                 .map(|position| Item::Conjunct(theorem_idx, position))
@@ -275,8 +278,8 @@ impl<'a> Uses<'a> {
             }
             match item {
                 Item::Conjunct(owner, position) if owner == theorem_idx => {
-                    let own = conjuncts[position].obligations.iter();
-                    todo.extend(own.flat_map(|idx| self.by_obligation(theorem_idx, *idx)));
+                    let conjunct_obligations = conjuncts[position].obligations.iter();
+                    todo.extend(conjunct_obligations.flat_map(|idx| self.by_obligation(theorem_idx, *idx)));
                 }
                 Item::Obligation(idx) if is_below(&self.decomposition.tree, idx, theorem_idx) => {
                     todo.extend(self.by_obligation(theorem_idx, idx));

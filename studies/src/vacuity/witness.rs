@@ -12,13 +12,13 @@
 use std::sync::atomic::AtomicBool;
 use std::time::Duration;
 
-use eval::behaviour;
 use eval::compiled::Generator;
 use eval::evaluate::{Bounds, Evaluator, Moment};
 use eval::instance::{Instance, Sizes, instances};
-use eval::search::Task;
+use eval::search::SearchTask;
 use eval::search::symmetry::Symmetry;
-use eval::successors::Steps;
+use eval::specification;
+use eval::successors::SpecPlan;
 use eval::value::State;
 use lang::typed::{Expr, Fact, FactKind, Module};
 use vcgen::decompose::probes;
@@ -38,81 +38,81 @@ const MAX_INSTANCES: usize = 2;
 const INTEGERS: std::ops::RangeInclusive<i64> = 0..=2;
 
 /// Whether a state was found that satisfies the query's hypotheses and falsifies its goal.
-pub fn is_denied(program: &Program, question: &probes::Question, stop: &AtomicBool) -> bool {
+pub fn has_countermodel(program: &Program, question: &probes::Entailment, stop: &AtomicBool) -> bool {
     let module = Module { locals: program.all_locals(), ..program.module.clone() };
     let is_assumed = |fact: &&Fact| match fact.kind {
         FactKind::Assumption | FactKind::Axiom => true,
         FactKind::Theorem => false,
     };
     let assumptions = module.facts.iter().filter(is_assumed).map(|fact| fact.statement.clone());
-    let question = refute::Question {
+    let question = refute::CounterexampleQuery {
         module: &module,
         assumptions: assumptions.collect(),
         before: question.known.clone(),
         step: None,
         goal: question.goal.clone(),
     };
-    let mut budget = refute::Budget::new(SEARCH_TIME, stop);
+    let mut budget = refute::SearchBudget::new(SEARCH_TIME, stop);
     budget.sizes.truncate(N_SIZES);
     let mut confirm = |candidate: &_| refute::replay(&question, candidate);
     match refute::refute(&question, &budget, &mut confirm) {
-        refute::Outcome::Found { .. } => true,
-        refute::Outcome::NotFound { .. } | refute::Outcome::GaveUp { .. } => false,
+        refute::SearchOutcome::Found { .. } => true,
+        refute::SearchOutcome::NotFound { .. } | refute::SearchOutcome::GaveUp { .. } => false,
     }
 }
 
 /// For each action or state formula, whether some step of a random walk satisfies it.
-pub fn witnessed(program: &Program, formulas: &[Expr], is_stopped: &dyn Fn() -> bool) -> Vec<bool> {
+pub fn find_witnesses(program: &Program, formulas: &[Expr], is_stopped: &dyn Fn() -> bool) -> Vec<bool> {
     let module = Module { locals: program.all_locals(), ..program.module.clone() };
-    let mut met = vec![false; formulas.len()];
-    let Some(behaviour) = behaviour::of_module(&module) else {
-        return met;
+    let mut is_witnessed = vec![false; formulas.len()];
+    let Some(behaviour) = specification::main_spec(&module) else {
+        return is_witnessed;
     };
-    let steps = Steps::new(&module, &behaviour);
+    let steps = SpecPlan::new(&module, &behaviour);
     let sizes = Sizes::usual(&module, INTEGERS);
-    let satisfying = instances(&module, &sizes).filter(|found| found.unsettled.is_empty());
+    let satisfying = instances(&module, &sizes).filter(|found| found.undecided.is_empty());
     for found in satisfying.take(MAX_INSTANCES) {
-        walk(&steps, &found.instance, formulas, &mut met, is_stopped);
-        if met.iter().all(|met| *met) || is_stopped() {
+        random_walk(&steps, &found.instance, formulas, &mut is_witnessed, is_stopped);
+        if is_witnessed.iter().all(|is_witnessed| *is_witnessed) || is_stopped() {
             break;
         }
     }
-    met
+    is_witnessed
 }
 
-fn walk(
-    steps: &Steps<'_>,
+fn random_walk(
+    steps: &SpecPlan<'_>,
     instance: &Instance,
     formulas: &[Expr],
-    met: &mut [bool],
+    is_witnessed: &mut [bool],
     is_stopped: &dyn Fn() -> bool,
 ) {
-    let mut generator = Generator::new(Task::unchecked(steps, instance), &Symmetry::none());
+    let mut generator = Generator::new(SearchTask::unchecked(steps, instance), &Symmetry::none());
     let evaluator = Evaluator::new(steps.module(), instance, Bounds::Strict);
     let Ok(initial) = generator.successors(None, is_stopped) else { return };
-    let mut dice = Dice(1);
+    let mut random = Lcg(1);
     for _ in 0..N_WALKS {
-        let Some(start) = dice.pick(&initial) else { return };
+        let Some(start) = random.pick(&initial) else { return };
         let mut state: State = start.clone();
         for _ in 0..MAX_STEPS {
             let Ok(successors) = generator.successors(Some(&state), is_stopped) else { return };
-            let Some(next) = dice.pick(&successors) else { break };
+            let Some(next) = random.pick(&successors) else { break };
             let moment = Moment { now: Some(&state), next: Some(next) };
-            for (formula, met) in formulas.iter().zip(&mut *met) {
-                *met = *met || evaluator.formula(formula, moment) == Ok(true);
+            for (formula, is_witnessed) in formulas.iter().zip(&mut *is_witnessed) {
+                *is_witnessed = *is_witnessed || evaluator.formula(formula, moment) == Ok(true);
             }
             state = next.clone();
         }
-        if met.iter().all(|met| *met) || is_stopped() {
+        if is_witnessed.iter().all(|is_witnessed| *is_witnessed) || is_stopped() {
             return;
         }
     }
 }
 
 /// A deterministic pseudorandom generator (linear congruential).
-struct Dice(u64);
+struct Lcg(u64);
 
-impl Dice {
+impl Lcg {
     fn pick<'i, T>(&mut self, items: &'i [T]) -> Option<&'i T> {
         self.0 = self.0.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
         let count = u64::try_from(items.len()).ok().filter(|count| *count > 0)?;

@@ -13,9 +13,9 @@ use crate::random_specs::Random;
 enum Ty {
     Number,
     Text,
-    Truth,
+    Bool,
     /// An element of the constant set `T`.
-    Thing,
+    Element,
     Set(Box<Ty>),
     Pair(Box<Ty>, Box<Ty>),
     Record(Vec<(&'static str, Ty)>),
@@ -25,7 +25,7 @@ enum Ty {
 
 /// A module with a theorem `Goal`.
 #[derive(Clone, Debug)]
-pub struct Claim {
+pub struct RandomModule {
     /// The module given to the prover.
     pub text: String,
     /// The same module with the sort of every constant and variable stated.
@@ -42,8 +42,8 @@ impl Ty {
         match self {
             Self::Number => if small { "(-1 .. 3)" } else { "Int" }.to_owned(),
             Self::Text => if small { "{\"a\", \"b\", \"c\"}" } else { "STRING" }.to_owned(),
-            Self::Truth => "BOOLEAN".to_owned(),
-            Self::Thing => "T".to_owned(),
+            Self::Bool => "BOOLEAN".to_owned(),
+            Self::Element => "T".to_owned(),
             Self::Set(of) => format!("(SUBSET {})", of.all(small)),
             Self::Pair(a, b) => format!("({} \\X {})", a.all(small), b.all(small)),
             Self::Record(fields) => {
@@ -70,7 +70,7 @@ struct Generator {
 }
 
 /// Generates a module with a theorem about constants.
-pub fn claim(seed: u64) -> Claim {
+pub fn constant_theorem(seed: u64) -> RandomModule {
     let mut generator = Generator { random: Random::new(seed), next: 0 };
     let names = generator.names(&["c", "d", "e", "f"]);
     let mut head = "EXTENDS Integers, Sequences, FiniteSets\nCONSTANTS T".to_owned();
@@ -101,32 +101,32 @@ pub fn claim(seed: u64) -> Claim {
     }
     let goal = generator.goal(&names);
     let _ = writeln!(body, "THEOREM Goal == {goal}");
-    Claim { text: module(&head, &body), sorted: module(&sorted, &body), inner: None }
+    RandomModule { text: module(&head, &body), sorted: module(&sorted, &body), inner: None }
 }
 
 /// Generates a transition system with an invariance theorem.
-pub fn system(seed: u64) -> Claim {
-    let (_, text, sorted) = generated(seed);
+pub fn system(seed: u64) -> RandomModule {
+    let (_, text, sorted) = generate_system(seed);
     let goal = "THEOREM Goal == Spec => []Inv\n";
-    Claim { text: module(&text, goal), sorted: module(&sorted, goal), inner: None }
+    RandomModule { text: module(&text, goal), sorted: module(&sorted, goal), inner: None }
 }
 
 /// Generates a module that imports a system's theorem through `INSTANCE`, with substitutions.
-pub fn instance(seed: u64) -> Claim {
-    let (names, text, sorted) = generated(seed);
+pub fn instance(seed: u64) -> RandomModule {
+    let (names, text, sorted) = generate_system(seed);
     let inner = format!("---- MODULE Inner ----\n{text}THEOREM Goal == Spec => []Inv\n====\n");
-    let own: Vec<String> = names.iter().map(|(name, _)| format!("own_{name}")).collect();
+    let renamed: Vec<String> = names.iter().map(|(name, _)| format!("own_{name}")).collect();
     let with: Vec<String> =
-        names.iter().zip(&own).map(|((name, _), own)| format!("{name} <- {own}")).collect();
+        names.iter().zip(&renamed).map(|((name, _), renamed)| format!("{name} <- {renamed}")).collect();
     let mut random = Random::new(seed);
     let things = ["U", "{1, \"a\"}", "BOOLEAN", "1 .. 3"][random.below(4)];
     let text = format!(
         "EXTENDS Integers\nCONSTANT U\nVARIABLES {}\nM == INSTANCE Inner WITH T <- {things}, {}\n",
-        own.join(", "),
+        renamed.join(", "),
         with.join(", ")
     );
     let goal = "THEOREM Goal == Spec => []Inv\n";
-    Claim {
+    RandomModule {
         text: module(&text, "THEOREM Goal == M!Spec => []M!Inv\n"),
         sorted: module(&sorted, goal),
         inner: Some(inner),
@@ -134,7 +134,7 @@ pub fn instance(seed: u64) -> Claim {
 }
 
 /// Generates a system and returns its variables, its text, and its text with all sorts stated.
-fn generated(seed: u64) -> (Vec<Name>, String, String) {
+fn generate_system(seed: u64) -> (Vec<Name>, String, String) {
     let mut generator = Generator { random: Random::new(seed), next: 0 };
     let names = generator.names(&["x", "y", "z"]);
     let variables: Vec<&str> = names.iter().map(|(name, _)| name.as_str()).collect();
@@ -205,8 +205,8 @@ impl Generator {
         match self.random.below(if depth == 0 { 4 } else { 11 }) {
             0 => Ty::Number,
             1 => Ty::Text,
-            2 => Ty::Truth,
-            3 => Ty::Thing,
+            2 => Ty::Bool,
+            3 => Ty::Element,
             4..=6 => Ty::Set(self.ty(depth - 1).into()),
             7 => Ty::Pair(self.ty(depth - 1).into(), self.ty(depth - 1).into()),
             8 => {
@@ -222,7 +222,7 @@ impl Generator {
     fn goal(&mut self, scope: &[Name]) -> String {
         match self.random.below(7) {
             0 | 1 => self.typing(scope),
-            2 => self.few(scope),
+            2 => self.two_booleans(scope),
             3 => format!("({}) => {}", self.formula(2, scope), self.formula(1, scope)),
             4 => format!("({}) \\/ {}", self.formula(1, scope), self.typing(scope)),
             _ => self.formula(3, scope),
@@ -232,7 +232,7 @@ impl Generator {
     fn invariant(&mut self, scope: &[Name]) -> String {
         match self.random.below(5) {
             0 | 1 => self.typing(scope),
-            2 => self.few(scope),
+            2 => self.two_booleans(scope),
             3 => format!("{} /\\ {}", self.typing(scope), self.formula(1, scope)),
             _ => self.formula(2, scope),
         }
@@ -240,31 +240,31 @@ impl Generator {
 
     /// Generates a formula stating that a term has its intended sort.
     fn typing(&mut self, scope: &[Name]) -> String {
-        let ty = self.near(scope);
+        let ty = self.pick_sort(scope);
         format!("{} \\in {}", self.expr(&ty, 1, scope), ty.all(false))
     }
 
     /// Generates a formula that depends on there being only two Boolean values.
-    fn few(&mut self, scope: &[Name]) -> String {
+    fn two_booleans(&mut self, scope: &[Name]) -> String {
         let (a, b, c) = (self.fresh(), self.fresh(), self.fresh());
         match self.random.below(3) {
             0 => {
-                let set = self.expr(&Ty::Set(Ty::Truth.into()), 1, scope);
+                let set = self.expr(&Ty::Set(Ty::Bool.into()), 1, scope);
                 format!("\\A {a}, {b}, {c} \\in {set} : {a} = {b} \\/ {b} = {c} \\/ {a} = {c}")
             }
             1 => {
-                let truth = self.expr(&Ty::Truth, 1, scope);
+                let truth = self.expr(&Ty::Bool, 1, scope);
                 format!("{truth} = TRUE \\/ {truth} = FALSE")
             }
             _ => {
-                let set = self.expr(&Ty::Set(Ty::Truth.into()), 1, scope);
+                let set = self.expr(&Ty::Set(Ty::Bool.into()), 1, scope);
                 format!("\\A {a} \\in {set} : {a} = TRUE \\/ ~{a}")
             }
         }
     }
 
     /// Picks the sort of a name in scope or of one of its components.
-    fn near(&mut self, scope: &[Name]) -> Ty {
+    fn pick_sort(&mut self, scope: &[Name]) -> Ty {
         let Some((_, ty)) = self.random.pick(scope).cloned() else { return self.ty(1) };
         if self.random.chance(5) {
             return ty;
@@ -272,7 +272,7 @@ impl Generator {
         match ty {
             Ty::Set(of) | Ty::Sequence(of) | Ty::Function(_, of) | Ty::Pair(_, of) => *of,
             Ty::Record(fields) => self.random.pick(&fields).map_or(Ty::Number, |(_, ty)| ty.clone()),
-            Ty::Number | Ty::Text | Ty::Truth | Ty::Thing => self.ty(1),
+            Ty::Number | Ty::Text | Ty::Bool | Ty::Element => self.ty(1),
         }
     }
 
@@ -309,8 +309,8 @@ impl Generator {
                 Ty::Set(_)
                 | Ty::Number
                 | Ty::Text
-                | Ty::Truth
-                | Ty::Thing
+                | Ty::Bool
+                | Ty::Element
                 | Ty::Function(..)
                 | Ty::Sequence(_) => {}
             }
@@ -335,14 +335,14 @@ impl Generator {
                 0 | 1 => self.random.below(3).to_string(),
                 2 => format!("({} + {})", self.expr(ty, less, scope), self.expr(ty, less, scope)),
                 _ => {
-                    let of = self.near(scope);
+                    let of = self.pick_sort(scope);
                     format!("Cardinality({})", self.expr(&Ty::Set(of.into()), less, scope))
                 }
             },
             Ty::Text => format!("\"{}\"", ["a", "b"][self.random.below(2)]),
-            Ty::Truth if depth == 0 => ["TRUE", "FALSE"][self.random.below(2)].to_owned(),
-            Ty::Truth => format!("({})", self.formula(less, scope)),
-            Ty::Thing => {
+            Ty::Bool if depth == 0 => ["TRUE", "FALSE"][self.random.below(2)].to_owned(),
+            Ty::Bool => format!("({})", self.formula(less, scope)),
+            Ty::Element => {
                 let x = self.fresh();
                 format!("(CHOOSE {x} \\in T : TRUE)")
             }
@@ -380,12 +380,12 @@ impl Generator {
         let less = depth.saturating_sub(1);
         match self.random.below(if depth == 0 { 6 } else { 14 }) {
             0 | 1 => {
-                let ty = self.near(scope);
+                let ty = self.pick_sort(scope);
                 let relation = if self.random.chance(7) { "=" } else { "#" };
                 format!("{} {relation} {}", self.expr(&ty, less, scope), self.expr(&ty, less, scope))
             }
             2 | 3 => {
-                let ty = self.near(scope);
+                let ty = self.pick_sort(scope);
                 format!(
                     "{} \\in {}",
                     self.expr(&ty, less, scope),
@@ -397,9 +397,9 @@ impl Generator {
                 let relation = ["<", "=<"][self.random.below(2)];
                 format!("{} {relation} {}", self.expr(&ty, less, scope), self.expr(&ty, less, scope))
             }
-            5 => format!("({} = TRUE)", self.expr(&Ty::Truth, less, scope)),
+            5 => format!("({} = TRUE)", self.expr(&Ty::Bool, less, scope)),
             6 => {
-                let ty = Ty::Set(self.near(scope).into());
+                let ty = Ty::Set(self.pick_sort(scope).into());
                 format!("{} \\subseteq {}", self.expr(&ty, less, scope), self.expr(&ty, less, scope))
             }
             7 => format!("~({})", self.formula(less, scope)),
@@ -408,7 +408,7 @@ impl Generator {
             10 => format!("(({}) => ({}))", self.formula(less, scope), self.formula(less, scope)),
             number => {
                 let quantifier = if number == 13 { "\\E" } else { "\\A" };
-                let (x, ty) = (self.fresh(), self.near(scope));
+                let (x, ty) = (self.fresh(), self.pick_sort(scope));
                 let inner = with(scope, &x, &ty);
                 if self.random.chance(1) {
                     return format!("({quantifier} {x} : {})", self.formula(less, &inner));

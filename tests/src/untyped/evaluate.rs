@@ -11,8 +11,8 @@ use lang::ids::IdVec;
 use lang::resolved::{Binder, DefId, Expr, ExprKind, LocalId, Module};
 use lang::typed::{Arithmetic, Comparison, ConstantId, Quantifier, Time};
 
-use super::value::{Open, Told, Value};
-use super::world::{Slot, World};
+use super::model::{Slot, UntypedModel};
+use super::value::{EvalResult, Undecided, Value};
 
 /// Maximum number of expressions evaluated for one formula.
 const STEPS: u32 = 60_000;
@@ -44,34 +44,39 @@ pub struct Evaluator<'m> {
     /// The module.
     pub module: &'m Module,
     /// The model.
-    pub world: World,
+    pub world: UntypedModel,
     /// The values of bound variables and parameters.
-    locals: IdVec<LocalId, Option<Told<Value>>>,
+    locals: IdVec<LocalId, Option<EvalResult<Value>>>,
     steps: u32,
     depth: u32,
 }
 
 impl<'m> Evaluator<'m> {
     /// An evaluator of a module.
-    pub fn new(module: &'m Module, world: World) -> Self {
+    pub fn new(module: &'m Module, world: UntypedModel) -> Self {
         let locals = module.locals.ids().map(|_| None).collect();
         Self { module, world, locals, steps: 0, depth: 0 }
     }
 
     /// Evaluates a top-level formula with a fresh evaluation budget.
-    pub fn ask(&mut self, formula: &Expr, at: Moment) -> Told<bool> {
+    pub fn evaluate_formula(&mut self, formula: &Expr, at: Moment) -> EvalResult<bool> {
         self.steps = 0;
         self.truth(formula, at)
     }
 
     /// Whether a formula is true.
-    pub fn truth(&mut self, formula: &Expr, at: Moment) -> Told<bool> {
+    pub fn truth(&mut self, formula: &Expr, at: Moment) -> EvalResult<bool> {
         let value = self.value(formula, at)?;
         self.world.truth(&value)
     }
 
     /// Runs `work` with `local` bound to `value`.
-    pub fn with<T>(&mut self, local: LocalId, value: Told<Value>, work: impl FnOnce(&mut Self) -> T) -> T {
+    pub fn with<T>(
+        &mut self,
+        local: LocalId,
+        value: EvalResult<Value>,
+        work: impl FnOnce(&mut Self) -> T,
+    ) -> T {
         let before = self.locals[local].replace(value);
         let done = work(self);
         self.locals[local] = before;
@@ -84,14 +89,14 @@ impl<'m> Evaluator<'m> {
         def: DefId,
         args: &[Expr],
         at: Moment,
-        work: impl FnOnce(&mut Self, &'m Expr) -> Told<T>,
-    ) -> Told<T> {
+        work: impl FnOnce(&mut Self, &'m Expr) -> EvalResult<T>,
+    ) -> EvalResult<T> {
         let module = self.module;
         let def = &module.defs[def];
         if self.depth >= DEPTH {
-            return Err(Open("the recursion limit"));
+            return Err(Undecided("the recursion limit"));
         }
-        let args: Vec<Told<Value>> = args.iter().map(|arg| self.value(arg, at)).collect();
+        let args: Vec<EvalResult<Value>> = args.iter().map(|arg| self.value(arg, at)).collect();
         let mut before = Vec::new();
         for (param, value) in def.params.iter().zip(args) {
             before.push(self.locals[*param].replace(value));
@@ -106,58 +111,61 @@ impl<'m> Evaluator<'m> {
     }
 
     /// The values that a bound variable ranges over, and whether the list is complete.
-    pub fn range(&mut self, binder: &Binder, at: Moment) -> Told<(Vec<Value>, bool)> {
+    pub fn range(&mut self, binder: &Binder, at: Moment) -> EvalResult<(Vec<Value>, bool)> {
         let Some(domain) = &binder.domain else { return Ok((self.world.pool.clone(), false)) };
         let mut members = self.value(domain, at)?.members()?;
         if let Some(arity) = binder.arity {
             let arity = i64::try_from(arity).ok();
             members.items.retain(|item| item.length() == arity);
         }
-        Ok((members.items, members.are_all))
+        Ok((members.items, members.is_complete))
     }
 
     /// Evaluates a universal quantifier if `wanted` is true, and an existential one otherwise.
     fn quantified(
         &mut self,
         (binders, body): (&[Binder], &Expr),
-        ranges: &[Told<(Vec<Value>, bool)>],
+        ranges: &[EvalResult<(Vec<Value>, bool)>],
         wanted: bool,
         at: Moment,
-    ) -> Told<bool> {
+    ) -> EvalResult<bool> {
         let (Some((binder, binders)), Some((range, ranges))) = (binders.split_first(), ranges.split_first())
         else {
             return self.truth(body, at);
         };
         let (items, are_all) = range.clone()?;
-        let mut told =
-            if are_all { Ok(wanted) } else { Err(Open("a quantifier over a set too large to enumerate")) };
+        let mut result = if are_all {
+            Ok(wanted)
+        } else {
+            Err(Undecided("a quantifier over a set too large to enumerate"))
+        };
         for item in items {
             match self
                 .with(binder.local, Ok(item), |this| this.quantified((binders, body), ranges, wanted, at))
             {
                 Ok(truth) if truth != wanted => return Ok(truth),
                 Ok(_) => {}
-                Err(open) => told = Err(open),
+                Err(open) => result = Err(open),
             }
         }
-        told
+        result
     }
 
     /// Evaluates a conjunction if `wanted` is true, and a disjunction otherwise.
-    fn junction(&mut self, items: &[Expr], wanted: bool, at: Moment) -> Told<bool> {
-        let mut told = Ok(wanted);
+    fn junction(&mut self, items: &[Expr], wanted: bool, at: Moment) -> EvalResult<bool> {
+        let mut result = Ok(wanted);
         for item in items {
             match self.truth(item, at) {
                 Ok(truth) if truth != wanted => return Ok(truth),
                 Ok(_) => {}
-                Err(open) => told = Err(open),
+                Err(open) => result = Err(open),
             }
         }
-        told
+        result
     }
 
     /// `CHOOSE x : p`
-    fn choose(&mut self, binder: &Binder, body: &Expr, at: Moment) -> Told<Value> {
+    fn choose(&mut self, binder: &Binder, body: &Expr, at: Moment) -> EvalResult<Value> {
         let (mut items, are_all) = match self.candidates(binder.local, body, at) {
             Some(found) => (found?, true),
             None => self.range(binder, at)?,
@@ -181,12 +189,16 @@ impl<'m> Evaluator<'m> {
                 return Ok(item);
             }
         }
-        if are_all { self.world.unspecified("CHOOSE", &[]) } else { Err(Open("a choice among all values")) }
+        if are_all {
+            self.world.unspecified("CHOOSE", &[])
+        } else {
+            Err(Undecided("a choice among all values"))
+        }
     }
 
     /// The only values that can satisfy a condition, if it lists them, as in `x = 1 \/ x = 2`.
     #[expect(clippy::wildcard_enum_match_arm, reason = "other forms do not list candidates")]
-    fn candidates(&mut self, local: LocalId, body: &Expr, at: Moment) -> Option<Told<Vec<Value>>> {
+    fn candidates(&mut self, local: LocalId, body: &Expr, at: Moment) -> Option<EvalResult<Vec<Value>>> {
         let is_it = |expr: &Expr| matches!(expr.kind, ExprKind::Local(found, _) if found == local);
         match &body.kind {
             ExprKind::Bool(false) => Some(Ok(Vec::new())),
@@ -203,8 +215,8 @@ impl<'m> Evaluator<'m> {
             ExprKind::And(items) => items.iter().find_map(|item| self.candidates(local, item, at)),
             ExprKind::Or(items) => {
                 let parts = items.iter().map(|item| self.candidates(local, item, at));
-                let parts: Option<Vec<Told<Vec<Value>>>> = parts.collect();
-                Some(parts?.into_iter().collect::<Told<Vec<_>>>().map(|parts| parts.concat()))
+                let parts: Option<Vec<EvalResult<Vec<Value>>>> = parts.collect();
+                Some(parts?.into_iter().collect::<EvalResult<Vec<_>>>().map(|parts| parts.concat()))
             }
             _ => None,
         }
@@ -212,31 +224,31 @@ impl<'m> Evaluator<'m> {
 
     /// `f[x]`
     #[expect(clippy::wildcard_enum_match_arm, reason = "non-functions share one case")]
-    fn apply(&self, function: &Value, argument: &Value) -> Told<Value> {
+    fn apply(&self, function: &Value, argument: &Value) -> EvalResult<Value> {
         match function {
             Value::Function(pairs) => match pairs.get(argument) {
                 Some(value) => Ok(value.clone()),
                 None => self.world.unspecified("[]", &[function, argument]),
             },
-            Value::Text(_) => Err(Open("a string as a sequence")),
+            Value::Text(_) => Err(Undecided("a string as a sequence")),
             _ => self.world.unspecified("[]", &[function, argument]),
         }
     }
 
     #[expect(clippy::wildcard_enum_match_arm, reason = "non-functions share one case")]
-    fn domain(&self, function: &Value) -> Told<Value> {
+    fn domain(&self, function: &Value) -> EvalResult<Value> {
         match function {
             Value::Function(pairs) => Value::set(pairs.keys().cloned()),
-            Value::Text(_) => Err(Open("a string as a sequence")),
+            Value::Text(_) => Err(Undecided("a string as a sequence")),
             _ => self.world.unspecified("DOMAIN", &[function]),
         }
     }
 
     /// `[f EXCEPT ![x] = e]`
-    fn except(&mut self, function: &Expr, argument: &Value, value: &Expr, at: Moment) -> Told<Value> {
+    fn except(&mut self, function: &Expr, argument: &Value, value: &Expr, at: Moment) -> EvalResult<Value> {
         let function = self.value(function, at)?;
         let Value::Function(pairs) = &function else {
-            return Err(Open("`EXCEPT` of a non-function"));
+            return Err(Undecided("`EXCEPT` of a non-function"));
         };
         if !pairs.contains_key(argument) {
             return Ok(function);
@@ -249,7 +261,7 @@ impl<'m> Evaluator<'m> {
         )
     }
 
-    fn arithmetic(&self, op: Arithmetic, a: &Value, b: &Value) -> Told<Value> {
+    fn arithmetic(&self, op: Arithmetic, a: &Value, b: &Value) -> EvalResult<Value> {
         let (Value::Number(x), Value::Number(y)) = (a, b) else {
             return self.world.unspecified(&format!("{op:?}"), &[a, b]);
         };
@@ -266,12 +278,12 @@ impl<'m> Evaluator<'m> {
             Arithmetic::Power if x == 0 && y == 0 => return self.world.unspecified("^", &[a, b]),
             Arithmetic::Power => u32::try_from(y).ok().and_then(|y| x.checked_pow(y)),
         };
-        result.map(Value::Number).ok_or(Open("a number that is too large, or none"))
+        result.map(Value::Number).ok_or(Undecided("a number that is too large, or none"))
     }
 
     /// `e' = e`
     #[expect(clippy::wildcard_enum_match_arm, reason = "other forms are compared as a whole")]
-    fn unchanged(&mut self, expr: &Expr, at: Moment) -> Told<bool> {
+    fn unchanged(&mut self, expr: &Expr, at: Moment) -> EvalResult<bool> {
         // A tuple is unchanged if its components are; one changed component decides the result.
         match &expr.kind {
             ExprKind::Tuple(items) => super::value::all(items, |item| self.unchanged(item, at)),
@@ -287,42 +299,42 @@ impl<'m> Evaluator<'m> {
     }
 
     /// Evaluates `[]formula` if `wanted` is true, and `<>formula` otherwise. The last state stutters forever.
-    fn always(&mut self, formula: &Expr, at: Moment, wanted: bool) -> Told<bool> {
-        let mut told = Ok(wanted);
+    fn always(&mut self, formula: &Expr, at: Moment, wanted: bool) -> EvalResult<bool> {
+        let mut result = Ok(wanted);
         for state in at.state..self.world.n_states() {
             match self.truth(formula, Moment { state, is_next: false }) {
                 Ok(truth) if truth != wanted => return Ok(truth),
                 Ok(_) => {}
-                Err(open) => told = Err(open),
+                Err(open) => result = Err(open),
             }
         }
-        told
+        result
     }
 
     /// The value of an expression.
     #[expect(clippy::wildcard_enum_match_arm, reason = "operands of other kinds share one case")]
-    pub fn value(&mut self, expr: &Expr, at: Moment) -> Told<Value> {
+    pub fn value(&mut self, expr: &Expr, at: Moment) -> EvalResult<Value> {
         self.steps += 1;
         if self.steps > STEPS {
-            return Err(Open("the evaluation budget"));
+            return Err(Undecided("the evaluation budget"));
         }
         let both = |this: &mut Self, a: &Expr, b: &Expr| Ok((this.value(a, at)?, this.value(b, at)?));
         let told = match &expr.kind {
-            ExprKind::Error | ExprKind::Unsupported(_) => return Err(Open("an unsupported expression")),
+            ExprKind::Error | ExprKind::Unsupported(_) => return Err(Undecided("an unsupported expression")),
             ExprKind::Bool(truth) => Ok(*truth),
             ExprKind::Int(number) => {
                 return i64::try_from(*number)
                     .map(Value::Number)
-                    .map_err(|_| Open("a number that is too large"));
+                    .map_err(|_| Undecided("a number that is too large"));
             }
             ExprKind::Str(text) => return Ok(Value::Text(text.clone())),
             ExprKind::Builtin(set) => return Ok(Value::builtin(*set)),
             ExprKind::Local(local, _) => {
-                return self.locals[*local].clone().unwrap_or(Err(Open("a name out of scope")));
+                return self.locals[*local].clone().unwrap_or(Err(Undecided("a name out of scope")));
             }
             ExprKind::Constant(id, args) if args.is_empty() => return self.world.value(Slot::Constant(*id)),
             ExprKind::Constant(id, args) => {
-                let args = args.iter().map(|arg| self.value(arg, at)).collect::<Told<Vec<_>>>()?;
+                let args = args.iter().map(|arg| self.value(arg, at)).collect::<EvalResult<Vec<_>>>()?;
                 let args: Vec<&Value> = args.iter().collect();
                 return self.world.applied(*id, &args);
             }
@@ -381,14 +393,16 @@ impl<'m> Evaluator<'m> {
             }
             ExprKind::SubsetEq(a, b) => {
                 let (a, b) = both(self, a, b)?;
-                a.is_within(&b)
+                a.is_subset_of(&b)
             }
             ExprKind::SetEnum(items) => {
-                return Value::set(items.iter().map(|item| self.value(item, at)).collect::<Told<Vec<_>>>()?);
+                return Value::set(
+                    items.iter().map(|item| self.value(item, at)).collect::<EvalResult<Vec<_>>>()?,
+                );
             }
             ExprKind::SetFilter(binder, body) => {
                 let (items, true) = self.range(binder, at)? else {
-                    return Err(Open("a part of a large set"));
+                    return Err(Undecided("a part of a large set"));
                 };
                 let mut kept = Vec::new();
                 for item in items {
@@ -404,22 +418,24 @@ impl<'m> Evaluator<'m> {
                 return Value::set(found);
             }
             ExprKind::Union(a, b) => return both(self, a, b).and_then(|(a, b)| Value::union(a, b)),
-            ExprKind::Intersect(a, b) => return both(self, a, b).and_then(|(a, b)| Value::common(a, b)),
-            ExprKind::Minus(a, b) => return both(self, a, b).and_then(|(a, b)| Value::without(a, b)),
+            ExprKind::Intersect(a, b) => {
+                return both(self, a, b).and_then(|(a, b)| Value::intersection(a, b));
+            }
+            ExprKind::Minus(a, b) => return both(self, a, b).and_then(|(a, b)| Value::difference(a, b)),
             ExprKind::Powerset(a) => return self.value(a, at).and_then(Value::subsets),
             ExprKind::BigUnion(a) => {
                 let members = self.value(a, at)?.members()?;
-                if !members.are_all {
-                    return Err(Open("the union of too many sets"));
+                if !members.is_complete {
+                    return Err(Undecided("the union of too many sets"));
                 }
                 return members.items.into_iter().try_fold(Value::set([])?, Value::union);
             }
             ExprKind::Range(a, b) => {
                 let (Value::Number(a), Value::Number(b)) = both(self, a, b)? else {
-                    return Err(Open("a range with non-integer bounds"));
+                    return Err(Undecided("a range with non-integer bounds"));
                 };
                 if b.saturating_sub(a) > 200 {
-                    return Err(Open("a long range"));
+                    return Err(Undecided("a long range"));
                 }
                 return Value::set((a..=b).map(Value::Number));
             }
@@ -429,12 +445,12 @@ impl<'m> Evaluator<'m> {
             ExprKind::Record(fields) => return Value::function(self.fields(fields, at)?),
             ExprKind::FunctionSet(a, b) => return both(self, a, b).and_then(|(a, b)| Value::functions(a, b)),
             ExprKind::Product(sets) => {
-                let sets = sets.iter().map(|set| self.value(set, at)).collect::<Told<Vec<_>>>()?;
+                let sets = sets.iter().map(|set| self.value(set, at)).collect::<EvalResult<Vec<_>>>()?;
                 return Value::fields((1..).map(Value::Number).zip(sets).collect());
             }
             ExprKind::Tuple(items) => {
                 return Value::tuple(
-                    items.iter().map(|item| self.value(item, at)).collect::<Told<Vec<_>>>()?,
+                    items.iter().map(|item| self.value(item, at)).collect::<EvalResult<Vec<_>>>()?,
                 );
             }
             ExprKind::Field(a, name) => {
@@ -454,7 +470,7 @@ impl<'m> Evaluator<'m> {
             }
             ExprKind::Function(binder, body) => {
                 let (items, true) = self.range(binder, at)? else {
-                    return Err(Open("a function on a large set"));
+                    return Err(Undecided("a function on a large set"));
                 };
                 let mut pairs = Vec::new();
                 for item in items {
@@ -475,12 +491,12 @@ impl<'m> Evaluator<'m> {
             ExprKind::IsFinite(a) => match self.value(a, at)? {
                 Value::Set(_) => Ok(true),
                 Value::Large(large) if large.is_infinite() => Ok(false),
-                _ => Err(Open("finiteness of a large set or a non-set")),
+                _ => Err(Undecided("finiteness of a large set or a non-set")),
             },
             ExprKind::Cardinality(a) => {
                 return match self.value(a, at)? {
                     Value::Set(items) => {
-                        i64::try_from(items.len()).map(Value::Number).map_err(|_| Open("a large set"))
+                        i64::try_from(items.len()).map(Value::Number).map_err(|_| Undecided("a large set"))
                     }
                     other => self.world.unspecified("Cardinality", &[&other]),
                 };
@@ -489,7 +505,7 @@ impl<'m> Evaluator<'m> {
                 let a = self.value(a, at)?;
                 return match (a.length(), &a) {
                     (Some(length), _) => Ok(Value::Number(length)),
-                    (None, Value::Text(_)) => Err(Open("a string as a sequence")),
+                    (None, Value::Text(_)) => Err(Undecided("a string as a sequence")),
                     // `CHOOSE n \in Nat : DOMAIN s = 1..n`
                     (None, _) => self.world.unspecified("CHOOSE", &[]),
                 };
@@ -528,9 +544,9 @@ impl<'m> Evaluator<'m> {
             ExprKind::Always(formula) => self.always(formula, at, true),
             ExprKind::Temporal("<>", operands) => match operands.first() {
                 Some(formula) => self.always(formula, at, false),
-                None => Err(Open("an unsupported expression")),
+                None => Err(Undecided("an unsupported expression")),
             },
-            ExprKind::Temporal(..) => Err(Open("fairness or `ENABLED`")),
+            ExprKind::Temporal(..) => Err(Undecided("fairness or `ENABLED`")),
         };
         told.map(Value::Truth)
     }
@@ -539,16 +555,24 @@ impl<'m> Evaluator<'m> {
         &mut self,
         fields: &[(lang::resolved::Name, Expr)],
         at: Moment,
-    ) -> Told<BTreeMap<Value, Value>> {
+    ) -> EvalResult<BTreeMap<Value, Value>> {
         fields.iter().map(|(name, value)| Ok((Value::text(&name.text), self.value(value, at)?))).collect()
     }
 
-    fn mapped(&mut self, binders: &[Binder], body: &Expr, at: Moment, found: &mut Vec<Value>) -> Told<()> {
+    fn mapped(
+        &mut self,
+        binders: &[Binder],
+        body: &Expr,
+        at: Moment,
+        found: &mut Vec<Value>,
+    ) -> EvalResult<()> {
         let Some((binder, binders)) = binders.split_first() else {
             found.push(self.value(body, at)?);
             return Ok(());
         };
-        let (items, true) = self.range(binder, at)? else { return Err(Open("the image of a large set")) };
+        let (items, true) = self.range(binder, at)? else {
+            return Err(Undecided("the image of a large set"));
+        };
         for item in items {
             self.with(binder.local, Ok(item), |this| this.mapped(binders, body, at, found))?;
         }
@@ -556,7 +580,7 @@ impl<'m> Evaluator<'m> {
     }
 
     /// The value of a function that is defined by recursion, at one argument.
-    fn recursive(&mut self, function: &Expr, argument: &Value, at: Moment) -> Option<Told<Value>> {
+    fn recursive(&mut self, function: &Expr, argument: &Value, at: Moment) -> Option<EvalResult<Value>> {
         let ExprKind::Apply(def, args, time) = &function.kind else { return None };
         let def_at = if *time == Time::Next { at.next() } else { at };
         let module = self.module;
@@ -565,9 +589,9 @@ impl<'m> Evaluator<'m> {
             return None;
         }
         Some(self.inside(*def, args, at, |this, _| {
-            let Some(domain) = &binder.domain else { return Err(Open("a function without a domain")) };
+            let Some(domain) = &binder.domain else { return Err(Undecided("a function without a domain")) };
             if !this.value(domain, def_at)?.has(argument)? {
-                return Err(Open("a recursive function outside of its domain"));
+                return Err(Undecided("a recursive function outside of its domain"));
             }
             this.with(binder.local, Ok(argument.clone()), |this| this.value(body, def_at))
         }))

@@ -4,7 +4,7 @@
 //! Each theorem is true if every term has its sort. In untyped TLA+ it is true if the term is well defined,
 //! and usually false otherwise.
 
-use super::claims::Claim;
+use super::claims::RandomModule;
 use crate::random_specs::Random;
 
 /// Module bodies, in which `$T` is the term, `$V` a literal of its sort and `$S` the set of all values of that sort.
@@ -30,7 +30,7 @@ const ROUTES: [&str; 16] = [
 ];
 
 /// The module of a seed. Consecutive seeds take consecutive routes.
-pub fn leak(seed: u64) -> Claim {
+pub fn leak(seed: u64) -> RandomModule {
     let mut random = Random::new(seed);
     let (set, literal) = [("Int", "1"), ("BOOLEAN", "TRUE"), ("STRING", "\"a\"")][random.below(3)];
     let (defined, undefined) = [
@@ -46,5 +46,5 @@ pub fn leak(seed: u64) -> Claim {
         format!("---- MODULE Example ----\nEXTENDS Integers, Sequences\nTerm == {term}\n{body}\n====\n")
     };
     let text = module(if random.below(4) == 0 { defined } else { undefined });
-    Claim { text, sorted: module(defined), inner: None }
+    RandomModule { text, sorted: module(defined), inner: None }
 }

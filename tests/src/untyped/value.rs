@@ -16,10 +16,10 @@ const WRITTEN_OUT: usize = 300;
 
 /// The reason why an expression cannot be evaluated.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Open(pub &'static str);
+pub struct Undecided(pub &'static str);
 
 /// The result of an evaluation.
-pub type Told<T> = Result<T, Open>;
+pub type EvalResult<T> = Result<T, Undecided>;
 
 /// A value.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -67,7 +67,7 @@ pub struct Members {
     /// The members.
     pub items: Vec<Value>,
     /// Whether the list is complete.
-    pub are_all: bool,
+    pub is_complete: bool,
 }
 
 impl Value {
@@ -77,25 +77,25 @@ impl Value {
     }
 
     /// Builds a set from its members.
-    pub fn set(items: impl IntoIterator<Item = Self>) -> Told<Self> {
+    pub fn set(items: impl IntoIterator<Item = Self>) -> EvalResult<Self> {
         let items: BTreeSet<Self> = items.into_iter().collect();
         if items.iter().any(|item| matches!(item, Self::Large(_))) {
-            return Err(Open("a set that holds an infinite one"));
+            return Err(Undecided("a set that holds an infinite one"));
         }
         Ok(Self::Set(Arc::new(items)))
     }
 
     /// The function with these values.
-    pub fn function(pairs: impl IntoIterator<Item = (Self, Self)>) -> Told<Self> {
+    pub fn function(pairs: impl IntoIterator<Item = (Self, Self)>) -> EvalResult<Self> {
         let pairs: BTreeMap<Self, Self> = pairs.into_iter().collect();
         if pairs.iter().any(|(key, value)| matches!(key, Self::Large(_)) || matches!(value, Self::Large(_))) {
-            return Err(Open("a function that holds an infinite set"));
+            return Err(Undecided("a function that holds an infinite set"));
         }
         Ok(Self::Function(Arc::new(pairs)))
     }
 
     /// `<<a, b>>`
-    pub fn tuple(items: impl IntoIterator<Item = Self>) -> Told<Self> {
+    pub fn tuple(items: impl IntoIterator<Item = Self>) -> EvalResult<Self> {
         Self::function((1..).map(Self::Number).zip(items))
     }
 
@@ -112,7 +112,7 @@ impl Value {
     }
 
     /// `Seq(S)`
-    pub fn sequences(set: Self) -> Told<Self> {
+    pub fn sequences(set: Self) -> EvalResult<Self> {
         set.must_be_set()?;
         if set.is_empty_set() {
             Self::set([Self::tuple([])?])
@@ -122,7 +122,7 @@ impl Value {
     }
 
     /// `SUBSET S`
-    pub fn subsets(set: Self) -> Told<Self> {
+    pub fn subsets(set: Self) -> EvalResult<Self> {
         set.must_be_set()?;
         let Self::Set(items) = &set else { return Ok(Self::large(Large::Subsets(set))) };
         if items.len() > 8 {
@@ -138,7 +138,7 @@ impl Value {
     }
 
     /// `[S -> T]`
-    pub fn functions(from: Self, to: Self) -> Told<Self> {
+    pub fn functions(from: Self, to: Self) -> EvalResult<Self> {
         from.must_be_set()?;
         to.must_be_set()?;
         let Self::Set(keys) = &from else { return Ok(Self::large(Large::Functions(from, to))) };
@@ -146,7 +146,7 @@ impl Value {
     }
 
     /// The set of functions that map each key into its associated set.
-    pub fn fields(fields: BTreeMap<Self, Self>) -> Told<Self> {
+    pub fn fields(fields: BTreeMap<Self, Self>) -> EvalResult<Self> {
         let mut found: Vec<BTreeMap<Self, Self>> = vec![BTreeMap::new()];
         for (key, set) in &fields {
             set.must_be_set()?;
@@ -165,7 +165,7 @@ impl Value {
     }
 
     /// `S \cup T`
-    pub fn union(a: Self, b: Self) -> Told<Self> {
+    pub fn union(a: Self, b: Self) -> EvalResult<Self> {
         a.must_be_set()?;
         b.must_be_set()?;
         match (&a, &b) {
@@ -175,7 +175,7 @@ impl Value {
     }
 
     /// `S \cap T`
-    pub fn common(a: Self, b: Self) -> Told<Self> {
+    pub fn intersection(a: Self, b: Self) -> EvalResult<Self> {
         a.must_be_set()?;
         b.must_be_set()?;
         match (&a, &b) {
@@ -187,7 +187,7 @@ impl Value {
     }
 
     /// `S \ T`
-    pub fn without(a: Self, b: Self) -> Told<Self> {
+    pub fn difference(a: Self, b: Self) -> EvalResult<Self> {
         a.must_be_set()?;
         b.must_be_set()?;
         let Self::Set(items) = &a else { return Ok(Self::large(Large::Without(a, b))) };
@@ -203,17 +203,17 @@ impl Value {
         matches!(self, Self::Set(_) | Self::Large(_))
     }
 
-    fn must_be_set(&self) -> Told<()> {
-        if self.is_set() { Ok(()) } else { Err(Open("members of a non-set")) }
+    fn must_be_set(&self) -> EvalResult<()> {
+        if self.is_set() { Ok(()) } else { Err(Undecided("members of a non-set")) }
     }
 
     /// `v \in self`
     #[expect(clippy::wildcard_enum_match_arm, reason = "only infinite sets differ from other members")]
-    pub fn has(&self, value: &Self) -> Told<bool> {
+    pub fn has(&self, value: &Self) -> EvalResult<bool> {
         match self {
             Self::Set(items) => match value {
                 Self::Large(large) if large.is_infinite() => Ok(false),
-                Self::Large(_) => Err(Open("whether a large set is a member")),
+                Self::Large(_) => Err(Undecided("whether a large set is a member")),
                 _ => Ok(items.contains(value)),
             },
             Self::Large(large) => large.has(value),
@@ -225,7 +225,7 @@ impl Value {
     }
 
     /// `self \subseteq other`
-    pub fn is_within(&self, other: &Self) -> Told<bool> {
+    pub fn is_subset_of(&self, other: &Self) -> EvalResult<bool> {
         match self {
             Self::Set(items) => all(items.iter(), |item| other.has(item)),
             Self::Large(large) => {
@@ -238,7 +238,7 @@ impl Value {
                 }
                 match all(large.some_members()?.iter(), |item| other.has(item)) {
                     Ok(false) => Ok(false),
-                    _ => Err(Open("whether a large set is within another one")),
+                    _ => Err(Undecided("whether a large set is within another one")),
                 }
             }
             Self::Truth(_) | Self::Number(_) | Self::Text(_) | Self::Other(_) | Self::Function(_) => {
@@ -248,18 +248,18 @@ impl Value {
     }
 
     /// `self = other`
-    pub fn same(&self, other: &Self) -> Told<bool> {
+    pub fn same(&self, other: &Self) -> EvalResult<bool> {
         match (self, other) {
             (Self::Large(a), Self::Large(b)) => match (&**a, &**b) {
                 (a, b) if a == b => Ok(true),
                 (Large::Builtin(_), Large::Builtin(_)) => Ok(false),
-                _ => Err(Open("whether two large sets are equal")),
+                _ => Err(Undecided("whether two large sets are equal")),
             },
             (Self::Large(large), Self::Set(_)) | (Self::Set(_), Self::Large(large)) => {
                 if large.is_infinite() {
                     Ok(false)
                 } else {
-                    Err(Open("whether a large set is equal to another one"))
+                    Err(Undecided("whether a large set is equal to another one"))
                 }
             }
             _ => Ok(self == other),
@@ -267,12 +267,12 @@ impl Value {
     }
 
     /// Its members, or some of them.
-    pub fn members(&self) -> Told<Members> {
+    pub fn members(&self) -> EvalResult<Members> {
         match self {
-            Self::Set(items) => Ok(Members { items: items.iter().cloned().collect(), are_all: true }),
-            Self::Large(large) => Ok(Members { items: large.some_members()?, are_all: false }),
+            Self::Set(items) => Ok(Members { items: items.iter().cloned().collect(), is_complete: true }),
+            Self::Large(large) => Ok(Members { items: large.some_members()?, is_complete: false }),
             Self::Truth(_) | Self::Number(_) | Self::Text(_) | Self::Other(_) | Self::Function(_) => {
-                Err(Open("members of a non-set"))
+                Err(Undecided("members of a non-set"))
             }
         }
     }
@@ -285,7 +285,7 @@ impl Value {
     }
 }
 
-fn items_where(items: &BTreeSet<Value>, is_kept: impl Fn(&Value) -> Told<bool>) -> Told<Value> {
+fn items_where(items: &BTreeSet<Value>, is_kept: impl Fn(&Value) -> EvalResult<bool>) -> EvalResult<Value> {
     let mut kept = BTreeSet::new();
     for item in items {
         if is_kept(item)? {
@@ -296,16 +296,19 @@ fn items_where(items: &BTreeSet<Value>, is_kept: impl Fn(&Value) -> Told<bool>) 
 }
 
 /// Whether all items satisfy `has`. One false item decides the result, even if others cannot be evaluated.
-pub fn all<T>(items: impl IntoIterator<Item = T>, mut has: impl FnMut(T) -> Told<bool>) -> Told<bool> {
-    let mut told = Ok(true);
+pub fn all<T>(
+    items: impl IntoIterator<Item = T>,
+    mut has: impl FnMut(T) -> EvalResult<bool>,
+) -> EvalResult<bool> {
+    let mut result = Ok(true);
     for item in items {
         match has(item) {
             Ok(true) => {}
             Ok(false) => return Ok(false),
-            Err(open) => told = Err(open),
+            Err(open) => result = Err(open),
         }
     }
-    told
+    result
 }
 
 impl Large {
@@ -325,11 +328,11 @@ impl Large {
     }
 
     #[expect(clippy::wildcard_enum_match_arm, reason = "non-functions share one case")]
-    fn has(&self, value: &Value) -> Told<bool> {
-        let function = |has: &dyn Fn(&BTreeMap<Value, Value>) -> Told<bool>| match value {
+    fn has(&self, value: &Value) -> EvalResult<bool> {
+        let function = |has: &dyn Fn(&BTreeMap<Value, Value>) -> EvalResult<bool>| match value {
             Value::Function(pairs) => has(pairs),
             // A string is a sequence of characters, which are not modeled.
-            Value::Text(_) => Err(Open("a string as a sequence")),
+            Value::Text(_) => Err(Undecided("a string as a sequence")),
             _ => Ok(false),
         };
         match self {
@@ -350,7 +353,7 @@ impl Large {
                 }
                 all(pairs.values().zip(fields.values()), |(item, set)| set.has(item))
             }),
-            Self::Subsets(set) if value.is_set() => value.is_within(set),
+            Self::Subsets(set) if value.is_set() => value.is_subset_of(set),
             Self::Subsets(_) => Ok(false),
             Self::Union(a, b) => all([a, b], |part| part.has(value).map(|has| !has)).map(|neither| !neither),
             Self::Common(a, b) => all([a, b], |part| part.has(value)),
@@ -361,9 +364,10 @@ impl Large {
     }
 
     /// Some members, a few of each kind.
-    fn some_members(&self) -> Told<Vec<Value>> {
-        let few =
-            |set: &Value| -> Told<Vec<Value>> { Ok(set.members()?.items.into_iter().take(4).collect()) };
+    fn some_members(&self) -> EvalResult<Vec<Value>> {
+        let few = |set: &Value| -> EvalResult<Vec<Value>> {
+            Ok(set.members()?.items.into_iter().take(4).collect())
+        };
         let kept = |items: Vec<Value>| -> Vec<Value> {
             items.into_iter().filter(|item| self.has(item) == Ok(true)).collect()
         };

@@ -7,7 +7,7 @@
 
 use lang::typed::{Expr, ExprKind, Form};
 
-use crate::alpha::alike;
+use crate::alpha::is_alpha_equivalent;
 use crate::expr;
 use crate::program::Program;
 use crate::rewrite::{Known, rewrite};
@@ -16,27 +16,30 @@ use crate::rewrite::{Known, rewrite};
 const MAX_CONDITIONS: u32 = 4;
 
 /// Whether rewriting derives the goal, in every case, from the pre-state conjunct `now`.
-pub(super) fn closes(program: &Program, known: &Known, now: &Expr, goal: &Expr) -> bool {
+pub(super) fn closes_by_cases(program: &Program, known: &Known, now: &Expr, goal: &Expr) -> bool {
     let mut known = known.clone();
     known.assume(&rewrite(program, &known, now));
-    in_each_case(program, &known, now, goal, MAX_CONDITIONS)
+    holds_in_each_case(program, &known, now, goal, MAX_CONDITIONS)
 }
 
-fn in_each_case(program: &Program, known: &Known, now: &Expr, goal: &Expr, n_left: u32) -> bool {
+fn holds_in_each_case(program: &Program, known: &Known, now: &Expr, goal: &Expr, n_left: u32) -> bool {
     let left = rewrite(program, known, goal);
-    if expr::is_bool(&left, true) || known.contradictory() || alike(&rewrite(program, known, now), &left) {
+    if expr::is_bool(&left, true)
+        || known.contradictory()
+        || is_alpha_equivalent(&rewrite(program, known, now), &left)
+    {
         return true;
     }
-    let Some(condition) = condition(&left).filter(|_| n_left > 0) else { return false };
+    let Some(condition) = first_condition(&left).filter(|_| n_left > 0) else { return false };
     [condition.clone(), expr::not(&condition)].iter().all(|case| {
         let mut known = known.clone();
         known.assume(case);
-        in_each_case(program, &known, now, &left, n_left - 1)
+        holds_in_each_case(program, &known, now, &left, n_left - 1)
     })
 }
 
 /// Returns the condition of the first conditional that is outside all binders.
-fn condition(part: &Expr) -> Option<Expr> {
+fn first_condition(part: &Expr) -> Option<Expr> {
     if !part.has(Form::If) {
         return None;
     }
@@ -51,7 +54,7 @@ fn condition(part: &Expr) -> Option<Expr> {
             let mut found = None;
             part.for_each_child(&mut |child| {
                 if found.is_none() {
-                    found = condition(child);
+                    found = first_condition(child);
                 }
             });
             found

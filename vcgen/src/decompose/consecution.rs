@@ -10,10 +10,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use lang::typed::{Expr, ExprKind, Time};
 
 use super::Specification;
-use super::facts::{Library, at_hand};
+use super::facts::{FactLibrary, index_available};
 use super::goal::{Leaf, conjunct_keys};
-use super::output::Output;
-use super::step::{Ground, StepContext, prepare, tier};
+use super::step_context::{SharedHypotheses, StepContext, branch_context, tier};
+use super::tree_builder::TreeBuilder;
 use super::well_definedness::{StepConditions, is_tautology};
 use crate::action::{Branch, Step, branches};
 use crate::expr;
@@ -24,17 +24,17 @@ use crate::program::Program;
 use crate::rewrite::typing;
 
 /// Builds the alternative that proves an invariant, given as conjuncts, by initiation and consecution.
-pub(crate) fn induction(
+pub(crate) fn prove_by_induction(
     program: &Program,
-    out: &mut Output,
-    library: &Library,
+    out: &mut TreeBuilder,
+    library: &FactLibrary,
     index: usize,
     node: NodeId,
     specification: &Specification,
     leaves: &[Leaf],
 ) -> Alternative {
     let fact = &program.module.facts[index];
-    let mut own: Vec<Hypothesis> = leaves
+    let mut pre_state: Vec<Hypothesis> = leaves
         .iter()
         .map(|leaf| Hypothesis {
             role: Role::Known,
@@ -44,9 +44,9 @@ pub(crate) fn induction(
             tier: tier::FACTS,
         })
         .collect();
-    let throughout = library.invariants_of(specification, tier::FACTS);
-    own.extend(throughout.iter().cloned());
-    let held: Vec<Expr> = own.iter().map(|hypothesis| hypothesis.formula.clone()).collect();
+    let established = library.invariants_of(specification, tier::FACTS);
+    pre_state.extend(established.iter().cloned());
+    let held: Vec<Expr> = pre_state.iter().map(|hypothesis| hypothesis.formula.clone()).collect();
     let mut conjuncts: Vec<Conjunct> = leaves
         .iter()
         .zip(typing(&held))
@@ -59,8 +59,11 @@ pub(crate) fn induction(
         })
         .collect();
 
-    let next: Vec<Vec<Branch>> =
-        specification.next.iter().map(|(action, subscript)| steps(program, action, subscript)).collect();
+    let next: Vec<Vec<Branch>> = specification
+        .next
+        .iter()
+        .map(|(action, subscript)| branches_with_stuttering(program, action, subscript))
+        .collect();
     let mut read = BTreeSet::new();
     for leaf in leaves {
         expr::reads(program, &leaf.raw, Time::Now, &mut read);
@@ -70,9 +73,9 @@ pub(crate) fn induction(
     let mut of_conditions = Vec::new();
 
     let constants = library.constant_facts(program, |_| tier::FACTS);
-    initial(program, out, library, index, node, specification, &mut |out, context, node| {
+    for_each_initial_branch(program, out, library, index, node, specification, &mut |out, context, node| {
         for (leaf, conjunct) in leaves.iter().zip(&mut conjuncts) {
-            conjunct.obligations.extend(context.leaf(out, node, leaf, &ObligationKind::Initiation));
+            conjunct.obligations.extend(context.add_conjunct(out, node, leaf, &ObligationKind::Initiation));
         }
         if needs_steps {
             of_conditions.extend(conditions.initial(out, node, context));
@@ -80,44 +83,52 @@ pub(crate) fn induction(
     });
 
     let step_node = out.child(node, "step", "consecution", fact.span);
-    let own_at_hand = at_hand(program, &own);
+    let available = index_available(program, &pre_state);
     let before =
         leaves.iter().map(|leaf| leaf.raw.clone()).chain(library.raw_invariants_of(specification)).collect();
-    let written: BTreeMap<String, Expr> = if out.wholes.is_some() {
-        let own = leaves.iter().map(|leaf| (leaf.name.clone(), leaf.raw.clone()));
-        own.chain(library.written_invariants_of(specification)).collect()
+    let written: BTreeMap<String, Expr> = if out.split_formulas.is_some() {
+        let pre_state = leaves.iter().map(|leaf| (leaf.name.clone(), leaf.raw.clone()));
+        pre_state.chain(library.labeled_invariants_of(specification)).collect()
     } else {
         BTreeMap::new()
     };
-    let ground = Ground { own, throughout, before, written, constants };
+    let shared = SharedHypotheses { pre_state, established, before, written, constants };
     for branches in &next {
         for branch in branches {
             let branch_node = out.child(step_node, &branch.name, "action", branch.span);
-            out.ground = conditions.earlier_proof(out, branch);
-            let (known, guards, typing) = prepare(program, branch, &ground.own);
+            out.common_dependencies = conditions.earlier_proof(out, branch);
+            let (known, guards, typing) = branch_context(program, branch, &shared.pre_state);
             let step = Step::new(program, branch, &known);
-            let facts = library.state_facts(program, Some(&step), &own_at_hand, |_| tier::FACTS);
-            let mut context = StepContext::across(&ground, &step, (guards, typing), facts, branch_node);
+            let facts = library.state_facts(program, Some(&step), &available, |_| tier::FACTS);
+            let mut context = StepContext::for_action(&shared, &step, (guards, typing), facts, branch_node);
             let kind = ObligationKind::Consecution { branch: branch.name.clone() };
             // An invariant of an earlier theorem also holds in the post-state.
-            let mut at_hand_next = context.add_invariants_after(tier::ALL);
+            let mut available_next = context.add_invariants_after(tier::ALL);
             let mut used_facts = BTreeSet::new();
             for (leaf, conjunct) in leaves.iter().zip(&mut conjuncts) {
-                context.add_facts_after(library, &mut at_hand_next, &mut used_facts);
-                let these = context.leaf(out, branch_node, leaf, &kind);
-                let sources: Vec<Source> = these.iter().copied().map(Source::Obligation).collect();
+                context.add_facts_after(library, &mut available_next, &mut used_facts);
+                let conjunct_obligations = context.add_conjunct(out, branch_node, leaf, &kind);
+                let sources: Vec<Source> =
+                    conjunct_obligations.iter().copied().map(Source::Obligation).collect();
                 for key in conjunct_keys(&leaf.formula) {
-                    at_hand_next.insert(key, sources.clone());
+                    available_next.insert(key, sources.clone());
                 }
                 context.add_next(&leaf.name, &leaf.formula, &sources, tier::ALL);
-                conjunct.obligations.extend(these);
+                conjunct.obligations.extend(conjunct_obligations);
             }
             if needs_steps {
                 of_conditions.extend(conditions.step(out, branch_node, &context));
             }
-            out.ground.clear();
+            out.common_dependencies.clear();
             if branch.name != STUTTER {
-                super::vacuity::action(program, out, &fact.name, branch, context.all_hypotheses(), node);
+                super::vacuity::check_action(
+                    program,
+                    out,
+                    &fact.name,
+                    branch,
+                    context.all_hypotheses(),
+                    node,
+                );
             }
         }
     }
@@ -132,36 +143,36 @@ pub(crate) fn induction(
 
 /// Calls `visit` with the context and the node of each branch of the initial predicate, and adds the vacuity
 /// check of that branch.
-pub(super) fn initial(
+pub(super) fn for_each_initial_branch(
     program: &Program,
-    out: &mut Output,
-    library: &Library,
+    out: &mut TreeBuilder,
+    library: &FactLibrary,
     index: usize,
     node: NodeId,
     specification: &Specification,
-    with: &mut dyn FnMut(&mut Output, &StepContext<'_>, NodeId),
+    visit: &mut dyn FnMut(&mut TreeBuilder, &StepContext<'_>, NodeId),
 ) {
     let fact = &program.module.facts[index];
     let init = expr::prime(program, &expr::and(specification.init.iter().cloned(), fact.span));
     let init_node = out.child(node, "init", "initiation", fact.span);
-    let ground = Ground {
-        own: Vec::new(),
-        throughout: Vec::new(),
+    let shared = SharedHypotheses {
+        pre_state: Vec::new(),
+        established: Vec::new(),
         before: specification.init.clone().into(),
         written: BTreeMap::new(),
         constants: library.constant_facts(program, |_| tier::FACTS),
     };
     for branch in branches(program, &init) {
-        let (known, guards, typing) = prepare(program, &branch, &[]);
+        let (known, guards, typing) = branch_context(program, &branch, &[]);
         let step = Step::new(program, &branch, &known);
-        let context = StepContext::initial(&ground, &step, (guards, typing), init_node);
+        let context = StepContext::initial(&shared, &step, (guards, typing), init_node);
         let branch_node = if branch.name == "next" {
             init_node
         } else {
             out.child(init_node, &branch.name, "initial branch", branch.span)
         };
-        with(out, &context, branch_node);
-        super::vacuity::initial(program, out, &fact.name, context.all_hypotheses(), &branch, node);
+        visit(out, &context, branch_node);
+        super::vacuity::check_initial(program, out, &fact.name, context.all_hypotheses(), &branch, node);
     }
 }
 
@@ -169,14 +180,14 @@ pub(super) fn initial(
 pub(super) const STUTTER: &str = "stutter";
 
 /// Returns the branches of `[action]_subscript`, including stuttering.
-pub(super) fn steps(program: &Program, action: &Expr, subscript: &Expr) -> Vec<Branch> {
+pub(super) fn branches_with_stuttering(program: &Program, action: &Expr, subscript: &Expr) -> Vec<Branch> {
     let mut all = branches(program, action);
-    all.extend(stutter(program, subscript));
+    all.extend(stuttering_branches(program, subscript));
     all
 }
 
 /// Returns the branches of `UNCHANGED vars`. Variables that `vars` does not mention may change arbitrarily.
-fn stutter(program: &Program, subscript: &Expr) -> Vec<Branch> {
+fn stuttering_branches(program: &Program, subscript: &Expr) -> Vec<Branch> {
     let unchanged = expr::formula(ExprKind::Unchanged(subscript.clone()), subscript.span);
     let mut branches = branches(program, &unchanged);
     for branch in &mut branches {

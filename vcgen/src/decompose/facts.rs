@@ -9,8 +9,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use lang::typed::{Binder, Expr, ExprKind, FactKind, Form, OperatorId, Proof, Quantifier, Time};
 
 use super::Specification;
-use super::goal::{Leaf, conjunct_keys, leaves};
-use crate::action::{After, Step};
+use super::goal::{Leaf, conjunct_keys, split_into_leaves};
+use crate::action::{NextValue, Step};
 use crate::alpha::Key;
 use crate::expr;
 use crate::obligation::{Hypothesis, Role, Source};
@@ -21,7 +21,7 @@ use crate::rewrite::{rewrite, rewrite_closed};
 pub(crate) const ALWAYS: &str = "always";
 /// The maximum size of an action lemma that is used as a hypothesis of a step. A larger one typically lists
 /// all actions, and adds nothing to the current branch. Omitting a hypothesis is sound.
-const MAX_OF_STEP: u32 = 1_000;
+const MAX_ACTION_LEMMA_SIZE: u32 = 1_000;
 /// Limits the earlier invariants that a proof sees to the first and the last `MAX_KNOWN` of its
 /// specification. The first are usually type invariants, and the last are those that it builds on. Omitting
 /// hypotheses is sound, and keeps the total work from growing quadratically.
@@ -31,14 +31,14 @@ pub const FOUND: &str = "found";
 
 /// The facts that precede the current theorem.
 #[derive(Debug, Default)]
-pub(crate) struct Library {
-    formulas: Vec<Formula>,
-    invariants: Vec<Invariant>,
-    refinements: Vec<Refinement>,
+pub(crate) struct FactLibrary {
+    formulas: Vec<LibraryFact>,
+    invariants: Vec<KnownInvariant>,
+    refinements: Vec<KnownRefinement>,
 }
 
 #[derive(Debug)]
-struct Formula {
+struct LibraryFact {
     fact: usize,
     /// The leaves of the premise if the fact is an implication; otherwise empty.
     premise: Vec<Leaf>,
@@ -47,7 +47,7 @@ struct Formula {
     /// Whether the fact reads no variable.
     is_constant: bool,
     /// Whether the fact mentions the next state.
-    is_of_step: bool,
+    is_action: bool,
     /// The conclusion, not rewritten.
     conclusion: Expr,
     /// The rewritten conclusion and the keys of its conjuncts, computed on first use.
@@ -58,28 +58,28 @@ struct Formula {
 }
 
 #[derive(Debug)]
-struct Invariant {
+struct KnownInvariant {
     name: String,
     /// The dependencies of the invariant. For a theorem of this module, only that theorem.
     sources: Vec<Source>,
     specification: Key,
     /// The invariant as its theorem states it; `None` if it is inferred.
-    claimed: Option<Expr>,
+    statement: Option<Expr>,
     leaves: Vec<Leaf>,
 }
 
 /// A known refinement: one specification implies another.
 #[derive(Debug)]
-struct Refinement {
+struct KnownRefinement {
     from: Key,
     to: Key,
     sources: Vec<Source>,
 }
 
 /// Maps the key of each available conjunct to its dependencies.
-pub(crate) type AtHand = BTreeMap<Key, Vec<Source>>;
+pub(crate) type AvailableFacts = BTreeMap<Key, Vec<Source>>;
 
-impl Library {
+impl FactLibrary {
     /// Adds a fact without temporal operators.
     pub(crate) fn add_formula(&mut self, program: &Program, index: usize) {
         let fact = &program.module.facts[index];
@@ -91,7 +91,9 @@ impl Library {
             statement = program.unfold(*operator, args, *time);
         }
         let (premise, conclusion) = match &statement.kind {
-            ExprKind::Implies(premise, conclusion) => (leaves(program, premise), conclusion.clone()),
+            ExprKind::Implies(premise, conclusion) => {
+                (split_into_leaves(program, premise), conclusion.clone())
+            }
             _ => (Vec::new(), statement),
         };
         let assumed = match fact.kind {
@@ -103,12 +105,12 @@ impl Library {
         let is_constant = is_constant(program, &whole);
         let is_of_step = expr::mentions_next(program, &whole);
         let fact = index;
-        self.formulas.push(Formula {
+        self.formulas.push(LibraryFact {
             fact,
             premise,
             premise_keys,
             is_constant,
-            is_of_step,
+            is_action: is_of_step,
             conclusion,
             concluded: OnceCell::new(),
             whole,
@@ -117,34 +119,35 @@ impl Library {
     }
 
     /// Adds the state constraints `[]P` of a specification as invariants, unless they are already present.
-    pub(crate) fn add_premises(&mut self, program: &Program, specification: &Specification) {
+    pub(crate) fn add_state_constraints(&mut self, program: &Program, specification: &Specification) {
         let Some(first) = specification.always.first() else { return };
-        let is_own = |known: &Invariant| known.sources.is_empty() && known.specification == specification.key;
-        if !self.invariants.iter().any(is_own) {
+        let is_constraint =
+            |known: &KnownInvariant| known.sources.is_empty() && known.specification == specification.key;
+        if !self.invariants.iter().any(is_constraint) {
             let all = expr::and(specification.always.iter().cloned(), first.span);
-            self.inherit_invariant(program, ALWAYS, Vec::new(), &specification.key, &all);
+            self.add_invariant_with_sources(program, ALWAYS, Vec::new(), &specification.key, &all);
         }
     }
 
     /// Adds inferred auxiliary invariants, given as conjuncts.
-    pub(crate) fn add_found(&mut self, leaves: Vec<Leaf>, source: Source, specification: &Key) {
+    pub(crate) fn add_auxiliary(&mut self, leaves: Vec<Leaf>, source: Source, specification: &Key) {
         let (name, sources) = (FOUND.to_owned(), vec![source]);
-        self.invariants.push(Invariant {
+        self.invariants.push(KnownInvariant {
             name,
             sources,
             specification: specification.clone(),
-            claimed: None,
+            statement: None,
             leaves,
         });
     }
 
     /// Returns a checkpoint in the list of invariants, for [`Self::roll_back`].
-    pub(crate) fn mark(&self) -> usize {
+    pub(crate) fn checkpoint(&self) -> usize {
         self.invariants.len()
     }
 
     /// Removes the invariants that were added after a checkpoint.
-    pub(crate) fn forget(&mut self, mark: usize) {
+    pub(crate) fn roll_back(&mut self, mark: usize) {
         self.invariants.truncate(mark);
     }
 
@@ -157,11 +160,17 @@ impl Library {
         invariant: &Expr,
     ) {
         let name = &program.module.facts[index].name;
-        self.inherit_invariant(program, name, vec![Source::Fact(index)], &specification.key, invariant);
+        self.add_invariant_with_sources(
+            program,
+            name,
+            vec![Source::Fact(index)],
+            &specification.key,
+            invariant,
+        );
     }
 
     /// Adds an invariant of a specification, with explicit dependencies.
-    pub(crate) fn inherit_invariant(
+    pub(crate) fn add_invariant_with_sources(
         &mut self,
         program: &Program,
         name: &str,
@@ -169,20 +178,20 @@ impl Library {
         specification: &Key,
         invariant: &Expr,
     ) {
-        let leaves = leaves(program, invariant);
+        let leaves = split_into_leaves(program, invariant);
         let (name, specification) = (name.to_owned(), specification.clone());
-        self.invariants.push(Invariant {
+        self.invariants.push(KnownInvariant {
             name,
             sources,
             specification,
-            claimed: Some(invariant.clone()),
+            statement: Some(invariant.clone()),
             leaves,
         });
     }
 
     /// Records that one specification implies another.
     pub(crate) fn add_refinement(&mut self, from: Key, to: Key, sources: Vec<Source>) {
-        self.refinements.push(Refinement { from, to, sources });
+        self.refinements.push(KnownRefinement { from, to, sources });
     }
 
     /// Returns the dependencies of a refinement, if it is known.
@@ -193,7 +202,7 @@ impl Library {
 
     /// Whether any invariant of the specification is known.
     pub(crate) fn has_invariants_of(&self, specification: &Specification) -> bool {
-        self.known_of(specification).next().is_some()
+        self.visible_invariants(specification).next().is_some()
     }
 
     /// Whether an invariant might follow from the known invariants of the specification: every variable that
@@ -205,35 +214,40 @@ impl Library {
         invariant: &Expr,
     ) -> bool {
         let known = self.invariants_of(specification, 0);
-        let facts = self.state_facts(program, None, &at_hand(program, &known), |_| 0);
+        let facts = self.state_facts(program, None, &index_available(program, &known), |_| 0);
         // Ignore facts whose premises were not discharged.
         let facts = facts.iter().filter(|fact| fact.sources.len() > 1);
-        let mut spoken_of = BTreeSet::new();
+        let mut constrained = BTreeSet::new();
         for hypothesis in known.iter().chain(facts) {
-            expr::reads(program, &hypothesis.formula, Time::Now, &mut spoken_of);
+            expr::reads(program, &hypothesis.formula, Time::Now, &mut constrained);
         }
         let mut read = BTreeSet::new();
         expr::reads(program, invariant, Time::Now, &mut read);
-        !known.is_empty() && read.is_subset(&spoken_of)
+        !known.is_empty() && read.is_subset(&constrained)
     }
 
-    fn known_of(&self, specification: &Specification) -> impl Iterator<Item = &Invariant> {
-        let all: Vec<&Invariant> = self.since(0, specification).collect();
+    fn visible_invariants(&self, specification: &Specification) -> impl Iterator<Item = &KnownInvariant> {
+        let all: Vec<&KnownInvariant> = self.invariants_since(0, specification).collect();
         let n_left_out = all.len().saturating_sub(2 * MAX_KNOWN);
         let is_left_out = move |position: usize| (MAX_KNOWN..MAX_KNOWN + n_left_out).contains(&position);
         all.into_iter().enumerate().filter(move |(at, _)| !is_left_out(*at)).map(|(_, known)| known)
     }
 
     /// Returns the invariants of a specification that were added after a checkpoint.
-    fn since(&self, mark: usize, specification: &Specification) -> impl Iterator<Item = &Invariant> {
-        let (key, whole) = (specification.key.clone(), specification.whole.clone());
-        let is_own = move |known: &&Invariant| known.specification == key || known.specification == whole;
-        self.invariants[mark..].iter().filter(is_own)
+    fn invariants_since(
+        &self,
+        mark: usize,
+        specification: &Specification,
+    ) -> impl Iterator<Item = &KnownInvariant> {
+        let (key, whole) = (specification.key.clone(), specification.full_key.clone());
+        let is_of_specification =
+            move |known: &&KnownInvariant| known.specification == key || known.specification == whole;
+        self.invariants[mark..].iter().filter(is_of_specification)
     }
 
     /// Returns the invariants of the specification as hypotheses about the current state.
     pub(crate) fn invariants_of(&self, specification: &Specification, tier: u8) -> Vec<Hypothesis> {
-        self.known_of(specification).flat_map(|known| known.hypotheses(tier)).collect()
+        self.visible_invariants(specification).flat_map(|known| known.hypotheses(tier)).collect()
     }
 
     /// Returns the invariants that were added after a checkpoint, as hypotheses and in source form.
@@ -243,7 +257,7 @@ impl Library {
         specification: &Specification,
         tier: u8,
     ) -> (Vec<Hypothesis>, Vec<Expr>) {
-        let added = || self.since(mark, specification);
+        let added = || self.invariants_since(mark, specification);
         let written = added().flat_map(|known| &known.leaves).map(|leaf| leaf.raw.clone());
         (added().flat_map(|known| known.hypotheses(tier)).collect(), written.collect())
     }
@@ -253,7 +267,9 @@ impl Library {
         let known = self.invariants.iter().filter(|known| known.sources == [Source::Fact(invariant)]);
         let of_leaf = |leaf: &Leaf| {
             let keys = conjunct_keys(&leaf.formula);
-            let is_shared = |own: &Leaf| conjunct_keys(&own.formula).iter().any(|key| keys.contains(key));
+            let is_shared = |premise_leaf: &Leaf| {
+                conjunct_keys(&premise_leaf.formula).iter().any(|key| keys.contains(key))
+            };
             let supported = self.formulas.iter().filter(|formula| formula.premise.iter().any(is_shared));
             supported.map(|formula| formula.fact).collect()
         };
@@ -262,22 +278,22 @@ impl Library {
 
     /// Returns the conjuncts of the known invariants in source form.
     pub(crate) fn raw_invariants_of(&self, specification: &Specification) -> impl Iterator<Item = Expr> {
-        let known = self.known_of(specification);
+        let known = self.visible_invariants(specification);
         known.flat_map(|known| &known.leaves).map(|leaf| leaf.raw.clone())
     }
 
     /// Returns the known invariants that are not inferred, unsplit, with their dependencies.
-    pub(crate) fn claimed_of(
+    pub(crate) fn stated_invariants(
         &self,
         specification: &Specification,
     ) -> impl Iterator<Item = (&Expr, &[Source])> {
-        self.known_of(specification)
-            .filter_map(|known| Some((known.claimed.as_ref()?, known.sources.as_slice())))
+        self.visible_invariants(specification)
+            .filter_map(|known| Some((known.statement.as_ref()?, known.sources.as_slice())))
     }
 
     /// Returns the conjuncts of the known invariants in source form, with their labels.
-    pub(crate) fn written_invariants_of(&self, specification: &Specification) -> Vec<(String, Expr)> {
-        let known = self.known_of(specification);
+    pub(crate) fn labeled_invariants_of(&self, specification: &Specification) -> Vec<(String, Expr)> {
+        let known = self.visible_invariants(specification);
         known
             .flat_map(|known| {
                 known.leaves.iter().map(|leaf| (format!("{}.{}", known.name, leaf.name), leaf.raw.clone()))
@@ -287,11 +303,13 @@ impl Library {
 
     /// Returns the facts that read no variable: assumptions, and lemmas about constants.
     pub(crate) fn constant_facts(&self, program: &Program, lemmas: impl Fn(usize) -> u8) -> Vec<Hypothesis> {
-        let tier = |formula: &Formula| if formula.assumed { 0 } else { lemmas(formula.fact) };
+        let tier = |formula: &LibraryFact| if formula.assumed { 0 } else { lemmas(formula.fact) };
         self.formulas
             .iter()
             .filter(|formula| formula.is_constant)
-            .map(|formula| hypothesis(program, formula, formula.whole.clone(), Vec::new(), tier(formula), ""))
+            .map(|formula| {
+                fact_hypothesis(program, formula, formula.whole.clone(), Vec::new(), tier(formula), "")
+            })
             .collect()
     }
 
@@ -301,27 +319,30 @@ impl Library {
         &self,
         program: &Program,
         step: Option<&Step<'_>>,
-        at_hand: &AtHand,
+        available: &AvailableFacts,
         tier: impl Fn(usize) -> u8,
     ) -> Vec<Hypothesis> {
         // The conclusion of a discharged fact is available to later facts.
-        let mut at_hand = at_hand.clone();
+        let mut available = available.clone();
         let mut out = Vec::new();
-        let is_useful = |formula: &&Formula| {
-            let is_long = step.is_some() && formula.is_of_step && formula.whole.n_parts() > MAX_OF_STEP;
+        let is_useful = |formula: &&LibraryFact| {
+            let is_long =
+                step.is_some() && formula.is_action && formula.whole.n_nodes() > MAX_ACTION_LEMMA_SIZE;
             !formula.is_constant && !is_long
         };
         for formula in self.formulas.iter().filter(is_useful) {
-            let of_step = step.filter(|_| formula.is_of_step);
-            let (stated, sources) = match (discharge(&formula.premise_keys, &at_hand), of_step) {
-                (_, Some(step)) => (rewrite(program, step.known, &step.forward(&formula.whole)), Vec::new()),
+            let of_step = step.filter(|_| formula.is_action);
+            let (stated, sources) = match (discharge_premises(&formula.premise_keys, &available), of_step) {
+                (_, Some(step)) => {
+                    (rewrite(program, step.known, &step.substitute_next(&formula.whole)), Vec::new())
+                }
                 (Some(sources), None) if !formula.premise.is_empty() => {
-                    formula.conclude(program, &sources, &mut at_hand);
+                    formula.conclude(program, &sources, &mut available);
                     (formula.concluded(program).0.clone(), sources)
                 }
                 (Some(_) | None, None) => (formula.whole.clone(), Vec::new()),
             };
-            out.push(hypothesis(program, formula, stated, sources, tier(formula.fact), ""));
+            out.push(fact_hypothesis(program, formula, stated, sources, tier(formula.fact), ""));
         }
         out
     }
@@ -331,23 +352,23 @@ impl Library {
     pub(crate) fn next_state_facts(
         &self,
         step: &Step<'_>,
-        at_hand_next: &mut AtHand,
+        available_next: &mut AvailableFacts,
         used: &mut BTreeSet<usize>,
         tier: u8,
     ) -> Vec<Hypothesis> {
         let program = step.program;
         let mut out = Vec::new();
         for formula in &self.formulas {
-            if used.contains(&formula.fact) || formula.is_constant || formula.is_of_step {
+            if used.contains(&formula.fact) || formula.is_constant || formula.is_action {
                 continue;
             }
-            let Some(sources) = discharge(&formula.premise_keys, at_hand_next) else { continue };
+            let Some(sources) = discharge_premises(&formula.premise_keys, available_next) else { continue };
             used.insert(formula.fact);
-            formula.conclude(program, &sources, at_hand_next);
-            let forward = step.forward(&expr::prime(program, &formula.conclusion));
+            formula.conclude(program, &sources, available_next);
+            let forward = step.substitute_next(&expr::prime(program, &formula.conclusion));
             let conclusion = rewrite(program, step.known, &forward);
             if !expr::is_bool(&conclusion, true) {
-                out.push(hypothesis(program, formula, conclusion, sources, tier, "'"));
+                out.push(fact_hypothesis(program, formula, conclusion, sources, tier, "'"));
             }
         }
         out
@@ -363,12 +384,12 @@ impl Library {
         self.formulas
             .iter()
             .filter(|formula| formula.assumed)
-            .map(|formula| hypothesis(program, formula, formula.whole.clone(), Vec::new(), 0, ""))
+            .map(|formula| fact_hypothesis(program, formula, formula.whole.clone(), Vec::new(), 0, ""))
             .collect()
     }
 }
 
-impl Invariant {
+impl KnownInvariant {
     /// Returns the conjuncts as hypotheses about the current state.
     fn hypotheses(&self, tier: u8) -> impl Iterator<Item = Hypothesis> {
         self.leaves.iter().map(move |leaf| Hypothesis {
@@ -381,17 +402,17 @@ impl Invariant {
     }
 }
 
-impl Formula {
+impl LibraryFact {
     fn concluded(&self, program: &Program) -> &(Expr, Vec<Key>) {
         self.concluded.get_or_init(|| {
-            let parts = leaves(program, &self.conclusion);
+            let parts = split_into_leaves(program, &self.conclusion);
             let keys = parts.iter().flat_map(|leaf| conjunct_keys(&leaf.formula)).collect();
             (rewrite_closed(program, &self.conclusion), keys)
         })
     }
 
     /// Marks the conclusion as available. `sources` are the dependencies of the discharged premises.
-    fn conclude(&self, program: &Program, sources: &[Source], into: &mut AtHand) {
+    fn conclude(&self, program: &Program, sources: &[Source], into: &mut AvailableFacts) {
         let sources: Vec<Source> =
             std::iter::once(Source::Fact(self.fact)).chain(sources.iter().cloned()).collect();
         for key in &self.concluded(program).1 {
@@ -400,9 +421,9 @@ impl Formula {
     }
 }
 
-fn hypothesis(
+fn fact_hypothesis(
     program: &Program,
-    formula: &Formula,
+    formula: &LibraryFact,
     stated: Expr,
     mut sources: Vec<Source>,
     tier: u8,
@@ -418,10 +439,10 @@ fn hypothesis(
     }
 }
 
-fn discharge(premise: &[Key], at_hand: &AtHand) -> Option<Vec<Source>> {
+fn discharge_premises(premise: &[Key], available: &AvailableFacts) -> Option<Vec<Source>> {
     let mut sources = BTreeSet::new();
     for key in premise {
-        sources.extend(at_hand.get(key)?.iter().cloned());
+        sources.extend(available.get(key)?.iter().cloned());
     }
     Some(sources.into_iter().collect())
 }
@@ -436,10 +457,10 @@ pub(crate) fn is_constant(program: &Program, formula: &Expr) -> bool {
 
 /// Indexes hypotheses by their conjuncts and by their leaves. The premises of facts are split into leaves
 /// too, so `\A x : P => Q /\ R` discharges the premise `\A x : P => Q`.
-pub(crate) fn at_hand(program: &Program, hypotheses: &[Hypothesis]) -> AtHand {
-    let mut out = AtHand::new();
+pub(crate) fn index_available(program: &Program, hypotheses: &[Hypothesis]) -> AvailableFacts {
+    let mut out = AvailableFacts::new();
     for hypothesis in hypotheses {
-        let parts = leaves(program, &hypothesis.formula);
+        let parts = split_into_leaves(program, &hypothesis.formula);
         let of_parts = parts.iter().flat_map(|leaf| conjunct_keys(&leaf.formula));
         for key in conjunct_keys(&hypothesis.formula).into_iter().chain(of_parts) {
             out.entry(key).or_insert_with(|| hypothesis.sources.clone());
@@ -459,12 +480,12 @@ pub(crate) fn definitions<'f>(
     formulas: impl IntoIterator<Item = (&'f Expr, u8)>,
 ) -> Vec<Hypothesis> {
     let mut found: BTreeMap<(OperatorId, Time), u8> = BTreeMap::new();
-    mentioned(goal, goal_tier, &mut found);
+    collect_operators(goal, goal_tier, &mut found);
     // An operator that occurs only inside a definition gets no earlier tier than those of the formulas.
     let mut tier = goal_tier;
-    for (formula, own) in formulas {
-        mentioned(formula, own, &mut found);
-        tier = tier.max(own.min(super::step::tier::FACTS));
+    for (formula, current) in formulas {
+        collect_operators(formula, current, &mut found);
+        tier = tier.max(current.min(super::step_context::tier::FACTS));
     }
     let mut out: BTreeMap<(OperatorId, Time), Hypothesis> = BTreeMap::new();
     let nearest = |found: &BTreeMap<(OperatorId, Time), u8>,
@@ -474,18 +495,18 @@ pub(crate) fn definitions<'f>(
     };
     while let Some(((operator, time), tier_found)) = nearest(&found, &out) {
         let definition = &program.module.operators[operator];
-        let own = program.applied(operator, time);
+        let current = program.applied(operator, time);
         if definition.recursive {
             let hypothesis = recursive_definition(program, step, operator, time, tier_found);
-            mentioned(&hypothesis.formula, tier.max(tier_found), &mut found);
+            collect_operators(&hypothesis.formula, tier.max(tier_found), &mut found);
             out.insert((operator, time), hypothesis);
             continue;
         }
         let (body, premises) = match (time, step) {
-            (Time::Next, Some(step)) => match step.after(operator) {
-                After::Opaque { body, premises, .. } => (body, premises),
-                After::Same | After::Template(_) => {
-                    let forward = step.forward(&own);
+            (Time::Next, Some(step)) => match step.next_value(operator) {
+                NextValue::Opaque { body, premises, .. } => (body, premises),
+                NextValue::Same | NextValue::Template(_) => {
+                    let forward = step.substitute_next(&current);
                     (rewrite(program, step.known, &forward), Vec::new())
                 }
             },
@@ -494,9 +515,9 @@ pub(crate) fn definitions<'f>(
             }
             (Time::Now, _) => (program.rewritten_body(operator), Vec::new()),
         };
-        mentioned(&body, tier.max(tier_found), &mut found);
+        collect_operators(&body, tier.max(tier_found), &mut found);
         let binders = definition.params.iter().map(|id| Binder { local: *id, domain: None }).collect();
-        let equation = expr::implies(&expr::and(premises, definition.span), &expr::equal(&own, &body));
+        let equation = expr::implies(&expr::and(premises, definition.span), &expr::equal(&current, &body));
         let prime = if time == Time::Next { "'" } else { "" };
         let name = format!("{}{prime}", definition.name);
         out.insert(
@@ -526,7 +547,7 @@ fn recursive_definition(
     let read = |part: &Expr| match (time, step) {
         (Time::Now, _) => part.clone(),
         (Time::Next, None) => expr::prime(program, part),
-        (Time::Next, Some(step)) => step.forward(&expr::prime(program, part)),
+        (Time::Next, Some(step)) => step.substitute_next(&expr::prime(program, part)),
     };
     let rewritten = |part: &Expr| match (time, step) {
         (Time::Next, Some(step)) => rewrite(program, step.known, &read(part)),
@@ -561,7 +582,7 @@ pub(crate) fn definition_label(program: &Program, operator: OperatorId, time: Ti
     format!("definition:{name}@{}{prime}", lang::ids::Id::index(operator))
 }
 
-fn mentioned(formula: &Expr, tier: u8, found: &mut BTreeMap<(OperatorId, Time), u8>) {
+fn collect_operators(formula: &Expr, tier: u8, found: &mut BTreeMap<(OperatorId, Time), u8>) {
     if !formula.has(Form::Apply) {
         return;
     }
@@ -569,5 +590,5 @@ fn mentioned(formula: &Expr, tier: u8, found: &mut BTreeMap<(OperatorId, Time), 
         let entry = found.entry((*operator, *time)).or_insert(tier);
         *entry = (*entry).min(tier);
     }
-    formula.for_each_child(&mut |child| mentioned(child, tier, found));
+    formula.for_each_child(&mut |child| collect_operators(child, tier, found));
 }

@@ -6,14 +6,16 @@
 //! it. The engine accepts such a proof only if the assumption is consistent with the module.
 
 use lang::steps::Steps;
-use lang::typed::{AssumedAbout, AssumedSort, Expr, ExprKind, Fact, FactKind, Module, Proof};
+use lang::typed::{
+    Expr, ExprKind, Fact, FactKind, ImplicitAssumption, ImplicitAssumptionKind, Module, Proof,
+};
 
-use super::counted::counted;
+use super::counted_sets::counted_constant_sets;
 use crate::expr;
 
 /// The module with finiteness assumptions appended to its facts; `None` if there are none.
 pub fn with_finiteness(module: &Module) -> Option<Module> {
-    let sets = counted(module);
+    let sets = counted_constant_sets(module);
     if sets.is_empty() {
         return None;
     }
@@ -35,8 +37,8 @@ pub fn with_finiteness(module: &Module) -> Option<Module> {
             root: false,
             span: constant.span,
         });
-        let (name, about, theorems) = (constant.name, AssumedAbout::Size, theorems.clone());
-        module.assumed_sorts.push(AssumedSort { name, about, statement, theorems });
+        let (name, about, theorems) = (constant.name, ImplicitAssumptionKind::Size, theorems.clone());
+        module.implicit_assumptions.push(ImplicitAssumption { name, about, statement, theorems });
     }
     Some(module)
 }

@@ -16,12 +16,12 @@ use lang::source::Span;
 use lang::typed::{Binder, Comparison, Expr, ExprKind, Quantifier, Time};
 
 use super::by_cases;
-use super::splitting::{element_before, is_split};
-use crate::alpha::{Key, alike, key};
+use super::split_limits::{pre_state_instance, should_split};
+use crate::alpha::{Key, is_alpha_equivalent, key};
 use crate::expr;
 use crate::obligation::Hypothesis;
 use crate::program::Program;
-use crate::rewrite::integers::{Linear, grown};
+use crate::rewrite::integers::{Linear, split_upper_bound};
 use crate::rewrite::{Known, rewrite, rewrite_closed};
 use crate::trail::{Move, Rule};
 
@@ -44,12 +44,12 @@ pub(crate) struct Leaf {
 }
 
 /// Splits a formula into leaves, through definitions, `\A` and `=>`. Names are unique.
-pub(crate) fn leaves(program: &Program, formula: &Expr) -> Vec<Leaf> {
+pub(crate) fn split_into_leaves(program: &Program, formula: &Expr) -> Vec<Leaf> {
     let mut found = Vec::new();
-    descend(
+    collect_leaves(
         program,
         formula,
-        &Place { operator: String::new(), positions: Vec::new() },
+        &LeafPosition { operator: String::new(), positions: Vec::new() },
         &mut Vec::new(),
         &mut found,
     );
@@ -67,12 +67,12 @@ pub(crate) fn leaves(program: &Program, formula: &Expr) -> Vec<Leaf> {
     found
 }
 
-struct Place {
+struct LeafPosition {
     operator: String,
     positions: Vec<usize>,
 }
 
-impl Place {
+impl LeafPosition {
     fn name(&self) -> String {
         let mut parts: Vec<String> = Vec::new();
         if !self.operator.is_empty() {
@@ -88,35 +88,55 @@ enum Wrapper {
     Premise(Expr),
 }
 
-fn descend(program: &Program, formula: &Expr, place: &Place, around: &mut Vec<Wrapper>, out: &mut Vec<Leaf>) {
+fn collect_leaves(
+    program: &Program,
+    formula: &Expr,
+    location: &LeafPosition,
+    around: &mut Vec<Wrapper>,
+    out: &mut Vec<Leaf>,
+) {
     match &formula.kind {
         ExprKind::And(items) => {
             for (position, item) in items.iter().enumerate() {
-                let mut positions = place.positions.clone();
+                let mut positions = location.positions.clone();
                 positions.push(position + 1);
-                descend(program, item, &Place { operator: place.operator.clone(), positions }, around, out);
+                collect_leaves(
+                    program,
+                    item,
+                    &LeafPosition { operator: location.operator.clone(), positions },
+                    around,
+                    out,
+                );
             }
         }
         ExprKind::Quantifier(Quantifier::Forall, binders, body) => {
             around.push(Wrapper::Forall(binders.clone()));
-            descend(program, body, place, around, out);
+            collect_leaves(program, body, location, around, out);
             around.pop();
         }
         ExprKind::Implies(premise, conclusion) => {
             around.push(Wrapper::Premise(premise.clone()));
-            descend(program, conclusion, place, around, out);
+            collect_leaves(program, conclusion, location, around, out);
             around.pop();
         }
         ExprKind::Apply(operator, args, Time::Now) if !program.is_opaque(*operator) => {
             let name = program.module.operators[*operator].name.clone();
             let body = program.unfold(*operator, args, Time::Now);
             let first = out.len();
-            descend(program, &body, &Place { operator: name, positions: Vec::new() }, around, out);
+            collect_leaves(
+                program,
+                &body,
+                &LeafPosition { operator: name, positions: Vec::new() },
+                around,
+                out,
+            );
             // A nested operator that yields a single leaf does not rename it: the leaf is named after its
             // position in the enclosing conjunction.
-            if let ([own], false, false) = (&mut out[first..], around.is_empty(), place.operator.is_empty()) {
-                own.name = place.name();
-                own.span = formula.span;
+            if let ([leaf], false, false) =
+                (&mut out[first..], around.is_empty(), location.operator.is_empty())
+            {
+                leaf.name = location.name();
+                leaf.span = formula.span;
             }
         }
         _ => {
@@ -126,7 +146,7 @@ fn descend(program: &Program, formula: &Expr, place: &Place, around: &mut Vec<Wr
                 Wrapper::Premise(premise) => expr::implies(premise, &inner),
             });
             let (formula, trail) = program.recorded(|| rewrite_closed(program, &wrapped));
-            out.push(Leaf { name: place.name(), raw: wrapped, formula, span, trail });
+            out.push(Leaf { name: location.name(), raw: wrapped, formula, span, trail });
         }
     }
 }
@@ -143,14 +163,14 @@ pub(crate) struct Case {
     /// The context for rewriting: that of the caller, extended with the premises.
     pub(crate) known: Known,
     /// The reason why the case is closed without the solver, if it is.
-    pub(crate) closed: Option<End>,
+    pub(crate) closed: Option<CloseReason>,
     /// The derivation of the goal; empty unless trails are requested.
     pub(crate) trail: Vec<Move>,
 }
 
 /// The reason why a case is closed, other than by rewriting its goal to `TRUE`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum End {
+pub(crate) enum CloseReason {
     /// The goal is an instance of the same conjunct in the pre-state.
     Hypothesis,
     /// In every case of its conditionals, the goal is true or is such an instance.
@@ -169,7 +189,9 @@ impl Case {
     pub(crate) fn premise_hypotheses(&self) -> Vec<Hypothesis> {
         let numbered = self.premises.iter().enumerate();
         numbered
-            .map(|(position, premise)| Hypothesis::near(format!("premise.{}", position + 1), premise.clone()))
+            .map(|(position, premise)| {
+                Hypothesis::local(format!("premise.{}", position + 1), premise.clone())
+            })
             .collect()
     }
 }
@@ -178,8 +200,13 @@ impl Case {
 ///
 /// `now` is the same formula in the pre-state, if it is a hypothesis. It is instantiated in parallel with the
 /// goal, and closes each case in which the two become equal.
-pub(crate) fn cases(program: &Program, known: &Known, now: Option<&Expr>, goal: &Expr) -> Vec<Case> {
-    let start = || State {
+pub(crate) fn split_into_cases(
+    program: &Program,
+    known: &Known,
+    now: Option<&Expr>,
+    goal: &Expr,
+) -> Vec<Case> {
+    let start = || SplitState {
         segments: Vec::new(),
         n_splits: 0,
         premises: Vec::new(),
@@ -189,14 +216,14 @@ pub(crate) fn cases(program: &Program, known: &Known, now: Option<&Expr>, goal: 
         trail: Vec::new(),
     };
     let mut out = Vec::new();
-    program.budget().renew();
-    take_off(program, start(), goal, &mut out);
+    program.budget().reset();
+    split_goal(program, start(), goal, &mut out);
     // If the split exceeds the budget, keep the goal whole. It is reported as too large and is not attempted.
-    if program.budget().refuses(goal) { vec![start().case(goal.clone(), None)] } else { out }
+    if program.budget().reject_if_spent(goal) { vec![start().into_case(goal.clone(), None)] } else { out }
 }
 
 #[derive(Clone)]
-struct State {
+struct SplitState {
     segments: Vec<String>,
     /// The number of enclosing quantifiers that were split into cases.
     n_splits: usize,
@@ -207,16 +234,16 @@ struct State {
     trail: Vec<Move>,
 }
 
-impl State {
+impl SplitState {
     /// Finishes the case with the given goal.
-    fn case(self, goal: Expr, closed: Option<End>) -> Case {
+    fn into_case(self, goal: Expr, closed: Option<CloseReason>) -> Case {
         let Self { segments, premises, known, trail, .. } = self;
         Case { segments, premises, goal, known, closed, trail }
     }
 
     fn assume(&mut self, program: &Program, premise: &Expr) {
         self.known.assume(premise);
-        self.premises.extend(opened(program, premise));
+        self.premises.extend(skolemize(program, premise));
     }
 
     /// Rewrites a subformula of the goal, and records the steps in the trail.
@@ -227,25 +254,25 @@ impl State {
     }
 
     /// Returns the reason that closes a case with this rewritten goal, if there is one.
-    fn end(&self, program: &Program, goal: &Expr) -> Option<End> {
+    fn close_reason(&self, program: &Program, goal: &Expr) -> Option<CloseReason> {
         if expr::is_bool(goal, true) {
-            return self.known.contradictory().then_some(End::Contradiction);
+            return self.known.contradictory().then_some(CloseReason::Contradiction);
         }
         let held = |premise: &Expr| expr::is_bool(&rewrite(program, &self.known, premise), true);
         let now = self.now.as_ref().filter(|_| self.premises_now.iter().all(held));
-        if now.is_some_and(|now| alike(&rewrite(program, &self.known, now), goal)) {
-            Some(End::Hypothesis)
+        if now.is_some_and(|now| is_alpha_equivalent(&rewrite(program, &self.known, now), goal)) {
+            Some(CloseReason::Hypothesis)
         } else if self.known.contradictory() {
-            Some(End::Contradiction)
-        } else if now.is_some_and(|now| by_cases::closes(program, &self.known, now, goal)) {
-            Some(End::Cases)
+            Some(CloseReason::Contradiction)
+        } else if now.is_some_and(|now| by_cases::closes_by_cases(program, &self.known, now, goal)) {
+            Some(CloseReason::Cases)
         } else {
             None
         }
     }
 
     /// Records a transformation of the goal, if trails are requested.
-    fn write(&mut self, program: &Program, rule: Rule, goals: impl FnOnce() -> [Expr; 2]) {
+    fn record_move(&mut self, program: &Program, rule: Rule, goals: impl FnOnce() -> [Expr; 2]) {
         if program.has_trails() {
             let [before, after] = goals();
             self.trail.push(Move::new(rule, &before, &after, self.known.formulas()));
@@ -255,26 +282,26 @@ impl State {
 
 /// Splits a premise into conjuncts and Skolemizes its existential quantifiers. An opaque predicate that hides
 /// an existential is both kept and unfolded.
-pub(crate) fn opened(program: &Program, premise: &Expr) -> Vec<Expr> {
+pub(crate) fn skolemize(program: &Program, premise: &Expr) -> Vec<Expr> {
     let mut out = Vec::new();
-    open(program, premise, &mut out);
+    skolemize_into(program, premise, &mut out);
     out
 }
 
-fn open(program: &Program, premise: &Expr, out: &mut Vec<Expr>) {
+fn skolemize_into(program: &Program, premise: &Expr, out: &mut Vec<Expr>) {
     match &premise.kind {
         ExprKind::Bool(true) => {}
-        ExprKind::And(items) => items.iter().for_each(|item| open(program, item, out)),
+        ExprKind::And(items) => items.iter().for_each(|item| skolemize_into(program, item, out)),
         ExprKind::Quantifier(Quantifier::Exists, binders, body) => {
             let mut map = BTreeMap::new();
             for binder in binders {
-                let name = program.rigid(binder.local);
+                let name = program.fresh_constant(binder.local);
                 if let Some(domain) = &binder.domain {
-                    open(program, &rewrite_closed(program, &expr::is_in(&name, domain)), out);
+                    skolemize_into(program, &rewrite_closed(program, &expr::is_in(&name, domain)), out);
                 }
                 map.insert(binder.local, name);
             }
-            open(program, &expr::substitute(program, body, &map), out);
+            skolemize_into(program, &expr::substitute(program, body, &map), out);
         }
         ExprKind::Apply(operator, args, Time::Now)
             if program.is_opaque(*operator) && !program.is_recursive(*operator) =>
@@ -282,7 +309,7 @@ fn open(program: &Program, premise: &Expr, out: &mut Vec<Expr>) {
             out.push(premise.clone());
             let unfolded = rewrite_closed(program, &program.unfold(*operator, args, Time::Now));
             if hides_existential(&unfolded) {
-                open(program, &unfolded, out);
+                skolemize_into(program, &unfolded, out);
             }
         }
         _ => out.push(premise.clone()),
@@ -297,78 +324,80 @@ fn hides_existential(formula: &Expr) -> bool {
     }
 }
 
-fn take_off(program: &Program, mut state: State, goal: &Expr, out: &mut Vec<Case>) {
+fn split_goal(program: &Program, mut state: SplitState, goal: &Expr, out: &mut Vec<Case>) {
     if program.budget().is_spent() {
         return;
     }
     match &goal.kind {
         ExprKind::Quantifier(Quantifier::Forall, binders, body) => {
             let now = match state.now.as_ref().map(|now| &now.kind) {
-                Some(ExprKind::Quantifier(Quantifier::Forall, own, inner)) if own.len() == binders.len() => {
-                    Some((own.clone(), inner.clone()))
+                Some(ExprKind::Quantifier(Quantifier::Forall, pre_state, inner))
+                    if pre_state.len() == binders.len() =>
+                {
+                    Some((pre_state.clone(), inner.clone()))
                 }
                 _ => None,
             };
-            bind(program, state, binders, body, now, out);
+            split_quantifier(program, state, binders, body, now, out);
         }
         ExprKind::Implies(premise, conclusion) => {
             let premise = state.rewritten(program, premise);
             state.now = match state.now.as_ref().map(|now| &now.kind) {
-                Some(ExprKind::Implies(own, inner)) => {
-                    state.premises_now.push(own.clone());
+                Some(ExprKind::Implies(pre_state, inner)) => {
+                    state.premises_now.push(pre_state.clone());
                     Some(inner.clone())
                 }
                 _ => None,
             };
             let whole = || [expr::implies(&premise, conclusion), conclusion.clone()];
-            state.write(program, Rule::Assume, whole);
+            state.record_move(program, Rule::Assume, whole);
             state.assume(program, &premise);
-            take_off(program, state, conclusion, out);
+            split_goal(program, state, conclusion, out);
         }
         ExprKind::And(items) => {
             let now = match state.now.as_ref().map(|now| &now.kind) {
-                Some(ExprKind::And(own)) if own.len() == items.len() => Some(own.clone()),
+                Some(ExprKind::And(pre_state)) if pre_state.len() == items.len() => Some(pre_state.clone()),
                 _ => None,
             };
             for (position, item) in items.iter().enumerate() {
                 let mut part = state.clone();
                 part.segments.push((position + 1).to_string());
-                part.write(program, Rule::Conjunct(position + 1), || [goal.clone(), item.clone()]);
-                part.now = now.as_ref().map(|own| own[position].clone());
-                take_off(program, part, item, out);
+                part.record_move(program, Rule::Conjunct(position + 1), || [goal.clone(), item.clone()]);
+                part.now = now.as_ref().map(|pre_state| pre_state[position].clone());
+                split_goal(program, part, item, out);
             }
         }
         _ => {
             let rewritten = state.rewritten(program, goal);
-            let changed = !alike(&rewritten, goal);
-            if changed && opens(&rewritten) {
+            let changed = !is_alpha_equivalent(&rewritten, goal);
+            if changed && is_splittable(&rewritten) {
                 state.now = state.now.map(|now| rewrite(program, &state.known, &now));
-                return take_off(program, state, &rewritten, out);
+                return split_goal(program, state, &rewritten, out);
             }
-            let closed = state.end(program, &rewritten);
+            let closed = state.close_reason(program, &rewritten);
             let rule = closed.map(|end| match end {
-                End::Hypothesis => Rule::Hypothesis,
-                End::Cases => Rule::Cases,
-                End::Contradiction => Rule::Contradiction,
+                CloseReason::Hypothesis => Rule::Hypothesis,
+                CloseReason::Cases => Rule::Cases,
+                CloseReason::Contradiction => Rule::Contradiction,
             });
             if let Some(rule) = rule {
-                state.write(program, rule, || [rewritten.clone(), expr::bool(true, goal.span)]);
+                state.record_move(program, rule, || [rewritten.clone(), expr::bool(true, goal.span)]);
             }
-            out.push(state.case(rewritten, closed));
+            out.push(state.into_case(rewritten, closed));
         }
     }
 }
 
-fn opens(goal: &Expr) -> bool {
+fn is_splittable(goal: &Expr) -> bool {
     matches!(
         goal.kind,
         ExprKind::Quantifier(Quantifier::Forall, _, _) | ExprKind::Implies(..) | ExprKind::And(_)
     )
 }
 
-fn bind(
+fn split_quantifier(
     program: &Program,
-    mut state: State,
+    mut state: SplitState,
     binders: &[Binder],
     body: &Expr,
     now: Option<(Vec<Binder>, Expr)>,
@@ -376,11 +405,12 @@ fn bind(
 ) {
     let Some((binder, rest)) = binders.split_first() else {
         state.now = now.map(|(_, inner)| inner);
-        return take_off(program, state, body, out);
+        return split_goal(program, state, body, out);
     };
     let whole = body;
-    let own = now.as_ref().map(|(own, inner)| (own[0].clone(), own[1..].to_vec(), inner.clone()));
-    let go = |mut state: State,
+    let pre_state =
+        now.as_ref().map(|(pre_state, inner)| (pre_state[0].clone(), pre_state[1..].to_vec(), inner.clone()));
+    let go = |mut state: SplitState,
               (rule, domain): (Rule, Option<&Expr>),
               value: &Expr,
               keep_now: bool,
@@ -391,29 +421,29 @@ fn bind(
             binder.local,
             value,
         );
-        let now = own.clone().filter(|_| keep_now).map(|(own, rest, inner)| {
+        let now = pre_state.clone().filter(|_| keep_now).map(|(pre_state, rest, inner)| {
             let inner = expr::quantifier(Quantifier::Forall, rest, inner);
-            expr::substitute_one(program, &inner, own.local, value)
+            expr::substitute_one(program, &inner, pre_state.local, value)
         });
         state.now = now;
-        state.write(program, rule, || {
+        state.record_move(program, rule, || {
             let mut binders = vec![Binder { local: binder.local, domain: domain.cloned() }];
             binders.extend_from_slice(rest);
             [expr::quantifier(Quantifier::Forall, binders, whole.clone()), body.clone()]
         });
-        take_off(program, state, &body, out);
+        split_goal(program, state, &body, out);
     };
     let Some(domain) = &binder.domain else {
-        let name = program.rigid(binder.local);
+        let name = program.fresh_constant(binder.local);
         // The hypothesis may have a bounded quantifier where the goal has an unbounded one.
-        let domain_now = own.as_ref().and_then(|(own, _, _)| own.domain.as_ref());
+        let domain_now = pre_state.as_ref().and_then(|(pre_state, _, _)| pre_state.domain.as_ref());
         state.premises_now.extend(domain_now.map(|domain| expr::is_in(&name, domain)));
         return go(state, (Rule::Let, None), &name, true, out);
     };
     let domain = state.rewritten(program, domain);
-    let domain_now = own
+    let domain_now = pre_state
         .as_ref()
-        .and_then(|(own, _, _)| own.domain.as_ref())
+        .and_then(|(pre_state, _, _)| pre_state.domain.as_ref())
         .map(|domain| rewrite(program, &state.known, domain));
     if let Some((condition, [then, otherwise])) = conditional_range(&domain) {
         let cases = [("then", condition.clone(), &then), ("else", expr::not(condition), &otherwise)];
@@ -428,10 +458,10 @@ fn bind(
             };
             let rule = if segment == "then" { Rule::Then } else { Rule::Else };
             let stated = |range: &Expr| expr::quantifier(Quantifier::Forall, over(range), body.clone());
-            state.write(program, rule, || [stated(&domain), stated(range)]);
+            state.record_move(program, rule, || [stated(&domain), stated(range)]);
             state.assume(program, &condition);
             let binders = over(range);
-            bind(program, state, &binders, body, now.clone(), out);
+            split_quantifier(program, state, &binders, body, now.clone(), out);
         }
         return;
     }
@@ -440,13 +470,13 @@ fn bind(
         Some(ranges) => parts = ranges,
         None => expr::flatten_union(&domain, &mut parts),
     }
-    if parts.len() > 1 && !is_split(state.n_splits, binder.local, rest, body) {
+    if parts.len() > 1 && !should_split(state.n_splits, binder.local, rest, body) {
         parts = vec![domain.clone()];
     }
     if parts.len() == 1 && !matches!(domain.kind, ExprKind::SetEnum(_)) {
-        let name = program.rigid(binder.local);
+        let name = program.fresh_constant(binder.local);
         if let Some(domain_now) = &domain_now {
-            let element = element_before(&state.known, &name, binder.local, (rest, body), domain_now);
+            let element = pre_state_instance(&state.known, &name, binder.local, (rest, body), domain_now);
             state.premises_now.push(expr::is_in(&element, domain_now));
         }
         let member = state.rewritten(program, &expr::is_in(&name, &domain));
@@ -475,8 +505,8 @@ fn bind(
             continue;
         }
         let mut state = state.clone();
-        let name = program.rigid(binder.local);
-        let is_old = domain_now.as_ref().is_some_and(|domain| alike(domain, part));
+        let name = program.fresh_constant(binder.local);
+        let is_old = domain_now.as_ref().is_some_and(|domain| is_alpha_equivalent(domain, part));
         state.segments.push(if is_old { "old".to_owned() } else { format!("part{}", position + 1) });
         let member = state.rewritten(program, &expr::is_in(&name, part));
         state.known.assume(&expr::is_in(&name, part));
@@ -499,17 +529,17 @@ fn conditional_range(set: &Expr) -> Option<(&Expr, [Expr; 2])> {
 ///
 /// `a..n + 1` equals `a..n \cup {n + 1}` if `a <= n + 1`.
 fn range_parts(program: &Program, known: &Known, before: &Expr, after: &Expr) -> Option<Vec<Expr>> {
-    let (ExprKind::Range(low, old), ExprKind::Range(own, high)) = (&before.kind, &after.kind) else {
+    let (ExprKind::Range(low, old), ExprKind::Range(new_low, high)) = (&before.kind, &after.kind) else {
         return None;
     };
-    if !alike(low, own) {
+    if !is_alpha_equivalent(low, new_low) {
         return None;
     }
     let growth = Linear::of(high)?.minus(&Linear::of(old)?)?.constant()?;
     if !(1..=MAX_GROWTH).contains(&growth) {
         return None;
     }
-    let (_, numbers) = grown(high, growth)?;
+    let (_, numbers) = split_upper_bound(high, growth)?;
     let first = numbers.first()?.clone();
     let reached = ExprKind::Compare(Comparison::LessEqual, low.clone(), first);
     let reached = rewrite(program, known, &expr::formula(reached, after.span));

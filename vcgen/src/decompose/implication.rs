@@ -8,15 +8,15 @@ use std::sync::Arc;
 
 use lang::typed::{Expr, ExprKind, Hints, Proof, Quantifier, Time};
 
-use super::facts::{Library, at_hand, definition_label, definitions};
-use super::goal::{Case, Leaf, cases, conjunct_keys, leaves};
-use super::output::{Draft, Output};
-use super::recheck::{Cases, Whole};
-use super::step::tier;
-use super::unfolding::unfolding;
+use super::facts::{FactLibrary, definition_label, definitions, index_available};
+use super::goal::{Case, Leaf, conjunct_keys, split_into_cases, split_into_leaves};
+use super::recheck::{CaseStatements, SplitFormula};
+use super::step_context::tier;
+use super::tree_builder::{DraftObligation, TreeBuilder};
+use super::unfolding::match_recursive_equation;
 use crate::expr;
 use crate::obligation::{
-    Claim, Closed, Goal, Hypothesis, Means, NodeId, ObligationIdx, ObligationKind, Source,
+    Closed, ClosingMethod, Goal, Hypothesis, NodeId, ObligationIdx, ObligationKind, OriginalFormula, Source,
 };
 use crate::program::Program;
 use crate::rewrite::{Known, rewrite};
@@ -24,10 +24,10 @@ use crate::trail::{Move, Rule};
 
 /// Adds one obligation for each case of each leaf of a formula, using the hints of the theorem at `index`.
 #[expect(clippy::too_many_arguments, reason = "the context, the goal and its premises are all needed")]
-pub(crate) fn by_leaves(
+pub(crate) fn implication_obligations(
     program: &Program,
-    out: &mut Output,
-    library: &Library,
+    out: &mut TreeBuilder,
+    library: &FactLibrary,
     index: usize,
     node: NodeId,
     formula: &Expr,
@@ -39,15 +39,25 @@ pub(crate) fn by_leaves(
         Proof::By(hints) => Some(hints),
         Proof::None | Proof::Omitted(_) | Proof::Structured(_) => None,
     };
-    by_leaves_citing(program, out, library, index, node, formula, (premises, hints), kind, before)
+    implication_obligations_with_hints(
+        program,
+        out,
+        library,
+        index,
+        node,
+        formula,
+        (premises, hints),
+        kind,
+        before,
+    )
 }
 
 /// Like [`implication_obligations`], with explicit hints in place of those of the theorem.
 #[expect(clippy::too_many_arguments, reason = "the context, the goal and its premises are all needed")]
-pub(crate) fn by_leaves_citing(
+pub(crate) fn implication_obligations_with_hints(
     program: &Program,
-    out: &mut Output,
-    library: &Library,
+    out: &mut TreeBuilder,
+    library: &FactLibrary,
     index: usize,
     node: NodeId,
     formula: &Expr,
@@ -63,60 +73,62 @@ pub(crate) fn by_leaves_citing(
         .map(|operator| definition_label(program, *operator, Time::Now))
         .collect();
     let mut obligations = Vec::new();
-    let premises_at_hand = at_hand(program, premises);
-    for leaf in leaves(program, formula) {
+    let available_premises = index_available(program, premises);
+    for leaf in split_into_leaves(program, formula) {
         // A counterexample must falsify the theorem itself, not just one case of its induction.
         let goal = if *kind == ObligationKind::Induction {
             program.module.facts[index].statement.clone()
         } else {
             leaf.raw.clone()
         };
-        let claim = Arc::new(Claim { before: before.clone(), branch: None, goal: Goal::State(goal) });
+        let claim =
+            Arc::new(OriginalFormula { before: before.clone(), branch: None, goal: Goal::State(goal) });
         let mut stated = premises.to_vec();
         if !only {
             stated.extend(library.constant_facts(program, |_| tier::FACTS));
         }
-        if let Some(held) = held(&leaf, &stated) {
+        if let Some(held) = repeated_premises(&leaf, &stated) {
             // The recheck uses the source form of each hypothesis that has one.
-            let is_given = |own: &&Hypothesis| {
-                premises.iter().any(|premise| premise.label == own.label)
-                    && (before.is_empty() || own.sources.is_empty())
+            let is_given = |item: &&Hypothesis| {
+                premises.iter().any(|premise| premise.label == item.label)
+                    && (before.is_empty() || item.sources.is_empty())
             };
-            let given = held.iter().filter(is_given).map(|own| own.formula.clone());
+            let given = held.iter().filter(is_given).map(|item| item.formula.clone());
             let before: Vec<Expr> = before.iter().cloned().chain(given).collect();
-            obligations.push(repeated(program, out, node, &leaf, held, (kind, &before, claim)));
+            obligations.push(add_repeated_leaf(program, out, node, &leaf, held, (kind, &before, claim)));
             continue;
         }
-        let found = cases(program, &Known::default(), None, &leaf.formula);
-        let mut found: Vec<Case> = found.into_iter().flat_map(|case| opened_goal(program, case)).collect();
+        let found = split_into_cases(program, &Known::default(), None, &leaf.formula);
+        let mut found: Vec<Case> =
+            found.into_iter().flat_map(|case| unfold_universal_goal(program, case)).collect();
         for case in &mut found {
-            open_premises(program, case);
+            unfold_disjunctive_premises(program, case);
         }
-        let mut made: Cases = Vec::new();
+        let mut added: CaseStatements = Vec::new();
         let mut equations = Vec::new();
         if found.is_empty() {
-            let closed = Some(Closed { means: Means::Rewriting, used: Vec::new() });
+            let closed = Some(Closed { means: ClosingMethod::Rewriting, used: Vec::new() });
             let goal = expr::bool(true, leaf.span);
             let stated = goal.clone();
-            let draft = Draft {
+            let draft = DraftObligation {
                 kind: kind.clone(),
                 hypotheses: Vec::new(),
                 goal,
-                rests_on: Vec::new(),
+                dependencies: Vec::new(),
                 closed,
                 span: leaf.span,
                 action: None,
-                claim: Some(claim.clone()),
+                original: Some(claim.clone()),
             };
-            let own = out.obligation(node, &leaf.name, "conjunct", draft);
+            let item = out.add_obligation(node, &leaf.name, "conjunct", draft);
             let nothing = [Move::new(Rule::Form, &leaf.formula, &stated, &[])];
-            out.tell(program, own, &leaf.raw, [&leaf.trail, &nothing]);
-            made.push((own, stated));
+            out.record_trail(program, item, &leaf.raw, [&leaf.trail, &nothing]);
+            added.push((item, stated));
         }
         for case in found {
             let mut all = case.premise_hypotheses();
-            let mut at_hand = at_hand(program, &all);
-            for (key, sources) in &premises_at_hand {
+            let mut at_hand = index_available(program, &all);
+            for (key, sources) in &available_premises {
                 at_hand.entry(key.clone()).or_insert_with(|| sources.clone());
             }
             all.extend(premises.iter().cloned());
@@ -141,34 +153,36 @@ pub(crate) fn by_leaves_citing(
             }
             all.extend(definitions);
             let holds = expr::is_bool(&case.goal, true) || case.known.contradictory();
+            let unfolding = program
+                .recursive()
+                .next()
+                .and_then(|_| match_recursive_equation(program, &case.known, &case.goal));
             let unfolding =
-                program.recursive().next().and_then(|_| unfolding(program, &case.known, &case.goal));
-            let unfolding =
-                unfolding.filter(|own| expr::is_bool(&rewrite(program, &case.known, &own.guard), true));
-            let closed =
-                (holds || unfolding.is_some()).then(|| Closed { means: Means::Rewriting, used: Vec::new() });
+                unfolding.filter(|item| expr::is_bool(&rewrite(program, &case.known, &item.guard), true));
+            let closed = (holds || unfolding.is_some())
+                .then(|| Closed { means: ClosingMethod::Rewriting, used: Vec::new() });
             equations.extend(
-                unfolding.iter().map(|own| (format!("equation.{}", made.len() + 1), own.equation.clone())),
+                unfolding.iter().map(|item| (format!("equation.{}", added.len() + 1), item.equation.clone())),
             );
             let segments: Vec<String> =
                 std::iter::once(leaf.name.clone()).chain(case.segments.iter().cloned()).collect();
             let stated = case.statement();
-            let draft = Draft {
+            let draft = DraftObligation {
                 kind: kind.clone(),
                 hypotheses: all,
                 goal: case.goal,
-                rests_on: unfolding.map(|own| own.sources).unwrap_or_default(),
+                dependencies: unfolding.map(|item| item.sources).unwrap_or_default(),
                 closed,
                 span: leaf.span,
                 action: None,
-                claim: Some(claim.clone()),
+                original: Some(claim.clone()),
             };
-            let own = out.obligation(node, &segments.join("."), "case", draft);
-            out.tell(program, own, &leaf.raw, [&leaf.trail, &case.trail]);
-            made.push((own, stated));
+            let item = out.add_obligation(node, &segments.join("."), "case", draft);
+            out.record_trail(program, item, &leaf.raw, [&leaf.trail, &case.trail]);
+            added.push((item, stated));
         }
-        obligations.extend(made.iter().map(|(case, _)| *case));
-        out.record(|| Whole {
+        obligations.extend(added.iter().map(|(case, _)| *case));
+        out.record_split(|| SplitFormula {
             node,
             name: leaf.name.clone(),
             kind: kind.clone(),
@@ -177,7 +191,7 @@ pub(crate) fn by_leaves_citing(
             branch: None,
             templates: BTreeMap::new(),
             before: [equations, Vec::new()],
-            cases: made,
+            cases: added,
             span: leaf.span,
         });
     }
@@ -186,12 +200,15 @@ pub(crate) fn by_leaves_citing(
 
 /// Unfolds a goal that is an opaque predicate defined by a universal formula, and splits it further, so that
 /// its bound variables become fresh constants. The goal is kept if a premise mentions the same predicate.
-fn opened_goal(program: &Program, case: Case) -> Vec<Case> {
+fn unfold_universal_goal(program: &Program, case: Case) -> Vec<Case> {
     let ExprKind::Apply(operator, args, Time::Now) = &case.goal.kind else { return vec![case] };
-    let speaks = |premise: &Expr| {
-        expr::any(premise, &mut |node| matches!(node.kind, ExprKind::Apply(own, _, _) if own == *operator))
+    let mentions_operator = |premise: &Expr| {
+        expr::any(
+            premise,
+            &mut |node| matches!(node.kind, ExprKind::Apply(applied, _, _) if applied == *operator),
+        )
     };
-    if program.is_recursive(*operator) || case.premises.iter().any(speaks) {
+    if program.is_recursive(*operator) || case.premises.iter().any(mentions_operator) {
         return vec![case];
     }
     let unfolded = program.unfold(*operator, args, Time::Now);
@@ -200,32 +217,32 @@ fn opened_goal(program: &Program, case: Case) -> Vec<Case> {
         return vec![case];
     }
     let unfolding = Move::new(Rule::Definition(*operator), &case.goal, &unfolded, case.known.formulas());
-    let inner = cases(program, &case.known, None, &body);
+    let inner = split_into_cases(program, &case.known, None, &body);
     let whole = |inner: Case| Case {
         segments: [case.segments.clone(), inner.segments].concat(),
         premises: [case.premises.clone(), inner.premises].concat(),
         trail: [case.trail.clone(), vec![unfolding.clone()], trail.clone(), inner.trail].concat(),
         ..inner
     };
-    inner.into_iter().map(whole).flat_map(|case| opened_goal(program, case)).collect()
+    inner.into_iter().map(whole).flat_map(|case| unfold_universal_goal(program, case)).collect()
 }
 
 /// Adds the definition of each premise that is an opaque predicate defined by a disjunction with an
 /// existential disjunct. This saves the solver from having to instantiate the definition.
-fn open_premises(program: &Program, case: &mut Case) {
+fn unfold_disjunctive_premises(program: &Program, case: &mut Case) {
     let meaning = |premise: &Expr| {
         let ExprKind::Apply(operator, args, Time::Now) = &premise.kind else { return None };
         if program.is_recursive(*operator) {
             return None;
         }
         let unfolded = rewrite(program, &Known::default(), &program.unfold(*operator, args, Time::Now));
-        is_choice(&unfolded).then_some(unfolded)
+        has_existential_disjunct(&unfolded).then_some(unfolded)
     };
     let meanings: Vec<Expr> = case.premises.iter().filter_map(meaning).collect();
     case.premises.extend(meanings);
 }
 
-fn is_choice(formula: &Expr) -> bool {
+fn has_existential_disjunct(formula: &Expr) -> bool {
     let exists = |item: &Expr| matches!(item.kind, ExprKind::Quantifier(Quantifier::Exists, _, _));
     matches!(&formula.kind, ExprKind::Or(items) if items.iter().any(exists))
 }
@@ -239,23 +256,23 @@ fn hides_universal(formula: &Expr) -> bool {
 }
 
 /// Returns the premises that contain the conjuncts of a leaf; `None` unless every conjunct occurs in one.
-fn held(leaf: &Leaf, premises: &[Hypothesis]) -> Option<Vec<Hypothesis>> {
+fn repeated_premises(leaf: &Leaf, premises: &[Hypothesis]) -> Option<Vec<Hypothesis>> {
     let mut used = BTreeSet::new();
     for wanted in conjunct_keys(&leaf.formula) {
-        let says = |premise: &Hypothesis| conjunct_keys(&premise.formula).contains(&wanted);
-        used.insert(premises.iter().position(says)?);
+        let contains_conjunct = |premise: &Hypothesis| conjunct_keys(&premise.formula).contains(&wanted);
+        used.insert(premises.iter().position(contains_conjunct)?);
     }
     Some(used.into_iter().map(|position| premises[position].clone()).collect())
 }
 
 /// Adds the closed obligation of a leaf that repeats its hypotheses.
-fn repeated(
+fn add_repeated_leaf(
     program: &Program,
-    out: &mut Output,
+    out: &mut TreeBuilder,
     node: NodeId,
     leaf: &Leaf,
     held: Vec<Hypothesis>,
-    (kind, before, claim): (&ObligationKind, &[Expr], Arc<Claim>),
+    (kind, before, claim): (&ObligationKind, &[Expr], Arc<OriginalFormula>),
 ) -> ObligationIdx {
     let stated = held.iter().flat_map(|hypothesis| &hypothesis.sources).filter_map(|source| match source {
         Source::Fact(fact) => Some(program.module.facts[*fact].statement.clone()),
@@ -265,19 +282,19 @@ fn repeated(
     let known: Vec<(String, Expr)> =
         known.enumerate().map(|(at, known)| (format!("known.{}", at + 1), known)).collect();
     let used = held.iter().map(|hypothesis| hypothesis.label.clone()).collect();
-    let draft = Draft {
+    let draft = DraftObligation {
         kind: kind.clone(),
         hypotheses: held,
         goal: leaf.formula.clone(),
-        rests_on: Vec::new(),
-        closed: Some(Closed { means: Means::Rewriting, used }),
+        dependencies: Vec::new(),
+        closed: Some(Closed { means: ClosingMethod::Rewriting, used }),
         span: leaf.span,
         action: None,
-        claim: Some(claim),
+        original: Some(claim),
     };
-    let own = out.obligation(node, &leaf.name, "conjunct", draft);
-    out.tell(program, own, &leaf.raw, [&leaf.trail, &[]]);
-    out.record(|| Whole {
+    let obligation = out.add_obligation(node, &leaf.name, "conjunct", draft);
+    out.record_trail(program, obligation, &leaf.raw, [&leaf.trail, &[]]);
+    out.record_split(|| SplitFormula {
         node,
         name: leaf.name.clone(),
         kind: kind.clone(),
@@ -286,8 +303,8 @@ fn repeated(
         branch: None,
         templates: BTreeMap::new(),
         before: [Vec::new(), known],
-        cases: vec![(own, leaf.formula.clone())],
+        cases: vec![(obligation, leaf.formula.clone())],
         span: leaf.span,
     });
-    own
+    obligation
 }

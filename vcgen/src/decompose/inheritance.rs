@@ -18,14 +18,14 @@ use std::collections::{BTreeMap, BTreeSet};
 use lang::source::Span;
 use lang::typed::{Expr, FactKind, Inherited, Time};
 
-use super::facts::Library;
-use super::implication::by_leaves;
-use super::output::{Draft, Output};
-use super::step::tier;
-use super::{Claim, Decomposition, Specification, claim};
+use super::facts::FactLibrary;
+use super::implication::implication_obligations;
+use super::step_context::tier;
+use super::tree_builder::{DraftObligation, TreeBuilder};
+use super::{Decomposition, Property, Specification, classify_theorem};
 use crate::alpha::Key;
 use crate::expr;
-use crate::obligation::{Alternative, Closed, Hypothesis, Means, NodeId, ObligationKind, Source};
+use crate::obligation::{Alternative, Closed, ClosingMethod, Hypothesis, NodeId, ObligationKind, Source};
 use crate::program::Program;
 use crate::well_definedness::{Analysis, Condition, Demand};
 
@@ -33,98 +33,109 @@ use crate::well_definedness::{Analysis, Condition, Demand};
 pub(super) const COMPOSED: &str = "composed";
 
 /// Builds the alternative for a refinement that follows from known refinements by transitivity.
-pub(crate) fn composed(out: &mut Output, node: NodeId, span: Span, known: &[Source]) -> Alternative {
-    let draft = Draft {
+pub(crate) fn by_composition(
+    out: &mut TreeBuilder,
+    node: NodeId,
+    span: Span,
+    known: &[Source],
+) -> Alternative {
+    let draft = DraftObligation {
         kind: ObligationKind::Implication,
         hypotheses: Vec::new(),
         goal: expr::bool(true, span),
-        rests_on: known.to_vec(),
-        closed: Some(Closed { means: Means::Rewriting, used: Vec::new() }),
+        dependencies: known.to_vec(),
+        closed: Some(Closed { means: ClosingMethod::Rewriting, used: Vec::new() }),
         span,
         action: None,
-        claim: None,
+        original: None,
     };
-    let obligation = out.obligation(node, "composed", "follows from other refinements", draft);
+    let obligation = out.add_obligation(node, "composed", "follows from other refinements", draft);
     Alternative::of(COMPOSED, node, vec![obligation])
 }
 
 /// Adds the consequences of the refinement theorem at `index`: the invariants and refinements that are
 /// theorems of the abstract module, and of the modules that it refines in turn.
-pub(crate) fn inherit(
+pub(crate) fn inherit_from_refinement(
     program: &Program,
-    out: &mut Output,
-    library: &mut Library,
+    out: &mut TreeBuilder,
+    library: &mut FactLibrary,
     index: usize,
     node: NodeId,
     (from, to): (&Key, &Key),
 ) {
-    inherit_by(program, out, library, index, node, (from, to, vec![Source::Fact(index)]), true);
+    inherit_transitively(program, out, library, index, node, (from, to, vec![Source::Fact(index)]), true);
 }
 
 /// Adds the theorems that an instantiated module has about this very specification, which trivially refines
 /// itself.
-pub(crate) fn inherit_own(
+pub(crate) fn inherit_from_instance(
     program: &Program,
-    out: &mut Output,
-    library: &mut Library,
+    out: &mut TreeBuilder,
+    library: &mut FactLibrary,
     index: usize,
     node: NodeId,
-    own: &Key,
+    key: &Key,
 ) {
     let theorems = program.module.inherited.iter().filter(|inherited| inherited.kind == FactKind::Theorem);
-    let is_own = |inherited: &Inherited| {
-        let claimed = claim(program, &program.unfold(inherited.operator, &[], Time::Now));
-        claimed.is_ok_and(|claimed| claimed.specification().is_some_and(|known| known.key == *own))
+    let is_of_specification = |inherited: &Inherited| {
+        let property = classify_theorem(program, &program.unfold(inherited.operator, &[], Time::Now));
+        property.is_ok_and(|property| property.specification().is_some_and(|known| known.key == *key))
     };
-    if theorems.into_iter().any(is_own) {
-        inherit_by(program, out, library, index, node, (own, own, Vec::new()), true);
+    if theorems.into_iter().any(is_of_specification) {
+        inherit_transitively(program, out, library, index, node, (key, key, Vec::new()), true);
     }
 }
 
 /// Returns the abstract invariants that a refinement proof may assume in the pre-state, as hypotheses and in
 /// source form. See [NOTE(image)](self).
-pub(super) fn of_image(
+pub(super) fn abstract_hypotheses(
     program: &Program,
-    out: &mut Output,
-    library: &mut Library,
+    out: &mut TreeBuilder,
+    library: &mut FactLibrary,
     index: usize,
     node: NodeId,
     (specification, to): (&Specification, &Key),
 ) -> (Vec<Hypothesis>, Vec<Expr>) {
-    let mark = library.mark();
-    let own = (&specification.key, to, Vec::new());
-    inherit_by(program, out, library, index, node, own, false);
-    let (mut hypotheses, written) = library.added_since(mark, specification, tier::FACTS);
+    let checkpoint = library.checkpoint();
+    let refinement = (&specification.key, to, Vec::new());
+    inherit_transitively(program, out, library, index, node, refinement, false);
+    let (mut hypotheses, written) = library.added_since(checkpoint, specification, tier::FACTS);
     for hypothesis in &mut hypotheses {
         hypothesis.label = format!("image.{}", hypothesis.label);
     }
-    library.forget(mark);
+    library.roll_back(checkpoint);
     (hypotheses, written)
 }
 
 /// Selects those of `theorems` that state a refinement whose abstract specification has an invariant theorem.
-pub fn with_images(decomposition: &Decomposition, theorems: &BTreeSet<usize>) -> BTreeSet<usize> {
+pub fn refinements_with_abstract_invariants(
+    decomposition: &Decomposition,
+    theorems: &BTreeSet<usize>,
+) -> BTreeSet<usize> {
     // Work on a copy, so that fresh variables do not leak into the decomposition.
     let program = &decomposition.program.clone();
-    let inherited = program.module.inherited.iter().filter(|own| own.kind == FactKind::Theorem);
-    let inherited =
-        inherited.filter_map(|own| claim(program, &program.unfold(own.operator, &[], Time::Now)).ok());
+    let inherited = program.module.inherited.iter().filter(|fact| fact.kind == FactKind::Theorem);
+    let inherited = inherited
+        .filter_map(|fact| classify_theorem(program, &program.unfold(fact.operator, &[], Time::Now)).ok());
     let known: Vec<Key> = inherited
-        .filter_map(|claimed| match claimed {
-            Claim::Invariant { specification, .. } => Some(specification.key),
-            Claim::Refinement { .. } | Claim::Formula(_) | Claim::Several(_) => None,
+        .filter_map(|property| match property {
+            Property::Invariant { specification, .. } => Some(specification.key),
+            Property::Refinement { .. } | Property::Formula(_) | Property::Several(_) => None,
         })
         .collect();
     if known.is_empty() {
         return BTreeSet::new();
     }
-    let has_image = |claimed: &Claim| match claimed {
-        Claim::Refinement { conclusion: Some(to), .. } => known.contains(to),
-        Claim::Refinement { .. } | Claim::Invariant { .. } | Claim::Formula(_) | Claim::Several(_) => false,
+    let has_image = |property: &Property| match property {
+        Property::Refinement { conclusion: Some(to), .. } => known.contains(to),
+        Property::Refinement { .. }
+        | Property::Invariant { .. }
+        | Property::Formula(_)
+        | Property::Several(_) => false,
     };
-    let is_wanted = |index: &usize| match claim(program, &program.module.facts[*index].statement) {
-        Ok(Claim::Several(claims)) => claims.iter().any(has_image),
-        Ok(claimed) => has_image(&claimed),
+    let is_wanted = |index: &usize| match classify_theorem(program, &program.module.facts[*index].statement) {
+        Ok(Property::Several(claims)) => claims.iter().any(has_image),
+        Ok(property) => has_image(&property),
         Err(_) => false,
     };
     theorems.iter().copied().filter(is_wanted).collect()
@@ -132,10 +143,10 @@ pub fn with_images(decomposition: &Decomposition, theorems: &BTreeSet<usize>) ->
 
 /// Adds the invariants that follow, transitively, from one specification implying another, with the given
 /// dependencies. If `is_proved` is set, the refinements themselves are recorded, too.
-fn inherit_by(
+fn inherit_transitively(
     program: &Program,
-    out: &mut Output,
-    library: &mut Library,
+    out: &mut TreeBuilder,
+    library: &mut FactLibrary,
     index: usize,
     node: NodeId,
     (from, to, by): (&Key, &Key, Vec<Source>),
@@ -158,54 +169,76 @@ fn inherit_by(
                 continue;
             }
             let statement = program.unfold(inherited.operator, &[], Time::Now);
-            let Ok(claimed) = claim(program, &statement) else { continue };
-            if claimed.specification().is_none_or(|specification| specification.key != to) {
+            let Ok(property) = classify_theorem(program, &statement) else { continue };
+            if property.specification().is_none_or(|specification| specification.key != to) {
                 continue;
             }
             let assumed = match assumptions.get(&inherited.prefix) {
                 Some(known) => known.clone(),
-                None => assumed(program, out, library, index, node, &inherited.prefix),
+                None => {
+                    instance_assumption_obligations(program, out, library, index, node, &inherited.prefix)
+                }
             };
             assumptions.insert(inherited.prefix.clone(), assumed.clone());
-            let rests_on = || {
-                let own = [Source::Inherited(position)];
-                sources.iter().chain(&own).chain(&assumed).cloned().collect::<Vec<Source>>()
+            let dependencies = || {
+                let theorem = [Source::Inherited(position)];
+                sources.iter().chain(&theorem).chain(&assumed).cloned().collect::<Vec<Source>>()
             };
-            match &claimed {
+            match &property {
                 // Skip an invariant with a term that cannot belong to its sort here: it had another sort in
                 // its own module.
-                Claim::Invariant { invariant, .. }
+                Property::Invariant { invariant, .. }
                     if analysis
                         .conditions(invariant, Demand::Defined)
                         .iter()
                         .any(Condition::is_impossible) => {}
-                Claim::Invariant { invariant, .. } => {
-                    library.inherit_invariant(program, &inherited.name(), rests_on(), from, invariant);
+                Property::Invariant { invariant, .. } => {
+                    library.add_invariant_with_sources(
+                        program,
+                        &inherited.name(),
+                        dependencies(),
+                        from,
+                        invariant,
+                    );
                 }
-                Claim::Refinement { conclusion: Some(next), .. } => pending.push((next.clone(), rests_on())),
-                Claim::Refinement { conclusion: None, .. } | Claim::Formula(_) | Claim::Several(_) => {}
+                Property::Refinement { conclusion: Some(next), .. } => {
+                    pending.push((next.clone(), dependencies()))
+                }
+                Property::Refinement { conclusion: None, .. }
+                | Property::Formula(_)
+                | Property::Several(_) => {}
             }
         }
     }
 }
 
 /// Adds the obligations that the assumptions of an instantiated module hold under its substitution.
-fn assumed(
+fn instance_assumption_obligations(
     program: &Program,
-    out: &mut Output,
-    library: &Library,
+    out: &mut TreeBuilder,
+    library: &FactLibrary,
     index: usize,
     node: NodeId,
     prefix: &str,
 ) -> Vec<Source> {
-    let own = program.module.inherited.iter().filter(|inherited| inherited.prefix == prefix);
+    let instance_facts = program.module.inherited.iter().filter(|inherited| inherited.prefix == prefix);
     let mut obligations = Vec::new();
-    for assumption in own.filter(|inherited| inherited.kind != FactKind::Theorem) {
+    for assumption in instance_facts.filter(|inherited| inherited.kind != FactKind::Theorem) {
         let path = format!("assumptions.{}", assumption.name());
         let below = out.child(node, &path, "assumptions of an instance", assumption.span);
         let formula = program.unfold(assumption.operator, &[], Time::Now);
         let (kind, nothing) = (ObligationKind::Implication, [].into());
-        obligations.extend(by_leaves(program, out, library, index, below, &formula, &[], &kind, &nothing));
+        obligations.extend(implication_obligations(
+            program,
+            out,
+            library,
+            index,
+            below,
+            &formula,
+            &[],
+            &kind,
+            &nothing,
+        ));
     }
     obligations.into_iter().map(Source::Obligation).collect()
 }

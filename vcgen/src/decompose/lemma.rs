@@ -3,48 +3,49 @@
 //! A lemma that quantifies over natural numbers, finite sets or sequences is also attempted by induction on
 //! them.
 
-mod inner;
+mod induction_variable;
 mod sequences;
 
 use lang::sort::Sort;
 use lang::typed::{Arithmetic, Binder, BuiltinSet, Comparison, Expr, ExprKind, Proof, Quantifier};
 
-use self::sequences::{ENDS, by_end, over_sequences, sequence_induction};
+use self::sequences::{ENDS, over_sequences, sequence_induction, structural_induction};
 use super::Specification;
-use super::facts::Library;
-use super::implication::by_leaves;
-use super::output::Output;
-use super::step::tier;
+use super::facts::FactLibrary;
+use super::implication::implication_obligations;
+use super::step_context::tier;
+use super::tree_builder::TreeBuilder;
 use crate::expr;
 use crate::obligation::{Alternative, Hypothesis, NodeId, ObligationIdx, ObligationKind};
 use crate::program::Program;
 use crate::rewrite::rewrite_closed;
 
 /// Builds the alternative that derives an invariant from earlier invariants of the same specification.
-pub(crate) fn implied(
+pub(crate) fn prove_from_invariants(
     program: &Program,
-    out: &mut Output,
-    library: &Library,
+    out: &mut TreeBuilder,
+    library: &FactLibrary,
     index: usize,
     node: NodeId,
     specification: &Specification,
     invariant: &Expr,
 ) -> Alternative {
     let span = program.module.facts[index].span;
-    let own = out.child(node, "implied", "follows from earlier invariants", span);
+    let child = out.child(node, "implied", "follows from earlier invariants", span);
     let invariants = library.invariants_of(specification, tier::ALL);
     let before = library.raw_invariants_of(specification).collect();
     let kind = ObligationKind::Implication;
-    let obligations = by_leaves(program, out, library, index, own, invariant, &invariants, &kind, &before);
-    Alternative::of("implied", own, obligations)
+    let obligations =
+        implication_obligations(program, out, library, index, child, invariant, &invariants, &kind, &before);
+    Alternative::of("implied", child, obligations)
 }
 
 /// Adds the alternatives for a lemma without temporal operators: a direct proof, then the applicable
 /// inductions.
-pub(crate) fn alternatives(
+pub(crate) fn add_lemma_alternatives(
     program: &Program,
-    out: &mut Output,
-    library: &Library,
+    out: &mut TreeBuilder,
+    library: &FactLibrary,
     index: usize,
     node: NodeId,
     formula: &Expr,
@@ -65,65 +66,68 @@ pub(crate) fn alternatives(
     // A recursive call may decrease its argument by more than one, so strong induction is tried as well.
     let is_recursive = program.recursive().next().is_some() && mentions_recursion(program, formula);
     let (natural, finite) = if is_recursive && !is_plain {
-        (inner::natural(program, formula), inner::finite(program, formula))
+        (
+            induction_variable::natural_variable(program, formula),
+            induction_variable::finite_set_variable(program, formula),
+        )
     } else {
         (natural, finite)
     };
     let inductive = natural.is_some() || finite.is_some() || sequential.is_some();
     if !(demanded && inductive) {
-        let own = if is_plain { out.child(node, "direct", "without induction", fact.span) } else { node };
-        let obligations = by_leaves(
+        let child = if is_plain { out.child(node, "direct", "without induction", fact.span) } else { node };
+        let obligations = implication_obligations(
             program,
             out,
             library,
             index,
-            own,
+            child,
             formula,
             &[],
             &ObligationKind::Implication,
             &[].into(),
         );
-        into.push(Alternative::of("direct", own, obligations));
+        into.push(Alternative::of("direct", child, obligations));
     }
     if let Some((binder, body)) = natural {
-        let own = out.child(node, "induction", "induction over the naturals", fact.span);
-        let obligations = natural_induction(program, out, library, index, own, &binder, &body);
-        into.push(Alternative::of("natural induction", own, obligations));
+        let child = out.child(node, "induction", "induction over the naturals", fact.span);
+        let obligations = natural_induction(program, out, library, index, child, &binder, &body);
+        into.push(Alternative::of("natural induction", child, obligations));
         if is_recursive {
-            let own = out.child(node, "strong", "strong induction over the naturals", fact.span);
-            let obligations = strong_natural_induction(program, out, library, index, own, &binder, &body);
-            into.push(Alternative::of("strong induction", own, obligations));
+            let child = out.child(node, "strong", "strong induction over the naturals", fact.span);
+            let obligations = strong_natural_induction(program, out, library, index, child, &binder, &body);
+            into.push(Alternative::of("strong induction", child, obligations));
         }
     }
     if let Some((binder, body)) = finite {
-        let own = out.child(node, "increments", "induction over finite sets", fact.span);
-        let obligations = set_induction(program, out, library, index, own, &binder, &body);
-        into.push(Alternative::of("set induction", own, obligations));
+        let child = out.child(node, "increments", "induction over finite sets", fact.span);
+        let obligations = set_induction(program, out, library, index, child, &binder, &body);
+        into.push(Alternative::of("set induction", child, obligations));
         if is_recursive {
-            let own = out.child(node, "parts", "strong induction over finite sets", fact.span);
-            let obligations = strong_set_induction(program, out, library, index, own, &binder, &body);
-            into.push(Alternative::of("strong set induction", own, obligations));
+            let child = out.child(node, "parts", "strong induction over finite sets", fact.span);
+            let obligations = strong_set_induction(program, out, library, index, child, &binder, &body);
+            into.push(Alternative::of("strong set induction", child, obligations));
         }
     }
     if let Some((binder, body)) = sequential.filter(|_| is_recursive) {
-        let own = out.child(node, "shorter", "induction over sequences", fact.span);
-        let obligations = sequence_induction(program, out, library, index, own, &binder, &body);
-        into.push(Alternative::of("sequence induction", own, obligations));
+        let child = out.child(node, "shorter", "induction over sequences", fact.span);
+        let obligations = sequence_induction(program, out, library, index, child, &binder, &body);
+        into.push(Alternative::of("sequence induction", child, obligations));
         for (name, end) in ENDS {
-            let own = out.child(node, name, "induction over sequences, other variables fixed", fact.span);
-            let (premises, goal) = by_end(program, &binder, &body, end);
-            let obligations = by_leaves(
+            let child = out.child(node, name, "induction over sequences, other variables fixed", fact.span);
+            let (premises, goal) = structural_induction(program, &binder, &body, end);
+            let obligations = implication_obligations(
                 program,
                 out,
                 library,
                 index,
-                own,
+                child,
                 &goal,
                 &premises,
                 &ObligationKind::Induction,
                 &[].into(),
             );
-            into.push(Alternative::of("sequence induction", own, obligations));
+            into.push(Alternative::of("sequence induction", child, obligations));
         }
     }
 }
@@ -143,20 +147,20 @@ fn over_finite_sets(program: &Program, formula: &Expr) -> Option<(Binder, Expr)>
         return None;
     }
     let others = expr::and(premises.into_iter().filter(|premise| !is_finite(premise)), premise.span);
-    let claim = expr::quantifier(Quantifier::Forall, rest.to_vec(), expr::implies(&others, conclusion));
-    let own = program.named(first.local);
-    let claim = match &first.domain {
-        Some(domain) => expr::implies(&expr::is_in(&own, domain), &claim),
-        None => claim,
+    let predicate = expr::quantifier(Quantifier::Forall, rest.to_vec(), expr::implies(&others, conclusion));
+    let variable = program.local_expr(first.local);
+    let predicate = match &first.domain {
+        Some(domain) => expr::implies(&expr::is_in(&variable, domain), &predicate),
+        None => predicate,
     };
-    Some((first.clone(), claim))
+    Some((first.clone(), predicate))
 }
 
 /// Induction on finite sets: proves `P({})`, and `P(S \cup {x})` from `P(S)` for a finite `S` without `x`.
 fn set_induction(
     program: &Program,
-    out: &mut Output,
-    library: &Library,
+    out: &mut TreeBuilder,
+    library: &FactLibrary,
     index: usize,
     node: NodeId,
     binder: &Binder,
@@ -170,17 +174,18 @@ fn set_induction(
     let kind = ObligationKind::Induction;
     let base = out.child(node, "base", "the empty set", span);
     let empty = set(ExprKind::SetEnum(Vec::new()));
-    let mut obligations = by_leaves(program, out, library, index, base, &at(&empty), &[], &kind, &[].into());
-    let smaller = program.rigid(binder.local);
+    let mut obligations =
+        implication_obligations(program, out, library, index, base, &at(&empty), &[], &kind, &[].into());
+    let smaller = program.fresh_constant(binder.local);
     let added = expr::local(program.fresh("x", (**element).clone(), span), (**element).clone(), span);
     let larger = set(ExprKind::Union(smaller.clone(), set(ExprKind::SetEnum(vec![added.clone()]))));
     let premises = [
-        Hypothesis::near("finite", expr::formula(ExprKind::IsFinite(smaller.clone()), span)),
-        Hypothesis::near("new element", expr::not(&expr::is_in(&added, &smaller))),
-        Hypothesis::near("induction", rewrite_closed(program, &at(&smaller))),
+        Hypothesis::local("finite", expr::formula(ExprKind::IsFinite(smaller.clone()), span)),
+        Hypothesis::local("new element", expr::not(&expr::is_in(&added, &smaller))),
+        Hypothesis::local("induction", rewrite_closed(program, &at(&smaller))),
     ];
     let step = out.child(node, "step", "one more element", span);
-    obligations.extend(by_leaves(
+    obligations.extend(implication_obligations(
         program,
         out,
         library,
@@ -198,8 +203,8 @@ fn set_induction(
 /// inclusion is well founded on finite sets.
 fn strong_set_induction(
     program: &Program,
-    out: &mut Output,
-    library: &Library,
+    out: &mut TreeBuilder,
+    library: &FactLibrary,
     index: usize,
     node: NodeId,
     binder: &Binder,
@@ -209,7 +214,7 @@ fn strong_set_induction(
     let sort = program.sort_of(binder.local);
     let Sort::Set(element) = &sort else { return Vec::new() };
     let at = |value: &Expr| expr::substitute_one(program, body, binder.local, value);
-    let set = program.rigid(binder.local);
+    let set = program.fresh_constant(binder.local);
     let local = program.fresh_like(binder.local);
     let part = expr::local(local, sort.clone(), span);
     let lost = program.fresh("x", (**element).clone(), span);
@@ -220,13 +225,13 @@ fn strong_set_induction(
         expr::formula(ExprKind::SubsetEq(part.clone(), set.clone()), span),
         expr::quantifier(Quantifier::Exists, vec![lacks], is_lost),
     ];
-    let held = expr::implies(&expr::and(smaller, span), &at(&part));
-    let held = expr::quantifier(Quantifier::Forall, vec![Binder { local, domain: None }], held);
+    let hypothesis = expr::implies(&expr::and(smaller, span), &at(&part));
+    let hypothesis = expr::quantifier(Quantifier::Forall, vec![Binder { local, domain: None }], hypothesis);
     let premises = [
-        Hypothesis::near("finite", expr::formula(ExprKind::IsFinite(set.clone()), span)),
-        Hypothesis::near("induction", flat(&rewrite_closed(program, &held))),
+        Hypothesis::local("finite", expr::formula(ExprKind::IsFinite(set.clone()), span)),
+        Hypothesis::local("induction", prenex(&rewrite_closed(program, &hypothesis))),
     ];
-    by_leaves(
+    implication_obligations(
         program,
         out,
         library,
@@ -241,16 +246,16 @@ fn strong_set_induction(
 
 /// Converts `\A x : P => (\A y \in S : Q => R)` to the prenex form `\A x, y : P /\ y \in S /\ Q => R`, so
 /// that `R` can provide the triggers. Bound variables are distinct, so none is captured.
-fn flat(claim: &Expr) -> Expr {
+fn prenex(formula: &Expr) -> Expr {
     let (mut binders, mut premises) = (Vec::new(), Vec::new());
-    let mut inner = claim.clone();
+    let mut inner = formula.clone();
     loop {
         inner = match &inner.kind {
-            ExprKind::Quantifier(Quantifier::Forall, own, body) => {
-                for binder in own {
+            ExprKind::Quantifier(Quantifier::Forall, inner_binders, body) => {
+                for binder in inner_binders {
                     let name = Binder { local: binder.local, domain: None };
                     premises.extend(binder.domain.as_ref().map(|domain| {
-                        expr::is_in(&expr::local(binder.local, element(domain), domain.span), domain)
+                        expr::is_in(&expr::local(binder.local, element_sort(domain), domain.span), domain)
                     }));
                     binders.push(name);
                 }
@@ -263,11 +268,11 @@ fn flat(claim: &Expr) -> Expr {
             _ => break,
         };
     }
-    let held = expr::implies(&expr::and(premises, claim.span), &inner);
+    let held = expr::implies(&expr::and(premises, formula.span), &inner);
     expr::quantifier(Quantifier::Forall, binders, held)
 }
 
-fn element(set: &Expr) -> Sort {
+fn element_sort(set: &Expr) -> Sort {
     match &set.sort {
         Sort::Set(element) => element.as_ref().clone(),
         other => other.clone(),
@@ -296,8 +301,8 @@ fn over_naturals(program: &Program, formula: &Expr) -> Option<(Binder, Expr)> {
 /// Induction on the natural numbers: proves `P(0)`, and `P(n + 1)` from `P(n)`.
 fn natural_induction(
     program: &Program,
-    out: &mut Output,
-    library: &Library,
+    out: &mut TreeBuilder,
+    library: &FactLibrary,
     index: usize,
     node: NodeId,
     binder: &Binder,
@@ -308,17 +313,18 @@ fn natural_induction(
     let at = |value: &Expr| expr::substitute_one(program, body, binder.local, value);
     let kind = ObligationKind::Induction;
     let base = out.child(node, "base", "0", span);
-    let mut obligations = by_leaves(program, out, library, index, base, &at(&int(0)), &[], &kind, &[].into());
-    let n = program.rigid(binder.local);
+    let mut obligations =
+        implication_obligations(program, out, library, index, base, &at(&int(0)), &[], &kind, &[].into());
+    let n = program.fresh_constant(binder.local);
     let next = Expr::new(ExprKind::Arithmetic(Arithmetic::Add, n.clone(), int(1)), Sort::Int, span);
     let natural =
         expr::is_in(&n, &Expr::new(ExprKind::Builtin(BuiltinSet::Nat), Sort::Set(Sort::Int.into()), span));
     let premises = [
-        Hypothesis::near("natural", natural),
-        Hypothesis::near("induction", rewrite_closed(program, &at(&n))),
+        Hypothesis::local("natural", natural),
+        Hypothesis::local("induction", rewrite_closed(program, &at(&n))),
     ];
     let step = out.child(node, "step", "from n to n + 1", span);
-    obligations.extend(by_leaves(
+    obligations.extend(implication_obligations(
         program,
         out,
         library,
@@ -335,8 +341,8 @@ fn natural_induction(
 /// Strong induction on the natural numbers: proves `P(n)` from `P(m)` for all `m < n`.
 fn strong_natural_induction(
     program: &Program,
-    out: &mut Output,
-    library: &Library,
+    out: &mut TreeBuilder,
+    library: &FactLibrary,
     index: usize,
     node: NodeId,
     binder: &Binder,
@@ -345,16 +351,26 @@ fn strong_natural_induction(
     let span = body.span;
     let naturals = Expr::new(ExprKind::Builtin(BuiltinSet::Nat), Sort::Set(Sort::Int.into()), span);
     let at = |value: &Expr| expr::substitute_one(program, body, binder.local, value);
-    let n = program.rigid(binder.local);
+    let n = program.fresh_constant(binder.local);
     let local = program.fresh_like(binder.local);
     let m = expr::local(local, Sort::Int, span);
     let less = expr::formula(ExprKind::Compare(Comparison::Less, m.clone(), n.clone()), span);
-    let held = expr::implies(&less, &at(&m));
+    let hypothesis = expr::implies(&less, &at(&m));
     let below = Binder { local, domain: Some(naturals.clone()) };
-    let held = expr::quantifier(Quantifier::Forall, vec![below], held);
+    let hypothesis = expr::quantifier(Quantifier::Forall, vec![below], hypothesis);
     let premises = [
-        Hypothesis::near("natural", expr::is_in(&n, &naturals)),
-        Hypothesis::near("induction", flat(&rewrite_closed(program, &held))),
+        Hypothesis::local("natural", expr::is_in(&n, &naturals)),
+        Hypothesis::local("induction", prenex(&rewrite_closed(program, &hypothesis))),
     ];
-    by_leaves(program, out, library, index, node, &at(&n), &premises, &ObligationKind::Induction, &[].into())
+    implication_obligations(
+        program,
+        out,
+        library,
+        index,
+        node,
+        &at(&n),
+        &premises,
+        &ObligationKind::Induction,
+        &[].into(),
+    )
 }

@@ -15,15 +15,15 @@ use std::collections::{BTreeMap, BTreeSet};
 use lang::source::Span;
 use lang::typed::{Expr, ExprKind, FactKind, Quantifier, Time};
 
-use super::facts::{Library, definitions};
-use super::goal::{Leaf, leaves, opened};
-use super::output::{Draft, Output};
-use super::step::tier;
-use super::{Claim, Specification, claim};
+use super::facts::{FactLibrary, definitions};
+use super::goal::{Leaf, skolemize, split_into_leaves};
+use super::step_context::tier;
+use super::tree_builder::{DraftObligation, TreeBuilder};
+use super::{Property, Specification, classify_theorem};
 use crate::action::{Branch, branches};
 use crate::alpha::{Key, key};
 use crate::expr;
-use crate::obligation::{Closed, Hypothesis, Means, NodeId, Obligation, ObligationKind};
+use crate::obligation::{Closed, ClosingMethod, Hypothesis, NodeId, Obligation, ObligationKind};
 use crate::program::Program;
 use crate::rewrite::{Known, rewrite, rewrite_closed};
 
@@ -31,7 +31,7 @@ use crate::rewrite::{Known, rewrite, rewrite_closed};
 #[derive(Clone, Debug)]
 pub struct Probe {
     /// The kind of check.
-    pub subject: Subject,
+    pub subject: ProbeKind,
     /// The name of the theorem that is checked.
     pub theorem: String,
     /// The name of the conjunct or branch that is checked.
@@ -44,12 +44,12 @@ pub struct Probe {
     /// provable.
     pub witness: Option<Expr>,
     /// The same check as an entailment between source-level state predicates, if it has that form.
-    pub question: Option<Question>,
+    pub question: Option<Entailment>,
 }
 
 /// An entailment: whether a goal follows from some state predicates and the module's assumptions.
 #[derive(Clone, Debug)]
-pub struct Question {
+pub struct Entailment {
     /// The state predicates that are assumed.
     pub known: Vec<Expr>,
     /// The goal.
@@ -58,23 +58,23 @@ pub struct Question {
 
 /// The kind of a probe.
 #[derive(Clone, Debug)]
-pub enum Subject {
+pub enum ProbeKind {
     /// Whether a conjunct follows from the others.
     Redundant,
     /// Whether the quantifier domains and premises that enclose a conjunct are unsatisfiable.
-    Surroundings {
+    VacuousConjunct {
         /// The enclosing quantifiers and premises, outermost first.
-        parts: Vec<Surrounding>,
+        parts: Vec<EnclosingCondition>,
         /// The names of all conjuncts that have exactly these enclosing quantifiers and premises.
         of: Vec<String>,
     },
     /// Whether a disjunct in the guard of an action is never enabled.
-    Alternative,
+    DisabledDisjunct,
 }
 
 /// A universal quantifier or a premise that encloses a conjunct.
 #[derive(Clone, Debug)]
-pub struct Surrounding {
+pub struct EnclosingCondition {
     /// True for a quantifier, whose domain may be empty; false for a premise.
     pub is_domain: bool,
     /// The location of the domain or premise.
@@ -85,78 +85,85 @@ pub struct Surrounding {
 
 /// Generates the probes for all theorems of the root module, in order.
 pub fn probes(program: &Program) -> Vec<Probe> {
-    let mut found =
-        Found { program, out: Output::default(), library: Library::default(), probes: Vec::new() };
+    let mut builder = ProbeBuilder {
+        program,
+        out: TreeBuilder::default(),
+        library: FactLibrary::default(),
+        probes: Vec::new(),
+    };
     let mut last: BTreeMap<Key, (usize, Specification, Vec<Leaf>)> = BTreeMap::new();
     for (index, fact) in program.module.facts.iter().enumerate() {
         match fact.kind {
             FactKind::Assumption | FactKind::Axiom => {
-                found.library.add_formula(program, index);
+                builder.library.add_formula(program, index);
                 continue;
             }
             FactKind::Theorem => {}
         }
-        match claim(program, &fact.statement) {
-            Ok(Claim::Invariant { specification, invariant }) => {
-                let leaves = leaves(program, &invariant);
+        match classify_theorem(program, &fact.statement) {
+            Ok(Property::Invariant { specification, invariant }) => {
+                let leaves = split_into_leaves(program, &invariant);
                 if fact.root {
-                    found.of_invariant(index, &specification, &leaves);
+                    builder.probe_invariant(index, &specification, &leaves);
                 }
-                found.library.add_invariant(program, index, &specification, &invariant);
+                builder.library.add_invariant(program, index, &specification, &invariant);
                 if fact.root {
                     last.insert(specification.key.clone(), (index, specification, leaves));
                 }
             }
-            Ok(Claim::Formula(formula)) if fact.root => {
-                let known = found.library.assumed(program);
-                found.surroundings(index, &leaves(program, &formula), &[], |_| known.clone());
+            Ok(Property::Formula(formula)) if fact.root => {
+                let known = builder.library.assumed(program);
+                builder.probe_vacuous_conjuncts(index, &split_into_leaves(program, &formula), &[], |_| {
+                    known.clone()
+                });
             }
-            Ok(Claim::Formula(_) | Claim::Refinement { .. } | Claim::Several(_)) | Err(_) => {}
+            Ok(Property::Formula(_) | Property::Refinement { .. } | Property::Several(_)) | Err(_) => {}
         }
     }
     for (index, specification, leaves) in last.into_values() {
-        found.of_actions(index, &specification, &leaves);
+        builder.probe_actions(index, &specification, &leaves);
     }
-    found.probes
+    builder.probes
 }
 
-struct Found<'p> {
+struct ProbeBuilder<'p> {
     program: &'p Program,
-    out: Output,
-    library: Library,
+    out: TreeBuilder,
+    library: FactLibrary,
     probes: Vec<Probe>,
 }
 
-impl Found<'_> {
+impl ProbeBuilder<'_> {
     /// Adds the probes for each conjunct of an invariant: whether it is redundant, and whether it is vacuous.
-    fn of_invariant(&mut self, index: usize, specification: &Specification, leaves: &[Leaf]) {
+    fn probe_invariant(&mut self, index: usize, specification: &Specification, leaves: &[Leaf]) {
         let assumed = self.library.assumed(self.program);
         let others = |is_left_out: &dyn Fn(&Leaf) -> bool| -> Vec<Hypothesis> {
-            let own = leaves.iter().filter(|leaf| !is_left_out(leaf)).map(as_hypothesis);
-            assumed.iter().cloned().chain(own).collect()
+            let conjuncts = leaves.iter().filter(|leaf| !is_left_out(leaf)).map(as_hypothesis);
+            assumed.iter().cloned().chain(conjuncts).collect()
         };
         for leaf in leaves {
             let is_true = expr::is_bool(&leaf.formula, true);
             // A sole conjunct can only follow from the assumptions, and then it is still the intended
             // property.
-            if is_said_by_sorts(leaf) || (leaves.len() == 1 && !is_true) {
+            if follows_from_sorts(leaf) || (leaves.len() == 1 && !is_true) {
                 continue;
             }
-            let closed = is_true.then(|| Closed { means: Means::Rewriting, used: Vec::new() });
+            let closed = is_true.then(|| Closed { means: ClosingMethod::Rewriting, used: Vec::new() });
             let known = others(&|other| other.name == leaf.name);
             let name = format!("redundant.{}", leaf.name);
-            let obligation = self.ask(index, &name, known, leaf.formula.clone(), closed, leaf.span);
+            let obligation =
+                self.build_obligation(index, &name, known, leaf.formula.clone(), closed, leaf.span);
             let part = leaf.name.clone();
             let raw = leaves.iter().filter(|other| other.name != leaf.name).map(|other| other.raw.clone());
-            let question = Question { known: raw.collect(), goal: leaf.raw.clone() };
-            self.add(index, Subject::Redundant, part, obligation, leaf.span, (None, Some(question)));
+            let question = Entailment { known: raw.collect(), goal: leaf.raw.clone() };
+            self.add_probe(index, ProbeKind::Redundant, part, obligation, leaf.span, (None, Some(question)));
         }
         let earlier = self.library.invariants_of(specification, tier::FACTS);
-        let own = leaves.iter().map(|leaf| (leaf.name.as_str(), leaf.raw.clone()));
+        let conjuncts = leaves.iter().map(|leaf| (leaf.name.as_str(), leaf.raw.clone()));
         let before = self.library.raw_invariants_of(specification).map(|raw| ("", raw));
-        let about: Vec<(&str, Expr)> = own.chain(before).collect();
-        self.surroundings(index, leaves, &about, |alike| {
-            let mut known = others(&|leaf| alike.contains(&leaf.name.as_str()));
+        let state_predicates: Vec<(&str, Expr)> = conjuncts.chain(before).collect();
+        self.probe_vacuous_conjuncts(index, leaves, &state_predicates, |group| {
+            let mut known = others(&|leaf| group.contains(&leaf.name.as_str()));
             known.extend(earlier.iter().cloned());
             known
         });
@@ -166,44 +173,44 @@ impl Found<'_> {
     ///
     /// The probe may assume the `state_predicates` that are not in the group. Given the names of the leaves
     /// in the group, `known` returns these predicates as hypotheses.
-    fn surroundings(
+    fn probe_vacuous_conjuncts(
         &mut self,
         index: usize,
         leaves: &[Leaf],
-        about: &[(&str, Expr)],
+        state_predicates: &[(&str, Expr)],
         known: impl Fn(&BTreeSet<&str>) -> Vec<Hypothesis>,
     ) {
         let mut by_key: BTreeMap<Key, Vec<&Leaf>> = BTreeMap::new();
         for leaf in leaves {
-            by_key.entry(key(&around(&leaf.raw))).or_default().push(leaf);
+            by_key.entry(key(&with_false_conclusion(&leaf.raw))).or_default().push(leaf);
         }
         let mut groups: Vec<Vec<&Leaf>> = by_key.into_values().collect();
         groups.sort_by_key(|group| group[0].span);
         for group in groups {
             let leaf = group[0];
-            let (surroundings, own) = self.opened_around(&leaf.raw);
-            if own.is_empty() {
+            let (surroundings, enclosing) = self.enclosing_hypotheses(&leaf.raw);
+            if enclosing.is_empty() {
                 continue;
             }
             let names: BTreeSet<&str> = group.iter().map(|leaf| leaf.name.as_str()).collect();
-            let mut hypotheses = own;
+            let mut hypotheses = enclosing;
             hypotheses.extend(known(&names));
             let name = format!("around.{}", leaf.name);
             let goal = expr::bool(false, leaf.span);
-            let obligation = self.ask(index, &name, hypotheses, goal, None, leaf.span);
+            let obligation = self.build_obligation(index, &name, hypotheses, goal, None, leaf.span);
             let of = group.iter().map(|leaf| leaf.name.clone()).collect();
-            let subject = Subject::Surroundings { parts: surroundings, of };
-            let others = about.iter().filter(|(name, _)| !names.contains(name));
+            let subject = ProbeKind::VacuousConjunct { parts: surroundings, of };
+            let others = state_predicates.iter().filter(|(name, _)| !names.contains(name));
             let known = others.map(|(_, raw)| raw.clone()).collect();
-            let question = Question { known, goal: around(&leaf.raw) };
-            let evidence = (Some(satisfied(&leaf.raw)), Some(question));
-            self.add(index, subject, leaf.name.clone(), obligation, leaf.span, evidence);
+            let question = Entailment { known, goal: with_false_conclusion(&leaf.raw) };
+            let evidence = (Some(premises_satisfiable(&leaf.raw)), Some(question));
+            self.add_probe(index, subject, leaf.name.clone(), obligation, leaf.span, evidence);
         }
     }
 
     /// Returns the quantifiers and premises that enclose a formula, and the hypotheses that state them, with
     /// fresh constants for the bound variables.
-    fn opened_around(&self, formula: &Expr) -> (Vec<Surrounding>, Vec<Hypothesis>) {
+    fn enclosing_hypotheses(&self, formula: &Expr) -> (Vec<EnclosingCondition>, Vec<Hypothesis>) {
         let mut known = Known::default();
         let mut surroundings = Vec::new();
         let mut hypotheses: Vec<Hypothesis> = Vec::new();
@@ -215,7 +222,7 @@ impl Found<'_> {
                     let mut members = Vec::new();
                     let mut span = None;
                     for binder in binders {
-                        let name = self.program.rigid(binder.local);
+                        let name = self.program.fresh_constant(binder.local);
                         if let Some(domain) = &binder.domain {
                             span = Some(span.map_or(domain.span, |span: Span| span.to(domain.span)));
                             members.push(expr::is_in(&name, domain));
@@ -235,37 +242,37 @@ impl Found<'_> {
                 let rewritten = rewrite(self.program, &known, &formula);
                 known.assume(&formula);
                 known.assume(&rewritten);
-                for part in opened(self.program, &rewritten) {
+                for part in skolemize(self.program, &rewritten) {
                     let label = format!("around.{}", hypotheses.len() + 1);
-                    hypotheses.push(Hypothesis::near(label.clone(), part));
+                    hypotheses.push(Hypothesis::local(label.clone(), part));
                     labels.push(label);
                 }
             }
-            surroundings.push(Surrounding { is_domain, span, labels });
+            surroundings.push(EnclosingCondition { is_domain, span, labels });
             rest = inner;
         }
         (surroundings, hypotheses)
     }
 
     /// Adds a probe for each disjunct in the guards of each branch, assuming all invariants.
-    fn of_actions(&mut self, index: usize, specification: &Specification, leaves: &[Leaf]) {
+    fn probe_actions(&mut self, index: usize, specification: &Specification, leaves: &[Leaf]) {
         let mut known = self.library.assumed(self.program);
         known.extend(leaves.iter().map(as_hypothesis));
         let fact = &self.program.module.facts[index].name;
-        let own = format!("{fact}.");
+        let label_prefix = format!("{fact}.");
         let earlier = self.library.invariants_of(specification, tier::FACTS);
-        known.extend(earlier.into_iter().filter(|hypothesis| !hypothesis.label.starts_with(&own)));
+        known.extend(earlier.into_iter().filter(|hypothesis| !hypothesis.label.starts_with(&label_prefix)));
         for (action, _) in &specification.next {
             for branch in branches(self.program, action) {
-                self.alternatives(index, &branch, &known);
+                self.probe_disjuncts(index, &branch, &known);
             }
         }
     }
 
-    fn alternatives(&mut self, index: usize, branch: &Branch, known: &[Hypothesis]) {
+    fn probe_disjuncts(&mut self, index: usize, branch: &Branch, known: &[Hypothesis]) {
         let mut flat = Branch { guards: Vec::new(), ..branch.clone() };
         for guard in &branch.guards {
-            flatten(self.program, guard, &mut flat);
+            flatten_guard(self.program, guard, &mut flat);
         }
         let conditions = &flat.guards;
         let values = branch.next.iter().map(|(variable, value)| {
@@ -281,25 +288,32 @@ impl Found<'_> {
                 let stated = others.map(|(_, other)| other).chain([disjunct]).chain(&values);
                 let mut hypotheses: Vec<Hypothesis> = Vec::new();
                 for formula in stated {
-                    for part in opened(self.program, &rewrite_closed(self.program, formula)) {
+                    for part in skolemize(self.program, &rewrite_closed(self.program, formula)) {
                         let label = format!("condition.{}", hypotheses.len() + 1);
-                        hypotheses.push(Hypothesis::near(label, part));
+                        hypotheses.push(Hypothesis::local(label, part));
                     }
                 }
                 hypotheses.extend(known.iter().cloned());
                 let name = format!("alternative.{}.{}", branch.name, number + 1);
                 let goal = expr::bool(false, disjunct.span);
-                let obligation = self.ask(index, &name, hypotheses, goal, None, disjunct.span);
+                let obligation = self.build_obligation(index, &name, hypotheses, goal, None, disjunct.span);
                 let mut taken = flat.clone();
                 taken.guards[position] = disjunct.clone();
                 let witness = Some(taken.formula(self.program));
                 let part = branch.name.clone();
-                self.add(index, Subject::Alternative, part, obligation, disjunct.span, (witness, None));
+                self.add_probe(
+                    index,
+                    ProbeKind::DisabledDisjunct,
+                    part,
+                    obligation,
+                    disjunct.span,
+                    (witness, None),
+                );
             }
         }
     }
 
-    fn ask(
+    fn build_obligation(
         &mut self,
         index: usize,
         segments: &str,
@@ -314,37 +328,37 @@ impl Found<'_> {
         for hypothesis in &mut hypotheses {
             hypothesis.tier = tier::NEAR;
         }
-        let node = self.root(index);
-        let draft = Draft {
+        let node = self.theorem_node(index);
+        let draft = DraftObligation {
             kind: ObligationKind::Vacuity,
             hypotheses,
             goal,
-            rests_on: Vec::new(),
+            dependencies: Vec::new(),
             closed,
             span,
             action: None,
-            claim: None,
+            original: None,
         };
-        let obligation = self.out.obligation(node, segments, "probe", draft);
+        let obligation = self.out.add_obligation(node, segments, "probe", draft);
         self.out.tree.obligations[obligation].clone()
     }
 
     /// Returns the root node of a theorem, creating it if necessary.
-    fn root(&mut self, index: usize) -> NodeId {
+    fn theorem_node(&mut self, index: usize) -> NodeId {
         let fact = &self.program.module.facts[index];
         let nodes = &self.out.tree.nodes;
         let existing = nodes.ids().find(|id| nodes[*id].parent.is_none() && nodes[*id].path == fact.name);
-        existing.unwrap_or_else(|| self.out.root(&fact.name, fact.span))
+        existing.unwrap_or_else(|| self.out.add_root(&fact.name, fact.span))
     }
 
-    fn add(
+    fn add_probe(
         &mut self,
         index: usize,
-        subject: Subject,
+        subject: ProbeKind,
         part: String,
         obligation: Obligation,
         span: Span,
-        (witness, question): (Option<Expr>, Option<Question>),
+        (witness, question): (Option<Expr>, Option<Entailment>),
     ) {
         let theorem = self.program.module.facts[index].name.clone();
         self.probes.push(Probe { subject, theorem, part, obligation, span, witness, question });
@@ -353,21 +367,23 @@ impl Found<'_> {
 
 /// Whether a conjunct is a membership or inclusion that follows from sorts alone. It is not reported as
 /// redundant, because untyped TLA+ needs it.
-fn is_said_by_sorts(leaf: &Leaf) -> bool {
+fn follows_from_sorts(leaf: &Leaf) -> bool {
     expr::is_bool(&leaf.formula, true) && matches!(leaf.raw.kind, ExprKind::In(..) | ExprKind::SubsetEq(..))
 }
 
 fn as_hypothesis(leaf: &Leaf) -> Hypothesis {
-    Hypothesis::near(leaf.name.clone(), leaf.formula.clone())
+    Hypothesis::local(leaf.name.clone(), leaf.formula.clone())
 }
 
 /// Replaces the conclusion of a formula, below its universal quantifiers and premises, with `FALSE`.
-fn around(formula: &Expr) -> Expr {
+fn with_false_conclusion(formula: &Expr) -> Expr {
     let kind = match &formula.kind {
         ExprKind::Quantifier(Quantifier::Forall, binders, body) => {
-            ExprKind::Quantifier(Quantifier::Forall, binders.clone(), around(body))
+            ExprKind::Quantifier(Quantifier::Forall, binders.clone(), with_false_conclusion(body))
         }
-        ExprKind::Implies(premise, conclusion) => ExprKind::Implies(premise.clone(), around(conclusion)),
+        ExprKind::Implies(premise, conclusion) => {
+            ExprKind::Implies(premise.clone(), with_false_conclusion(conclusion))
+        }
         _ => ExprKind::Bool(false),
     };
     expr::formula(kind, formula.span)
@@ -375,35 +391,35 @@ fn around(formula: &Expr) -> Expr {
 
 /// Builds the formula that the enclosing quantifiers and premises are satisfiable: `\A` becomes `\E`, `=>`
 /// becomes `/\`, and the conclusion is dropped.
-fn satisfied(formula: &Expr) -> Expr {
+fn premises_satisfiable(formula: &Expr) -> Expr {
     match &formula.kind {
         ExprKind::Quantifier(Quantifier::Forall, binders, body) => {
-            expr::quantifier(Quantifier::Exists, binders.clone(), satisfied(body))
+            expr::quantifier(Quantifier::Exists, binders.clone(), premises_satisfiable(body))
         }
         ExprKind::Implies(premise, conclusion) => {
-            expr::and([premise.clone(), satisfied(conclusion)], formula.span)
+            expr::and([premise.clone(), premises_satisfiable(conclusion)], formula.span)
         }
         _ => expr::bool(true, formula.span),
     }
 }
 
 /// Adds the conjuncts of a guard to a branch. Existential variables become parameters of the branch.
-fn flatten(program: &Program, guard: &Expr, into: &mut Branch) {
+fn flatten_guard(program: &Program, guard: &Expr, into: &mut Branch) {
     match &guard.kind {
-        ExprKind::And(items) => items.iter().for_each(|item| flatten(program, item, into)),
+        ExprKind::And(items) => items.iter().for_each(|item| flatten_guard(program, item, into)),
         ExprKind::Quantifier(Quantifier::Exists, binders, body) => {
             let mut map = BTreeMap::new();
             for binder in binders {
                 let local = program.fresh_like(binder.local);
-                let name = program.named(local);
+                let name = program.local_expr(local);
                 into.params.push(local);
                 into.guards.extend(binder.domain.as_ref().map(|domain| expr::is_in(&name, domain)));
                 map.insert(binder.local, name);
             }
-            flatten(program, &expr::substitute(program, body, &map), into);
+            flatten_guard(program, &expr::substitute(program, body, &map), into);
         }
         ExprKind::Apply(operator, args, time) if !program.is_opaque(*operator) => {
-            flatten(program, &program.unfold(*operator, args, *time), into);
+            flatten_guard(program, &program.unfold(*operator, args, *time), into);
         }
         _ => into.guards.push(guard.clone()),
     }

@@ -19,11 +19,11 @@ use super::facts::definition_label;
 use crate::action::{Branch, Templates};
 use crate::expr;
 use crate::obligation::{
-    Hypothesis, NodeId, Obligation, ObligationIdx, ObligationKind, ProofTree, Recheck, Role, Source, Worth,
+    Effort, Hypothesis, NodeId, Obligation, ObligationIdx, ObligationKind, ProofTree, Recheck, Role, Source,
 };
 use crate::program::Program;
 
-pub use equations::equation;
+pub use equations::rewrite_step_obligation;
 
 /// The label prefix of a hypothesis that gives the post-state value of an operator. It is followed by the id
 /// of the recheck that proves the hypothesis.
@@ -39,7 +39,7 @@ mod tier {
 
 /// A formula that was split into cases, in source form, with its premises. It becomes an obligation only
 /// after all regular obligations exist, so that requesting rechecks does not change those.
-pub(crate) struct Whole {
+pub(crate) struct SplitFormula {
     /// The parent node of the cases.
     pub(crate) node: NodeId,
     /// The name of the formula below that node.
@@ -54,34 +54,43 @@ pub(crate) struct Whole {
     pub(crate) templates: Templates,
     /// The labeled pre-state hypotheses: first those that rewriting used, then the rest.
     pub(crate) before: [Vec<(String, Expr)>; 2],
-    pub(crate) cases: Cases,
+    pub(crate) cases: CaseStatements,
     pub(crate) span: Span,
 }
 
 /// The cases of a formula, each as its obligation and its statement.
-pub(crate) type Cases = Vec<(ObligationIdx, Expr)>;
+pub(crate) type CaseStatements = Vec<(ObligationIdx, Expr)>;
 
 /// Builds all rechecks: first those for the post-state values of operators, then those for the split
 /// formulas.
-pub(crate) fn rechecks(program: &Program, tree: &ProofTree, wholes: Vec<Whole>) -> Vec<Recheck> {
-    let mut across = Across::default();
+pub(crate) fn build_rechecks(
+    program: &Program,
+    tree: &ProofTree,
+    split_formulas: Vec<SplitFormula>,
+) -> Vec<Recheck> {
+    let mut lemmas = OperatorLemmas::default();
     let formulas: Vec<Recheck> =
-        wholes.into_iter().map(|whole| recheck(program, tree, whole, &mut across)).collect();
-    across.claims.into_iter().chain(formulas).collect()
+        split_formulas.into_iter().map(|whole| build_recheck(program, tree, whole, &mut lemmas)).collect();
+    lemmas.rechecks.into_iter().chain(formulas).collect()
 }
 
 /// The lemmas that give the post-state value of an opaque operator in a branch. Each is a recheck without
 /// cases.
 #[derive(Default)]
-struct Across {
-    claims: Vec<Recheck>,
+struct OperatorLemmas {
+    rechecks: Vec<Recheck>,
     /// Each lemma as a hypothesis, by the path of its branch and its operator.
     known: BTreeMap<(String, OperatorId), Hypothesis>,
 }
 
-fn recheck(program: &Program, tree: &ProofTree, whole: Whole, across: &mut Across) -> Recheck {
-    let Whole { node, name, kind, goal, time, branch, templates, before, cases, span } = whole;
-    let goal = plain(program, &goal);
+fn build_recheck(
+    program: &Program,
+    tree: &ProofTree,
+    whole: SplitFormula,
+    lemmas: &mut OperatorLemmas,
+) -> Recheck {
+    let SplitFormula { node, name, kind, goal, time, branch, templates, before, cases, span } = whole;
+    let goal = expand_definitions(program, &goal);
     let goal = match time {
         Time::Now => goal,
         Time::Next => expr::prime(program, &goal),
@@ -89,14 +98,14 @@ fn recheck(program: &Program, tree: &ProofTree, whole: Whole, across: &mut Acros
     let premises = premises(program, branch.as_ref().map(|(_, branch)| branch), before);
     let mut fixed = expr::free_locals(&goal);
     fixed.extend(premises.iter().flat_map(|hypothesis| expr::free_locals(&hypothesis.formula)));
-    let cases: Cases =
-        cases.into_iter().map(|(case, stated)| (case, for_all_others(program, &stated, &fixed))).collect();
+    let cases: CaseStatements =
+        cases.into_iter().map(|(case, stated)| (case, generalize(program, &stated, &fixed))).collect();
     let mut wanted: BTreeMap<(OperatorId, Time), u8> = BTreeMap::new();
     let stated = cases.iter().map(|(_, stated)| stated);
     for formula in premises.iter().map(|hypothesis| &hypothesis.formula).chain(stated).chain([&goal]) {
-        mentioned(formula, tier::NEAR, &mut wanted);
+        collect_operators(formula, tier::NEAR, &mut wanted);
     }
-    let step = branch.as_ref().map(|(at, branch)| StepClaims {
+    let step = branch.as_ref().map(|(at, branch)| StepLemmaContext {
         node: *at,
         path: path_of(&tree.nodes[*at].path, branch),
         branch,
@@ -104,19 +113,19 @@ fn recheck(program: &Program, tree: &ProofTree, whole: Whole, across: &mut Acros
         premises: &premises,
         kind: &kind,
     });
-    let known = definitions(program, wanted, step.as_ref(), across);
+    let known = definitions(program, wanted, step.as_ref(), lemmas);
     let action = branch.as_ref().map(|(_, branch)| branch.span);
     let id = format!("{}.{name}", tree.nodes[node].path);
     let hypotheses = premises.into_iter().chain(known).collect();
     let rest = branch
         .as_ref()
-        .filter(|_| is_about_old(tree, &id, &cases))
+        .filter(|_| only_new_cases_are_open(tree, &id, &cases))
         .map(|(_, branch)| without_new(program, branch, &goal));
     Recheck { cases, whole: obligation(id, node, kind, hypotheses, goal, span, action), rest }
 }
 
 /// Whether the open cases are exactly those about the new elements of a set.
-fn is_about_old(tree: &ProofTree, id: &str, cases: &Cases) -> bool {
+fn only_new_cases_are_open(tree: &ProofTree, id: &str, cases: &CaseStatements) -> bool {
     let is_new = |case: &ObligationIdx| {
         let below = tree.obligations[*case].id.strip_prefix(id).unwrap_or_default();
         below.split('.').any(|segment| segment.starts_with("new"))
@@ -139,11 +148,11 @@ fn without_new(program: &Program, branch: &Branch, goal: &Expr) -> Expr {
             for binder in binders {
                 let Some(domain) = &binder.domain else { continue };
                 let ExprKind::Variable(id, Time::Next) = domain.kind else { continue };
-                let name = program.named(binder.local);
+                let name = program.local_expr(binder.local);
                 let mut added = Vec::new();
-                for (own, value) in &branch.equations {
-                    if *own == id {
-                        enumerated(&plain(program, value), &mut added);
+                for (variable, value) in &branch.equations {
+                    if *variable == id {
+                        collect_enumerated(&expand_definitions(program, value), &mut added);
                     }
                 }
                 old.extend(added.iter().map(|item| expr::not(&expr::equal(&name, item))));
@@ -156,11 +165,11 @@ fn without_new(program: &Program, branch: &Branch, goal: &Expr) -> Expr {
 }
 
 /// Collects the explicitly enumerated elements of a union.
-fn enumerated(set: &Expr, into: &mut Vec<Expr>) {
+fn collect_enumerated(set: &Expr, into: &mut Vec<Expr>) {
     match &set.kind {
         ExprKind::Union(left, right) => {
-            enumerated(left, into);
-            enumerated(right, into);
+            collect_enumerated(left, into);
+            collect_enumerated(right, into);
         }
         ExprKind::SetEnum(items) => into.extend(items.iter().cloned()),
         _ => {}
@@ -181,7 +190,7 @@ fn obligation(
     span: Span,
     action: Option<Span>,
 ) -> Obligation {
-    let (rests_on, closed, worth) = (Vec::new(), None, Worth::Decisive);
+    let (rests_on, closed, worth) = (Vec::new(), None, Effort::Decisive);
     let claim = None;
     Obligation {
         id,
@@ -189,31 +198,32 @@ fn obligation(
         kind,
         hypotheses,
         goal,
-        rests_on,
+        dependencies: rests_on,
         closed,
-        worth,
+        effort: worth,
         span,
         action,
-        claim,
+        original: claim,
         undefined: None,
     }
 }
 
 /// Returns the step and the pre-state hypotheses, in source form.
 fn premises(program: &Program, branch: Option<&Branch>, before: [Vec<(String, Expr)>; 2]) -> Vec<Hypothesis> {
-    let mut out: Vec<Hypothesis> = branch.iter().flat_map(|branch| step(program, branch)).collect();
+    let mut out: Vec<Hypothesis> =
+        branch.iter().flat_map(|branch| branch_hypotheses(program, branch)).collect();
     for (before, tier) in before.into_iter().zip([tier::NEAR, tier::FAR]) {
-        let held = |(label, formula)| Hypothesis { tier, ..Hypothesis::near(label, formula) };
+        let held = |(label, formula)| Hypothesis { tier, ..Hypothesis::local(label, formula) };
         out.extend(before.into_iter().map(held));
     }
     for hypothesis in &mut out {
-        hypothesis.formula = plain(program, &hypothesis.formula);
+        hypothesis.formula = expand_definitions(program, &hypothesis.formula);
     }
     out
 }
 
 /// The data of a step from which lemmas about post-state values of operators are built.
-struct StepClaims<'a> {
+struct StepLemmaContext<'a> {
     node: NodeId,
     path: String,
     branch: &'a Branch,
@@ -222,7 +232,7 @@ struct StepClaims<'a> {
     kind: &'a ObligationKind,
 }
 
-impl StepClaims<'_> {
+impl StepLemmaContext<'_> {
     /// Returns the premises and the value that decomposition uses for the primed operator; `None` if it stays
     /// an opaque symbol.
     fn template(&self, program: &Program, operator: OperatorId) -> Option<(Vec<Expr>, Expr)> {
@@ -237,58 +247,65 @@ impl StepClaims<'_> {
 
     /// Returns the lemma about the post-state value of an operator as a hypothesis, and adds its recheck on
     /// first use.
-    fn claim(&self, program: &Program, operator: OperatorId, across: &mut Across) -> Option<Hypothesis> {
-        if let Some(known) = across.known.get(&(self.path.clone(), operator)) {
+    fn operator_lemma(
+        &self,
+        program: &Program,
+        operator: OperatorId,
+        lemmas: &mut OperatorLemmas,
+    ) -> Option<Hypothesis> {
+        if let Some(known) = lemmas.known.get(&(self.path.clone(), operator)) {
             return Some(known.clone());
         }
         let (premises, template) = self.template(program, operator)?;
         let definition = &program.module.operators[operator];
         let binders = definition.params.iter().map(|local| Binder { local: *local, domain: None }).collect();
-        let same = expr::equal(&program.applied(operator, Time::Next), &plain(program, &template));
-        let premise = expr::and(premises.iter().map(|premise| plain(program, premise)), definition.span);
+        let same =
+            expr::equal(&program.applied(operator, Time::Next), &expand_definitions(program, &template));
+        let premise =
+            expr::and(premises.iter().map(|premise| expand_definitions(program, premise)), definition.span);
         let formula = expr::quantifier(Quantifier::Forall, binders, expr::implies(&premise, &same));
         let id = format!("{}.across.{}", self.path, definition_label(program, operator, Time::Next));
-        let claim = Hypothesis::near(format!("{ACROSS}{id}"), formula.clone());
-        across.known.insert((self.path.clone(), operator), claim.clone());
+        let lemma = Hypothesis::local(format!("{ACROSS}{id}"), formula.clone());
+        lemmas.known.insert((self.path.clone(), operator), lemma.clone());
         // The lemma is proved from the definitions of the operator, and from the lemmas about the operators
         // in them.
         let mut hypotheses: Vec<Hypothesis> = self.premises.to_vec();
         let mut wanted: BTreeMap<(OperatorId, Time), u8> = BTreeMap::new();
         for time in [Time::Now, Time::Next] {
-            let own = plain(program, &self::definition(program, operator, time));
-            mentioned(&own, tier::NEAR, &mut wanted);
+            let defining_formula = expand_definitions(program, &self::definition(program, operator, time));
+            collect_operators(&defining_formula, tier::NEAR, &mut wanted);
             wanted.remove(&(operator, time));
             if time == Time::Now {
-                let same = congruences(program, &own).into_iter().enumerate();
+                let same = congruences(program, &defining_formula).into_iter().enumerate();
                 hypotheses.extend(same.map(|(position, formula)| {
-                    Hypothesis::near(format!("same:{}.{}", definition.name, position + 1), formula)
+                    Hypothesis::local(format!("same:{}.{}", definition.name, position + 1), formula)
                 }));
             }
-            hypotheses.push(Hypothesis::near(definition_label(program, operator, time), own));
+            hypotheses.push(Hypothesis::local(definition_label(program, operator, time), defining_formula));
         }
-        mentioned(&plain(program, &template), tier::NEAR, &mut wanted);
+        collect_operators(&expand_definitions(program, &template), tier::NEAR, &mut wanted);
         wanted.remove(&(operator, Time::Now));
         wanted.remove(&(operator, Time::Next));
-        let known = definitions(program, wanted, Some(self), across);
+        let known = definitions(program, wanted, Some(self), lemmas);
         let labels: BTreeSet<String> = hypotheses.iter().map(|hypothesis| hypothesis.label.clone()).collect();
         hypotheses.extend(known.into_iter().filter(|hypothesis| !labels.contains(&hypothesis.label)));
         let span = definition.span;
         let action = Some(self.branch.span);
         let whole = obligation(id, self.node, self.kind.clone(), hypotheses, formula, span, action);
-        across.claims.push(Recheck { cases: Vec::new(), whole, rest: None });
-        Some(claim)
+        lemmas.rechecks.push(Recheck { cases: Vec::new(), whole, rest: None });
+        Some(lemma)
     }
 }
 
 /// Universally quantifies the free variables of a formula that are not in `fixed`.
-fn for_all_others(program: &Program, formula: &Expr, fixed: &BTreeSet<LocalId>) -> Expr {
+fn generalize(program: &Program, formula: &Expr, fixed: &BTreeSet<LocalId>) -> Expr {
     let binders: Vec<Binder> = expr::free_locals(formula)
         .difference(fixed)
         .map(|local| Binder { local: *local, domain: None })
         .collect();
     let map = binders
         .iter()
-        .map(|binder| (binder.local, program.rigid(binder.local)))
+        .map(|binder| (binder.local, program.fresh_constant(binder.local)))
         .collect::<BTreeMap<LocalId, Expr>>();
     let binders = map
         .values()
@@ -301,7 +318,7 @@ fn for_all_others(program: &Program, formula: &Expr, fixed: &BTreeSet<LocalId>) 
 }
 
 /// Returns a branch in source form: its guards, and an equation for each variable that has a next value.
-fn step(program: &Program, branch: &Branch) -> Vec<Hypothesis> {
+fn branch_hypotheses(program: &Program, branch: &Branch) -> Vec<Hypothesis> {
     let guards = branch.guards.iter().enumerate();
     let mut out: Vec<Hypothesis> = guards
         .map(|(position, guard)| Hypothesis::guard(format!("guard.{}", position + 1), guard.clone()))
@@ -309,11 +326,11 @@ fn step(program: &Program, branch: &Branch) -> Vec<Hypothesis> {
     for (id, value) in &branch.equations {
         let symbol = &program.module.variables[*id];
         let next = Expr::new(ExprKind::Variable(*id, Time::Next), symbol.sort.clone(), value.span);
-        let value = plain(program, value);
+        let value = expand_definitions(program, value);
         let mut parts = vec![expr::equal(&next, &value)];
         parts.extend(same_values(program, &next, &value));
-        parts.extend(records(program, &next, &value));
-        out.push(Hypothesis::near(format!("next:{}", symbol.name), expr::and(parts, value.span)));
+        parts.extend(record_existence_axioms(program, &next, &value));
+        out.push(Hypothesis::local(format!("next:{}", symbol.name), expr::and(parts, value.span)));
     }
     out
 }
@@ -324,7 +341,7 @@ fn step(program: &Program, branch: &Branch) -> Vec<Hypothesis> {
 /// Two instances are added for `y`. If the next value is a set of such records, `y` is in the primed variable
 /// exactly if it is in that set. If a field is a set or a function, every record equal to `r` is `y`, by
 /// extensionality.
-fn records(program: &Program, next: &Expr, value: &Expr) -> Vec<Expr> {
+fn record_existence_axioms(program: &Program, next: &Expr, value: &Expr) -> Vec<Expr> {
     let mut found = Vec::new();
     let mut visit = |node: &Expr| {
         if matches!(node.kind, ExprKind::Record(..)) {
@@ -344,7 +361,7 @@ fn records(program: &Program, next: &Expr, value: &Expr) -> Vec<Expr> {
         if of_next == Some(&record.sort) {
             parts.push(expr::equal(&expr::is_in(&name, next), &expr::is_in(&name, value)));
         }
-        if has_contents(&record) {
+        if has_extensional_field(&record) {
             let other = program.fresh("r", record.sort.clone(), record.span);
             let another = expr::local(other, record.sort.clone(), record.span);
             let same = expr::implies(&expr::equal(&another, &record), &expr::equal(&another, &name));
@@ -361,7 +378,7 @@ fn records(program: &Program, next: &Expr, value: &Expr) -> Vec<Expr> {
 }
 
 /// Whether a record has a set or function field, whose equality is extensional.
-fn has_contents(record: &Expr) -> bool {
+fn has_extensional_field(record: &Expr) -> bool {
     match &record.kind {
         ExprKind::Record(_, _, values) => {
             values.iter().any(|value| matches!(value.sort, Sort::Set(_) | Sort::Function(..)))
@@ -409,29 +426,29 @@ fn congruences(program: &Program, of_state: &Expr) -> Vec<Expr> {
 
 /// Unfolds the transparent operators in an expression, and expands `\subseteq`, `\in SUBSET`, `UNCHANGED` and
 /// `[A]_v` by their TLA+ definitions.
-fn plain(program: &Program, expr: &Expr) -> Expr {
+fn expand_definitions(program: &Program, expr: &Expr) -> Expr {
     match &expr.kind {
         ExprKind::Apply(operator, args, time) if !program.is_opaque(*operator) => {
-            plain(program, &program.unfold(*operator, args, *time))
+            expand_definitions(program, &program.unfold(*operator, args, *time))
         }
-        ExprKind::SubsetEq(left, right) => included(program, left, right, expr),
+        ExprKind::SubsetEq(left, right) => expand_inclusion(program, left, right, expr),
         ExprKind::In(left, set) if let ExprKind::Powerset(right) = &set.kind => {
-            included(program, left, right, expr)
+            expand_inclusion(program, left, right, expr)
         }
         _ => match expr::with_primes(program, expr) {
-            Some(primed) => plain(program, &primed),
-            None => expr::map_children(expr, &mut |child| plain(program, child)),
+            Some(primed) => expand_definitions(program, &primed),
+            None => expr::map_children(expr, &mut |child| expand_definitions(program, child)),
         },
     }
 }
 
 /// Builds `\A x \in S : x \in T` for `S \subseteq T`.
-fn included(program: &Program, left: &Expr, right: &Expr, whole: &Expr) -> Expr {
+fn expand_inclusion(program: &Program, left: &Expr, right: &Expr, whole: &Expr) -> Expr {
     let Sort::Set(element) = &left.sort else { return whole.clone() };
     let local = program.fresh("x", (**element).clone(), whole.span);
     let member = expr::local(local, (**element).clone(), whole.span);
-    let binder = Binder { local, domain: Some(plain(program, left)) };
-    let body = expr::is_in(&member, &plain(program, right));
+    let binder = Binder { local, domain: Some(expand_definitions(program, left)) };
+    let body = expr::is_in(&member, &expand_definitions(program, right));
     expr::quantifier(Quantifier::Forall, vec![binder], body)
 }
 
@@ -440,26 +457,26 @@ fn included(program: &Program, left: &Expr, right: &Expr, whole: &Expr) -> Expr 
 fn definitions(
     program: &Program,
     mut wanted: BTreeMap<(OperatorId, Time), u8>,
-    step: Option<&StepClaims<'_>>,
-    across: &mut Across,
+    step: Option<&StepLemmaContext<'_>>,
+    lemmas: &mut OperatorLemmas,
 ) -> Vec<Hypothesis> {
     let mut done: BTreeSet<(OperatorId, Time)> = BTreeSet::new();
     let mut out = Vec::new();
     while let Some((&(operator, time), &near)) = wanted.iter().find(|(at, _)| !done.contains(at)) {
         done.insert((operator, time));
-        let claim = match (time, step) {
-            (Time::Next, Some(step)) => step.claim(program, operator, across),
+        let lemma = match (time, step) {
+            (Time::Next, Some(step)) => step.operator_lemma(program, operator, lemmas),
             (Time::Next, None) | (Time::Now, _) => None,
         };
-        let tier = if claim.is_some() { tier::FAR } else { near };
-        if let Some(claim) = claim {
-            mentioned(&claim.formula, near, &mut wanted);
-            out.push(claim);
+        let tier = if lemma.is_some() { tier::FAR } else { near };
+        if let Some(lemma) = lemma {
+            collect_operators(&lemma.formula, near, &mut wanted);
+            out.push(lemma);
         }
-        let formula = plain(program, &definition(program, operator, time));
-        mentioned(&formula, tier::FAR, &mut wanted);
-        let own = definition_label(program, operator, time);
-        let label = if program.is_recursive(operator) { format!("kept:{own}") } else { own };
+        let formula = expand_definitions(program, &definition(program, operator, time));
+        collect_operators(&formula, tier::FAR, &mut wanted);
+        let base_label = definition_label(program, operator, time);
+        let label = if program.is_recursive(operator) { format!("kept:{base_label}") } else { base_label };
         let sources = vec![Source::Definition(program.module.operators[operator].name.clone())];
         out.push(Hypothesis { role: Role::Known, label, formula, sources, tier });
     }
@@ -467,7 +484,7 @@ fn definitions(
     out
 }
 
-fn mentioned(formula: &Expr, tier: u8, into: &mut BTreeMap<(OperatorId, Time), u8>) {
+fn collect_operators(formula: &Expr, tier: u8, into: &mut BTreeMap<(OperatorId, Time), u8>) {
     expr::any(formula, &mut |node| {
         if let ExprKind::Apply(operator, _, time) = &node.kind {
             into.entry((*operator, *time)).or_insert(tier);
@@ -482,7 +499,7 @@ fn definition(program: &Program, operator: OperatorId, time: Time) -> Expr {
     let definition = &program.module.operators[operator];
     let span = definition.span;
     let binders = definition.params.iter().map(|local| Binder { local: *local, domain: None }).collect();
-    let own = program.applied(operator, time);
+    let application = program.applied(operator, time);
     match (definition.recursive, time) {
         (true, Time::Now) => expr::bool(true, span),
         (true, Time::Next) => {
@@ -491,15 +508,15 @@ fn definition(program: &Program, operator: OperatorId, time: Time) -> Expr {
                 let at = |time| Expr::new(ExprKind::Variable(*id, time), sort.clone(), span);
                 expr::equal(&at(Time::Next), &at(Time::Now))
             });
-            let same = expr::equal(&own, &program.applied(operator, Time::Now));
+            let same = expr::equal(&application, &program.applied(operator, Time::Now));
             expr::implies(&expr::and(kept, span), &expr::quantifier(Quantifier::Forall, binders, same))
         }
         (false, Time::Now) => {
-            expr::quantifier(Quantifier::Forall, binders, expr::equal(&own, &definition.body))
+            expr::quantifier(Quantifier::Forall, binders, expr::equal(&application, &definition.body))
         }
         (false, Time::Next) => {
             let body = expr::prime(program, &definition.body);
-            expr::quantifier(Quantifier::Forall, binders, expr::equal(&own, &body))
+            expr::quantifier(Quantifier::Forall, binders, expr::equal(&application, &body))
         }
     }
 }

@@ -9,7 +9,7 @@
 mod calls;
 pub(crate) mod descent;
 mod measures;
-pub(crate) mod summands;
+pub(crate) mod sums;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -17,21 +17,21 @@ use lang::diag::Diagnostic;
 use lang::sort::Sort;
 use lang::typed::{Binder, Expr, ExprKind, FactKind, LocalId, OperatorId, Quantifier, Time};
 
-use self::calls::{Call, with_dropped};
-use self::measures::{Measure, measure};
+use self::calls::{RecursiveCall, calls_including_dropped};
+use self::measures::{Measure, guess_measure};
 use super::errors::DecomposeError;
-use super::facts::{Library, definitions};
-use super::goal::cases;
-use super::output::{Draft, Output};
-use super::recheck::{Cases, Whole};
-use super::step::tier;
+use super::facts::{FactLibrary, definitions};
+use super::goal::split_into_cases;
+use super::recheck::{CaseStatements, SplitFormula};
+use super::step_context::tier;
+use super::tree_builder::{DraftObligation, TreeBuilder};
 use crate::expr;
-use crate::obligation::{Closed, Means, ObligationKind, Source};
+use crate::obligation::{Closed, ClosingMethod, ObligationKind, Source};
 use crate::program::{Equation, Program, Recursion};
 use crate::rewrite::{Known, rewrite_closed};
 
 /// The components of a recursive definition.
-struct Definition {
+struct RecursiveDefinition {
     operator: OperatorId,
     /// The variables that a recursive call binds: the parameters of an operator, or the argument of a
     /// function.
@@ -41,18 +41,22 @@ struct Definition {
     /// The rewritten body.
     body: Expr,
     /// The recursive calls in the body.
-    calls: Vec<Call>,
+    calls: Vec<RecursiveCall>,
 }
 
 /// Adds the obligations of all recursive operators, and records their equations.
-pub(crate) fn terminations(program: &mut Program, out: &mut Output, diagnostics: &mut Vec<Diagnostic>) {
+pub(crate) fn add_termination_obligations(
+    program: &mut Program,
+    out: &mut TreeBuilder,
+    diagnostics: &mut Vec<Diagnostic>,
+) {
     let recursive: Vec<OperatorId> = program.recursive().collect();
     if recursive.is_empty() {
         return;
     }
     for operator in recursive {
-        let assumptions = assumptions(program, operator);
-        match termination(program, out, &assumptions, operator) {
+        let assumptions = independent_assumptions(program, operator);
+        match prove_termination(program, out, &assumptions, operator) {
             Ok(recursion) => program.set_recursion(operator, recursion),
             Err(because) => {
                 let definition = &program.module.operators[operator];
@@ -65,12 +69,12 @@ pub(crate) fn terminations(program: &mut Program, out: &mut Output, diagnostics:
 
 /// Collects the assumptions that do not mention the operator. The termination obligations must hold for every
 /// interpretation of the operator, or else its equation need not have a solution.
-fn assumptions(program: &Program, operator: OperatorId) -> Library {
-    let mut library = Library::default();
+fn independent_assumptions(program: &Program, operator: OperatorId) -> FactLibrary {
+    let mut library = FactLibrary::default();
     for (index, fact) in program.module.facts.iter().enumerate() {
         match fact.kind {
             FactKind::Assumption | FactKind::Axiom => {
-                if !reaches(program, &fact.statement, operator) {
+                if !mentions_operator(program, &fact.statement, operator) {
                     library.add_formula(program, index);
                 }
             }
@@ -81,7 +85,7 @@ fn assumptions(program: &Program, operator: OperatorId) -> Library {
 }
 
 /// Whether an expression mentions an operator, through any number of definitions.
-fn reaches(program: &Program, expr: &Expr, target: OperatorId) -> bool {
+fn mentions_operator(program: &Program, expr: &Expr, target: OperatorId) -> bool {
     fn mark(expr: &Expr, found: &mut BTreeSet<OperatorId>) {
         expr::any(expr, &mut |node| {
             if let ExprKind::Apply(operator, _, _) = node.kind {
@@ -101,39 +105,39 @@ fn reaches(program: &Program, expr: &Expr, target: OperatorId) -> bool {
     found.contains(&target)
 }
 
-fn termination(
+fn prove_termination(
     program: &Program,
-    out: &mut Output,
-    assumptions: &Library,
+    out: &mut TreeBuilder,
+    assumptions: &FactLibrary,
     operator: OperatorId,
 ) -> Result<Recursion, (lang::source::Span, &'static str)> {
-    let definition = take_apart(program, operator)?;
-    let measure = measure(program, &definition)?;
+    let definition = analyze_definition(program, operator)?;
+    let measure = guess_measure(program, &definition)?;
     let name = program.module.operators[operator].name.clone();
     let span = program.module.operators[operator].span;
-    let root = out.root(&name, span);
+    let root = out.add_root(&name, span);
     let node = out.child(root, "terminates", "termination", span);
     let kind = ObligationKind::Termination { operator: name };
     let mut sources = Vec::new();
     for (position, call) in definition.calls.iter().enumerate() {
-        let goal = decreases(program, &definition, &measure, call);
+        let goal = termination_goal(program, &definition, &measure, call);
         let number = (position + 1).to_string();
-        let draft = |hypotheses, goal, is_closed: bool| Draft {
+        let draft = |hypotheses, goal, is_closed: bool| DraftObligation {
             kind: kind.clone(),
             hypotheses,
             goal,
-            rests_on: Vec::new(),
-            closed: is_closed.then(|| Closed { means: Means::Rewriting, used: Vec::new() }),
+            dependencies: Vec::new(),
+            closed: is_closed.then(|| Closed { means: ClosingMethod::Rewriting, used: Vec::new() }),
             span: call.span,
             action: None,
-            claim: None,
+            original: None,
         };
-        let found = cases(program, &Known::default(), None, &goal);
-        let mut made: Cases = Vec::new();
+        let found = split_into_cases(program, &Known::default(), None, &goal);
+        let mut added: CaseStatements = Vec::new();
         if found.is_empty() {
             let stated = expr::bool(true, call.span);
             let draft = draft(Vec::new(), stated.clone(), true);
-            made.push((out.obligation(node, &number, "recursive call", draft), stated));
+            added.push((out.add_obligation(node, &number, "recursive call", draft), stated));
         }
         for case in found {
             let mut all = case.premise_hypotheses();
@@ -147,12 +151,12 @@ fn termination(
                 std::iter::once(number.clone()).chain(case.segments.iter().cloned()).collect();
             let stated = case.statement();
             let draft = draft(all, case.goal, is_closed);
-            let own = out.obligation(node, &segments.join("."), "recursive call", draft);
-            out.tell(program, own, &goal, [&case.trail, &[]]);
-            made.push((own, stated));
+            let obligation = out.add_obligation(node, &segments.join("."), "recursive call", draft);
+            out.record_trail(program, obligation, &goal, [&case.trail, &[]]);
+            added.push((obligation, stated));
         }
-        sources.extend(made.iter().map(|(case, _)| Source::Obligation(*case)));
-        out.record(|| Whole {
+        sources.extend(added.iter().map(|(case, _)| Source::Obligation(*case)));
+        out.record_split(|| SplitFormula {
             node,
             name: number,
             kind: kind.clone(),
@@ -161,34 +165,42 @@ fn termination(
             branch: None,
             templates: BTreeMap::new(),
             before: Default::default(),
-            cases: made,
+            cases: added,
             span: call.span,
         });
     }
     Ok(Recursion {
         equations: equations(program, &definition, &measure),
         is_function: definition.domain.is_some(),
-        adds: summands::adds(program, operator),
+        adds: sums::recognize_sum(program, operator),
         measured: measure.positions(&definition.arguments),
-        descent: descent::descent(program, &definition, &measure),
+        descent: descent::call_invariant(program, &definition, &measure),
         sources,
     })
 }
 
 /// Analyzes a definition as a recursive function that is only applied to arguments, or else as a recursive
 /// operator with parameters.
-fn take_apart(
+fn analyze_definition(
     program: &Program,
     operator: OperatorId,
-) -> Result<Definition, (lang::source::Span, &'static str)> {
+) -> Result<RecursiveDefinition, (lang::source::Span, &'static str)> {
     let params = program.module.operators[operator].params.clone();
     let (written, body) = (&program.module.operators[operator].body, program.rewritten_body(operator));
     if let ExprKind::Function(Binder { local, domain: Some(domain) }, inner) = &body.kind
-        && let Some(calls) =
-            with_dropped(program, inner, &value_at(program, written, *local), operator, Some(&params))
-        && !expr::any(domain, &mut |node| matches!(node.kind, ExprKind::Apply(own, _, _) if own == operator))
+        && let Some(calls) = calls_including_dropped(
+            program,
+            inner,
+            &value_at(program, written, *local),
+            operator,
+            Some(&params),
+        )
+        && !expr::any(
+            domain,
+            &mut |node| matches!(node.kind, ExprKind::Apply(applied, _, _) if applied == operator),
+        )
     {
-        return Ok(Definition {
+        return Ok(RecursiveDefinition {
             operator,
             arguments: vec![*local],
             domain: Some(domain.clone()),
@@ -197,21 +209,21 @@ fn take_apart(
         });
     }
     let span = program.module.operators[operator].span;
-    let found = with_dropped(program, &body, written, operator, None).unwrap_or_default();
+    let found = calls_including_dropped(program, &body, written, operator, None).unwrap_or_default();
     if params.is_empty() {
         return Err((span, "the definition refers to itself without applying itself to an argument"));
     }
-    Ok(Definition { operator, arguments: params, domain: None, body, calls: found })
+    Ok(RecursiveDefinition { operator, arguments: params, domain: None, body, calls: found })
 }
 
 /// Returns the body of a function constructor, with `name` substituted for its bound variable.
 fn value_at(program: &Program, function: &Expr, name: LocalId) -> Expr {
-    let ExprKind::Function(own, value) = &function.kind else { return function.clone() };
-    expr::substitute_one(program, value, own.local, &program.named(name))
+    let ExprKind::Function(binder, value) = &function.kind else { return function.clone() };
+    expr::substitute_one(program, value, binder.local, &program.local_expr(name))
 }
 
 /// Returns the guard of the defining equation. Outside it, the operator is uninterpreted.
-fn guard(program: &Program, definition: &Definition, measure: &Measure) -> Expr {
+fn equation_guard(program: &Program, definition: &RecursiveDefinition, measure: &Measure) -> Expr {
     let span = definition.body.span;
     match &definition.domain {
         Some(domain) => {
@@ -223,7 +235,7 @@ fn guard(program: &Program, definition: &Definition, measure: &Measure) -> Expr 
 }
 
 /// Returns the condition on the operator's parameters under which a recursive function is defined.
-fn premise(program: &Program, definition: &Definition, measure: &Measure) -> Expr {
+fn parameter_premise(program: &Program, definition: &RecursiveDefinition, measure: &Measure) -> Expr {
     let params = &program.module.operators[definition.operator].params;
     expr::and(measure.premise(params).cloned(), definition.body.span)
 }
@@ -234,15 +246,20 @@ fn argument(program: &Program, local: LocalId, span: lang::source::Span) -> Expr
 
 /// Builds the termination goal for a call `Op(y)` in `Op(x)`: if `x` satisfies the guard and the path
 /// condition holds, then `y` satisfies the guard and has a smaller measure.
-fn decreases(program: &Program, definition: &Definition, measure: &Measure, call: &Call) -> Expr {
+fn termination_goal(
+    program: &Program,
+    definition: &RecursiveDefinition,
+    measure: &Measure,
+    call: &RecursiveCall,
+) -> Expr {
     let map = definition.arguments.iter().copied().zip(call.args.iter().cloned()).collect();
     let at_call = |part: &Expr| expr::substitute(program, part, &map);
     let smaller = measure.decrease(program, call, &at_call);
     let stays = match &definition.domain {
-        Some(_) => at_call(&guard(program, definition, measure)),
+        Some(_) => at_call(&equation_guard(program, definition, measure)),
         None => expr::and(measure.guards_to_keep().map(at_call), call.span),
     };
-    let goal = call.around(expr::and([stays, smaller], call.span));
+    let goal = call.under_path(expr::and([stays, smaller], call.span));
     let mut binders: Vec<Binder> = program.module.operators[definition.operator]
         .params
         .iter()
@@ -250,32 +267,32 @@ fn decreases(program: &Program, definition: &Definition, measure: &Measure, call
         .collect();
     let goal = match &definition.domain {
         Some(domain) => {
-            let own = Binder { local: definition.arguments[0], domain: Some(domain.clone()) };
-            let goal = expr::quantifier(Quantifier::Forall, vec![own], goal);
-            expr::implies(&premise(program, definition, measure), &goal)
+            let argument_binder = Binder { local: definition.arguments[0], domain: Some(domain.clone()) };
+            let goal = expr::quantifier(Quantifier::Forall, vec![argument_binder], goal);
+            expr::implies(&parameter_premise(program, definition, measure), &goal)
         }
-        None => expr::implies(&guard(program, definition, measure), &goal),
+        None => expr::implies(&equation_guard(program, definition, measure), &goal),
     };
     binders.retain(|binder| expr::free_locals(&goal).contains(&binder.local));
     expr::quantifier(Quantifier::Forall, binders, goal)
 }
 
-fn equations(program: &Program, definition: &Definition, measure: &Measure) -> Vec<Equation> {
-    let own = program.applied(definition.operator, Time::Now);
+fn equations(program: &Program, definition: &RecursiveDefinition, measure: &Measure) -> Vec<Equation> {
+    let application = program.applied(definition.operator, Time::Now);
     let params = program.module.operators[definition.operator].params.iter();
     let mut binders: Vec<Binder> = params.map(|local| Binder { local: *local, domain: None }).collect();
-    let span = own.span;
+    let span = application.span;
     let Some(domain) = &definition.domain else {
-        let guard = rewrite_closed(program, &guard(program, definition, measure));
-        return vec![Equation { binders, guard, left: own, right: definition.body.clone() }];
+        let guard = rewrite_closed(program, &equation_guard(program, definition, measure));
+        return vec![Equation { binders, guard, left: application, right: definition.body.clone() }];
     };
-    let whole = Expr::new(ExprKind::Domain(own.clone()), domain.sort.clone(), span);
-    let guard = rewrite_closed(program, &premise(program, definition, measure));
+    let whole = Expr::new(ExprKind::Domain(application.clone()), domain.sort.clone(), span);
+    let guard = rewrite_closed(program, &parameter_premise(program, definition, measure));
     let of_domain =
         Equation { binders: binders.clone(), guard: guard.clone(), left: whole, right: domain.clone() };
     let local = definition.arguments[0];
     binders.push(Binder { local, domain: Some(domain.clone()) });
-    let value = ExprKind::Index(own, argument(program, local, span));
+    let value = ExprKind::Index(application, argument(program, local, span));
     let value = Expr::new(value, definition.body.sort.clone(), span);
     let of_values = Equation { binders, guard, left: value, right: definition.body.clone() };
     vec![of_domain, of_values]

@@ -22,64 +22,69 @@ use std::sync::Arc;
 use lang::sort::Sort;
 use lang::typed::{Binder, Expr, ExprKind, LocalId, Proof, Quantifier, Time};
 
-use super::claim::variables_of;
-use super::consecution::{STUTTER, initial, steps};
-use super::facts::{Library, at_hand};
-use super::goal::{leaves, opened};
-use super::output::Output;
-use super::step::{Ground, Stated, StepContext, prepare, tier};
+use super::consecution::{STUTTER, branches_with_stuttering, for_each_initial_branch};
+use super::facts::{FactLibrary, index_available};
+use super::goal::{skolemize, split_into_leaves};
+use super::property::variables_of;
+use super::step_context::{SharedHypotheses, StepContext, StepGoal, branch_context, tier};
+use super::tree_builder::TreeBuilder;
 use super::well_definedness::StepConditions;
-use super::{Simulated, Specification};
+use super::{AbstractAction, Specification};
 use crate::action::{Branch, Step, branches};
 use crate::expr;
 use crate::obligation::{
-    Alternative, Claim, Goal, Hypothesis, NodeId, ObligationIdx, ObligationKind, Part, Way, Worth,
+    Alternative, CandidateProof, Effort, Goal, Hypothesis, NodeId, ObligationIdx, ObligationKind,
+    OriginalFormula, Part,
 };
 use crate::program::Program;
 use crate::rewrite::{Known, rewrite};
 use crate::well_definedness::{Condition, terminations};
-use witness::Choice;
+use witness::WitnessGuess;
 
 /// The maximum number of guesses (a disjunct of the abstract action with witnesses) that become candidate
 /// proofs.
-const MAX_CHOICES: usize = 3;
+const MAX_GUESSES: usize = 3;
 
 /// Builds the alternative that proves a refinement: `init` for every initial state, and each of `simulated`
 /// for every step. `image` has the abstract invariants that may be assumed in the pre-state.
-pub(crate) fn simulation(
+pub(crate) fn prove_by_simulation(
     program: &Program,
-    out: &mut Output,
-    library: &Library,
+    out: &mut TreeBuilder,
+    library: &FactLibrary,
     (index, node): (usize, NodeId),
     specification: &Specification,
-    (init, simulated): (&Expr, &[Simulated]),
+    (init, simulated): (&Expr, &[AbstractAction]),
     (image, image_written): (Vec<Hypothesis>, Vec<Expr>),
 ) -> Alternative {
     let fact = &program.module.facts[index];
-    let leaves = leaves(program, init);
+    let leaves = split_into_leaves(program, init);
     let mut obligations = Vec::new();
-    let next: Vec<Branch> =
-        specification.next.iter().flat_map(|(action, subscript)| steps(program, action, subscript)).collect();
+    let next: Vec<Branch> = specification
+        .next
+        .iter()
+        .flat_map(|(action, subscript)| branches_with_stuttering(program, action, subscript))
+        .collect();
     let conditions =
         StepConditions::new(program, out, index, specification, &variables_of(program, init, simulated));
-    initial(program, out, library, index, node, specification, &mut |out, context, node| {
+    for_each_initial_branch(program, out, library, index, node, specification, &mut |out, context, node| {
         for leaf in &leaves {
-            obligations.extend(context.leaf(out, node, leaf, &ObligationKind::Initiation));
+            obligations.extend(context.add_conjunct(out, node, leaf, &ObligationKind::Initiation));
         }
         obligations.extend(conditions.initial(out, node, context));
         obligations.extend(conditions.initial_goal(out, node, context, init));
     });
     let step_node = out.child(node, "step", "simulation", fact.span);
-    let written = if out.wholes.is_some() {
-        let of_image = image.iter().map(|own| own.label.clone()).zip(image_written.iter().cloned());
-        library.written_invariants_of(specification).into_iter().chain(of_image).collect()
+    let written = if out.split_formulas.is_some() {
+        let of_image =
+            image.iter().map(|hypothesis| hypothesis.label.clone()).zip(image_written.iter().cloned());
+        library.labeled_invariants_of(specification).into_iter().chain(of_image).collect()
     } else {
         BTreeMap::new()
     };
-    let throughout = library.invariants_of(specification, tier::FACTS);
-    let ground = Ground {
-        own: throughout.iter().cloned().chain(image).collect(),
-        throughout,
+    let established = library.invariants_of(specification, tier::FACTS);
+    let shared = SharedHypotheses {
+        pre_state: established.iter().cloned().chain(image).collect(),
+        established,
         before: library.raw_invariants_of(specification).chain(image_written).collect(),
         written,
         constants: library.constant_facts(program, |_| tier::FACTS),
@@ -88,17 +93,17 @@ pub(crate) fn simulation(
     let mut parts = Vec::new();
     for branch in &next {
         let branch_node = out.child(step_node, &branch.name, "action", branch.span);
-        let (known, guards, typing) = prepare(program, branch, &ground.own);
+        let (known, guards, typing) = branch_context(program, branch, &shared.pre_state);
         let step = Step::new(program, branch, &known);
-        let context = StepContext::across(&ground, &step, (guards, typing), Vec::new(), branch_node);
-        out.ground = conditions.earlier_proof(out, branch);
+        let context = StepContext::for_action(&shared, &step, (guards, typing), Vec::new(), branch_node);
+        out.common_dependencies = conditions.earlier_proof(out, branch);
         obligations.extend(conditions.step(out, branch_node, &context));
         for (position, simulated) in simulated.iter().enumerate() {
             let simulation = Simulation {
                 program,
                 library,
                 index,
-                ground: &ground,
+                shared: &shared,
                 branch,
                 simulated,
                 conditions: &conditions,
@@ -108,20 +113,23 @@ pub(crate) fn simulation(
                 0 => branch_node,
                 _ => out.child(branch_node, &number, "abstract action", simulated.action.span),
             };
-            parts.push(Part { branch: branch.name.clone(), ways: simulation.ways(out, node) });
+            parts.push(Part {
+                branch: branch.name.clone(),
+                candidates: simulation.candidate_proofs(out, node),
+            });
         }
-        out.ground.clear();
+        out.common_dependencies.clear();
         if branch.name != STUTTER && !is_typed {
-            let (_, guards, _) = prepare(program, branch, &[]);
-            super::vacuity::action(program, out, &fact.name, branch, guards, node);
+            let (_, guards, _) = branch_context(program, branch, &[]);
+            super::vacuity::check_action(program, out, &fact.name, branch, guards, node);
         }
     }
     for part in &parts {
-        let Some((_, before)) = part.ways.split_last() else { continue };
-        for obligation in before.iter().flat_map(|way| &way.obligations) {
+        let Some((_, before)) = part.candidates.split_last() else { continue };
+        for obligation in before.iter().flat_map(|candidate| &candidate.obligations) {
             let obligation = &mut out.tree.obligations[*obligation];
             if !matches!(obligation.kind, ObligationKind::Termination { .. }) {
-                obligation.worth = Worth::Guess;
+                obligation.effort = Effort::Guess;
             }
         }
     }
@@ -131,12 +139,12 @@ pub(crate) fn simulation(
 /// The proof that one branch of the specification simulates one abstract action.
 struct Simulation<'a> {
     program: &'a Program,
-    library: &'a Library,
+    library: &'a FactLibrary,
     /// The index of the theorem.
     index: usize,
-    ground: &'a Ground,
+    shared: &'a SharedHypotheses,
     branch: &'a Branch,
-    simulated: &'a Simulated,
+    simulated: &'a AbstractAction,
     conditions: &'a StepConditions<'a>,
 }
 
@@ -148,11 +156,11 @@ struct Premise {
 }
 
 impl Simulation<'_> {
-    fn ways(&self, out: &mut Output, node: NodeId) -> Vec<Way> {
+    fn candidate_proofs(&self, out: &mut TreeBuilder, node: NodeId) -> Vec<CandidateProof> {
         let program = self.program;
         let parameters = self.parameters();
-        let (known, guards, typing) = self.prepared(&parameters);
-        let components = components(program, &self.simulated.subscript);
+        let (known, guards, typing) = self.context_with_premises(&parameters);
+        let components = subscript_components(program, &self.simulated.subscript);
         let step = Step::new(program, self.branch, &known);
         let is_kept: Vec<bool> = components
             .iter()
@@ -163,36 +171,40 @@ impl Simulation<'_> {
                     return true;
                 }
                 let same = expr::equal(&expr::prime(program, component), component);
-                expr::is_bool(&rewrite(program, &known, &step.forward(&same)), true)
+                expr::is_bool(&rewrite(program, &known, &step.substitute_next(&same)), true)
             })
             .collect();
-        let plain = Sight { step: &step, guards, typing, premises: &parameters };
+        let plain = StepView { step: &step, guards, typing, premises: &parameters };
         if is_kept.iter().all(|is_kept| *is_kept) {
-            return vec![self.stutter(out, node, &components, &plain)];
+            return vec![self.prove_unchanged(out, node, &components, &plain)];
         }
-        let changed: Vec<&Expr> =
-            components.iter().zip(&is_kept).filter(|(_, is_kept)| !**is_kept).map(|(own, _)| own).collect();
-        let (change, elements) = self.changes(&changed);
+        let changed: Vec<&Expr> = components
+            .iter()
+            .zip(&is_kept)
+            .filter(|(_, is_kept)| !**is_kept)
+            .map(|(changed_component, _)| changed_component)
+            .collect();
+        let (change, elements) = self.change_premises(&changed);
         let premises: Vec<Premise> = parameters.iter().cloned().chain(change).collect();
-        let (known, guards, typing) = self.prepared(&premises);
+        let (known, guards, typing) = self.context_with_premises(&premises);
         let step = Step::new(program, self.branch, &known);
-        let changing = Sight { step: &step, guards, typing, premises: &premises };
-        let alternatives = self.alternatives();
-        let choices = self.choices(&alternatives, &changing, &elements);
+        let changing = StepView { step: &step, guards, typing, premises: &premises };
+        let alternatives = self.abstract_disjuncts();
+        let choices = self.best_guesses(&alternatives, &changing, &elements);
         let context = self.context(&changing, node);
-        let mut ways: Vec<Way> = Vec::new();
+        let mut candidates: Vec<CandidateProof> = Vec::new();
         for choice in &choices {
-            ways.push(self.simulate(out, node, choice, &alternatives, &context));
+            candidates.push(self.prove_guess(out, node, choice, &alternatives, &context));
         }
-        if ways.is_empty() {
-            ways.push(self.stutter(out, node, &components, &plain));
+        if candidates.is_empty() {
+            candidates.push(self.prove_unchanged(out, node, &components, &plain));
         }
-        ways.push(self.any(out, node, &alternatives, &context));
-        ways
+        candidates.push(self.prove_any_disjunct(out, node, &alternatives, &context));
+        candidates
     }
 
     /// Returns the named disjuncts of the abstract action.
-    fn alternatives(&self) -> Vec<Branch> {
+    fn abstract_disjuncts(&self) -> Vec<Branch> {
         let mut alternatives = branches(self.program, &self.simulated.action);
         if let ([only], ExprKind::Apply(operator, _, _)) =
             (alternatives.as_mut_slice(), &self.simulated.action.kind)
@@ -205,7 +217,7 @@ impl Simulation<'_> {
     /// Returns the premises `x \in S` for the constant quantifiers that enclose the abstract action.
     fn parameters(&self) -> Vec<Premise> {
         let bounded = self.simulated.binders.iter().filter_map(|binder| {
-            let name = self.program.named(binder.local);
+            let name = self.program.local_expr(binder.local);
             binder
                 .domain
                 .as_ref()
@@ -216,7 +228,7 @@ impl Simulation<'_> {
 
     /// Returns the premises that one of the given components changes, and a Skolem constant for an added or
     /// removed element of each set among them. See [NOTE(changes)](self).
-    fn changes(&self, changed: &[&Expr]) -> (Vec<Premise>, Vec<Expr>) {
+    fn change_premises(&self, changed: &[&Expr]) -> (Vec<Premise>, Vec<Expr>) {
         let program = self.program;
         let span = self.simulated.subscript.span;
         let mut premises = Vec::new();
@@ -245,26 +257,31 @@ impl Simulation<'_> {
 
     /// Builds the rewriting context of the branch under additional premises. Returns that context, the guards
     /// and premises as hypotheses, and the labels of the typing conjuncts.
-    fn prepared(&self, premises: &[Premise]) -> (Known, Vec<Hypothesis>, Vec<String>) {
+    fn context_with_premises(&self, premises: &[Premise]) -> (Known, Vec<Hypothesis>, Vec<String>) {
         let program = self.program;
-        let (mut known, mut guards, typing) = prepare(program, self.branch, &self.ground.own);
+        let (mut known, mut guards, typing) = branch_context(program, self.branch, &self.shared.pre_state);
         for premise in premises {
-            let forward = Step::new(program, self.branch, &known).forward(&premise.formula);
+            let forward = Step::new(program, self.branch, &known).substitute_next(&premise.formula);
             let rewritten = rewrite(program, &known, &forward);
             known.assume(&rewritten);
-            for (position, part) in opened(program, &rewritten).into_iter().enumerate() {
+            for (position, part) in skolemize(program, &rewritten).into_iter().enumerate() {
                 let label = match position {
                     0 => premise.label.clone(),
                     _ => format!("{}.{}", premise.label, position + 1),
                 };
-                guards.push(Hypothesis::near(label, part));
+                guards.push(Hypothesis::local(label, part));
             }
         }
         (known, guards, typing)
     }
 
     /// Returns the most promising guesses, best first.
-    fn choices(&self, alternatives: &[Branch], sight: &Sight<'_>, elements: &[Expr]) -> Vec<Choice> {
+    fn best_guesses(
+        &self,
+        alternatives: &[Branch],
+        view: &StepView<'_>,
+        elements: &[Expr],
+    ) -> Vec<WitnessGuess> {
         let program = self.program;
         let hinted: Vec<&str> = match &program.module.facts[self.index].proof {
             Proof::By(hints) => {
@@ -273,76 +290,82 @@ impl Simulation<'_> {
             }
             Proof::None | Proof::Omitted(_) | Proof::Structured(_) => Vec::new(),
         };
-        let terms = witness::Terms::of(program, sight.step, &sight.guards, elements, &hinted);
-        let mut choices: Vec<Choice> = alternatives
+        let terms = witness::WitnessTerms::of(program, view.step, &view.guards, elements, &hinted);
+        let mut choices: Vec<WitnessGuess> = alternatives
             .iter()
-            .flat_map(|alternative| witness::choices(program, sight.step, alternative, &terms))
+            .flat_map(|alternative| witness::best_witnesses(program, view.step, alternative, &terms))
             .collect();
-        choices.sort_by_key(Choice::rank);
-        choices.truncate(MAX_CHOICES);
+        choices.sort_by_key(WitnessGuess::rank);
+        choices.truncate(MAX_GUESSES);
         choices
     }
 
-    fn context<'s>(&'s self, sight: &'s Sight<'_>, node: NodeId) -> StepContext<'s> {
-        let at_hand = at_hand(self.program, &self.ground.own);
-        let facts = self.library.state_facts(self.program, Some(sight.step), &at_hand, |_| tier::FACTS);
-        let hypotheses = (sight.guards.clone(), sight.typing.clone());
-        let mut context = StepContext::across(self.ground, sight.step, hypotheses, facts, node);
-        let premises = sight.premises.iter();
+    fn context<'s>(&'s self, view: &'s StepView<'_>, node: NodeId) -> StepContext<'s> {
+        let at_hand = index_available(self.program, &self.shared.pre_state);
+        let facts = self.library.state_facts(self.program, Some(view.step), &at_hand, |_| tier::FACTS);
+        let hypotheses = (view.guards.clone(), view.typing.clone());
+        let mut context = StepContext::for_action(self.shared, view.step, hypotheses, facts, node);
+        let premises = view.premises.iter();
         context.premises.extend(premises.map(|premise| (premise.label.clone(), premise.formula.clone())));
-        let mut at_hand_after = context.add_invariants_after(tier::FACTS);
-        context.add_facts_after(self.library, &mut at_hand_after, &mut BTreeSet::new());
+        let mut available_next = context.add_invariants_after(tier::FACTS);
+        context.add_facts_after(self.library, &mut available_next, &mut BTreeSet::new());
         context
     }
 
     /// Returns the property that every candidate proof proves: `[A]_v`.
-    fn claim(&self) -> Arc<Claim> {
-        let Simulated { binders, action, subscript } = self.simulated;
+    fn original_formula(&self) -> Arc<OriginalFormula> {
+        let AbstractAction { binders, action, subscript } = self.simulated;
         let boxed = ExprKind::ActionBox(action.clone(), subscript.clone());
         let boxed = expr::formula(boxed, action.span);
-        Arc::new(Claim {
-            before: self.ground.before.clone(),
+        Arc::new(OriginalFormula {
+            before: self.shared.before.clone(),
             branch: Some(Arc::new(self.branch.clone())),
             goal: Goal::Step(expr::for_all(binders, boxed)),
         })
     }
 
     /// Builds the candidate proof that proves the subscript unchanged.
-    fn stutter(&self, out: &mut Output, node: NodeId, components: &[Expr], sight: &Sight<'_>) -> Way {
-        let context = self.context(sight, node);
-        let own = out.child(node, "unchanged", "stuttering step", self.simulated.subscript.span);
-        let claim = self.claim();
+    fn prove_unchanged(
+        &self,
+        out: &mut TreeBuilder,
+        node: NodeId,
+        components: &[Expr],
+        view: &StepView<'_>,
+    ) -> CandidateProof {
+        let context = self.context(view, node);
+        let child = out.child(node, "unchanged", "stuttering step", self.simulated.subscript.span);
+        let claim = self.original_formula();
         let mut obligations = Vec::new();
         for (position, component) in components.iter().enumerate() {
             let same = expr::equal(&expr::prime(self.program, component), component);
             let number = (position + 1).to_string();
-            obligations.extend(self.state(out, own, &number, &same, &claim, &context));
+            obligations.extend(self.add_action_formula(out, child, &number, &same, &claim, &context));
         }
-        Way { name: "unchanged".to_owned(), obligations }
+        CandidateProof { name: "unchanged".to_owned(), obligations }
     }
 
     /// Builds the candidate proof for one guess, which proves the conjuncts of its disjunct one by one.
-    fn simulate(
+    fn prove_guess(
         &self,
-        out: &mut Output,
+        out: &mut TreeBuilder,
         node: NodeId,
-        choice: &Choice,
+        choice: &WitnessGuess,
         alternatives: &[Branch],
         context: &StepContext<'_>,
-    ) -> Way {
-        let own = out.fresh_child(node, &choice.alternative, "simulates", choice.span);
-        let claim = self.claim();
+    ) -> CandidateProof {
+        let child = out.fresh_child(node, &choice.alternative, "simulates", choice.span);
+        let claim = self.original_formula();
         let mut obligations = Vec::new();
         for (position, conjunct) in choice.conjuncts.iter().enumerate() {
             let number = (position + 1).to_string();
-            obligations.extend(self.state(out, own, &number, conjunct, &claim, context));
+            obligations.extend(self.add_action_formula(out, child, &number, conjunct, &claim, context));
         }
         let chosen = alternatives.iter().filter(|alternative| alternative.name == choice.alternative);
         let conditions = chosen.flat_map(|alternative| self.conditions_of(alternative));
         let conditions = conditions.map(|condition| choice.instantiate(self.program, &condition)).collect();
         let kind = ObligationKind::Simulation { branch: self.branch.name.clone() };
-        obligations.extend(self.conditions.obligations(out, own, context, "values", conditions, &kind));
-        Way { name: choice.display(self.program), obligations }
+        obligations.extend(self.conditions.obligations(out, child, context, "values", conditions, &kind));
+        CandidateProof { name: choice.display(self.program), obligations }
     }
 
     /// Returns the well-definedness conditions of a disjunct of the abstract action, in terms of its
@@ -354,43 +377,50 @@ impl Simulation<'_> {
 
     /// Builds the fallback candidate proof, in which the solver must find both the disjunct and its
     /// witnesses.
-    fn any(&self, out: &mut Output, node: NodeId, alternatives: &[Branch], context: &StepContext<'_>) -> Way {
-        let mut ends = BTreeSet::new();
+    fn prove_any_disjunct(
+        &self,
+        out: &mut TreeBuilder,
+        node: NodeId,
+        alternatives: &[Branch],
+        context: &StepContext<'_>,
+    ) -> CandidateProof {
+        let mut termination_obligations = BTreeSet::new();
         let exists = |alternative: &Branch| {
             let unbounded = |local: &LocalId| Binder { local: *local, domain: None };
             let binders = alternative.params.iter().map(unbounded).collect();
             // Only the disjunct that is taken must be well defined, and only for the chosen witnesses.
             let conditions = self.conditions_of(alternative);
-            ends.extend(terminations(self.program, &conditions));
+            termination_obligations.extend(terminations(self.program, &conditions));
             let defined = self.conditions.open(conditions, context.step).formula();
             let conjuncts = witness::conjuncts(self.program, alternative).into_iter().chain(defined);
             let body = expr::and(conjuncts, alternative.span);
             expr::quantifier(Quantifier::Exists, binders, body)
         };
         let one = expr::or(alternatives.iter().map(exists), self.simulated.action.span);
-        let mut obligations = self.state(out, node, "any", &one, &self.claim(), context);
-        obligations.extend(ends);
-        Way { name: "any".to_owned(), obligations }
+        let mut obligations =
+            self.add_action_formula(out, node, "any", &one, &self.original_formula(), context);
+        obligations.extend(termination_obligations);
+        CandidateProof { name: "any".to_owned(), obligations }
     }
 
     /// Adds the obligations of an action formula.
-    fn state(
+    fn add_action_formula(
         &self,
-        out: &mut Output,
+        out: &mut TreeBuilder,
         node: NodeId,
         name: &str,
         formula: &Expr,
-        claim: &Arc<Claim>,
+        claim: &Arc<OriginalFormula>,
         context: &StepContext<'_>,
     ) -> Vec<ObligationIdx> {
         let kind = ObligationKind::Simulation { branch: self.branch.name.clone() };
-        let forward = context.step.forward(formula);
+        let forward = context.step.substitute_next(formula);
         let rewritten = self.program.recorded(|| rewrite(self.program, context.step.known, &forward));
         let (rewritten, moves) = rewritten;
         let is_closed = expr::is_bool(&rewritten, true);
-        let mut trail: Vec<_> = context.step.told(formula, &forward).into_iter().collect();
+        let mut trail: Vec<_> = context.step.substitution_move(formula, &forward).into_iter().collect();
         trail.extend(moves.into_iter().filter(|_| is_closed));
-        let stated = Stated {
+        let stated = StepGoal {
             name,
             raw: formula,
             time: Time::Now,
@@ -402,12 +432,12 @@ impl Simulation<'_> {
             span: formula.span,
             trail,
         };
-        context.split(out, node, &stated)
+        context.add_cases(out, node, &stated)
     }
 }
 
 /// A step together with its guards, typing conjuncts and additional premises.
-struct Sight<'a> {
+struct StepView<'a> {
     step: &'a Step<'a>,
     guards: Vec<Hypothesis>,
     typing: Vec<String>,
@@ -415,16 +445,16 @@ struct Sight<'a> {
 }
 
 /// Flattens a subscript into its components. The subscript is unchanged if all of them are.
-fn components(program: &Program, subscript: &Expr) -> Vec<Expr> {
+fn subscript_components(program: &Program, subscript: &Expr) -> Vec<Expr> {
     match &subscript.kind {
         ExprKind::Tuple(items) | ExprKind::Sequence(items) => {
-            items.iter().flat_map(|item| components(program, item)).collect()
+            items.iter().flat_map(|item| subscript_components(program, item)).collect()
         }
         ExprKind::Apply(operator, args, Time::Now) if !program.is_opaque(*operator) => {
             let body = program.unfold(*operator, args, Time::Now);
             match body.kind {
                 ExprKind::Tuple(_) | ExprKind::Sequence(_) | ExprKind::Apply(..) => {
-                    components(program, &body)
+                    subscript_components(program, &body)
                 }
                 _ => vec![subscript.clone()],
             }

@@ -10,8 +10,8 @@
 use lang::sort::Sort;
 use lang::typed::{Binder, Expr, ExprKind, Quantifier, Time};
 
-use super::claim::{is_temporal, unfold_temporal};
 use super::facts::is_constant;
+use super::property::{is_temporal, unfold_temporal};
 use crate::alpha::{Key, key};
 use crate::expr;
 use crate::program::Program;
@@ -32,12 +32,12 @@ pub(crate) struct Specification {
     pub(crate) key: Key,
     /// Identifies the whole formula, including the dropped conjuncts. A theorem with an omitted proof may
     /// depend on those, so it is recorded under this key.
-    pub(crate) whole: Key,
+    pub(crate) full_key: Key,
 }
 
 /// The conjuncts of a premise, classified by form.
 #[derive(Default)]
-struct Parts {
+struct PremiseParts {
     init: Vec<Expr>,
     next: Vec<(Expr, Expr)>,
     always: Vec<Expr>,
@@ -48,8 +48,9 @@ struct Parts {
 
 impl Specification {
     /// Parses the premise of a theorem.
-    pub(crate) fn read(program: &Program, formula: &Expr) -> Self {
-        let Parts { mut init, mut next, mut always, unused, liveness } = parts(program, formula);
+    pub(crate) fn parse(program: &Program, formula: &Expr) -> Self {
+        let PremiseParts { mut init, mut next, mut always, unused, liveness } =
+            classify_premise(program, formula);
         // A constant formula that holds initially holds in every state.
         always.extend(init.extract_if(.., |state| is_constant(program, state)));
         if next.is_empty() && !always.is_empty() {
@@ -68,38 +69,38 @@ impl Specification {
         let whole = known.iter().chain(&unused).chain(&liveness).cloned();
         let whole = key(&expr::and(whole, formula.span));
         let key = key(&expr::and(known, formula.span));
-        Self { init, next, always, unused, key, whole }
+        Self { init, next, always, unused, key, full_key: whole }
     }
 
     /// Records the domain of a parameter of the specification: `n \in S` for `\A n \in S : Spec(n) => ...`.
     pub(crate) fn add_parameter(&mut self, program: &Program, binder: &Binder) {
         if let Some(domain) = &binder.domain {
-            let lies = expr::is_in(&program.named(binder.local), domain);
-            self.init.push(lies.clone());
-            self.always.push(lies);
+            let membership = expr::is_in(&program.local_expr(binder.local), domain);
+            self.init.push(membership.clone());
+            self.always.push(membership);
         }
     }
 }
 
-fn parts(program: &Program, formula: &Expr) -> Parts {
+fn classify_premise(program: &Program, formula: &Expr) -> PremiseParts {
     let formula = unfold_temporal(program, formula);
-    let mut parts = Parts::default();
+    let mut parts = PremiseParts::default();
     if !is_temporal(program, &formula) {
-        parts.add_first(program, &formula);
+        parts.add_non_temporal(program, &formula);
         return parts;
     }
     match &formula.kind {
         ExprKind::And(items) => {
             for item in items {
-                parts.add(self::parts(program, item));
+                parts.add(classify_premise(program, item));
             }
         }
         ExprKind::Always(inner) => parts.add_always(program, inner),
         ExprKind::Quantifier(quantifier, binders, body) => {
-            parts = self::parts(program, body).quantified(program, *quantifier, binders);
+            parts = classify_premise(program, body).quantified(program, *quantifier, binders);
         }
         ExprKind::Implies(premise, conclusion) if !is_temporal(program, premise) => {
-            parts = self::parts(program, conclusion).under(program, premise);
+            parts = classify_premise(program, conclusion).under_premise(program, premise);
         }
         // These are treated as liveness. So is `~[]F`, which is equivalent to `<>~F`.
         ExprKind::Temporal(..) => parts.liveness.push(formula),
@@ -111,7 +112,7 @@ fn parts(program: &Program, formula: &Expr) -> Parts {
     parts
 }
 
-impl Parts {
+impl PremiseParts {
     fn add(&mut self, other: Self) {
         self.init.extend(other.init);
         self.next.extend(other.next);
@@ -122,15 +123,15 @@ impl Parts {
 
     /// Adds a formula without temporal operators. A state predicate constrains the initial state; an action
     /// constrains only the first step, and is not used.
-    fn add_first(&mut self, program: &Program, formula: &Expr) {
+    fn add_non_temporal(&mut self, program: &Program, formula: &Expr) {
         let is_of_state = |formula: &Expr| !expr::mentions_next(program, formula);
         match &formula.kind {
             _ if is_of_state(formula) => self.init.extend(expr::conjuncts(formula)),
-            ExprKind::And(items) => items.iter().for_each(|item| self.add_first(program, item)),
+            ExprKind::And(items) => items.iter().for_each(|item| self.add_non_temporal(program, item)),
             ExprKind::Apply(operator, args, Time::Now) => {
                 let body = program.unfold(*operator, args, Time::Now);
                 if expr::conjuncts(&body).iter().any(is_of_state) {
-                    self.add_first(program, &body);
+                    self.add_non_temporal(program, &body);
                 } else {
                     self.unused.push(formula.clone());
                 }
@@ -158,13 +159,15 @@ impl Parts {
 
     /// Distributes a quantifier over the classified conjuncts of its body.
     fn quantified(self, program: &Program, quantifier: Quantifier, binders: &[Binder]) -> Self {
-        let is_free = |formula: &Expr| binders.iter().any(|own| expr::mentions_free(formula, own.local));
+        let is_free =
+            |formula: &Expr| binders.iter().any(|binder| expr::mentions_free(formula, binder.local));
         let bind = |binders: &[Binder], body: Expr| match quantifier {
             Quantifier::Exists if !is_free(&body) => body,
             Quantifier::Forall | Quantifier::Exists => expr::quantifier(quantifier, binders.to_vec(), body),
         };
-        let is_fixed = |own: &Binder| own.domain.as_ref().is_none_or(|domain| is_constant(program, domain));
-        let without_domain = |own: &Binder| Binder { local: own.local, domain: None };
+        let is_fixed =
+            |binder: &Binder| binder.domain.as_ref().is_none_or(|domain| is_constant(program, domain));
+        let without_domain = |binder: &Binder| Binder { local: binder.local, domain: None };
         // A state-dependent domain is evaluated in the initial state, so it cannot bound the variables later.
         let later: Option<Vec<Binder>> = match quantifier {
             _ if binders.iter().all(is_fixed) => Some(binders.to_vec()),
@@ -193,7 +196,7 @@ impl Parts {
     }
 
     /// Distributes the premise of an implication over the classified conjuncts of its conclusion.
-    fn under(self, program: &Program, premise: &Expr) -> Self {
+    fn under_premise(self, program: &Program, premise: &Expr) -> Self {
         let mut out = Self {
             init: self.init.iter().map(|state| expr::implies(premise, state)).collect(),
             unused: self.unused,

@@ -11,7 +11,7 @@ use std::collections::BTreeMap;
 
 use lang::typed::{Expr, ExprKind, LocalId, Time};
 
-use crate::alpha::alike;
+use crate::alpha::is_alpha_equivalent;
 use crate::expr;
 use crate::obligation::Source;
 use crate::program::Program;
@@ -28,7 +28,11 @@ pub(crate) struct Unfolding {
 }
 
 /// Matches a formula against the equation of a recursive operator, up to rewriting in the context `known`.
-pub(crate) fn unfolding(program: &Program, known: &Known, formula: &Expr) -> Option<Unfolding> {
+pub(crate) fn match_recursive_equation(
+    program: &Program,
+    known: &Known,
+    formula: &Expr,
+) -> Option<Unfolding> {
     let (ExprKind::Equal(left, right) | ExprKind::Iff(left, right)) = &formula.kind else { return None };
     let (left, right) = (rewrite(program, known, left), rewrite(program, known, right));
     let of = |call: &Expr, value: &Expr| {
@@ -43,11 +47,12 @@ pub(crate) fn unfolding(program: &Program, known: &Known, formula: &Expr) -> Opt
         let read = |part: &Expr| if *time == Time::Next { expr::prime(program, part) } else { part.clone() };
         let instance = |part: &Expr| expr::substitute(program, &read(part), &map);
         let stated = expr::implies(&equation.guard, &expr::equal(&equation.left, &equation.right));
-        let is_side = |part: &Expr, side: &Expr| alike(&rewrite(program, known, &instance(part)), side);
+        let is_side =
+            |part: &Expr, side: &Expr| is_alpha_equivalent(&rewrite(program, known, &instance(part)), side);
         let sets = equation.binders.iter().zip(values);
-        let placed =
+        let memberships =
             sets.filter_map(|(binder, value)| Some(expr::is_in(value, &instance(binder.domain.as_ref()?))));
-        let guard = expr::and(placed.chain([instance(&equation.guard)]), formula.span);
+        let guard = expr::and(memberships.chain([instance(&equation.guard)]), formula.span);
         (is_side(&equation.left, call) && is_side(&equation.right, value)).then(|| Unfolding {
             guard,
             equation: read(&expr::for_all(&equation.binders, stated)),

@@ -12,38 +12,40 @@ use lang::sort::Sort;
 use lang::source::Span;
 use lang::typed::{Binder, Expr, ExprKind, Quantifier, Time};
 
-use super::facts::{Library, definitions};
-use super::goal::opened;
-use super::output::{Draft, Output};
+use super::facts::{FactLibrary, definitions};
+use super::goal::skolemize;
+use super::tree_builder::{DraftObligation, TreeBuilder};
 use crate::action::Branch;
 use crate::expr;
-use crate::obligation::{Hypothesis, Instance, NodeId, ObligationKind, Source, VacuityCheck, VacuitySubject};
+use crate::obligation::{
+    Hypothesis, NodeId, ObligationKind, QuantifierInstance, Source, VacuityCheck, VacuitySubject,
+};
 use crate::program::Program;
 use crate::rewrite::rewrite_closed;
 
 /// Adds the vacuity check for the assumptions, axioms and omitted theorems of the module together.
-pub(crate) fn assumptions(program: &Program, out: &mut Output, library: &Library) {
+pub(crate) fn check_assumptions(program: &Program, out: &mut TreeBuilder, library: &FactLibrary) {
     let mut hypotheses = library.assumed(program);
     let Some(first) = hypotheses.first() else { return };
     let span = first.formula.span;
     let mut instances = Vec::new();
     for assumption in hypotheses.clone() {
-        for (instance, formula) in at_extremes(program, &assumption) {
+        for (instance, formula) in boundary_instances(program, &assumption) {
             hypotheses.push(Hypothesis { label: instance.label.clone(), formula, ..assumption.clone() });
             instances.push(instance);
         }
     }
-    define(program, &mut hypotheses, span);
-    let node = out.root("assumptions", span);
-    let obligation = must_fail(out, node, "vacuity", hypotheses, span);
+    add_definitions(program, &mut hypotheses, span);
+    let node = out.add_root("assumptions", span);
+    let obligation = add_vacuity_obligation(out, node, "vacuity", hypotheses, span);
     let subject = VacuitySubject::Assumptions;
     out.tree.vacuity.push(VacuityCheck { subject, obligation, span, instances, branch: None });
 }
 
 /// Adds the vacuity check for a branch of the next-state action together with the invariant.
-pub(crate) fn action(
+pub(crate) fn check_action(
     program: &Program,
-    out: &mut Output,
+    out: &mut TreeBuilder,
     theorem: &str,
     branch: &Branch,
     hypotheses: Vec<Hypothesis>,
@@ -51,49 +53,49 @@ pub(crate) fn action(
 ) {
     // A stuttering disjunct, such as PlusCal's `Terminating`, adds no behavior, so it may be dead.
     let is_stuttering = program.module.variables.ids().all(|variable| branch.keeps(variable));
-    if is_stuttering || is_left_over(&branch.name) || program.module.may_disable_actions {
+    if is_stuttering || is_fallback_branch(&branch.name) || program.module.may_disable_actions {
         return;
     }
     let subject = VacuitySubject::Action { theorem: theorem.to_owned(), branch: branch.name.clone() };
-    of_branch(program, out, (node, &format!("vacuity.{}", branch.name)), subject, hypotheses, branch);
+    check_branch(program, out, (node, &format!("vacuity.{}", branch.name)), subject, hypotheses, branch);
 }
 
 /// Whether a branch is a fallback: `ELSE`, `OTHER`, or the case in which no arm of a `CASE` applies. Such a
 /// branch is often unreachable on purpose.
-fn is_left_over(branch: &str) -> bool {
+fn is_fallback_branch(branch: &str) -> bool {
     branch.split(['.', '#']).rfind(|segment| matches!(*segment, "then" | "else")) == Some("else")
 }
 
 /// Adds the vacuity check for a branch of the initial predicate.
-pub(crate) fn initial(
+pub(crate) fn check_initial(
     program: &Program,
-    out: &mut Output,
+    out: &mut TreeBuilder,
     theorem: &str,
     hypotheses: Vec<Hypothesis>,
     branch: &Branch,
     node: NodeId,
 ) {
     let subject = VacuitySubject::Initial { theorem: theorem.to_owned() };
-    of_branch(program, out, (node, "vacuity.init"), subject, hypotheses, branch);
+    check_branch(program, out, (node, "vacuity.init"), subject, hypotheses, branch);
 }
 
-fn of_branch(
+fn check_branch(
     program: &Program,
-    out: &mut Output,
+    out: &mut TreeBuilder,
     (node, segments): (NodeId, &str),
     subject: VacuitySubject,
     mut hypotheses: Vec<Hypothesis>,
     branch: &Branch,
 ) {
     let span = branch.span;
-    define(program, &mut hypotheses, span);
-    let obligation = must_fail(out, node, segments, hypotheses, span);
+    add_definitions(program, &mut hypotheses, span);
+    let obligation = add_vacuity_obligation(out, node, segments, hypotheses, span);
     let branch = Some(branch.clone());
     out.tree.vacuity.push(VacuityCheck { subject, obligation, span, instances: Vec::new(), branch });
 }
 
 /// Adds the definitions of the opaque operators in the hypotheses, since they may hide a contradiction.
-fn define(program: &Program, hypotheses: &mut Vec<Hypothesis>, span: Span) {
+fn add_definitions(program: &Program, hypotheses: &mut Vec<Hypothesis>, span: Span) {
     let formulas = hypotheses.iter().map(|hypothesis| (&hypothesis.formula, 0));
     let defined = definitions(program, None, (&expr::bool(false, span), 0), formulas);
     let is_new = |definition: &Hypothesis| hypotheses.iter().all(|known| known.label != definition.label);
@@ -102,37 +104,37 @@ fn define(program: &Program, hypotheses: &mut Vec<Hypothesis>, span: Span) {
 }
 
 /// Adds an obligation whose goal is `FALSE`.
-pub(crate) fn must_fail(
-    out: &mut Output,
+pub(crate) fn add_vacuity_obligation(
+    out: &mut TreeBuilder,
     node: NodeId,
     segments: &str,
     hypotheses: Vec<Hypothesis>,
     span: Span,
 ) -> crate::obligation::ObligationIdx {
     let hypotheses = hypotheses.into_iter().map(|hypothesis| Hypothesis { tier: 0, ..hypothesis }).collect();
-    let draft = Draft {
+    let draft = DraftObligation {
         kind: ObligationKind::Vacuity,
         hypotheses,
         goal: expr::bool(false, span),
-        rests_on: Vec::new(),
+        dependencies: Vec::new(),
         closed: None,
         span,
         action: None,
-        claim: None,
+        original: None,
     };
-    out.obligation(node, segments, "vacuity", draft)
+    out.add_obligation(node, segments, "vacuity", draft)
 }
 
 /// Returns the guards and next-value equations of a branch as separate hypotheses, without substituting next
 /// values, so that a contradiction can be reported in terms of the source.
-pub fn as_written(program: &Program, branch: &Branch) -> Vec<Hypothesis> {
+pub fn branch_source_hypotheses(program: &Program, branch: &Branch) -> Vec<Hypothesis> {
     let guards = branch.guards.iter().flat_map(|guard| {
         let span = guard.span;
-        let parts = opened(program, &rewrite_closed(program, guard));
+        let parts = skolemize(program, &rewrite_closed(program, guard));
         // A guard that is rewritten to `FALSE` keeps its source location.
         parts
             .into_iter()
-            .map(move |part| Expr::new(part.kind.clone(), part.sort.clone(), within(part.span, span)))
+            .map(move |part| Expr::new(part.kind.clone(), part.sort.clone(), clamp_span(part.span, span)))
     });
     let values = branch.next.iter().map(|(variable, value)| {
         let next = ExprKind::Variable(*variable, Time::Next);
@@ -141,27 +143,29 @@ pub fn as_written(program: &Program, branch: &Branch) -> Vec<Hypothesis> {
     });
     let formulas = guards.chain(values).enumerate();
     formulas
-        .map(|(position, formula)| Hypothesis::near(format!("written.{}", position + 1), formula))
+        .map(|(position, formula)| Hypothesis::local(format!("written.{}", position + 1), formula))
         .collect()
 }
 
 /// Returns `part` if it lies within `whole`, and otherwise `whole`: a span inside an unfolded definition is
 /// less informative.
-fn within(part: Span, whole: Span) -> Span {
+fn clamp_span(part: Span, whole: Span) -> Span {
     let is_within = part.file == whole.file && part.start >= whole.start && part.end <= whole.end;
     if is_within { part } else { whole }
 }
 
 /// Instantiates each conjunct `\A S \in D : P(S)` of an assumption, where `S` is a set, at the empty set and
 /// at the base set of `D`. Returns each instance with its rewritten formula.
-fn at_extremes(program: &Program, hypothesis: &Hypothesis) -> Vec<(Instance, Expr)> {
+fn boundary_instances(program: &Program, hypothesis: &Hypothesis) -> Vec<(QuantifierInstance, Expr)> {
     let Some(Source::Fact(fact)) = hypothesis.sources.first() else { return Vec::new() };
     let mut universals = Vec::new();
     collect_universals(program, &program.module.facts[*fact].statement, &mut universals);
-    let mut found: Vec<(Instance, Expr)> = Vec::new();
+    let mut found: Vec<(QuantifierInstance, Expr)> = Vec::new();
     for (binders, body) in &universals {
-        for extreme in [empty, whole] {
-            let Some((mut instance, formula)) = instance(program, binders, body, extreme) else { continue };
+        for extreme in [empty_set, base_set] {
+            let Some((mut instance, formula)) = instantiate_sets(program, binders, body, extreme) else {
+                continue;
+            };
             let values = instance.values.iter().map(|(_, value)| crate::print::formula(program, value));
             let values: Vec<String> = values.collect();
             instance.label = format!("{}({})", hypothesis.label, values.join(", "));
@@ -198,12 +202,12 @@ fn collect_universals(program: &Program, formula: &Expr, into: &mut Vec<(Vec<Bin
 
 /// Instantiates the variables of `\A x \in D : P` for which `extreme` returns a value; `None` if there are
 /// none.
-fn instance(
+fn instantiate_sets(
     program: &Program,
     binders: &[Binder],
     body: &Expr,
     extreme: fn(&Program, &Binder, &Sort) -> Option<Expr>,
-) -> Option<(Instance, Expr)> {
+) -> Option<(QuantifierInstance, Expr)> {
     let mut map = BTreeMap::new();
     let mut values = Vec::new();
     let mut guards = Vec::new();
@@ -227,17 +231,17 @@ fn instance(
     let guarded = expr::implies(&expr::and(guards, body.span), &body);
     let stated = rewrite_closed(program, &expr::quantifier(Quantifier::Forall, rest.clone(), guarded));
     let body = expr::quantifier(Quantifier::Forall, rest, body);
-    Some((Instance { label: String::new(), values, body }, stated))
+    Some((QuantifierInstance { label: String::new(), values, body }, stated))
 }
 
 /// Returns the empty set, if the variable is a set.
-fn empty(program: &Program, binder: &Binder, sort: &Sort) -> Option<Expr> {
+fn empty_set(program: &Program, binder: &Binder, sort: &Sort) -> Option<Expr> {
     let span = program.local(binder.local).span;
     matches!(sort, Sort::Set(_)).then(|| Expr::new(ExprKind::SetEnum(Vec::new()), sort.clone(), span))
 }
 
 /// Returns `T` if the variable ranges over subsets of `T`, and `T` mentions no other bound variable.
-fn whole(program: &Program, binder: &Binder, _sort: &Sort) -> Option<Expr> {
+fn base_set(program: &Program, binder: &Binder, _sort: &Sort) -> Option<Expr> {
     let whole = superset(program, binder.domain.as_ref()?)?;
     expr::free_locals(&whole).is_empty().then_some(whole)
 }

@@ -11,35 +11,35 @@
 //! The conditions of an invariant or a lemma may assume that formula itself, since its sorted reading is
 //! proved without them. For the same reason, a theorem that a later proof uses needs no further conditions.
 
+mod actions;
 mod assumptions;
 mod cone;
-mod instance;
-mod open;
-mod steps;
+mod open_conditions;
+mod restated_invariant;
 mod type_premises;
-mod variables;
+mod typed_variables;
 
 use lang::typed::Expr;
 
 use self::cone::Cone;
-use self::open::OpenConditions;
-use super::claim::Claim;
-use super::facts::Library;
-use super::goal::leaves;
-use super::implication::by_leaves;
-use super::output::Output;
-use super::step::tier;
+use self::open_conditions::OpenConditions;
+use super::facts::FactLibrary;
+use super::goal::split_into_leaves;
+use super::implication::implication_obligations;
+use super::property::Property;
+use super::step_context::tier;
+use super::tree_builder::TreeBuilder;
 use crate::alpha::Key;
 use crate::expr;
 use crate::obligation::{Alternative, Hypothesis, NodeId, ObligationIdx, ObligationKind, Role, Source};
 use crate::program::Program;
 use crate::rewrite::{Known, rewrite_closed, typing};
 use crate::well_definedness::{Analysis, Condition, Demand, LemmaConditions, Shapes, terminations};
+pub(super) use actions::{DefinedGuards, StepConditions};
 pub(super) use assumptions::AssumptionConditions;
 pub(super) use cone::is_tautology;
-pub(super) use instance::add_to_restated;
-pub(super) use steps::{DefinedGuards, StepConditions};
-pub(super) use variables::Specifications;
+pub(super) use restated_invariant::add_to_restated;
+pub(super) use typed_variables::VariableTypesCache;
 
 /// A theorem whose proof shows that the steps of a specification are well defined within a cone of influence.
 pub(super) struct DefinedCone {
@@ -49,38 +49,41 @@ pub(super) struct DefinedCone {
 }
 
 /// Returns the well-definedness conditions of a temporal property that must hold in every reachable state.
-fn state_conditions(analysis: &Analysis<'_>, claim: &Claim) -> Vec<Condition> {
-    match claim {
-        Claim::Invariant { invariant, .. } => analysis.conditions(invariant, Demand::Goal),
+fn state_conditions(analysis: &Analysis<'_>, property: &Property) -> Vec<Condition> {
+    match property {
+        Property::Invariant { invariant, .. } => analysis.conditions(invariant, Demand::Goal),
         // A step that leaves the subscript unchanged in the sorted reading must do so in TLA+.
-        Claim::Refinement { simulated, .. } => simulated
+        Property::Refinement { simulated, .. } => simulated
             .iter()
             .flat_map(|it| analysis.subscript_conditions(&it.binders, &it.subscript))
             .collect(),
-        Claim::Formula(_) | Claim::Several(_) => Vec::new(),
+        Property::Formula(_) | Property::Several(_) => Vec::new(),
     }
 }
 
 /// Adds the well-definedness obligations of a property to all of its alternatives.
-pub(super) fn add_to_claim(
+pub(super) fn add_to_property(
     program: &Program,
-    out: &mut Output,
-    library: &Library,
+    out: &mut TreeBuilder,
+    library: &FactLibrary,
     index: usize,
     node: NodeId,
-    claim: &Claim,
+    property: &Property,
     alternatives: &mut [Alternative],
 ) {
-    let specification = claim.specification();
-    let LemmaConditions { mut conditions, cases, assumed_typed } = match (claim, specification) {
+    let specification = property.specification();
+    let LemmaConditions { mut conditions, cases, assumed_typed } = match (property, specification) {
         _ if alternatives.is_empty() => return,
-        (Claim::Formula(lemma), _) => {
+        (Property::Formula(lemma), _) => {
             LemmaConditions::of(program, lemma, |id| type_premises::is_printable(program, id))
         }
         (_, Some(specification)) => {
             let analysis =
                 out.specifications.types_of(program, specification).analysis(program, specification);
-            LemmaConditions { conditions: state_conditions(&analysis, claim), ..LemmaConditions::default() }
+            LemmaConditions {
+                conditions: state_conditions(&analysis, property),
+                ..LemmaConditions::default()
+            }
         }
         (_, None) => return,
     };
@@ -89,8 +92,10 @@ pub(super) fn add_to_claim(
         return;
     }
     let mut premises = specification.map_or_else(Vec::new, |it| library.invariants_of(it, tier::FACTS));
-    if let Claim::Formula(claimed) | Claim::Invariant { invariant: claimed, .. } = claim {
-        premises.extend(leaves(program, claimed).into_iter().map(|leaf| premise(leaf.name, leaf.formula)));
+    if let Property::Formula(claimed) | Property::Invariant { invariant: claimed, .. } = property {
+        premises.extend(
+            split_into_leaves(program, claimed).into_iter().map(|leaf| premise(leaf.name, leaf.formula)),
+        );
     }
     let formulas: Vec<Expr> = premises.iter().map(|premise| premise.formula.clone()).collect();
     let (shapes, known) = (Shapes::of(program), with_typing(Known::default(), &formulas));
@@ -123,18 +128,18 @@ pub(super) fn add_to_claim(
 /// its cone. That proof comes from earlier theorems if they cover the cone, and otherwise from `induction`.
 pub(super) fn add_to_implied(
     program: &Program,
-    out: &mut Output,
-    claim: &Claim,
+    out: &mut TreeBuilder,
+    property: &Property,
     implied: &mut Alternative,
     induction: &Alternative,
 ) {
-    let Some(specification) = claim.specification() else { return };
+    let Some(specification) = property.specification() else { return };
     let earlier = |variable| {
         let covers =
             |it: &&DefinedCone| it.specification == specification.key && it.cone.0.contains(&variable);
         out.defined_cones.iter().find(covers).map(|it| Source::Fact(it.theorem))
     };
-    let earlier: Option<Vec<Source>> = claim.variables(program).into_iter().map(earlier).collect();
+    let earlier: Option<Vec<Source>> = property.variables(program).into_iter().map(earlier).collect();
     // An invariant without variables still depends on the initial predicate, which may be false in the sorted
     // reading only.
     let sources = earlier.filter(|sources| !sources.is_empty()).unwrap_or_else(|| {
@@ -155,21 +160,21 @@ pub(super) fn add_to_implied(
 }
 
 /// Records that the proof of a property shows the steps to be well defined within its cone.
-pub(super) fn record_cone(program: &Program, out: &mut Output, theorem: usize, claim: &Claim) {
-    let Some(specification) = claim.specification() else { return };
-    if claims_tautology(program, claim) {
+pub(super) fn record_cone(program: &Program, out: &mut TreeBuilder, theorem: usize, property: &Property) {
+    let Some(specification) = property.specification() else { return };
+    if states_tautology(program, property) {
         return;
     }
-    let cone = out.specifications.types_of(program, specification).cone(program, claim);
+    let cone = out.specifications.types_of(program, specification).cone(program, property);
     out.defined_cones.push(DefinedCone { specification: specification.key.clone(), cone, theorem });
 }
 
-fn claims_tautology(program: &Program, claim: &Claim) -> bool {
-    matches!(claim, Claim::Invariant { invariant, .. } if is_tautology(program, &leaves(program, invariant)))
+fn states_tautology(program: &Program, property: &Property) -> bool {
+    matches!(property, Property::Invariant { invariant, .. } if is_tautology(program, &split_into_leaves(program, invariant)))
 }
 
-fn add_sources(out: &mut Output, idx: ObligationIdx, sources: &[Source]) {
-    let rests_on = &mut out.tree.obligations[idx].rests_on;
+fn add_sources(out: &mut TreeBuilder, idx: ObligationIdx, sources: &[Source]) {
+    let rests_on = &mut out.tree.obligations[idx].dependencies;
     for source in sources {
         if !rests_on.contains(source) {
             rests_on.push(source.clone());
@@ -180,8 +185,8 @@ fn add_sources(out: &mut Output, idx: ObligationIdx, sources: &[Source]) {
 /// Adds the obligations for open conditions about one state, or about constants.
 fn prove_open(
     program: &Program,
-    out: &mut Output,
-    library: &Library,
+    out: &mut TreeBuilder,
+    library: &FactLibrary,
     index: usize,
     node: NodeId,
     open: &OpenConditions,
@@ -191,9 +196,10 @@ fn prove_open(
     let node = out.child(node, "values", "well-definedness", formula.span);
     let before = premises.iter().filter(|it| !it.sources.is_empty()).map(|it| it.formula.clone()).collect();
     let kind = ObligationKind::Implication;
-    let obligations = by_leaves(program, out, library, index, node, &formula, premises, &kind, &before);
+    let obligations =
+        implication_obligations(program, out, library, index, node, &formula, premises, &kind, &before);
     let path = out.tree.nodes[node].path.clone();
-    open.label(program, out, &path, &obligations, None);
+    open.annotate_obligations(program, out, &path, &obligations, None);
     obligations
 }
 

@@ -9,10 +9,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use super::templates::{IdMap, Identity, Part, Recording, Template, template};
+use super::templates::{IdMap, Recording, Template, TemplateKey, TemplatePart, template};
 use super::terms::NAME;
 use super::triggers::{self, Candidates};
-use crate::vc::{Labelled, Quant, Symbol, SymbolId, Term, VarId, Vc, VcSort};
+use crate::vc::{LabeledHypothesis, Quant, Symbol, SymbolId, Term, VarId, Vc, VcSort};
 
 /// Quantified variables with their sorts.
 pub(super) type Vars = Vec<(VarId, VcSort)>;
@@ -53,7 +53,7 @@ type FreshSymbols = Vec<(&'static str, SymbolId)>;
 struct Clausified {
     label: String,
     tier: u8,
-    parts: Vec<Part>,
+    parts: Vec<TemplatePart>,
     /// If it is to be cached: the symbols and sorts that it used, and the symbols introduced for it.
     recording: Option<(Box<Recording>, FreshSymbols)>,
 }
@@ -65,13 +65,14 @@ pub(super) fn clausify(
     vc: &mut Vc,
     labelled: Vec<(String, u8, Lowered)>,
     instance_tier: u8,
-) -> (Vec<Labelled>, Vec<(Identity, Template)>) {
+) -> (Vec<LabeledHypothesis>, Vec<(TemplateKey, Template)>) {
     let mut clausifier = Clausifier { vc, count: 0, named: Vec::new(), made: Vec::new() };
     let all: Vec<Clausified> = labelled
         .into_iter()
         .map(|(label, tier, stated)| clausifier.clausify_formula(label, tier, stated))
         .collect();
-    let ground = triggers::ground_integers(vc, all.iter().flat_map(|found| &found.parts).map(Part::term));
+    let ground =
+        triggers::ground_integers(vc, all.iter().flat_map(|found| &found.parts).map(TemplatePart::term));
     let mut counter = 0;
     let mut by_label: BTreeSet<String> = BTreeSet::new();
     let mut out = Vec::new();
@@ -84,16 +85,16 @@ pub(super) fn clausify(
         let (mut parts, mut extra, mut kept) = (Vec::new(), Vec::new(), Vec::new());
         for part in found {
             let clause = match part {
-                Part::Whole(whole) => {
-                    parts.push(named(whole, &label, &mut counter));
+                TemplatePart::Whole(whole) => {
+                    parts.push(with_unique_name(whole, &label, &mut counter));
                     continue;
                 }
-                Part::Clause(clause) => clause,
+                TemplatePart::Clause(clause) => clause,
             };
             if recording.is_some() {
-                kept.push(Part::Clause(clause.clone()));
+                kept.push(TemplatePart::Clause(clause.clone()));
             }
-            let shifts = if unfolds { Vec::new() } else { triggers::shifted(&clause) };
+            let shifts = if unfolds { Vec::new() } else { triggers::shift_variables(&clause) };
             let is_shifted = !shifts.is_empty();
             extra.extend(
                 shifts.into_iter().map(|clause| quantified(vc, clause, &label, defined, &mut counter)),
@@ -108,7 +109,7 @@ pub(super) fn clausify(
             }
             // The result is independent of the rest of the VC, so cache it with its triggers.
             if let (true, Some(last), Some(whole)) = (is_whole, kept.last_mut(), parts.last()) {
-                *last = Part::Whole(whole.clone());
+                *last = TemplatePart::Whole(whole.clone());
             }
         }
         templates.extend(recording.and_then(|(recording, made)| template(vc, *recording, &made, &kept)));
@@ -120,14 +121,14 @@ pub(super) fn clausify(
             while !by_label.insert(label.clone()) {
                 label.push('#');
             }
-            out.push(Labelled { label, tier, is_close: false, formula: and(parts) });
+            out.push(LabeledHypothesis { label, tier, is_close: false, formula: and(parts) });
         }
     }
     (out, templates)
 }
 
 /// Gives a quantifier a unique name derived from `label`.
-fn named(whole: Term, label: &str, counter: &mut usize) -> Term {
+fn with_unique_name(whole: Term, label: &str, counter: &mut usize) -> Term {
     match whole {
         Term::Quant(mut quant) => {
             *counter += 1;
@@ -157,9 +158,9 @@ fn quantified(vc: &Vc, clause: Clause, label: &str, defined: Option<SymbolId>, c
     if vars.is_empty() {
         return body;
     }
-    let triggers = triggers::choose(vc, &vars, &body, candidates, defined);
+    let triggers = triggers::choose_triggers(vc, &vars, &body, candidates, defined);
     let quant = Quant { forall: true, vars, triggers, body, name: String::new() };
-    named(Term::Quant(Box::new(quant)), label, counter)
+    with_unique_name(Term::Quant(Box::new(quant)), label, counter)
 }
 
 /// The variables that occur in a term, in ascending order.
@@ -398,17 +399,17 @@ impl Clausifier<'_> {
         };
         // A formula that already has triggers is used unchanged.
         if matches!(&formula, Term::Quant(quant) if !quant.triggers.is_empty()) {
-            return Clausified { label, tier, parts: vec![Part::Whole(formula)], recording: None };
+            return Clausified { label, tier, parts: vec![TemplatePart::Whole(formula)], recording: None };
         }
         self.made.clear();
         let mut found = self.clauses(formula, true, &[]);
         found.append(&mut self.named);
         for clause in &mut found {
-            eliminate(clause);
+            apply_one_point_rule(clause);
         }
         found.retain(|clause| clause.body != Term::Bool(true));
         let recording = recording.map(|recording| (recording, std::mem::take(&mut self.made)));
-        Clausified { label, tier, parts: found.into_iter().map(Part::Clause).collect(), recording }
+        Clausified { label, tier, parts: found.into_iter().map(TemplatePart::Clause).collect(), recording }
     }
 
     /// Declares a fresh symbol with the given name prefix.
@@ -507,7 +508,7 @@ impl Clausifier<'_> {
         for mut clauses in each {
             if quantified(&clauses) && n_quantified > 1 {
                 for clause in &mut clauses {
-                    self.name(clause, scope);
+                    self.define_predicate(clause, scope);
                 }
             }
             if clauses.len() > 1 && (!quantified(&clauses) || product.len() * clauses.len() > MAX_PRODUCT) {
@@ -544,7 +545,7 @@ impl Clausifier<'_> {
     /// Replaces a quantified disjunct by a fresh predicate (definitional, or Tseitin, encoding). If several
     /// disjuncts are quantified, a single quantifier over all of them would need a trigger that mentions all
     /// their variables.
-    fn name(&mut self, clause: &mut Clause, scope: &[(VarId, VcSort)]) {
+    fn define_predicate(&mut self, clause: &mut Clause, scope: &[(VarId, VcSort)]) {
         if clause.vars.is_empty() {
             return;
         }
@@ -556,7 +557,7 @@ impl Clausifier<'_> {
         let vars = params.into_iter().chain(clause.vars.drain(..)).collect();
         let body = or(vec![Term::Not(Box::new(name.clone())), clause.body.clone()]);
         let mut defining = Clause { vars, body };
-        eliminate(&mut defining);
+        apply_one_point_rule(&mut defining);
         self.named.push(defining);
         clause.body = name;
     }
@@ -596,7 +597,7 @@ fn is_literal(term: &Term) -> bool {
 
 /// The one-point rule: eliminates variables fixed by an equation among the premises; `~(x = t) \/ P(x)`
 /// becomes `P(t)`.
-fn eliminate(clause: &mut Clause) {
+fn apply_one_point_rule(clause: &mut Clause) {
     loop {
         let literals = match &clause.body {
             Term::Or(items) => items.as_slice(),
@@ -609,13 +610,13 @@ fn eliminate(clause: &mut Clause) {
             },
             _ => &[],
         });
-        let own = |id: VarId| clause.vars.iter().any(|(var, _)| *var == id);
+        let is_clause_variable = |id: VarId| clause.vars.iter().any(|(var, _)| *var == id);
         let mut fixed = None;
         'search: for premise in premises {
             let Term::Eq(left, right) = premise else { continue };
             for (name, value) in [(left, right), (right, left)] {
                 let Term::Var(id) = name.as_ref() else { continue };
-                if own(*id) && !mentions_variable(value, *id) {
+                if is_clause_variable(*id) && !mentions_variable(value, *id) {
                     fixed = Some((*id, value.as_ref().clone()));
                     break 'search;
                 }
@@ -630,8 +631,8 @@ fn eliminate(clause: &mut Clause) {
 
 /// Whether a variable occurs in a term.
 pub(super) fn mentions_variable(term: &Term, id: VarId) -> bool {
-    if let Term::Var(own) = term {
-        return *own == id;
+    if let Term::Var(var_id) = term {
+        return *var_id == id;
     }
     let mut found = false;
     each_child(term, |child| found = found || mentions_variable(child, id));
@@ -877,7 +878,7 @@ mod tests {
     }
 
     #[test]
-    fn a_variable_is_not_replaced_by_what_mentions_it() {
+    fn the_one_point_rule_has_an_occurs_check() {
         let t = Terms::new();
         let premise = equal(var(1), t.app("f", [var(1)]));
         let formula = t.all([1], implies(premise, t.app("p", [var(1)])));
@@ -885,7 +886,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_true_is_left_out() {
+    fn true_clauses_are_dropped() {
         let t = Terms::new();
         let formula = t.all([1], implies(equal(var(1), t.app("c", [])), Term::Bool(true)));
         t.check(&[formula, Term::Bool(true)], &[]);

@@ -14,7 +14,7 @@ use lang::ids::Id;
 use super::EXTRA;
 use super::clauses::{PART, SKOLEM, each_child};
 use super::terms::{DOMAIN, NAME};
-use crate::vc::{Labelled, Quant, Symbol, SymbolId, Term, VarId, Vc, VcSort};
+use crate::vc::{LabeledHypothesis, Quant, Symbol, SymbolId, Term, VarId, Vc, VcSort};
 
 /// The label of the axioms.
 const LABEL: &str = "background:extensionality";
@@ -55,14 +55,14 @@ impl Occurrences {
 }
 
 /// The accessors of a set or function sort: the membership or domain predicate, and the application symbols.
-struct Contents {
+struct Accessors {
     inside: SymbolId,
     values: Vec<SymbolId>,
 }
 
 /// Adds an extensionality axiom for each argument position where it can matter.
-pub(super) fn state(vc: &mut Vc) {
-    let contents = contents(vc);
+pub(super) fn add_extensionality_axioms(vc: &mut Vc) {
+    let contents = accessors_by_sort(vc);
     if contents.is_empty() {
         return;
     }
@@ -81,17 +81,22 @@ pub(super) fn state(vc: &mut Vc) {
     }
     if !formulas.is_empty() {
         let formula = Term::And(formulas);
-        vc.hypotheses.push(Labelled { label: LABEL.to_owned(), tier: EXTRA, is_close: false, formula });
+        vc.hypotheses.push(LabeledHypothesis {
+            label: LABEL.to_owned(),
+            tier: EXTRA,
+            is_close: false,
+            formula,
+        });
     }
 }
 
 /// The accessors of each set and function sort.
-fn contents(vc: &Vc) -> BTreeMap<VcSort, Contents> {
-    let mut found: BTreeMap<VcSort, Contents> = BTreeMap::new();
+fn accessors_by_sort(vc: &Vc) -> BTreeMap<VcSort, Accessors> {
+    let mut found: BTreeMap<VcSort, Accessors> = BTreeMap::new();
     for (id, symbol) in vc.symbols.iter_enumerated() {
         let is_inside = symbol.name.starts_with("in:") || symbol.name.starts_with(&format!("{DOMAIN}:"));
         if let (true, Some(sort)) = (is_inside, symbol.args.last()) {
-            found.insert(*sort, Contents { inside: id, values: Vec::new() });
+            found.insert(*sort, Accessors { inside: id, values: Vec::new() });
         }
     }
     for (id, symbol) in vc.symbols.iter_enumerated() {
@@ -109,7 +114,7 @@ fn contents(vc: &Vc) -> BTreeMap<VcSort, Contents> {
 /// Records the sets and functions that occur as arguments; `known` is the polarity of `term`, if it has one.
 fn collect_arguments(
     vc: &Vc,
-    contents: &BTreeMap<VcSort, Contents>,
+    contents: &BTreeMap<VcSort, Accessors>,
     term: &Term,
     known: Option<bool>,
     into: &mut BTreeMap<ArgPosition, Occurrences>,
@@ -165,11 +170,11 @@ fn collect_arguments(
 /// An unused variable number.
 fn next_variable(vc: &Vc) -> usize {
     fn last(term: &Term) -> usize {
-        let own = match term {
+        let at_top = match term {
             Term::Quant(quant) => quant.vars.iter().map(|(id, _)| id.index()).max().unwrap_or(0),
             _ => 0,
         };
-        let mut found = own;
+        let mut found = at_top;
         each_child(term, |child| found = found.max(last(child)));
         found
     }
@@ -177,7 +182,7 @@ fn next_variable(vc: &Vc) -> usize {
 }
 
 /// Declares the Skolem functions for a point at which two elements of a sort differ.
-fn difference(vc: &mut Vc, sort: VcSort, contents: &Contents) -> Vec<SymbolId> {
+fn difference(vc: &mut Vc, sort: VcSort, contents: &Accessors) -> Vec<SymbolId> {
     let args = &vc.symbols[contents.inside].args;
     let results: Vec<VcSort> = args[..args.len() - 1].to_vec();
     results
@@ -193,7 +198,7 @@ fn difference(vc: &mut Vc, sort: VcSort, contents: &Contents) -> Vec<SymbolId> {
 fn axiom(
     vc: &Vc,
     (symbol, position): ArgPosition,
-    contents: &Contents,
+    contents: &Accessors,
     witness: &[SymbolId],
     next: &mut usize,
 ) -> Term {

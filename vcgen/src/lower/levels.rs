@@ -16,7 +16,7 @@ use lang::ids::Id;
 use lang::sort::Sort;
 use lang::typed::{Binder, Expr, ExprKind, LocalId, OperatorId, Quantifier, Time};
 
-use crate::alpha::{Key, alike, key};
+use crate::alpha::{Key, is_alpha_equivalent, key};
 use crate::decompose::definition_label;
 use crate::expr;
 use crate::obligation::{Hypothesis, Obligation, ObligationKind};
@@ -38,10 +38,10 @@ const MAX_DEPTH: usize = 1;
 const MAX_COMPARED: usize = 6;
 
 /// A hypothesis ready for lowering: its label, its tier and its formula.
-pub(super) type Leveled = (String, u8, Expr);
+pub(super) type TieredHypothesis = (String, u8, Expr);
 
 /// The hypotheses of an obligation in tier order, with the bounded unfolding of recursive operators applied.
-pub(super) fn leveled(program: &Program, obligation: &Obligation) -> Vec<Leveled> {
+pub(super) fn hypotheses_with_unfolding(program: &Program, obligation: &Obligation) -> Vec<TieredHypothesis> {
     let mut order: Vec<&Hypothesis> = obligation.hypotheses.iter().collect();
     order.sort_by_key(|hypothesis| hypothesis.tier);
     let plain =
@@ -62,12 +62,12 @@ pub(super) fn leveled(program: &Program, obligation: &Obligation) -> Vec<Leveled
         })
         .filter(|(_, operator, _)| !is_sum(program, *operator))
         .collect();
-    let mut computed = computed(program, obligation, &defined);
+    let mut computed = ground_instances(program, obligation, &defined);
     let mut out = Vec::new();
     for hypothesis in order {
         if let Some((operator, time)) = symbols.get(&hypothesis.label) {
             let more = computed.remove(&hypothesis.label).unwrap_or_default();
-            out.extend(unfolded(program, hypothesis, *operator, *time, more));
+            out.extend(twin_equations(program, hypothesis, *operator, *time, more));
         } else {
             let formula = of_twins(program, &hypothesis.formula);
             out.push((hypothesis.label.clone(), hypothesis.tier, formula));
@@ -83,23 +83,23 @@ fn is_sum(program: &Program, operator: OperatorId) -> bool {
 }
 
 /// The equations of an operator in terms of its twins.
-fn unfolded(
+fn twin_equations(
     program: &Program,
     hypothesis: &Hypothesis,
     operator: OperatorId,
     time: Time,
     computed: Vec<Expr>,
-) -> Vec<Leveled> {
+) -> Vec<TieredHypothesis> {
     let Some([first, second]) = program.twins(operator) else { return Vec::new() };
     let tier = if is_sum(program, operator) { hypothesis.tier.max(LAST) } else { hypothesis.tier };
     let levels = [(operator, first, String::new(), tier), (first, second, TWINS[0].to_owned(), tier.max(1))];
     let mut more = computed;
     levels
         .into_iter()
-        .map(|(own, below, suffix, tier)| {
-            let equations = between(&hypothesis.formula, operator, own, below);
+        .map(|(above, below, suffix, tier)| {
+            let equations = equations_between(&hypothesis.formula, operator, above, below);
             let is_function = program.recursion(operator).is_some_and(|known| known.is_function);
-            let same = same_values(program, own, below, time, is_function);
+            let same = same_values(program, above, below, time, is_function);
             let parts = [equations, same].into_iter().chain(more.drain(..));
             let formula = expr::and(parts, hypothesis.formula.span);
             (format!("{}{suffix}", hypothesis.label), tier, formula)
@@ -108,11 +108,11 @@ fn unfolded(
 }
 
 /// Renames `operator` to `above` on the left sides of its equations, and to `below` on the right sides.
-fn between(formula: &Expr, operator: OperatorId, own: OperatorId, below: OperatorId) -> Expr {
+fn equations_between(formula: &Expr, operator: OperatorId, above: OperatorId, below: OperatorId) -> Expr {
     use ExprKind as K;
-    let inner = |part: &Expr| between(part, operator, own, below);
-    let left = |part: &Expr| renamed(part, &BTreeMap::from([(operator, own)]));
-    let right = |part: &Expr| renamed(part, &BTreeMap::from([(operator, below)]));
+    let inner = |part: &Expr| equations_between(part, operator, above, below);
+    let left = |part: &Expr| rename_operators(part, &BTreeMap::from([(operator, above)]));
+    let right = |part: &Expr| rename_operators(part, &BTreeMap::from([(operator, below)]));
     let kind = match &formula.kind {
         K::And(items) => K::And(items.iter().map(inner).collect()),
         K::Quantifier(q, binders, body) => K::Quantifier(*q, binders.clone(), inner(body)),
@@ -125,21 +125,27 @@ fn between(formula: &Expr, operator: OperatorId, own: OperatorId, below: Operato
 }
 
 /// `\A x : own(x) = below(x)`; for recursive functions, pointwise equality.
-fn same_values(program: &Program, own: OperatorId, below: OperatorId, time: Time, is_function: bool) -> Expr {
-    let definition = &program.module.operators[own];
+fn same_values(
+    program: &Program,
+    above: OperatorId,
+    below: OperatorId,
+    time: Time,
+    is_function: bool,
+) -> Expr {
+    let definition = &program.module.operators[above];
     let mut binders: Vec<Binder> =
         definition.params.iter().map(|local| Binder { local: *local, domain: None }).collect();
-    let (mut own, mut below) = (program.applied(own, time), program.applied(below, time));
+    let (mut above, mut below) = (program.applied(above, time), program.applied(below, time));
     if let (Sort::Function(from, to), true) = (&definition.body.sort, is_function) {
         let local = program.fresh("x", (**from).clone(), definition.span);
         let argument = expr::local(local, (**from).clone(), definition.span);
         let value = |of: &Expr| {
             Expr::new(ExprKind::Index(of.clone(), argument.clone()), (**to).clone(), definition.span)
         };
-        (own, below) = (value(&own), value(&below));
+        (above, below) = (value(&above), value(&below));
         binders.push(Binder { local, domain: None });
     }
-    expr::quantifier(Quantifier::Forall, binders, expr::equal(&own, &below))
+    expr::quantifier(Quantifier::Forall, binders, expr::equal(&above, &below))
 }
 
 /// Extends a formula that quantifies over the arguments of recursive operators with copies for their twins.
@@ -151,7 +157,7 @@ fn of_twins(program: &Program, formula: &Expr) -> Expr {
     }
     let at = |level: usize| {
         let map = found.iter().filter_map(|id| program.twins(*id).map(|twins| (*id, twins[level]))).collect();
-        renamed(formula, &map)
+        rename_operators(formula, &map)
     };
     expr::and([formula.clone(), at(0), at(1)], formula.span)
 }
@@ -182,8 +188,8 @@ fn below_binders(program: &Program, e: &Expr, bound: &mut Vec<LocalId>, found: &
 }
 
 /// Renames operators in an expression.
-fn renamed(e: &Expr, names: &BTreeMap<OperatorId, OperatorId>) -> Expr {
-    let mapped = expr::map_children(e, &mut |child| renamed(child, names));
+fn rename_operators(e: &Expr, names: &BTreeMap<OperatorId, OperatorId>) -> Expr {
+    let mapped = expr::map_children(e, &mut |child| rename_operators(child, names));
     match &mapped.kind {
         ExprKind::Apply(id, args, time) if names.contains_key(id) => {
             Expr::new(ExprKind::Apply(names[id], args.clone(), *time), mapped.sort.clone(), mapped.span)
@@ -196,7 +202,7 @@ fn renamed(e: &Expr, names: &BTreeMap<OperatorId, OperatorId>) -> Expr {
 /// numbers are unfolded transitively; applications to sets or functions are unfolded once and one step
 /// further. The instances are rewritten, and since rewriting knows the set constructors, it decides more than
 /// the solver would.
-fn computed(
+fn ground_instances(
     program: &Program,
     obligation: &Obligation,
     defined: &[(&Hypothesis, OperatorId, Time)],
@@ -234,14 +240,15 @@ fn computed(
 /// The congruence `s = t => Op(s) = Op(t)`. It is valid anyway, but makes the solver compare two sequences
 /// item by item, such as `Tail(Append(s, x))` in a goal and `Append(Tail(s), x)` in an induction hypothesis.
 fn same_if_equal(one: &Expr, other: &Expr) -> Option<Expr> {
-    let (ExprKind::Apply(own, args, time), ExprKind::Apply(its, others, when)) = (&one.kind, &other.kind)
+    let (ExprKind::Apply(callee, args, time), ExprKind::Apply(its, others, when)) = (&one.kind, &other.kind)
     else {
         return None;
     };
-    if (own, time) != (its, when) {
+    if (callee, time) != (its, when) {
         return None;
     }
-    let different: Vec<_> = args.iter().zip(others).filter(|(left, right)| !alike(left, right)).collect();
+    let different: Vec<_> =
+        args.iter().zip(others).filter(|(left, right)| !is_alpha_equivalent(left, right)).collect();
     let [(left, right)] = different[..] else { return None };
     matches!(left.sort, Sort::Function(..))
         .then(|| expr::implies(&expr::equal(left, right), &expr::equal(one, other)))
@@ -334,18 +341,18 @@ fn instance(
         (ExprKind::Apply(..), ExprKind::Apply(..)) => (&left, value),
         _ => return None,
     };
-    let (ExprKind::Apply(_, names, _), ExprKind::Apply(own, args, at)) = (&of_left.kind, &of_value.kind)
+    let (ExprKind::Apply(_, names, _), ExprKind::Apply(callee, args, at)) = (&of_left.kind, &of_value.kind)
     else {
         return None;
     };
-    if *own != operator || *at != time {
+    if *callee != operator || *at != time {
         return None;
     }
     for (name, arg) in names.iter().zip(args) {
         map.insert(local(name)?, arg.clone());
     }
     let guards = binders.iter().filter_map(|binder| {
-        binder.domain.as_ref().map(|domain| expr::is_in(&program.named(binder.local), domain))
+        binder.domain.as_ref().map(|domain| expr::is_in(&program.local_expr(binder.local), domain))
     });
     let whole = expr::implies(&expr::and(guards, body.span), &body);
     Some(rewrite_closed(program, &expr::substitute(program, &whole, &map)))
@@ -369,10 +376,10 @@ fn local(name: &Expr) -> Option<LocalId> {
 /// for a twin.
 pub(super) fn symbol(program: &Program, operator: OperatorId, time: Time) -> String {
     let prime = if time == Time::Next { "'" } else { "" };
-    let (own, suffix) = match program.twin_of(operator) {
-        Some((own, position)) => (own, TWINS[position]),
+    let (original, suffix) = match program.twin_of(operator) {
+        Some((original, position)) => (original, TWINS[position]),
         None => (operator, ""),
     };
-    let name = &program.module.operators[own].name;
-    format!("{name}@{}{prime}{suffix}", own.index())
+    let name = &program.module.operators[original].name;
+    format!("{name}@{}{prime}{suffix}", original.index())
 }

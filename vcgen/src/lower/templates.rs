@@ -16,45 +16,45 @@ use super::clauses::{Clause, Vars};
 use crate::vc::{Quant, Symbol, SymbolId, Term, VarId, Vc, VcSort, VcSortId};
 
 /// The cache key: the hypothesis's address, its label if it is a definition, and whether lengths matter.
-pub(super) type Identity = (usize, String, bool);
+pub(super) type TemplateKey = (usize, String, bool);
 
 /// The templates of a program.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Templates {
     /// The hypotheses seen so far. Many occur only once, so a template is made at the second occurrence.
-    met: BTreeSet<Identity>,
-    known: BTreeMap<Identity, Arc<Template>>,
+    met: BTreeSet<TemplateKey>,
+    known: BTreeMap<TemplateKey, Arc<Template>>,
 }
 
 impl Templates {
     /// The cache key of a hypothesis.
-    pub(super) fn identity(formula: &Expr, label: &str, has_lengths: bool) -> Identity {
+    pub(super) fn identity(formula: &Expr, label: &str, has_lengths: bool) -> TemplateKey {
         let definition = if label.starts_with("definition:") { label.to_owned() } else { String::new() };
         (formula.address(), definition, has_lengths)
     }
 
-    pub(super) fn find(&self, identity: &Identity) -> Option<Arc<Template>> {
+    pub(super) fn find(&self, identity: &TemplateKey) -> Option<Arc<Template>> {
         self.known.get(identity).cloned()
     }
 
     /// Records an occurrence of a hypothesis; returns whether it was seen before.
-    pub(super) fn meet(&mut self, identity: &Identity) -> bool {
+    pub(super) fn record_occurrence(&mut self, identity: &TemplateKey) -> bool {
         !self.met.insert(identity.clone())
     }
 
-    pub(super) fn keep(&mut self, identity: Identity, template: Template) {
+    pub(super) fn insert(&mut self, identity: TemplateKey, template: Template) {
         self.known.insert(identity, Arc::new(template));
     }
 }
 
 /// The first use of a symbol or sort by a hypothesis.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub(super) enum Touch {
+pub(super) enum FirstUse {
     Sort(VcSortId),
     Symbol(SymbolId),
 }
 
-impl Touch {
+impl FirstUse {
     fn sort(self) -> Option<VcSort> {
         match self {
             Self::Sort(id) => Some(VcSort::Uninterpreted(id)),
@@ -66,9 +66,9 @@ impl Touch {
 /// The symbols, sorts and variables that lowering a hypothesis used.
 #[derive(Clone, Debug)]
 pub(super) struct Recording {
-    pub(super) identity: Identity,
+    pub(super) identity: TemplateKey,
     pub(super) formula: Expr,
-    pub(super) touched: Vec<Touch>,
+    pub(super) touched: Vec<FirstUse>,
     pub(super) noticed: Vec<Expr>,
     /// The number of the last variable before this hypothesis.
     pub(super) base: usize,
@@ -77,7 +77,7 @@ pub(super) struct Recording {
 
 /// A clause of a hypothesis, or its final form with triggers if that is independent of the rest of the VC.
 #[derive(Clone, Debug)]
-pub(super) enum Part {
+pub(super) enum TemplatePart {
     Clause(Clause),
     Whole(Term),
 }
@@ -87,14 +87,14 @@ pub(super) enum Part {
 pub(crate) struct Template {
     /// Keeps the expression, whose address identifies it, alive.
     _formula: Expr,
-    order: Vec<Touch>,
+    order: Vec<FirstUse>,
     sorts: Vec<String>,
     symbols: Vec<Symbol>,
     /// The symbols that clausification introduced: their name prefixes and their sorts.
     made: Vec<(&'static str, Vec<VcSort>, VcSort)>,
     pub(super) noticed: Vec<Expr>,
     pub(super) n_vars: usize,
-    parts: Vec<Part>,
+    parts: Vec<TemplatePart>,
 }
 
 /// Maps the local ids of a template to the ids of one VC.
@@ -106,7 +106,7 @@ pub(super) struct IdMap {
 }
 
 /// The symbol table of a VC, in which symbols and sorts are looked up by name.
-pub(super) trait Table {
+pub(super) trait SymbolTable {
     fn sort(&mut self, name: &str) -> VcSortId;
     fn find(&self, name: &str) -> Option<SymbolId>;
     fn add(&mut self, symbol: Symbol) -> SymbolId;
@@ -117,7 +117,7 @@ pub(super) trait Table {
 impl Template {
     /// Declares in a VC the symbols and sorts that lowering the hypothesis would. `base` is the number of the
     /// VC's last variable.
-    pub(super) fn replay(&self, table: &mut impl Table, base: usize) -> IdMap {
+    pub(super) fn replay(&self, table: &mut impl SymbolTable, base: usize) -> IdMap {
         let mut numbers = IdMap {
             sorts: vec![None; self.sorts.len()],
             symbols: vec![SymbolId::from_index(0); self.symbols.len()],
@@ -125,15 +125,15 @@ impl Template {
         };
         for touch in &self.order {
             match touch {
-                Touch::Sort(own) => {
-                    self.sort(table, &mut numbers, *own);
+                FirstUse::Sort(template_sort) => {
+                    self.sort(table, &mut numbers, *template_sort);
                 }
-                Touch::Symbol(own) => {
-                    let Symbol { name, args, result } = &self.symbols[own.index()];
+                FirstUse::Symbol(template_sort) => {
+                    let Symbol { name, args, result } = &self.symbols[template_sort.index()];
                     let symbol = table.find(name).unwrap_or_else(|| {
                         let mut of = |sort: &VcSort| match sort {
-                            VcSort::Uninterpreted(own) => {
-                                VcSort::Uninterpreted(self.sort(table, &mut numbers, *own))
+                            VcSort::Uninterpreted(template_sort) => {
+                                VcSort::Uninterpreted(self.sort(table, &mut numbers, *template_sort))
                             }
                             VcSort::Bool | VcSort::Int => *sort,
                         };
@@ -142,20 +142,21 @@ impl Template {
                         table.add(Symbol { name: name.clone(), args, result })
                     });
                     table.mention(name, symbol);
-                    numbers.symbols[own.index()] = symbol;
+                    numbers.symbols[template_sort.index()] = symbol;
                 }
             }
         }
         numbers
     }
 
-    fn sort(&self, table: &mut impl Table, numbers: &mut IdMap, own: VcSortId) -> VcSortId {
-        *numbers.sorts[own.index()].get_or_insert_with(|| table.sort(&self.sorts[own.index()]))
+    fn sort(&self, table: &mut impl SymbolTable, numbers: &mut IdMap, template_sort: VcSortId) -> VcSortId {
+        *numbers.sorts[template_sort.index()]
+            .get_or_insert_with(|| table.sort(&self.sorts[template_sort.index()]))
     }
 
     /// The clauses of the hypothesis with the ids of `vc`; `count` numbers the symbols that clausification
     /// introduces.
-    pub(super) fn parts(&self, vc: &mut Vc, mut numbers: IdMap, count: &mut usize) -> Vec<Part> {
+    pub(super) fn parts(&self, vc: &mut Vc, mut numbers: IdMap, count: &mut usize) -> Vec<TemplatePart> {
         for (prefix, args, result) in &self.made {
             *count += 1;
             let name = format!("{prefix}{count}");
@@ -170,14 +171,14 @@ impl Template {
 impl IdMap {
     fn sort(&self, sort: VcSort) -> VcSort {
         match sort {
-            VcSort::Uninterpreted(own) => {
-                VcSort::Uninterpreted(self.sorts[own.index()].expect("the sorts of variables were recorded"))
-            }
+            VcSort::Uninterpreted(template_sort) => VcSort::Uninterpreted(
+                self.sorts[template_sort.index()].expect("the sorts of variables were recorded"),
+            ),
             VcSort::Bool | VcSort::Int => sort,
         }
     }
 
-    fn part(&self, part: &Part) -> Part {
+    fn part(&self, part: &TemplatePart) -> TemplatePart {
         part.map(
             &mut |symbol| self.symbols[symbol.index()],
             &mut |id| VarId::from_index(id.index() + self.base),
@@ -186,7 +187,7 @@ impl IdMap {
     }
 }
 
-impl Part {
+impl TemplatePart {
     /// The underlying term: the body of a clause, or the whole formula.
     pub(super) fn term(&self) -> &Term {
         match self {
@@ -264,8 +265,8 @@ pub(super) fn template(
     vc: &Vc,
     recording: Recording,
     made: &[(&'static str, SymbolId)],
-    parts: &[Part],
-) -> Option<(Identity, Template)> {
+    parts: &[TemplatePart],
+) -> Option<(TemplateKey, Template)> {
     let Recording { identity, formula, touched, noticed, base, n_vars } = recording;
     let mut sorts: BTreeMap<VcSortId, VcSortId> = BTreeMap::new();
     let mut names: Vec<String> = Vec::new();
@@ -279,20 +280,20 @@ pub(super) fn template(
     let mut positions: BTreeMap<SymbolId, SymbolId> = BTreeMap::new();
     let mut symbols: Vec<Symbol> = Vec::new();
     let mut order = Vec::new();
-    let met: BTreeSet<VcSort> = touched.iter().copied().filter_map(Touch::sort).collect();
+    let met: BTreeSet<VcSort> = touched.iter().copied().filter_map(FirstUse::sort).collect();
     for touch in touched {
         order.push(match touch {
-            Touch::Sort(id) => match sort_of(VcSort::Uninterpreted(id)) {
-                VcSort::Uninterpreted(own) => Touch::Sort(own),
+            FirstUse::Sort(id) => match sort_of(VcSort::Uninterpreted(id)) {
+                VcSort::Uninterpreted(sort_id) => FirstUse::Sort(sort_id),
                 VcSort::Bool | VcSort::Int => continue,
             },
-            Touch::Symbol(id) => {
+            FirstUse::Symbol(id) => {
                 let Symbol { name, args, result } = &vc.symbols[id];
                 let args = args.iter().map(|sort| sort_of(*sort)).collect();
                 symbols.push(Symbol { name: name.clone(), args, result: sort_of(*result) });
-                let own = SymbolId::from_index(symbols.len() - 1);
-                positions.insert(id, own);
-                Touch::Symbol(own)
+                let sort_id = SymbolId::from_index(symbols.len() - 1);
+                positions.insert(id, sort_id);
+                FirstUse::Symbol(sort_id)
             }
         });
     }
@@ -312,9 +313,9 @@ pub(super) fn template(
         .collect();
     // Every id in the clauses must have been recorded; otherwise the template is not cached.
     let mut is_whole = true;
-    let mut known = |own: Option<usize>| {
-        is_whole &= own.is_some();
-        own.unwrap_or_default()
+    let mut known = |sort_id: Option<usize>| {
+        is_whole &= sort_id.is_some();
+        sort_id.unwrap_or_default()
     };
     let known = RefCell::new(&mut known);
     let parts = parts
@@ -322,8 +323,8 @@ pub(super) fn template(
         .map(|part| {
             part.map(
                 &mut |id| {
-                    let own = positions.get(&id).map(|own| own.index());
-                    SymbolId::from_index((*known.borrow_mut())(own))
+                    let sort_id = positions.get(&id).map(|sort_id| sort_id.index());
+                    SymbolId::from_index((*known.borrow_mut())(sort_id))
                 },
                 &mut |id| VarId::from_index((*known.borrow_mut())(id.index().checked_sub(base))),
                 &mut |sort| {

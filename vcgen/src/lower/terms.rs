@@ -7,9 +7,9 @@ pub(super) mod declared;
 mod equality;
 mod instances;
 mod membership;
+mod miniscoping;
 mod names;
 mod records;
-mod scope;
 mod sequences;
 mod symbols;
 
@@ -22,13 +22,13 @@ use lang::typed::{Binder, Comparison, Expr, ExprKind, Form, LocalId, Quantifier}
 
 use super::clauses::Lowered;
 use super::templates::{Recording, Templates};
-use super::{has, levels};
+use super::{contains_form, levels};
 use crate::alpha::Key;
 use crate::obligation::Obligation;
 use crate::program::Program;
 use crate::rewrite::rewrite_closed;
 use crate::vc::{ArithOp, Quant, SymbolId, Term, VarId, Vc, VcSort};
-use cardinality::Measured;
+use cardinality::MeasuredSets;
 use symbols::Symbols;
 
 /// The name prefix of the symbols that name descriptions.
@@ -93,7 +93,7 @@ pub(super) struct Lowering<'p> {
     /// polarity.
     quantified_sorts: BTreeSet<Sort>,
     /// Sets under `Cardinality` and `IsFiniteSet`.
-    measured: Measured,
+    measured: MeasuredSets,
     /// Whether the obligation mentions lengths; if not, no length axioms are needed.
     has_lengths: bool,
     /// Whether the exact elements of sets of size one or two matter.
@@ -128,9 +128,9 @@ impl<'p> Lowering<'p> {
             strings: IndexSet::new(),
             axioms: Vec::new(),
             quantified_sorts: BTreeSet::new(),
-            measured: Measured::default(),
-            has_lengths: has(obligation, Form::Length),
-            counts_few: has(obligation, Form::Few),
+            measured: MeasuredSets::default(),
+            has_lengths: contains_form(obligation, Form::Length),
+            counts_few: contains_form(obligation, Form::SmallCardinality),
         }
     }
 
@@ -188,11 +188,11 @@ impl<'p> Lowering<'p> {
         let mut vars = Vec::new();
         let mut saved = Vec::new();
         for local in locals {
-            let own = self.fresh_vars(&self.program.sort_of(*local));
-            let terms = own.iter().map(|(id, _)| Term::Var(*id)).collect();
+            let local_vars = self.fresh_vars(&self.program.sort_of(*local));
+            let terms = local_vars.iter().map(|(id, _)| Term::Var(*id)).collect();
             saved.push((*local, self.env.insert(*local, terms)));
             self.bound.push(*local);
-            vars.extend(own);
+            vars.extend(local_vars);
         }
         let result = body(self);
         // Nested binders have restored their own entries; restore the outer values.
@@ -245,13 +245,13 @@ impl<'p> Lowering<'p> {
             }
             return Lowered::Known(template, numbers);
         }
-        if !templates.borrow_mut().meet(&identity) {
+        if !templates.borrow_mut().record_occurrence(&identity) {
             return Lowered::Plain(self.formula(formula, Polarity::Asserted));
         }
         let base = self.n_vars;
-        self.symbols.record();
+        self.symbols.start_recording();
         let term = self.formula(formula, Polarity::Asserted);
-        let Some((touched, noticed)) = self.symbols.recorded() else { return Lowered::Plain(term) };
+        let Some((touched, noticed)) = self.symbols.finish_recording() else { return Lowered::Plain(term) };
         let n_vars = self.n_vars - base;
         let formula = formula.clone();
         Lowered::New(term, Box::new(Recording { identity, formula, touched, noticed, base, n_vars }))
@@ -308,9 +308,9 @@ impl<'p> Lowering<'p> {
 
     fn quantifier(&mut self, q: Quantifier, binders: &[Binder], body: &Expr, polarity: Polarity) -> Term {
         if polarity == Polarity::Asserted
-            && let Some(apart) = scope::apart(q, binders, body)
+            && let Some(miniscoped) = miniscoping::miniscope(q, binders, body)
         {
-            return self.formula(&apart, polarity);
+            return self.formula(&miniscoped, polarity);
         }
         self.note_sorts(q, binders, polarity);
         if let (Quantifier::Forall, [binder]) = (q, binders) {

@@ -31,7 +31,7 @@ const MAX_PARTS: usize = 4_000;
 ///
 /// `defined` is the symbol that the clause helps to define, if any. A clause that states a consequence of
 /// that symbol is triggered by it, and so is every clause that defines a function or a name.
-pub(super) fn choose(
+pub(super) fn choose_triggers(
     vc: &Vc,
     vars: &[(VarId, VcSort)],
     body: &Term,
@@ -87,7 +87,7 @@ pub(super) fn choose(
             let mut found = covers(&usable, wanted, size);
             if !found.is_empty() {
                 let is_premise = |term: &Term| {
-                    candidates.iter().any(|own| own.term == term && (own.premise || !own.predicate))
+                    candidates.iter().any(|entry| entry.term == term && (entry.premise || !entry.predicate))
                 };
                 if defined.is_none() && !found.iter().any(|trigger| trigger.iter().all(is_premise)) {
                     found.extend(of_numbered(vars, &candidates, wanted));
@@ -116,12 +116,12 @@ fn is_of_witness(vc: &Vc) -> impl Fn(&Term) -> bool {
 
 /// Triggers for a lemma about a non-Boolean operator: its application, with as few guards as necessary.
 fn of_operators(vc: &Vc, candidates: &[Candidate<'_>], wanted: VarSet) -> Vec<Vec<Term>> {
-    let is_operator = |own: &Candidate<'_>| own.flat && !own.predicate;
-    let is_guard = |own: &Candidate<'_>| own.premise && own.predicate && !is_of_witness(vc)(own.term);
+    let is_operator = |entry: &Candidate<'_>| entry.flat && !entry.predicate;
+    let is_guard = |entry: &Candidate<'_>| entry.premise && entry.predicate && !is_of_witness(vc)(entry.term);
     let usable: Vec<&Candidate<'_>> =
-        candidates.iter().filter(|own| is_operator(own) || is_guard(own)).collect();
+        candidates.iter().filter(|entry| is_operator(entry) || is_guard(entry)).collect();
     let has_operator =
-        |trigger: &Vec<Term>| usable.iter().any(|own| is_operator(own) && trigger.contains(own.term));
+        |trigger: &Vec<Term>| usable.iter().any(|entry| is_operator(entry) && trigger.contains(entry.term));
     (1..=3)
         .flat_map(|size| covers(&usable, wanted, size))
         .filter(has_operator)
@@ -139,11 +139,13 @@ fn of_numbered(vars: &[(VarId, VcSort)], candidates: &[Candidate<'_>], wanted: V
         return None;
     }
     // Avoid a matching loop: an instance for `pc[i]` that mentions `pc[next[i]]` would trigger the next one.
-    let leads_on = |own: &Candidate<'_>| {
-        candidates.iter().any(|other| matches!((own.term, other.term), (Term::App(a, _), Term::App(b, _)) if a == b && !is_value(other.term)))
+    let leads_on = |entry: &Candidate<'_>| {
+        candidates.iter().any(|other| matches!((entry.term, other.term), (Term::App(a, _), Term::App(b, _)) if a == b && !is_value(other.term)))
     };
-    let values: Vec<&Candidate<'_>> =
-        candidates.iter().filter(|own| !own.predicate && is_value(own.term) && !leads_on(own)).collect();
+    let values: Vec<&Candidate<'_>> = candidates
+        .iter()
+        .filter(|entry| !entry.predicate && is_value(entry.term) && !leads_on(entry))
+        .collect();
     (1..=2).find_map(|size| covers(&values, wanted, size).into_iter().next())
 }
 
@@ -206,14 +208,14 @@ fn converse(
 /// Whether a term is an application of `symbol` or, for an operator's symbol, a membership in or an
 /// application of its result.
 fn heads(vc: &Vc, term: &Term, symbol: SymbolId) -> bool {
-    let Term::App(own, args) = term else { return false };
+    let Term::App(head, args) = term else { return false };
     let is_operator = vc.symbols[symbol].name.contains('@');
-    *own == symbol || (is_operator && matches!(args.last(), Some(Term::App(of, _)) if *of == symbol))
+    *head == symbol || (is_operator && matches!(args.last(), Some(Term::App(of, _)) if *of == symbol))
 }
 
 /// Whether a term has an application of `symbol` as a direct argument.
 fn is_of(term: &Term, symbol: SymbolId) -> bool {
-    let is_symbol = |arg: &Term| matches!(arg, Term::App(own, _) if *own == symbol);
+    let is_symbol = |arg: &Term| matches!(arg, Term::App(head, _) if *head == symbol);
     matches!(term, Term::App(_, args) if args.iter().any(is_symbol))
 }
 
@@ -242,7 +244,7 @@ fn value_inside(vc: &Vc, trigger: &[Term], candidates: &[Candidate<'_>]) -> Opti
         return None;
     }
     let is_value = |candidate: &&Candidate<'_>| {
-        !candidate.predicate && matches!(candidate.term, Term::App(_, own) if own == args)
+        !candidate.predicate && matches!(candidate.term, Term::App(_, arguments) if arguments == args)
     };
     candidates.iter().find(is_value).map(|candidate| vec![candidate.term.clone()])
 }
@@ -253,7 +255,7 @@ fn is_value(term: &Term) -> bool {
 }
 
 fn mentions(term: &Term, symbol: SymbolId) -> bool {
-    if matches!(term, Term::App(own, _) if *own == symbol) {
+    if matches!(term, Term::App(head, _) if *head == symbol) {
         return true;
     }
     let mut found = false;
@@ -282,7 +284,7 @@ pub(super) struct Integers {
 }
 
 /// A non-Boolean ground term of the VC, preceded by its size for ordering.
-type Closed<'t> = (usize, &'t Term, VcSort);
+type GroundTerm<'t> = (usize, &'t Term, VcSort);
 
 /// Collects the ground integer terms of a VC.
 pub(super) fn ground_integers<'t>(vc: &Vc, formulas: impl Iterator<Item = &'t Term>) -> Integers {
@@ -341,7 +343,7 @@ struct GroundTerms<'t, 'v> {
     vc: &'v Vc,
     /// For each symbol without arguments, whether it has been seen.
     constants: Vec<bool>,
-    found: BTreeSet<Closed<'t>>,
+    found: BTreeSet<GroundTerm<'t>>,
 }
 
 impl<'t> GroundTerms<'t, '_> {
@@ -397,7 +399,7 @@ pub(super) fn instantiate(vc: &Vc, clause: Clause, integers: &Integers) -> Insta
     };
     let open = |covered: VarSet| -> Vec<VarId> {
         let integers = clause.vars.iter().filter(|var| is_open(var)).map(|(id, _)| *id);
-        let is_wanted = |id: &VarId| candidates.set([*id]).is_some_and(|own| !own.is_subset(covered));
+        let is_wanted = |id: &VarId| candidates.set([*id]).is_some_and(|var_set| !var_set.is_subset(covered));
         integers.filter(is_wanted).collect()
     };
     let hidden = open(mentioned(false));
@@ -425,7 +427,7 @@ pub(super) fn instantiate(vc: &Vc, clause: Clause, integers: &Integers) -> Insta
 /// `f(i)` is a trigger.
 ///
 /// The result is an instance of the clause, and equally strong, since every integer is some `i + k`.
-pub(super) fn shifted(clause: &Clause) -> Vec<Clause> {
+pub(super) fn shift_variables(clause: &Clause) -> Vec<Clause> {
     let mut out = Vec::new();
     for (id, sort) in &clause.vars {
         if *sort != VcSort::Int {
@@ -445,11 +447,11 @@ pub(super) fn shifted(clause: &Clause) -> Vec<Clause> {
 
 /// Collects each offset `k` such that `i + k` or `i - k` is an argument of an application.
 fn argument_offsets(term: &Term, id: VarId, into: &mut Vec<(ArithOp, Term)>) {
-    let is_own = |term: &Term| matches!(term, Term::Var(own) if *own == id);
+    let is_variable = |term: &Term| matches!(term, Term::Var(var_id) if *var_id == id);
     if let Term::App(_, args) = term {
         for arg in args {
             let Term::Arith(op @ (ArithOp::Add | ArithOp::Sub), left, right) = arg else { continue };
-            let offset = match (is_own(left), is_own(right)) {
+            let offset = match (is_variable(left), is_variable(right)) {
                 (true, false) => right,
                 (false, true) if *op == ArithOp::Add => left,
                 _ => continue,
@@ -575,7 +577,7 @@ mod tests {
         let body = body(&vc);
         let vars: Vec<_> = vars.iter().map(|var| (VarId::from_index(*var), sort)).collect();
         let candidates = Candidates::of(&vc, &body);
-        let triggers = choose(&vc, &vars, &body, candidates, defined.map(|name| symbol(&vc, name)));
+        let triggers = choose_triggers(&vc, &vars, &body, candidates, defined.map(|name| symbol(&vc, name)));
         // Print the triggers with a dummy body.
         let body = Term::Bool(true);
         vc.goal =
@@ -593,7 +595,7 @@ mod tests {
     }
 
     #[test]
-    fn what_says_where_a_value_lies_waits_for_the_value() {
+    fn a_typing_clause_is_triggered_by_the_typed_term() {
         let value = |vc: &Vc| app(vc, "f", [var(1)]);
         let body = |vc: &Vc| Term::Or(vec![not(app(vc, "p", [var(1)])), app(vc, "q", [value(vc)])]);
         check(&[1], body, None, "{(f ?1)}");
@@ -627,7 +629,7 @@ mod tests {
     }
 
     #[test]
-    fn a_definition_waits_for_what_it_defines() {
+    fn a_definition_is_triggered_by_the_defined_term() {
         let body = |vc: &Vc| {
             let image = app(vc, "f", [var(1)]);
             Term::Or(vec![not(app(vc, "p", [var(1)])), Term::Eq(image.into(), app(vc, "c", []).into())])
@@ -637,7 +639,7 @@ mod tests {
     }
 
     #[test]
-    fn what_a_clause_claims_of_its_own_witness_is_no_trigger() {
+    fn skolem_terms_in_conclusions_are_not_triggers() {
         let body = |vc: &Vc| {
             Term::Or(vec![
                 app(vc, "p", [app(vc, "f", [var(1)])]),

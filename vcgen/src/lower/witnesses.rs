@@ -10,7 +10,7 @@
 use lang::sort::Sort;
 use lang::typed::{Binder, Expr, ExprKind, LocalId, Quantifier};
 
-use crate::alpha::alike;
+use crate::alpha::is_alpha_equivalent;
 use crate::expr;
 use crate::program::Program;
 use crate::rewrite::rewrite_closed;
@@ -19,9 +19,9 @@ use crate::rewrite::rewrite_closed;
 const MAX_STEPS: usize = 4;
 
 /// Extends the existentials of a goal with disjuncts for their guessed witnesses.
-pub(super) fn offer(program: &Program, premises: &[&Expr], goal: &Expr) -> Expr {
+pub(super) fn add_guessed_witnesses(program: &Program, premises: &[&Expr], goal: &Expr) -> Expr {
     use ExprKind as K;
-    let within = |part: &Expr| offer(program, premises, part);
+    let within = |part: &Expr| add_guessed_witnesses(program, premises, part);
     match &goal.kind {
         K::Quantifier(Quantifier::Exists, binders, body) if needs_bound(program, binders, body) => {
             let at = |bound: &Expr| expr::substitute_one(program, body, binders[0].local, bound);
@@ -30,12 +30,12 @@ pub(super) fn offer(program: &Program, premises: &[&Expr], goal: &Expr) -> Expr 
         K::Quantifier(Quantifier::Exists, binders, body) => {
             let finder = WitnessFinder { program, equations: equations(premises) };
             let found = binders.iter().enumerate().find_map(|(position, binder)| {
-                let value = finder.described(binder, body)?;
+                let value = finder.defined_witness(binder, body)?;
                 let mut rest = binders.clone();
                 rest.remove(position);
-                let own = expr::substitute_one(program, body, binder.local, &value);
+                let instantiated = expr::substitute_one(program, body, binder.local, &value);
                 let typed = binder.domain.as_ref().map(|domain| expr::is_in(&value, domain));
-                let constraint = expr::and(typed.into_iter().chain([own]), goal.span);
+                let constraint = expr::and(typed.into_iter().chain([instantiated]), goal.span);
                 Some(rewrite_closed(program, &expr::quantifier(Quantifier::Exists, rest, constraint)))
             });
             match found {
@@ -43,7 +43,7 @@ pub(super) fn offer(program: &Program, premises: &[&Expr], goal: &Expr) -> Expr 
                 None => goal.clone(),
             }
         }
-        K::Apply(..) => match hidden(program, goal) {
+        K::Apply(..) => match existential_definition(program, goal) {
             Some(hidden) => expr::or([goal.clone(), within(&hidden)], goal.span),
             None => goal.clone(),
         },
@@ -76,9 +76,10 @@ fn bounds(program: &Program, premises: &[&Expr], goal: &Expr) -> Vec<Expr> {
                 for side in [low, high] {
                     let used = bound.iter().filter(|local| expr::mentions_free(side, **local));
                     let map: Option<_> =
-                        used.map(|local| Some((*local, program.named(*like(*local)?)))).collect();
+                        used.map(|local| Some((*local, program.local_expr(*like(*local)?)))).collect();
                     let candidate = map.map(|map| expr::substitute(program, side, &map));
-                    let candidate = candidate.filter(|it| !found.iter().any(|known| alike(known, it)));
+                    let candidate =
+                        candidate.filter(|it| !found.iter().any(|known| is_alpha_equivalent(known, it)));
                     found.extend(candidate);
                 }
             }
@@ -90,7 +91,7 @@ fn bounds(program: &Program, premises: &[&Expr], goal: &Expr) -> Vec<Expr> {
 
 /// The definition of an opaque predicate, if it is an existential over integers, sets or functions. The
 /// witness for such a formula need not be an existing term.
-pub(super) fn hidden(program: &Program, formula: &Expr) -> Option<Expr> {
+pub(super) fn existential_definition(program: &Program, formula: &Expr) -> Option<Expr> {
     let ExprKind::Apply(operator, args, time) = &formula.kind else { return None };
     if !program.is_opaque(*operator) || program.is_recursive(*operator) || formula.sort != Sort::Bool {
         return None;
@@ -172,7 +173,7 @@ struct WitnessFinder<'p> {
 
 impl WitnessFinder<'_> {
     /// The set or function that `body` defines for `binder`, if it defines one.
-    fn described(&self, binder: &Binder, body: &Expr) -> Option<Expr> {
+    fn defined_witness(&self, binder: &Binder, body: &Expr) -> Option<Expr> {
         let sort = self.program.sort_of(binder.local);
         let parts = expr::conjuncts(body);
         let constraints: Vec<Constraint<'_>> = parts.iter().map(Constraint::of).collect();
@@ -188,7 +189,7 @@ impl WitnessFinder<'_> {
     /// `\A x \in S : x \in T <=> P(x)`
     fn set(binder: &Binder, sort: &Sort, constraint: &Constraint<'_>) -> Option<Expr> {
         use ExprKind as K;
-        let own = |part: &Expr| match &part.kind {
+        let member_of_witness = |part: &Expr| match &part.kind {
             K::In(element, set) if matches!(set.kind, K::Local(id) if id == binder.local) => {
                 constraint.binds(element).cloned()
             }
@@ -196,12 +197,12 @@ impl WitnessFinder<'_> {
         };
         let span = constraint.formula.span;
         let (element, condition) = match &constraint.formula.kind {
-            K::Iff(left, right) => match own(left) {
+            K::Iff(left, right) => match member_of_witness(left) {
                 Some(element) => (element, right.clone()),
-                None => (own(right)?, left.clone()),
+                None => (member_of_witness(right)?, left.clone()),
             },
-            K::Not(inner) => (own(inner)?, expr::bool(false, span)),
-            _ => (own(constraint.formula)?, expr::bool(true, span)),
+            K::Not(inner) => (member_of_witness(inner)?, expr::bool(false, span)),
+            _ => (member_of_witness(constraint.formula)?, expr::bool(true, span)),
         };
         let domain =
             element.domain.clone().or_else(|| match binder.domain.as_ref().map(|set| &set.kind) {
@@ -222,9 +223,10 @@ impl WitnessFinder<'_> {
         use ExprKind as K;
         let ([each], K::Not(same)) = (constraint.binders, &constraint.formula.kind) else { return None };
         let K::Equal(left, right) = &same.kind else { return None };
-        let is_own = |side: &Expr| matches!(side.kind, K::Local(id) if id == binder.local);
-        let (_, other) = [(left, right), (right, left)].into_iter().find(|(own, _)| is_own(own))?;
-        let element = self.program.named(each.local);
+        let is_witness = |side: &Expr| matches!(side.kind, K::Local(id) if id == binder.local);
+        let (_, other) =
+            [(left, right), (right, left)].into_iter().find(|(this_side, _)| is_witness(this_side))?;
+        let element = self.program.local_expr(each.local);
         let fits = each.domain.as_ref()?.sort == *sort;
         let set = Expr::new(
             K::SetFilter(each.clone(), expr::not(&expr::is_in(&element, other))),
@@ -242,10 +244,10 @@ impl WitnessFinder<'_> {
         constraints: &[Constraint<'_>],
     ) -> Option<Expr> {
         use ExprKind as K;
-        let is_own = |e: &Expr| matches!(e.kind, K::Local(id) if id == binder.local);
+        let is_witness = |e: &Expr| matches!(e.kind, K::Local(id) if id == binder.local);
         let span = constraints.first()?.formula.span;
         let argument = self.program.fresh("x", from.clone(), span);
-        let argument_is = |e: &Expr| expr::equal(&self.program.named(argument), e);
+        let argument_is = |e: &Expr| expr::equal(&self.program.local_expr(argument), e);
         // Each value with the condition under which it applies; the last one is the default.
         let mut values: Vec<(Expr, Expr)> = Vec::new();
         let mut domain = match binder.domain.as_ref().map(|set| &set.kind) {
@@ -260,20 +262,22 @@ impl WitnessFinder<'_> {
                     continue;
                 }
                 match &left.kind {
-                    K::Domain(function) if is_own(function) && domain.is_none() => {
+                    K::Domain(function) if is_witness(function) && domain.is_none() => {
                         domain = Some(right.clone());
                     }
-                    K::Len(function) if is_own(function) && domain.is_none() => {
+                    K::Len(function) if is_witness(function) && domain.is_none() => {
                         let one = Expr::new(K::Int(1), Sort::Int, span);
                         let set = Sort::Set(Sort::Int.into());
                         domain = Some(Expr::new(K::Range(one, right.clone()), set, span));
                     }
-                    K::Index(function, at) if is_own(function) && !expr::mentions_free(at, binder.local) => {
+                    K::Index(function, at)
+                        if is_witness(function) && !expr::mentions_free(at, binder.local) =>
+                    {
                         let Some(value) = self.value_at(constraint, at, right, argument) else { continue };
                         let binder = constraint.binds(at);
                         let bound = binder.and_then(|binder| binder.domain.clone());
                         let condition = match (&bound, binder) {
-                            (Some(domain), _) => expr::is_in(&self.program.named(argument), domain),
+                            (Some(domain), _) => expr::is_in(&self.program.local_expr(argument), domain),
                             (None, None) if constraint.binders.is_empty() => argument_is(at),
                             (None, _) => expr::bool(true, span),
                         };
@@ -304,7 +308,7 @@ impl WitnessFinder<'_> {
         value: &Expr,
         argument: LocalId,
     ) -> Option<Expr> {
-        let named = self.program.named(argument);
+        let named = self.program.local_expr(argument);
         let is_bound = |local: &LocalId| constraint.binders.iter().any(|binder| binder.local == *local);
         let mut value = value.clone();
         for _ in 0..=MAX_STEPS {
@@ -320,7 +324,8 @@ impl WitnessFinder<'_> {
     /// Rewrites one function application in `e` with an equation from the premises.
     fn unfolded(&self, e: &Expr) -> Option<Expr> {
         if let ExprKind::Index(function, at) = &e.kind
-            && let Some(equation) = self.equations.iter().find(|equation| alike(&equation.function, function))
+            && let Some(equation) =
+                self.equations.iter().find(|equation| is_alpha_equivalent(&equation.function, function))
         {
             return Some(expr::substitute_one(self.program, &equation.value, equation.argument, at));
         }
@@ -338,7 +343,7 @@ impl WitnessFinder<'_> {
 
 /// Replaces each subexpression that is alpha-equivalent to `part` with `by`.
 fn replace(e: &Expr, part: &Expr, by: &Expr) -> Expr {
-    if alike(e, part) {
+    if is_alpha_equivalent(e, part) {
         return by.clone();
     }
     expr::map_children(e, &mut |child| replace(child, part, by))

@@ -42,7 +42,7 @@ impl<'a> SharedPrinter<'a> {
         obligation: &Obligation,
         is_wanted: impl Fn(&Hypothesis) -> bool,
     ) -> Statement {
-        let mut free = Free::default();
+        let mut free = FreeNames::default();
         let goal = self.formula(&mut free, &obligation.goal);
         let wanted = obligation.hypotheses.iter().enumerate().filter(|(_, hypothesis)| is_wanted(hypothesis));
         let hypotheses = wanted
@@ -52,21 +52,21 @@ impl<'a> SharedPrinter<'a> {
     }
 
     /// A formula on one line, reusing the names that `free` has assigned to free variables.
-    fn formula(&mut self, free: &mut Free, formula: &Expr) -> String {
-        let mut met = IndexSet::new();
-        collect_locals(formula, &mut met);
+    fn formula(&mut self, free: &mut FreeNames, formula: &Expr) -> String {
+        let mut locals = IndexSet::new();
+        collect_locals(formula, &mut locals);
         let mut bound = BTreeSet::new();
         collect_bound(formula, &mut bound);
-        let (bound, own_free): (Vec<LocalId>, Vec<LocalId>) =
-            met.into_iter().partition(|local| bound.contains(local));
+        let (bound, free_locals): (Vec<LocalId>, Vec<LocalId>) =
+            locals.into_iter().partition(|local| bound.contains(local));
         let mut taken: BTreeSet<String> = BTreeSet::new();
-        for local in own_free {
+        for local in free_locals {
             let spelling = free.spelling(self.program, local);
             self.module.locals[local].name.clone_from(&spelling);
             taken.insert(spelling);
         }
         for local in bound {
-            let spelling = unused(&self.program.local(local).name, &taken);
+            let spelling = unused_name(&self.program.local(local).name, &taken);
             self.module.locals[local].name.clone_from(&spelling);
             taken.insert(spelling);
         }
@@ -76,17 +76,17 @@ impl<'a> SharedPrinter<'a> {
 
 /// The printed names of the free variables of an obligation.
 #[derive(Debug, Default)]
-struct Free {
+struct FreeNames {
     spellings: BTreeMap<LocalId, String>,
     taken: BTreeSet<String>,
 }
 
-impl Free {
+impl FreeNames {
     fn spelling(&mut self, program: &Program, local: LocalId) -> String {
         if let Some(known) = self.spellings.get(&local) {
             return known.clone();
         }
-        let spelling = unused(&program.local(local).name, &self.taken);
+        let spelling = unused_name(&program.local(local).name, &self.taken);
         self.taken.insert(spelling.clone());
         self.spellings.insert(local, spelling.clone());
         spelling
@@ -94,7 +94,7 @@ impl Free {
 }
 
 /// The name itself, or else the first of `name_2`, `name_3`, ... that is not taken.
-fn unused(name: &str, taken: &BTreeSet<String>) -> String {
+fn unused_name(name: &str, taken: &BTreeSet<String>) -> String {
     if !taken.contains(name) {
         return name.to_owned();
     }

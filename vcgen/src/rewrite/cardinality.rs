@@ -8,7 +8,7 @@ use lang::sort::Sort;
 use lang::typed::{Arithmetic, Binder, BuiltinSet, Expr, ExprKind, LocalId};
 
 use super::Rewriter;
-use crate::alpha::alike;
+use crate::alpha::is_alpha_equivalent;
 use crate::expr;
 
 /// Maximum length of an enumeration that is counted by cases when its elements may be equal.
@@ -31,7 +31,7 @@ impl Rewriter<'_> {
         match &set.kind {
             K::SetEnum(_) | K::Range(..) | K::Builtin(BuiltinSet::Boolean) => expr::bool(true, span),
             K::Builtin(BuiltinSet::Nat | BuiltinSet::Int) => expr::bool(false, span),
-            K::Union(left, right) => self.becomes(expr, &expr::and([of(left), of(right)], span)),
+            K::Union(left, right) => self.rewrite_to(expr, &expr::and([of(left), of(right)], span)),
             K::If(condition, then, otherwise) => {
                 self.rewrite(&expr::formula(K::If(condition.clone(), of(then), of(otherwise)), span))
             }
@@ -271,8 +271,8 @@ impl Rewriter<'_> {
                 Some(self.rewrite(&parts))
             }
             K::SetFilter(inner, condition) => {
-                let own = expr::local(binder.local, self.program.sort_of(binder.local), set.span);
-                let condition = expr::substitute_one(self.program, condition, inner.local, &own);
+                let bound_variable = expr::local(binder.local, self.program.sort_of(binder.local), set.span);
+                let condition = expr::substitute_one(self.program, condition, inner.local, &bound_variable);
                 let body = expr::and([condition, body.clone()], set.span);
                 let binder = Binder { local: binder.local, domain: inner.domain.clone() };
                 Some(self.rewrite(&same(K::SetFilter(binder, body))))
@@ -287,10 +287,10 @@ impl Rewriter<'_> {
         use ExprKind as K;
         let same = |kind| Expr::new(kind, set.sort.clone(), set.span);
         let value = compared_value(body, binder.local)?;
-        let own = expr::local(binder.local, self.program.sort_of(binder.local), set.span);
-        let known = [expr::is_in(&own, domain), expr::not(&expr::equal(&own, &value))];
+        let bound_variable = expr::local(binder.local, self.program.sort_of(binder.local), set.span);
+        let known = [expr::is_in(&bound_variable, domain), expr::not(&expr::equal(&bound_variable, &value))];
         let elsewhere = self.under(&known, |this| this.rewrite(body));
-        if compared_value(&elsewhere, binder.local).is_some_and(|again| alike(&again, &value)) {
+        if compared_value(&elsewhere, binder.local).is_some_and(|again| is_alpha_equivalent(&again, &value)) {
             return None;
         }
         let others = same(K::SetFilter(binder.clone(), elsewhere));
@@ -336,7 +336,7 @@ impl Rewriter<'_> {
             }
             K::SetFilter(..) => {
                 let parts = self.distribute(domain, depth);
-                (!alike(&parts, domain)).then(|| over(self, &parts))
+                (!is_alpha_equivalent(&parts, domain)).then(|| over(self, &parts))
             }
             _ => None,
         }

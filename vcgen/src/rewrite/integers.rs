@@ -15,7 +15,7 @@ use lang::source::Span;
 use lang::typed::{Arithmetic, BuiltinSet, Comparison, Expr, ExprKind};
 
 use super::Rewriter;
-use crate::alpha::{Key, alike, key};
+use crate::alpha::{Key, is_alpha_equivalent, key};
 use crate::expr;
 
 /// With more known bounds than this, pairs of them are not tried.
@@ -33,7 +33,7 @@ pub(crate) struct Linear {
 }
 
 /// The identity of a sum: its terms with their coefficients, and its constant.
-pub(super) type Identity = (Vec<(Key, i128)>, i128);
+pub(super) type SumKey = (Vec<(Key, i128)>, i128);
 
 /// A known fact about a sum.
 #[derive(Clone, Debug)]
@@ -123,7 +123,7 @@ impl Linear {
         self.terms.is_empty().then_some(self.constant)
     }
 
-    fn identity(&self) -> Identity {
+    fn identity(&self) -> SumKey {
         let terms = self.terms.iter();
         (terms.map(|(key, (coefficient, _, _))| (key.clone(), *coefficient)).collect(), self.constant)
     }
@@ -190,10 +190,10 @@ pub(super) fn simplified(expr: &Expr) -> Option<Expr> {
 }
 
 /// Recognizes the maximum `IF a <= b THEN b ELSE a`, and returns its two operands.
-fn larger(expr: &Expr) -> Option<(&Expr, &Expr)> {
+fn match_maximum(expr: &Expr) -> Option<(&Expr, &Expr)> {
     let ExprKind::If(condition, then, otherwise) = &expr.kind else { return None };
     let ExprKind::Compare(Comparison::LessEqual, a, b) = &condition.kind else { return None };
-    (alike(a, otherwise) && alike(b, then)).then_some((then, otherwise))
+    (is_alpha_equivalent(a, otherwise) && is_alpha_equivalent(b, then)).then_some((then, otherwise))
 }
 
 /// Collects the bounds that follow from a formula, or from its negation if not `holds`.
@@ -212,7 +212,7 @@ pub(super) fn bounds(formula: &Expr, holds: bool, into: &mut Vec<Bound>) {
         (ExprKind::Equal(a, b), true) if a.sort == Sort::Int => {
             at_least(a, b, 0);
             at_least(b, a, 0);
-            if let Some((one, other)) = larger(b) {
+            if let Some((one, other)) = match_maximum(b) {
                 at_least(a, one, 0);
                 at_least(a, other, 0);
             }
@@ -348,7 +348,7 @@ fn follows(sum: &Linear, known: &[Arc<Linear>], with_pairs: bool) -> bool {
 }
 
 /// Splits an upper bound `e + by`, for a small `by`, into `e` and the numbers `e + 1` to `e + by`.
-pub(crate) fn grown(high: &Expr, by: i128) -> Option<(Expr, Vec<Expr>)> {
+pub(crate) fn split_upper_bound(high: &Expr, by: i128) -> Option<(Expr, Vec<Expr>)> {
     let sum = Linear::of(high)?;
     let base = sum.plus_constant(by.checked_neg()?)?;
     let new: Option<Vec<Expr>> =
@@ -357,7 +357,7 @@ pub(crate) fn grown(high: &Expr, by: i128) -> Option<(Expr, Vec<Expr>)> {
 }
 
 /// The constant `c` of a bound `e + c`; `None` if the bound is a plain number.
-pub(super) fn excess(high: &Expr) -> Option<i128> {
+pub(super) fn constant_offset(high: &Expr) -> Option<i128> {
     let sum = Linear::of(high)?;
     (!sum.terms.is_empty()).then_some(sum.constant)
 }

@@ -7,13 +7,13 @@ use lang::typed::{Expr, ExprKind, VariableId};
 
 use super::integers::{self, Bound};
 use super::patterns::{self, Pattern};
-use crate::alpha::Alike;
+use crate::alpha::AlphaEquivalent;
 use crate::expr;
 
 /// Formulas whose truth value is known.
 #[derive(Clone, Debug, Default)]
 pub struct Known {
-    values: IndexMap<Alike, bool>,
+    values: IndexMap<AlphaEquivalent, bool>,
     domains: BTreeMap<(VariableId, bool), Expr>,
     bounds: Vec<Bound>,
     patterns: Vec<Pattern>,
@@ -76,7 +76,7 @@ impl Known {
 
     /// Records the truth value of a formula, unless it already has one.
     fn enter(&mut self, base: Option<&Self>, formula: &Expr, value: bool) {
-        let formula = Alike(formula.clone());
+        let formula = AlphaEquivalent(formula.clone());
         if base.is_none_or(|base| !base.values.contains_key(&formula)) {
             self.values.entry(formula).or_insert(value);
         }
@@ -108,33 +108,33 @@ impl Known {
 
     /// Whether `FALSE` is known: the premises contradict each other.
     pub fn contradictory(&self) -> bool {
-        self.values.get(&Alike(expr::bool(false, placeholder()))) == Some(&true)
+        self.values.get(&AlphaEquivalent(expr::bool(false, placeholder()))) == Some(&true)
     }
 }
 
 /// The context at a subexpression: the caller's assumptions, and those collected on the way down.
 pub(super) struct Layers<'k> {
     base: &'k Known,
-    own: Known,
+    local: Known,
 }
 
 impl<'k> Layers<'k> {
     pub(super) fn on(base: &'k Known) -> Self {
-        Self { base, own: Known::default() }
+        Self { base, local: Known::default() }
     }
 
     /// Assumes a rewritten formula in the local layer.
     pub(super) fn assume(&mut self, formula: &Expr) {
-        self.own.assume_above(Some(self.base), formula);
+        self.local.assume_above(Some(self.base), formula);
     }
 
     pub(super) fn mark(&self) -> Mark {
-        self.own.mark()
+        self.local.mark()
     }
 
     /// Rolls the local layer back to a checkpoint.
     pub(super) fn forget(&mut self, since: Mark) {
-        self.own.forget(since);
+        self.local.forget(since);
     }
 
     /// The truth value of a rewritten formula, if known.
@@ -142,10 +142,10 @@ impl<'k> Layers<'k> {
         match &formula.kind {
             ExprKind::Bool(value) => Some(*value),
             ExprKind::Not(inner) => self.value(inner).map(|value| !value),
-            _ if self.base.values.is_empty() && self.own.values.is_empty() => None,
+            _ if self.base.values.is_empty() && self.local.values.is_empty() => None,
             _ => {
-                let formula = Alike(formula.clone());
-                self.base.values.get(&formula).or_else(|| self.own.values.get(&formula)).copied()
+                let formula = AlphaEquivalent(formula.clone());
+                self.base.values.get(&formula).or_else(|| self.local.values.get(&formula)).copied()
             }
         }
     }
@@ -157,20 +157,20 @@ impl<'k> Layers<'k> {
 
     /// The conjuncts of the assumed formulas.
     pub(super) fn formulas(&self) -> impl Iterator<Item = &Expr> {
-        self.base.formulas.iter().chain(&self.own.formulas)
+        self.base.formulas.iter().chain(&self.local.formulas)
     }
 
     /// Elements, and sets that they are known not to be in.
     pub(super) fn absent(&self) -> impl Iterator<Item = &(Expr, Expr)> {
-        self.base.absent.iter().chain(&self.own.absent)
+        self.base.absent.iter().chain(&self.local.absent)
     }
 
     pub(super) fn bounds(&self) -> impl Iterator<Item = &Bound> {
-        self.base.bounds.iter().chain(&self.own.bounds)
+        self.base.bounds.iter().chain(&self.local.bounds)
     }
 
     pub(super) fn patterns(&self) -> impl Iterator<Item = &Pattern> {
-        self.base.patterns.iter().chain(&self.own.patterns)
+        self.base.patterns.iter().chain(&self.local.patterns)
     }
 }
 

@@ -32,7 +32,7 @@ struct Tail {
 
 impl Rewriter<'_> {
     /// Records an equation that was applied.
-    pub(super) fn note(&self, rule: Rule, before: &Expr, after: &Expr) {
+    pub(super) fn record_equation(&self, rule: Rule, before: &Expr, after: &Expr) {
         if self.log.is_some() && key(before) != key(after) {
             let at = self.push(rule, before.clone(), after.clone(), Vec::new());
             self.set_tail(at, key(before), key(after));
@@ -40,12 +40,12 @@ impl Rewriter<'_> {
     }
 
     /// Records that `before` equals `after` by the definition of its constructor, and rewrites `after`.
-    pub(super) fn becomes(&mut self, before: &Expr, after: &Expr) -> Expr {
-        self.becomes_by(Rule::Form, Vec::new(), || before.clone(), after)
+    pub(super) fn rewrite_to(&mut self, before: &Expr, after: &Expr) -> Expr {
+        self.rewrite_to_by(Rule::Form, Vec::new(), || before.clone(), after)
     }
 
     /// Records that `before` equals `after` by `rule`, justified by the moves `since`, and rewrites `after`.
-    pub(super) fn becomes_by(
+    pub(super) fn rewrite_to_by(
         &mut self,
         rule: Rule,
         since: Vec<Move>,
@@ -84,7 +84,7 @@ impl Rewriter<'_> {
     }
 
     /// Applies a rule to an expression; the moves made to check its side conditions become its justification.
-    pub(super) fn framed(
+    pub(super) fn apply_rule_in_frame(
         &mut self,
         rule: Rule,
         before: impl FnOnce() -> Expr,
@@ -95,11 +95,11 @@ impl Rewriter<'_> {
         let mark = self.n_moves();
         let result = work(self);
         let before = before();
-        let (own, found) = (key(&before), key(&result));
+        let (before_key, found) = (key(&before), key(&result));
         let tail = self.log.as_ref().and_then(|log| log.borrow_mut().frames.pop().flatten());
         match tail {
-            _ if own == found => drop(self.taken_from(mark)),
-            Some(tail) if tail.result == found && tail.before == own => self.gather(mark, tail.at),
+            _ if before_key == found => drop(self.taken_from(mark)),
+            Some(tail) if tail.result == found && tail.before == before_key => self.gather(mark, tail.at),
             Some(tail) if tail.result == found && !matches!(result.kind, lang::typed::ExprKind::Bool(_)) => {
                 self.gather(mark, tail.at);
                 self.lead_to(mark, rule, before);
@@ -126,8 +126,8 @@ impl Rewriter<'_> {
         let Some(log) = &self.log else { return };
         let moves = &mut log.borrow_mut().moves;
         let since: Vec<Move> = moves.drain(mark..at).collect();
-        if let Some(own) = moves.get_mut(mark) {
-            own.since.splice(0..0, since);
+        if let Some(justified) = moves.get_mut(mark) {
+            justified.justification.splice(0..0, since);
         }
     }
 
@@ -137,7 +137,7 @@ impl Rewriter<'_> {
         let moves = &mut log.borrow_mut().moves;
         if let Some(next) = moves.get(mark) {
             let (after, known) = (next.before.clone(), next.known.clone());
-            moves.insert(mark, Move { rule, before, after, known, since: Vec::new() });
+            moves.insert(mark, Move { rule, before, after, known, justification: Vec::new() });
         }
     }
 
@@ -150,7 +150,7 @@ impl Rewriter<'_> {
             Some(_) | None => self.known.formulas().cloned().collect(),
         };
         log.known = Some((now.0, now.1, known.clone()));
-        log.moves.push(Move { rule, before, after, known, since });
+        log.moves.push(Move { rule, before, after, known, justification: since });
         log.moves.len() - 1
     }
 

@@ -10,7 +10,7 @@ use lang::source::Span;
 use lang::typed::{Binder, BuiltinSet, Comparison, Expr, ExprKind, Quantifier};
 
 use super::Rewriter;
-use crate::alpha::alike;
+use crate::alpha::is_alpha_equivalent;
 use crate::expr;
 use crate::expr::flatten_union;
 use crate::trail::Rule;
@@ -34,7 +34,9 @@ impl Rewriter<'_> {
         match &set.kind {
             K::SetEnum(items) if items.len() > MANY && items.iter().all(is_literal) => match &element.kind {
                 K::If(..) => self.chosen_membership(element, set, expr),
-                _ if is_literal(element) => expr::bool(items.iter().any(|item| alike(item, element)), span),
+                _ if is_literal(element) => {
+                    expr::bool(items.iter().any(|item| is_alpha_equivalent(item, element)), span)
+                }
                 _ => expr.clone(),
             },
             K::SetEnum(items) => {
@@ -54,26 +56,26 @@ impl Rewriter<'_> {
                 } else {
                     parts.retain(|part| !self.is_plainly_outside(element, part));
                 }
-                self.becomes(expr, &expr::or(parts.iter().map(|part| expr::is_in(element, part)), span))
+                self.rewrite_to(expr, &expr::or(parts.iter().map(|part| expr::is_in(element, part)), span))
             }
             K::Intersect(left, right) => {
                 let both = [expr::is_in(element, left), expr::is_in(element, right)];
-                self.becomes(expr, &expr::and(both, span))
+                self.rewrite_to(expr, &expr::and(both, span))
             }
             K::Minus(left, right) => {
                 let both = [expr::is_in(element, left), expr::not(&expr::is_in(element, right))];
-                self.becomes(expr, &expr::and(both, span))
+                self.rewrite_to(expr, &expr::and(both, span))
             }
             K::SetFilter(binder, body) => {
                 let Some(domain) = &binder.domain else { return expr.clone() };
                 let body = expr::substitute_one(self.program, body, binder.local, element);
-                self.becomes(expr, &expr::and([expr::is_in(element, domain), body], span))
+                self.rewrite_to(expr, &expr::and([expr::is_in(element, domain), body], span))
             }
             K::SetMap(image, binders) => {
                 let (binders, map) = self.refresh(binders);
                 let image = expr::substitute(self.program, image, &map);
                 let body = expr::equal(element, &image);
-                self.becomes(expr, &expr::quantifier(Quantifier::Exists, binders, body))
+                self.rewrite_to(expr, &expr::quantifier(Quantifier::Exists, binders, body))
             }
             K::Powerset(of) => self.included(element, of, span),
             K::BigUnion(of) => {
@@ -82,14 +84,14 @@ impl Rewriter<'_> {
                 let member = expr::local(local, set.sort.clone(), span);
                 let body = expr::is_in(element, &member);
                 let binder = Binder { local, domain: Some(of.clone()) };
-                self.becomes(expr, &expr::quantifier(Quantifier::Exists, vec![binder], body))
+                self.rewrite_to(expr, &expr::quantifier(Quantifier::Exists, vec![binder], body))
             }
             K::Range(low, high) => {
                 let at_least =
                     expr::formula(K::Compare(Comparison::LessEqual, low.clone(), element.clone()), span);
                 let at_most =
                     expr::formula(K::Compare(Comparison::LessEqual, element.clone(), high.clone()), span);
-                self.becomes(expr, &expr::and([at_least, at_most], span))
+                self.rewrite_to(expr, &expr::and([at_least, at_most], span))
             }
             K::Builtin(BuiltinSet::Int | BuiltinSet::Boolean | BuiltinSet::String) => expr::bool(true, span),
             K::Builtin(BuiltinSet::Nat) => {
@@ -103,7 +105,7 @@ impl Rewriter<'_> {
             K::Product(sets) => match &element.kind {
                 K::Tuple(items) => {
                     let parts = items.iter().zip(sets).map(|(item, set)| expr::is_in(item, set));
-                    self.becomes(expr, &expr::and(parts, span))
+                    self.rewrite_to(expr, &expr::and(parts, span))
                 }
                 _ => expr.clone(),
             },
@@ -114,7 +116,7 @@ impl Rewriter<'_> {
             K::If(condition, then, otherwise) => {
                 let then = expr::is_in(element, then);
                 let otherwise = expr::is_in(element, otherwise);
-                self.becomes(expr, &expr::formula(K::If(condition.clone(), then, otherwise), span))
+                self.rewrite_to(expr, &expr::formula(K::If(condition.clone(), then, otherwise), span))
             }
             _ => expr.clone(),
         }
@@ -126,28 +128,33 @@ impl Rewriter<'_> {
         (id, shape, sets): (RecordId, usize, &[Expr]),
         expr: &Expr,
     ) -> Expr {
-        let ExprKind::Record(_, own, values) = &element.kind else { return expr.clone() };
-        if *own == shape {
+        let ExprKind::Record(_, element_shape, values) = &element.kind else { return expr.clone() };
+        if *element_shape == shape {
             let parts = values.iter().zip(sets).map(|(value, set)| expr::is_in(value, set));
-            return self.becomes(expr, &expr::and(parts, expr.span));
+            return self.rewrite_to(expr, &expr::and(parts, expr.span));
         }
-        if self.same_field_names(id, *own, shape) { expr.clone() } else { expr::bool(false, expr.span) }
+        if self.same_field_names(id, *element_shape, shape) {
+            expr.clone()
+        } else {
+            expr::bool(false, expr.span)
+        }
     }
 
     /// Whether a record is evidently not in a record set, because the field names or literal field values
     /// differ.
     fn is_plainly_outside(&self, element: &Expr, set: &Expr) -> bool {
-        let (ExprKind::Record(id, own, values), ExprKind::RecordSet(_, shape, sets)) =
+        let (ExprKind::Record(id, element_shape, values), ExprKind::RecordSet(_, shape, sets)) =
             (&element.kind, &set.kind)
         else {
             return false;
         };
-        if own != shape {
-            return !self.same_field_names(*id, *own, *shape);
+        if element_shape != shape {
+            return !self.same_field_names(*id, *element_shape, *shape);
         }
         values.iter().zip(sets).any(|(value, set)| match &set.kind {
             ExprKind::SetEnum(items) => {
-                is_literal(value) && items.iter().all(|item| is_literal(item) && !alike(item, value))
+                is_literal(value)
+                    && items.iter().all(|item| is_literal(item) && !is_alpha_equivalent(item, value))
             }
             _ => false,
         })
@@ -161,7 +168,7 @@ impl Rewriter<'_> {
         let Sort::Function(from, to) = &function.sort else {
             return expr::is_in(function, range);
         };
-        let own_domain = Expr::new(ExprKind::Domain(function.clone()), domain.sort.clone(), span);
+        let function_domain = Expr::new(ExprKind::Domain(function.clone()), domain.sort.clone(), span);
         let local = self.program.fresh("x", (**from).clone(), span);
         let argument = expr::local(local, (**from).clone(), span);
         let value = Expr::new(ExprKind::Index(function.clone(), argument), (**to).clone(), span);
@@ -169,26 +176,26 @@ impl Rewriter<'_> {
         let binder = Binder { local, domain: Some(domain.clone()) };
         let all = expr::quantifier(Quantifier::Forall, vec![binder], body);
         let set = ExprKind::FunctionSet(domain.clone(), range.clone());
-        let own = || {
+        let original = || {
             let sort = Sort::Set(function.sort.clone().into());
             expr::is_in(function, &Expr::new(set, sort, span))
         };
-        let stated = expr::and([expr::equal(&own_domain, domain), all], span);
-        self.becomes_by(Rule::Form, Vec::new(), own, &stated)
+        let stated = expr::and([expr::equal(&function_domain, domain), all], span);
+        self.rewrite_to_by(Rule::Form, Vec::new(), original, &stated)
     }
 
     /// `S \subseteq T`.
     pub(super) fn included(&mut self, left: &Expr, right: &Expr, span: Span) -> Expr {
         let Sort::Set(element) = &left.sort else { return expr::bool(true, span) };
-        if alike(left, right) {
+        if is_alpha_equivalent(left, right) {
             return expr::bool(true, span);
         }
         let local = self.program.fresh("x", (**element).clone(), span);
         let member = expr::local(local, (**element).clone(), span);
         let binder = Binder { local, domain: Some(left.clone()) };
         let all = expr::quantifier(Quantifier::Forall, vec![binder], expr::is_in(&member, right));
-        let own = || expr::formula(ExprKind::SubsetEq(left.clone(), right.clone()), span);
-        self.becomes_by(Rule::Form, Vec::new(), own, &all)
+        let original = || expr::formula(ExprKind::SubsetEq(left.clone(), right.clone()), span);
+        self.rewrite_to_by(Rule::Form, Vec::new(), original, &all)
     }
 
     /// Rewrites `S = {} \/ \E v \in T : S = {v}` to `S \subseteq T /\ \A v, w \in S : v = w`, which needs no
@@ -206,16 +213,16 @@ impl Rewriter<'_> {
         let single = |item: &Expr| {
             let K::Quantifier(Quantifier::Exists, binders, body) = &item.kind else { return None };
             let [binder] = binders.as_slice() else { return None };
-            let is_own = |element: &Expr| matches!(element.kind, K::Local(id) if id == binder.local);
-            let is_single =
-                |set: &Expr| matches!(&set.kind, K::SetEnum(items) if items.len() == 1 && is_own(&items[0]));
+            let is_variable = |element: &Expr| matches!(element.kind, K::Local(id) if id == binder.local);
+            let is_single = |set: &Expr| matches!(&set.kind, K::SetEnum(items) if items.len() == 1 && is_variable(&items[0]));
             let (set, _) = sides(body).into_iter().find(|(_, other)| is_single(other))?;
             (!expr::mentions_free(&set, binder.local)).then(|| (set, binder.clone()))
         };
         for (position, item) in items.iter().enumerate() {
             let Some(set) = empty(item) else { continue };
             for (other, item) in items.iter().enumerate() {
-                let Some((same, binder)) = single(item).filter(|(same, _)| alike(same, &set)) else {
+                let Some((same, binder)) = single(item).filter(|(same, _)| is_alpha_equivalent(same, &set))
+                else {
                     continue;
                 };
                 let both: Vec<Binder> = [(); 2]
@@ -229,7 +236,8 @@ impl Rewriter<'_> {
                 if let Some(domain) = &binder.domain {
                     all.insert(0, expr::formula(K::SubsetEq(set.clone(), domain.clone()), span));
                 }
-                let kept = items.iter().enumerate().filter(|(own, _)| *own != position && *own != other);
+                let kept =
+                    items.iter().enumerate().filter(|(index, _)| *index != position && *index != other);
                 let kept = kept.map(|(_, item)| item.clone());
                 return Some(expr::or(kept.chain([expr::and(all, span)]), span));
             }
@@ -241,22 +249,22 @@ impl Rewriter<'_> {
     fn by_cases(&mut self, conditional: &Expr, other: &Expr, expr: &Expr) -> Expr {
         let ExprKind::If(condition, then, otherwise) = &conditional.kind else { return expr.clone() };
         let lifted = ExprKind::If(condition.clone(), expr::equal(then, other), expr::equal(otherwise, other));
-        self.becomes(expr, &expr::formula(lifted, expr.span))
+        self.rewrite_to(expr, &expr::formula(lifted, expr.span))
     }
 
     /// `(IF c THEN a ELSE b) = b` is `c => a = b`, and `(IF c THEN a ELSE b) = a` is `c \/ b = a`.
     fn equal_to_branch(&mut self, conditional: &Expr, other: &Expr, span: Span) -> Option<Expr> {
         let ExprKind::If(condition, then, otherwise) = &conditional.kind else { return None };
-        let (condition, value) = if alike(otherwise, other) {
+        let (condition, value) = if is_alpha_equivalent(otherwise, other) {
             (condition.clone(), then)
-        } else if alike(then, other) {
+        } else if is_alpha_equivalent(then, other) {
             (expr::not(condition), otherwise)
         } else {
             return None;
         };
         let same = expr::formula(expr::equal(value, other).kind.clone(), span);
-        let own = || expr::equal(conditional, other);
-        Some(self.becomes_by(Rule::Form, Vec::new(), own, &expr::implies(&condition, &same)))
+        let original = || expr::equal(conditional, other);
+        Some(self.rewrite_to_by(Rule::Form, Vec::new(), original, &expr::implies(&condition, &same)))
     }
 
     /// `(IF c THEN a ELSE b) \in S`, if either value is known to be in `S`.
@@ -273,14 +281,15 @@ impl Rewriter<'_> {
     fn are_known_distinct(&self, left: &Expr, right: &Expr) -> bool {
         let is_in = |element: &Expr, set: &Expr| self.known.value(&expr::is_in(element, set)) == Some(true);
         self.known.absent().any(|(element, set)| {
-            (alike(element, left) && is_in(right, set)) || (alike(element, right) && is_in(left, set))
+            (is_alpha_equivalent(element, left) && is_in(right, set))
+                || (is_alpha_equivalent(element, right) && is_in(left, set))
         })
     }
 
     pub(super) fn equality(&mut self, left: &Expr, right: &Expr, expr: &Expr) -> Expr {
         use ExprKind as K;
         let span = expr.span;
-        if alike(left, right) {
+        if is_alpha_equivalent(left, right) {
             return expr::bool(true, span);
         }
         let known = self.lookup(expr.clone());
@@ -295,19 +304,19 @@ impl Rewriter<'_> {
                     return expr::bool(false, span);
                 }
                 let parts = a.iter().zip(b).map(|(a, b)| expr::equal(a, b));
-                return self.becomes(expr, &expr::and(parts, span));
+                return self.rewrite_to(expr, &expr::and(parts, span));
             }
             (K::Str(a), K::Str(b)) => return expr::bool(a == b, span),
             (K::Tuple(a), K::Tuple(b)) => {
                 let parts = a.iter().zip(b).map(|(a, b)| expr::equal(a, b));
-                return self.becomes(expr, &expr::and(parts, span));
+                return self.rewrite_to(expr, &expr::and(parts, span));
             }
-            (K::Record(id, own, a), K::Record(_, other, b)) => {
-                if own == other {
+            (K::Record(id, this, a), K::Record(_, other, b)) => {
+                if this == other {
                     let parts = a.iter().zip(b).map(|(a, b)| expr::equal(a, b));
-                    return self.becomes(expr, &expr::and(parts, span));
+                    return self.rewrite_to(expr, &expr::and(parts, span));
                 }
-                if !self.same_field_names(*id, *own, *other) {
+                if !self.same_field_names(*id, *this, *other) {
                     return expr::bool(false, span);
                 }
                 return expr.clone();
@@ -361,7 +370,7 @@ impl Rewriter<'_> {
                 let mut parts = vec![expr::equal(&domain(left), &domain(right))];
                 // If one side is an `EXCEPT`, treat the updated argument as a separate case.
                 let updated =
-                    [(left, right), (right, left)].into_iter().find_map(|(own, other)| match &own.kind {
+                    [(left, right), (right, left)].into_iter().find_map(|(this, other)| match &this.kind {
                         K::Except(before, at, value) => Some((other, before, at, value)),
                         _ => None,
                     });
@@ -376,7 +385,7 @@ impl Rewriter<'_> {
                     None => expr::equal(&value(left), &value(right)),
                 };
                 parts.push(expr::quantifier(Quantifier::Forall, vec![binder], same));
-                self.becomes(expr, &expr::and(parts, span))
+                self.rewrite_to(expr, &expr::and(parts, span))
             }
             _ => expr.clone(),
         }

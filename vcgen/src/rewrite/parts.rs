@@ -12,30 +12,30 @@ use lang::source::Span;
 use lang::typed::{Binder, Expr, ExprKind, LocalId};
 
 use super::Rewriter;
-use crate::alpha::{Key, alike, key};
+use crate::alpha::{Key, is_alpha_equivalent, key};
 use crate::expr;
 use crate::trail::Rule;
 
 impl Rewriter<'_> {
     /// Rewrites the equality of two sets in normal form, if they have parts in common.
     pub(super) fn equal_by_parts(&mut self, left: &Expr, right: &Expr, span: Span) -> Option<Expr> {
-        let (mut own, mut others) = (Vec::new(), Vec::new());
-        self.spread(left, &mut own);
-        self.spread(right, &mut others);
+        let (mut these, mut others) = (Vec::new(), Vec::new());
+        self.collect_union_parts(left, &mut these);
+        self.collect_union_parts(right, &mut others);
         let keys = |parts: &[Expr]| parts.iter().map(key).collect::<Vec<Key>>();
-        let (own_keys, other_keys) = (keys(&own), keys(&others));
-        if !own_keys.iter().any(|key| other_keys.contains(key)) {
+        let (these_keys, other_keys) = (keys(&these), keys(&others));
+        if !these_keys.iter().any(|key| other_keys.contains(key)) {
             return None;
         }
         let mut required = Vec::new();
-        for (parts, known, whole) in [(&own, &other_keys, right), (&others, &own_keys, left)] {
+        for (parts, known, whole) in [(&these, &other_keys, right), (&others, &these_keys, left)] {
             for part in parts.iter().filter(|part| !known.contains(&key(part))) {
                 required.push(self.part_included(part, whole, span));
             }
         }
         let required = expr::and(required, span);
-        let own = || expr::equal(left, right);
-        Some(self.becomes_by(Rule::Form, Vec::new(), own, &required))
+        let these = || expr::equal(left, right);
+        Some(self.rewrite_to_by(Rule::Form, Vec::new(), these, &required))
     }
 
     /// `part \subseteq whole`; for an enumerated part, the memberships of its elements, not yet rewritten.
@@ -54,19 +54,19 @@ impl Rewriter<'_> {
     }
 
     /// Collects the parts of which a set in normal form is the union, each in normal form.
-    fn spread(&mut self, set: &Expr, into: &mut Vec<Expr>) {
+    fn collect_union_parts(&mut self, set: &Expr, into: &mut Vec<Expr>) {
         let like = |kind| Expr::new(kind, set.sort.clone(), set.span);
         match &set.kind {
             ExprKind::Union(left, right) => {
-                self.spread(left, into);
-                self.spread(right, into);
+                self.collect_union_parts(left, into);
+                self.collect_union_parts(right, into);
             }
             ExprKind::SetEnum(items) => {
                 into.extend(items.iter().map(|item| like(ExprKind::SetEnum(vec![item.clone()]))));
             }
             ExprKind::SetFilter(binder, body) => {
                 let over = |this: &mut Self, part: &Expr| {
-                    if let Some(element) = single(part) {
+                    if let Some(element) = singleton_element(part) {
                         let holds = expr::substitute_one(this.program, body, binder.local, &element);
                         let none = like(ExprKind::SetEnum(Vec::new()));
                         return like(ExprKind::If(holds, part.clone(), none));
@@ -79,7 +79,7 @@ impl Rewriter<'_> {
             ExprKind::SetMap(image, binders) if binders.len() == 1 => {
                 let binder = &binders[0];
                 let over = |this: &mut Self, part: &Expr| {
-                    if let Some(element) = single(part) {
+                    if let Some(element) = singleton_element(part) {
                         let image = expr::substitute_one(this.program, image, binder.local, &element);
                         return like(ExprKind::SetEnum(vec![image]));
                     }
@@ -102,9 +102,9 @@ impl Rewriter<'_> {
     ) {
         let Some(domain) = &binder.domain else { return into.push(set.clone()) };
         let mut ranges = Vec::new();
-        self.spread(domain, &mut ranges);
+        self.collect_union_parts(domain, &mut ranges);
         if let [range] = ranges.as_slice()
-            && alike(range, domain)
+            && is_alpha_equivalent(range, domain)
         {
             return into.push(set.clone());
         }
@@ -145,7 +145,7 @@ impl Rewriter<'_> {
 }
 
 /// The element of a singleton enumeration.
-fn single(set: &Expr) -> Option<Expr> {
+fn singleton_element(set: &Expr) -> Option<Expr> {
     match &set.kind {
         ExprKind::SetEnum(items) => match items.as_slice() {
             [item] => Some(item.clone()),

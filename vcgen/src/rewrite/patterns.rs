@@ -11,7 +11,7 @@ use lang::typed::{Binder, BuiltinSet, Expr, ExprKind, LocalId, Quantifier, Time}
 
 use super::Rewriter;
 use super::known::Layers;
-use crate::alpha::{Alike, alike};
+use crate::alpha::{AlphaEquivalent, is_alpha_equivalent};
 use crate::expr;
 use crate::program::Program;
 
@@ -26,12 +26,12 @@ const MAX_STEPS: usize = 2;
 pub(super) struct Pattern {
     binders: Vec<Binder>,
     subject: Expr,
-    fact: Fact,
+    fact: KnownProperty,
 }
 
 /// A known property of a value.
 #[derive(Clone, Debug)]
-pub(super) enum Fact {
+pub(super) enum KnownProperty {
     /// It is a sequence.
     Sequence,
     /// It is a function with this domain.
@@ -43,30 +43,30 @@ pub(super) enum Fact {
 /// Collects the patterns in an assumed formula: stated domains, and memberships in sets that imply domains.
 pub(super) fn collect(formula: &Expr, binders: &[Binder], into: &mut Vec<Pattern>) {
     use ExprKind as K;
-    let mut add = |subject: &Expr, fact: Fact| {
+    let mut add = |subject: &Expr, fact: KnownProperty| {
         let used = expr::free_locals(subject);
         if binders.iter().all(|binder| used.contains(&binder.local)) {
             into.push(Pattern { binders: binders.to_vec(), subject: subject.clone(), fact });
         }
     };
     match &formula.kind {
-        K::IsSequence(function) => add(function, Fact::Sequence),
+        K::IsSequence(function) => add(function, KnownProperty::Sequence),
         K::Equal(left, right) => {
             if let K::Domain(function) = &left.kind
                 && !matches!(function.kind, K::Variable(..))
             {
-                add(function, Fact::Domain(right.clone()));
+                add(function, KnownProperty::Domain(right.clone()));
             }
         }
         K::In(element, set) => match &set.kind {
-            K::SequenceSet(_) => add(element, Fact::Sequence),
-            K::RecordSet(..) | K::Builtin(BuiltinSet::Nat) => add(element, Fact::In(set.clone())),
-            K::Constant(_) if is_name_or_value(element) => add(element, Fact::In(set.clone())),
+            K::SequenceSet(_) => add(element, KnownProperty::Sequence),
+            K::RecordSet(..) | K::Builtin(BuiltinSet::Nat) => add(element, KnownProperty::In(set.clone())),
+            K::Constant(_) if is_name_or_value(element) => add(element, KnownProperty::In(set.clone())),
             _ => {}
         },
         K::And(items) => items.iter().for_each(|item| collect(item, binders, into)),
-        K::Quantifier(Quantifier::Forall, own, body) => {
-            let all: Vec<Binder> = binders.iter().chain(own).cloned().collect();
+        K::Quantifier(Quantifier::Forall, inner_binders, body) => {
+            let all: Vec<Binder> = binders.iter().chain(inner_binders).cloned().collect();
             collect(body, &all, into);
         }
         _ => {}
@@ -92,11 +92,11 @@ pub(super) fn inclusions(formula: &Expr) -> Vec<Expr> {
         _ => None,
     };
     let sets = |pattern: Pattern| match pattern.fact {
-        Fact::In(set) => match &set.kind {
+        KnownProperty::In(set) => match &set.kind {
             ExprKind::RecordSet(_, _, sets) => sets.iter().filter_map(of_field).collect(),
             _ => vec![set],
         },
-        Fact::Sequence | Fact::Domain(_) => Vec::new(),
+        KnownProperty::Sequence | KnownProperty::Domain(_) => Vec::new(),
     };
     found.into_iter().flat_map(sets).filter(|set| matches!(set.kind, ExprKind::Constant(_))).collect()
 }
@@ -106,8 +106,8 @@ pub(super) fn states_domains(formula: &Expr) -> bool {
     let mut found = Vec::new();
     collect(formula, &[], &mut found);
     found.iter().any(|pattern| match &pattern.fact {
-        Fact::Sequence | Fact::Domain(_) => true,
-        Fact::In(set) => match &set.kind {
+        KnownProperty::Sequence | KnownProperty::Domain(_) => true,
+        KnownProperty::In(set) => match &set.kind {
             ExprKind::RecordSet(_, _, sets) => {
                 sets.iter().any(|set| matches!(set.kind, ExprKind::SequenceSet(_)))
             }
@@ -140,7 +140,7 @@ impl Layers<'_> {
             _ => None,
         };
         let of_patterns = self.patterns().filter_map(|pattern| {
-            let Fact::Domain(domain) = &pattern.fact else { return None };
+            let KnownProperty::Domain(domain) = &pattern.fact else { return None };
             let mut values = BTreeMap::new();
             matches(&pattern.subject, function, &pattern.binders, &mut values)
                 .then(|| expr::substitute(program, domain, &values))
@@ -151,10 +151,10 @@ impl Layers<'_> {
 
 impl Rewriter<'_> {
     /// The first result of `wanted` on a known fact about `subject` whose side conditions hold.
-    pub(super) fn stated<T>(
+    pub(super) fn find_known_fact<T>(
         &mut self,
         subject: &Expr,
-        wanted: &mut dyn FnMut(&Fact) -> Option<T>,
+        wanted: &mut dyn FnMut(&KnownProperty) -> Option<T>,
     ) -> Option<T> {
         if self.depth >= MAX_DEPTH {
             return None;
@@ -171,9 +171,9 @@ impl Rewriter<'_> {
                 if values.is_empty() { part.clone() } else { expr::substitute(self.program, part, &values) }
             };
             let fact = match &pattern.fact {
-                Fact::Sequence => Fact::Sequence,
-                Fact::Domain(domain) => Fact::Domain(instance(domain)),
-                Fact::In(set) => Fact::In(instance(set)),
+                KnownProperty::Sequence => KnownProperty::Sequence,
+                KnownProperty::Domain(domain) => KnownProperty::Domain(instance(domain)),
+                KnownProperty::In(set) => KnownProperty::In(instance(set)),
             };
             let Some(result) = wanted(&fact) else { continue };
             let members: Vec<Expr> = pattern
@@ -195,7 +195,7 @@ impl Rewriter<'_> {
 
     /// Whether a membership follows from the known formulas.
     fn is_member(&mut self, member: &Expr) -> bool {
-        let memo_key = (self.memo_context(), Alike(member.clone()));
+        let memo_key = (self.memo_context(), AlphaEquivalent(member.clone()));
         if let Some(answer) = self.members.get(&memo_key) {
             return *answer;
         }
@@ -207,35 +207,38 @@ impl Rewriter<'_> {
     /// Whether an element is known to be in the constant set `T`, because `\A x \in S : x \in T` is known and
     /// so is its membership in `S`.
     pub(super) fn is_included(&mut self, element: &Expr, constant: &Expr) -> bool {
-        let same = |fact: &Fact| match fact {
-            Fact::In(set) => alike(set, constant).then_some(()),
-            Fact::Sequence | Fact::Domain(_) => None,
+        let same = |fact: &KnownProperty| match fact {
+            KnownProperty::In(set) => is_alpha_equivalent(set, constant).then_some(()),
+            KnownProperty::Sequence | KnownProperty::Domain(_) => None,
         };
-        self.stated(element, &mut { same }).is_some() || self.is_in_field_within(element, constant)
+        self.find_known_fact(element, &mut { same }).is_some() || self.is_in_field_within(element, constant)
     }
 
     /// Whether an element is known to be in the constant set `T`, because `r \in [f : SUBSET T]` is known and
     /// so is its membership in `r.f`.
     fn is_in_field_within(&mut self, element: &Expr, constant: &Expr) -> bool {
         let field_of = |formula: &Expr| match &formula.kind {
-            ExprKind::In(own, set) if alike(own, element) => match &set.kind {
-                ExprKind::Field(record, field) => Some((record.clone(), *field)),
-                _ => None,
-            },
+            ExprKind::In(known_member, set) if is_alpha_equivalent(known_member, element) => {
+                match &set.kind {
+                    ExprKind::Field(record, field) => Some((record.clone(), *field)),
+                    _ => None,
+                }
+            }
             _ => None,
         };
         let fields: Vec<(Expr, usize)> = self.known.formulas().filter_map(field_of).collect();
-        let within = |set: &Expr| matches!(&set.kind, ExprKind::Powerset(of) if alike(of, constant));
+        let within =
+            |set: &Expr| matches!(&set.kind, ExprKind::Powerset(of) if is_alpha_equivalent(of, constant));
         fields.iter().any(|(record, field)| self.is_field_in(record, *field, &within))
     }
 
     /// Whether an integer in normal form is known to be a natural number.
     pub(super) fn is_natural(&mut self, number: &Expr) -> bool {
-        let natural = |fact: &Fact| match fact {
-            Fact::In(set) => matches!(set.kind, ExprKind::Builtin(BuiltinSet::Nat)).then_some(()),
-            Fact::Sequence | Fact::Domain(_) => None,
+        let natural = |fact: &KnownProperty| match fact {
+            KnownProperty::In(set) => matches!(set.kind, ExprKind::Builtin(BuiltinSet::Nat)).then_some(()),
+            KnownProperty::Sequence | KnownProperty::Domain(_) => None,
         };
-        if self.stated(number, &mut { natural }).is_some() {
+        if self.find_known_fact(number, &mut { natural }).is_some() {
             return true;
         }
         let ExprKind::Field(record, field) = &number.kind else { return false };
@@ -245,14 +248,14 @@ impl Rewriter<'_> {
     /// Whether a record is known to be in a record set whose set for `field` satisfies `kind`.
     pub(super) fn is_field_in(&mut self, record: &Expr, field: usize, kind: &dyn Fn(&Expr) -> bool) -> bool {
         let program = self.program;
-        let in_field = &mut |fact: &Fact| {
-            let Fact::In(set) = fact else { return None };
+        let in_field = &mut |fact: &KnownProperty| {
+            let KnownProperty::In(set) = fact else { return None };
             let ExprKind::RecordSet(id, shape, sets) = &set.kind else { return None };
             let fields = &program.module.sorts.records[*id].shapes[*shape];
-            let position = fields.iter().position(|own| *own == field)?;
+            let position = fields.iter().position(|shape_field| *shape_field == field)?;
             kind(&sets[position]).then_some(())
         };
-        self.stated(record, in_field).is_some()
+        self.find_known_fact(record, in_field).is_some()
     }
 }
 
@@ -266,7 +269,7 @@ fn matches(pattern: &Expr, subject: &Expr, binders: &[Binder], values: &mut BTre
         && binders.iter().any(|binder| binder.local == *id)
     {
         if let Some(value) = values.get(id) {
-            return alike(value, subject);
+            return is_alpha_equivalent(value, subject);
         }
         values.insert(*id, subject.clone());
         return true;
@@ -280,7 +283,8 @@ fn matches(pattern: &Expr, subject: &Expr, binders: &[Binder], values: &mut BTre
         }
         _ => {
             let free = expr::free_locals(pattern);
-            binders.iter().all(|binder| !free.contains(&binder.local)) && alike(pattern, subject)
+            binders.iter().all(|binder| !free.contains(&binder.local))
+                && is_alpha_equivalent(pattern, subject)
         }
     }
 }

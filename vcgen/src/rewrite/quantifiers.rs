@@ -12,8 +12,8 @@ use lang::source::Span;
 use lang::typed::{Binder, BuiltinSet, Expr, ExprKind, LocalId, Quantifier};
 
 use super::Rewriter;
-use super::integers::{Linear, excess, grown};
-use crate::alpha::alike;
+use super::integers::{Linear, constant_offset, split_upper_bound};
+use crate::alpha::is_alpha_equivalent;
 use crate::expr;
 use crate::trail::Rule;
 
@@ -25,11 +25,11 @@ const MAX_NUMBERS: i128 = 2;
 const MAX_PARTS: u64 = 5_000;
 
 /// The number of copies of a quantifier's body that expanding its domain makes.
-fn copies(domain: &Expr) -> u64 {
+fn n_body_copies(domain: &Expr) -> u64 {
     match &domain.kind {
         ExprKind::SetEnum(items) => u64::try_from(items.len()).unwrap_or(u64::MAX),
-        ExprKind::Union(left, right) => copies(left).saturating_add(copies(right)),
-        ExprKind::If(_, then, otherwise) => copies(then).saturating_add(copies(otherwise)),
+        ExprKind::Union(left, right) => n_body_copies(left).saturating_add(n_body_copies(right)),
+        ExprKind::If(_, then, otherwise) => n_body_copies(then).saturating_add(n_body_copies(otherwise)),
         _ => 1,
     }
 }
@@ -41,7 +41,7 @@ impl Rewriter<'_> {
         let fresh = binders
             .iter()
             .map(|binder| {
-                let name = self.program.rigid(binder.local);
+                let name = self.program.fresh_constant(binder.local);
                 let ExprKind::Local(local) = name.kind else { unreachable!("a rigid name is a local") };
                 map.insert(binder.local, name);
                 Binder { local, domain: binder.domain.clone() }
@@ -83,9 +83,9 @@ impl Rewriter<'_> {
                 let binder = Binder { local, domain: Some(domain.clone()) };
                 Expr::new(K::SetFilter(binder, body.clone()), expr.sort.clone(), expr.span)
             };
-            let (rest, _) = self.capture_moves(|this| this.sifted(&set, local, body));
+            let (rest, _) = self.capture_moves(|this| this.drop_filtered_elements(&set, local, body));
             if !rest.same_node(&set) {
-                self.note(Rule::Sifted, &filter(&set), &filter(&rest));
+                self.record_equation(Rule::Filtered, &filter(&set), &filter(&rest));
             }
             binders[0].domain = Some(rest);
         }
@@ -116,10 +116,10 @@ impl Rewriter<'_> {
 
     /// Drops from `set` the added elements that a filter rejects: `{x \in S \cup {e} : P(x)}` is
     /// `{x \in S : P(x)}` if `P(e)` is false.
-    fn sifted(&mut self, set: &Expr, local: LocalId, condition: &Expr) -> Expr {
+    fn drop_filtered_elements(&mut self, set: &Expr, local: LocalId, condition: &Expr) -> Expr {
         let ExprKind::Union(rest, added) = &set.kind else { return set.clone() };
         let ExprKind::SetEnum(items) = &added.kind else { return set.clone() };
-        let rest = self.sifted(rest, local, condition);
+        let rest = self.drop_filtered_elements(rest, local, condition);
         let mut kept = items.clone();
         kept.retain(|item| {
             let holds = expr::substitute_one(self.program, condition, local, item);
@@ -141,25 +141,26 @@ impl Rewriter<'_> {
             };
             let domain = self.rewrite(domain);
             let rest = &binders[position + 1..];
-            let n_copies = self.n_copies.saturating_mul(copies(&domain));
+            let n_copies = self.n_copies.saturating_mul(n_body_copies(&domain));
             if self.n_copies > 1
                 && n_copies > self.n_copies
-                && n_copies.saturating_mul(u64::from(body.n_parts())) > MAX_PARTS
+                && n_copies.saturating_mul(u64::from(body.n_nodes())) > MAX_PARTS
             {
                 kept.push(Binder { local: binder.local, domain: Some(domain) });
                 continue;
             }
-            let (split, since) = self.capture_moves(|this| this.over(q, binder, &domain, rest, body, span));
+            let (split, since) =
+                self.capture_moves(|this| this.expand_binder(q, binder, &domain, rest, body, span));
             if let Some(split) = split {
                 let whole = expr::quantifier(q, kept.clone(), split);
-                let own = || {
+                let original = || {
                     let local = binder.local;
                     kept.push(Binder { local, domain: Some(domain) });
                     kept.extend_from_slice(rest);
                     expr::formula(ExprKind::Quantifier(q, kept, body.clone()), span)
                 };
                 let around = std::mem::replace(&mut self.n_copies, n_copies);
-                let rewritten = self.becomes_by(Rule::Form, since, own, &whole);
+                let rewritten = self.rewrite_to_by(Rule::Form, since, original, &whole);
                 self.n_copies = around;
                 return rewritten;
             }
@@ -174,8 +175,8 @@ impl Rewriter<'_> {
             _ => {}
         }
         if let Some(reduced) = self.one_point(q, &kept, &body, span) {
-            let own = || expr::quantifier(q, kept, body);
-            return self.becomes_by(Rule::OnePoint, Vec::new(), own, &reduced);
+            let original = || expr::quantifier(q, kept, body);
+            return self.rewrite_to_by(Rule::OnePoint, Vec::new(), original, &reduced);
         }
         // An unused binder can be dropped if its domain is non-empty. That holds if it is unbounded (sorts
         // are non-empty) or ranges over the integers, if the domain has a known member, or if another
@@ -188,7 +189,7 @@ impl Rewriter<'_> {
         let is_all = kept.len() == all.len();
         let stated = expr::quantifier(q, kept, body.clone());
         if !is_all {
-            self.note(Rule::Unused, &expr::quantifier(q, all, body), &stated);
+            self.record_equation(Rule::Unused, &expr::quantifier(q, all, body), &stated);
         }
         self.lookup(stated)
     }
@@ -206,12 +207,15 @@ impl Rewriter<'_> {
         if matches!(domain.kind, ExprKind::Builtin(BuiltinSet::Int | BuiltinSet::Nat)) {
             return true;
         }
-        let same = |other: &Binder| other.domain.as_ref().is_some_and(|other| alike(other, domain));
+        let same =
+            |other: &Binder| other.domain.as_ref().is_some_and(|other| is_alpha_equivalent(other, domain));
         let below = match &body.kind {
-            ExprKind::Quantifier(own, binders, _) if *own == q => binders.as_slice(),
+            ExprKind::Quantifier(inner_quantifier, binders, _) if *inner_quantifier == q => {
+                binders.as_slice()
+            }
             _ => &[],
         };
-        let is_member = |formula: &Expr| matches!(&formula.kind, ExprKind::In(_, set) if alike(set, domain));
+        let is_member = |formula: &Expr| matches!(&formula.kind, ExprKind::In(_, set) if is_alpha_equivalent(set, domain));
         // Of several unused binders with the same domain, the first is retained.
         let before = siblings.iter().take_while(|other| other.local != binder.local);
         before.chain(siblings.iter().filter(|other| free.contains(&other.local))).any(same)
@@ -220,7 +224,7 @@ impl Rewriter<'_> {
     }
 
     /// Expands one binder whose domain is a constructor; `None` if no rule applies.
-    fn over(
+    fn expand_binder(
         &mut self,
         q: Quantifier,
         binder: &Binder,
@@ -230,7 +234,8 @@ impl Rewriter<'_> {
         span: Span,
     ) -> Option<Expr> {
         use ExprKind as K;
-        let range = if let K::Range(low, high) = &domain.kind { self.parts(low, high, domain) } else { None };
+        let range =
+            if let K::Range(low, high) = &domain.kind { self.split_range(low, high, domain) } else { None };
         let body = &expr::quantifier(q, rest.to_vec(), body.clone());
         let join = |items: Vec<Expr>| match q {
             Quantifier::Forall => expr::and(items, span),
@@ -250,7 +255,7 @@ impl Rewriter<'_> {
             };
             expr::quantifier(q, fresh, renamed)
         };
-        let own = self.name(binder.local, span);
+        let bound_variable = self.name(binder.local, span);
         if let Some((rest, items)) = range {
             let parts = rest.iter().map(|rest| over_set(rest, None)).chain(items.iter().map(with));
             return Some(join(parts.collect()));
@@ -266,10 +271,12 @@ impl Rewriter<'_> {
             }
             K::SetEnum(items) => Some(join(items.iter().map(with).collect())),
             K::Union(left, right) => Some(join(vec![over_set(left, None), over_set(right, None)])),
-            K::Minus(left, right) => Some(over_set(left, Some(expr::not(&expr::is_in(&own, right))))),
-            K::Intersect(left, right) => Some(over_set(left, Some(expr::is_in(&own, right)))),
+            K::Minus(left, right) => {
+                Some(over_set(left, Some(expr::not(&expr::is_in(&bound_variable, right)))))
+            }
+            K::Intersect(left, right) => Some(over_set(left, Some(expr::is_in(&bound_variable, right)))),
             K::SetFilter(inner, condition) => {
-                let condition = expr::substitute_one(self.program, condition, inner.local, &own);
+                let condition = expr::substitute_one(self.program, condition, inner.local, &bound_variable);
                 Some(over_set(inner.domain.as_ref()?, Some(condition)))
             }
             K::SetMap(image, inner) => {
@@ -294,11 +301,11 @@ impl Rewriter<'_> {
                     values.push(expr::local(local, field.sort.clone(), span));
                     fresh.push(Binder { local, domain: Some(set.clone()) });
                 }
-                let record = Expr::new(K::Record(*id, *shape, values), own.sort.clone(), span);
+                let record = Expr::new(K::Record(*id, *shape, values), bound_variable.sort.clone(), span);
                 Some(expr::quantifier(q, fresh, with(&record)))
             }
             K::Product(sets) => {
-                let lang::sort::Sort::Tuple(sorts) = &own.sort else { return None };
+                let lang::sort::Sort::Tuple(sorts) = &bound_variable.sort else { return None };
                 let mut fresh = Vec::new();
                 let mut values = Vec::new();
                 for (sort, set) in sorts.iter().zip(sets) {
@@ -306,7 +313,7 @@ impl Rewriter<'_> {
                     values.push(expr::local(local, sort.clone(), span));
                     fresh.push(Binder { local, domain: Some(set.clone()) });
                 }
-                let tuple = Expr::new(K::Tuple(values), own.sort.clone(), span);
+                let tuple = Expr::new(K::Tuple(values), bound_variable.sort.clone(), span);
                 Some(expr::quantifier(q, fresh, with(&tuple)))
             }
             K::If(condition, then, otherwise) => {
@@ -319,7 +326,7 @@ impl Rewriter<'_> {
 
     /// Splits a range into its numbers, if there are few, or into a smaller range and the numbers above it,
     /// as for `1..n + 1` if `n` is known to be non-negative.
-    fn parts(&mut self, low: &Expr, high: &Expr, range: &Expr) -> Option<(Option<Expr>, Vec<Expr>)> {
+    fn split_range(&mut self, low: &Expr, high: &Expr, range: &Expr) -> Option<(Option<Expr>, Vec<Expr>)> {
         let sum = Linear::of(low)?;
         let excess = match Linear::of(high)?.minus(&sum)?.constant() {
             Some(excess) if excess > MAX_NUMBERS => return None,
@@ -328,7 +335,7 @@ impl Rewriter<'_> {
                 let number = |step| Some(sum.plus_constant(step)?.to_expr(low.span));
                 return Some((None, (0..=excess).map(number).collect::<Option<_>>()?));
             }
-            None => excess(high)?,
+            None => constant_offset(high)?,
         };
         if self.below(high, low) {
             return Some((None, Vec::new()));
@@ -336,7 +343,7 @@ impl Rewriter<'_> {
         if !(1..=MAX_NUMBERS).contains(&excess) {
             return None;
         }
-        let (base, numbers) = grown(high, excess)?;
+        let (base, numbers) = split_upper_bound(high, excess)?;
         if !self.at_most(low, numbers.first()?) {
             return None;
         }

@@ -10,8 +10,8 @@ use lang::source::Span;
 use lang::typed::{Binder, Comparison, Expr, ExprKind, Quantifier};
 
 use super::Rewriter;
-use super::patterns::Fact;
-use crate::alpha::alike;
+use super::patterns::KnownProperty;
+use crate::alpha::is_alpha_equivalent;
 use crate::expr;
 
 impl Rewriter<'_> {
@@ -27,7 +27,9 @@ impl Rewriter<'_> {
                 let stated = expr::formula(K::IsSequence(function.clone()), function.span);
                 self.known.value(&stated) == Some(true)
                     || self
-                        .stated(function, &mut |fact| matches!(fact, Fact::Sequence).then_some(()))
+                        .find_known_fact(function, &mut |fact| {
+                            matches!(fact, KnownProperty::Sequence).then_some(())
+                        })
                         .is_some()
                     || self.is_sequence_field(function)
                     || self.stated_domain(function).as_ref().is_some_and(starts_at_one)
@@ -49,9 +51,9 @@ impl Rewriter<'_> {
         {
             domain.clone()
         } else {
-            self.stated(function, &mut |fact| match fact {
-                Fact::Domain(domain) => Some(domain.clone()),
-                Fact::Sequence | Fact::In(_) => None,
+            self.find_known_fact(function, &mut |fact| match fact {
+                KnownProperty::Domain(domain) => Some(domain.clone()),
+                KnownProperty::Sequence | KnownProperty::In(_) => None,
             })?
         };
         self.known.domain_terminates(self.program, &domain).then_some(domain)
@@ -68,7 +70,7 @@ impl Rewriter<'_> {
             K::Except(base, _, _) => self.sequence(base, &of(base)),
             K::If(condition, then, otherwise) => {
                 let lifted = K::If(condition.clone(), of(then), of(otherwise));
-                self.becomes(expr, &expr::formula(lifted, expr.span))
+                self.rewrite_to(expr, &expr::formula(lifted, expr.span))
             }
             _ => self.lookup(expr.clone()),
         }
@@ -90,7 +92,7 @@ impl Rewriter<'_> {
             K::If(condition, then, otherwise) => {
                 let of = |part: &Expr| Expr::new(K::Len(part.clone()), Sort::Int, expr.span);
                 let lifted = K::If(condition.clone(), of(then), of(otherwise));
-                self.becomes(expr, &Expr::new(lifted, Sort::Int, expr.span))
+                self.rewrite_to(expr, &Expr::new(lifted, Sort::Int, expr.span))
             }
             _ => match self.stated_domain(function) {
                 Some(domain) if !mentions(&domain, expr) => self.count(&domain, expr),
@@ -151,7 +153,7 @@ impl Rewriter<'_> {
             return position.and_then(|position| items.get(position)).unwrap_or(expr).clone();
         }
         let Some(((last, rest), first)) = items.split_last().zip(items.first()) else { return expr.clone() };
-        if items.iter().all(|item| alike(item, first))
+        if items.iter().all(|item| is_alpha_equivalent(item, first))
             && self.at_most(&numbered(0), argument)
             && self.at_most(argument, &numbered(rest.len()))
         {
@@ -164,7 +166,7 @@ impl Rewriter<'_> {
             let here = expr::equal(argument, &numbered(position));
             Expr::new(ExprKind::If(here, item.clone(), otherwise), expr.sort.clone(), expr.span)
         });
-        self.becomes(expr, &chain)
+        self.rewrite_to(expr, &chain)
     }
 
     /// `s \in Seq(S)`: it is a sequence, and its values are in `S`.
@@ -207,5 +209,5 @@ fn starts_at_one(set: &Expr) -> bool {
 }
 
 fn mentions(expr: &Expr, what: &Expr) -> bool {
-    expr::any(expr, &mut |node| matches!(node.kind, ExprKind::Len(_)) && alike(node, what))
+    expr::any(expr, &mut |node| matches!(node.kind, ExprKind::Len(_)) && is_alpha_equivalent(node, what))
 }

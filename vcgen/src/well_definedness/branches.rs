@@ -11,7 +11,7 @@ use lang::typed::{Expr, LocalId, VariableId};
 use super::condition::distinct;
 use super::type_facts::TypeFact;
 use super::{Analysis, Condition, Demand, Walk, next_variable};
-use crate::action::{Branch, put_next};
+use crate::action::{Branch, substitute_next_values};
 
 /// A traversal inside a branch.
 pub(crate) struct BranchWalk<'a> {
@@ -33,7 +33,7 @@ impl<'a> BranchWalk<'a> {
     pub(super) fn new(mut walk: Walk<'a>, branch: &Branch) -> Self {
         let program = walk.program;
         let guards: Vec<Expr> =
-            branch.guards.iter().map(|guard| put_next(program, guard, &branch.next)).collect();
+            branch.guards.iter().map(|guard| substitute_next_values(program, guard, &branch.next)).collect();
         walk.facts.extend(guards.iter().flat_map(|guard| TypeFact::all_of(program, guard)));
         walk.typed_next = BTreeSet::new();
         walk.assigned.clone_from(&branch.next);

@@ -1,9 +1,9 @@
 //! The conditions of `CHOOSE`: both readings have the same candidates, and there is one.
 
-use lang::typed::{AssumedAbout, Binder, Expr, ExprKind, LocalId};
+use lang::typed::{Binder, Expr, ExprKind, ImplicitAssumptionKind, LocalId};
 
 use super::{Condition, Demand, Range, Walk, holds_anything, is_plain};
-use crate::decompose::may_be_alike;
+use crate::decompose::can_assume_choice_sort;
 use crate::{expr, extremes};
 
 impl Walk<'_> {
@@ -12,7 +12,7 @@ impl Walk<'_> {
         let has_spare_value = is_plain(&choice.sort)
             || holds_anything(self.program, &choice.sort)
             || self.is_assumed_typed(choice);
-        if let Some(sets) = sets_beside(binder, body).filter(|_| has_spare_value) {
+        if let Some(sets) = excluded_sets(binder, body).filter(|_| has_spare_value) {
             return sets.iter().flat_map(|set| self.visit(set, Demand::Defined)).collect();
         }
         let is_sorted = binder.domain.is_none() && is_confined(binder.local, body);
@@ -43,7 +43,8 @@ impl Walk<'_> {
     /// Whether an implicit assumption gives the type of a choice: see `decompose/beside.rs`.
     fn is_assumed_typed(&self, choice: &Expr) -> bool {
         let module = &self.program.module;
-        module.assumed_sorts.iter().any(|it| it.about == AssumedAbout::Choice) && may_be_alike(module, choice)
+        module.implicit_assumptions.iter().any(|it| it.about == ImplicitAssumptionKind::Choice)
+            && can_assume_choice_sort(module, choice)
     }
 }
 
@@ -63,18 +64,18 @@ fn is_confined(name: LocalId, formula: &Expr) -> bool {
 }
 
 /// Whether a `CHOOSE` asks for a value outside some sets. There is one, since no set contains all values.
-pub(crate) fn is_beside(binder: &Binder, body: &Expr) -> bool {
-    sets_beside(binder, body).is_some()
+pub(crate) fn is_choose_outside(binder: &Binder, body: &Expr) -> bool {
+    excluded_sets(binder, body).is_some()
 }
 
 /// The sets, if a `CHOOSE` asks only for a value outside them.
-pub(crate) fn sets_beside(binder: &Binder, body: &Expr) -> Option<Vec<Expr>> {
-    let beside = |part: &Expr| {
+pub(crate) fn excluded_sets(binder: &Binder, body: &Expr) -> Option<Vec<Expr>> {
+    let excluded_set = |part: &Expr| {
         let ExprKind::Not(inner) = &part.kind else { return None };
         let ExprKind::In(element, set) = &inner.kind else { return None };
-        let is_own = matches!(element.kind, ExprKind::Local(id) if id == binder.local)
+        let is_about_choice = matches!(element.kind, ExprKind::Local(id) if id == binder.local)
             && !expr::mentions_free(set, binder.local);
-        is_own.then(|| set.clone())
+        is_about_choice.then(|| set.clone())
     };
-    if binder.domain.is_some() { None } else { expr::conjuncts(body).iter().map(beside).collect() }
+    if binder.domain.is_some() { None } else { expr::conjuncts(body).iter().map(excluded_set).collect() }
 }

@@ -10,7 +10,7 @@ use indexmap::IndexSet;
 use lang::sort::Sort;
 use lang::typed::{Binder, Expr, ExprKind, Form, LocalId, Quantifier, Time, VariableId};
 
-use crate::alpha::{Alike, alike};
+use crate::alpha::{AlphaEquivalent, is_alpha_equivalent};
 use crate::expr;
 use crate::program::Program;
 
@@ -144,7 +144,7 @@ impl Condition {
                     };
                     let renamed: Rc<[Binder]> = binders.iter().map(rename).collect();
                     let pairs = binders.iter().zip(renamed.iter());
-                    map.extend(pairs.map(|(old, new)| (old.local, program.named(new.local))));
+                    map.extend(pairs.map(|(old, new)| (old.local, program.local_expr(new.local))));
                     Scope::Forall(renamed)
                 }
             });
@@ -209,9 +209,10 @@ fn as_inclusion(formula: &Expr) -> Option<Expr> {
 /// Whether a formula asks for a member of a set: an enclosing `\A x \in S` shows that there is one.
 fn asks_for_member(formula: &Expr, set: &Expr) -> bool {
     expr::any(formula, &mut |part| match &part.kind {
-        ExprKind::Quantifier(Quantifier::Exists, binders, _) => {
-            binders.iter().filter_map(|binder| binder.domain.as_ref()).any(|domain| alike(domain, set))
-        }
+        ExprKind::Quantifier(Quantifier::Exists, binders, _) => binders
+            .iter()
+            .filter_map(|binder| binder.domain.as_ref())
+            .any(|domain| is_alpha_equivalent(domain, set)),
         _ => false,
     })
 }
@@ -234,7 +235,7 @@ pub(super) fn distinct(mut conditions: Vec<Condition>) -> Vec<Condition> {
             ExprKind::Apply(operator, ..) => (None, Some(operator)),
             _ => (None, None),
         };
-        seen.insert((Alike(condition.formula()), head, condition.is_indirect))
+        seen.insert((AlphaEquivalent(condition.formula()), head, condition.is_indirect))
     });
     conditions
 }

@@ -19,8 +19,8 @@ use lang::typed::{Binder, Expr, ExprKind, Quantifier, Time};
 
 use super::condition::{Scope, within};
 use super::type_facts::TypeFact;
-use super::{Condition, Demand, Range, Walk, holds_anything, is_beside, is_plain, shapes};
-use crate::alpha::alike;
+use super::{Condition, Demand, Range, Walk, holds_anything, is_choose_outside, is_plain, shapes};
+use crate::alpha::is_alpha_equivalent;
 use crate::expr;
 
 impl Demand {
@@ -84,7 +84,9 @@ impl Walk<'_> {
             }
             K::Unchanged(_) | K::ActionBox(..) => self.operands(e, demand),
             // OPEN RECORDS. Such a sort may be taken to contain a value outside any given set.
-            K::Choose(binder, body) if holds_anything(self.program, &e.sort) && is_beside(binder, body) => {
+            K::Choose(binder, body)
+                if holds_anything(self.program, &e.sort) && is_choose_outside(binder, body) =>
+            {
                 self.candidates(e, binder, body)
             }
             _ => return None,
@@ -219,7 +221,7 @@ impl Walk<'_> {
     /// The conditions of `left = right`.
     fn equation(&mut self, left: &Expr, right: &Expr, demand: Demand) -> Vec<Condition> {
         // REFLEXIVITY. `e = e` is true in both readings.
-        if alike(left, right) {
+        if is_alpha_equivalent(left, right) {
             return Vec::new();
         }
         let side = |other: &Expr| match (&other.sort, &other.kind) {
@@ -273,8 +275,11 @@ impl Walk<'_> {
         let mut conditions = self.visit(function, Demand::Defined);
         conditions.extend(self.visit(argument, Demand::Defined));
         let is_inside = self.is_in_domain(function, argument);
-        conditions
-            .extend(self.visit(value, demand).into_iter().filter(|it| !alike(&it.requirement, &is_inside)));
+        conditions.extend(
+            self.visit(value, demand)
+                .into_iter()
+                .filter(|it| !is_alpha_equivalent(&it.requirement, &is_inside)),
+        );
         conditions
     }
 
@@ -297,7 +302,10 @@ impl Walk<'_> {
             return evidence.conditions.into_iter().map(in_place).collect();
         }
         let otherwise = expr::not(&evidence.formula(condition.term.span));
-        if !condition.scopes.iter().any(|scope| matches!(scope, Scope::Premise(it) if alike(it, &otherwise)))
+        if !condition
+            .scopes
+            .iter()
+            .any(|scope| matches!(scope, Scope::Premise(it) if is_alpha_equivalent(it, &otherwise)))
         {
             condition.scopes.insert(0, Scope::Premise(otherwise));
         }
@@ -334,7 +342,7 @@ fn has_opposites(items: &[Expr]) -> bool {
     items.iter().any(|item| match &item.kind {
         ExprKind::Not(inner) => {
             matches!(inner.kind, ExprKind::Equal(..) | ExprKind::In(..) | ExprKind::SubsetEq(..))
-                && items.iter().any(|other| alike(other, inner))
+                && items.iter().any(|other| is_alpha_equivalent(other, inner))
         }
         _ => false,
     })

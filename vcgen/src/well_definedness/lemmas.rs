@@ -13,8 +13,8 @@ use super::exemptions::has_empty_domain;
 use super::type_facts::TypeFact;
 use super::{Analysis, BranchWalk, Condition, Demand, Range, Walk, out_of_sort};
 use crate::action::{Branch, branches};
-use crate::alpha::alike;
-use crate::decompose::unfolding;
+use crate::alpha::is_alpha_equivalent;
+use crate::decompose::match_recursive_equation;
 use crate::expr;
 use crate::program::Program;
 use crate::rewrite::Known;
@@ -110,12 +110,12 @@ impl Walk<'_> {
             }
             // Reflexivity, up to definitions.
             ExprKind::Equal(left, right) | ExprKind::Iff(left, right)
-                if alike(&unfold_all(program, left), &unfold_all(program, right)) =>
+                if is_alpha_equivalent(&unfold_all(program, left), &unfold_all(program, right)) =>
             {
                 Vec::new()
             }
             // A lemma that restates a recursive predicate is treated like the body of that predicate.
-            ExprKind::Iff(..) if unfolding(program, &Known::default(), e).is_some() => {
+            ExprKind::Iff(..) if match_recursive_equation(program, &Known::default(), e).is_some() => {
                 indirect(self.visit(e, Demand::Goal))
             }
             _ => self.visit(e, Demand::Goal),

@@ -27,7 +27,7 @@ pub(super) fn cases(program: &Program, claim: &Expr) -> Option<(Expr, Vec<Expr>)
     let outside = subsets.map(|subset| {
         let is_chosen = |position: &usize| subset >> position & 1 == 1;
         let gone: Vec<LocalId> = (0..names.len()).filter(is_chosen).map(|position| names[position]).collect();
-        let without = Without { program, gone, is_known: Cell::new(true) };
+        let without = OutOfSortCase { program, gone, is_known: Cell::new(true) };
         let formula = without.formula(&within);
         without.is_known.get().then_some(formula)
     });
@@ -65,21 +65,21 @@ fn bounded(program: &Program, claim: &Expr, names: &mut Vec<LocalId>) -> Expr {
 }
 
 /// One case: these variables lie outside their sorts.
-struct Without<'p> {
+struct OutOfSortCase<'p> {
     program: &'p Program,
     gone: Vec<LocalId>,
     /// Whether every atom that mentions them has a known truth value.
     is_known: Cell<bool>,
 }
 
-impl Without<'_> {
-    fn is_gone(&self, e: &Expr) -> bool {
+impl OutOfSortCase<'_> {
+    fn is_out_of_sort(&self, e: &Expr) -> bool {
         matches!(e.kind, ExprKind::Local(id) if self.gone.contains(&id))
     }
 
     /// Bound occurrences count, since the quantifier of such a variable may lie below a premise.
     fn mentions(&self, e: &Expr) -> bool {
-        expr::any(e, &mut |node| self.is_gone(node))
+        expr::any(e, &mut |node| self.is_out_of_sort(node))
     }
 
     /// A formula or a term in this case.
@@ -96,12 +96,14 @@ impl Without<'_> {
                 });
                 expr::quantifier(*quantifier, left.collect(), self.formula(body))
             }
-            ExprKind::Equal(left, right) if self.is_gone(left) && !self.mentions(right) => never(right),
-            ExprKind::Equal(left, right) if self.is_gone(right) && !self.mentions(left) => never(left),
-            ExprKind::In(element, set) if self.is_gone(element) => self.member(e, set),
+            ExprKind::Equal(left, right) if self.is_out_of_sort(left) && !self.mentions(right) => {
+                never(right)
+            }
+            ExprKind::Equal(left, right) if self.is_out_of_sort(right) && !self.mentions(left) => never(left),
+            ExprKind::In(element, set) if self.is_out_of_sort(element) => self.member(e, set),
             ExprKind::Apply(operator, args, time)
                 if !self.program.is_recursive(*operator)
-                    && args.iter().all(|arg| self.is_gone(arg) || !self.mentions(arg)) =>
+                    && args.iter().all(|arg| self.is_out_of_sort(arg) || !self.mentions(arg)) =>
             {
                 self.formula(&self.program.unfold(*operator, args, *time))
             }

@@ -56,7 +56,7 @@ impl Walk<'_> {
                     program,
                     value,
                     binder.local,
-                    &program.named(descent.arguments[0].0),
+                    &program.local_expr(descent.arguments[0].0),
                 ))
             }
             _ => (!recursion.is_function).then(|| definition.body.clone()),
@@ -96,12 +96,15 @@ impl Walk<'_> {
         let is_steady = |set: &Expr| !changing.iter().any(|name| expr::mentions_free(set, name.local));
         let known = |call: &Expr| {
             let like = |origin: &Expr| {
-                let set = if let ExprKind::Function(own, _) = &origin.kind {
-                    own.domain.clone()
+                let set = if let ExprKind::Function(origin_binder, _) = &origin.kind {
+                    origin_binder.domain.clone()
                 } else {
                     domain(origin)
                 };
-                let same = set.filter(is_steady).zip(domain(call)).map(|(set, own)| expr::equal(&own, &set));
+                let same = set
+                    .filter(is_steady)
+                    .zip(domain(call))
+                    .map(|(set, origin_binder)| expr::equal(&origin_binder, &set));
                 let listed = is_sequence(&origin.kind)
                     .then(|| expr::formula(ExprKind::IsSequence(call.clone()), call.span));
                 expr::and(listed.into_iter().chain(same), call.span)
@@ -120,7 +123,7 @@ impl Walk<'_> {
 /// Whether an expression is a call of an operator, or a value of the function that it is.
 fn is_of(operator: OperatorId, e: &Expr) -> bool {
     let applied = if let ExprKind::Index(function, _) = &e.kind { function } else { e };
-    matches!(applied.kind, ExprKind::Apply(own, ..) if own == operator)
+    matches!(applied.kind, ExprKind::Apply(callee, ..) if callee == operator)
 }
 
 /// The values that a body returns or updates in its base cases.
@@ -129,8 +132,8 @@ fn origins(program: &Program, is_call: &dyn Fn(&Expr) -> bool, body: &Expr) -> V
     match &body.kind {
         _ if is_call(body) || domain(body).is_none() => Vec::new(),
         ExprKind::If(_, then, otherwise) => [of(then), of(otherwise)].concat(),
-        ExprKind::Apply(own, args, time) if !program.is_opaque(*own) => {
-            of(&program.unfold(*own, args, *time))
+        ExprKind::Apply(callee, args, time) if !program.is_opaque(*callee) => {
+            of(&program.unfold(*callee, args, *time))
         }
         ExprKind::Except(function, ..) => of(function),
         _ => vec![body.clone()],

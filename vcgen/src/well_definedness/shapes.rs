@@ -12,16 +12,16 @@ use lang::ids::Id;
 use lang::sort::{RecordId, Sort};
 use lang::typed::{Expr, ExprKind, Module, Quantifier};
 
-use crate::alpha::alike;
+use crate::alpha::is_alpha_equivalent;
 use crate::expr;
 use crate::program::Program;
 
 /// The strings that a field may hold; `None` if it may hold any.
-type Texts = Option<BTreeSet<Arc<str>>>;
+type TagValues = Option<BTreeSet<Arc<str>>>;
 
 /// For each shape of each record sort, the strings that its fields may have.
 pub(crate) struct Shapes {
-    texts: Vec<Vec<Vec<Texts>>>,
+    texts: Vec<Vec<Vec<TagValues>>>,
 }
 
 /// The formula that a record has one of the shapes with this field; `None` if all shapes have it.
@@ -33,12 +33,12 @@ pub(super) fn has_field(program: &Program, record: &Expr, id: RecordId, field: u
     }
     let is_of = |(shape, fields): (usize, &Vec<usize>)| {
         // The set of records of this shape whose fields are those of the record.
-        let own = fields.iter().map(|field| {
+        let singletons = fields.iter().map(|field| {
             let of = sort.fields[*field].sort.clone();
             let value = Expr::new(ExprKind::Field(record.clone(), *field), of.clone(), record.span);
             Expr::new(ExprKind::SetEnum(vec![value]), Sort::Set(of.into()), record.span)
         });
-        let set = ExprKind::RecordSet(id, shape, own.collect());
+        let set = ExprKind::RecordSet(id, shape, singletons.collect());
         expr::is_in(record, &Expr::new(set, Sort::Set(record.sort.clone().into()), record.span))
     };
     let shapes = sort.shapes.iter().enumerate().filter(|(_, shape)| with(shape));
@@ -46,28 +46,28 @@ pub(super) fn has_field(program: &Program, record: &Expr, id: RecordId, field: u
 }
 
 /// The record and the shapes in a formula built by [`has_field`].
-fn asked(formula: &Expr) -> Option<(&Expr, RecordId, Vec<usize>)> {
+fn match_has_field(formula: &Expr) -> Option<(&Expr, RecordId, Vec<usize>)> {
     match &formula.kind {
         ExprKind::In(record, set) => match &set.kind {
             ExprKind::RecordSet(id, shape, sets) if !sets.is_empty() => {
-                let is_own = |set: &Expr| match &set.kind {
+                let is_field_singleton = |set: &Expr| match &set.kind {
                     ExprKind::SetEnum(items) => matches!(items.as_slice(),
-                        [only] if matches!(&only.kind, ExprKind::Field(of, _) if alike(of, record))),
+                        [only] if matches!(&only.kind, ExprKind::Field(of, _) if is_alpha_equivalent(of, record))),
                     _ => false,
                 };
-                sets.iter().all(is_own).then(|| (record, *id, vec![*shape]))
+                sets.iter().all(is_field_singleton).then(|| (record, *id, vec![*shape]))
             }
             _ => None,
         },
         ExprKind::Or(items) => {
-            let mut parts = items.iter().map(asked);
+            let mut parts = items.iter().map(match_has_field);
             let (record, id, mut shapes) = parts.next()??;
             for part in parts {
-                let (other, _, own) = part?;
-                if !alike(record, other) {
+                let (other, _, part_shapes) = part?;
+                if !is_alpha_equivalent(record, other) {
                     return None;
                 }
-                shapes.extend(own);
+                shapes.extend(part_shapes);
             }
             Some((record, id, shapes))
         }
@@ -127,7 +127,7 @@ impl Shapes {
             ExprKind::FieldUpdate(record, field, value) => {
                 if let Sort::Record(id) = record.sort {
                     for (shape, fields) in module.sorts.records[id].shapes.iter().enumerate() {
-                        if let Some(position) = fields.iter().position(|own| own == field) {
+                        if let Some(position) = fields.iter().position(|shape_field| shape_field == field) {
                             self.add(id, shape, position, text(value));
                         }
                     }
@@ -148,7 +148,7 @@ impl Shapes {
         e.for_each_child(&mut |child| self.read(program, child));
     }
 
-    fn add(&mut self, id: RecordId, shape: usize, position: usize, texts: Texts) {
+    fn add(&mut self, id: RecordId, shape: usize, position: usize, texts: TagValues) {
         let known = &mut self.texts[id.index()][shape][position];
         *known = match (known.take(), texts) {
             (Some(mut known), Some(texts)) => {
@@ -182,16 +182,16 @@ impl Shapes {
     }
 
     /// Simplifies a requirement with the tags that the formulas in `holds` imply.
-    pub(crate) fn left_of(&self, program: &Program, need: &Expr, holds: &[Expr]) -> Expr {
+    pub(crate) fn simplify_requirement(&self, program: &Program, need: &Expr, holds: &[Expr]) -> Expr {
         let mut tags = Vec::new();
         for formula in holds {
-            learn(program, formula, &mut tags);
+            collect_tags(program, formula, &mut tags);
         }
         self.answer(program, need, &mut tags)
     }
 
     fn answer(&self, program: &Program, need: &Expr, tags: &mut Vec<Tag>) -> Expr {
-        if let Some((record, id, shapes)) = asked(need) {
+        if let Some((record, id, shapes)) = match_has_field(need) {
             let sort = &program.module.sorts.records[id];
             let is_answered = !sort.holds_anything()
                 && (0..sort.shapes.len())
@@ -201,7 +201,7 @@ impl Shapes {
         match &need.kind {
             ExprKind::Implies(premise, conclusion) => {
                 let n_tags = tags.len();
-                learn(program, premise, tags);
+                collect_tags(program, premise, tags);
                 let conclusion = self.answer(program, conclusion, tags);
                 tags.truncate(n_tags);
                 expr::implies(premise, &conclusion)
@@ -214,7 +214,7 @@ impl Shapes {
                 for binder in binders {
                     if let Some(domain) = &binder.domain {
                         let name = expr::local(binder.local, program.sort_of(binder.local), domain.span);
-                        learn_member(program, &name, domain, tags);
+                        collect_member_tags(program, &name, domain, tags);
                     }
                 }
                 let body = self.answer(program, body, tags);
@@ -233,8 +233,10 @@ impl Shapes {
     /// Whether a record with these tags may have that shape.
     fn may_have(&self, program: &Program, record: &Expr, id: RecordId, shape: usize, tags: &[Tag]) -> bool {
         let fields = &program.module.sorts.records[id].shapes[shape];
-        tags.iter().filter(|tag| alike(&tag.record, record)).all(|tag| {
-            let Some(position) = fields.iter().position(|own| *own == tag.field) else { return true };
+        tags.iter().filter(|tag| is_alpha_equivalent(&tag.record, record)).all(|tag| {
+            let Some(position) = fields.iter().position(|shape_field| *shape_field == tag.field) else {
+                return true;
+            };
             let texts = &self.texts[id.index()][shape][position];
             texts.as_ref().is_none_or(|texts| !texts.is_disjoint(&tag.texts))
         })
@@ -242,45 +244,45 @@ impl Shapes {
 }
 
 /// Collects the tags that a true formula implies.
-fn learn(program: &Program, formula: &Expr, tags: &mut Vec<Tag>) {
-    let mut add = |field: &Expr, texts: Texts| {
+fn collect_tags(program: &Program, formula: &Expr, tags: &mut Vec<Tag>) {
+    let mut add = |field: &Expr, texts: TagValues| {
         if let (ExprKind::Field(record, field), Some(texts)) = (&field.kind, texts) {
             tags.push(Tag { record: record.clone(), field: *field, texts });
         }
     };
     match &formula.kind {
-        ExprKind::And(items) => items.iter().for_each(|item| learn(program, item, tags)),
+        ExprKind::And(items) => items.iter().for_each(|item| collect_tags(program, item, tags)),
         ExprKind::Equal(left, right) => {
             add(left, text(right));
             add(right, text(left));
         }
         ExprKind::In(element, set) => {
             add(element, texts(set));
-            learn_member(program, element, set, tags);
+            collect_member_tags(program, element, set, tags);
         }
         _ => {}
     }
 }
 
 /// Collects the tags that membership in a set implies, as in `{m \in msgs : m.type = "1b"}`.
-fn learn_member(program: &Program, element: &Expr, set: &Expr, tags: &mut Vec<Tag>) {
+fn collect_member_tags(program: &Program, element: &Expr, set: &Expr, tags: &mut Vec<Tag>) {
     match &set.kind {
         ExprKind::SetFilter(binder, body) => {
-            learn(program, &expr::substitute_one(program, body, binder.local, element), tags);
+            collect_tags(program, &expr::substitute_one(program, body, binder.local, element), tags);
             if let Some(domain) = &binder.domain {
-                learn_member(program, element, domain, tags);
+                collect_member_tags(program, element, domain, tags);
             }
         }
-        ExprKind::Minus(set, _) => learn_member(program, element, set, tags),
+        ExprKind::Minus(set, _) => collect_member_tags(program, element, set, tags),
         ExprKind::Apply(operator, args, time) if !program.is_recursive(*operator) => {
-            learn_member(program, element, &program.unfold(*operator, args, *time), tags);
+            collect_member_tags(program, element, &program.unfold(*operator, args, *time), tags);
         }
         _ => {}
     }
 }
 
 /// The value of a string literal.
-fn text(e: &Expr) -> Texts {
+fn text(e: &Expr) -> TagValues {
     match &e.kind {
         ExprKind::Str(text) => Some(BTreeSet::from([text.clone()])),
         _ => None,
@@ -288,7 +290,7 @@ fn text(e: &Expr) -> Texts {
 }
 
 /// The strings in an enumeration of string literals.
-fn texts(set: &Expr) -> Texts {
+fn texts(set: &Expr) -> TagValues {
     let ExprKind::SetEnum(items) = &set.kind else { return None };
     let all: Option<Vec<BTreeSet<Arc<str>>>> = items.iter().map(text).collect();
     all.map(|all| all.into_iter().flatten().collect())

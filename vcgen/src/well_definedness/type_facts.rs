@@ -12,7 +12,7 @@ use lang::source::Span;
 use lang::typed::{Binder, Expr, ExprKind as K, LocalId, Quantifier, Time};
 
 use super::{Analysis, Bound, Condition, Demand, Walk, is_plain};
-use crate::alpha::alike;
+use crate::alpha::is_alpha_equivalent;
 use crate::expr;
 use crate::program::Program;
 
@@ -77,7 +77,7 @@ impl TypeFact {
 
     /// Whether the fact is about this term, with no guard.
     pub(super) fn is_about(&self, term: &Expr) -> bool {
-        self.is_unguarded() && alike(&self.subject, term)
+        self.is_unguarded() && is_alpha_equivalent(&self.subject, term)
     }
 
     /// Whether the fact is about a constant, or about all results of a constant operator.
@@ -107,11 +107,12 @@ impl TypeFact {
         }
         let mut map = BTreeMap::new();
         if self.binders.is_empty() {
-            return alike(&self.subject, term).then_some(map);
+            return is_alpha_equivalent(&self.subject, term).then_some(map);
         }
         self.guess(&self.subject, term, &mut map);
-        (map.len() == self.binders.len() && alike(&expr::substitute(program, &self.subject, &map), term))
-            .then_some(map)
+        (map.len() == self.binders.len()
+            && is_alpha_equivalent(&expr::substitute(program, &self.subject, &map), term))
+        .then_some(map)
     }
 
     fn guess(&self, pattern: &Expr, term: &Expr, map: &mut BTreeMap<LocalId, Expr>) {
@@ -184,7 +185,7 @@ impl Collector<'_> {
         !program.is_opaque(*operator)
             || (self.binders.is_empty()
                 && !program.is_recursive(*operator)
-                && !program.multiplies(*operator)
+                && !program.blows_up(*operator)
                 && (args.iter().any(is_variable) || is_state_conjunction))
     }
 
@@ -224,7 +225,8 @@ impl Collector<'_> {
             K::Local(id) if binders.iter().any(|binder| binder.local == *id) => {
                 let Some(position) = binders.iter().position(|binder| binder.local == *id) else { return };
                 let Some(domain) = binders.remove(position).domain else { return };
-                let is_same = |other: &Binder| other.domain.as_ref().is_some_and(|it| alike(it, &domain));
+                let is_same =
+                    |other: &Binder| other.domain.as_ref().is_some_and(|it| is_alpha_equivalent(it, &domain));
                 let is_bound = |binder: &Binder| expr::mentions_free(source, binder.local);
                 if !guards.is_empty() || !binders.iter().all(is_same) || self.binders.iter().any(is_bound) {
                     return;
@@ -304,7 +306,7 @@ impl Walk<'_> {
         self.facts_in_use.pop();
         self.recursive = recursive;
         let in_domain =
-            |binder: &Binder| Some(expr::is_in(&program.named(binder.local), binder.domain.as_ref()?));
+            |binder: &Binder| Some(expr::is_in(&program.local_expr(binder.local), binder.domain.as_ref()?));
         let premises = fact.binders.iter().filter_map(in_domain).chain(fact.guards.iter().cloned());
         Evidence {
             premises: premises.map(|premise| expr::substitute(program, &premise, map)).collect(),

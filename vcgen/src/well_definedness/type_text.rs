@@ -86,7 +86,8 @@ impl Printer<'_> {
     /// conjuncts.
     fn record(&self, value: &str, id: RecordId, depth: usize) -> Option<Vec<String>> {
         let record = &self.program.module.sorts.records[id];
-        let is_closed = |fields: &[usize]| record.further().is_none_or(|further| !fields.contains(&further));
+        let is_closed =
+            |fields: &[usize]| record.unnamed_field().is_none_or(|further| !fields.contains(&further));
         let mut disjuncts = Vec::new();
         for (shape, fields) in record.shapes.iter().enumerate().filter(|(_, fields)| is_closed(fields)) {
             let (mut sets, mut nested) = (Vec::new(), Vec::new());

@@ -49,7 +49,7 @@ impl State<'_> {
     }
 
     /// An arbitrary element of a sort, determined by `question`.
-    fn open(&self, sort: &Sort, question: &dyn std::fmt::Debug) -> Option<Value> {
+    fn unspecified_value(&self, sort: &Sort, question: &dyn std::fmt::Debug) -> Option<Value> {
         let mut hash = self.reading.wrapping_mul(0x9e37_79b9_7f4a_7c15) ^ 0xcbf2_9ce4_8422_2325;
         for byte in format!("{question:?}").bytes() {
             hash = (hash ^ u64::from(byte)).wrapping_mul(0x0000_0100_0000_01b3);
@@ -211,7 +211,7 @@ impl State<'_> {
                 match found.first() {
                     Some(_) if self.reading.is_multiple_of(2) => found.first()?.clone(),
                     Some(_) => found.last()?.clone(),
-                    None => self.open(&expr.sort, &"nothing")?,
+                    None => self.unspecified_value(&expr.sort, &"nothing")?,
                 }
             }
             K::In(a, set) => V::Bool(self.is_in(&self.eval(a, locals)?, set, locals)?),
@@ -274,7 +274,7 @@ impl State<'_> {
                 let V::Record(fields) = self.eval(record, locals)? else { return None };
                 match fields.get(field) {
                     Some(value) => value.clone(),
-                    None => self.open(&expr.sort, &(fields, field))?,
+                    None => self.unspecified_value(&expr.sort, &(fields, field))?,
                 }
             }
             K::FieldUpdate(record, field, value) => {
@@ -301,7 +301,7 @@ impl State<'_> {
                 let (function, argument) = (self.function(function, locals)?, self.eval(argument, locals)?);
                 match function.get(&argument) {
                     Some(value) => value.clone(),
-                    None => self.open(&expr.sort, &(function, argument))?,
+                    None => self.unspecified_value(&expr.sort, &(function, argument))?,
                 }
             }
             K::Except(function, argument, value) => {
@@ -332,7 +332,7 @@ impl State<'_> {
                 if is_sequence(&function) {
                     V::Int(i128::try_from(function.len()).ok()?)
                 } else {
-                    self.open(&Sort::Int, &("Len", function))?
+                    self.unspecified_value(&Sort::Int, &("Len", function))?
                 }
             }
             K::IsSequence(of) => V::Bool(is_sequence(&self.function(of, locals)?)),
@@ -348,7 +348,7 @@ impl State<'_> {
                         a.checked_pow(u32::try_from(b).ok()?)?
                     }
                     Arithmetic::Divide | Arithmetic::Modulo | Arithmetic::Power => {
-                        return self.open(&Sort::Int, &(op, a, b));
+                        return self.unspecified_value(&Sort::Int, &(op, a, b));
                     }
                 })
             }

@@ -48,11 +48,12 @@ impl Writer {
     }
 
     fn again(&mut self, kind: Kind, write: impl FnOnce(&mut Self) -> String) -> String {
-        let own: Vec<&String> =
+        let earlier: Vec<&String> =
             self.pool.iter().filter(|(of, _)| *of == kind).map(|(_, text)| text).collect();
-        if self.bound.is_empty() && self.records.is_empty() && own.len() > 1 && self.random.below(2) == 0 {
-            let at = self.random.below(own.len() as u64);
-            return own[usize::try_from(at).expect("a small number")].clone();
+        if self.bound.is_empty() && self.records.is_empty() && earlier.len() > 1 && self.random.below(2) == 0
+        {
+            let at = self.random.below(earlier.len() as u64);
+            return earlier[usize::try_from(at).expect("a small number")].clone();
         }
         let text = write(self);
         if self.bound.is_empty() && self.records.is_empty() {

@@ -6,18 +6,21 @@ use anyhow::{Result, anyhow, bail};
 use checker::{Model, Task};
 use engine::configuration::module_path;
 use engine::driver::{self, Until};
-use engine::load::Loaded;
+use engine::load::LoadedModule;
 use engine::model_check::{Prepared, prepare};
 use engine::resources::StageTimes;
 use lang::ast::{Name, UnitKind};
 use lang::config::{self, Binding, Config, Replacement, Value};
 use lang::resolved::{ExprKind, Level};
 
-use super::{Checked, Refused, Request, sorted};
+use super::{ModelCheckResult, SearchRequest, SetupErrors, typed};
 use crate::args::ModelCheck;
 
 /// Checks a module without using its sorts. Without a configuration, its theorems are checked.
-pub(super) fn check(mut loaded: Loaded, request: Request<'_>) -> Result<Result<Checked, Refused>> {
+pub(super) fn check(
+    mut loaded: LoadedModule,
+    request: SearchRequest<'_>,
+) -> Result<Result<ModelCheckResult, SetupErrors>> {
     let args = request.args;
     let mut config = loaded.configuration.as_ref().map(|found| found.config.clone()).unwrap_or_default();
     for (name, text) in &args.instance.constant {
@@ -33,16 +36,16 @@ pub(super) fn check(mut loaded: Loaded, request: Request<'_>) -> Result<Result<C
     }
     let model = match compile(&mut loaded, &config, args)? {
         Ok(model) => model,
-        Err(errors) => return Ok(Err(Refused { sources: loaded.sources, errors })),
+        Err(errors) => return Ok(Err(SetupErrors { sources: loaded.sources, errors })),
     };
     let name = loaded.configuration.as_ref().map(|found| found.name.clone());
     let warnings = loaded.diagnostics.clone();
     if args.unroll.is_none() && args.picture.is_none() {
         let report = checker::check(&model, &request.options);
-        return Ok(Ok(Checked {
+        return Ok(Ok(ModelCheckResult {
             configuration: name,
             warnings,
-            ..Checked::new(loaded.sources, model, report)
+            ..ModelCheckResult::new(loaded.sources, model, report)
         }));
     }
     // The solver and the pictures need sorts.
@@ -53,7 +56,7 @@ pub(super) fn check(mut loaded: Loaded, request: Request<'_>) -> Result<Result<C
     engine::model::prepare(&mut loaded, &[]);
     let front = driver::front(&module_path(&args.file), loaded, StageTimes::default(), Until::Typed);
     let Some(typed) = &front.typed else {
-        return Ok(Err(Refused { sources: front.sources, errors: front.diagnostics }));
+        return Ok(Err(SetupErrors { sources: front.sources, errors: front.diagnostics }));
     };
     let module = model.module();
     let model_values = module.model_values.iter().map(|id| &module.constants[*id].name.text);
@@ -67,22 +70,22 @@ pub(super) fn check(mut loaded: Loaded, request: Request<'_>) -> Result<Result<C
              its sort"
         )
     })?;
-    let found = eval::instance::Found { instance, unsettled: Vec::new() };
+    let found = eval::instance::EnumeratedInstance { instance, undecided: Vec::new() };
     let checked = if args.unroll.is_some() {
         if !model.task().constraints.is_empty() || !model.task().action_constraints.is_empty() {
             bail!("`--unroll` does not support the constraints of a configuration");
         }
-        sorted::check_instance(&front, typed, found, names, request)?
+        typed::check_instance(&front, typed, found, names, request)?
     } else {
         let report = checker::check(&model, &request.options);
-        sorted::draw(&front, &found.instance, &eval::compiled::Converter::new(names), report.trace(), args)?;
-        Checked::new(sources, model, report)
+        typed::draw(&front, &found.instance, &eval::compiled::Converter::new(names), report.trace(), args)?;
+        ModelCheckResult::new(sources, model, report)
     };
-    Ok(Ok(Checked { configuration: name, warnings, ..checked }))
+    Ok(Ok(ModelCheckResult { configuration: name, warnings, ..checked }))
 }
 
 fn compile(
-    loaded: &mut Loaded,
+    loaded: &mut LoadedModule,
     config: &Config,
     args: &ModelCheck,
 ) -> Result<Result<Model, Vec<lang::diag::Diagnostic>>> {
@@ -131,7 +134,7 @@ fn compile(
 }
 
 /// Gives a name from the command line its own source file, so that diagnostics can show it.
-fn located(loaded: &mut Loaded, option: &str, name: &str) -> Name {
+fn name_with_span(loaded: &mut LoadedModule, option: &str, name: &str) -> Name {
     let span = lang::source::Span {
         file: loaded.sources.add(option, name),
         start: 0,
@@ -141,7 +144,7 @@ fn located(loaded: &mut Loaded, option: &str, name: &str) -> Name {
 }
 
 /// Parses `--constant NAME=TEXT`: a value in configuration syntax, or else a TLA+ expression.
-fn constant_binding(loaded: &mut Loaded, name: &str, text: &str) -> Result<Binding> {
+fn constant_binding(loaded: &mut LoadedModule, name: &str, text: &str) -> Result<Binding> {
     let line = format!("CONSTANT {name} = {text}");
     let mut parsed = config::parse(loaded.sources.add("--constant", line.as_str()), &line);
     if let (false, [_]) = (parsed.has_errors(), &parsed.value.bindings[..]) {
@@ -159,11 +162,11 @@ fn constant_binding(loaded: &mut Loaded, name: &str, text: &str) -> Result<Bindi
     def.name.text = format!("value of {name}");
     let to = Replacement::Definition(def.name.clone());
     loaded.root.units.push(unit);
-    Ok(Binding { name: located(loaded, "--constant", name), module: None, args: Vec::new(), to })
+    Ok(Binding { name: name_with_span(loaded, "--constant", name), module: None, args: Vec::new(), to })
 }
 
 /// `--size NAME=N`: a number becomes `N`; a set keeps its first `N` elements, and gains more of their kind.
-fn size_binding(loaded: &mut Loaded, config: &Config, name: &str, size: &str) -> Result<Binding> {
+fn size_binding(loaded: &mut LoadedModule, config: &Config, name: &str, size: &str) -> Result<Binding> {
     let Ok(n @ 1..=64) = size.parse::<u8>() else {
         bail!("`--size {name}={size}`: a size is a number from 1 to 64")
     };
@@ -211,7 +214,7 @@ fn size_binding(loaded: &mut Loaded, config: &Config, name: &str, size: &str) ->
         Value::Set(items)
     });
     Ok(Binding {
-        name: located(loaded, "--size", name),
+        name: name_with_span(loaded, "--size", name),
         module: None,
         args: Vec::new(),
         to: Replacement::Value(value),

@@ -3,9 +3,9 @@
 use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, Result, anyhow, bail};
-use eval::instance::{Constant, Found, Sizes, instances_until};
+use eval::instance::{Constant, EnumeratedInstance, Sizes, instances_until};
 use eval::show::Names;
-use eval::value::{Infinite, Value};
+use eval::value::{InfiniteSet, Value};
 use lang::ast::{Expr, ExprKind};
 use lang::ids::IdVec;
 use lang::print_typed;
@@ -19,7 +19,11 @@ use crate::args::InstanceArgs;
 const TIME_TO_BLAME: Duration = Duration::from_secs(2);
 
 /// Finds the first instance that satisfies the module's assumptions and the options, within `time`.
-pub(super) fn instance(module: &Module, args: &InstanceArgs, time: Duration) -> Result<Found> {
+pub(super) fn find_instance(
+    module: &Module,
+    args: &InstanceArgs,
+    time: Duration,
+) -> Result<EnumeratedInstance> {
     let mut sizes = Sizes::usual(module, args.integers.clone());
     for (name, size) in &args.size {
         let sort = sort_named(module, name)?;
@@ -36,22 +40,22 @@ pub(super) fn instance(module: &Module, args: &InstanceArgs, time: Duration) -> 
         let constant = constant_named(module, name)?;
         let names = element_names(module, &sizes);
         let symbol = &module.constants[constant];
-        let value = parse(text)
-            .and_then(|expr| read(module, &names, &expr, &symbol.sort))
+        let value = parse_expression(text)
+            .and_then(|expr| evaluate_literal(module, &names, &expr, &symbol.sort))
             .with_context(|| format!("`--constant {name}={text}`"))?;
         sizes.given.insert(constant, Constant::Value(value));
     }
     let deadline = Instant::now() + time;
     let is_over = || Instant::now() >= deadline;
     let Some(mut found) = instances_until(module, &sizes, &is_over).next() else {
-        return Err(without_instance(module, &sizes, is_over().then_some(time)));
+        return Err(no_instance_error(module, &sizes, is_over().then_some(time)));
     };
     found.instance.choices.seed = args.choose;
     Ok(found)
 }
 
 /// Builds the error for a missing instance. It names an assumption if that one alone is unsatisfiable.
-fn without_instance(module: &Module, sizes: &Sizes, time: Option<Duration>) -> anyhow::Error {
+fn no_instance_error(module: &Module, sizes: &Sizes, time: Option<Duration>) -> anyhow::Error {
     let deadline = Instant::now() + TIME_TO_BLAME;
     let is_over = || Instant::now() >= deadline;
     let is_to_blame = |fact: &&Fact| {
@@ -64,9 +68,9 @@ fn without_instance(module: &Module, sizes: &Sizes, time: Option<Duration>) -> a
         |fact| {
             // An unnamed assumption is shown as its formula.
             let is_unnamed = fact.name.contains('@');
-            let said =
+            let description =
                 if is_unnamed { print_typed::expr(module, &fact.statement) } else { fact.name.clone() };
-            format!("the assumption `{said}`")
+            format!("the assumption `{description}`")
         },
     );
     let given = if sizes.given.is_empty() { "" } else { " with the given constants" };
@@ -83,11 +87,11 @@ fn without_instance(module: &Module, sizes: &Sizes, time: Option<Duration>) -> a
 /// Finds the sort with this name, or else the element sort of the constant with this name.
 fn sort_named(module: &Module, name: &str) -> Result<SortId> {
     let mut sorts = module.sorts.uninterpreted.iter_enumerated();
-    if let Some((sort, _)) = sorts.find(|(_, (own, _))| own == name) {
+    if let Some((sort, _)) = sorts.find(|(_, (sort_name, _))| sort_name == name) {
         return Ok(sort);
     }
     let of_constant = module.constants.iter().find(|constant| constant.name == name);
-    if let Some(sort) = of_constant.and_then(|constant| elements(&constant.sort)) {
+    if let Some(sort) = of_constant.and_then(|constant| element_sort(&constant.sort)) {
         return Ok(sort);
     }
     let known: Vec<String> = module.sorts.uninterpreted.iter().map(|(name, _)| format!("`{name}`")).collect();
@@ -97,10 +101,10 @@ fn sort_named(module: &Module, name: &str) -> Result<SortId> {
     bail!("`--size {name}`: there is no such sort; the module has {}", known.join(", "))
 }
 
-fn elements(sort: &Sort) -> Option<SortId> {
+fn element_sort(sort: &Sort) -> Option<SortId> {
     match sort {
         Sort::Uninterpreted(sort) => Some(*sort),
-        Sort::Set(element) => elements(element),
+        Sort::Set(element) => element_sort(element),
         Sort::Bool | Sort::Int | Sort::Str | Sort::Function(..) | Sort::Tuple(_) | Sort::Record(_) => None,
     }
 }
@@ -113,7 +117,7 @@ fn constant_named(module: &Module, name: &str) -> Result<ConstantId> {
 
 /// Names the model values before any is assigned to a constant. Each sort gets three extra values, because a
 /// constant may lie outside the constant sets.
-fn element_names(module: &Module, sizes: &Sizes) -> Elements {
+fn element_names(module: &Module, sizes: &Sizes) -> ModelValues {
     let any = Constant::Value(Value::Bool(false));
     let grown = sizes.members.iter().fold(IdVec::new(), |mut grown, size| {
         grown.push(size + 3);
@@ -134,16 +138,16 @@ fn element_names(module: &Module, sizes: &Sizes) -> Elements {
     for (sort, size) in instance.sizes.iter_enumerated() {
         all.extend((0..*size).map(|element| (names.element(sort, element), Value::Element(sort, element))));
     }
-    Elements { all }
+    ModelValues { all }
 }
 
 /// Model values by name.
-struct Elements {
+struct ModelValues {
     all: Vec<(String, Value)>,
 }
 
 /// Parses an expression.
-fn parse(text: &str) -> Result<Expr> {
+fn parse_expression(text: &str) -> Result<Expr> {
     let mut sources = SourceMap::default();
     let module = format!("---- MODULE Constant ----\nvalue == {text}\n====\n");
     let file = sources.add("constant", module.as_str());
@@ -172,19 +176,19 @@ fn parse(text: &str) -> Result<Expr> {
 
 /// Evaluates a literal expression, which must have the given sort.
 #[expect(clippy::wildcard_enum_match_arm, reason = "only a few kinds of expression are literals")]
-fn read(module: &Module, names: &Elements, expr: &Expr, sort: &Sort) -> Result<Value> {
+fn evaluate_literal(module: &Module, names: &ModelValues, expr: &Expr, sort: &Sort) -> Result<Value> {
     let mismatch = || anyhow!("expected {}", print_typed::sort(&module.sorts, sort));
-    let one = |expr: &Expr, sort: &Sort| read(module, names, expr, sort);
+    let evaluate = |expr: &Expr, sort: &Sort| evaluate_literal(module, names, expr, sort);
     match expr.kind.as_ref() {
-        ExprKind::Paren(inner) => one(inner, sort),
+        ExprKind::Paren(inner) => evaluate(inner, sort),
         ExprKind::Name(name) => match (name.text.as_str(), sort) {
             ("TRUE", Sort::Bool) => Ok(Value::Bool(true)),
             ("FALSE", Sort::Bool) => Ok(Value::Bool(false)),
             ("BOOLEAN", Sort::Set(element)) if **element == Sort::Bool => {
                 Ok(Value::set([false, true].map(Value::Bool)))
             }
-            ("Nat", Sort::Set(element)) if **element == Sort::Int => Ok(Value::Whole(Infinite::Nat)),
-            ("Int", Sort::Set(element)) if **element == Sort::Int => Ok(Value::Whole(Infinite::Int)),
+            ("Nat", Sort::Set(element)) if **element == Sort::Int => Ok(Value::Infinite(InfiniteSet::Nat)),
+            ("Int", Sort::Set(element)) if **element == Sort::Int => Ok(Value::Infinite(InfiniteSet::Int)),
             (text, Sort::Uninterpreted(wanted)) => {
                 let is_wanted = |value: &Value| matches!(value, Value::Element(sort, _) if sort == wanted);
                 let found = names.all.iter().find(|(name, value)| name == text && is_wanted(value));
@@ -203,7 +207,7 @@ fn read(module: &Module, names: &Elements, expr: &Expr, sort: &Sort) -> Result<V
         ExprKind::Str(text) if *sort == Sort::Str => Ok(Value::Str(text.as_str().into())),
         ExprKind::SetEnum(items) => match sort {
             Sort::Set(element) => {
-                let items: Result<Vec<Value>> = items.iter().map(|item| one(item, element)).collect();
+                let items: Result<Vec<Value>> = items.iter().map(|item| evaluate(item, element)).collect();
                 Ok(Value::set(items?))
             }
             _ => Err(mismatch()),
@@ -211,21 +215,21 @@ fn read(module: &Module, names: &Elements, expr: &Expr, sort: &Sort) -> Result<V
         ExprKind::Tuple(items) => match sort {
             Sort::Tuple(parts) if parts.len() == items.len() => {
                 let items: Result<Vec<Value>> =
-                    items.iter().zip(parts.iter()).map(|(item, part)| one(item, part)).collect();
+                    items.iter().zip(parts.iter()).map(|(item, part)| evaluate(item, part)).collect();
                 Ok(Value::Tuple(items?.into()))
             }
             Sort::Function(from, to) if **from == Sort::Int => {
-                let items: Result<Vec<Value>> = items.iter().map(|item| one(item, to)).collect();
+                let items: Result<Vec<Value>> = items.iter().map(|item| evaluate(item, to)).collect();
                 Ok(Value::sequence(items?))
             }
             _ => Err(mismatch()),
         },
         ExprKind::Prefix { operator, operand } => match (operator.text.as_str(), sort) {
-            ("-." | "-", Sort::Int) => match one(operand, sort)? {
+            ("-." | "-", Sort::Int) => match evaluate(operand, sort)? {
                 Value::Int(number) => Ok(Value::Int(number.saturating_neg())),
                 _ => Err(mismatch()),
             },
-            ("SUBSET", Sort::Set(element)) => match one(operand, element)? {
+            ("SUBSET", Sort::Set(element)) => match evaluate(operand, element)? {
                 Value::Set(items) if items.len() <= 12 => {
                     Ok(Value::set((0..1_usize << items.len()).map(|bits| {
                         let chosen = items.iter().enumerate().filter(|(bit, _)| bits >> bit & 1 == 1);
@@ -237,13 +241,13 @@ fn read(module: &Module, names: &Elements, expr: &Expr, sort: &Sort) -> Result<V
             (_, _) => Err(mismatch()),
         },
         ExprKind::Infix { operator, left, right } => match (operator.text.as_str(), sort) {
-            ("..", Sort::Set(element)) => match (one(left, element)?, one(right, element)?) {
+            ("..", Sort::Set(element)) => match (evaluate(left, element)?, evaluate(right, element)?) {
                 (Value::Int(low), Value::Int(high)) if high.saturating_sub(low) < 1 << 16 => {
                     Ok(Value::set((low..=high).map(Value::Int)))
                 }
                 _ => Err(mismatch()),
             },
-            ("\\cup" | "\\union", Sort::Set(_)) => match (one(left, sort)?, one(right, sort)?) {
+            ("\\cup" | "\\union", Sort::Set(_)) => match (evaluate(left, sort)?, evaluate(right, sort)?) {
                 (Value::Set(left), Value::Set(right)) => {
                     Ok(Value::set(left.iter().chain(right.iter()).cloned()))
                 }

@@ -4,11 +4,11 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use checker::{Confirmation, Limit, Outcome, ViolationKind};
 use engine::resources::peak_memory;
-use report::{json, words};
+use report::{json, schema_enums};
 use schemars::JsonSchema;
 use serde::Serialize;
 
-use super::{Checked, Summary};
+use super::{ModelCheckResult, Summary};
 
 /// The report of `model-check --format json`.
 #[derive(Serialize, JsonSchema)]
@@ -21,9 +21,9 @@ pub(crate) struct Report<'a> {
     /// The TLC configuration, if there is one.
     configuration: Option<&'a str>,
     instance: Instance<'a>,
-    #[schemars(extend("enum" = words::ENDS))]
+    #[schemars(extend("enum" = schema_enums::SEARCH_ENDS))]
     end: &'static str,
-    #[schemars(extend("enum" = words::or_none(words::LIMITS)))]
+    #[schemars(extend("enum" = schema_enums::nullable_enum(schema_enums::LIMITS)))]
     limit: Option<&'static str>,
     violated: Option<Violated<'a>>,
     states: usize,
@@ -85,7 +85,7 @@ struct Violated<'a> {
 /// Renders the report.
 pub(super) fn render(summary: &Summary<'_>) -> serde_json::Result<String> {
     let Summary { checked, args, .. } = summary;
-    let Checked { sources, model, report, .. } = checked;
+    let ModelCheckResult { sources, model, report, .. } = checked;
     let line = |span| sources.line_col(span).0;
     let (mut violated, mut limit, mut error) = (None, None, None);
     let end = match &report.outcome {
@@ -124,7 +124,7 @@ pub(super) fn render(summary: &Summary<'_>) -> serde_json::Result<String> {
             constants: checked.constants.iter().map(|(name, value)| (name.as_str(), value.clone())).collect(),
             integers: [*args.instance.integers.start(), *args.instance.integers.end()],
             choose: args.instance.choose,
-            unsettled_assumptions: checked.unsettled_assumptions.iter().map(String::as_str).collect(),
+            unsettled_assumptions: checked.unevaluated_assumptions.iter().map(String::as_str).collect(),
         },
         end,
         limit,

@@ -5,11 +5,11 @@ use std::ops::RangeInclusive;
 
 use checker::{Limit, Outcome};
 use engine::exit::ExitStatus;
-use engine::words::{counted, listed};
-use refute::{Ending, Unrolled};
-use report::text::{Style, diagnostics};
+use engine::wording::{counted, listed};
+use refute::{UnrollEnd, UnrollResult};
+use report::text::{Style, render_diagnostics};
 
-use super::{Checked, Summary};
+use super::{ModelCheckResult, Summary};
 
 /// Values of constants are truncated to this length.
 const MAX_VALUE_CHARS: usize = 400;
@@ -17,15 +17,15 @@ const MAX_VALUE_CHARS: usize = 400;
 pub(super) fn render(summary: &Summary<'_>, style: Style) -> String {
     let mut out = String::new();
     if style.detail > 0 {
-        header(&mut out, summary);
-        findings(&mut out, summary.checked, style);
-        figures(&mut out, summary);
+        render_header(&mut out, summary);
+        render_findings(&mut out, summary.checked, style);
+        render_statistics(&mut out, summary);
     }
     let _ = writeln!(out, "{}", verdict(summary));
     out
 }
 
-fn header(out: &mut String, summary: &Summary<'_>) {
+fn render_header(out: &mut String, summary: &Summary<'_>) {
     let checked = summary.checked;
     let configuration =
         checked.configuration.as_ref().map(|name| format!(", configuration {name}")).unwrap_or_default();
@@ -40,7 +40,7 @@ fn header(out: &mut String, summary: &Summary<'_>) {
     for note in &checked.notes {
         let _ = writeln!(out, "  {note}");
     }
-    for name in &checked.unsettled_assumptions {
+    for name in &checked.unevaluated_assumptions {
         let _ = writeln!(out, "  the assumption `{name}` could not be evaluated on this instance");
     }
     out.push('\n');
@@ -49,8 +49,8 @@ fn header(out: &mut String, summary: &Summary<'_>) {
     }
 }
 
-fn findings(out: &mut String, checked: &Checked, style: Style) {
-    let Checked { model, report, .. } = checked;
+fn render_findings(out: &mut String, checked: &ModelCheckResult, style: Style) {
+    let ModelCheckResult { model, report, .. } = checked;
     let mut found = report.diagnostics(model);
     // Without a configuration, deadlock is not an error, and gets one line among the statistics.
     let is_configured = checked.configuration.is_some();
@@ -63,12 +63,12 @@ fn findings(out: &mut String, checked: &Checked, style: Style) {
         first.notes.extend(checked.hints.iter().cloned());
     }
     found.extend(checked.warnings.iter().cloned());
-    out.push_str(&diagnostics(&checked.sources, &found, style));
+    out.push_str(&render_diagnostics(&checked.sources, &found, style));
 }
 
-fn figures(out: &mut String, summary: &Summary<'_>) {
+fn render_statistics(out: &mut String, summary: &Summary<'_>) {
     let Summary { checked, args, time, .. } = summary;
-    let Checked { report, sources, model, .. } = checked;
+    let ModelCheckResult { report, sources, model, .. } = checked;
     let task = model.task();
     if checked.unrolled.is_some() || task.behavior.is_none() {
         let _ = writeln!(out, "{:.1} s", time.as_secs_f64());
@@ -139,8 +139,8 @@ fn verdict(summary: &Summary<'_>) -> String {
         }
         (_, ExitStatus::NothingSelected) => format!("NOTHING CHECKED in {seen}"),
         (Outcome::Stopped(limit), _) => match (&checked.unrolled, &args.unroll) {
-            (Some(unrolled), Some(depths)) => nothing_found(unrolled, depths),
-            _ => format!("PARTIAL: nothing is violated in {seen}; {}", stopped(*limit, summary)),
+            (Some(unrolled), Some(depths)) => render_bounded_verdict(unrolled, depths),
+            _ => format!("PARTIAL: nothing is violated in {seen}; {}", describe_limit(*limit, summary)),
         },
         (Outcome::Complete, _) if !liveness.is_empty() => {
             format!(
@@ -161,7 +161,7 @@ fn verdict(summary: &Summary<'_>) -> String {
     }
 }
 
-fn stopped(limit: Limit, summary: &Summary<'_>) -> String {
+fn describe_limit(limit: Limit, summary: &Summary<'_>) -> String {
     let args = summary.args;
     match limit {
         Limit::States => "stopped at the limit on states (`--max-states`)".to_owned(),
@@ -175,19 +175,19 @@ fn stopped(limit: Limit, summary: &Summary<'_>) -> String {
 
 /// Renders the verdict when bounded model checking finds no violation. That is not a proof, because the
 /// encoding omits values that it cannot represent.
-fn nothing_found(unrolled: &Unrolled, depths: &RangeInclusive<usize>) -> String {
+fn render_bounded_verdict(unrolled: &UnrollResult, depths: &RangeInclusive<usize>) -> String {
     let searched = match (unrolled.searched, depths.start()) {
         (Some(depth), 0) => format!("in up to {}", counted(depth, "step")),
         (Some(depth), first) => format!("after {first} to {}", counted(depth, "step")),
         (None, _) => "before any depth was searched completely".to_owned(),
     };
     let why = match unrolled.end {
-        Ending::Found(_) | Ending::Searched => {
+        UnrollEnd::Found(_) | UnrollEnd::Exhausted => {
             "other depths and instances were not searched (`--unroll`, `--size`, `--integers`)"
         }
-        Ending::Stopped => "the search timed out (`--timeout`) or was interrupted",
-        Ending::TooLarge => "greater depths are too large for the solver",
-        Ending::Unconfirmed => "a longer candidate could not be confirmed",
+        UnrollEnd::Stopped => "the search timed out (`--timeout`) or was interrupted",
+        UnrollEnd::TooLarge => "greater depths are too large for the solver",
+        UnrollEnd::Unconfirmed => "a longer candidate could not be confirmed",
     };
     format!("PARTIAL: no violation was found {searched}; {why}")
 }

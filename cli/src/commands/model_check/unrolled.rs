@@ -1,46 +1,53 @@
 //! Bounded model checking by a SAT solver. Each candidate is replayed by the evaluator before it is reported.
 
 use checker::{Limit, Outcome, Report, Violation, ViolationKind};
-use eval::behaviour::Behaviour;
 use eval::compiled::Converter;
 use eval::instance::Choices;
-use eval::search::{Confirmation, Task, Trace, confirm};
+use eval::search::{Confirmation, SearchTask, Trace, confirm_trace};
+use eval::specification::SafetySpec;
 use eval::successors::{Stepper, Transition, formulas};
-use refute::{Behaviours, Bound, Ending, On, Run, Unrolled, unroll};
+use refute::{
+    InstanceScope, TransitionSystem, UnrollEnd, UnrollLimits, UnrollResult, ViolatingTrace, unroll,
+};
 
 /// The result of bounded model checking.
-pub(super) struct Solved {
+pub(super) struct BoundedResult {
     /// The depth reached, and the reason for stopping.
-    pub(super) unrolled: Unrolled,
+    pub(super) unrolled: UnrollResult,
     /// The interpretation of `CHOOSE` in the trace found.
     pub(super) choices: Option<Choices>,
 }
 
 /// Looks for a violation within the bound.
 pub(super) fn search(
-    task: Task<'_>,
-    behaviour: &Behaviour,
-    bound: &Bound<'_>,
+    task: SearchTask<'_>,
+    behaviour: &SafetySpec,
+    bound: &UnrollLimits<'_>,
     converter: &Converter<'_>,
-) -> (Report, Solved) {
+) -> (Report, BoundedResult) {
     let module = task.steps.module();
     let (init, next) = formulas(module, behaviour);
     let claims = task.predicates.iter().map(|predicate| predicate.formula.clone()).collect();
-    let behaviours = Behaviours { module, on: On::Instance(task.instance), init, next, claims };
+    let behaviours =
+        TransitionSystem { module, instances: InstanceScope::Instance(task.instance), init, next, claims };
     let mut best: Option<Replayed> = None;
     let unrolled = unroll(&behaviours, bound, &mut |run| {
-        let Some(replayed) = replayed(task, run) else { return false };
-        let own = Task { instance: &run.instance, ..task };
-        let answer = confirm(own, behaviour, &replayed.trace, &task.predicates[run.claim]);
+        let Some(replayed) = replay_candidate(task, run) else { return false };
+        let candidate_task = SearchTask { instance: &run.instance, ..task };
+        let answer = confirm_trace(candidate_task, behaviour, &replayed.trace, &task.predicates[run.claim]);
         match answer {
             Confirmation::Confirmed => best = Some(replayed),
-            Confirmation::Open(_) if best.is_none() => best = Some(replayed),
-            Confirmation::Open(_) | Confirmation::Denied(_) => {}
+            Confirmation::Undecided(_) if best.is_none() => best = Some(replayed),
+            Confirmation::Undecided(_) | Confirmation::Rejected(_) => {}
         }
         answer == Confirmation::Confirmed
     });
     let mut report = Report {
-        outcome: Outcome::Stopped(if unrolled.end == Ending::Searched { Limit::Depth } else { Limit::Time }),
+        outcome: Outcome::Stopped(if unrolled.end == UnrollEnd::Exhausted {
+            Limit::Depth
+        } else {
+            Limit::Time
+        }),
         n_states: 0,
         n_transitions: 0,
         depth: unrolled.searched.unwrap_or(0),
@@ -64,17 +71,17 @@ pub(super) fn search(
         });
         run.instance.choices
     });
-    (report, Solved { unrolled, choices })
+    (report, BoundedResult { unrolled, choices })
 }
 
 /// A candidate from the solver, with the action labels that the evaluator gives its steps.
 struct Replayed {
-    run: Run,
+    run: ViolatingTrace,
     trace: Trace,
 }
 
 /// Replays a candidate. Returns `None` if one of its steps does not satisfy the next-state relation.
-fn replayed(task: Task<'_>, run: &Run) -> Option<Replayed> {
+fn replay_candidate(task: SearchTask<'_>, run: &ViolatingTrace) -> Option<Replayed> {
     let stepper = Stepper::new(task.steps, &run.instance);
     let steps = run.states.windows(2).map(|pair| stepper.step_to(&pair[0], &pair[1]));
     let steps: Vec<Transition> = steps.collect::<Option<_>>()?;

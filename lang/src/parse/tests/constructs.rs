@@ -74,7 +74,7 @@ fn junction_lists_follow_columns() {
 }
 
 #[test]
-fn cases_and_boxes_are_told_apart() {
+fn case_arms_and_boxes_are_distinguished() {
     assert_eq!(sexpr("CASE a -> b [] c -> d [] OTHER -> e"), "(case (a b) (c d) (other e))");
     assert_eq!(sexpr("CASE a -> []b [] c -> d"), "(case (a ([] b)) (c d))");
     assert_eq!(sexpr("CASE a -> CASE b -> c [] d -> e"), "(case (a (case (b c) (d e))))");
@@ -96,7 +96,7 @@ fn cases_and_boxes_are_told_apart() {
 }
 
 #[test]
-fn brackets_mean_what_they_hold() {
+fn brackets_are_classified_by_their_contents() {
     for text in [
         "[x \\in S |-> x + 1]",
         "[x, y \\in S, z \\in T |-> x]",
@@ -151,7 +151,7 @@ fn brackets_mean_what_they_hold() {
 }
 
 #[test]
-fn operators_stand_for_themselves() {
+fn operators_can_be_arguments() {
     for text in [
         "Fold(+, 0, LAMBDA x, y : x + y)",
         "F(-, -., ~, \\cup, /\\, \\/, =, \\in, ', ^+, SUBSET, [], <>, \\X)",
@@ -231,7 +231,7 @@ fn decimals() {
 }
 
 #[test]
-fn every_spelling_of_a_symbol_is_alike() {
+fn all_spellings_of_a_symbol_are_equivalent() {
     let pairs = [
         ("\\approx", "≈"),
         (":=", "≔"),

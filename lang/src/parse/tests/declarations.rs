@@ -122,7 +122,7 @@ USE A DEF B
 ";
 
 #[test]
-fn a_text_of_rare_forms_may_be_cut_and_lose_letters() {
+fn rare_forms_survive_truncation_and_deletion() {
     let whole = super::module(FORMS);
     assert_eq!(whole.diagnostics, vec![]);
     for (start, letter) in FORMS.char_indices() {

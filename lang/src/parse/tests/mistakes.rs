@@ -128,7 +128,7 @@ fn five_mistakes_are_five_errors() {
 }
 
 #[test]
-fn what_is_refused_keeps_its_head() {
+fn an_erroneous_declaration_keeps_its_head() {
     let parsed = units("A(x, y) == (x\nf[x \\in S] == x +\nTHEOREM T == a b\nB == 1");
     assert_eq!(parsed.value.units.len(), 4);
     let parsed = units("THEOREM T == a\n<1>1. b c\n<1> QED BY <1>1 d\nB == 1");
@@ -149,7 +149,7 @@ fn reported_errors(text: &str) -> Vec<String> {
 }
 
 #[test]
-fn mistakes_in_one_definition_are_told_one_by_one() {
+fn errors_in_one_definition_are_reported_separately() {
     let cases: &[(&str, &[&str])] = &[
         // Items of lists, aligned and in a line.
         (
@@ -288,7 +288,7 @@ fn mistakes_in_one_definition_are_told_one_by_one() {
 }
 
 #[test]
-fn one_mistake_has_no_consequences() {
+fn one_error_does_not_cascade() {
     for (text, expected) in [
         ("A == [ (a ]", "unclosed-bracket at ("),
         ("A == F(a, (b])", "unopened-bracket at ]"),
@@ -320,7 +320,7 @@ fn one_mistake_has_no_consequences() {
 }
 
 #[test]
-fn of_very_many_mistakes_some_are_told() {
+fn the_number_of_reported_errors_is_limited() {
     let lists = format!("A ==\n{}", "  /\\ a b\n".repeat(10_000));
     assert_eq!(reported_errors(&lists).len(), super::super::recover::MAX_REPORTED);
     let line = format!("A == {}c", "a b /\\ ".repeat(10_000));
@@ -332,7 +332,7 @@ fn of_very_many_mistakes_some_are_told() {
 }
 
 #[test]
-fn copied_characters_are_told_once_for_each_kind() {
+fn copied_characters_are_reported_once_per_kind() {
     let whole = "---- MODULE M ----\nA == ‘a’ + 1 — 2\nDe\u{fb01}ne == b‘ + ‘c\n====";
     let helps: Vec<String> = module(whole).diagnostics.into_iter().filter_map(|found| found.help).collect();
     assert!(

@@ -221,7 +221,7 @@ fn long_chains_are_flat() {
 }
 
 #[test]
-fn a_conflict_is_told_once() {
+fn a_conflict_is_reported_once() {
     for text in ["a = b = c = d = e", "a /\\ b \\/ c /\\ d \\/ e", "a => b => c => d"] {
         assert_eq!(codes(&format!("A == {text}")), ["precedence-conflict"], "{text}");
     }

@@ -98,7 +98,7 @@ fn steps_are_facts() {
 }
 
 #[test]
-fn what_follows_a_proof_is_a_declaration() {
+fn a_declaration_may_follow_a_proof() {
     let parsed = units(
         "THEOREM T\n<1> DEFINE a == 1\n<1> QED\nb == 1\nTHEOREM U\n<1>1. x BY DEF +\n<1> QED\nUSE c\nASSUME d\n\
          LEMMA V\n<1> QED OBVIOUS\nVARIABLE x\nLEMMA W\n<1> QED\nINSTANCE M\nLEMMA X\n<1> QED BY a\nRECURSIVE F(_)\nLOCAL F(x) == x",

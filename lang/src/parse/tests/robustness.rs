@@ -52,7 +52,7 @@ after
 "#;
 
 #[test]
-fn the_sample_comes_back() {
+fn the_sample_round_trips() {
     let parsed = module(SAMPLE);
     assert_eq!(parsed.diagnostics, vec![]);
     let printed = print::module(&parsed.value);
@@ -204,7 +204,7 @@ fn rubbish_is_refused() {
 }
 
 #[test]
-fn what_is_accepted_can_be_walked() {
+fn accepted_trees_can_be_walked() {
     for (open, close) in
         [("(", ")"), ("[x \\in S |-> ", "]"), ("LET a == 1 IN ", ""), ("/\\ ", ""), ("", "'")]
     {
@@ -213,7 +213,7 @@ fn what_is_accepted_can_be_walked() {
 }
 
 #[test]
-fn commas_under_let_end_nothing_around() {
+fn commas_in_let_do_not_end_enclosing_constructs() {
     for text in [
         "A ==\n  /\\ LET RECURSIVE f(_), g(_)\n         f(x) == g(x)\n     IN f(1)\n  /\\ b",
         "A ==\n  /\\ LET I == INSTANCE N WITH x <- 1, y <- {2, 3}\n     IN I!c\n  /\\ b",
@@ -236,7 +236,7 @@ fn commas_under_let_end_nothing_around() {
 }
 
 #[test]
-fn symbols_and_steps_are_no_names() {
+fn symbols_and_steps_are_not_names() {
     for text in [
         "A(\\cdot, a) == a",
         "A(v, <*>) == v",

@@ -18,11 +18,11 @@ pub(super) fn name(text: &str, span: Span) -> Name {
     Name { text: text.to_owned(), span }
 }
 
-pub(super) fn truth(value: bool, span: Span) -> Expr {
+pub(super) fn bool_literal(value: bool, span: Span) -> Expr {
     Expr { kind: Box::new(ExprKind::Name(name(if value { "TRUE" } else { "FALSE" }, span))), span }
 }
 
-pub(super) fn is_truth(text: &str) -> bool {
+pub(super) fn is_bool_literal(text: &str) -> bool {
     matches!(text, "TRUE" | "FALSE")
 }
 
@@ -48,7 +48,7 @@ pub(super) fn negation(expr: &Expr) -> ExprKind {
 }
 
 /// Turns a chain of two operands into an infix expression.
-pub(super) fn folded(kind: ExprKind) -> ExprKind {
+pub(super) fn fold_chain(kind: ExprKind) -> ExprKind {
     match kind {
         ExprKind::Chain { operator, operands } => match <[Expr; 2]>::try_from(operands) {
             Ok([left, right]) => ExprKind::Infix { operator, left, right },
@@ -76,7 +76,7 @@ pub(super) fn has_number(expr: &Expr) -> bool {
 }
 
 /// The label of an operand in a mutant's name: its identifier, or else its position.
-pub(super) fn word_of(expr: &Expr, position: usize) -> String {
+pub(super) fn operand_label(expr: &Expr, position: usize) -> String {
     match expr.kind.as_ref() {
         ExprKind::Name(name) => name.text.clone(),
         _ => (position + 1).to_string(),

@@ -7,29 +7,29 @@
 
 use lang::ast::{Bound, Expr, ExprKind, Name};
 
-use super::forms::{is_next_value, is_truth, name, negation, primed, truth, word_of};
-use super::walk::Walk;
+use super::forms::{bool_literal, is_bool_literal, is_next_value, name, negation, operand_label, primed};
+use super::walk::MutationWalk;
 use crate::mutate::Effect;
-use crate::mutate::reach::{Sign, definition, implication};
+use crate::mutate::reach::{Polarity, definition, implication};
 
-impl Walk<'_> {
+impl MutationWalk<'_> {
     /// Mutates `P` in `left => []P`.
     pub(super) fn claim(&mut self, statement: &Expr, right: &Expr) {
         match statement.kind.as_ref() {
             ExprKind::Paren(inner) => {
                 if let Some((_, right)) = implication(inner) {
-                    self.down(statement, inner, |walk| walk.claim(inner, right));
+                    self.descend(statement, inner, |walk| walk.claim(inner, right));
                 }
             }
-            _ => self.down(statement, right, |walk| walk.always(right)),
+            _ => self.descend(statement, right, |walk| walk.always(right)),
         }
     }
 
     pub(super) fn always(&mut self, expr: &Expr) {
         match expr.kind.as_ref() {
-            ExprKind::Paren(inner) => self.down(expr, inner, |walk| walk.always(inner)),
+            ExprKind::Paren(inner) => self.descend(expr, inner, |walk| walk.always(inner)),
             ExprKind::Prefix { operator, operand } if operator.text == "[]" => {
-                self.down(expr, operand, |walk| walk.either(operand, Sign::Positive));
+                self.descend(expr, operand, |walk| walk.formula_or_term(operand, Polarity::Positive));
             }
             _ => {}
         }
@@ -37,10 +37,10 @@ impl Walk<'_> {
 
     /// Mutates an expression as a formula or a term, depending on its syntax. An ambiguous one is not mutated
     /// as a formula.
-    pub(super) fn either(&mut self, expr: &Expr, sign: Sign) {
+    pub(super) fn formula_or_term(&mut self, expr: &Expr, sign: Polarity) {
         match expr.kind.as_ref() {
             ExprKind::Paren(inner) | ExprKind::Label { body: inner, .. } => {
-                self.down(expr, inner, |walk| walk.either(inner, sign));
+                self.descend(expr, inner, |walk| walk.formula_or_term(inner, sign));
             }
             ExprKind::If { .. } | ExprKind::Case { .. } | ExprKind::Let { .. } => {
                 self.branches(expr, sign, false);
@@ -62,10 +62,10 @@ impl Walk<'_> {
     }
 
     /// Mutates a formula that occurs with polarity `sign`.
-    pub(super) fn formula(&mut self, expr: &Expr, sign: Sign) {
+    pub(super) fn formula(&mut self, expr: &Expr, sign: Polarity) {
         match expr.kind.as_ref() {
             ExprKind::Paren(inner) | ExprKind::Label { body: inner, .. } => {
-                self.down(expr, inner, |walk| walk.formula(inner, sign));
+                self.descend(expr, inner, |walk| walk.formula(inner, sign));
             }
             ExprKind::Junction { conjunction, items } => {
                 self.junction(expr, *conjunction, items.iter(), sign);
@@ -83,7 +83,7 @@ impl Walk<'_> {
                     self.propose_kind("negate", expr, Effect::Changes, kind);
                 }
                 let flipped = sign.flipped();
-                self.not_asserted(|walk| walk.down(expr, operand, |walk| walk.formula(operand, flipped)));
+                self.not_asserted(|walk| walk.descend(expr, operand, |walk| walk.formula(operand, flipped)));
             }
             ExprKind::Prefix { operator, operand } if operator.text == "UNCHANGED" => {
                 self.unchanged(expr, operator, operand, sign);
@@ -103,7 +103,9 @@ impl Walk<'_> {
                     );
                 }
                 self.domains(expr, bounds);
-                self.within(bounds, |walk| walk.down(expr, body, |walk| walk.formula(body, sign)));
+                self.with_bound_variables(bounds, |walk| {
+                    walk.descend(expr, body, |walk| walk.formula(body, sign))
+                });
             }
             ExprKind::If { .. } | ExprKind::Case { .. } | ExprKind::Let { .. } => {
                 self.branches(expr, sign, true);
@@ -113,7 +115,8 @@ impl Walk<'_> {
             | ExprKind::Path(_)
             | ExprKind::Index { .. }
             | ExprKind::Field { .. } => {
-                let is_constant = matches!(expr.kind.as_ref(), ExprKind::Name(it) if is_truth(&it.text));
+                let is_constant =
+                    matches!(expr.kind.as_ref(), ExprKind::Name(it) if is_bool_literal(&it.text));
                 if self.may_negate() && !is_constant && !self.reach.is_step(expr) {
                     self.propose_kind("negate", expr, Effect::Changes, negation(expr));
                 }
@@ -128,14 +131,14 @@ impl Walk<'_> {
         expr: &Expr,
         is_conjunction: bool,
         items: impl ExactSizeIterator<Item = &'e Expr>,
-        sign: Sign,
+        sign: Polarity,
     ) {
         let is_list = items.len() > 1;
         for (item_idx, item) in items.enumerate() {
-            self.down_to(expr, item, (item_idx + 1).to_string(), |walk| {
+            self.descend_labeled(expr, item, (item_idx + 1).to_string(), |walk| {
                 if is_list {
                     let effect = if is_conjunction { walk.weaker(sign) } else { walk.stronger(sign) };
-                    walk.propose("drop", item, effect, truth(is_conjunction, item.span), None);
+                    walk.propose("drop", item, effect, bool_literal(is_conjunction, item.span), None);
                 }
                 if is_conjunction {
                     walk.formula(item, sign);
@@ -146,7 +149,7 @@ impl Walk<'_> {
         }
     }
 
-    pub(super) fn infix(&mut self, expr: &Expr, operator: &Name, left: &Expr, right: &Expr, sign: Sign) {
+    pub(super) fn infix(&mut self, expr: &Expr, operator: &Name, left: &Expr, right: &Expr, sign: Polarity) {
         let with = |symbol: &str| ExprKind::Infix {
             operator: Name { text: symbol.to_owned(), span: operator.span },
             left: left.clone(),
@@ -155,11 +158,11 @@ impl Walk<'_> {
         let (weaker, stronger) = (self.weaker(sign), self.stronger(sign));
         let negated = match operator.text.as_str() {
             "=>" => {
-                self.down_to(expr, left, "premise", |walk| {
-                    walk.propose("drop", left, stronger, truth(true, left.span), None);
+                self.descend_labeled(expr, left, "premise", |walk| {
+                    walk.propose("drop", left, stronger, bool_literal(true, left.span), None);
                     walk.not_asserted(|walk| walk.formula(left, sign.flipped()));
                 });
-                self.down(expr, right, |walk| walk.formula(right, sign));
+                self.descend(expr, right, |walk| walk.formula(right, sign));
                 return;
             }
             "<=>" => {
@@ -171,8 +174,8 @@ impl Walk<'_> {
                 };
                 self.propose_kind("implied", expr, weaker, converse);
                 self.not_asserted(|walk| {
-                    walk.down(expr, left, |walk| walk.formula(left, Sign::Both));
-                    walk.down(expr, right, |walk| walk.formula(right, Sign::Both));
+                    walk.descend(expr, left, |walk| walk.formula(left, Polarity::Both));
+                    walk.descend(expr, right, |walk| walk.formula(right, Polarity::Both));
                 });
                 return;
             }
@@ -180,7 +183,7 @@ impl Walk<'_> {
                 let now = primed(left).map_or_else(|| left.clone(), Clone::clone);
                 let kind = ExprKind::Infix { operator: operator.clone(), left: left.clone(), right: now };
                 self.propose_kind("unchanged", expr, Effect::Changes, kind);
-                self.down(expr, right, |walk| walk.either(right, Sign::Both));
+                self.descend(expr, right, |walk| walk.formula_or_term(right, Polarity::Both));
                 return;
             }
             "<" => {
@@ -211,11 +214,13 @@ impl Walk<'_> {
             self.propose_kind(word, expr, Effect::Changes, with(symbol));
         }
         for operand in [left, right] {
-            self.down(expr, operand, |walk| walk.not_asserted(|walk| walk.either(operand, Sign::Both)));
+            self.descend(expr, operand, |walk| {
+                walk.not_asserted(|walk| walk.formula_or_term(operand, Polarity::Both))
+            });
         }
     }
 
-    pub(super) fn unchanged(&mut self, expr: &Expr, operator: &Name, operand: &Expr, sign: Sign) {
+    pub(super) fn unchanged(&mut self, expr: &Expr, operator: &Name, operand: &Expr, sign: Polarity) {
         let ExprKind::Tuple(items) = operand.kind.as_ref() else {
             return;
         };
@@ -226,7 +231,7 @@ impl Walk<'_> {
             let mut rest = items.clone();
             rest.remove(item_idx);
             let rest = Expr { kind: Box::new(ExprKind::Tuple(rest)), span: operand.span };
-            let word = format!("free-{}", word_of(item, item_idx));
+            let word = format!("free-{}", operand_label(item, item_idx));
             let effect = self.weaker(sign);
             self.propose_kind(
                 &word,
@@ -238,36 +243,42 @@ impl Walk<'_> {
     }
 
     /// Mutates `IF`, `CASE` and `LET`, whose branches may be formulas or terms.
-    pub(super) fn branches(&mut self, expr: &Expr, sign: Sign, is_formula: bool) {
+    pub(super) fn branches(&mut self, expr: &Expr, sign: Polarity, is_formula: bool) {
         let branch = |walk: &mut Self, branch: &Expr| {
-            if is_formula { walk.formula(branch, sign) } else { walk.either(branch, sign) }
+            if is_formula { walk.formula(branch, sign) } else { walk.formula_or_term(branch, sign) }
         };
         match expr.kind.as_ref() {
             ExprKind::If { condition, then, otherwise } => {
                 self.not_asserted(|walk| {
-                    walk.down_to(expr, condition, "if", |walk| walk.condition(condition));
-                    walk.down_to(expr, then, "then", |walk| branch(walk, then));
-                    walk.down_to(expr, otherwise, "else", |walk| branch(walk, otherwise));
+                    walk.descend_labeled(expr, condition, "if", |walk| walk.condition(condition));
+                    walk.descend_labeled(expr, then, "then", |walk| branch(walk, then));
+                    walk.descend_labeled(expr, otherwise, "else", |walk| branch(walk, otherwise));
                 });
             }
             ExprKind::Case { arms, other } => self.not_asserted(|walk| {
                 for (arm_idx, (guard, value)) in arms.iter().enumerate() {
-                    walk.down_to(expr, guard, format!("case{}", arm_idx + 1), |walk| walk.condition(guard));
-                    walk.down_to(expr, value, format!("case{}", arm_idx + 1), |walk| branch(walk, value));
+                    walk.descend_labeled(expr, guard, format!("case{}", arm_idx + 1), |walk| {
+                        walk.condition(guard)
+                    });
+                    walk.descend_labeled(expr, value, format!("case{}", arm_idx + 1), |walk| {
+                        branch(walk, value)
+                    });
                 }
                 if let Some(value) = other {
-                    walk.down_to(expr, value, "other", |walk| branch(walk, value));
+                    walk.descend_labeled(expr, value, "other", |walk| branch(walk, value));
                 }
             }),
             ExprKind::Let { definitions, body } => {
                 for unit in definitions {
                     if let Some((name, local)) = definition(unit) {
                         self.not_asserted(|walk| {
-                            walk.down_to(expr, local, name, |walk| walk.either(local, Sign::Both));
+                            walk.descend_labeled(expr, local, name, |walk| {
+                                walk.formula_or_term(local, Polarity::Both)
+                            });
                         });
                     }
                 }
-                self.down(expr, body, |walk| branch(walk, body));
+                self.descend(expr, body, |walk| branch(walk, body));
             }
             _ => {}
         }
@@ -281,12 +292,12 @@ impl Walk<'_> {
             }
             _ => {}
         }
-        self.formula(expr, Sign::Both);
+        self.formula(expr, Polarity::Both);
     }
 
     pub(super) fn domains(&mut self, expr: &Expr, bounds: &[Bound]) {
         for domain in bounds.iter().filter_map(|bound| bound.domain.as_ref()) {
-            self.not_asserted(|walk| walk.down(expr, domain, |walk| walk.term(domain)));
+            self.not_asserted(|walk| walk.descend(expr, domain, |walk| walk.term(domain)));
         }
     }
 }

@@ -2,20 +2,20 @@
 
 use lang::ast::{Bound, Expr, ExprKind, Name};
 
-use super::forms::{folded, has_number, integer, name};
-use super::walk::Walk;
+use super::forms::{fold_chain, has_number, integer, name};
+use super::walk::MutationWalk;
 use crate::mutate::Effect;
-use crate::mutate::reach::Sign;
+use crate::mutate::reach::Polarity;
 
-impl Walk<'_> {
+impl MutationWalk<'_> {
     /// Mutates a term.
     pub(super) fn term(&mut self, expr: &Expr) {
         match expr.kind.as_ref() {
             ExprKind::Number(digits) => self.number(expr, digits, false),
             ExprKind::Prefix { operator, operand } => match (operator.text.as_str(), operand.kind.as_ref()) {
                 ("-" | "-.", ExprKind::Number(digits)) => self.number(expr, digits, true),
-                ("~", _) => self.formula(expr, Sign::Both),
-                _ => self.down(expr, operand, |walk| walk.term(operand)),
+                ("~", _) => self.formula(expr, Polarity::Both),
+                _ => self.descend(expr, operand, |walk| walk.term(operand)),
             },
             ExprKind::Infix { operator, left, right } => self.binary(expr, operator, left, right),
             ExprKind::Chain { operator, operands } => {
@@ -28,12 +28,12 @@ impl Walk<'_> {
                             &format!("without-{}", operand_idx + 1),
                             expr,
                             Effect::Changes,
-                            folded(kind),
+                            fold_chain(kind),
                         );
                     }
                 }
                 for operand in operands {
-                    self.down(expr, operand, |walk| walk.either(operand, Sign::Both));
+                    self.descend(expr, operand, |walk| walk.formula_or_term(operand, Polarity::Both));
                 }
             }
             ExprKind::SetFilter { bound, body } => {
@@ -51,11 +51,15 @@ impl Walk<'_> {
             }
             ExprKind::SetMap { element, bounds } => {
                 self.domains(expr, bounds);
-                self.within(bounds, |walk| walk.down(expr, element, |walk| walk.term(element)));
+                self.with_bound_variables(bounds, |walk| {
+                    walk.descend(expr, element, |walk| walk.term(element))
+                });
             }
             ExprKind::Function { bounds, body } => {
                 self.domains(expr, bounds);
-                self.within(bounds, |walk| walk.down(expr, body, |walk| walk.either(body, Sign::Both)));
+                self.with_bound_variables(bounds, |walk| {
+                    walk.descend(expr, body, |walk| walk.formula_or_term(body, Polarity::Both))
+                });
             }
             ExprKind::SetEnum(items) => {
                 if items.len() > 1 {
@@ -71,7 +75,7 @@ impl Walk<'_> {
             ExprKind::Record(fields) => self.record(expr, fields),
             ExprKind::RecordSet(fields) => {
                 for (field, set) in fields {
-                    self.down_to(expr, set, &field.text, |walk| walk.term(set));
+                    self.descend_labeled(expr, set, &field.text, |walk| walk.term(set));
                 }
             }
             ExprKind::Except { base, updates } => {
@@ -89,12 +93,14 @@ impl Walk<'_> {
                     }
                 }
                 for update in updates {
-                    self.down(expr, &update.value, |walk| walk.either(&update.value, Sign::Both));
+                    self.descend(expr, &update.value, |walk| {
+                        walk.formula_or_term(&update.value, Polarity::Both)
+                    });
                 }
             }
-            ExprKind::Quantifier { .. } | ExprKind::Junction { .. } => self.formula(expr, Sign::Both),
+            ExprKind::Quantifier { .. } | ExprKind::Junction { .. } => self.formula(expr, Polarity::Both),
             ExprKind::If { .. } | ExprKind::Case { .. } | ExprKind::Let { .. } => {
-                self.branches(expr, Sign::Both, false);
+                self.branches(expr, Polarity::Both, false);
             }
             ExprKind::Paren(_)
             | ExprKind::Label { .. }
@@ -119,14 +125,16 @@ impl Walk<'_> {
 
     /// Mutates the formula that is the body of a binder.
     pub(super) fn scoped(&mut self, expr: &Expr, bounds: &[Bound], body: &Expr) {
-        self.within(bounds, |walk| {
-            walk.not_asserted(|walk| walk.down(expr, body, |walk| walk.formula(body, Sign::Both)));
+        self.with_bound_variables(bounds, |walk| {
+            walk.not_asserted(|walk| walk.descend(expr, body, |walk| walk.formula(body, Polarity::Both)));
         });
     }
 
     pub(super) fn operands(&mut self, expr: &Expr) {
         expr.for_each_child(|operand| {
-            self.not_asserted(|walk| walk.down(expr, operand, |walk| walk.either(operand, Sign::Both)));
+            self.not_asserted(|walk| {
+                walk.descend(expr, operand, |walk| walk.formula_or_term(operand, Polarity::Both))
+            });
         });
     }
 
@@ -164,18 +172,19 @@ impl Walk<'_> {
             ".." => {
                 for (word, end) in [("low", left), ("high", right)] {
                     if !has_number(end) {
-                        self.down_to(expr, end, word, |walk| walk.shifted(end));
+                        self.descend_labeled(expr, end, word, |walk| walk.shifted(end));
                     }
                 }
             }
             _ => {}
         }
         for (side, operand) in [("low", left), ("high", right)] {
-            let visit = |walk: &mut Self| walk.not_asserted(|walk| walk.either(operand, Sign::Both));
+            let visit =
+                |walk: &mut Self| walk.not_asserted(|walk| walk.formula_or_term(operand, Polarity::Both));
             if operator.text == ".." {
-                self.down_to(expr, operand, side, visit);
+                self.descend_labeled(expr, operand, side, visit);
             } else {
-                self.down(expr, operand, visit);
+                self.descend(expr, operand, visit);
             }
         }
     }
@@ -193,7 +202,7 @@ impl Walk<'_> {
     /// of the same sort.
     pub(super) fn record(&mut self, expr: &Expr, fields: &[(Name, Expr)]) {
         for (field_idx, (field, value)) in fields.iter().enumerate() {
-            self.down_to(expr, value, &field.text, |walk| {
+            self.descend_labeled(expr, value, &field.text, |walk| {
                 let text = lang::print::expr(value);
                 let sort = walk.sorts.get(&value.span).cloned();
                 // Skip string literals: they are tags that identify the kind of record.
@@ -219,7 +228,7 @@ impl Walk<'_> {
                         }
                     }
                 }
-                walk.not_asserted(|walk| walk.either(value, Sign::Both));
+                walk.not_asserted(|walk| walk.formula_or_term(value, Polarity::Both));
             });
         }
     }

@@ -4,37 +4,37 @@ use lang::ast::{Bound, Expr, ExprKind, Name};
 
 use super::Sorts;
 use super::forms::bound_names;
-use crate::mutate::reach::{Reach, Sign, UnitId};
-use crate::mutate::{Effect, Mutant, Place, Role};
+use crate::mutate::reach::{DefinitionReach, Polarity, UnitId};
+use crate::mutate::{Effect, Mutant, MutationSite, Role};
 
 /// The state of a traversal of one definition.
-pub(super) struct Walk<'a> {
-    pub(super) reach: &'a Reach<'a>,
+pub(super) struct MutationWalk<'a> {
+    pub(super) reach: &'a DefinitionReach<'a>,
     pub(super) sorts: &'a Sorts,
     pub(super) unit: UnitId,
     pub(super) definition: &'a str,
     pub(super) role: Role,
     /// The polarity with which the definition is used.
-    pub(super) sign: Sign,
+    pub(super) sign: Polarity,
     /// The operand indices that lead from the definition's formula to the current location.
     pub(super) path: Vec<usize>,
     /// The same path, as the labels used in mutant names.
-    pub(super) way: Vec<String>,
+    pub(super) labels: Vec<String>,
     /// The bound variables in scope.
     pub(super) scope: Vec<Name>,
     /// Whether the current subformula holds whenever the definition does.
     pub(super) is_asserted: bool,
-    pub(super) found: Vec<Mutant>,
+    pub(super) mutants: Vec<Mutant>,
 }
 
-impl<'a> Walk<'a> {
+impl<'a> MutationWalk<'a> {
     pub(super) fn new(
-        reach: &'a Reach<'a>,
+        reach: &'a DefinitionReach<'a>,
         sorts: &'a Sorts,
         unit: UnitId,
         definition: &'a str,
         role: Role,
-        sign: Sign,
+        sign: Polarity,
     ) -> Self {
         Self {
             reach,
@@ -44,15 +44,15 @@ impl<'a> Walk<'a> {
             role,
             sign,
             path: Vec::new(),
-            way: Vec::new(),
+            labels: Vec::new(),
             scope: Vec::new(),
             is_asserted: true,
-            found: Vec::new(),
+            mutants: Vec::new(),
         }
     }
 
     /// Runs `visit` at `child`, an operand of `parent`.
-    pub(super) fn down(&mut self, parent: &Expr, child: &Expr, visit: impl FnOnce(&mut Self)) {
+    pub(super) fn descend(&mut self, parent: &Expr, child: &Expr, visit: impl FnOnce(&mut Self)) {
         let mut position = None;
         let mut n_seen = 0;
         parent.for_each_child(|operand| {
@@ -69,16 +69,16 @@ impl<'a> Walk<'a> {
     }
 
     /// Like `descend`, and adds `word` to the names of the mutants proposed there.
-    pub(super) fn down_to(
+    pub(super) fn descend_labeled(
         &mut self,
         parent: &Expr,
         child: &Expr,
         word: impl Into<String>,
         visit: impl FnOnce(&mut Self),
     ) {
-        self.way.push(word.into());
-        self.down(parent, child, visit);
-        self.way.pop();
+        self.labels.push(word.into());
+        self.descend(parent, child, visit);
+        self.labels.pop();
     }
 
     /// Proposes replacing `expr`, at the current location, with `replacement`. `after` is the text to
@@ -92,11 +92,11 @@ impl<'a> Walk<'a> {
         after: Option<String>,
     ) {
         let words: Vec<&str> = std::iter::once(self.definition)
-            .chain(self.way.iter().map(String::as_str))
+            .chain(self.labels.iter().map(String::as_str))
             .chain([operator])
             .collect();
         let (module, unit) = self.unit;
-        self.found.push(Mutant {
+        self.mutants.push(Mutant {
             name: words.join("."),
             definition: self.definition.to_owned(),
             role: self.role,
@@ -104,7 +104,7 @@ impl<'a> Walk<'a> {
             span: expr.span,
             before: lang::print::expr(expr),
             after,
-            place: Place { module, unit, path: self.path.clone() },
+            site: MutationSite { module, unit, path: self.path.clone() },
             replacement,
         });
     }
@@ -118,16 +118,16 @@ impl<'a> Walk<'a> {
 
     /// The effect of weakening the current subformula, of polarity `here`, on the formula that uses the
     /// definition.
-    pub(super) fn weaker(&self, here: Sign) -> Effect {
-        match self.sign.times(here) {
+    pub(super) fn weaker(&self, here: Polarity) -> Effect {
+        match self.sign.compose(here) {
             _ if self.role == Role::Common => Effect::Changes,
-            Sign::Positive => Effect::Weakens,
-            Sign::Negative => Effect::Strengthens,
-            Sign::Both => Effect::Changes,
+            Polarity::Positive => Effect::Weakens,
+            Polarity::Negative => Effect::Strengthens,
+            Polarity::Both => Effect::Changes,
         }
     }
 
-    pub(super) fn stronger(&self, here: Sign) -> Effect {
+    pub(super) fn stronger(&self, here: Polarity) -> Effect {
         self.weaker(here.flipped())
     }
 
@@ -137,7 +137,7 @@ impl<'a> Walk<'a> {
             Role::Assumption | Role::Action => true,
             Role::Common => !self.is_asserted,
             Role::Initial | Role::Invariant | Role::Lemma | Role::Property => {
-                !(self.is_asserted && self.sign == Sign::Positive)
+                !(self.is_asserted && self.sign == Polarity::Positive)
             }
         }
     }
@@ -150,7 +150,7 @@ impl<'a> Walk<'a> {
     }
 
     /// Runs `visit` with the variables of `bounds` in scope.
-    pub(super) fn within(&mut self, bounds: &[Bound], visit: impl FnOnce(&mut Self)) {
+    pub(super) fn with_bound_variables(&mut self, bounds: &[Bound], visit: impl FnOnce(&mut Self)) {
         let n_before = self.scope.len();
         self.scope.extend(bound_names(bounds).into_iter().cloned());
         visit(self);

@@ -11,7 +11,7 @@ use crate::mutate::operators::Sorts;
 
 /// The indices of the root's final properties: theorems that no other theorem uses and that are not
 /// themselves proved by induction. They are the purpose of the spec.
-pub(super) fn ends(run: &Run) -> Vec<usize> {
+pub(super) fn final_property_indices(run: &Run) -> Vec<usize> {
     let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) else {
         return Vec::new();
     };
@@ -21,7 +21,7 @@ pub(super) fn ends(run: &Run) -> Vec<usize> {
     let roots = plans.iter().zip(verdicts).filter(|(plan, _)| plan.root).enumerate();
     let ends = roots.filter(|(_, (plan, verdict))| {
         let is_induction = verdict.alternative.is_some_and(|idx| {
-            plan.alternatives[idx].all().any(|obligation_idx| {
+            plan.alternatives[idx].all_obligations().any(|obligation_idx| {
                 match &decomposition.tree.obligations[obligation_idx].kind {
                     ObligationKind::Initiation | ObligationKind::Consecution { .. } => true,
                     ObligationKind::Continuity { .. }
@@ -40,7 +40,7 @@ pub(super) fn ends(run: &Run) -> Vec<usize> {
 
 /// The sorts of all expressions and bound variables of a module, by span. A span with several sorts, as in an
 /// operator used at several sorts, is omitted.
-pub(super) fn sorts(module: &typed::Module) -> Sorts {
+pub(super) fn sorts_by_span(module: &typed::Module) -> Sorts {
     let mut found: IndexMap<Span, Option<Sort>> = IndexMap::new();
     let mut add = |span: Span, sort: &Sort| {
         let known = found.entry(span).or_insert_with(|| Some(sort.clone()));

@@ -13,14 +13,14 @@ use vcgen::vc::{Stage, Vc};
 
 /// The solver results of a run, by verification condition and stage.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Table(Arc<Mutex<Answers>>);
+pub(super) struct ResultTable(Arc<Mutex<ResultsByCondition>>);
 
 /// The results for the stages of each condition. The key is the whole serialized condition rather than a
 /// hash, so collisions are impossible.
-type Answers = IndexMap<Vec<u8>, Vec<(Stage, Check)>>;
+type ResultsByCondition = IndexMap<Vec<u8>, Vec<(Stage, Check)>>;
 
-impl Table {
-    fn lock(&self) -> MutexGuard<'_, Answers> {
+impl ResultTable {
+    fn lock(&self) -> MutexGuard<'_, ResultsByCondition> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
@@ -37,7 +37,7 @@ fn key(vc: &Vc) -> Option<Vec<u8>> {
 }
 
 /// Whether a result is deterministic, and so would be the same in another run.
-fn is_lasting(answer: &Answer) -> bool {
+fn is_deterministic(answer: &Answer) -> bool {
     match answer {
         Answer::Unsat { .. } | Answer::Sat(_) => true,
         Answer::Unknown(reason) => match reason {
@@ -53,13 +53,13 @@ fn is_lasting(answer: &Answer) -> bool {
 /// A backend wrapper that records its results in the table.
 pub(super) struct Recorder {
     pub(super) inner: Box<dyn Backend + Send>,
-    pub(super) table: Table,
+    pub(super) table: ResultTable,
 }
 
 impl Backend for Recorder {
     fn check(&mut self, vc: &Vc, stage: &Stage, limits: Limits) -> Result<Check, SolverError> {
         let check = self.inner.check(vc, stage, limits)?;
-        if let Some(key) = key(vc).filter(|_| is_lasting(&check.answer)) {
+        if let Some(key) = key(vc).filter(|_| is_deterministic(&check.answer)) {
             self.table.lock().entry(key).or_default().push((stage.clone(), check.clone()));
         }
         Ok(check)
@@ -68,7 +68,7 @@ impl Backend for Recorder {
 
 /// A backend wrapper that answers from the table where it can. Once `is_enough` is set, it skips all queries.
 pub(super) struct Replayer {
-    pub(super) table: Table,
+    pub(super) table: ResultTable,
     pub(super) is_enough: Arc<AtomicBool>,
     pub(super) inner: Box<dyn Backend + Send>,
 }

@@ -10,7 +10,7 @@ use vcgen::decompose::Decomposition;
 use vcgen::obligation::{Alternative, ObligationKind};
 
 /// Watches for the first failure of an obligation that its theorem cannot do without.
-pub(super) struct Watch {
+pub(super) struct FailureWatch {
     /// The obligations of each theorem's last alternative, which has no fallback.
     decisive: BTreeSet<String>,
     /// The obligations already tried. Only a first attempt counts: an obligation may fail when retried and
@@ -22,11 +22,11 @@ pub(super) struct Watch {
     is_exhaustive: bool,
 }
 
-impl Watch {
+impl FailureWatch {
     pub(super) fn new(decomposition: &Decomposition, is_exhaustive: bool) -> Self {
         let tree = &decomposition.tree;
         let last = tree.theorems.iter().filter_map(|plan| plan.alternatives.last());
-        let obligations = last.flat_map(Alternative::last).map(|idx| &tree.obligations[idx]);
+        let obligations = last.flat_map(Alternative::last_obligations).map(|idx| &tree.obligations[idx]);
         let decisive = obligations.filter(|obligation| match obligation.kind {
             ObligationKind::Initiation
             | ObligationKind::Consecution { .. }
@@ -53,7 +53,7 @@ impl Watch {
     }
 
     /// Records the result of an obligation.
-    pub(super) fn see(&self, event: Event<'_>) {
+    pub(super) fn observe(&self, event: Event<'_>) {
         let (obligation, done) = match event {
             Event::Done(obligation, done) => (obligation, done),
             Event::Phase(_) | Event::Expected(_) | Event::Started(_) | Event::Asked(_) => return,

@@ -7,7 +7,10 @@ use std::collections::BTreeMap;
 
 use lang::ids::Id;
 
-use super::{Across, definitions, mentioned, obligation, plain, records, tier};
+use super::{
+    OperatorLemmas, collect_operators, definitions, expand_definitions, obligation, record_existence_axioms,
+    tier,
+};
 use crate::expr;
 use crate::obligation::{Hypothesis, NodeId, Obligation, ObligationKind};
 use crate::program::Program;
@@ -15,26 +18,28 @@ use crate::trail::Move;
 
 /// Builds the obligation that the two sides of a move are equal in its context; `None` if the move is not an
 /// equation.
-pub fn equation(program: &Program, id: String, own: &Move) -> Option<Obligation> {
-    if !own.rule.is_equation() {
+pub fn rewrite_step_obligation(program: &Program, id: String, rewrite_step: &Move) -> Option<Obligation> {
+    if !rewrite_step.rule.is_equation() {
         return None;
     }
-    let goal = plain(program, &expr::equal(&own.before, &own.after));
-    let known = own.known.iter().enumerate();
+    let goal = expand_definitions(program, &expr::equal(&rewrite_step.before, &rewrite_step.after));
+    let known = rewrite_step.known.iter().enumerate();
     let mut hypotheses: Vec<Hypothesis> = known
-        .map(|(position, known)| Hypothesis::near(format!("known.{}", position + 1), plain(program, known)))
+        .map(|(position, known)| {
+            Hypothesis::local(format!("known.{}", position + 1), expand_definitions(program, known))
+        })
         .collect();
     // Lowering asserts the existence only of the records that it has to name, so assert it for the others.
-    let exists = records(program, &goal, &goal).into_iter().enumerate();
+    let exists = record_existence_axioms(program, &goal, &goal).into_iter().enumerate();
     hypotheses.extend(
-        exists.map(|(position, exists)| Hypothesis::near(format!("exists.{}", position + 1), exists)),
+        exists.map(|(position, exists)| Hypothesis::local(format!("exists.{}", position + 1), exists)),
     );
     let mut wanted = BTreeMap::new();
-    mentioned(&goal, tier::NEAR, &mut wanted);
+    collect_operators(&goal, tier::NEAR, &mut wanted);
     for hypothesis in &hypotheses {
-        mentioned(&hypothesis.formula, tier::FAR, &mut wanted);
+        collect_operators(&hypothesis.formula, tier::FAR, &mut wanted);
     }
-    hypotheses.extend(definitions(program, wanted, None, &mut Across::default()));
+    hypotheses.extend(definitions(program, wanted, None, &mut OperatorLemmas::default()));
     let (node, span) = (NodeId::from_index(0), goal.span);
     Some(obligation(id, node, ObligationKind::Implication, hypotheses, goal, span, None))
 }

@@ -16,9 +16,9 @@ use lang::sort::Sort;
 use lang::source::Span;
 use lang::typed::{Arithmetic, BuiltinSet, Comparison, Expr, ExprKind, LocalId, Quantifier};
 
-use super::calls::Call;
-use super::{Definition, argument, is_integer};
-use crate::alpha::alike;
+use super::calls::RecursiveCall;
+use super::{RecursiveDefinition, argument, is_integer};
+use crate::alpha::is_alpha_equivalent;
 use crate::expr;
 use crate::program::Program;
 use crate::rewrite::rewrite_closed;
@@ -70,27 +70,35 @@ impl Measure {
     pub(super) fn at_most(&self, at_first: &dyn Fn(&Expr) -> Expr) -> Option<Expr> {
         Some(match &self.order {
             Order::Numbers(numbers) => {
-                let own = numbers.first()?;
-                expr::formula(ExprKind::Compare(Comparison::LessEqual, own.clone(), at_first(own)), own.span)
+                let first = numbers.first()?;
+                expr::formula(
+                    ExprKind::Compare(Comparison::LessEqual, first.clone(), at_first(first)),
+                    first.span,
+                )
             }
             Order::Set(set, _) => expr::formula(ExprKind::SubsetEq(set.clone(), at_first(set)), set.span),
         })
     }
 
     /// Builds the formula that the measure decreases from the caller to the callee.
-    pub(super) fn decrease(&self, program: &Program, call: &Call, at_call: &dyn Fn(&Expr) -> Expr) -> Expr {
+    pub(super) fn decrease(
+        &self,
+        program: &Program,
+        call: &RecursiveCall,
+        at_call: &dyn Fn(&Expr) -> Expr,
+    ) -> Expr {
         let span = call.span;
         match &self.order {
             Order::Numbers(numbers) => {
-                let mut ways = Vec::new();
+                let mut disjuncts = Vec::new();
                 let mut same = Vec::new();
                 for number in numbers {
                     let after = at_call(number);
                     let falls = [at_least_zero(number, span), less(&after, number, span)];
-                    ways.push(expr::and(same.iter().cloned().chain(falls), span));
+                    disjuncts.push(expr::and(same.iter().cloned().chain(falls), span));
                     same.push(expr::equal(&after, number));
                 }
-                expr::or(ways, span)
+                expr::or(disjuncts, span)
             }
             Order::Set(set, finite) => {
                 let after = at_call(set);
@@ -137,46 +145,53 @@ enum Change {
 }
 
 /// A candidate for a measure: an argument, or a component of a tuple argument.
-struct Slot {
-    own: Expr,
+struct MeasureCandidate {
+    term: Expr,
     changes: Vec<Change>,
     /// The set that it ranges over, if a function is defined.
     domain: Option<Expr>,
 }
 
 /// Guesses the most promising measure, or returns the location of the offending call and an explanation.
-pub(super) fn measure(program: &Program, definition: &Definition) -> Result<Measure, (Span, &'static str)> {
+pub(super) fn guess_measure(
+    program: &Program,
+    definition: &RecursiveDefinition,
+) -> Result<Measure, (Span, &'static str)> {
     if definition.calls.is_empty() {
         return Ok(Measure { order: Order::Numbers(Vec::new()), guards: Vec::new() });
     }
-    let slots = slots(program, definition);
-    let numbers: Vec<&Slot> = slots.iter().filter(|slot| is_integer(&slot.own)).collect();
-    let all = |slot: &Slot, allowed: &[Change]| slot.changes.iter().all(|change| allowed.contains(change));
+    let slots = measure_candidates(program, definition);
+    let numbers: Vec<&MeasureCandidate> = slots.iter().filter(|slot| is_integer(&slot.term)).collect();
+    let all = |slot: &MeasureCandidate, allowed: &[Change]| {
+        slot.changes.iter().all(|change| allowed.contains(change))
+    };
     for slot in &numbers {
         if all(slot, &[Change::Down]) {
-            return Ok(falling(program, definition, slot));
+            return Ok(decreasing_measure(program, definition, slot));
         }
     }
     for slot in &numbers {
         if all(slot, &[Change::Up])
-            && let Some(measure) = rising(program, definition, slot)
+            && let Some(measure) = increasing_measure(program, definition, slot)
         {
             return Ok(measure);
         }
     }
-    for slot in slots.iter().filter(|slot| matches!(slot.own.sort, Sort::Set(_))) {
+    for slot in slots.iter().filter(|slot| matches!(slot.term.sort, Sort::Set(_))) {
         if all(slot, &[Change::Down]) {
-            return Ok(shrinking(definition, slot));
+            return Ok(set_measure(definition, slot));
         }
     }
     for first in &numbers {
         for second in &numbers {
-            let in_turn = first.changes.iter().zip(&second.changes).all(|(first, second)| {
+            let is_lexicographic = first.changes.iter().zip(&second.changes).all(|(first, second)| {
                 *first == Change::Down || (*first == Change::Same && *second == Change::Down)
             });
-            if in_turn && all(first, &[Change::Same, Change::Down]) {
-                let (first, second) =
-                    (falling(program, definition, first), falling(program, definition, second));
+            if is_lexicographic && all(first, &[Change::Same, Change::Down]) {
+                let (first, second) = (
+                    decreasing_measure(program, definition, first),
+                    decreasing_measure(program, definition, second),
+                );
                 if let (Order::Numbers(mut numbers), Order::Numbers(more)) = (first.order, second.order) {
                     numbers.extend(more);
                     let guards = first.guards.into_iter().chain(second.guards).collect();
@@ -187,35 +202,35 @@ pub(super) fn measure(program: &Program, definition: &Definition) -> Result<Meas
     }
     for slot in &numbers {
         if all(slot, &[Change::Down, Change::Other]) {
-            return Ok(falling(program, definition, slot));
+            return Ok(decreasing_measure(program, definition, slot));
         }
     }
-    for slot in slots.iter().filter(|slot| matches!(slot.own.sort, Sort::Set(_))) {
+    for slot in slots.iter().filter(|slot| matches!(slot.term.sort, Sort::Set(_))) {
         if all(slot, &[Change::Down, Change::Other]) {
-            return Ok(shrinking(definition, slot));
+            return Ok(set_measure(definition, slot));
         }
     }
-    for slot in slots.iter().filter(|slot| is_indexed(&slot.own.sort)) {
+    for slot in slots.iter().filter(|slot| may_be_sequence(&slot.term.sort)) {
         if all(slot, &[Change::Other]) {
-            return Ok(shortening(program, definition, slot));
+            return Ok(length_measure(program, definition, slot));
         }
     }
-    let guilty =
+    let never_decreases =
         |call: &usize| slots.iter().all(|slot| matches!(slot.changes[*call], Change::Same | Change::Up));
-    let call = (0..definition.calls.len()).find(guilty).unwrap_or(0);
+    let call = (0..definition.calls.len()).find(never_decreases).unwrap_or(0);
     let at = definition.calls.get(call).map_or(definition.body.span, |call| call.span);
     Err((at, "no argument of this call is seen to decrease"))
 }
 
-fn slots(program: &Program, definition: &Definition) -> Vec<Slot> {
+fn measure_candidates(program: &Program, definition: &RecursiveDefinition) -> Vec<MeasureCandidate> {
     let span = definition.body.span;
     let mut slots = Vec::new();
     for (position, local) in definition.arguments.iter().enumerate() {
-        let own = argument(program, *local, span);
+        let term = argument(program, *local, span);
         let values: Vec<Expr> = definition.calls.iter().map(|call| call.args[position].clone()).collect();
         let domain = definition.domain.as_ref();
-        let Sort::Tuple(parts) = &own.sort else {
-            slots.push(slot(own, &values, domain.cloned()));
+        let Sort::Tuple(parts) = &term.sort else {
+            slots.push(measure_candidate(term, &values, domain.cloned()));
             continue;
         };
         for (index, sort) in parts.iter().enumerate() {
@@ -226,21 +241,21 @@ fn slots(program: &Program, definition: &Definition) -> Vec<Slot> {
                 ExprKind::Product(sets) => sets.get(index).cloned(),
                 _ => None,
             });
-            slots.push(slot(part(&own), &values, domain));
+            slots.push(measure_candidate(part(&term), &values, domain));
         }
     }
     slots
 }
 
-fn slot(own: Expr, values: &[Expr], domain: Option<Expr>) -> Slot {
-    let changes = values.iter().map(|value| change(&own, value)).collect();
-    Slot { own, changes, domain }
+fn measure_candidate(term: Expr, values: &[Expr], domain: Option<Expr>) -> MeasureCandidate {
+    let changes = values.iter().map(|value| classify_change(&term, value)).collect();
+    MeasureCandidate { term, changes, domain }
 }
 
-fn change(own: &Expr, value: &Expr) -> Change {
+fn classify_change(term: &Expr, value: &Expr) -> Change {
     use Arithmetic as A;
-    let is_own = |part: &Expr| alike(part, own);
-    if is_own(value) {
+    let is_term = |part: &Expr| is_alpha_equivalent(part, term);
+    if is_term(value) {
         return Change::Same;
     }
     let is_negative = |part: &Expr| match &part.kind {
@@ -249,32 +264,32 @@ fn change(own: &Expr, value: &Expr) -> Change {
         _ => false,
     };
     match &value.kind {
-        ExprKind::Arithmetic(A::Subtract, left, right) if is_own(left) => {
+        ExprKind::Arithmetic(A::Subtract, left, right) if is_term(left) => {
             if is_negative(right) {
                 Change::Up
             } else {
                 Change::Down
             }
         }
-        ExprKind::Arithmetic(A::Add, left, right) if is_own(left) => {
+        ExprKind::Arithmetic(A::Add, left, right) if is_term(left) => {
             if is_negative(right) {
                 Change::Down
             } else {
                 Change::Up
             }
         }
-        ExprKind::Arithmetic(A::Add, left, right) if is_own(right) => {
+        ExprKind::Arithmetic(A::Add, left, right) if is_term(right) => {
             if is_negative(left) {
                 Change::Down
             } else {
                 Change::Up
             }
         }
-        ExprKind::Arithmetic(A::Divide, left, _) if is_own(left) => Change::Down,
-        ExprKind::Arithmetic(A::Modulo, _, right) if is_own(right) => Change::Down,
-        ExprKind::Minus(left, _) if is_own(left) => Change::Down,
-        ExprKind::SetFilter(binder, _) if binder.domain.as_ref().is_some_and(is_own) => Change::Down,
-        ExprKind::Intersect(left, right) if is_own(left) || is_own(right) => Change::Down,
+        ExprKind::Arithmetic(A::Divide, left, _) if is_term(left) => Change::Down,
+        ExprKind::Arithmetic(A::Modulo, _, right) if is_term(right) => Change::Down,
+        ExprKind::Minus(left, _) if is_term(left) => Change::Down,
+        ExprKind::SetFilter(binder, _) if binder.domain.as_ref().is_some_and(is_term) => Change::Down,
+        ExprKind::Intersect(left, right) if is_term(left) || is_term(right) => Change::Down,
         ExprKind::Arithmetic(A::Multiply, ..) | ExprKind::Union(..) => Change::Up,
         _ => Change::Other,
     }
@@ -287,52 +302,54 @@ struct Bounds {
     /// Upper bounds.
     high: Vec<Expr>,
     /// Excluded values, as in `n # 0`.
-    other: Vec<Expr>,
+    excluded: Vec<Expr>,
 }
 
-fn bounds(program: &Program, own: &Expr, call: &Call) -> Bounds {
-    let mut bounds = Bounds { low: Vec::new(), high: Vec::new(), other: Vec::new() };
+fn path_bounds(program: &Program, term: &Expr, call: &RecursiveCall) -> Bounds {
+    let mut bounds = Bounds { low: Vec::new(), high: Vec::new(), excluded: Vec::new() };
     for condition in call.conditions() {
         for part in expr::conjuncts(&rewrite_closed(program, condition)) {
-            bound(own, &part, true, &mut bounds);
+            collect_bounds(term, &part, true, &mut bounds);
         }
     }
     bounds
 }
 
-fn bound(own: &Expr, condition: &Expr, positive: bool, into: &mut Bounds) {
-    let is_own = |part: &Expr| alike(part, own);
+fn collect_bounds(term: &Expr, condition: &Expr, positive: bool, into: &mut Bounds) {
+    let is_term = |part: &Expr| is_alpha_equivalent(part, term);
     match &condition.kind {
-        ExprKind::Not(inner) => bound(own, inner, !positive, into),
+        ExprKind::Not(inner) => collect_bounds(term, inner, !positive, into),
         ExprKind::Compare(_, left, right) => {
-            if is_own(left) {
+            if is_term(left) {
                 if positive { &mut into.high } else { &mut into.low }.push(right.clone());
-            } else if is_own(right) {
+            } else if is_term(right) {
                 if positive { &mut into.low } else { &mut into.high }.push(left.clone());
             }
         }
         ExprKind::Equal(left, right) if !positive => {
-            if is_own(left) {
-                into.other.push(right.clone());
-            } else if is_own(right) {
-                into.other.push(left.clone());
+            if is_term(left) {
+                into.excluded.push(right.clone());
+            } else if is_term(right) {
+                into.excluded.push(left.clone());
             }
         }
-        ExprKind::In(element, set) if positive && is_own(element) => range(set, into),
+        ExprKind::In(element, set) if positive && is_term(element) => collect_set_bounds(set, into),
         _ => {}
     }
 }
 
 /// Collects the bounds on the members of a set of integers.
-fn range(set: &Expr, into: &mut Bounds) {
+fn collect_set_bounds(set: &Expr, into: &mut Bounds) {
     match &set.kind {
         ExprKind::Builtin(BuiltinSet::Nat) => into.low.push(int(0, set.span)),
         ExprKind::Range(low, high) => {
             into.low.push(low.clone());
             into.high.push(high.clone());
         }
-        ExprKind::Minus(from, _) => range(from, into),
-        ExprKind::SetFilter(binder, _) => binder.domain.iter().for_each(|from| range(from, into)),
+        ExprKind::Minus(from, _) => collect_set_bounds(from, into),
+        ExprKind::SetFilter(binder, _) => {
+            binder.domain.iter().for_each(|from| collect_set_bounds(from, into))
+        }
         _ => {}
     }
 }
@@ -346,83 +363,99 @@ fn literal(expr: &Expr) -> Option<i128> {
 
 /// Finds one bound for all calls: the least or greatest literal, or else an expression that bounds every call
 /// and that no call changes.
-fn common(program: &Program, definition: &Definition, of_calls: &[Vec<Expr>], least: bool) -> Option<Expr> {
+fn common_bound(
+    program: &Program,
+    definition: &RecursiveDefinition,
+    of_calls: &[Vec<Expr>],
+    least: bool,
+) -> Option<Expr> {
     let literals: Vec<i128> = of_calls.iter().flatten().filter_map(literal).collect();
     let every = |has: &dyn Fn(&Expr) -> bool| of_calls.iter().all(|bounds| bounds.iter().any(has));
     if every(&|bound| literal(bound).is_some()) {
         let value = if least { literals.iter().min() } else { literals.iter().max() };
         return value.map(|value| int(*value, definition.body.span));
     }
-    let steady = |bound: &Expr| is_steady(program, definition, bound);
+    let steady = |bound: &Expr| is_unchanged_by_calls(program, definition, bound);
     let first = of_calls.first()?;
-    first.iter().find(|bound| steady(bound) && every(&|other| alike(other, bound))).cloned()
+    first.iter().find(|bound| steady(bound) && every(&|other| is_alpha_equivalent(other, bound))).cloned()
 }
 
 /// Whether an expression has the same value in every callee as in the caller.
-fn is_steady(program: &Program, definition: &Definition, bound: &Expr) -> bool {
+fn is_unchanged_by_calls(program: &Program, definition: &RecursiveDefinition, bound: &Expr) -> bool {
     let free = expr::free_locals(bound);
     let params = &program.module.operators[definition.operator].params;
     free.iter().all(|local| params.contains(local) || definition.arguments.contains(local))
         && definition.calls.iter().all(|call| {
             let map = definition.arguments.iter().copied().zip(call.args.iter().cloned()).collect();
-            alike(&rewrite_closed(program, &expr::substitute(program, bound, &map)), bound)
+            is_alpha_equivalent(&rewrite_closed(program, &expr::substitute(program, bound, &map)), bound)
         })
         && !expr::any(
             bound,
-            &mut |node| matches!(node.kind, ExprKind::Apply(own, _, _) if own == definition.operator),
+            &mut |node| matches!(node.kind, ExprKind::Apply(applied, _, _) if applied == definition.operator),
         )
 }
 
 /// Builds the measure `n - b`. If neither the domain nor the path conditions give a lower bound `b`, the
 /// equation is guarded by `n - b >= 0`, where `b` is an excluded value or 0.
-fn falling(program: &Program, definition: &Definition, slot: &Slot) -> Measure {
-    let found: Vec<Bounds> = definition.calls.iter().map(|call| bounds(program, &slot.own, call)).collect();
+fn decreasing_measure(
+    program: &Program,
+    definition: &RecursiveDefinition,
+    slot: &MeasureCandidate,
+) -> Measure {
+    let found: Vec<Bounds> =
+        definition.calls.iter().map(|call| path_bounds(program, &slot.term, call)).collect();
     let lows: Vec<Vec<Expr>> = found.iter().map(|bounds| bounds.low.clone()).collect();
-    let others: Vec<Vec<Expr>> = found.iter().map(|bounds| bounds.other.clone()).collect();
+    let others: Vec<Vec<Expr>> = found.iter().map(|bounds| bounds.excluded.clone()).collect();
     let of_domain = slot.domain.as_ref().and_then(|domain| {
-        let mut bounds = Bounds { low: Vec::new(), high: Vec::new(), other: Vec::new() };
-        range(domain, &mut bounds);
+        let mut bounds = Bounds { low: Vec::new(), high: Vec::new(), excluded: Vec::new() };
+        collect_set_bounds(domain, &mut bounds);
         bounds.low.into_iter().next()
     });
-    let known = of_domain.or_else(|| common(program, definition, &lows, true));
+    let known = of_domain.or_else(|| common_bound(program, definition, &lows, true));
     let guarded = known.is_none();
-    let base =
-        known.or_else(|| common(program, definition, &others, true)).unwrap_or_else(|| int(0, slot.own.span));
-    number(minus(&slot.own, &base), guarded)
+    let base = known
+        .or_else(|| common_bound(program, definition, &others, true))
+        .unwrap_or_else(|| int(0, slot.term.span));
+    integer_measure(minus(&slot.term, &base), guarded)
 }
 
 /// Builds the measure `b - n`, with an upper bound `b` from the domain or the path conditions.
-fn rising(program: &Program, definition: &Definition, slot: &Slot) -> Option<Measure> {
-    let found: Vec<Bounds> = definition.calls.iter().map(|call| bounds(program, &slot.own, call)).collect();
+fn increasing_measure(
+    program: &Program,
+    definition: &RecursiveDefinition,
+    slot: &MeasureCandidate,
+) -> Option<Measure> {
+    let found: Vec<Bounds> =
+        definition.calls.iter().map(|call| path_bounds(program, &slot.term, call)).collect();
     let highs: Vec<Vec<Expr>> = found.iter().map(|bounds| bounds.high.clone()).collect();
-    let others: Vec<Vec<Expr>> = found.iter().map(|bounds| bounds.other.clone()).collect();
+    let others: Vec<Vec<Expr>> = found.iter().map(|bounds| bounds.excluded.clone()).collect();
     let of_domain = slot.domain.as_ref().and_then(|domain| {
-        let mut bounds = Bounds { low: Vec::new(), high: Vec::new(), other: Vec::new() };
-        range(domain, &mut bounds);
+        let mut bounds = Bounds { low: Vec::new(), high: Vec::new(), excluded: Vec::new() };
+        collect_set_bounds(domain, &mut bounds);
         bounds.high.into_iter().next()
     });
-    let known = of_domain.or_else(|| common(program, definition, &highs, false));
+    let known = of_domain.or_else(|| common_bound(program, definition, &highs, false));
     let guarded = known.is_none();
-    let limit = known.or_else(|| common(program, definition, &others, false))?;
-    Some(number(minus(&limit, &slot.own), guarded))
+    let limit = known.or_else(|| common_bound(program, definition, &others, false))?;
+    Some(integer_measure(minus(&limit, &slot.term), guarded))
 }
 
-fn number(measure: Expr, guarded: bool) -> Measure {
+fn integer_measure(measure: Expr, guarded: bool) -> Measure {
     let guards = if guarded { vec![at_least_zero(&measure, measure.span)] } else { Vec::new() };
     Measure { order: Order::Numbers(vec![measure]), guards }
 }
 
 /// Whether values of this sort may be sequences.
-fn is_indexed(sort: &Sort) -> bool {
+fn may_be_sequence(sort: &Sort) -> bool {
     matches!(sort, Sort::Function(from, _) if **from == Sort::Int)
 }
 
 /// Builds the measure `Len(s)`. The equation of an operator is guarded by `s` being a sequence.
-fn shortening(program: &Program, definition: &Definition, slot: &Slot) -> Measure {
-    let length = Expr::new(ExprKind::Len(slot.own.clone()), Sort::Int, slot.own.span);
-    let is_sequence = expr::formula(ExprKind::IsSequence(slot.own.clone()), slot.own.span);
-    let length = Slot { own: length, changes: Vec::new(), domain: None };
-    let mut measure = falling(program, definition, &length);
+fn length_measure(program: &Program, definition: &RecursiveDefinition, slot: &MeasureCandidate) -> Measure {
+    let length = Expr::new(ExprKind::Len(slot.term.clone()), Sort::Int, slot.term.span);
+    let is_sequence = expr::formula(ExprKind::IsSequence(slot.term.clone()), slot.term.span);
+    let length = MeasureCandidate { term: length, changes: Vec::new(), domain: None };
+    let mut measure = decreasing_measure(program, definition, &length);
     if definition.domain.is_some() {
         measure.guards.clear();
     } else {
@@ -431,16 +464,16 @@ fn shortening(program: &Program, definition: &Definition, slot: &Slot) -> Measur
     measure
 }
 
-fn shrinking(definition: &Definition, slot: &Slot) -> Measure {
-    let span = slot.own.span;
+fn set_measure(definition: &RecursiveDefinition, slot: &MeasureCandidate) -> Measure {
+    let span = slot.term.span;
     let finite = |set: &Expr| expr::formula(ExprKind::IsFinite(set.clone()), span);
     if definition.domain.is_none() {
-        return Measure { order: Order::Set(slot.own.clone(), None), guards: vec![finite(&slot.own)] };
+        return Measure { order: Order::Set(slot.term.clone(), None), guards: vec![finite(&slot.term)] };
     }
     // Subsets of a finite set are finite.
     let whole = match slot.domain.as_ref().map(|domain| &domain.kind) {
         Some(ExprKind::Powerset(of)) => of,
-        _ => &slot.own,
+        _ => &slot.term,
     };
-    Measure { order: Order::Set(slot.own.clone(), Some(finite(whole))), guards: Vec::new() }
+    Measure { order: Order::Set(slot.term.clone(), Some(finite(whole))), guards: Vec::new() }
 }

@@ -28,7 +28,7 @@ const MAX_TRIED: usize = 32;
 const MAX_KEPT: usize = 2;
 
 /// A guess: one disjunct of an abstract action, with witnesses for its parameters.
-pub(super) struct Choice {
+pub(super) struct WitnessGuess {
     /// The name of the disjunct.
     pub(super) alternative: String,
     /// The witness for each parameter. A parameter without one is left to the solver.
@@ -44,7 +44,7 @@ pub(super) struct Choice {
     pub(super) span: Span,
 }
 
-impl Choice {
+impl WitnessGuess {
     /// Returns a sort key that is lower for better guesses. It prefers fewer open next-value equations, then
     /// a witness that is a changed element, then fewer open conjuncts.
     pub(super) fn rank(&self) -> impl Ord + use<> {
@@ -78,7 +78,7 @@ impl Choice {
 }
 
 /// The candidate terms for witnesses.
-pub(super) struct Terms {
+pub(super) struct WitnessTerms {
     /// The terms that the user's `Witness` hints name.
     hinted: Vec<Expr>,
     /// The elements that are added to or removed from sets.
@@ -89,7 +89,7 @@ pub(super) struct Terms {
     scope: BTreeSet<LocalId>,
 }
 
-impl Terms {
+impl WitnessTerms {
     /// Collects the candidate terms of a step. `changed` has the changed elements of sets, and `hints` has
     /// the source text of the hinted terms.
     pub(super) fn of(
@@ -106,7 +106,7 @@ impl Terms {
         let values = step.branch.next.values().map(|value| rewrite(program, step.known, value));
         let values: Vec<Expr> = values.collect();
         for formula in values.iter().chain(guards.iter().map(|guard| &guard.formula)) {
-            terms_in(formula, &mut others);
+            collect_terms(formula, &mut others);
         }
         others.extend(scope.iter().map(|local| named(program, *local)));
         others
@@ -123,11 +123,11 @@ impl Terms {
 }
 
 fn named(program: &Program, local: LocalId) -> Expr {
-    program.named(local)
+    program.local_expr(local)
 }
 
 /// Collects the subterms of an expression that may serve as witnesses, outermost first.
-fn terms_in(expr: &Expr, into: &mut Vec<Expr>) {
+fn collect_terms(expr: &Expr, into: &mut Vec<Expr>) {
     match &expr.kind {
         ExprKind::Local(_)
         | ExprKind::Constant(_)
@@ -140,7 +140,7 @@ fn terms_in(expr: &Expr, into: &mut Vec<Expr>) {
         | ExprKind::Choose(..) => into.push(expr.clone()),
         _ => {}
     }
-    expr.for_each_child(&mut |child| terms_in(child, into));
+    expr.for_each_child(&mut |child| collect_terms(child, into));
 }
 
 /// Returns the conjuncts of a disjunct of an action, in source order.
@@ -156,33 +156,33 @@ pub(super) fn conjuncts(program: &Program, alternative: &Branch) -> Vec<Expr> {
 }
 
 /// Returns the best guesses for one disjunct of the abstract action, best first.
-pub(super) fn choices(
+pub(super) fn best_witnesses(
     program: &Program,
     step: &Step<'_>,
     alternative: &Branch,
-    terms: &Terms,
-) -> Vec<Choice> {
+    terms: &WitnessTerms,
+) -> Vec<WitnessGuess> {
     let conjuncts = conjuncts(program, alternative);
-    let matched = matched(program, step, &conjuncts, &alternative.params);
+    let matched = match_witnesses(program, step, &conjuncts, &alternative.params);
     let candidates: Vec<Vec<Option<Expr>>> = alternative
         .params
         .iter()
         .map(|param| {
             let sort = program.sort_of(*param);
             let mut seen: BTreeSet<Key> = BTreeSet::new();
-            let own = matched.get(param).into_iter().flatten();
-            let own = own.filter(|term| expr::free_locals(term).is_subset(&terms.scope));
-            let all = terms.hinted.iter().chain(own).chain(&terms.others);
+            let matched_terms = matched.get(param).into_iter().flatten();
+            let matched_terms = matched_terms.filter(|term| expr::free_locals(term).is_subset(&terms.scope));
+            let all = terms.hinted.iter().chain(matched_terms).chain(&terms.others);
             let fit = all.filter(|term| term.sort == sort && seen.insert(key(term)));
             let found: Vec<Option<Expr>> = fit.take(MAX_CANDIDATES).cloned().map(Some).collect();
             if found.is_empty() { vec![None] } else { found }
         })
         .collect();
-    let mut found: Vec<Choice> = combinations(&candidates)
+    let mut found: Vec<WitnessGuess> = combinations(&candidates)
         .into_iter()
-        .filter_map(|arguments| choice(program, step, alternative, &conjuncts, arguments, terms))
+        .filter_map(|arguments| build_guess(program, step, alternative, &conjuncts, arguments, terms))
         .collect();
-    found.sort_by_key(Choice::rank);
+    found.sort_by_key(WitnessGuess::rank);
     found.truncate(MAX_KEPT);
     found
 }
@@ -190,10 +190,10 @@ pub(super) fn choices(
 /// Enumerates combinations of one candidate for each parameter, by beam search on the sum of their ranks.
 fn combinations(candidates: &[Vec<Option<Expr>>]) -> Vec<Vec<Option<Expr>>> {
     let mut ranked: Vec<(usize, Vec<Option<Expr>>)> = vec![(0, Vec::new())];
-    for own in candidates {
+    for terms in candidates {
         let mut longer = Vec::new();
         for (rank, chosen) in &ranked {
-            for (position, candidate) in own.iter().enumerate() {
+            for (position, candidate) in terms.iter().enumerate() {
                 let mut chosen = chosen.clone();
                 chosen.push(candidate.clone());
                 longer.push((rank + position, chosen));
@@ -207,14 +207,14 @@ fn combinations(candidates: &[Vec<Option<Expr>>]) -> Vec<Vec<Option<Expr>>> {
 }
 
 /// Builds the guess for some witnesses; `None` if rewriting shows one of its conjuncts to be false.
-fn choice(
+fn build_guess(
     program: &Program,
     step: &Step<'_>,
     alternative: &Branch,
     conjuncts: &[Expr],
     arguments: Vec<Option<Expr>>,
-    terms: &Terms,
-) -> Option<Choice> {
+    terms: &WitnessTerms,
+) -> Option<WitnessGuess> {
     let takes_changed = arguments.iter().flatten().any(|term| terms.changed.contains(&key(term)));
     let arguments: Vec<(LocalId, Option<Expr>)> = alternative.params.iter().copied().zip(arguments).collect();
     let map: BTreeMap<LocalId, Expr> =
@@ -224,12 +224,12 @@ fn choice(
     let mut stated = Vec::new();
     let mut left = Vec::new();
     for conjunct in conjuncts {
-        let own = expr::substitute(program, conjunct, &map);
-        let free = expr::free_locals(&own);
+        let instance = expr::substitute(program, conjunct, &map);
+        let free = expr::free_locals(&instance);
         if open.iter().any(|param| free.contains(param)) {
-            left.push(own);
+            left.push(instance);
         } else {
-            stated.push(own);
+            stated.push(instance);
         }
     }
     // The conjuncts that mention parameters without a witness are proved together, under one existential.
@@ -239,7 +239,7 @@ fn choice(
     }
     let mut n_open = (0, 0);
     for conjunct in &stated {
-        let forward = step.forward(conjunct);
+        let forward = step.substitute_next(conjunct);
         let rewritten = rewrite(program, step.known, &forward);
         match rewritten.kind {
             ExprKind::Bool(true) => {}
@@ -250,7 +250,7 @@ fn choice(
             }
         }
     }
-    Some(Choice {
+    Some(WitnessGuess {
         alternative: alternative.name.clone(),
         arguments,
         conjuncts: stated,
@@ -262,7 +262,7 @@ fn choice(
 
 /// Matches the equations for abstract next values against the step, and returns the matched terms by
 /// parameter.
-fn matched(
+fn match_witnesses(
     program: &Program,
     step: &Step<'_>,
     conjuncts: &[Expr],
@@ -271,11 +271,11 @@ fn matched(
     let mut found: BTreeMap<LocalId, Vec<Expr>> = BTreeMap::new();
     for conjunct in conjuncts {
         let ExprKind::Equal(left, right) = &conjunct.kind else { continue };
-        for (own, pattern) in [(left, right), (right, left)] {
-            if !expr::mentions_next(program, own) || expr::mentions_next(program, pattern) {
+        for (primed_side, pattern) in [(left, right), (right, left)] {
+            if !expr::mentions_next(program, primed_side) || expr::mentions_next(program, pattern) {
                 continue;
             }
-            let value = step.forward(own);
+            let value = step.substitute_next(primed_side);
             let rewritten = rewrite(program, step.known, &value);
             for value in [&value, &rewritten] {
                 expr::any(pattern, &mut |part| {
@@ -290,18 +290,18 @@ fn matched(
 
 /// Matches a pattern node that has a parameter as a child against every node of the same form in the value.
 fn match_part(pattern: &Expr, value: &Expr, params: &[LocalId], found: &mut BTreeMap<LocalId, Vec<Expr>>) {
-    let own = children(pattern);
+    let pattern_children = children(pattern);
     let is_param = |child: &Expr| matches!(child.kind, ExprKind::Local(local) if params.contains(&local));
-    if !own.iter().any(is_param) {
+    if !pattern_children.iter().any(is_param) {
         return;
     }
     expr::any(value, &mut |node| {
         let parts = children(node);
         if discriminant(&node.kind) == discriminant(&pattern.kind)
             && node.sort == pattern.sort
-            && parts.len() == own.len()
+            && parts.len() == pattern_children.len()
         {
-            for (child, part) in own.iter().zip(parts) {
+            for (child, part) in pattern_children.iter().zip(parts) {
                 if let ExprKind::Local(local) = child.kind
                     && params.contains(&local)
                     && part.sort == child.sort

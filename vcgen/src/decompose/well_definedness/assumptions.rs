@@ -8,10 +8,10 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use lang::typed::FactKind;
 
-use super::open::OpenConditions;
+use super::open_conditions::OpenConditions;
 use super::prove_open;
-use crate::decompose::facts::Library;
-use crate::decompose::output::Output;
+use crate::decompose::facts::FactLibrary;
+use crate::decompose::tree_builder::TreeBuilder;
 use crate::obligation::{ProofTree, Source};
 use crate::program::Program;
 use crate::rewrite::Known;
@@ -22,7 +22,7 @@ pub(crate) struct AssumptionConditions(BTreeMap<usize, Vec<Source>>);
 
 impl AssumptionConditions {
     /// Adds the obligations. They are tried only if a proof uses their assumption.
-    pub(crate) fn add(program: &Program, out: &mut Output) -> Self {
+    pub(crate) fn add(program: &Program, out: &mut TreeBuilder) -> Self {
         let analysis = Analysis::new(program, BTreeSet::new(), &[]);
         let assumptions =
             program.module.facts.iter().enumerate().filter(|(_, fact)| fact.kind != FactKind::Theorem);
@@ -33,7 +33,7 @@ impl AssumptionConditions {
         if partial.is_empty() {
             return Self(sources);
         }
-        let (mut library, shapes) = (Library::default(), Shapes::of(program));
+        let (mut library, shapes) = (FactLibrary::default(), Shapes::of(program));
         for (index, _) in total {
             library.add_formula(program, index);
         }
@@ -42,7 +42,7 @@ impl AssumptionConditions {
             let open = OpenConditions::new(program, &shapes, &Known::default(), conditions);
             if !open.is_empty() {
                 let fact = &program.module.facts[index];
-                let node = out.root(&fact.name, fact.span);
+                let node = out.add_root(&fact.name, fact.span);
                 obligations.extend(prove_open(program, out, &library, index, node, &open, &[]));
             }
             sources.insert(index, obligations.into_iter().map(Source::Obligation).collect());
@@ -65,7 +65,7 @@ impl AssumptionConditions {
         for idx in tree.obligations.ids().collect::<Vec<_>>() {
             let obligation = &mut tree.obligations[idx];
             if obligation.kind != crate::obligation::ObligationKind::Vacuity {
-                extend(&mut obligation.rests_on);
+                extend(&mut obligation.dependencies);
                 obligation.hypotheses.iter_mut().for_each(|hypothesis| extend(&mut hypothesis.sources));
             }
         }

@@ -79,7 +79,7 @@ pub(super) fn note(
 /// Simplifies a condition by rewriting, assuming the domains that its own premises state.
 fn given_premises(program: &Program, shapes: &Shapes, known: &Known, condition: &Expr) -> Expr {
     let mut premises = Vec::new();
-    let rest = without_premises(&shapes.left_of(program, condition, &[]), &mut premises);
+    let rest = without_premises(&shapes.simplify_requirement(program, condition, &[]), &mut premises);
     let premises: Vec<Expr> = premises.iter().map(|premise| rewrite_closed(program, premise)).collect();
     rewrite(program, &with_typing(known.clone(), &premises), &rest)
 }

@@ -76,15 +76,15 @@ impl Lowering<'_> {
         };
         let (single, terms) = names(2);
         let (a, b) = (&terms[0], &terms[1]);
-        let own = of(a, b);
+        let rest = of(a, b);
         let alone = Term::And(vec![
-            at_most(zero.clone(), own.clone()),
-            less(&own, b),
+            at_most(zero.clone(), rest.clone()),
+            less(&rest, b),
             implies(
                 Term::And(vec![at_most(zero.clone(), a.clone()), less(a, b)]),
-                equal(own.clone(), a.clone()),
+                equal(rest.clone(), a.clone()),
             ),
-            equal(own, plain(ArithOp::Mod, a.clone(), b.clone())),
+            equal(rest, plain(ArithOp::Mod, a.clone(), b.clone())),
         ]);
         let alone = Self::quant(true, single, implies(less(&zero, b), alone));
         let (double, terms) = names(3);

@@ -39,7 +39,7 @@ const LABEL: &str = "background:cardinality";
 
 /// The sets whose cardinality or finiteness a VC mentions.
 #[derive(Debug, Default)]
-pub(super) struct Measured {
+pub(super) struct MeasuredSets {
     /// The sets without bound variables, in order of occurrence.
     closed: IndexMap<Key, Expr>,
     /// Sets that formulas describe only implicitly; see `notice`.
@@ -84,16 +84,20 @@ fn parts(set: &Expr) -> Vec<Expr> {
 }
 
 /// The possible values of a variable: `a` and `b` in `x = a \/ x = b`.
-fn one_of(formula: &Expr, is_own: &impl Fn(&Expr) -> bool) -> Option<Vec<Expr>> {
+fn one_of(formula: &Expr, is_variable: &impl Fn(&Expr) -> bool) -> Option<Vec<Expr>> {
     match &formula.kind {
         ExprKind::Or(parts) => {
-            let items = parts.iter().map(|part| one_of(part, is_own)).collect::<Option<Vec<_>>>()?;
+            let items = parts.iter().map(|part| one_of(part, is_variable)).collect::<Option<Vec<_>>>()?;
             Some(items.concat())
         }
-        ExprKind::Equal(left, right) if is_own(left) && !expr::any(right, &mut |part| is_own(part)) => {
+        ExprKind::Equal(left, right)
+            if is_variable(left) && !expr::any(right, &mut |part| is_variable(part)) =>
+        {
             Some(vec![right.clone()])
         }
-        ExprKind::Equal(left, right) if is_own(right) && !expr::any(left, &mut |part| is_own(part)) => {
+        ExprKind::Equal(left, right)
+            if is_variable(right) && !expr::any(left, &mut |part| is_variable(part)) =>
+        {
             Some(vec![left.clone()])
         }
         _ => None,
@@ -103,7 +107,7 @@ fn one_of(formula: &Expr, is_own: &impl Fn(&Expr) -> bool) -> Option<Vec<Expr>> 
 impl Lowering<'_> {
     /// Records that a set is measured.
     fn measure(&mut self, set: &Expr) {
-        self.symbols.depends();
+        self.symbols.cancel_recording();
         if self.parameters(set).is_empty() {
             self.measured.closed.entry(key(set)).or_insert_with(|| set.clone());
         } else {
@@ -118,22 +122,26 @@ impl Lowering<'_> {
     pub(super) fn notice(&mut self, binder: &Binder, body: &Expr) {
         use ExprKind as K;
         let Some(domain) = &binder.domain else { return };
-        let is_own = |e: &Expr| matches!(e.kind, K::Local(id) if id == binder.local);
+        let is_variable = |e: &Expr| matches!(e.kind, K::Local(id) if id == binder.local);
         let (mut low, mut high) = (None, None);
         for part in expr::conjuncts(body) {
-            if let Some(items) = one_of(&part, &is_own)
+            if let Some(items) = one_of(&part, &is_variable)
                 && self.measured.closed.contains_key(&key(domain))
             {
                 self.notice_set(Expr::new(K::SetEnum(items), domain.sort.clone(), body.span));
             }
             match &part.kind {
-                K::Compare(Comparison::LessEqual, bound, own) if is_own(own) => low = Some(bound.clone()),
-                K::Compare(Comparison::LessEqual, own, bound) if is_own(own) => high = Some(bound.clone()),
-                K::In(image, _) if !is_own(image) => self.notice_image(image, binder),
+                K::Compare(Comparison::LessEqual, bound, upper) if is_variable(upper) => {
+                    low = Some(bound.clone())
+                }
+                K::Compare(Comparison::LessEqual, upper, bound) if is_variable(upper) => {
+                    high = Some(bound.clone())
+                }
+                K::In(image, _) if !is_variable(image) => self.notice_image(image, binder),
                 K::Quantifier(Quantifier::Exists, binders, inner) => {
                     if let ([inner_binder], K::Equal(left, right)) = (binders.as_slice(), &inner.kind) {
                         let pairs = [(left, right), (right, left)];
-                        if let Some((_, image)) = pairs.into_iter().find(|(own, _)| is_own(own)) {
+                        if let Some((_, image)) = pairs.into_iter().find(|(upper, _)| is_variable(upper)) {
                             self.notice_image(image, inner_binder);
                         }
                     }
@@ -225,7 +233,7 @@ impl Lowering<'_> {
         // A later hypothesis may bound a set that was measured earlier.
         self.measure_noticed();
         let seen = (self.measured.closed.len(), self.measured.open.len());
-        into.extend(self.state_sums(tier));
+        into.extend(self.add_sum_axioms(tier));
         if seen == self.measured.stated {
             self.flush(tier, into);
             return;
@@ -342,9 +350,9 @@ impl Lowering<'_> {
             }
             (K::BigUnion(sets), _) => {
                 let vars = self.fresh_vars(&set.sort);
-                let own: Vec<Term> = vars.iter().map(|(id, _)| Term::Var(*id)).collect();
-                let Some(element) = own.first().cloned() else { return out };
-                let is_member = self.membership(&set.sort, &own, sets, Polarity::Both);
+                let var_terms: Vec<Term> = vars.iter().map(|(id, _)| Term::Var(*id)).collect();
+                let Some(element) = var_terms.first().cloned() else { return out };
+                let is_member = self.membership(&set.sort, &var_terms, sets, Polarity::Both);
                 let is_finite = self.finite_element(&set.sort, element);
                 let members = Self::quant(true, vars, implies(is_member, is_finite));
                 out.push(implies(Term::And(vec![premise, members]), finite));
@@ -366,7 +374,7 @@ impl Lowering<'_> {
 
     /// The formula that `image` is injective, for use as a premise.
     fn injective(&mut self, image: &Expr, binder: &Binder) -> Term {
-        let fresh: Vec<Expr> = (0..2).map(|_| self.program.rigid(binder.local)).collect();
+        let fresh: Vec<Expr> = (0..2).map(|_| self.program.fresh_constant(binder.local)).collect();
         let images: Vec<Expr> =
             fresh.iter().map(|one| expr::substitute_one(self.program, image, binder.local, one)).collect();
         let binders = fresh
@@ -385,9 +393,9 @@ impl Lowering<'_> {
     /// A finite set has two distinct elements if and only if its size is at least 2.
     fn two_element_axiom(&mut self, set: &Expr) -> Term {
         let Sort::Set(inner) = &set.sort else { return Term::Bool(true) };
-        let own = self.one(set);
+        let set_term = self.one(set);
         let (finite, size) =
-            (self.finite_element(&set.sort, own.clone()), self.cardinality_of(&set.sort, own));
+            (self.finite_element(&set.sort, set_term.clone()), self.cardinality_of(&set.sort, set_term));
         let has_two = at_least(&size, 2);
         let different = |this: &mut Self| {
             let (mut vars, left) = this.element_variable(inner);
@@ -411,18 +419,20 @@ impl Lowering<'_> {
         let Sort::Set(inner) = sort else { return Term::Bool(true) };
         let mut out = Vec::new();
         // A finite set is non-empty if and only if its size is not 0.
-        let (vars, own) = self.set_variable(sort);
+        let (vars, set_term) = self.set_variable(sort);
         let (element_vars, element) = self.element_variable(inner);
-        let (finite, size) = (self.finite_element(sort, own.clone()), self.cardinality_of(sort, own.clone()));
-        let is_member = self.member(inner, &element, own.clone());
+        let (finite, size) =
+            (self.finite_element(sort, set_term.clone()), self.cardinality_of(sort, set_term.clone()));
+        let is_member = self.member(inner, &element, set_term.clone());
         let has_some = at_least(&size, 1);
         let some = Self::quant(false, element_vars, is_member);
         let known = Term::And(vec![at_least(&size, 0), implies(has_some.clone(), some)]);
         out.push(Self::quant(true, vars, implies(finite, known)));
-        let (mut vars, own) = self.set_variable(sort);
+        let (mut vars, set_term) = self.set_variable(sort);
         let (element_vars, element) = self.element_variable(inner);
-        let (finite, size) = (self.finite_element(sort, own.clone()), self.cardinality_of(sort, own.clone()));
-        let is_member = self.member(inner, &element, own);
+        let (finite, size) =
+            (self.finite_element(sort, set_term.clone()), self.cardinality_of(sort, set_term.clone()));
+        let is_member = self.member(inner, &element, set_term);
         vars.extend(element_vars);
         out.push(Self::quant(true, vars, implies(Term::And(vec![finite, is_member]), at_least(&size, 1))));
         for bound in bounds {
@@ -430,10 +440,10 @@ impl Lowering<'_> {
             let whole_finite = self.finite_element(sort, whole.clone());
             let whole_size = self.cardinality_of(sort, whole);
             // A subset of a finite set is finite and no larger.
-            let (vars, own) = self.set_variable(sort);
-            let size = self.cardinality_of(sort, own.clone());
-            let finite = self.finite_element(sort, own.clone());
-            let included = self.included_in(inner, &own, bound);
+            let (vars, set_term) = self.set_variable(sort);
+            let size = self.cardinality_of(sort, set_term.clone());
+            let finite = self.finite_element(sort, set_term.clone());
+            let included = self.included_in(inner, &set_term, bound);
             let premise = Term::And(vec![whole_finite.clone(), included]);
             let less = Term::And(vec![finite, at_least(&size, 0), at_most(&size, &whole_size)]);
             out.push(Self::quant(true, vars, implies(premise, less)));
@@ -461,14 +471,14 @@ impl Lowering<'_> {
 
     fn set_variable(&mut self, sort: &Sort) -> (Vec<(VarId, VcSort)>, Term) {
         let vars = self.fresh_vars(sort);
-        let own = vars.first().map_or(Term::Bool(true), |(id, _)| Term::Var(*id));
-        (vars, own)
+        let set_term = vars.first().map_or(Term::Bool(true), |(id, _)| Term::Var(*id));
+        (vars, set_term)
     }
 
     fn element_variable(&mut self, sort: &Sort) -> (Vec<(VarId, VcSort)>, Vec<Term>) {
         let vars = self.fresh_vars(sort);
-        let own = vars.iter().map(|(id, _)| Term::Var(*id)).collect();
-        (vars, own)
+        let var_terms = vars.iter().map(|(id, _)| Term::Var(*id)).collect();
+        (vars, var_terms)
     }
 
     fn included_in(&mut self, inner: &Sort, set: &Term, whole: &Expr) -> Term {

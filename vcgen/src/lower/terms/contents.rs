@@ -33,22 +33,24 @@ impl Lowering<'_> {
         }
         // Another shape has the same fields with other sorts. `r \in [from : Int]` must not follow merely
         // from `r` having a field `from` of some sort.
-        let own = format!("shape:Record{}.{shape}", id.index());
-        let own = self.predicate(&own, &[Sort::Record(id)], record.to_vec());
-        Term::And(vec![domain, own])
+        let has_shape = format!("shape:Record{}.{shape}", id.index());
+        let has_shape = self.predicate(&has_shape, &[Sort::Record(id)], record.to_vec());
+        Term::And(vec![domain, has_shape])
     }
 
     /// `x \in DOMAIN r`, for a record: `x` is the name of a field of the shape that `r` has.
     pub(super) fn is_field_name(&mut self, element: &[Term], record: &Expr) -> Term {
-        let (Sort::Record(id), Some(own)) = (&record.sort, element.first()) else { return Term::Bool(true) };
+        let (Sort::Record(id), Some(candidate)) = (&record.sort, element.first()) else {
+            return Term::Bool(true);
+        };
         let id = *id;
         let sort = &self.program.module.sorts.records[id];
         let is_named = |this: &mut Self, shape: &[usize]| {
             let names = shape
                 .iter()
-                .filter(|field| Some(**field) != sort.further())
+                .filter(|field| Some(**field) != sort.unnamed_field())
                 .map(|field| this.string(&sort.fields[*field].name));
-            Term::Or(names.map(|name| equal(own.clone(), name)).collect())
+            Term::Or(names.map(|name| equal(candidate.clone(), name)).collect())
         };
         if let Some(shape) = self.single_shape(id) {
             return is_named(self, shape);
@@ -61,7 +63,7 @@ impl Lowering<'_> {
                 cases.push(Term::And(vec![has_it, is_named(self, shape)]));
             }
         }
-        if let Some(further) = sort.further() {
+        if let Some(further) = sort.unnamed_field() {
             // A record of none of the shapes written in the module may have any other field.
             let closed = sort.shapes.iter().enumerate().filter(|(_, shape)| !shape.contains(&further));
             let is_closed = Term::Or(closed.map(|(number, _)| self.domain_is(id, number, &terms)).collect());
@@ -81,9 +83,9 @@ impl Lowering<'_> {
         let sorts = &self.program.module.sorts.records[id];
         if let Some(fields) = self.single_shape(id) {
             let mut from = 0;
-            for own in fields {
-                let width = self.width(&sorts.fields[*own].sort);
-                if *own == field {
+            for shape_field in fields {
+                let width = self.width(&sorts.fields[*shape_field].sort);
+                if *shape_field == field {
                     return record[from..from + width].to_vec();
                 }
                 from += width;

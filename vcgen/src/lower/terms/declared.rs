@@ -9,7 +9,7 @@ use lang::sort::Sort;
 use lang::typed::{Binder, Expr, ExprKind, Quantifier};
 
 use super::{Lowering, Polarity};
-use crate::alpha::alike;
+use crate::alpha::is_alpha_equivalent;
 
 /// Whether a domain consists of all sets or functions of some kind, as opposed to explicitly given ones.
 fn is_wide(domain: Option<&Expr>) -> bool {
@@ -26,7 +26,7 @@ fn is_wide(domain: Option<&Expr>) -> bool {
 pub(in super::super) fn declared(of: &Expr, into: &mut Vec<Expr>) {
     let is_composite = matches!(of.sort, Sort::Set(_) | Sort::Function(..));
     if matches!(of.kind, ExprKind::Variable(..) | ExprKind::Constant(_)) {
-        if is_composite && !into.iter().any(|own| alike(own, of)) {
+        if is_composite && !into.iter().any(|collected| is_alpha_equivalent(collected, of)) {
             into.push(of.clone());
         }
         return;
@@ -48,7 +48,7 @@ impl Lowering<'_> {
         for binder in binders {
             let sort = self.program.sort_of(binder.local);
             if matches!(sort, Sort::Set(_) | Sort::Function(..)) && is_wide(binder.domain.as_ref()) {
-                self.symbols.depends();
+                self.symbols.cancel_recording();
                 self.quantified_sorts.insert(sort);
             }
         }
@@ -57,8 +57,10 @@ impl Lowering<'_> {
     /// Names those of the `declared` sets and functions whose sorts were recorded.
     pub(in super::super) fn name_declared(&mut self, declared: &[Expr]) {
         let quantified_sorts = std::mem::take(&mut self.quantified_sorts);
-        for own in declared.iter().filter(|own| quantified_sorts.contains(&own.sort)) {
-            self.term(own);
+        for declared_value in
+            declared.iter().filter(|declared_value| quantified_sorts.contains(&declared_value.sort))
+        {
+            self.term(declared_value);
         }
     }
 }

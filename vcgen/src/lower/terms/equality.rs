@@ -59,8 +59,8 @@ impl Lowering<'_> {
             let fields = &self.program.module.sorts.records[*id].shapes[*shape];
             let mut parts = vec![self.has_domain(*id, *shape, element)];
             for (field, value) in fields.iter().zip(values) {
-                let own = self.field(*id, *field, element);
-                parts.push(self.element_equality(&value.sort.clone(), &own, value, polarity));
+                let field_terms = self.field(*id, *field, element);
+                parts.push(self.element_equality(&value.sort.clone(), &field_terms, value, polarity));
             }
             return Term::And(parts);
         }

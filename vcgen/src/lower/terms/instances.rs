@@ -8,12 +8,12 @@
 use lang::sort::Sort;
 use lang::typed::{Expr, ExprKind, LocalId};
 
-use crate::alpha::alike;
+use crate::alpha::is_alpha_equivalent;
 use crate::expr;
 use crate::program::Program;
 
 /// A description as a function of its parts.
-pub(super) struct Instance {
+pub(super) struct AbstractedDescription {
     /// The description, with parameters in place of its parts.
     pub(super) body: Expr,
     /// The parameters, in order of occurrence.
@@ -22,7 +22,7 @@ pub(super) struct Instance {
     pub(super) values: Vec<Expr>,
 }
 
-impl Instance {
+impl AbstractedDescription {
     /// Splits a description into its body and its parts.
     pub(super) fn of(program: &Program, described: &Expr) -> Self {
         let mut found = Self { body: described.clone(), parameters: Vec::new(), values: Vec::new() };
@@ -48,7 +48,7 @@ impl Instance {
 
     /// The parameter for a part; alpha-equivalent parts share one.
     fn part(&mut self, program: &Program, part: &Expr) -> Expr {
-        let known = self.values.iter().position(|value| alike(value, part));
+        let known = self.values.iter().position(|value| is_alpha_equivalent(value, part));
         let position = known.unwrap_or_else(|| {
             self.parameters.push(program.fresh("part", part.sort.clone(), part.span));
             self.values.push(part.clone());

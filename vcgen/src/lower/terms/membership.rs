@@ -54,9 +54,9 @@ impl Lowering<'_> {
                     let mut parts = Vec::new();
                     for binder in binders {
                         if let Some(domain) = &binder.domain {
-                            let own = this.local(binder.local);
-                            let own_sort = this.program.sort_of(binder.local);
-                            parts.push(this.membership(&own_sort, &own, domain, polarity));
+                            let subject = this.local(binder.local);
+                            let bound_sort = this.program.sort_of(binder.local);
+                            parts.push(this.membership(&bound_sort, &subject, domain, polarity));
                         }
                     }
                     parts.push(this.element_equality(sort, element, image, polarity));
@@ -66,32 +66,32 @@ impl Lowering<'_> {
             }
             K::Powerset(of) => {
                 let Sort::Set(inner) = sort else { return Term::Bool(true) };
-                let Some(own) = element.first().cloned() else { return Term::Bool(true) };
+                let Some(subject) = element.first().cloned() else { return Term::Bool(true) };
                 let vars = self.fresh_vars(inner);
                 let terms: Vec<Term> = vars.iter().map(|(id, _)| Term::Var(*id)).collect();
-                let premise = self.member(inner, &terms, own);
+                let premise = self.member(inner, &terms, subject);
                 let conclusion = self.membership(inner, &terms, of, polarity);
                 Self::quant(true, vars, implies(premise, conclusion))
             }
             K::BigUnion(of) => {
                 let set_sort = Sort::Set(sort.clone().into());
                 let vars = self.fresh_vars(&set_sort);
-                let own: Vec<Term> = vars.iter().map(|(id, _)| Term::Var(*id)).collect();
-                let outer = self.membership(&set_sort, &own, of, polarity);
-                let inner = own.first().cloned().map(|own| self.member(sort, element, own));
+                let subject: Vec<Term> = vars.iter().map(|(id, _)| Term::Var(*id)).collect();
+                let outer = self.membership(&set_sort, &subject, of, polarity);
+                let inner = subject.first().cloned().map(|subject| self.member(sort, element, subject));
                 Self::quant(false, vars, Term::And([Some(outer), inner].into_iter().flatten().collect()))
             }
             K::Range(low, high) => {
-                let Some(own) = element.first().cloned() else { return Term::Bool(true) };
+                let Some(subject) = element.first().cloned() else { return Term::Bool(true) };
                 let (low, high) = (self.one(low), self.one(high));
                 Term::And(vec![
-                    Term::Le(Box::new(low), Box::new(own.clone())),
-                    Term::Le(Box::new(own), Box::new(high)),
+                    Term::Le(Box::new(low), Box::new(subject.clone())),
+                    Term::Le(Box::new(subject), Box::new(high)),
                 ])
             }
             K::Builtin(BuiltinSet::Nat) => {
-                let own = element.first().cloned().unwrap_or(Term::Int(0));
-                Term::Le(Box::new(Term::Int(0)), Box::new(own))
+                let subject = element.first().cloned().unwrap_or(Term::Int(0));
+                Term::Le(Box::new(Term::Int(0)), Box::new(subject))
             }
             K::Builtin(BuiltinSet::Int | BuiltinSet::Boolean | BuiltinSet::String) => Term::Bool(true),
             K::RecordSet(id, shape, sets) => {
@@ -119,15 +119,15 @@ impl Lowering<'_> {
                 Term::And(parts)
             }
             K::FunctionSet(domain, range) => {
-                let (Sort::Function(from, to), Some(own)) = (sort, element.first().cloned()) else {
+                let (Sort::Function(from, to), Some(subject)) = (sort, element.first().cloned()) else {
                     return Term::Bool(true);
                 };
                 let vars = self.fresh_vars(from);
                 let argument: Vec<Term> = vars.iter().map(|(id, _)| Term::Var(*id)).collect();
-                let own_domain = self.in_domain_of(from, to, &argument, own.clone());
+                let in_function_domain = self.in_domain_of(from, to, &argument, subject.clone());
                 let in_domain = self.membership(from, &argument, domain, Polarity::Both);
-                let same = equal(own_domain, in_domain.clone());
-                let value = self.apply_element(from, to, &argument, own.clone());
+                let same = equal(in_function_domain, in_domain.clone());
+                let value = self.apply_element(from, to, &argument, subject.clone());
                 let typed = implies(in_domain, self.membership(to, &value, range, polarity));
                 let contents = Self::quant(true, vars, Term::And(vec![same, typed]));
                 if polarity == Polarity::Refuted || !self.has_lengths {
@@ -135,23 +135,23 @@ impl Lowering<'_> {
                 }
                 match self.range_length(domain) {
                     Some(length) => {
-                        let is_sequence = self.is_sequence_of(sort, own.clone());
-                        let length = equal(self.length_of(sort, own), length);
+                        let is_sequence = self.is_sequence_of(sort, subject.clone());
+                        let length = equal(self.length_of(sort, subject), length);
                         Term::And(vec![is_sequence, length, contents])
                     }
                     None => contents,
                 }
             }
             K::SequenceSet(of) => {
-                let (Sort::Function(from, to), Some(own)) = (sort, element.first().cloned()) else {
+                let (Sort::Function(from, to), Some(subject)) = (sort, element.first().cloned()) else {
                     return Term::Bool(true);
                 };
-                let is_sequence = self.is_sequence_of(sort, own.clone());
-                let length = self.length_of(sort, own.clone());
+                let is_sequence = self.is_sequence_of(sort, subject.clone());
+                let length = self.length_of(sort, subject.clone());
                 let vars = self.fresh_vars(from);
                 let argument: Vec<Term> = vars.iter().map(|(id, _)| Term::Var(*id)).collect();
                 let inside = in_range(&argument, length);
-                let value = self.apply_element(from, to, &argument, own);
+                let value = self.apply_element(from, to, &argument, subject);
                 let typed = implies(inside, self.membership(to, &value, of, polarity));
                 Term::And(vec![is_sequence, Self::quant(true, vars, typed)])
             }

@@ -3,14 +3,14 @@
 use lang::sort::Sort;
 use lang::typed::{Binder, Expr, ExprKind, LocalId};
 
-use super::instances::Instance;
+use super::instances::AbstractedDescription;
 use super::sequences::is_of_numbers;
 use super::{Lowering, NAME, Polarity, equal, implies};
 use crate::alpha::key_with;
 use crate::expr;
 use crate::rewrite::rewrite_closed;
 use crate::vc::Term;
-use crate::well_definedness::{holds_anything, is_beside, is_plain};
+use crate::well_definedness::{holds_anything, is_choose_outside, is_plain};
 
 /// A description with its symbol.
 struct NamedDescription {
@@ -25,7 +25,7 @@ struct NamedDescription {
 }
 
 /// The elements that are explicitly added or removed: `x` in `S \cup {x}` and in `S \ {x}`.
-fn listed(set: &Expr) -> Vec<Expr> {
+fn explicit_elements(set: &Expr) -> Vec<Expr> {
     use ExprKind as K;
     let (K::Union(_, right) | K::Minus(_, right)) = &set.kind else { return Vec::new() };
     match &right.kind {
@@ -43,10 +43,10 @@ impl Lowering<'_> {
     /// The application of a description's symbol. Descriptions known to share a body are one function of
     /// their parts; any other is a function of its bound variables.
     fn name_symbols(&mut self, prefix: &str, e: &Expr) -> NamedDescription {
-        self.symbols.depends();
+        self.symbols.cancel_recording();
         let parameters = self.parameters(e);
         let key = (key_with(e, &parameters), e.sort.clone());
-        let whole = Instance::of(self.program, e);
+        let whole = AbstractedDescription::of(self.program, e);
         let body = (key_with(&whole.body, &whole.parameters), e.sort.clone());
         let (key, described, parameters, args) = if self.repeated.contains(&body) {
             let args = whole.values.iter().flat_map(|value| self.term(value)).collect();
@@ -67,7 +67,7 @@ impl Lowering<'_> {
 
     /// Records a description; returns whether this is its first occurrence.
     pub(super) fn is_first(&mut self, e: &Expr) -> bool {
-        self.symbols.depends();
+        self.symbols.cancel_recording();
         let key = (key_with(e, &self.parameters(e)), e.sort.clone());
         let next = self.named.len();
         self.named.insert(key, next).is_none()
@@ -95,27 +95,27 @@ impl Lowering<'_> {
 
     pub(super) fn defining(&mut self, e: &Expr) -> Option<Term> {
         use ExprKind as K;
-        let own = self.name_symbols(NAME, e).terms;
+        let name_terms = self.name_symbols(NAME, e).terms;
         match (&e.kind, &e.sort) {
-            (K::Choose(binder, body), _) => Some(self.choice(&own, binder, body)),
+            (K::Choose(binder, body), _) => Some(self.choice(&name_terms, binder, body)),
             (_, Sort::Set(inner)) => {
                 let vars = self.fresh_vars(inner);
                 let element: Vec<Term> = vars.iter().map(|(id, _)| Term::Var(*id)).collect();
-                let member = self.member(inner, &element, own.first().cloned()?);
+                let member = self.member(inner, &element, name_terms.first().cloned()?);
                 let described = self.membership(inner, &element, e, Polarity::Both);
                 let contents = Self::quant(true, vars, equal(member, described));
                 // Also state the axiom at `x` for `S \ {x}`: it is useful even if no term `x \in S \ {x}`
                 // exists to trigger it.
-                let listed = if self.bound.is_empty() { Vec::new() } else { listed(e) };
+                let listed = if self.bound.is_empty() { Vec::new() } else { explicit_elements(e) };
                 let of_listed = listed.into_iter().map(|item| {
                     let item = self.term(&item);
-                    let member = self.member(inner, &item, own[0].clone());
+                    let member = self.member(inner, &item, name_terms[0].clone());
                     equal(member, self.membership(inner, &item, e, Polarity::Both))
                 });
                 Some(Term::And(std::iter::once(contents).chain(of_listed).collect()))
             }
             (_, Sort::Function(from, to)) => {
-                let function = own.first().cloned()?;
+                let function = name_terms.first().cloned()?;
                 let vars = self.fresh_vars(from);
                 let argument: Vec<Term> = vars.iter().map(|(id, _)| Term::Var(*id)).collect();
                 let inside = self.in_domain_of(from, to, &argument, function.clone());
@@ -126,7 +126,7 @@ impl Lowering<'_> {
                 let body = Term::And(vec![equal(inside.clone(), described), implies(inside, same)]);
                 let contents = Self::quant(true, vars, body);
                 let length = if is_of_numbers(from) && self.has_lengths {
-                    own.first().and_then(|own| self.named_length(own, e))
+                    name_terms.first().and_then(|name_terms| self.named_length(name_terms, e))
                 } else {
                     None
                 };
@@ -170,7 +170,7 @@ impl Lowering<'_> {
 
     /// A sufficient condition for `\E x \in S : P`, if that asks for a greatest or least element.
     pub(super) fn has_extreme(&mut self, binder: &Binder, body: &Expr) -> Option<Term> {
-        let [has_some, is_bounded] = crate::extremes::suffices(self.program, binder, body)?;
+        let [has_some, is_bounded] = crate::extremes::sufficient_conditions(self.program, binder, body)?;
         let is_made = binder
             .domain
             .as_ref()
@@ -182,7 +182,7 @@ impl Lowering<'_> {
 
     /// The axiom of `CHOOSE`: the chosen value satisfies the predicate if any value does. For sets, rewriting
     /// first tries the empty set as a witness; if that works, the solver need not find one.
-    pub(super) fn choice(&mut self, own: &[Term], binder: &Binder, body: &Expr) -> Term {
+    pub(super) fn choice(&mut self, name_terms: &[Term], binder: &Binder, body: &Expr) -> Term {
         let sort = self.program.sort_of(binder.local);
         let property = |this: &mut Self, element: &[Term], polarity| {
             let mut parts = Vec::new();
@@ -192,8 +192,8 @@ impl Lowering<'_> {
             parts.push(this.with_local(binder.local, element, |this| this.formula(body, polarity)));
             Term::And(parts)
         };
-        let chosen = property(self, own, Polarity::Asserted);
-        if (is_plain(&sort) || holds_anything(self.program, &sort)) && is_beside(binder, body) {
+        let chosen = property(self, name_terms, Polarity::Asserted);
+        if (is_plain(&sort) || holds_anything(self.program, &sort)) && is_choose_outside(binder, body) {
             return chosen;
         }
         if let Sort::Set(_) = sort {
@@ -205,7 +205,7 @@ impl Lowering<'_> {
                 return chosen;
             }
         }
-        if let Some(guards) = guards(binder, body) {
+        if let Some(guards) = case_guards(binder, body) {
             let guards = guards.iter().map(|guard| self.formula(guard, Polarity::Refuted)).collect();
             return implies(Term::Or(guards), chosen);
         }
@@ -222,7 +222,7 @@ impl Lowering<'_> {
 
 /// The guards of a `CHOOSE` that encodes a `CASE`: `CHOOSE v : (p /\ v = a) \/ (q /\ v = b)` has a witness if
 /// `p \/ q`.
-fn guards(binder: &Binder, body: &Expr) -> Option<Vec<Expr>> {
+fn case_guards(binder: &Binder, body: &Expr) -> Option<Vec<Expr>> {
     let ExprKind::Or(cases) = &body.kind else { return None };
     let is_value = |part: &Expr| match &part.kind {
         ExprKind::Equal(name, value) => {

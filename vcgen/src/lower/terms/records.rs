@@ -19,7 +19,7 @@ impl Lowering<'_> {
         let is_new = !self.symbols.has(&name);
         let made = self.constructed(id, shape, values, &name);
         if is_new {
-            self.state_constructor(id, shape, &name);
+            self.add_constructor_axioms(id, shape, &name);
         }
         made
     }
@@ -28,20 +28,20 @@ impl Lowering<'_> {
         let record = &self.program.module.sorts.records[id];
         let sorts: Vec<Sort> =
             record.shapes[shape].iter().map(|field| record.fields[*field].sort.clone()).collect();
-        let own = self.symbol_of(name, &sorts, &Sort::Record(id));
-        Term::App(own, values.to_vec())
+        let constructor = self.symbol_of(name, &sorts, &Sort::Record(id));
+        Term::App(constructor, values.to_vec())
     }
 
-    fn state_constructor(&mut self, id: RecordId, shape: usize, name: &str) {
+    fn add_constructor_axioms(&mut self, id: RecordId, shape: usize, name: &str) {
         let record = &self.program.module.sorts.records[id];
         let fields = &record.shapes[shape];
         // A constructed record has the fields that it was constructed from.
         let mut vars = Vec::new();
         let mut values = Vec::new();
         for field in fields {
-            let own = self.fresh_vars(&record.fields[*field].sort);
-            values.push(own.iter().map(|(id, _)| Term::Var(*id)).collect::<Vec<_>>());
-            vars.extend(own);
+            let components = self.fresh_vars(&record.fields[*field].sort);
+            values.push(components.iter().map(|(id, _)| Term::Var(*id)).collect::<Vec<_>>());
+            vars.extend(components);
         }
         let made = self.constructed(id, shape, &values.concat(), name);
         let mut parts = vec![self.has_domain(id, shape, std::slice::from_ref(&made))];
@@ -49,7 +49,7 @@ impl Lowering<'_> {
             let stored = self.field(id, *field, std::slice::from_ref(&made));
             parts.extend(stored.into_iter().zip(value).map(|(stored, value)| equal(stored, value)));
         }
-        self.state(name, vars, made, Term::And(parts));
+        self.add_constructor_axiom(name, vars, made, Term::And(parts));
         // Every record of this shape is the constructor applied to its fields.
         let vars = self.fresh_vars(&Sort::Record(id));
         let any: Vec<Term> = vars.iter().map(|(id, _)| Term::Var(*id)).collect();
@@ -57,12 +57,12 @@ impl Lowering<'_> {
         let has_it = self.has_domain(id, shape, &any);
         let domain = self.domain_of(id, &any);
         let made = self.constructed(id, shape, &values, name);
-        let is_it = any.into_iter().map(|own| equal(own, made.clone())).collect();
-        self.state(name, vars, domain, implies(has_it, Term::And(is_it)));
+        let is_it = any.into_iter().map(|components| equal(components, made.clone())).collect();
+        self.add_constructor_axiom(name, vars, domain, implies(has_it, Term::And(is_it)));
     }
 
     /// Adds an axiom of a constructor, with the given trigger.
-    fn state(&mut self, name: &str, vars: Vec<(VarId, VcSort)>, trigger: Term, body: Term) {
+    fn add_constructor_axiom(&mut self, name: &str, vars: Vec<(VarId, VcSort)>, trigger: Term, body: Term) {
         let triggers = vec![vec![trigger]];
         let quant = Quant { forall: true, vars, triggers, body, name: String::new() };
         self.axioms.push((format!("background:{name}"), Term::Quant(Box::new(quant))));
@@ -77,16 +77,18 @@ impl Lowering<'_> {
         let new = self.term(value);
         let mut updated = if self.single_shape(id).is_some() { Vec::new() } else { old.clone() };
         for (shape, fields) in sort.shapes.iter().enumerate() {
-            let is_it = |own: &usize| sort.fields[*own].name == sort.fields[field].name;
+            let is_it = |shape_field: &usize| sort.fields[*shape_field].name == sort.fields[field].name;
             if !fields.iter().any(is_it) {
                 continue;
             }
-            let with_it = |own: &usize| if is_it(own) { field } else { *own };
+            let with_it = |shape_field: &usize| if is_it(shape_field) { field } else { *shape_field };
             let mut wanted: Vec<usize> = fields.iter().map(with_it).collect();
             wanted.sort_unstable();
             let values: Vec<Term> = wanted
                 .iter()
-                .flat_map(|own| if *own == field { new.clone() } else { self.field(id, *own, &old) })
+                .flat_map(|shape_field| {
+                    if *shape_field == field { new.clone() } else { self.field(id, *shape_field, &old) }
+                })
                 .collect();
             if self.single_shape(id).is_some() {
                 return values;

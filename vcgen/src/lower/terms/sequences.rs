@@ -18,8 +18,8 @@ fn at_most(low: Term, high: Term) -> Term {
 
 /// `1 <= i /\ i <= n`
 pub(super) fn in_range(argument: &[Term], high: Term) -> Term {
-    let own = argument.first().cloned().unwrap_or(Term::Int(0));
-    Term::And(vec![at_most(Term::Int(1), own.clone()), at_most(own, high)])
+    let index = argument.first().cloned().unwrap_or(Term::Int(0));
+    Term::And(vec![at_most(Term::Int(1), index.clone()), at_most(index, high)])
 }
 
 fn number(n_items: usize) -> Term {
@@ -137,12 +137,14 @@ impl Lowering<'_> {
         if is_new {
             let Sort::Function(from, to) = sort else { return Term::Bool(true) };
             let functions = self.fresh_vars(sort);
-            let Some(own) = functions.first().map(|(id, _)| Term::Var(*id)) else { return Term::Bool(true) };
-            let atom = self.predicate(&name, std::slice::from_ref(sort), vec![own.clone()]);
-            let length = self.length_of(sort, own.clone());
+            let Some(function_var) = functions.first().map(|(id, _)| Term::Var(*id)) else {
+                return Term::Bool(true);
+            };
+            let atom = self.predicate(&name, std::slice::from_ref(sort), vec![function_var.clone()]);
+            let length = self.length_of(sort, function_var.clone());
             let vars = self.fresh_vars(from);
             let argument: Vec<Term> = vars.iter().map(|(id, _)| Term::Var(*id)).collect();
-            let inside = self.in_domain_of(from, to, &argument, own);
+            let inside = self.in_domain_of(from, to, &argument, function_var);
             let contents = Self::quant(true, vars, equal(inside, in_range(&argument, length.clone())));
             let (label, axiom) = Self::sequence_axiom(&name, atom, length, contents);
             self.axioms.push((label, Self::quant(true, functions, axiom)));
@@ -164,11 +166,11 @@ impl Lowering<'_> {
 
     /// The item of a sequence literal at an index in its domain; `None` if the literal is empty.
     pub(super) fn item(&mut self, argument: &[Term], items: &[Expr]) -> Option<Vec<Term>> {
-        let own = argument.first()?;
+        let index_term = argument.first()?;
         let (last, rest) = items.split_last()?;
         let mut chosen = self.term(last);
         for (position, item) in rest.iter().enumerate().rev() {
-            let here = equal(own.clone(), number(position + 1));
+            let here = equal(index_term.clone(), number(position + 1));
             let value = self.term(item);
             chosen = Self::ite(&here, value, chosen);
         }
@@ -184,7 +186,7 @@ impl Lowering<'_> {
     }
 
     /// The axiom for the length of a named function, if its description determines it.
-    pub(super) fn named_length(&mut self, own: &Term, described: &Expr) -> Option<Term> {
+    pub(super) fn named_length(&mut self, name_term: &Term, described: &Expr) -> Option<Term> {
         use ExprKind as K;
         let is_determined = match &described.kind {
             K::Variable(..) | K::Constant(_) | K::Sequence(_) | K::Except(..) => true,
@@ -193,8 +195,8 @@ impl Lowering<'_> {
         if !is_determined {
             return None;
         }
-        let length = self.length_of(&described.sort, own.clone());
-        let is_sequence = self.is_sequence_of(&described.sort, own.clone());
+        let length = self.length_of(&described.sort, name_term.clone());
+        let is_sequence = self.is_sequence_of(&described.sort, name_term.clone());
         let lengths = equal(length, self.length(described));
         Some(Term::And(vec![lengths, equal(is_sequence, self.is_sequence(described))]))
     }

@@ -9,7 +9,7 @@ use lang::sort::{RecordId, Sort};
 use lang::typed::{ConstantId, Expr};
 
 use super::{Lowering, STRING};
-use crate::lower::templates::{Table, Touch};
+use crate::lower::templates::{FirstUse, SymbolTable};
 use crate::vc::{Symbol, SymbolId, Term, VcSort, VcSortId};
 
 /// The sorts and symbols declared so far.
@@ -20,42 +20,42 @@ pub(super) struct Symbols {
     /// A cache of the SMT sort for each sort.
     by_sort: IndexMap<Sort, VcSort>,
     /// The recording for the current hypothesis's template; `None` if none is wanted or it has been canceled.
-    record: RefCell<Option<Record>>,
+    start_recording: RefCell<Option<SymbolUses>>,
 }
 
 /// The symbols and sorts used, in order, and the sets noticed.
 #[derive(Default)]
-struct Record {
-    touched: IndexSet<Touch>,
+struct SymbolUses {
+    touched: IndexSet<FirstUse>,
     noticed: Vec<Expr>,
 }
 
 impl Symbols {
     /// Whether there is a symbol of that name.
     pub(super) fn has(&self, name: &str) -> bool {
-        self.depends();
+        self.cancel_recording();
         self.by_name.contains_key(name)
     }
 
     /// Starts recording the symbols and sorts that a hypothesis uses.
-    pub(super) fn record(&self) {
-        self.record.replace(Some(Record::default()));
+    pub(super) fn start_recording(&self) {
+        self.start_recording.replace(Some(SymbolUses::default()));
     }
 
     /// Ends the recording; `None` if the hypothesis depended on the earlier contents of the VC.
-    pub(super) fn recorded(&self) -> Option<(Vec<Touch>, Vec<Expr>)> {
-        let Record { touched, noticed } = self.record.take()?;
+    pub(super) fn finish_recording(&self) -> Option<(Vec<FirstUse>, Vec<Expr>)> {
+        let SymbolUses { touched, noticed } = self.start_recording.take()?;
         Some((touched.into_iter().collect(), noticed))
     }
 
     /// Cancels the recording, because the current formula depends on the earlier contents of the VC.
-    pub(super) fn depends(&self) {
-        self.record.take();
+    pub(super) fn cancel_recording(&self) {
+        self.start_recording.take();
     }
 
     /// Records a noticed set.
     pub(super) fn noticed(&self, set: &Expr) {
-        if let Some(record) = &mut *self.record.borrow_mut() {
+        if let Some(record) = &mut *self.start_recording.borrow_mut() {
             record.noticed.push(set.clone());
         }
     }
@@ -64,13 +64,13 @@ impl Symbols {
     pub(super) fn touch_all(&self, terms: &[Term]) {
         for term in terms {
             if let Term::App(symbol, _) = term {
-                self.touch(Touch::Symbol(*symbol));
+                self.touch(FirstUse::Symbol(*symbol));
             }
         }
     }
 
-    fn touch(&self, touch: Touch) {
-        if let Some(record) = &mut *self.record.borrow_mut() {
+    fn touch(&self, touch: FirstUse) {
+        if let Some(record) = &mut *self.start_recording.borrow_mut() {
             record.touched.insert(touch);
         }
     }
@@ -133,13 +133,13 @@ impl<'p> Lowering<'p> {
             _ => {
                 if let Some(known) = self.symbols.by_sort.get(component) {
                     if let VcSort::Uninterpreted(id) = known {
-                        self.symbols.touch(Touch::Sort(*id));
+                        self.symbols.touch(FirstUse::Sort(*id));
                     }
                     return *known;
                 }
                 let name = self.sort_name(component);
                 let id = self.sort(&name);
-                self.symbols.touch(Touch::Sort(id));
+                self.symbols.touch(FirstUse::Sort(id));
                 let sort = VcSort::Uninterpreted(id);
                 self.symbols.by_sort.insert(component.clone(), sort);
                 sort
@@ -156,7 +156,7 @@ impl<'p> Lowering<'p> {
             Some(id) => *id,
             None => self.add(Symbol { name, args, result }),
         };
-        self.symbols.touch(Touch::Symbol(id));
+        self.symbols.touch(FirstUse::Symbol(id));
         id
     }
 
@@ -165,15 +165,20 @@ impl<'p> Lowering<'p> {
     pub(super) fn declared_operator(&self, id: ConstantId) -> String {
         let module = &self.program.module;
         let name = &module.constants[id].name;
-        let is_shared =
-            module.constants.iter().chain(&module.variables).filter(|own| own.name == *name).count() > 1;
+        let is_shared = module
+            .constants
+            .iter()
+            .chain(&module.variables)
+            .filter(|declaration| declaration.name == *name)
+            .count()
+            > 1;
         if is_shared { format!("{name}#of{}", id.index()) } else { name.clone() }
     }
 
     /// The symbol called `name`, which is declared with these sorts if it does not exist yet.
     pub(super) fn symbol_of(&mut self, name: &str, arg_sorts: &[Sort], result: &Sort) -> SymbolId {
         if let Some(id) = self.symbols.by_name.get(name) {
-            self.symbols.touch(Touch::Symbol(*id));
+            self.symbols.touch(FirstUse::Symbol(*id));
             return *id;
         }
         let args = arg_sorts.iter().flat_map(|sort| self.vc_sorts(sort)).collect();
@@ -227,7 +232,7 @@ impl<'p> Lowering<'p> {
     }
 }
 
-impl Table for Lowering<'_> {
+impl SymbolTable for Lowering<'_> {
     fn sort(&mut self, name: &str) -> VcSortId {
         if let Some(id) = self.symbols.sorts.get(name) {
             return *id;

@@ -57,8 +57,8 @@ impl<'t> Candidates<'t> {
         };
         for disjunct in disjuncts {
             match disjunct {
-                Term::Not(inner) => search.look(inner, true),
-                other => search.look(other, false),
+                Term::Not(inner) => search.visit(inner, true),
+                other => search.visit(other, false),
             };
         }
         Self { all: search.found.into_iter().flatten().collect(), ids: search.ids }
@@ -75,7 +75,7 @@ impl<'t> Candidates<'t> {
         if self.ids.len() > VarSet::MAX {
             return None;
         }
-        let positions = ids.into_iter().filter_map(|id| self.ids.iter().position(|own| *own == id));
+        let positions = ids.into_iter().filter_map(|id| self.ids.iter().position(|known_id| *known_id == id));
         Some(VarSet(positions.fold(0, |set, position| set | (1 << position))))
     }
 }
@@ -100,8 +100,8 @@ struct TermInfo {
 }
 
 impl<'t> CandidateCollector<'t, '_> {
-    fn look(&mut self, term: &'t Term, premise: bool) -> TermInfo {
-        let place = self.found.len();
+    fn visit(&mut self, term: &'t Term, premise: bool) -> TermInfo {
+        let slot = self.found.len();
         let is_application = matches!(term, Term::App(_, args) if !args.is_empty());
         if is_application {
             self.found.push(None);
@@ -112,7 +112,7 @@ impl<'t> CandidateCollector<'t, '_> {
             info.vars = self.bit(*id);
         }
         each_child(term, |child| {
-            let part = self.look(child, premise);
+            let part = self.visit(child, premise);
             info.size += part.size;
             info.vars = info.vars.with(part.vars);
             info.pure &= part.pure;
@@ -121,7 +121,7 @@ impl<'t> CandidateCollector<'t, '_> {
         if let (Term::App(symbol, args), true) = (term, is_application) {
             let name = &self.vc.symbols[*symbol].name;
             info.is_synthetic |= [SKOLEM, PART].iter().any(|prefix| name.starts_with(prefix));
-            self.found[place] = self.candidate((*symbol, args), term, info, premise);
+            self.found[slot] = self.candidate((*symbol, args), term, info, premise);
         }
         info
     }
@@ -157,7 +157,7 @@ impl<'t> CandidateCollector<'t, '_> {
     }
 
     fn bit(&mut self, id: VarId) -> VarSet {
-        let position = self.ids.iter().position(|own| *own == id).unwrap_or_else(|| {
+        let position = self.ids.iter().position(|known_id| *known_id == id).unwrap_or_else(|| {
             self.ids.push(id);
             self.ids.len() - 1
         });

@@ -9,7 +9,7 @@ use lang::sort::Sort;
 use lang::typed::{BuiltinSet, Expr, ExprKind};
 
 use super::{MAX_COMPARED, arith, at_least, at_most};
-use crate::alpha::{Key, alike, key};
+use crate::alpha::{Key, is_alpha_equivalent, key};
 use crate::lower::terms::{Lowering, Polarity, equal, implies, not};
 use crate::vc::{AUXILIARY, ArithOp, Term, VcSort};
 
@@ -63,7 +63,7 @@ fn negated(term: Term) -> Term {
 }
 
 /// The formula that the region `mask` is contained in `area`.
-pub(super) fn lies_in(area: &Area, mask: usize) -> Term {
+pub(super) fn region_in_area(area: &Area, mask: usize) -> Term {
     let chosen = |condition: Term, then: Term, otherwise: Term| match (&condition, &then, &otherwise) {
         (Term::Bool(true), _, _) => then,
         (Term::Bool(false), _, _) => otherwise,
@@ -75,13 +75,17 @@ pub(super) fn lies_in(area: &Area, mask: usize) -> Term {
     match area {
         Area::Empty => Term::Bool(false),
         Area::Atom(position) => Term::Bool(mask >> position & 1 == 1),
-        Area::Union(left, right) => chosen(lies_in(left, mask), Term::Bool(true), lies_in(right, mask)),
-        Area::Intersect(left, right) => chosen(lies_in(left, mask), lies_in(right, mask), Term::Bool(false)),
+        Area::Union(left, right) => {
+            chosen(region_in_area(left, mask), Term::Bool(true), region_in_area(right, mask))
+        }
+        Area::Intersect(left, right) => {
+            chosen(region_in_area(left, mask), region_in_area(right, mask), Term::Bool(false))
+        }
         Area::Minus(left, right) => {
-            chosen(lies_in(left, mask), negated(lies_in(right, mask)), Term::Bool(false))
+            chosen(region_in_area(left, mask), negated(region_in_area(right, mask)), Term::Bool(false))
         }
         Area::If(condition, then, otherwise) => {
-            chosen(condition.clone(), lies_in(then, mask), lies_in(otherwise, mask))
+            chosen(condition.clone(), region_in_area(then, mask), region_in_area(otherwise, mask))
         }
     }
 }
@@ -90,14 +94,14 @@ impl Lowering<'_> {
     /// Adds one diagram for the sets that fit, and one for each remaining set together with as many others as
     /// fit. If not all sets fit, compound sets have priority.
     pub(super) fn diagrams(&mut self, sets: &[Expr], out: &mut Vec<Term>) {
-        let mut drawn = self.fitting(None, sets);
+        let mut drawn = self.select_fitting_sets(None, sets);
         let compound_first: Vec<Expr>;
         let mut sets = sets;
         if drawn.sets.len() < sets.len() {
             let (compound, others): (Vec<&Expr>, Vec<&Expr>) = sets.iter().partition(|set| is_compound(set));
             compound_first = compound.into_iter().chain(others).cloned().collect();
             sets = &compound_first;
-            drawn = self.fitting(None, sets);
+            drawn = self.select_fitting_sets(None, sets);
         }
         let mut has_one: Vec<Key> = drawn.sets.iter().map(|(set, _)| key(set)).collect();
         self.diagram(&drawn.atoms, &drawn.sets, out);
@@ -107,19 +111,19 @@ impl Lowering<'_> {
                 continue;
             }
             n_late += 1;
-            let drawn = self.fitting(Some(late), sets);
+            let drawn = self.select_fitting_sets(Some(late), sets);
             has_one.extend(drawn.sets.iter().map(|(set, _)| key(set)));
             self.diagram(&drawn.atoms, &drawn.sets, out);
         }
     }
 
     /// Greedily selects, in order, the sets that fit into one diagram that must contain `first`.
-    pub(super) fn fitting(&mut self, first: Option<&Expr>, sets: &[Expr]) -> DiagramSets {
+    pub(super) fn select_fitting_sets(&mut self, first: Option<&Expr>, sets: &[Expr]) -> DiagramSets {
         let mut drawn = DiagramSets::default();
         if first.is_some_and(|first| !self.fit(first, &mut drawn.atoms, &mut drawn.sets)) {
             return drawn;
         }
-        for set in sets.iter().filter(|set| first.is_none_or(|first| !alike(set, first))) {
+        for set in sets.iter().filter(|set| first.is_none_or(|first| !is_alpha_equivalent(set, first))) {
             self.fit(set, &mut drawn.atoms, &mut drawn.sets);
         }
         drawn
@@ -167,8 +171,8 @@ impl Lowering<'_> {
                 joined
             }
             _ => {
-                let own = key(set);
-                let position = atoms.iter().position(|atom| key(atom) == own).unwrap_or_else(|| {
+                let set_key = key(set);
+                let position = atoms.iter().position(|atom| key(atom) == set_key).unwrap_or_else(|| {
                     atoms.push(set.clone());
                     atoms.len() - 1
                 });
@@ -188,18 +192,18 @@ impl Lowering<'_> {
         let Sort::Set(inner) = first.sort.clone() else { return Vec::new() };
         let regions: Vec<Region> = (1..1_usize << atoms.len()).map(|mask| self.region(mask)).collect();
         for region in &regions {
-            self.state_region(region, &inner, atoms, out);
+            self.assert_region(region, &inner, atoms, out);
         }
         for (position, atom) in atoms.iter().enumerate() {
             let inside: Vec<&Region> =
                 regions.iter().filter(|region| region.mask >> position & 1 == 1).collect();
-            self.state_atom(atom, &inside, out);
+            self.assert_atom(atom, &inside, out);
         }
         for (set, area) in sets {
             let element = self.one(set);
             let (mut finite, mut size) = (Vec::new(), Term::Int(0));
             for region in &regions {
-                match lies_in(area, region.mask) {
+                match region_in_area(area, region.mask) {
                     Term::Bool(false) => {}
                     Term::Bool(true) => {
                         finite.push(region.finite.clone());
@@ -222,7 +226,8 @@ impl Lowering<'_> {
         for (position, (set, area)) in compared.iter().enumerate() {
             for (other, other_area) in &compared[position + 1..] {
                 let differ = regions.iter().map(|region| {
-                    let (here, there) = (lies_in(area, region.mask), lies_in(other_area, region.mask));
+                    let (here, there) =
+                        (region_in_area(area, region.mask), region_in_area(other_area, region.mask));
                     match (here, there) {
                         (here, there) if here == there => Term::Bool(true),
                         (Term::Bool(_), Term::Bool(_)) => equal(region.size.clone(), Term::Int(0)),
@@ -250,7 +255,7 @@ impl Lowering<'_> {
     /// The axioms of a region: it has an element if and only if its size is not 0, and it has two if its size
     /// is at least 2 or it is infinite. If the VC compares sizes with 1 or 2, the witnesses of a region of
     /// that size are its only elements.
-    fn state_region(&mut self, region: &Region, inner: &Sort, atoms: &[Expr], out: &mut Vec<Term>) {
+    fn assert_region(&mut self, region: &Region, inner: &Sort, atoms: &[Expr], out: &mut Vec<Term>) {
         out.push(at_least(&region.size, 0));
         let has_some = at_least(&region.size, 1);
         out.push(Term::Or(vec![region.finite.clone(), has_some.clone()]));
@@ -307,7 +312,7 @@ impl Lowering<'_> {
     }
 
     /// The axioms for an atom of known size (a singleton, a range, a built-in set), in terms of its regions.
-    fn state_atom(&mut self, atom: &Expr, inside: &[&Region], out: &mut Vec<Term>) {
+    fn assert_atom(&mut self, atom: &Expr, inside: &[&Region], out: &mut Vec<Term>) {
         use ExprKind as K;
         let size =
             inside.iter().fold(Term::Int(0), |size, region| arith(ArithOp::Add, size, region.size.clone()));

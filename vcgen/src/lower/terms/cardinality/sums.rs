@@ -15,10 +15,10 @@ use indexmap::IndexMap;
 use lang::sort::Sort;
 use lang::typed::{Expr, ExprKind, Form, LocalId, OperatorId, Time};
 
-use super::diagram::{Region, lies_in};
+use super::diagram::{Region, region_in_area};
 use super::{arith, at_most};
-use crate::alpha::{Key, alike, key};
-use crate::decompose::{Adds, Sum, adds_after, definition_label};
+use crate::alpha::{Key, is_alpha_equivalent, key};
+use crate::decompose::{Sum, SumDefinition, definition_label, recognize_primed_sum};
 use crate::expr;
 use crate::lower::clauses::Lowered;
 use crate::lower::terms::{Lowering, equal, implies, not};
@@ -42,7 +42,7 @@ const LABEL: &str = "background:sums";
 #[derive(Debug, Default)]
 pub(super) struct Sums {
     /// The sum that each operator computes in the next state, if its definition there is a hypothesis.
-    after: BTreeMap<OperatorId, Adds>,
+    after: BTreeMap<OperatorId, SumDefinition>,
     /// The sums without bound variables.
     met: IndexMap<Key, Sum>,
     /// The number of them that have been axiomatized.
@@ -60,7 +60,7 @@ struct Summand {
 
 impl Summand {
     /// Whether the summands mention a common variable or constant, other than the summation variable.
-    fn shares(&self, other: &Self) -> bool {
+    fn shares_symbols(&self, other: &Self) -> bool {
         let names = |of: &Self| {
             let mut names = Vec::new();
             expr::any(&of.value, &mut |part| {
@@ -75,8 +75,8 @@ impl Summand {
             });
             names
         };
-        let own = names(self);
-        names(other).iter().any(|name| own.contains(name))
+        let mentioned = names(self);
+        names(other).iter().any(|name| mentioned.contains(name))
     }
 }
 
@@ -91,7 +91,7 @@ impl Lowering<'_> {
             }
             let label = definition_label(program, operator, Time::Next);
             let stated = obligation.hypotheses.iter().find(|hypothesis| hypothesis.label == label);
-            let adds = stated.and_then(|stated| adds_after(program, operator, &stated.formula));
+            let adds = stated.and_then(|stated| recognize_primed_sum(program, operator, &stated.formula));
             self.measured.sums.after.extend(adds.map(|adds| (operator, adds)));
         }
     }
@@ -114,21 +114,21 @@ impl Lowering<'_> {
         let Some(adds) = program.recursion(operator).and_then(|known| known.adds.as_ref()) else { return };
         let after = self.measured.sums.after.get(&operator).filter(|_| time == Time::Next);
         let adds = after.cloned().unwrap_or_else(|| adds.clone());
-        self.symbols.depends();
+        self.symbols.cancel_recording();
         let is_closed = self.parameters(value).is_empty()
             && expr::free_locals(value).iter().all(|id| !self.env.contains_key(id));
-        let own = key(value);
+        let sum_key = key(value);
         let is_full = self.measured.sums.met.len() >= MAX_SUMS;
-        if !is_closed || is_full || self.measured.sums.met.contains_key(&own) {
+        if !is_closed || is_full || self.measured.sums.met.contains_key(&sum_key) {
             return;
         }
-        if let Some(sum) = adds.at(program, value) {
-            self.measured.sums.met.insert(own, sum);
+        if let Some(sum) = adds.instantiate(program, value) {
+            self.measured.sums.met.insert(sum_key, sum);
         }
     }
 
     /// Returns the axioms for the sums, if new ones have been recorded.
-    pub(super) fn state_sums(&mut self, tier: u8) -> Vec<(String, u8, Lowered)> {
+    pub(super) fn add_sum_axioms(&mut self, tier: u8) -> Vec<(String, u8, Lowered)> {
         if self.measured.sums.met.len() == self.measured.sums.n_stated {
             return Vec::new();
         }
@@ -141,8 +141,8 @@ impl Lowering<'_> {
         }
         let mut out = Vec::new();
         for sort in sorts {
-            let own: Vec<&Sum> = sums.iter().filter(|sum| sum.set.sort == sort).collect();
-            self.sums_of(&sort, &own, &mut out);
+            let of_sort: Vec<&Sum> = sums.iter().filter(|sum| sum.set.sort == sort).collect();
+            self.sums_of(&sort, &of_sort, &mut out);
         }
         self.measured.sums.n_stated = self.measured.sums.met.len();
         let later = std::mem::take(&mut self.measured.sums.of_elements);
@@ -155,24 +155,27 @@ impl Lowering<'_> {
         let Sort::Set(inner) = sort else { return };
         let mut sets: Vec<Expr> = sums.iter().map(|sum| sum.set.clone()).collect();
         for sum in sums {
-            points(&sum.summand, sum.element, &mut |point| {
+            special_points(&sum.summand, sum.element, &mut |point| {
                 if point.sort != **inner {
                     return;
                 }
                 let set = ExprKind::SetEnum(vec![point.clone()]);
                 let set = Expr::new(set, sort.clone(), point.span);
-                if !sets.iter().any(|known| alike(known, &set)) {
+                if !sets.iter().any(|known| is_alpha_equivalent(known, &set)) {
                     sets.push(set);
                 }
             });
         }
         // A set that is known to be finite may contain an index set.
         sets.extend(self.measured.closed.values().filter(|set| set.sort == *sort).cloned());
-        let drawn = self.fitting(None, &sets);
+        let drawn = self.select_fitting_sets(None, &sets);
         let regions = self.diagram(&drawn.atoms, &drawn.sets, out);
         let mut summands: Vec<Summand> = Vec::new();
         for sum in sums {
-            let Some((_, area)) = drawn.sets.iter().find(|(set, _)| alike(set, &sum.set)) else { continue };
+            let Some((_, area)) = drawn.sets.iter().find(|(set, _)| is_alpha_equivalent(set, &sum.set))
+            else {
+                continue;
+            };
             let known = summands.iter().position(|known| self.same_summand(known, sum));
             let position = known.unwrap_or_else(|| {
                 let over = self.over_regions(inner, &drawn.atoms, &regions, sum, out);
@@ -182,7 +185,7 @@ impl Lowering<'_> {
             });
             let mut total = self.one(&sum.base);
             for (region, over) in regions.iter().zip(&summands[position].over) {
-                total = match lies_in(area, region.mask) {
+                total = match region_in_area(area, region.mask) {
                     Term::Bool(false) => total,
                     Term::Bool(true) => arith(ArithOp::Add, total, over.clone()),
                     inside => {
@@ -194,9 +197,9 @@ impl Lowering<'_> {
             let set = self.one(&sum.set);
             let mut premises = vec![self.finite_element(sort, set.clone())];
             if let Some(within) = &sum.within {
-                premises.push(self.included_in(inner, &set, &within.whole));
-                if within.has_all {
-                    let whole = self.one(&within.whole);
+                premises.push(self.included_in(inner, &set, &within.base_set));
+                if within.has_infinite_subsets {
+                    let whole = self.one(&within.base_set);
                     premises.push(self.finite_element(sort, whole));
                 }
             }
@@ -205,16 +208,20 @@ impl Lowering<'_> {
         }
         let are_few = summands.len() <= MAX_COMPARED;
         for (position, left) in summands.iter().enumerate() {
-            for right in summands[position + 1..].iter().filter(|right| are_few || left.shares(right)) {
-                self.compared(inner, &drawn.atoms, &regions, [left, right], out);
-                self.compared(inner, &drawn.atoms, &regions, [right, left], out);
+            for right in summands[position + 1..].iter().filter(|right| are_few || left.shares_symbols(right))
+            {
+                self.add_comparison_axioms(inner, &drawn.atoms, &regions, [left, right], out);
+                self.add_comparison_axioms(inner, &drawn.atoms, &regions, [right, left], out);
             }
         }
     }
 
     fn same_summand(&self, known: &Summand, sum: &Sum) -> bool {
         let name = expr::local(known.element, self.program.sort_of(known.element), sum.summand.span);
-        alike(&expr::substitute_one(self.program, &sum.summand, sum.element, &name), &known.value)
+        is_alpha_equivalent(
+            &expr::substitute_one(self.program, &sum.summand, sum.element, &name),
+            &known.value,
+        )
     }
 
     /// Declares the partial sum of each region, with its axioms: it is 0 for an empty region, the summand for
@@ -236,7 +243,7 @@ impl Lowering<'_> {
             over.push(total);
         }
         for (position, atom) in atoms.iter().enumerate() {
-            let Some(point) = only(atom) else { continue };
+            let Some(point) = singleton_element(atom) else { continue };
             let inside = regions.iter().zip(&over).filter(|(region, _)| region.mask >> position & 1 == 1);
             let total =
                 inside.fold(Term::Int(0), |total, (_, over)| arith(ArithOp::Add, total, over.clone()));
@@ -266,7 +273,7 @@ impl Lowering<'_> {
     }
 
     /// In each region the first sum is at most the second, unless some element has a larger first summand.
-    fn compared(
+    fn add_comparison_axioms(
         &mut self,
         inner: &Sort,
         atoms: &[Expr],
@@ -284,8 +291,9 @@ impl Lowering<'_> {
             let more = Term::And(vec![inside, Term::Lt(there.into(), here.into())]);
             let gap = arith(ArithOp::Sub, right.over[position].clone(), left.over[position].clone());
             self.each_at_most((inner, atoms, region), &gap, &more, |this, element| {
-                let [here, there] = [left, right]
-                    .map(|own| this.with_local(own.element, element, |this| this.one(&own.value)));
+                let [here, there] = [left, right].map(|summand| {
+                    this.with_local(summand.element, element, |this| this.one(&summand.value))
+                });
                 arith(ArithOp::Sub, there, here)
             });
             out.push(Term::Or(vec![at_most(&left.over[position], &right.over[position]), more]));
@@ -326,7 +334,7 @@ impl Lowering<'_> {
 }
 
 /// The element of a singleton enumeration.
-fn only(set: &Expr) -> Option<&Expr> {
+fn singleton_element(set: &Expr) -> Option<&Expr> {
     match &set.kind {
         ExprKind::SetEnum(items) => match items.as_slice() {
             [only] => Some(only),
@@ -338,12 +346,15 @@ fn only(set: &Expr) -> Option<&Expr> {
 
 /// Whether a region is contained in a singleton, so that one summand determines its sum.
 fn has_one_element(region: &Region, atoms: &[Expr]) -> bool {
-    atoms.iter().enumerate().any(|(position, atom)| region.mask >> position & 1 == 1 && only(atom).is_some())
+    atoms
+        .iter()
+        .enumerate()
+        .any(|(position, atom)| region.mask >> position & 1 == 1 && singleton_element(atom).is_some())
 }
 
 /// Finds the points that a summand treats specially: the indices of `EXCEPT` updates, and the values that the
 /// summation variable is compared with.
-fn points(summand: &Expr, element: LocalId, found: &mut dyn FnMut(&Expr)) {
+fn special_points(summand: &Expr, element: LocalId, found: &mut dyn FnMut(&Expr)) {
     let is_element = |e: &Expr| matches!(e.kind, ExprKind::Local(id) if id == element);
     let mut bound = Vec::new();
     expr::any(summand, &mut |part| {

@@ -1,0 +1,223 @@
+//! Model checking of a typed module: explicit-state search on a finite instance, bounded model checking
+//! (`--unroll`), and pictures of traces (`--picture`).
+
+use std::fs;
+use std::time::Instant;
+
+use anyhow::{Context as _, Result, anyhow, bail};
+use checker::{Confirmation, Outcome};
+use engine::configuration::module_path;
+use engine::driver::{self, Front, Until};
+use engine::load::LoadedModule;
+use engine::resources::StageTimes;
+use eval::compiled::{self, Converter};
+use eval::instance::{Constant, EnumeratedInstance, Instance};
+use eval::search::symmetry::Symmetry;
+use eval::search::{self, Predicate, SearchTask, Trace, confirm_trace, conjuncts, default_predicates};
+use eval::show::Names;
+use eval::specification::{self, SafetySpec};
+use eval::successors::SpecPlan;
+use lang::diag::{Code, Diagnostic};
+use lang::typed::{Expr, Module};
+use refute::UnrollLimits;
+use report::graph::state::{DrawError, StateDrawer, operator};
+use report::graph::svg;
+use report::states::{format_constants, overlap_hint};
+
+use super::{ModelCheckResult, SearchRequest, SetupErrors, configured, instance, unrolled};
+use crate::args::ModelCheck;
+
+/// Checks a module that has no configuration. If it has no sorts either, its constants come from the command
+/// line.
+pub(super) fn check(
+    loaded: LoadedModule,
+    request: SearchRequest<'_>,
+) -> Result<Result<ModelCheckResult, SetupErrors>> {
+    let args = request.args;
+    let untyped = loaded.clone();
+    let front = driver::front(&module_path(&args.file), loaded, StageTimes::default(), Until::Typed);
+    let Some(module) = &front.typed else {
+        let checked = configured::check(untyped, request)?;
+        return Ok(checked.map_err(|_| SetupErrors { sources: front.sources, errors: front.diagnostics }));
+    };
+    let has_assumptions = |unit: &lang::ast::Unit| matches!(unit.kind, lang::ast::UnitKind::Assume(_));
+    if module.variables.is_empty() && untyped.root.units.iter().any(has_assumptions) {
+        return configured::check(untyped, request);
+    }
+    let found = instance::find_instance(
+        module,
+        &args.instance,
+        request.deadline.saturating_duration_since(Instant::now()),
+    )?;
+    let names = Names::new(module, &found.instance);
+    let mut checked = check_instance(&front, module, found, names, request)?;
+    checked.warnings.extend(untyped.diagnostics);
+    Ok(Ok(checked))
+}
+
+/// Checks the theorems of a module, or the predicates of `--check`, on an instance.
+pub(super) fn check_instance(
+    front: &Front,
+    module: &Module,
+    found: EnumeratedInstance,
+    names: Names<'_>,
+    request: SearchRequest<'_>,
+) -> Result<ModelCheckResult> {
+    let (args, EnumeratedInstance { mut instance, undecided: unsettled }) = (request.args, found);
+    let behaviour = specification::main_spec(module).ok_or_else(|| {
+        anyhow!(
+            "`{}` has no specification: add a theorem `Spec => []P`, or define `Spec`, or `Init` and `Next`",
+            module.name
+        )
+    })?;
+    let (predicates, steps) =
+        (predicates(module, &behaviour, &args.check)?, SpecPlan::new(module, &behaviour));
+    let (converter, task) =
+        (Converter::new(names), SearchTask { steps: &steps, instance: &instance, predicates: &predicates });
+    let symmetry = symmetry(args, task, &behaviour);
+    let mut checked = if let Some(depths) = args.unroll.clone() {
+        let bound = UnrollLimits { depths, deadline: request.deadline, stop: request.user.stop.flag() };
+        let (report, solved) = unrolled::search(task, &behaviour, &bound, &converter);
+        let model = compiled::compile(task, &symmetry, &converter);
+        instance.choices = solved.choices.unwrap_or(instance.choices);
+        ModelCheckResult {
+            unrolled: Some(solved.unrolled),
+            ..ModelCheckResult::new(front.sources.clone(), model, report)
+        }
+    } else {
+        let searched = compiled::search(task, &symmetry, &converter, request.options);
+        let mut checked = ModelCheckResult::new(front.sources.clone(), searched.model, searched.report);
+        for (position, stuck) in searched.undecided {
+            let name = &predicates[position].name;
+            let message = format!("`{name}` could not be evaluated in some state");
+            let warning =
+                Diagnostic::error(Code("not-evaluated"), message, stuck.span, stuck.reason.to_string())
+                    .warning();
+            checked
+                .warnings
+                .push(warning.help("try other `--integers`, or check another form of it with `--check`"));
+            checked.not_evaluated.push(name.clone());
+        }
+        checked
+    };
+    if let Outcome::Violation(violation) = &mut checked.report.outcome {
+        // Only this evaluator knows that `Nat` is infinite.
+        let task = SearchTask { steps: &steps, instance: &instance, predicates: &predicates };
+        let trace =
+            converter.typed_states(&violation.trace).map(|states| Trace { states, labels: Vec::new() });
+        violation.confirmation = match trace
+            .map(|trace| confirm_trace(task, &behaviour, &trace, &predicates[violation.position]))
+        {
+            Some(search::Confirmation::Confirmed) => Confirmation::Confirmed,
+            Some(search::Confirmation::Undecided(stuck)) => Confirmation::Partial(stuck.span),
+            Some(search::Confirmation::Rejected(span)) => Confirmation::Denied(span),
+            None => Confirmation::Partial(violation.span),
+        };
+        checked.hints.extend(overlap_hint(module, &instance));
+    }
+    draw(front, &instance, &converter, checked.report.trace(), args)?;
+    for step in
+        checked.report.trace().into_iter().chain(&checked.report.deadlock).flat_map(|trace| &trace.steps)
+    {
+        let Some(state) = converter.typed_state(&step.state) else { continue };
+        let values = state.iter().map(|value| report::itf::value(module, converter.names(), value));
+        checked.sorted_itf.insert(step.state.clone(), values.collect());
+    }
+    let value = |constant: &Constant| match constant {
+        Constant::Value(value) => converter.names().value(value),
+        Constant::Operator { .. } => "an operator".to_owned(),
+    };
+    checked.constants = module
+        .constants
+        .iter()
+        .zip(&instance.constants)
+        .map(|(symbol, it)| (symbol.name.clone(), value(it)))
+        .collect();
+    let is_listed =
+        |line: &String| checked.constants.iter().any(|(name, _)| line.starts_with(&format!("{name} ")));
+    checked.notes = format_constants(module, &instance, converter.names())
+        .into_iter()
+        .filter(|line| !is_listed(line))
+        .collect();
+    if args.instance.choose != 0 {
+        checked.notes.push(format!("CHOOSE picks at random, with seed {}", args.instance.choose));
+    }
+    if !symmetry.chosen.is_empty() {
+        let sorts: Vec<&str> =
+            symmetry.chosen.iter().map(|sort| module.sorts.uninterpreted[*sort].0.as_str()).collect();
+        let sorts = sorts.join(", ");
+        let note = format!("no symmetry reduction for {sorts}: a CHOOSE may distinguish their elements");
+        checked.notes.push(note);
+    }
+    checked.unevaluated_assumptions =
+        unsettled.iter().map(|position| module.facts[*position].name.clone()).collect();
+    Ok(ModelCheckResult { needs_confirmation: true, ..checked })
+}
+
+/// The invariants of the module's theorems, or the predicates that the command line names.
+fn predicates(module: &Module, behaviour: &SafetySpec, names: &[String]) -> Result<Vec<Predicate>> {
+    let mut all = Vec::new();
+    for name in names {
+        let fact = module.facts.iter().find(|fact| fact.name == *name);
+        let formulas: Vec<Expr> = match (fact, operator(module, name).ok()) {
+            (Some(fact), _) => specification::invariance_claim(module, fact)
+                .map_or_else(|| vec![fact.statement.clone()], |claim| claim.invariants),
+            (None, Some(operator)) => vec![operator.body.clone()],
+            (None, None) => {
+                bail!("`--check {name}`: no theorem and no operator without parameters has this name")
+            }
+        };
+        all.extend(formulas.iter().flat_map(|formula| conjuncts(module, name, formula)));
+    }
+    Ok(if names.is_empty() { default_predicates(module, behaviour) } else { all })
+}
+
+fn symmetry(args: &ModelCheck, task: SearchTask<'_>, behaviour: &SafetySpec) -> Symmetry {
+    if args.no_symmetry || args.walks.is_some() || args.unroll.is_some() {
+        return Symmetry::none();
+    }
+    let actions = behaviour.next.iter().map(|(action, _)| action);
+    let predicates = task.predicates.iter().map(|predicate| &predicate.formula);
+    let formulas: Vec<&Expr> = behaviour.init.iter().chain(actions).chain(predicates).collect();
+    Symmetry::of(task.steps.module(), task.instance, &formulas)
+}
+
+/// Draws the states of the trace into the file of `--picture`, if that is given.
+pub(super) fn draw(
+    front: &Front,
+    instance: &Instance,
+    converter: &Converter<'_>,
+    trace: Option<&checker::Trace>,
+    args: &ModelCheck,
+) -> Result<()> {
+    let Some(file) = &args.picture else { return Ok(()) };
+    let artist =
+        StateDrawer::new(converter.names().module(), instance, converter.names(), args.draw.as_deref())?;
+    let Some(trace) = trace else {
+        bail!(
+            "there is no trace to draw into `{}`, since nothing is violated; `--check NAME` finds a trace \
+             to a state where that predicate is false",
+            file.display()
+        );
+    };
+    let states = converter
+        .typed_states(trace)
+        .context("the trace cannot be drawn: a value does not have the sort of its variable")?;
+    let mut drawings = Vec::new();
+    let mut before = None;
+    for ((number, step), state) in trace.steps.iter().enumerate().zip(&states) {
+        let pairs = step.label.args.iter().chain(&step.label.witnesses);
+        let arguments: Vec<String> = pairs.map(|(name, value)| format!("{name} = {value}")).collect();
+        let drawing =
+            artist.draw((&format!("{number}. {}", step.label.action), &arguments.join(", ")), state, before);
+        drawings.push(drawing.map_err(|undrawn| match &undrawn {
+            DrawError::EvaluationFailed(_, _, span) => {
+                let (line, column) = front.sources.line_col(*span);
+                anyhow!("line {line}, column {column}: {undrawn}")
+            }
+            DrawError::UnknownOperator(_) => undrawn.into(),
+        })?);
+        before = Some(state);
+    }
+    fs::write(file, svg(&drawings)).with_context(|| format!("cannot write `{}`", file.display()))
+}

@@ -1,0 +1,195 @@
+//! Supervises a running command: its progress display, interrupts, and time and memory limits.
+//!
+//! Invariant: an interrupt gets a response within half a second. Usually that is the command's own report of
+//! its results so far. If the report takes longer, a message says so, and a second interrupt exits at once.
+//! If the command does not stop, it is abandoned and the last progress status is printed.
+
+use std::io::{self, Write as _};
+use std::panic::resume_unwind;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::mpsc::{self, RecvTimeoutError};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::thread;
+use std::time::{Duration, Instant};
+
+use anyhow::{Context, Result};
+use engine::exit::ExitStatus;
+use engine::options::Options;
+use engine::resources::memory_kb;
+use engine::stop::{Reason, Stop};
+
+use crate::args::Global;
+use crate::progress::{ProgressForm, ProgressState};
+
+/// The stack size of the worker thread, large because trees can be deep. Only touched pages use memory.
+const STACK_BYTES: usize = 1 << 30;
+/// The interval at which interrupts and limits are polled.
+const TICK: Duration = Duration::from_millis(50);
+/// How long a command may keep running after a stop request before a message asks the user to wait.
+const GRACE: Duration = Duration::from_millis(350);
+/// How long a command may keep running after a stop request before it is abandoned.
+const ABANDON_AFTER: Duration = Duration::from_secs(3);
+
+/// The supervisor of a command, which connects it to the terminal and enforces its limits.
+#[derive(Clone, Debug)]
+pub struct Supervisor {
+    /// The progress display.
+    pub form: ProgressForm,
+    /// Set on the first interrupt.
+    pub stop: Stop,
+    /// Set on the second interrupt.
+    interrupted_twice: Arc<AtomicBool>,
+    /// When `--time-limit` ends the run.
+    deadline: Option<Instant>,
+    at: Arc<Mutex<CurrentWork>>,
+}
+
+/// The work in progress.
+#[derive(Debug, Default)]
+struct CurrentWork {
+    /// Stops the current file without affecting the following ones.
+    stop: Option<Stop>,
+    progress: Option<Arc<ProgressState>>,
+    limits: Option<Limits>,
+}
+
+/// The limits on paxprove itself, excluding its solver processes.
+#[derive(Clone, Copy, Debug)]
+struct Limits {
+    time: Duration,
+    memory_kb: u64,
+}
+
+impl Supervisor {
+    /// Creates a supervisor for the global options.
+    pub fn new(global: &Global) -> Self {
+        let deadline = global.time_limit.map(|seconds| Instant::now() + Duration::from_secs(seconds.into()));
+        Self {
+            form: ProgressForm::of(global),
+            stop: Stop::default(),
+            interrupted_twice: Arc::default(),
+            deadline,
+            at: Arc::default(),
+        }
+    }
+
+    /// Installs a Ctrl-C handler that stops the work instead of the process, so that partial results are
+    /// reported.
+    pub fn handle_interrupts(&self) -> Result<()> {
+        let (stop, at_once) = (self.stop.clone(), Arc::clone(&self.interrupted_twice));
+        let ask = move || {
+            at_once.fetch_or(stop.is_set(), Ordering::Relaxed);
+            stop.set(Reason::Asked);
+        };
+        ctrlc::set_handler(ask).context("cannot install the interrupt handler")
+    }
+
+    /// Applies the solver's time and memory limits to paxprove itself.
+    pub fn set_limits(&self, options: &Options) {
+        let time = Duration::from_secs(options.timeout.into());
+        self.at().limits = Some(Limits { time, memory_kb: u64::from(options.memory) * 1024 });
+    }
+
+    /// Returns the stop flag for the next file. An interrupt or an exceeded limit sets it; a limit affects
+    /// only that file.
+    pub fn next_file_stop(&self) -> Stop {
+        let stop = Stop::default();
+        if let Some(reason) = self.stop.reason() {
+            stop.set(reason);
+        }
+        self.at().stop = Some(stop.clone());
+        stop
+    }
+
+    /// Registers the current progress display.
+    pub(crate) fn set_progress(&self, shown: &Arc<ProgressState>) {
+        self.at().progress = Some(Arc::clone(shown));
+    }
+
+    fn at(&self) -> MutexGuard<'_, CurrentWork> {
+        self.at.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Runs `work` on its own thread and waits for it. If it ignores a stop request, abandons it and prints
+    /// the last progress status.
+    pub fn supervise(&self, work: impl FnOnce() -> ExitStatus + Send + 'static) -> ExitStatus {
+        let (done, ended) = mpsc::channel();
+        let thread = thread::Builder::new().name("work".to_owned()).stack_size(STACK_BYTES);
+        let thread = match thread.spawn(move || done.send(work())) {
+            Ok(thread) => thread,
+            Err(error) => {
+                let _ = writeln!(io::stderr(), "error: cannot start a thread: {error}");
+                return ExitStatus::Usage;
+            }
+        };
+        let mut stop_requested_at: Option<Instant> = None;
+        let mut is_acknowledged = false;
+        loop {
+            match ended.recv_timeout(TICK) {
+                Ok(status) => return status,
+                Err(RecvTimeoutError::Disconnected) => match thread.join() {
+                    Ok(_) => return ExitStatus::Internal,
+                    Err(panic) => resume_unwind(panic),
+                },
+                Err(RecvTimeoutError::Timeout) => {}
+            }
+            if self.deadline.is_some_and(|deadline| Instant::now() >= deadline) {
+                self.stop.set(Reason::Deadline);
+            }
+            let Some(reason) = self.at().poll_stop_reason(&self.stop) else {
+                stop_requested_at = None;
+                continue;
+            };
+            let waited = stop_requested_at.get_or_insert_with(Instant::now).elapsed();
+            if waited <= GRACE {
+                continue;
+            }
+            let is_urgent = reason == Reason::Memory || self.interrupted_twice.load(Ordering::Relaxed);
+            if is_urgent || waited > ABANDON_AFTER {
+                let _ = io::stderr().write_all(self.at().final_message(reason).as_bytes());
+                return ExitStatus::Undecided;
+            }
+            if !std::mem::replace(&mut is_acknowledged, true) && reason == Reason::Asked {
+                let _ = writeln!(
+                    io::stderr(),
+                    "interrupted; collecting the results so far (press Ctrl-C again to exit immediately)"
+                );
+            }
+        }
+    }
+}
+
+impl CurrentWork {
+    /// Forwards an interrupt or exceeded limit to the current work, and returns the reason for stopping
+    /// unless that work has already finished.
+    fn poll_stop_reason(&self, interrupt: &Stop) -> Option<Reason> {
+        let stop = self.stop.as_ref().unwrap_or(interrupt);
+        let reason = interrupt.reason().or_else(|| self.exceeded_limit());
+        if let Some(reason) = reason {
+            stop.set(reason);
+        }
+        stop.reason().filter(|_| !self.progress.as_ref().is_some_and(|shown| shown.is_finished()))
+    }
+
+    /// Returns the limit that paxprove itself has exceeded, if any.
+    fn exceeded_limit(&self) -> Option<Reason> {
+        let Limits { time, memory_kb: most } = self.limits?;
+        let busy = self.progress.as_ref().and_then(|shown| shown.busy_for()).unwrap_or_default();
+        if busy > time {
+            return Some(Reason::Time);
+        }
+        memory_kb().is_some_and(|now| now > most).then_some(Reason::Memory)
+    }
+
+    /// Renders the final message for an abandoned command.
+    fn final_message(&self, reason: Reason) -> String {
+        let why = match reason {
+            Reason::Asked => "interrupted",
+            Reason::Time => "out of time (try a larger `--timeout`)",
+            Reason::Deadline => "out of time (try a larger `--time-limit`)",
+            Reason::Memory => "out of memory (try a larger `--memory`)",
+        };
+        let board = self.progress.as_ref().map(|shown| shown.final_status());
+        format!("{why}; stopping\n{}", board.unwrap_or_default())
+    }
+}

@@ -1,0 +1,198 @@
+//! Resolves a batch of solver jobs: from the cache first, then with the solver.
+//!
+//! Invariant: results are returned in job order. If a cache hit is solved again as a check, the cached result
+//! is the one returned.
+
+use std::collections::BTreeMap;
+use std::sync::atomic::Ordering;
+use std::thread;
+
+use solver::backend::SolverError;
+use solver::canonical::Key;
+use solver::discharge::{Discharged, Job, NotProved, Outcome};
+
+use super::entry::Entry;
+use super::spot_check::Origin;
+use super::{Cache, CacheHit, Mode, locked};
+use crate::attempt::{Solving, Triage};
+use crate::event::QueryDone;
+
+/// The result of a job.
+#[derive(Clone, Debug, PartialEq)]
+pub struct JobResult {
+    /// The result, or `None` if the run was interrupted first.
+    pub discharged: Option<Discharged>,
+    /// Whether it came from the cache.
+    pub is_cached: bool,
+    /// The result in the form that the module's memo may store, if it may. Results from a shared cache are
+    /// excluded, because they must be looked up individually.
+    pub cacheable: Option<Discharged>,
+}
+
+/// Resolves the jobs of the named module, in order, from the cache or the solver. `is_failure_final` tells,
+/// by index, whether a job's failure may be cached too.
+pub fn resolve_jobs(
+    module: &str,
+    jobs: &mut [Job],
+    is_failure_final: &(dyn Fn(usize) -> bool + Sync),
+    solving: &Solving<'_>,
+    triage: Option<&Triage<'_>>,
+) -> Vec<JobResult> {
+    let Some(cache) = solving.cache else {
+        return solve_jobs(jobs, (0..jobs.len()).collect(), solving, triage)
+            .into_iter()
+            .map(uncached_result)
+            .collect();
+    };
+    let mut known = look_up_all(cache, jobs, solving);
+    if cache.mode == Mode::Enforce {
+        return resolve_from_cache_only(jobs, known, solving);
+    }
+    cache.look_up_shared(jobs, is_failure_final, &mut known);
+    let to_verify = cache.hits_to_verify(&known);
+    add_hints(cache, module, jobs, &known);
+    for (position, (job, (_, known))) in jobs.iter().zip(&known).enumerate() {
+        if let Some(known) = known.as_ref().filter(|_| !to_verify.contains(&position)) {
+            solving.report_known(&job.id, QueryDone::cached(&known.discharged));
+        }
+    }
+    let is_wanted = |position: &usize| known[*position].1.is_none() || to_verify.contains(position);
+    let wanted: Vec<usize> = (0..jobs.len()).filter(is_wanted).collect();
+    let mut solved: BTreeMap<usize, Option<Discharged>> =
+        wanted.iter().copied().zip(solve_jobs(jobs, wanted.clone(), solving, triage)).collect();
+    let keys: Vec<Key> = known.iter().map(|(key, _)| *key).collect();
+    let mut all = Vec::with_capacity(jobs.len());
+    for (position, (key, known)) in known.into_iter().enumerate() {
+        let solver_result = solved.remove(&position).flatten();
+        if let (Some(known), Some(again)) = (&known, &solver_result) {
+            cache.compare(&jobs[position], key, known, again);
+        }
+        all.push(match known {
+            Some(CacheHit { discharged, origin }) => {
+                let lasting = (origin == Origin::Local).then(|| discharged.clone());
+                (JobResult { discharged: Some(discharged), is_cached: true, cacheable: lasting }, origin)
+            }
+            None => (uncached_result(solver_result), Origin::Local),
+        });
+    }
+    record_results(cache, module, jobs, &keys, &mut all, is_failure_final);
+    all.into_iter().map(|(answered, _)| answered).collect()
+}
+
+/// Counts, records and caches results.
+fn record_results(
+    cache: &Cache,
+    module: &str,
+    jobs: &[Job],
+    keys: &[Key],
+    all: &mut [(JobResult, Origin)],
+    is_failure_final: &(dyn Fn(usize) -> bool + Sync),
+) {
+    let mut new = Vec::new();
+    for (position, (answered, origin)) in all.iter_mut().enumerate() {
+        let count = if answered.is_cached { &cache.n_hits } else { &cache.n_solved };
+        count.fetch_add(1, Ordering::Relaxed);
+        let Some(discharged) = &answered.discharged else { continue };
+        let job = &jobs[position];
+        let entry =
+            Entry { is_shared: *origin != Origin::Local, ..Entry::new(keys[position], &job.vc, discharged) };
+        if let Some(record) = &cache.record {
+            locked(record).insert(entry.key, entry.clone());
+        }
+        if answered.is_cached || !cache.writes() {
+            continue;
+        }
+        // A job that was dropped before its last stage has no final result.
+        let is_cut_short = matches!(discharged.outcome, Outcome::NotProved(NotProved::Unknown(_)))
+            && discharged.stages.len() < job.vc.stages.len();
+        if let Some(entry) = entry.into_cacheable(is_failure_final(position) && !is_cut_short) {
+            answered.cacheable = entry.clone().into_discharged(&job.vc).ok();
+            let name = hint_name(module, &job.id);
+            let hint = match &discharged.outcome {
+                Outcome::Proved { core } => Some((name.as_str(), core.as_slice())),
+                Outcome::NotProved(_) => None,
+            };
+            cache.store(&entry, hint);
+            new.push(entry);
+        }
+    }
+    cache.upload(&new);
+}
+
+/// The name under which an obligation's unsat core is stored as a hint.
+fn hint_name(module: &str, id: &str) -> String {
+    format!("{module} {id}")
+}
+
+/// Attaches previous unsat cores as hints to the jobs that missed the cache.
+fn add_hints(cache: &Cache, module: &str, jobs: &mut [Job], known: &[(Key, Option<CacheHit>)]) {
+    if cache.has_hints && cache.reads() {
+        for (job, _) in jobs.iter_mut().zip(known).filter(|(_, (_, known))| known.is_none()) {
+            job.hint = cache.folder.hint(&hint_name(module, &job.id));
+        }
+    }
+}
+
+fn uncached_result(discharged: Option<Discharged>) -> JobResult {
+    JobResult { discharged, is_cached: false, cacheable: None }
+}
+
+/// Computes the jobs' keys and looks them up locally, with one thread per solver worker.
+fn look_up_all(cache: &Cache, jobs: &[Job], solving: &Solving<'_>) -> Vec<(Key, Option<CacheHit>)> {
+    let recall = |job: &Job| {
+        let key = Key::of(&job.vc, solving.limits.seed);
+        (key, cache.look_up(key, job))
+    };
+    let n_threads = solving.n_workers.clamp(1, jobs.len().max(1));
+    thread::scope(|scope| {
+        let chunks = jobs.chunks(jobs.len().div_ceil(n_threads).max(1));
+        let threads: Vec<_> =
+            chunks.map(|chunk| scope.spawn(move || chunk.iter().map(recall).collect::<Vec<_>>())).collect();
+        let joined = threads.into_iter().map(|thread| match thread.join() {
+            Ok(known) => known,
+            Err(panic) => std::panic::resume_unwind(panic),
+        });
+        joined.flatten().collect()
+    })
+}
+
+/// Solves the jobs at the given indices, reusing undecided results from earlier in this run.
+fn solve_jobs(
+    jobs: &[Job],
+    positions: Vec<usize>,
+    solving: &Solving<'_>,
+    triage: Option<&Triage<'_>>,
+) -> Vec<Option<Discharged>> {
+    let wanted: Vec<&Job> = positions.into_iter().map(|position| &jobs[position]).collect();
+    let Some(failures) = solving.failures else { return solving.discharge_with(&wanted, triage) };
+    let seed = solving.limits.seed;
+    let mut answers: Vec<Option<Discharged>> = wanted.iter().map(|job| failures.look_up(job, seed)).collect();
+    let new: Vec<usize> = (0..wanted.len()).filter(|position| answers[*position].is_none()).collect();
+    let asked: Vec<&Job> = new.iter().map(|position| wanted[*position]).collect();
+    for (position, answer) in new.into_iter().zip(solving.discharge_with(&asked, triage)) {
+        if let Some(answer) = &answer {
+            failures.insert(wanted[position], seed, answer);
+        }
+        answers[position] = answer;
+    }
+    answers
+}
+
+/// Resolves jobs from the cache alone: a miss is a failure.
+fn resolve_from_cache_only(
+    jobs: &[Job],
+    known: Vec<(Key, Option<CacheHit>)>,
+    solving: &Solving<'_>,
+) -> Vec<JobResult> {
+    let answer = |(job, (_, known)): (&Job, (Key, Option<CacheHit>))| {
+        let is_kept = known.is_some();
+        let discharged = known.map_or_else(|| Discharged::failed(SolverError::NotKept), |it| it.discharged);
+        solving.report_known(&job.id, QueryDone { is_cached: is_kept, ..QueryDone::solved(&discharged) });
+        if let Some(cache) = solving.cache {
+            cache.n_hits.fetch_add(usize::from(is_kept), Ordering::Relaxed);
+        }
+        let lasting = is_kept.then(|| discharged.clone());
+        JobResult { discharged: Some(discharged), is_cached: is_kept, cacheable: lasting }
+    };
+    jobs.iter().zip(known).map(answer).collect()
+}

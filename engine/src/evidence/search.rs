@@ -1,0 +1,356 @@
+//! Searches for counterexamples to the obligations that are not proved, with growing effort.
+//!
+//! Soundness: the search is not trusted. Each candidate is replayed on the typed module against the theorem's own
+//! statement, and only a confirmed one refutes an obligation.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
+use std::sync::{Arc, Mutex, PoisonError};
+use std::thread;
+use std::time::Duration;
+
+use eval::replay::{Counterexample, FormulaRole, Replay, Subject, replay};
+use eval::specification;
+use lang::typed::{Expr, FactKind, Module};
+use refute::{CounterexampleQuery, SearchBudget, SearchOutcome, refute};
+use solver::backend::UnknownReason;
+use vcgen::decompose::Decomposition;
+use vcgen::obligation::{self, Alternative, Obligation, ObligationIdx, ObligationKind};
+
+use super::{CounterexampleSearch, Evidence, Refutation, SearchFinding, UnevaluatedPart, reachability};
+use crate::verdict::{ObligationVerdict, Verdicts};
+
+/// The stack size of a search thread; formulas are deep.
+const STACK_BYTES: usize = 256 << 20;
+/// The maximum number of goals that are searched for one report.
+const MAX_GOALS: usize = 24;
+/// Between solver rounds, the searches of one effort end after this many have found nothing: hard obligations are
+/// usually true. They run [`SUSPECTS_AT_ONCE`] at a time, whatever the number of threads.
+const MAX_FRUITLESS: usize = 4;
+const SUSPECTS_AT_ONCE: usize = 2;
+
+/// The budget of a search.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum SearchEffort {
+    /// Small instances and few SAT conflicts: comparable to a cheap solver stage.
+    Brief,
+    /// Comparable to a solver stage of a million resource units.
+    Moderate,
+    /// All instance sizes, within the time limit of `--search`.
+    Full,
+}
+
+impl SearchEffort {
+    /// The budget in instance sizes and conflicts. Its time is only a backstop: a search that it cuts short is
+    /// repeated with the next effort.
+    fn budget(self, limits: SearchLimits<'_>) -> SearchBudget<'_> {
+        let full = SearchBudget::new(limits.time, limits.stop);
+        let (n_sizes, conflicts, share) = match self {
+            Self::Brief => (3, 3_000, 16),
+            Self::Moderate => (5, 12_000, 4),
+            Self::Full => return full,
+        };
+        SearchBudget { sizes: full.sizes[..n_sizes].to_vec(), conflicts, time: limits.time / share, ..full }
+    }
+}
+
+/// The limits that the user set.
+#[derive(Clone, Copy, Debug)]
+pub struct SearchLimits<'a> {
+    /// The time limit of a full search for one goal.
+    pub time: Duration,
+    /// The number of threads.
+    pub n_workers: usize,
+    /// Set when the run is cancelled.
+    pub stop: &'a AtomicBool,
+}
+
+/// A goal before it was split into obligations, with the theorem that it belongs to.
+pub(super) struct Target<'a> {
+    pub(super) fact: usize,
+    pub(super) subject: Subject,
+    pub(super) claim: &'a Arc<obligation::OriginalFormula>,
+    obligations: Vec<ObligationIdx>,
+}
+
+/// The last search for one goal.
+pub(super) struct Entry {
+    effort: SearchEffort,
+    pub(super) search: CounterexampleSearch,
+    /// The formulas of the theorem that the counterexample falsifies.
+    pub(super) falsified: Vec<Expr>,
+    /// The number of states among which a violating trace has been sought.
+    pub(super) n_states_traced: usize,
+}
+
+/// The searches so far for the obligations of one decomposition.
+#[derive(Default)]
+pub struct Searches {
+    /// By the address of the goal, which all its obligations share.
+    by_goal: BTreeMap<usize, Entry>,
+    n_fruitless: BTreeMap<SearchEffort, usize>,
+    /// The obligations that were dropped because of some counterexample, and that need no search of their own.
+    pub skipped: BTreeSet<ObligationIdx>,
+}
+
+fn address(claim: &Arc<obligation::OriginalFormula>) -> usize {
+    Arc::as_ptr(claim).addr()
+}
+
+impl Searches {
+    /// Whether the goal of an obligation has a confirmed counterexample.
+    pub fn is_refuted(&self, obligation: &Obligation) -> bool {
+        obligation.original.as_ref().is_some_and(|claim| self.refutation(claim).is_some())
+    }
+
+    pub(super) fn refutation(&self, claim: &Arc<obligation::OriginalFormula>) -> Option<&Refutation> {
+        match &self.by_goal.get(&address(claim))?.search.finding {
+            SearchFinding::Refuted(refutation) => Some(refutation),
+            SearchFinding::Possible { .. } | SearchFinding::NotFound => None,
+        }
+    }
+
+    pub(super) fn entry(&mut self, target: &Target<'_>) -> Option<&mut Entry> {
+        self.by_goal.get_mut(&address(target.claim))
+    }
+
+    /// Whether a search with this effort could tell more about a goal.
+    fn is_due(&self, target: &Target<'_>, effort: SearchEffort) -> bool {
+        self.refutation(target.claim).is_none()
+            && self.by_goal.get(&address(target.claim)).is_none_or(|entry| entry.effort < effort)
+    }
+
+    /// The search results for the unproved obligations that the theorems need.
+    pub fn evidence(&self, decomposition: &Decomposition, verdicts: &Verdicts) -> Evidence {
+        let mut evidence = Evidence::new();
+        if self.by_goal.is_empty() {
+            return evidence;
+        }
+        for target in unproved_targets(decomposition, verdicts) {
+            let Some(entry) = self.by_goal.get(&address(target.claim)) else { continue };
+            let mut search = entry.search.clone();
+            // The counterexample may violate an assumption that was ignored, and then says nothing about the theorem.
+            if let SearchFinding::Refuted(refutation) = &mut search.finding {
+                refutation.refutes_theorem &= decomposition.program.module.left_out.is_empty();
+            }
+            evidence.extend(target.obligations.iter().map(|idx| (*idx, search.clone())));
+        }
+        evidence
+    }
+}
+
+/// The counterexample search for one decomposition.
+pub struct Refuter<'a> {
+    /// The module that was decomposed.
+    pub module: &'a Module,
+    /// Its obligations.
+    pub decomposition: &'a Decomposition,
+    /// The user's limits.
+    pub limits: SearchLimits<'a>,
+    /// Whether every goal gets the full effort, even if its theorem already has a counterexample.
+    pub is_exhaustive: bool,
+}
+
+impl Refuter<'_> {
+    /// Searches for counterexamples to obligations that are still being solved.
+    pub fn refute_suspects(&self, searches: &mut Searches, suspects: &[ObligationIdx], effort: SearchEffort) {
+        let mut targets = targets(self.decomposition, |_, idx| suspects.contains(&idx));
+        targets.retain(|target| searches.is_due(target, effort));
+        for batch in targets.chunks(SUSPECTS_AT_ONCE) {
+            if searches.n_fruitless.get(&effort).is_some_and(|n| *n >= MAX_FRUITLESS) {
+                return;
+            }
+            self.search_all(searches, &batch.iter().collect::<Vec<_>>(), effort);
+            let n_fruitless = batch.iter().filter(|it| searches.refutation(it.claim).is_none()).count();
+            *searches.n_fruitless.entry(effort).or_default() += n_fruitless;
+        }
+    }
+
+    /// Searches for counterexamples to the unproved obligations of the theorems, and for traces that violate these.
+    pub fn refute_theorems(&self, searches: &mut Searches, verdicts: &Verdicts, effort: SearchEffort) {
+        let mut targets = unproved_targets(self.decomposition, verdicts);
+        let is_refuted = |searches: &Searches, it: &Target<'_>| searches.refutation(it.claim).is_some();
+        targets.retain(|it| {
+            is_refuted(searches, it) || it.obligations.iter().any(|idx| !searches.skipped.contains(idx))
+        });
+        targets.truncate(MAX_GOALS);
+        let explained: BTreeSet<usize> = targets
+            .iter()
+            .filter(|it| !self.is_exhaustive && is_refuted(searches, it))
+            .map(|it| it.fact)
+            .collect();
+        let mut due: Vec<&Target<'_>> = targets.iter().filter(|it| searches.is_due(it, effort)).collect();
+        due.retain(|it| effort == SearchEffort::Brief || !explained.contains(&it.fact));
+        self.search_all(searches, &due, effort);
+        reachability::find_traces(self, searches, &targets, effort);
+    }
+
+    /// The module that the goals are expressed in, which includes the variables that decomposition introduced.
+    pub(super) fn decomposed_module(&self) -> Module {
+        let program = &self.decomposition.program;
+        Module { locals: program.all_locals(), ..program.module.clone() }
+    }
+
+    /// Searches for a counterexample to each goal, in parallel.
+    fn search_all(&self, searches: &mut Searches, targets: &[&Target<'_>], effort: SearchEffort) {
+        if targets.is_empty() {
+            return;
+        }
+        let program = &self.decomposition.program;
+        let module = self.decomposed_module();
+        let assumed = module.facts.iter().filter(|fact| fact.kind != FactKind::Theorem);
+        let assumptions: Vec<Expr> = assumed.map(|fact| fact.statement.clone()).collect();
+        let queries: Vec<CounterexampleQuery<'_>> = targets
+            .iter()
+            .map(|target| CounterexampleQuery {
+                module: &module,
+                assumptions: assumptions.clone(),
+                before: target.claim.before.to_vec(),
+                step: target.claim.branch.as_ref().map(|branch| branch.formula(program)),
+                goal: target.claim.formula(program),
+            })
+            .collect();
+        let (typed, limits) = (self.module, self.limits);
+        let next = AtomicUsize::new(0);
+        let entries = Mutex::new(&mut searches.by_goal);
+        let work = || loop {
+            let position = next.fetch_add(1, Ordering::Relaxed);
+            let Some((query, target)) = queries.get(position).zip(targets.get(position)) else { break };
+            let entry = search_one(typed, query, target, effort, limits);
+            entries.lock().unwrap_or_else(PoisonError::into_inner).insert(address(target.claim), entry);
+        };
+        thread::scope(|scope| {
+            for _ in 0..limits.n_workers.min(queries.len()) {
+                if thread::Builder::new().stack_size(STACK_BYTES).spawn_scoped(scope, work).is_err() {
+                    // The threads that did start take over its share.
+                    break;
+                }
+            }
+        });
+        for target in targets {
+            let obligation = &self.decomposition.tree.obligations[target.obligations[0]].id;
+            let is_refuted = searches.refutation(target.claim).is_some();
+            tracing::debug!(obligation, ?effort, is_refuted, "counterexample search");
+        }
+    }
+}
+
+/// Whether an obligation was attempted to the end and is not proved.
+pub fn has_failed(verdict: &ObligationVerdict) -> bool {
+    match verdict {
+        ObligationVerdict::Proved(_)
+        | ObligationVerdict::Blocked { .. }
+        | ObligationVerdict::Undecided(UnknownReason::Interrupted) => false,
+        ObligationVerdict::Refuted(_)
+        | ObligationVerdict::PossibleCounterexample(_)
+        | ObligationVerdict::Undecided(_)
+        | ObligationVerdict::Failed(_) => true,
+    }
+}
+
+/// The goals of the unproved obligations that the theorems need.
+fn unproved_targets<'a>(decomposition: &'a Decomposition, verdicts: &Verdicts) -> Vec<Target<'a>> {
+    targets(decomposition, |theorem_idx, idx| {
+        verdicts.theorems[theorem_idx].needed.contains(&idx)
+            && verdicts.obligations.get(&idx).is_some_and(has_failed)
+    })
+}
+
+/// The goals of the obligations that pass a test, in the order of the tree. The test also gets the theorem's index.
+fn targets(
+    decomposition: &Decomposition,
+    is_wanted: impl Fn(usize, ObligationIdx) -> bool,
+) -> Vec<Target<'_>> {
+    let tree = &decomposition.tree;
+    let mut targets: Vec<Target<'_>> = Vec::new();
+    let mut positions: BTreeMap<usize, usize> = BTreeMap::new();
+    for (theorem_idx, plan) in tree.theorems.iter().enumerate() {
+        let all = plan.alternatives.iter().flat_map(Alternative::all_obligations);
+        for obligation_idx in all.filter(|idx| is_wanted(theorem_idx, *idx)).collect::<BTreeSet<_>>() {
+            let obligation = &tree.obligations[obligation_idx];
+            let Some(claim) = &obligation.original else { continue };
+            let subject = match obligation.kind {
+                ObligationKind::Initiation => Subject::Initiation,
+                ObligationKind::Consecution { .. } => Subject::Consecution,
+                ObligationKind::Simulation { .. } => Subject::Simulation,
+                ObligationKind::Implication | ObligationKind::Induction => Subject::Implication,
+                ObligationKind::Continuity { .. }
+                | ObligationKind::Termination { .. }
+                | ObligationKind::Vacuity => continue,
+            };
+            let position = *positions.entry(address(claim)).or_insert_with(|| {
+                targets.push(Target { fact: plan.fact, subject, claim, obligations: Vec::new() });
+                targets.len() - 1
+            });
+            targets[position].obligations.push(obligation_idx);
+        }
+    }
+    targets
+}
+
+/// Searches for a counterexample to one goal.
+fn search_one(
+    typed: &Module,
+    query: &CounterexampleQuery<'_>,
+    target: &Target<'_>,
+    effort: SearchEffort,
+    limits: SearchLimits<'_>,
+) -> Entry {
+    let replayed = |candidate: &Counterexample| replay(typed, target.fact, target.subject, candidate);
+    let mut possible = None;
+    let mut is_confirmed = |candidate: &Counterexample| match replayed(candidate) {
+        Replay::Confirmed { .. } => true,
+        Replay::Rejected { .. } => false,
+        Replay::Undecided { stuck } => {
+            possible.get_or_insert_with(|| (candidate.clone(), stuck));
+            false
+        }
+    };
+    let entry = |search, falsified| Entry { effort, search, falsified, n_states_traced: 0 };
+    let (tried, is_complete) = match refute(query, &effort.budget(limits), &mut is_confirmed) {
+        SearchOutcome::Found { counterexample, .. } => {
+            if let Replay::Confirmed { falsified } = replayed(&counterexample) {
+                // A counterexample to induction refutes its theorem only if it is reachable.
+                let is_of_theorem = target.subject == Subject::Initiation || !is_temporal(typed, target.fact);
+                let refutation = Refutation {
+                    counterexample: *counterexample,
+                    reach: None,
+                    refutes_theorem: is_of_theorem,
+                };
+                let found = SearchFinding::Refuted(Box::new(refutation));
+                return entry(
+                    CounterexampleSearch { finding: found, largest_size: None, is_complete: true },
+                    falsified,
+                );
+            }
+            (None, true)
+        }
+        SearchOutcome::NotFound { mut tried } => (tried.pop(), effort == SearchEffort::Full),
+        SearchOutcome::GaveUp { mut tried, .. } => (tried.pop(), false),
+    };
+    let found = possible.map_or(SearchFinding::NotFound, |(counterexample, stuck)| {
+        let open = stuck.into_iter().map(|(part, stuck)| UnevaluatedPart {
+            part: part_text(part),
+            reason: stuck.reason.to_string(),
+            span: stuck.span,
+        });
+        SearchFinding::Possible { counterexample: Box::new(counterexample), open: open.collect() }
+    });
+    entry(CounterexampleSearch { finding: found, largest_size: tried, is_complete }, Vec::new())
+}
+
+/// Whether a theorem is about the behaviors of a specification.
+fn is_temporal(typed: &Module, fact: usize) -> bool {
+    let theorem = &typed.facts[fact];
+    specification::invariance_claim(typed, theorem).is_some()
+        || specification::refinement(typed, theorem).is_some()
+}
+
+fn part_text(part: FormulaRole) -> &'static str {
+    match part {
+        FormulaRole::Assumption => "an assumption",
+        FormulaRole::Before => "a hypothesis about the state before the step",
+        FormulaRole::Step => "the step",
+        FormulaRole::Claim => "the goal",
+    }
+}

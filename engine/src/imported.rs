@@ -1,0 +1,179 @@
+//! Imported theorems: proves each instantiated module whose theorems are used, in a separate run.
+//!
+//! Invariant: a theorem is inherited only if the run of its module proves it, and if every assumption of that
+//! module is among the assumptions collected for the instance. The root module has obligations to show that
+//! these assumptions hold. Theorems and assumptions are identified by their spans, because a nested module
+//! may have the same name as another module.
+//!
+//! NOTE(shapes): records that are used in the same way share a sort. In a module that mentions only one shape
+//! (set of fields), no record of that sort has other fields, and a theorem may depend on this. So a theorem
+//! is inherited only if its record sorts have no additional shapes in the importing module.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use anyhow::Result;
+use lang::sort::RecordSort;
+use lang::source::Span;
+use lang::typed::{self, FactKind};
+use vcgen::decompose::Decomposition;
+use vcgen::obligation::{ObligationIdx, Source};
+
+use crate::attempt::{Attempt, Finding, Solving};
+use crate::driver::{self, Front, Until};
+use crate::load::LoadedModule;
+use crate::resources::StageTimes;
+use crate::select::Selection;
+use crate::verdict::TheoremStatus;
+
+/// The result of proving a module whose theorems are imported.
+#[derive(Clone, Debug, Default)]
+pub struct ImportedModule {
+    /// The names of the proved theorems.
+    pub proved: BTreeSet<String>,
+    /// The spans of the proved theorems.
+    theorem_spans: BTreeSet<Span>,
+    /// The spans of the module's assumptions and axioms.
+    assumptions: BTreeSet<Span>,
+    /// The shapes of each of its record sorts.
+    records: Vec<RecordShapes>,
+    /// Internal errors of its run. If there is one, none of its theorems counts as proved.
+    pub internal: Vec<String>,
+    /// The number of obligations that its theorems need.
+    pub n_obligations: usize,
+    /// The resource units spent on those obligations.
+    pub rlimit: u64,
+}
+
+/// The shapes of one record sort, each a sorted list of field names. Shapes that differ only in the sorts of
+/// their fields count as two.
+type RecordShapes = Vec<Vec<String>>;
+
+/// The results of imported modules, by module name.
+pub type ImportedModules = BTreeMap<String, ImportedModule>;
+
+/// Proves the modules whose theorems the proofs so far use, except those that already have a result.
+pub fn prove_imported_modules(
+    front: &Front,
+    decomposition: &Decomposition,
+    attempts: &BTreeMap<ObligationIdx, Attempt>,
+    solving: &Solving<'_>,
+    imported_modules: &mut ImportedModules,
+) -> Result<()> {
+    let inherited = &decomposition.program.module.inherited;
+    for position in used_theorems(decomposition, attempts) {
+        let module = &inherited[position].module;
+        if !imported_modules.contains_key(module) {
+            imported_modules.insert(module.clone(), prove_imported_module(front, module, solving)?);
+        }
+    }
+    Ok(())
+}
+
+/// The imported theorems that the proofs use, as indices into [`typed::Module::inherited`].
+pub fn used_theorems(
+    decomposition: &Decomposition,
+    attempts: &BTreeMap<ObligationIdx, Attempt>,
+) -> BTreeSet<usize> {
+    let mut used = BTreeSet::new();
+    for (obligation_idx, attempt) in attempts {
+        let Finding::Proved { core, .. } = &attempt.finding else { continue };
+        let obligation = &decomposition.tree.obligations[*obligation_idx];
+        let in_core = obligation.hypotheses.iter().filter(|hypothesis| core.contains(&hypothesis.label));
+        let sources = in_core.flat_map(|hypothesis| &hypothesis.sources).chain(&obligation.dependencies);
+        used.extend(sources.filter_map(|source| match source {
+            Source::Inherited(position) => Some(*position),
+            Source::Fact(_) | Source::Obligation(_) | Source::Definition(_) => None,
+        }));
+    }
+    used
+}
+
+fn prove_imported_module(front: &Front, module: &str, solving: &Solving<'_>) -> Result<ImportedModule> {
+    let Some(root) = front.library.iter().find(|known| known.name.text == module) else {
+        return Ok(ImportedModule::default());
+    };
+    // The module is proved without the configuration's overrides, which must not change it.
+    if front
+        .model
+        .as_ref()
+        .is_some_and(|model| model.family().may_change_module(root, &front.ast, &front.library))
+    {
+        return Ok(ImportedModule::default());
+    }
+    let loaded = LoadedModule::from_parsed(front.sources.clone(), root.clone(), front.library.clone(), None);
+    let imported_front = driver::front(&front.file, loaded, StageTimes::default(), Until::Obligations);
+    let solving = Solving { search: None, dump_smt: None, ..*solving };
+    let run = driver::prove(imported_front, &Selection::default(), &solving)?;
+    let (Some(proof), Some(typed), Some(decomposition)) =
+        (&run.proof, &run.front.typed, &run.front.decomposition)
+    else {
+        return Ok(ImportedModule::default());
+    };
+    if !proof.verdicts.internal.is_empty() {
+        return Ok(ImportedModule { internal: proof.verdicts.internal.clone(), ..ImportedModule::default() });
+    }
+    let theorems = decomposition.tree.theorems.iter().zip(&proof.verdicts.theorems);
+    let proved = theorems.clone().filter(|(_, verdict)| verdict.status == TheoremStatus::Proved);
+    let needed: BTreeSet<ObligationIdx> =
+        theorems.flat_map(|(_, verdict)| verdict.needed.iter().copied()).collect();
+    let rlimit = needed.iter().filter_map(|idx| proof.attempts.get(idx)).map(|attempt| attempt.rlimit).sum();
+    Ok(ImportedModule {
+        proved: proved.clone().map(|(plan, _)| plan.name.clone()).collect(),
+        theorem_spans: proved.map(|(plan, _)| plan.span).collect(),
+        assumptions: typed.facts.iter().filter(|fact| is_assumed(fact.kind)).map(|fact| fact.span).collect(),
+        records: record_shapes(typed),
+        internal: Vec::new(),
+        n_obligations: needed.len(),
+        rlimit,
+    })
+}
+
+fn is_assumed(kind: FactKind) -> bool {
+    match kind {
+        FactKind::Assumption | FactKind::Axiom => true,
+        FactKind::Theorem => false,
+    }
+}
+
+/// The indices of the imported theorems that cannot be used: their module does not prove them, has not been
+/// run, or differs from the instance in its assumptions or record shapes.
+pub fn unproved_theorems(module: &typed::Module, imported_modules: &ImportedModules) -> BTreeSet<usize> {
+    let inherited = module.inherited.iter().enumerate();
+    let local_shapes = record_shapes(module);
+    let unproved = inherited.filter(|(_, theorem)| {
+        let Some(imported) = imported_modules.get(&theorem.module) else { return true };
+        let of_instance = module.inherited.iter().filter(|known| known.prefix == theorem.prefix);
+        let assumed: BTreeSet<Span> =
+            of_instance.filter(|known| is_assumed(known.kind)).map(|known| known.span).collect();
+        !imported.theorem_spans.contains(&theorem.span)
+            || !imported.assumptions.is_subset(&assumed)
+            || !have_same_shapes(&imported.records, &local_shapes)
+    });
+    unproved.map(|(position, _)| position).collect()
+}
+
+fn record_shapes(module: &typed::Module) -> Vec<RecordShapes> {
+    let names = |record: &RecordSort, shape: &Vec<usize>| {
+        let mut names: Vec<String> = shape.iter().map(|field| record.fields[*field].name.clone()).collect();
+        names.sort_unstable();
+        names
+    };
+    let shapes = |record: &RecordSort| {
+        let mut shapes: RecordShapes = record.shapes.iter().map(|shape| names(record, shape)).collect();
+        shapes.sort_unstable();
+        shapes
+    };
+    module.sorts.records.iter().map(shapes).collect()
+}
+
+/// Whether each record sort of the imported module has exactly the same shapes in the importing module. See
+/// [NOTE(shapes)](self).
+fn have_same_shapes(imported: &[RecordShapes], local: &[RecordShapes]) -> bool {
+    imported.iter().all(|shapes| {
+        let mut overlapping = local
+            .iter()
+            .filter(|local_shapes| local_shapes.iter().any(|shape| shapes.contains(shape)))
+            .peekable();
+        overlapping.peek().is_some() && overlapping.all(|local_shapes| local_shapes == shapes)
+    })
+}

@@ -1,0 +1,58 @@
+//! Helpers for wording messages: counts, lists of names, and reasons for unknown results.
+
+use solver::backend::UnknownReason;
+use vcgen::obligation::ObligationKind;
+
+/// Describes why the solver returned unknown, and whether a larger budget may help.
+pub fn reason_text(reason: &UnknownReason) -> String {
+    match reason {
+        UnknownReason::ResourceLimit => "resource limit reached; try a higher `--rlimit`".to_owned(),
+        UnknownReason::Timeout => "time limit reached; try a higher `--timeout`".to_owned(),
+        UnknownReason::Memory => "memory limit reached; try a higher `--memory`".to_owned(),
+        UnknownReason::Incomplete(why) => {
+            format!("the solver gave up, and a larger budget will not help ({why})")
+        }
+        UnknownReason::Interrupted => "interrupted".to_owned(),
+        UnknownReason::SolverDied(how) => format!("the solver died ({how})"),
+    }
+}
+
+/// Formats names in backticks, separated by commas.
+pub fn listed(names: &[String]) -> String {
+    names.iter().map(|name| format!("`{name}`")).collect::<Vec<_>>().join(", ")
+}
+
+/// Formats a count with its noun, in the singular or the plural.
+pub fn counted(n: usize, noun: &str) -> String {
+    if n == 1 { format!("{n} {noun}") } else { format!("{n} {noun}s") }
+}
+
+/// Formats a number with thousands separators.
+pub fn grouped(n: u64) -> String {
+    if n < 1000 { n.to_string() } else { format!("{},{:03}", grouped(n / 1000), n % 1000) }
+}
+
+/// The name of an obligation kind in reports.
+pub fn kind_name(kind: &ObligationKind) -> &'static str {
+    match kind {
+        ObligationKind::Initiation => "initiation",
+        ObligationKind::Consecution { .. } => "consecution",
+        ObligationKind::Simulation { .. } => "simulation",
+        ObligationKind::Continuity { .. } => "continuity",
+        ObligationKind::Implication => "implication",
+        ObligationKind::Induction => "induction",
+        ObligationKind::Termination { .. } => "termination",
+        ObligationKind::Vacuity => "vacuity",
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn counts_agree_with_their_nouns() {
+        assert_eq!(counted(1, "hint"), "1 hint");
+        assert_eq!(counted(0, "hint"), "0 hints");
+    }
+}

@@ -1,0 +1,195 @@
+//! Prints a clause as a readable conjunct: negative literals become premises, and bound variables are named
+//! as in the module.
+#![allow(clippy::wildcard_enum_match_arm, reason = "few forms need special treatment")]
+
+mod names;
+
+use std::collections::BTreeMap;
+use std::mem::discriminant;
+
+use eval::substitute::substitute;
+use indexmap::IndexMap;
+use lang::print_typed::expr as print;
+use lang::typed::{Binder, Comparison, Expr, ExprKind as K, LocalId, Module, Quantifier};
+use vcgen::expr::{conjuncts, map_children, mentions_free};
+
+use crate::candidate::Candidate;
+use crate::expr::{formula, is_literal, local_expr};
+use crate::vocabulary::{Vocabulary, WordKind};
+use names::Namer;
+
+/// Prints a candidate as TLA+.
+pub(crate) fn print_candidate(module: &Module, vocabulary: &Vocabulary, candidate: &Candidate) -> String {
+    let mut module = module.clone();
+    let binders = candidate.bound_variables.iter().map(|entry| (entry.local, entry.set.clone())).collect();
+    let mut implication = Implication { binders, premises: Vec::new(), conclusions: Vec::new() };
+    for (literal, sign) in &candidate.literals {
+        if *sign { &mut implication.conclusions } else { &mut implication.premises }
+            .push(push_negations(&orient_equation(literal, candidate)));
+    }
+    implication.lift_existentials(&mut module);
+    let is_only_set = |set: &Expr| {
+        vocabulary.words_of_kind(WordKind::Domain).filter(|(_, entry)| entry.body.sort == set.sort).count()
+            == 1
+    };
+    implication.narrow_domains(&is_only_set);
+    let binders = std::mem::take(&mut implication.binders);
+    let Some(body) = implication.body().or_else(|| Some(formula(K::Bool(false), &binders.last()?.1))) else {
+        return "FALSE".to_owned();
+    };
+    let mut namer = Namer::new(&mut module, vocabulary);
+    for (local, set) in &binders {
+        namer.assign_name(
+            *local,
+            set,
+            candidate.bound_variables.iter().find(|entry| entry.local == *local).map(|entry| entry.role),
+        );
+    }
+    let binders: Vec<(LocalId, Expr)> =
+        binders.iter().map(|(local, set)| (*local, namer.name_binders(set))).collect();
+    let body = namer.name_binders(&body);
+    // Print `\A x \in S : x \in T` as `S \subseteq T`.
+    if let ([outer @ .., (name, set)], K::In(element, other)) = (&binders[..], &body.kind)
+        && matches!(element.kind, K::Local(local) if local == *name)
+        && !mentions_free(other, *name)
+    {
+        return quantifier_prefix(&module, outer)
+            + &print(&module, &formula(K::SubsetEq(set.clone(), other.clone()), &body));
+    }
+    quantifier_prefix(&module, &binders) + &print(&module, &body)
+}
+
+/// A universally quantified implication from a conjunction of premises to a disjunction of conclusions.
+struct Implication {
+    binders: Vec<(LocalId, Expr)>,
+    premises: Vec<Expr>,
+    conclusions: Vec<Expr>,
+}
+
+impl Implication {
+    /// Rewrites `(\E x \in S : P(x)) => Q` to `\A x \in S : P(x) => Q`.
+    fn lift_existentials(&mut self, module: &mut Module) {
+        for premise in std::mem::take(&mut self.premises) {
+            match &premise.kind {
+                K::Quantifier(Quantifier::Exists, existentials, body)
+                    if existentials.iter().all(|it| it.domain.is_some()) =>
+                {
+                    // Two premises may come from the same formula and bind the same variable, so each gets a
+                    // fresh copy.
+                    let mut values = BTreeMap::new();
+                    for Binder { local, domain } in existentials {
+                        let fresh = module.locals.push(module.locals[*local].clone());
+                        values.insert(*local, local_expr(module, fresh));
+                        self.binders.extend(domain.clone().map(|set| (fresh, set)));
+                    }
+                    self.premises.extend(conjuncts(&substitute(body, &values)));
+                }
+                _ => self.premises.push(premise),
+            }
+        }
+    }
+
+    /// Rewrites `\A x \in T : x \in S => P(x)` to `\A x \in S : P(x)` if `T` is the only constant set of its
+    /// sort, and so presumably contains `S`.
+    fn narrow_domains(&mut self, is_only_set: &dyn Fn(&Expr) -> bool) {
+        let mut n_parts = self.premises.len() + self.conclusions.len();
+        self.premises.retain(|premise| {
+            let K::In(element, set) = &premise.kind else { return true };
+            let K::Local(name) = element.kind else { return true };
+            let is_constant = |domain: &Expr| matches!(domain.kind, K::Constant(_)) && is_only_set(domain);
+            match self.binders.iter_mut().find(|(it, domain)| *it == name && is_constant(domain)) {
+                // At least one literal must remain.
+                Some((_, domain)) if matches!(set.kind, K::Variable(..)) && n_parts > 1 => {
+                    *domain = set.clone();
+                    n_parts -= 1;
+                    false
+                }
+                Some(_) | None => true,
+            }
+        });
+    }
+
+    /// Builds the body, which is an implication if there are several literals.
+    fn body(mut self) -> Option<Expr> {
+        // Tests of tags and program counters come first, because they give the context for the rest.
+        self.premises.sort_by_key(|premise_expr| match &premise_expr.kind {
+            K::Equal(_, value) => !is_literal(value),
+            K::In(_, set) => !matches!(set.kind, K::SetEnum(_)),
+            _ => true,
+        });
+        if self.conclusions.is_empty() {
+            self.conclusions.push(negate(&self.premises.pop()?));
+        }
+        if self.premises.is_empty() && self.conclusions.len() > 1 {
+            self.premises.push(negate(&self.conclusions.remove(0)));
+        }
+        let conclusion = join_formulas(self.conclusions, K::Or)?;
+        Some(match join_formulas(self.premises, K::And) {
+            Some(premise) => formula(K::Implies(premise, conclusion.clone()), &conclusion),
+            None => conclusion,
+        })
+    }
+}
+
+/// Orients an equation so that the variable bound first is on the left: `f[p] = f[q]`.
+fn orient_equation(e: &Expr, candidate: &Candidate) -> Expr {
+    let K::Equal(left, right) = &e.kind else { return e.clone() };
+    let first = |side: &Expr| {
+        candidate.bound_variables.iter().position(|variable| mentions_free(side, variable.local))
+    };
+    let is_turned = discriminant(&left.kind) == discriminant(&right.kind)
+        && first(right).is_some()
+        && first(right) < first(left);
+    if is_turned { formula(K::Equal(right.clone(), left.clone()), e) } else { e.clone() }
+}
+
+/// Pushes negations inward where that reads better.
+fn push_negations(e: &Expr) -> Expr {
+    let e = map_children(e, &mut push_negations);
+    if let K::Not(inner) = &e.kind { negate(inner) } else { e }
+}
+
+/// Joins formulas into a conjunction or disjunction. Returns `None` if there are none.
+fn join_formulas(mut items: Vec<Expr>, join: fn(Vec<Expr>) -> K) -> Option<Expr> {
+    let first = items.first()?.clone();
+    Some(if items.len() > 1 { formula(join(items), &first) } else { items.remove(0) })
+}
+
+/// Negates a formula, simplifying double negations, comparisons and simple quantifiers.
+fn negate(e: &Expr) -> Expr {
+    match &e.kind {
+        K::Not(inner) => inner.clone(),
+        K::Compare(Comparison::Less, a, b) => {
+            formula(K::Compare(Comparison::LessEqual, b.clone(), a.clone()), e)
+        }
+        K::Compare(Comparison::LessEqual, a, b) => {
+            formula(K::Compare(Comparison::Less, b.clone(), a.clone()), e)
+        }
+        K::Quantifier(quantifier, binders, body)
+            if matches!(body.kind, K::Not(_) | K::In(..) | K::Equal(..) | K::Compare(..)) =>
+        {
+            let opposite = match quantifier {
+                Quantifier::Exists => Quantifier::Forall,
+                Quantifier::Forall => Quantifier::Exists,
+            };
+            formula(K::Quantifier(opposite, binders.clone(), negate(body)), e)
+        }
+        _ => formula(K::Not(e.clone()), e),
+    }
+}
+
+/// Prints the quantifier prefix, such as `\A p, q \in Proc : \A m \in inbox[p] : `.
+fn quantifier_prefix(module: &Module, binders: &[(LocalId, Expr)]) -> String {
+    let is_free = |at: &usize| binders[..*at].iter().all(|(name, _)| !mentions_free(&binders[*at].1, *name));
+    let (outer, inner) = binders.split_at((0..binders.len()).take_while(is_free).count());
+    if outer.is_empty() {
+        return String::new();
+    }
+    let mut groups: IndexMap<String, Vec<&str>> = IndexMap::new();
+    for (name, set) in outer {
+        groups.entry(print(module, set)).or_default().push(&module.locals[*name].name);
+    }
+    let groups: Vec<String> =
+        groups.iter().map(|(set, names)| format!("{} \\in {set}", names.join(", "))).collect();
+    format!("\\A {} : {}", groups.join(", "), quantifier_prefix(module, inner))
+}

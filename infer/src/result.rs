@@ -1,0 +1,119 @@
+//! The result of invariant inference, as data for reports.
+
+use engine::driver::Run;
+use eval::instance::Instance;
+use eval::search::Trace;
+use eval::successors::Label;
+use eval::value::State;
+use lang::typed::Module;
+
+use crate::edit::ModuleEdit;
+
+/// The result of invariant inference on one module.
+#[derive(Debug)]
+pub struct InferenceResult {
+    /// The typed module that the states in the result belong to.
+    pub module: Module,
+    /// The properties to prove, as written in the module.
+    pub claims: Vec<String>,
+    /// The outcome of the search.
+    pub outcome: InferenceOutcome,
+    /// The result of model checking the TLC configuration, if the module has one.
+    pub model: Option<engine::model::outcome::ModelOutcome>,
+}
+
+/// The outcome of invariant inference.
+#[derive(Debug)]
+pub enum InferenceOutcome {
+    /// The module is proved without additional conjuncts.
+    AlreadyProved(Box<Run>),
+    /// The inferred conjuncts make the properties inductive, and the prover proved the module with them.
+    Invariant(Box<Invariant>),
+    /// A trace from an initial state violates a property.
+    Violation(Box<Violation>),
+    /// The search found neither a proof nor a violation.
+    Partial(Box<PartialResult>),
+}
+
+/// An inferred inductive invariant, with its proof.
+#[derive(Debug)]
+pub struct Invariant {
+    /// The inferred conjuncts, in the order in which they are written.
+    pub conjuncts: Vec<Conjunct>,
+    /// The edit that adds them to the module.
+    pub change: ModuleEdit,
+    /// The prover's run on the edited module.
+    pub run: Run,
+}
+
+/// An inferred conjunct of the invariant.
+#[derive(Clone, Debug)]
+pub struct Conjunct {
+    /// Its TLA+ text.
+    pub text: String,
+    /// A counterexample to induction that shows why it is needed, if a small instance has one.
+    pub justification: Option<InductionFailure>,
+}
+
+/// A counterexample to induction that an additional conjunct must exclude.
+#[derive(Clone, Debug)]
+pub struct InductionFailure {
+    /// The formula that is false after the step.
+    pub falsified: Falsified,
+    /// The action taken, or `None` if the formula is already false in `before`.
+    pub label: Option<Label>,
+    /// The finite instance.
+    pub instance: Instance,
+    /// The state before the step. If the example justifies a conjunct, no other conjunct excludes this state.
+    pub before: State,
+    /// The state after the step.
+    pub after: State,
+}
+
+/// The formula that a counterexample to induction falsifies.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Falsified {
+    /// A property, by its name in the module.
+    Claim(String),
+    /// Another inferred conjunct, by index.
+    Conjunct(usize),
+}
+
+/// A trace that violates a property.
+#[derive(Clone, Debug)]
+pub struct Violation {
+    /// The violated property.
+    pub claim: String,
+    /// The finite instance.
+    pub instance: Instance,
+    /// The trace from an initial state.
+    pub trace: Trace,
+}
+
+/// The progress of a search that ended without a proof.
+#[derive(Clone, Debug, Default)]
+pub struct PartialResult {
+    /// Conjuncts that the properties depend on in a small instance, but that are not proved.
+    pub candidates: Vec<Conjunct>,
+    /// The indices of the candidates that were not shown to be preserved even in that instance.
+    pub unpreserved: Vec<usize>,
+    /// The obligations that the prover left unproved with these candidates.
+    pub open: Vec<String>,
+    /// Actions that are never enabled. If there are any and `open` is empty, the proof is complete but
+    /// vacuous.
+    pub dead_actions: Vec<String>,
+    /// The property for which no supporting conjuncts were found, if that ended the search.
+    pub unsupported: Option<String>,
+    /// A counterexample to induction for the properties alone, without inferred conjuncts.
+    pub induction_failure: Option<InductionFailure>,
+    /// A variable that holds a function with an infinite domain, which rules out the search for conjuncts.
+    pub infinite_function: Option<String>,
+    /// Whether the next-state relation is too large to encode as a circuit.
+    pub is_too_large: bool,
+    /// Why the search ended early, if it did.
+    pub stopped: Option<engine::stop::Reason>,
+    /// The number of reachable states that random walks visited.
+    pub n_states: usize,
+    /// Whether the state space of the first instance was searched exhaustively for violations.
+    pub is_exhaustive: bool,
+}

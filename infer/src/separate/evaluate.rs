@@ -1,0 +1,281 @@
+//! Evaluates terms in states. Only vocabulary words go to the general evaluator, and their results are cached
+//! by their arguments and the variables that they read.
+//!
+//! Invariant: a term has the value of its expression, or is undefined. As an approximation, `Nat` and `Int`
+//! are restricted to the numbers in the state and a few more.
+
+use std::collections::BTreeSet;
+use std::hash::{Hash, Hasher};
+use std::ops::ControlFlow;
+use std::rc::Rc;
+
+use eval::evaluate::{Bounds, Evaluator, Moment};
+use eval::hash::{Fast, FastHash};
+use eval::instance::Instance;
+use eval::value::{InfiniteSet, State, Value};
+use indexmap::IndexMap;
+use lang::ids::{Id, IdVec};
+use lang::typed::{Module, VariableId};
+
+use super::intern::{Val, ValueTable};
+use super::terms::{Clause, Literal, Op, Term, Terms, set_bits};
+use crate::states::WorldId;
+use crate::vocabulary::{N_SLOTS, WordId};
+
+/// The maximum number of arguments of a term.
+pub(crate) const MAX_ARGS: usize = 8;
+
+/// A state with its values interned.
+#[derive(Debug)]
+pub(crate) struct InternedState {
+    instance_id: WorldId,
+    state: State,
+    variables: IdVec<VariableId, Val>,
+    /// The finite substitutes for `Int` and `Nat`.
+    integers: Rc<[Val]>,
+    naturals: Rc<[Val]>,
+}
+
+/// The term evaluator, with its caches.
+pub(crate) struct TermEvaluator<'m> {
+    evaluators: IdVec<WorldId, Evaluator<'m>>,
+    values: ValueTable<'m>,
+    /// The cached values of each word, keyed by a hash of its inputs. A collision can only mislead the
+    /// heuristic search.
+    word_cache: Vec<IndexMap<u64, Val, FastHash>>,
+    assignment: [Val; N_SLOTS],
+    /// For each depth, the logical time at which the state or a bound variable in an earlier slot last
+    /// changed.
+    stamps: [u64; N_SLOTS + 1],
+    /// The cached value of each term, with its time stamp.
+    term_cache: Vec<(u64, Val)>,
+}
+
+/// The evaluator applied to one state.
+pub(crate) struct StateView<'a, 'm> {
+    evaluator: &'a mut TermEvaluator<'m>,
+    terms: &'a Terms<'m>,
+    state: &'a InternedState,
+}
+
+impl<'m> TermEvaluator<'m> {
+    pub(crate) fn new(module: &'m Module, instances: &'m IdVec<WorldId, Instance>) -> Self {
+        Self {
+            evaluators: instances
+                .iter()
+                .map(|instance| Evaluator::new(module, instance, Bounds::Bounded))
+                .collect(),
+            values: ValueTable::new(&module.sorts),
+            word_cache: Vec::new(),
+            assignment: [Val::NONE; N_SLOTS],
+            stamps: [0; N_SLOTS + 1],
+            term_cache: Vec::new(),
+        }
+    }
+
+    pub(crate) fn intern_state(&mut self, world: WorldId, state: &State) -> InternedState {
+        let variables: IdVec<VariableId, Val> = state.iter().map(|value| self.values.intern(value)).collect();
+        let own = &self.evaluators[world].instance().integers;
+        let mut numbers: BTreeSet<i64> = (*own.start()..=own.end() + 1).collect();
+        for value in &variables {
+            self.values.for_each_number(*value, &mut |number| numbers.extend([number]));
+        }
+        let mut from =
+            |least: i64| numbers.range(least..).map(|own| self.values.intern(&Value::Int(*own))).collect();
+        InternedState {
+            instance_id: world,
+            state: state.clone(),
+            variables,
+            integers: from(i64::MIN),
+            naturals: from(0),
+        }
+    }
+
+    pub(crate) fn view<'a>(&'a mut self, terms: &'a Terms<'m>, seen: &'a InternedState) -> StateView<'a, 'm> {
+        self.term_cache.resize(terms.len(), (0, Val::NONE));
+        self.word_cache.resize_with(terms.vocabulary.words.len(), IndexMap::default);
+        self.stamps = [self.stamps[N_SLOTS] + 1; N_SLOTS + 1];
+        StateView { evaluator: self, terms, state: seen }
+    }
+}
+
+impl StateView<'_, '_> {
+    /// Whether a clause is not true in the state. If so, the bound variables keep the falsifying values.
+    pub(crate) fn violates(&mut self, clause: &Clause) -> bool {
+        self.violates_from(clause, 0).is_break()
+    }
+
+    fn violates_from(&mut self, clause: &Clause, depth: usize) -> ControlFlow<()> {
+        for (atom, sign) in &clause.literals {
+            if self.terms[*atom].depth() == depth && self.value(*atom) == Val::from(*sign) {
+                return ControlFlow::Continue(());
+            }
+        }
+        let Some(name) = clause.bound_variables.get(depth) else { return ControlFlow::Break(()) };
+        self.for_each_value(*name, |view| view.violates_from(clause, depth + 1))
+            .unwrap_or(ControlFlow::Continue(()))
+    }
+
+    /// Visits each assignment to the bound variables. Interchangeable variables get ascending values only.
+    pub(crate) fn for_each_case(&mut self, names: &[Term], depth: usize, visit: &mut dyn FnMut(&mut Self)) {
+        let Some(name) = names.get(depth) else { return visit(self) };
+        let is_interchangeable = depth > 0
+            && self.terms.node(names[depth - 1]).1 == self.terms.node(*name).1
+            && names[depth + 1..].iter().all(|later| self.terms[*later].slots.is_power_of_two());
+        let _ = self.for_each_value(*name, |view| {
+            if !is_interchangeable || view.evaluator.assignment[depth - 1] < view.evaluator.assignment[depth]
+            {
+                view.for_each_case(names, depth + 1, visit);
+            }
+            ControlFlow::Continue(())
+        });
+    }
+
+    /// The current values of the bound variables.
+    pub(crate) fn assignment(&self) -> [Val; N_SLOTS] {
+        self.evaluator.assignment
+    }
+
+    /// Assigns these values to the bound variables. Returns whether they lie in their domains in this state.
+    pub(crate) fn assign(&mut self, names: &[Term], values: [Val; N_SLOTS]) -> bool {
+        names.iter().enumerate().all(|(slot, name)| {
+            let is_it = |view: &mut Self| {
+                if view.evaluator.assignment[slot] == values[slot] {
+                    ControlFlow::Break(())
+                } else {
+                    ControlFlow::Continue(())
+                }
+            };
+            self.for_each_value(*name, is_it).is_some_and(|ended| ended.is_break())
+        })
+    }
+
+    /// The bit set of the literals that have the given truth value.
+    pub(crate) fn row(&mut self, literals: &[Literal], truth: bool) -> Vec<u64> {
+        let mut row = vec![0; literals.len().div_ceil(64)];
+        for (position, (atom, sign)) in literals.iter().enumerate() {
+            row[position / 64] |= u64::from(self.value(*atom) == (*sign == truth).into()) << (position % 64);
+        }
+        row
+    }
+
+    /// Visits each value of a bound variable. Returns `None` if its domain is undefined or cannot be
+    /// enumerated.
+    fn for_each_value(
+        &mut self,
+        name: Term,
+        mut visit: impl FnMut(&mut Self) -> ControlFlow<()>,
+    ) -> Option<ControlFlow<()>> {
+        let (Op::Bound { slot, tag }, args) = self.terms.node(name) else { return None };
+        let set = self.value(args[0]);
+        let tag = tag.map(|at| (at, self.value(args[1])));
+        let members = match (self.evaluator.values.members(set), self.evaluator.values.value(set)?) {
+            (Some(members), _) => members,
+            (None, Value::Infinite(InfiniteSet::Nat)) => &self.state.naturals,
+            (None, Value::Infinite(InfiniteSet::Int)) => &self.state.integers,
+            (None, _) => return None,
+        };
+        Some(Rc::clone(members).iter().try_for_each(|member| {
+            if tag.is_some_and(|(at, value)| self.evaluator.values.part(*member, at) != value) {
+                return ControlFlow::Continue(());
+            }
+            self.evaluator.assignment[slot] = *member;
+            let now = self.evaluator.stamps[N_SLOTS] + 1;
+            self.evaluator.stamps[slot + 1..].fill(now);
+            visit(self)
+        }))
+    }
+
+    pub(crate) fn value(&mut self, term: Term) -> Val {
+        let now = self.evaluator.stamps[self.terms[term].depth()];
+        if self.evaluator.term_cache[term.index()].0 != now {
+            self.evaluator.term_cache[term.index()] = (now, self.compute_value(term).unwrap_or(Val::NONE));
+        }
+        self.evaluator.term_cache[term.index()].1
+    }
+
+    fn compute_value(&mut self, term: Term) -> Option<Val> {
+        let (op, terms) = self.terms.node(term);
+        let mut args = [Val::NONE; MAX_ARGS];
+        if !matches!(op, Op::Bound { .. } | Op::Exists | Op::Count) {
+            for (arg, term) in args.iter_mut().zip(terms) {
+                *arg = Some(self.value(*term)).filter(|value| *value != Val::NONE)?;
+            }
+        }
+        let [a, b, ..] = args;
+        let values = &mut self.evaluator.values;
+        let size = |values: &ValueTable<'_>| {
+            Some(values.members(a).or_else(|| values.members(values.part(a, 0)))?.len())
+        };
+        Some(match op {
+            Op::Bound { slot, .. } => self.evaluator.assignment[slot],
+            Op::Variable(id) => self.state.variables[id],
+            Op::Word(word) => self.word_value(word, &args[..terms.len()]),
+            Op::Index => {
+                values.part(a, 1 + values.members(values.part(a, 0))?.iter().position(|key| *key == b)?)
+            }
+            Op::Tuple => {
+                let items = args[..terms.len()]
+                    .iter()
+                    .map(|arg| values.value(*arg).cloned())
+                    .collect::<Option<_>>()?;
+                values.intern(&Value::Tuple(items))
+            }
+            Op::Part(at) => values.part(a, at),
+            Op::Domain => values.part(a, 0),
+            Op::Size => values.intern(&Value::Int(size(values)?.try_into().ok()?)),
+            Op::Successor => values.intern(&Value::Int(values.number(a)?.checked_add(1)?)),
+            Op::Sum => values.intern(&Value::Int(values.number(a)?.checked_add(values.number(b)?)?)),
+            Op::Not => (a == Val::FALSE).into(),
+            Op::Equal => (a == b).into(),
+            Op::Less => (values.number(a)? < values.number(b)?).into(),
+            Op::In => values.members(b)?.contains(&a).into(),
+            Op::Subset => {
+                let larger = values.members(b)?;
+                values.members(a)?.iter().all(|member| larger.contains(member)).into()
+            }
+            Op::IsEmpty => (size(values)? == 0).into(),
+            Op::HasMember(fields) => {
+                let fits = |member: &Val| {
+                    set_bits(fields)
+                        .zip(&args[1..])
+                        .all(|(at, expected)| values.part(*member, at) == *expected)
+                };
+                values.members(a)?.iter().any(fits).into()
+            }
+            Op::Exists => (self.count(terms, 1)? > 0).into(),
+            Op::Count => {
+                let count = self.count(terms, i64::MAX)?;
+                self.evaluator.values.intern(&Value::Int(count))
+            }
+        })
+    }
+
+    /// Counts, up to `enough`, the values of the bound variable `terms[0]` that satisfy the remaining terms.
+    fn count(&mut self, terms: &[Term], enough: i64) -> Option<i64> {
+        let (mut count, mut is_undefined) = (0, false);
+        let ended = self.for_each_value(terms[0], |view| {
+            match terms[1..].iter().map(|part| view.value(*part)).find(|value| *value != Val::TRUE) {
+                Some(value) => is_undefined |= value == Val::NONE,
+                None => count += 1,
+            }
+            if count == enough { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
+        })?;
+        (ended.is_break() || !is_undefined).then_some(count)
+    }
+
+    fn word_value(&mut self, id: WordId, args: &[Val]) -> Val {
+        let word = &self.terms.vocabulary.words[id];
+        let TermEvaluator { evaluators, values, word_cache: words, .. } = self.evaluator;
+        let mut case = Fast::default();
+        (1, self.state.instance_id, args).hash(&mut case);
+        word.variables.iter().for_each(|variable| self.state.variables[*variable].hash(&mut case));
+        *words[id.index()].entry(case.finish()).or_insert_with(|| {
+            let args = args.iter().filter_map(|arg| values.value(*arg).cloned());
+            let names: Vec<_> = word.params.iter().map(|(param, _)| *param).zip(args).collect();
+            let moment = Moment { now: Some(&self.state.state), next: None };
+            let value = evaluators[self.state.instance_id].value_with(&word.body, &names, moment);
+            value.map_or(Val::NONE, |value| values.intern(&value))
+        })
+    }
+}

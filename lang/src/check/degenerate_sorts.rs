@@ -1,0 +1,28 @@
+//! Rejects degenerate sorts: records that would be infinitely nested, and tuples that are too large.
+//!
+//! A record may contain sets of records of its own sort, or functions to them, because these can be empty. A
+//! record sort with one shape that directly contains itself has no values, and sorts must be nonempty.
+
+use super::errors::SortError;
+use super::infer::Infer;
+use super::unify::SortVar;
+use crate::source::Span;
+
+impl Infer<'_> {
+    /// Reports a record sort that has no values.
+    pub(super) fn reject_infinite_records(&mut self) {
+        if let Some((record, field, at)) = self.store.find_infinite_record() {
+            let sort = self.render(record);
+            self.report(SortError::Infinite { sort, at, because: field });
+        }
+    }
+
+    /// Whether a sort has too many components; if so, reports it.
+    pub(super) fn is_too_large(&mut self, sort: SortVar, at: Span) -> bool {
+        let is_too_large = self.store.is_too_large(sort);
+        if is_too_large {
+            self.report(SortError::TooLarge { at });
+        }
+        is_too_large
+    }
+}

@@ -1,0 +1,621 @@
+//! Computes the implicit assumptions that sort inference makes about constants.
+//!
+//! `ASSUME N \in Nat` states that `N` is a number. If no assumption does, but `N` is compared with numbers,
+//! then `N \in Int` is an implicit assumption, which the report lists in TLA+ syntax. A constant is *typed*
+//! if an assumption or a premise states its type.
+//!
+//! A theorem's implicit assumptions come from its own uses only, and not from other theorems or unused
+//! definitions. Borrowing an infinite sort from those is harmless: a theorem that mentions no numbers holds
+//! of all elements if it holds of numbers. Borrowing a finite sort, such as the Booleans, is unsound and is
+//! an error.
+
+mod indirect;
+
+use std::collections::BTreeSet;
+
+use indexmap::IndexSet;
+
+use super::infer::Infer;
+use super::unify::{ClassId, Node, SortVar, Store};
+use super::{define_all, mark_dependencies, mark_mentioned};
+use crate::diag::{Code, Diagnostic};
+use crate::ids::Id;
+use crate::resolved::{Binder, DefId, Expr, ExprKind, Fact, Level, LocalId, Module, Proof};
+use crate::typed::{
+    ConstantId, FactKind, ImplicitAssumption, ImplicitAssumptionKind, Quantifier, VariableId,
+};
+
+/// The depth limit for walks over sorts, needed because record sorts can be recursive.
+const MAX_DEPTH: usize = 6;
+
+fn is_theorem(fact: &Fact) -> bool {
+    match fact.kind {
+        FactKind::Theorem => true,
+        FactKind::Assumption | FactKind::Axiom => false,
+    }
+}
+
+/// The symbols that assumptions type, or whose sorts need no assumption. `c \in D` types `c` only if `D` is
+/// one of them.
+fn typed_symbols(infer: &Infer<'_>) -> Symbols {
+    let module = infer.module;
+    let mut typed = Symbols::default();
+    for (id, constant) in module.constants.iter_enumerated() {
+        let (args, result) = &infer.constants[id.index()];
+        let has_formula = constant_sort_formula(infer, &constant.name.text, args.len(), *result).is_some();
+        // A record sort with several shapes has no statement to assume, but still needs to be typed.
+        if !has_formula && !has_records(&infer.store, *result) {
+            typed.constants.insert(id);
+        }
+    }
+    for (id, variable) in module.variables.iter_enumerated() {
+        if sort_formula(infer, &variable.text, infer.variables[id.index()], 0).is_none() {
+            typed.variables.insert(id);
+        }
+    }
+    add_typed_by_assumptions(module, &mut typed);
+    typed
+}
+
+fn has_records(store: &Store, sort: SortVar) -> bool {
+    let mut leaves = IndexSet::new();
+    store.leaves(sort, &mut leaves);
+    leaves.iter().any(|leaf| matches!(store.node(*leaf), Node::Record(_)))
+}
+
+/// Adds the symbols that the assumptions type, up to a fixpoint.
+fn add_typed_by_assumptions(module: &Module, typed: &mut Symbols) {
+    loop {
+        let before = typed.len();
+        for fact in module.facts.iter().filter(|fact| !is_theorem(fact)) {
+            add_typed_by_formula(module, &fact.statement, typed);
+        }
+        if typed.len() == before {
+            return;
+        }
+    }
+}
+
+/// Removes the constants whose types follow from the others: `f \in [S -> Int]` types `f` once `S` is typed.
+fn remove_implied(module: &Module, known: &Symbols, untyped: &mut Vec<ConstantId>) {
+    let mut position = 0;
+    while let Some(constant) = untyped.get(position).copied() {
+        let mut others = known.clone();
+        others.constants.extend(untyped.iter().filter(|id| **id != constant));
+        add_typed_by_assumptions(module, &mut others);
+        if others.constants.contains(&constant) {
+            untyped.remove(position);
+        } else {
+            position += 1;
+        }
+    }
+}
+
+/// Whether the type of an expression follows from the typed symbols.
+#[expect(clippy::wildcard_enum_match_arm, reason = "most forms are typed if their operands are")]
+fn is_typed(module: &Module, expr: &Expr, typed: &Symbols) -> bool {
+    let inner = |expr: &Expr| is_typed(module, expr, typed);
+    match &expr.kind {
+        // The members are integers for any bounds.
+        ExprKind::Range(..) => true,
+        ExprKind::Constant(id, _) => typed.constants.contains(id),
+        ExprKind::Variable(id, _) => typed.variables.contains(id),
+        ExprKind::Local(id, _) => !typed.untyped.contains(id),
+        ExprKind::SetFilter(binder, _) => binder.domain.as_ref().is_some_and(inner),
+        ExprKind::Minus(set, _) => inner(set),
+        ExprKind::Apply(..) => {
+            let Symbols { constants, variables, .. } = Symbols::of(module, [expr]);
+            constants.is_subset(&typed.constants) && variables.is_subset(&typed.variables)
+        }
+        kind => {
+            let mut all = true;
+            kind.for_each_child(|child| all &= inner(child));
+            all
+        }
+    }
+}
+
+#[expect(clippy::wildcard_enum_match_arm, reason = "few formulas state a type")]
+fn add_typed_by_formula(module: &Module, formula: &Expr, typed: &mut Symbols) {
+    match &formula.kind {
+        ExprKind::And(items) => items.iter().for_each(|item| add_typed_by_formula(module, item, typed)),
+        ExprKind::Apply(def, args, _) if args.is_empty() => {
+            add_typed_by_formula(module, &module.defs[*def].body, typed)
+        }
+        ExprKind::In(element, set) | ExprKind::SubsetEq(element, set) if is_typed(module, set, typed) => {
+            typed.mark_typed(element);
+        }
+        ExprKind::Equal(left, right) => {
+            if is_typed(module, right, typed) {
+                typed.mark_typed(left);
+            }
+            if is_typed(module, left, typed) {
+                typed.mark_typed(right);
+            }
+        }
+        ExprKind::Quantifier(Quantifier::Forall, binders, body) => {
+            typed.bind(module, binders);
+            // A formula about all members of a set that may be empty shows nothing about other symbols.
+            if binders.iter().all(|binder| binder.domain.is_none()) {
+                add_typed_by_formula(module, body, typed);
+            }
+            let domain_span = |binder: &Binder| binder.domain.as_ref().map(|domain| domain.span);
+            if binders.windows(2).any(|pair| domain_span(&pair[0]) != domain_span(&pair[1])) {
+                return;
+            }
+            // `\A x \in C : x \in S` is `C \subseteq S`.
+            let mut stated = Vec::new();
+            typed_bound_variables(module, body, typed, &mut stated);
+            for domain in binders
+                .iter()
+                .filter(|bound| stated.contains(&bound.local))
+                .filter_map(|bound| bound.domain.as_ref())
+            {
+                typed.mark_typed(domain);
+            }
+        }
+        _ => {}
+    }
+}
+
+/// Adds the symbols that the premises of a lemma type.
+#[expect(clippy::wildcard_enum_match_arm, reason = "few formulas have premises")]
+fn add_typed_by_premises(module: &Module, formula: &Expr, typed: &mut Symbols) {
+    match &formula.kind {
+        ExprKind::Implies(premise, conclusion) => {
+            add_typed_by_formula(module, premise, typed);
+            add_typed_by_premises(module, conclusion, typed);
+        }
+        ExprKind::Quantifier(Quantifier::Forall, binders, body) => {
+            typed.bind(module, binders);
+            add_typed_by_premises(module, body, typed);
+        }
+        ExprKind::Apply(def, args, _) if args.is_empty() => {
+            add_typed_by_premises(module, &module.defs[*def].body, typed);
+        }
+        _ => {}
+    }
+}
+
+/// Collects the bound variables that a formula types.
+#[expect(clippy::wildcard_enum_match_arm, reason = "few formulas state a type")]
+fn typed_bound_variables(module: &Module, formula: &Expr, typed: &Symbols, into: &mut Vec<LocalId>) {
+    match &formula.kind {
+        ExprKind::And(items) => {
+            items.iter().for_each(|item| typed_bound_variables(module, item, typed, into))
+        }
+        ExprKind::In(element, set) | ExprKind::SubsetEq(element, set) if is_typed(module, set, typed) => {
+            if let ExprKind::Local(id, _) = element.kind {
+                into.push(id);
+            }
+        }
+        _ => {}
+    }
+}
+
+/// A set of constants and variables.
+#[derive(Clone, Default)]
+struct Symbols {
+    constants: BTreeSet<ConstantId>,
+    variables: BTreeSet<VariableId>,
+    /// The bound variables without a domain.
+    unbounded: BTreeSet<LocalId>,
+    /// The bound variables whose domain is missing or untyped.
+    untyped: BTreeSet<LocalId>,
+}
+
+impl Symbols {
+    /// The symbols that the formulas mention, directly or through definitions.
+    fn of<'f>(module: &Module, formulas: impl IntoIterator<Item = &'f Expr>) -> Self {
+        let mut reached = vec![false; module.defs.len()];
+        let mut symbols = Self::default();
+        for formula in formulas {
+            mark_mentioned(formula, &mut reached);
+            symbols.add_mentioned(formula);
+        }
+        mark_dependencies(module, &mut reached);
+        for (index, _) in reached.iter().enumerate().filter(|(_, reached)| **reached) {
+            symbols.add_mentioned(&module.defs[DefId::from_index(index)].body);
+        }
+        symbols
+    }
+
+    /// Records whether the domains of the binders are missing or untyped.
+    fn bind(&mut self, module: &Module, binders: &[Binder]) {
+        for binder in binders {
+            if binder.domain.is_none() {
+                self.unbounded.insert(binder.local);
+            }
+            if binder.domain.as_ref().is_some_and(|domain| is_typed(module, domain, self)) {
+                self.untyped.remove(&binder.local);
+            } else {
+                self.untyped.insert(binder.local);
+            }
+        }
+    }
+
+    fn len(&self) -> usize {
+        self.constants.len() + self.variables.len()
+    }
+
+    /// Marks a symbol as typed. `F(1)` does not type the operator `F`, but `F(x)` does if `x` is unbounded.
+    fn mark_typed(&mut self, expr: &Expr) {
+        let is_any = |arg: &Expr| matches!(arg.kind, ExprKind::Local(id, _) if self.unbounded.contains(&id));
+        if !matches!(&expr.kind, ExprKind::Constant(_, args) if !args.iter().all(is_any)) {
+            self.add(expr);
+        }
+    }
+
+    /// Adds `expr` if it is a constant or a variable.
+    #[expect(clippy::wildcard_enum_match_arm, reason = "two kinds are symbols")]
+    fn add(&mut self, expr: &Expr) {
+        match &expr.kind {
+            ExprKind::Constant(id, _) => {
+                self.constants.insert(*id);
+            }
+            ExprKind::Variable(id, _) => {
+                self.variables.insert(*id);
+            }
+            _ => {}
+        }
+    }
+
+    fn add_mentioned(&mut self, expr: &Expr) {
+        self.add(expr);
+        expr.kind.for_each_child(|child| self.add_mentioned(child));
+    }
+}
+
+/// The unknown sorts of the symbols that theorems mention. Unused definitions must not make these finite.
+pub(super) fn theorem_sorts(infer: &Infer<'_>, kept: &[usize]) -> Vec<SortVar> {
+    let module = infer.module;
+    let theorems = kept.iter().map(|position| &module.facts[*position]).filter(|fact| is_theorem(fact));
+    let symbols = Symbols::of(module, theorems.map(|fact| &fact.statement));
+    let mut leaves = IndexSet::new();
+    for id in &symbols.constants {
+        let (args, result) = &infer.constants[id.index()];
+        args.iter().chain([result]).for_each(|sort| infer.store.leaves(*sort, &mut leaves));
+    }
+    for id in &symbols.variables {
+        infer.store.leaves(infer.variables[id.index()], &mut leaves);
+    }
+    leaves.into_iter().filter(|leaf| *infer.store.node(*leaf) == Node::Free).collect()
+}
+
+/// Whether a sort is built from Booleans only, and so is finite.
+pub(super) fn is_boolean_sort(store: &Store, sort: SortVar) -> bool {
+    is_boolean_sort_within(store, sort, 0)
+}
+
+fn is_boolean_sort_within(store: &Store, sort: SortVar, depth: usize) -> bool {
+    let inner = |sort: &SortVar| is_boolean_sort_within(store, *sort, depth + 1);
+    depth < MAX_DEPTH
+        && match store.node(sort) {
+            Node::Bool => true,
+            Node::Set(element) => inner(element),
+            Node::Function(from, to) => inner(from) && inner(to),
+            Node::Tuple(parts) | Node::Literal(parts) => parts.iter().all(inner),
+            Node::Record(class) => {
+                store.shapes(*class).iter().flat_map(|shape| &shape.fields).all(|(_, field)| inner(field))
+            }
+            Node::Link(_) | Node::Free | Node::Error | Node::Int | Node::Str | Node::Uninterpreted(_) => {
+                false
+            }
+        }
+}
+
+/// Whether the first sort of a symbol is finite at a position where the second is unknown.
+fn is_narrower<'s>(global: (&'s Store, SortVar), isolated: (&'s Store, SortVar), depth: usize) -> bool {
+    let inner = |a: SortVar, b: SortVar| is_narrower((global.0, a), (isolated.0, b), depth + 1);
+    depth < MAX_DEPTH
+        && match (global.0.node(global.1), isolated.0.node(isolated.1)) {
+            (_, Node::Free) => is_boolean_sort(global.0, global.1),
+            (Node::Set(a), Node::Set(b)) => inner(*a, *b),
+            (Node::Function(a, b), Node::Function(c, d)) => inner(*a, *c) || inner(*b, *d),
+            (Node::Record(a), Node::Record(b)) => {
+                let fields =
+                    |store: &'s Store, class| store.shapes(class).iter().flat_map(|shape| &shape.fields);
+                fields(global.0, *a).any(|(name, a)| {
+                    fields(isolated.0, *b).any(|(other, b)| other.text == name.text && inner(*a, *b))
+                })
+            }
+            // A theorem that only selects components of a tuple infers a function for it.
+            (Node::Tuple(parts) | Node::Literal(parts), Node::Function(_, range)) => {
+                parts.iter().any(|part| inner(*part, *range))
+            }
+            (Node::Tuple(a) | Node::Literal(a), Node::Tuple(b) | Node::Literal(b)) => {
+                a.iter().zip(b).any(|(a, b)| inner(*a, *b))
+            }
+            (_, _) => false,
+        }
+}
+
+/// Whether the first sort of a symbol is a tuple, of fixed length, at a position where the second is a
+/// function.
+fn fixes_length(all: (&Store, SortVar), isolated: (&Store, SortVar), depth: usize) -> bool {
+    let inner = |a: SortVar, b: SortVar| fixes_length((all.0, a), (isolated.0, b), depth + 1);
+    depth < MAX_DEPTH
+        && match (all.0.node(all.1), isolated.0.node(isolated.1)) {
+            (Node::Tuple(_) | Node::Literal(_), Node::Function(..)) => true,
+            (Node::Set(a), Node::Set(b)) => inner(*a, *b),
+            (Node::Function(a, b), Node::Function(c, d)) => inner(*a, *c) || inner(*b, *d),
+            (Node::Tuple(a) | Node::Literal(a), Node::Tuple(b) | Node::Literal(b)) => {
+                a.iter().zip(b).any(|(a, b)| inner(*a, *b))
+            }
+            (_, _) => false,
+        }
+}
+
+fn mentions_boolean(store: &Store, sort: SortVar, depth: usize) -> bool {
+    let inner = |sort: &SortVar| mentions_boolean(store, *sort, depth + 1);
+    depth < MAX_DEPTH
+        && match store.node(sort) {
+            Node::Bool => true,
+            Node::Set(element) => inner(element),
+            Node::Function(from, to) => inner(from) || inner(to),
+            Node::Tuple(parts) | Node::Literal(parts) => parts.iter().any(inner),
+            Node::Record(class) => {
+                store.shapes(*class).iter().flat_map(|shape| &shape.fields).any(|(_, field)| inner(field))
+            }
+            Node::Link(_) | Node::Free | Node::Error | Node::Int | Node::Str | Node::Uninterpreted(_) => {
+                false
+            }
+        }
+}
+
+/// Infers sorts from only one theorem, the assumptions and the facts that its proof cites.
+fn infer_in_isolation<'a>(infer: &Infer<'a>, kept: &[usize], theorem: usize) -> Option<Infer<'a>> {
+    let module = infer.module;
+    let cited: &[usize] = match &module.facts[theorem].proof {
+        Proof::By(hints) => &hints.facts,
+        Proof::None | Proof::Omitted(_) | Proof::Structured(_) => &[],
+    };
+    let counts = |at: &&usize| **at == theorem || !is_theorem(&module.facts[**at]) || cited.contains(at);
+    let facts: Vec<&Fact> = kept.iter().filter(counts).map(|position| &module.facts[*position]).collect();
+    let mut reached = vec![false; module.defs.len()];
+    for fact in &facts {
+        mark_mentioned(&fact.statement, &mut reached);
+    }
+    mark_dependencies(module, &mut reached);
+    let mut infer = Infer::new(module, infer.is_partial);
+    define_all(&mut infer, &reached);
+    for fact in facts {
+        infer.fact(&fact.statement);
+    }
+    infer.solve_constraints();
+    // A theorem that is ambiguous in isolation keeps the sorts of the whole module.
+    infer.errors.is_empty().then_some(infer)
+}
+
+/// The implicit assumptions about sorts, each with the theorems that depend on it, and an error for each
+/// finite sort that a theorem borrows from another.
+pub(super) fn implicit_assumptions(
+    infer: &Infer<'_>,
+    kept: &[usize],
+) -> (Vec<ImplicitAssumption>, Vec<Diagnostic>) {
+    let module = infer.module;
+    let typed = typed_symbols(infer);
+    let mut found: Vec<ImplicitAssumption> = Vec::new();
+    let mut errors = Vec::new();
+    let is_theorem_at = |position: &usize| is_theorem(&module.facts[*position]);
+    let n_theorems = kept.iter().filter(|position| is_theorem_at(position)).count();
+    for (index, theorem) in kept.iter().copied().enumerate().filter(|(_, position)| is_theorem_at(position)) {
+        let fact = &module.facts[theorem];
+        let Symbols { constants: mentioned, variables, .. } = Symbols::of(module, [&fact.statement]);
+        let constant_formula = |infer: &Infer<'_>, id: ConstantId| {
+            let (args, result) = &infer.constants[id.index()];
+            constant_sort_formula(infer, &module.constants[id].name.text, args.len(), *result)
+        };
+        let variable_formula = |infer: &Infer<'_>, id: VariableId| {
+            sort_formula(infer, &module.variables[id].text, infer.variables[id.index()], 0)
+        };
+        let mut known = typed.clone();
+        add_typed_by_premises(module, &fact.statement, &mut known);
+        let is_untyped =
+            |id: &ConstantId| !known.constants.contains(id) && constant_formula(infer, *id).is_some();
+        let mut untyped: Vec<ConstantId> = mentioned.iter().copied().filter(is_untyped).collect();
+        remove_implied(module, &known, &mut untyped);
+        // In a temporal theorem, the specification determines the values of the variables.
+        let is_lemma = fact.statement.level < Level::Temporal;
+        let is_untyped = |id: &VariableId| {
+            is_lemma && !known.variables.contains(id) && variable_formula(infer, *id).is_some()
+        };
+        let of_state: Vec<VariableId> = variables.iter().copied().filter(is_untyped).collect();
+        let has_boolean = |id: &&ConstantId| mentions_boolean(&infer.store, infer.constants[id.index()].1, 0);
+        let boolean_constants: Vec<ConstantId> = mentioned.iter().filter(has_boolean).copied().collect();
+        if untyped.is_empty() && of_state.is_empty() && boolean_constants.is_empty() {
+            continue;
+        }
+        let isolated = if n_theorems > 1 { infer_in_isolation(infer, kept, theorem) } else { None };
+        let isolated = isolated.as_ref().unwrap_or(infer);
+        let constants = boolean_constants.iter().map(|id| {
+            let sorts = (infer.constants[id.index()].1, isolated.constants[id.index()].1);
+            let help = constant_formula(infer, *id).map(|stated| format!("write `ASSUME {stated}`"));
+            (&module.constants[*id].name.text, sorts, help, "an assumption")
+        });
+        let variables = of_state.iter().map(|id| {
+            let sorts = (infer.variables[id.index()], isolated.variables[id.index()]);
+            let help = variable_formula(infer, *id).map(|stated| format!("add the premise `{stated}`"));
+            (&module.variables[*id].text, sorts, help, "a premise")
+        });
+        for (name, (all, alone), help, remedy) in constants.chain(variables) {
+            if is_narrower((&infer.store, all), (&isolated.store, alone), 0) {
+                let message = format!("`{}` does not state that `{name}` is Boolean-valued", fact.name);
+                let help = help.unwrap_or_else(|| format!("write {remedy} that states the type of `{name}`"));
+                let error =
+                    Diagnostic::error(Code("borrowed-sort"), message, fact.span, "this theorem mentions it");
+                errors
+                    .push(error.because(infer.store.origin(all), "inferred from another theorem").help(help));
+            }
+        }
+        let of_constants = untyped.iter().map(|id| {
+            let (all, alone) = (infer.constants[id.index()].1, isolated.constants[id.index()].1);
+            // The proof uses the tuple length that another theorem determines.
+            let is_longer = fixes_length((&infer.store, all), (&isolated.store, alone), 0);
+            (
+                &module.constants[*id].name.text,
+                ImplicitAssumptionKind::Constant,
+                constant_formula(if is_longer { infer } else { isolated }, *id),
+            )
+        });
+        let of_state = of_state.iter().map(|id| {
+            (&module.variables[*id].text, ImplicitAssumptionKind::Variable, variable_formula(isolated, *id))
+        });
+        for (name, about, statement) in of_constants.chain(of_state) {
+            let Some(statement) = statement else { continue };
+            let is_same =
+                |known: &&mut ImplicitAssumption| known.name == *name && known.statement == statement;
+            if let Some(known) = found.iter_mut().find(is_same) {
+                known.theorems.push(index);
+            } else {
+                let name = name.clone();
+                found.push(ImplicitAssumption { name, about, statement, theorems: vec![index] });
+            }
+        }
+    }
+    indirect::add_sort_assumptions(infer, kept, &typed, &mut found);
+    (found, errors)
+}
+
+/// The record sorts in untyped constants, whose records may have fields that the module does not mention.
+pub(super) fn open_records(infer: &Infer<'_>) -> BTreeSet<ClassId> {
+    let typed = typed_symbols(infer);
+    let mut leaves = IndexSet::new();
+    for (id, _) in infer.module.constants.iter_enumerated().filter(|(id, _)| !typed.constants.contains(id)) {
+        infer.store.leaves(infer.constants[id.index()].1, &mut leaves);
+    }
+    let class = |leaf: &SortVar| match infer.store.node(*leaf) {
+        Node::Record(class) => Some(*class),
+        Node::Link(_)
+        | Node::Free
+        | Node::Error
+        | Node::Bool
+        | Node::Int
+        | Node::Str
+        | Node::Uninterpreted(_)
+        | Node::Set(_)
+        | Node::Function(..)
+        | Node::Tuple(_)
+        | Node::Literal(_) => None,
+    };
+    leaves.iter().filter_map(class).collect()
+}
+
+/// The formula that states the sort of a constant; `None` if the sort does not restrict its value.
+fn constant_sort_formula(infer: &Infer<'_>, name: &str, n_args: usize, result: SortVar) -> Option<String> {
+    if n_args == 0 {
+        return sort_formula(infer, name, result, 0);
+    }
+    let args: Vec<String> =
+        (1..=n_args).map(|position| bound_name(infer.module, &format!("x{position}"))).collect();
+    let args = args.join(", ");
+    let stated = sort_formula(infer, &format!("{name}({args})"), result, 0)?;
+    Some(format!("\\A {args} : {stated}"))
+}
+
+fn sort_formula(infer: &Infer<'_>, value: &str, sort: SortVar, depth: usize) -> Option<String> {
+    let store = &infer.store;
+    if depth >= MAX_DEPTH {
+        return None;
+    }
+    let of_part = |value: &str, sort: SortVar| sort_formula(infer, value, sort, depth + 1);
+    let joined = |parts: Vec<String>| (!parts.is_empty()).then(|| parts.join(" /\\ "));
+    if let Node::Set(element) = store.node(sort) {
+        if let Some(set) = set_of_sort(store, *element, depth) {
+            return Some(format!("{value} \\subseteq {set}"));
+        }
+        let name = bound_name(infer.module, ["x", "y", "z", "u", "v", "w"][depth]);
+        let quantified = format!("\\A {name} \\in {value} : {}", of_part(&name, *element)?);
+        // As a conjunct, the quantifier must not extend over the conjuncts after it.
+        return Some(if depth == 0 { quantified } else { format!("({quantified})") });
+    }
+    if let Some(set) = set_of_sort(store, sort, depth) {
+        return Some(format!("{value} \\in {set}"));
+    }
+    match store.node(sort) {
+        Node::Function(from, to) => {
+            let domain = format!("DOMAIN {value}");
+            let values = if let Some(set) = set_of_sort(store, *to, depth) {
+                format!("{value} \\in [{domain} -> {set}]")
+            } else {
+                let name = bound_name(infer.module, ["i", "j", "k", "l", "m", "n"][depth]);
+                let is_function = format!("{value} = [{name} \\in {domain} |-> {value}[{name}]]");
+                match of_part(&format!("{value}[{name}]"), *to) {
+                    Some(stated) => format!("{is_function} /\\ (\\A {name} \\in {domain} : {stated})"),
+                    None => is_function,
+                }
+            };
+            let arguments = set_of_sort(store, *from, depth).map(|set| format!("{domain} \\subseteq {set}"));
+            joined(std::iter::once(values).chain(arguments).collect())
+        }
+        Node::Tuple(parts) | Node::Literal(parts) => {
+            let names: Vec<String> =
+                (1..=parts.len()).map(|position| format!("{value}[{position}]")).collect();
+            let stated = names.iter().zip(parts).filter_map(|(name, part)| of_part(name, *part));
+            let whole = format!("{value} = <<{}>>", names.join(", "));
+            joined(std::iter::once(whole).chain(stated).collect())
+        }
+        Node::Record(class) => {
+            // For records of several shapes, the user has to state the type.
+            let [shape] = store.shapes(*class) else { return None };
+            let names: Vec<String> =
+                shape.fields.iter().map(|(name, _)| format!("\"{}\"", name.text)).collect();
+            let whole = format!("{{{}}} \\subseteq DOMAIN {value}", names.join(", "));
+            let stated = shape
+                .fields
+                .iter()
+                .filter_map(|(name, field)| of_part(&format!("{value}.{}", name.text), *field));
+            joined(std::iter::once(whole).chain(stated).collect())
+        }
+        Node::Link(_)
+        | Node::Free
+        | Node::Error
+        | Node::Uninterpreted(_)
+        | Node::Bool
+        | Node::Int
+        | Node::Str
+        | Node::Set(_) => None,
+    }
+}
+
+/// `wanted`, extended until the module does not declare it: TLA+ forbids shadowing.
+fn bound_name(module: &Module, wanted: &str) -> String {
+    let is_declared = |name: &str| {
+        module.constants.iter().any(|constant| constant.name.text == name)
+            || module.variables.iter().any(|variable| variable.text == name)
+            || module.defs.iter().any(|def| def.name.split('!').next() == Some(name))
+            || module.facts.iter().any(|fact| fact.name == name)
+    };
+    let mut name = wanted.to_owned();
+    while is_declared(&name) {
+        name.push('_');
+    }
+    name
+}
+
+/// The set of all values of a sort, in TLA+ syntax, if it can be written.
+fn set_of_sort(store: &Store, sort: SortVar, depth: usize) -> Option<String> {
+    let inner = |sort: &SortVar| set_of_sort(store, *sort, depth + 1);
+    if depth >= MAX_DEPTH {
+        return None;
+    }
+    match store.node(sort) {
+        Node::Bool => Some("BOOLEAN".to_owned()),
+        Node::Int => Some("Int".to_owned()),
+        Node::Str => Some("STRING".to_owned()),
+        Node::Set(element) => inner(element).map(|set| format!("SUBSET {set}")),
+        // TLA+ has no product of one set: `(BOOLEAN)` would be the Booleans themselves.
+        Node::Tuple(parts) | Node::Literal(parts) if parts.len() > 1 => {
+            let sets: Option<Vec<String>> = parts.iter().map(inner).collect();
+            sets.map(|sets| format!("({})", sets.join(" \\X ")))
+        }
+        Node::Link(_)
+        | Node::Free
+        | Node::Error
+        | Node::Uninterpreted(_)
+        | Node::Function(..)
+        | Node::Tuple(_)
+        | Node::Literal(_)
+        | Node::Record(_) => None,
+    }
+}

@@ -1,0 +1,66 @@
+//! The sort assumptions of facts that the root module's theorems use: assumptions, and theorems of extended
+//! modules.
+//!
+//! With `ASSUME N \in Int => P`, the sorted reading proves `P` outright. That needs `N \in Int`, although `P`
+//! does not mention `N`.
+
+use super::{
+    Infer, Symbols, add_typed_by_premises, constant_sort_formula, infer_in_isolation, is_theorem,
+    remove_implied,
+};
+use crate::ids::Id;
+use crate::typed::{ConstantId, ImplicitAssumption, ImplicitAssumptionKind};
+
+/// Adds these facts to the sort assumptions in `found`, or adds new ones. `typed` are the constants of known
+/// type.
+pub(super) fn add_sort_assumptions(
+    infer: &Infer<'_>,
+    kept: &[usize],
+    typed: &Symbols,
+    found: &mut Vec<ImplicitAssumption>,
+) {
+    let module = infer.module;
+    let sort_assumption = |infer: &Infer<'_>, id: ConstantId| {
+        let (args, result) = &infer.constants[id.index()];
+        constant_sort_formula(infer, &module.constants[id].name.text, args.len(), *result)
+    };
+    for (index, position) in kept.iter().enumerate() {
+        let fact = &module.facts[*position];
+        if fact.root && is_theorem(fact) {
+            continue;
+        }
+        let mut known = typed.clone();
+        if is_theorem(fact) {
+            add_typed_by_premises(module, &fact.statement, &mut known);
+        }
+        // `NEW F(_)` is bound by the fact itself.
+        let is_bound = |id: &ConstantId| {
+            let declared = module.constants[*id].name.span;
+            declared.file == fact.span.file && declared.start >= fact.span.start
+        };
+        let mut untyped: Vec<ConstantId> =
+            Symbols::of(module, [&fact.statement]).constants.into_iter().collect();
+        untyped.retain(|id| {
+            !known.constants.contains(id) && !is_bound(id) && sort_assumption(infer, *id).is_some()
+        });
+        remove_implied(module, &known, &mut untyped);
+        if untyped.is_empty() {
+            continue;
+        }
+        let by_itself = infer_in_isolation(infer, kept, *position);
+        for id in untyped {
+            let Some(statement) = sort_assumption(by_itself.as_ref().unwrap_or(infer), id) else { continue };
+            let name = module.constants[id].name.text.clone();
+            match found.iter_mut().find(|known| known.name == name && known.statement == statement) {
+                Some(known) if known.theorems.contains(&index) => {}
+                Some(known) => known.theorems.push(index),
+                None => found.push(ImplicitAssumption {
+                    name,
+                    about: ImplicitAssumptionKind::Constant,
+                    statement,
+                    theorems: vec![index],
+                }),
+            }
+        }
+    }
+}

@@ -1,0 +1,52 @@
+//! The enumerated values of the machine-readable reports, as their JSON schemas list them.
+//!
+//! Invariant: reports contain only listed values; tests validate reports against the schema.
+
+use serde_json::{Value, json};
+
+/// Severities of a diagnostic.
+pub const SEVERITIES: &[&str] = &["error", "warning", "note"];
+/// Statuses of a theorem.
+pub const THEOREM_STATUSES: &[&str] =
+    &["proved", "partial", "refuted", "failed", "no-proof", "blocked", "assumed", "vacuous", "not-selected"];
+/// Kinds of obligation.
+pub const KINDS: &[&str] = &[
+    "initiation",
+    "consecution",
+    "simulation",
+    "continuity",
+    "implication",
+    "induction",
+    "termination",
+    "vacuity",
+];
+/// Verdicts of an obligation.
+pub const VERDICTS: &[&str] =
+    &["proved", "blocked", "refuted", "possible-counterexample", "undecided", "failed"];
+/// Reasons why an obligation is undecided.
+pub const REASONS: &[&str] =
+    &["resource-limit", "timeout", "memory", "gave-up", "interrupted", "solver-died"];
+/// Methods by which an obligation is proved.
+pub const PROOF_METHODS: &[&str] = &["frame", "increment", "rewriting", "Z3"];
+/// Verdicts of a vacuity check.
+pub const VACUITY: &[&str] = &["no-contradiction-found", "contradictory", "not-checked", "not-selected"];
+/// Results of rechecking obligations that decomposition closed.
+pub const RECHECK_RESULTS: &[&str] =
+    &["confirmed", "confirmed-of-old", "not-confirmed", "disagreement", "failed"];
+/// Results of the reachability search for a counterexample.
+pub const REACHABILITY_RESULTS: &[&str] = &["violated", "reached", "never", "not-met", "unknown"];
+
+/// Results of a check of `paxprove vacuity`.
+pub const VACUITY_RESULTS: &[&str] =
+    &["witnessed", "fine", "none-found", "found", "found-already", "not-settled"];
+/// Results of a cross-check with a second solver.
+pub const CROSS_CHECK_RESULTS: &[&str] = &["agreed", "gave-up", "disagreed", "stopped"];
+/// Ways in which a state-space search ends.
+pub const SEARCH_ENDS: &[&str] = &["exhausted", "walked", "limited", "violated", "failed"];
+/// Limits that can stop a state-space search early.
+pub const LIMITS: &[&str] = &["states", "depth", "time", "memory", "interrupted"];
+
+/// The given values and `null`, as the `enum` list of a schema.
+pub fn nullable_enum(words: &[&str]) -> Value {
+    words.iter().map(|word| json!(word)).chain([Value::Null]).collect()
+}

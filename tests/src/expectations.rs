@@ -1,0 +1,156 @@
+//! Annotated examples: modules whose comments state the expected result of each theorem.
+//!
+//! `\* proved: A, B` names theorems that must be proved, `\* not proved: C` false ones, `\* undecided: D`
+//! true ones that the prover cannot prove, and `\* vacuous: E` those with contradictory premises.
+//! `\* refused: code` names a diagnostic that rejects the module. Unless the module is rejected, every
+//! theorem must be annotated. A block without a header is the body of a module that extends `Integers`.
+
+use engine::driver::Run;
+use engine::verdict::TheoremStatus;
+
+use crate::{Setup, prove, read, render_run, root, shared_cache};
+
+/// A small budget for runs with theorems that must not be proved. The other runs use the default budget.
+const RLIMIT: u32 = 400_000;
+
+/// The expected results of an example.
+pub struct Expectations {
+    /// Theorems that must be proved.
+    pub proved: Vec<String>,
+    /// Theorems that must not be proved.
+    pub not_proved: Vec<String>,
+    /// Codes of the errors that must reject the module.
+    pub refused: Vec<String>,
+}
+
+/// Parses the annotations in an example's comments.
+pub fn parse_expectations(block: &str) -> Expectations {
+    let named = |marks: &[&str]| -> Vec<String> {
+        let lines = block.lines().filter_map(|line| line.trim().strip_prefix("\\* "));
+        lines
+            .filter_map(|line| line.split_once(": "))
+            .filter(|(mark, _)| marks.contains(mark))
+            .flat_map(|(_, names)| names.split(", "))
+            .map(|name| name.trim().to_owned())
+            .collect()
+    };
+    Expectations {
+        proved: named(&["proved"]),
+        not_proved: named(&["not proved", "undecided", "vacuous"]),
+        refused: named(&["refused"]),
+    }
+}
+
+/// The module of an example; one without a header extends `Integers`.
+pub fn module(block: &str) -> String {
+    if block.contains("---- MODULE") {
+        return block.to_owned();
+    }
+    format!("---- MODULE Example ----\nEXTENDS Integers\n{block}====\n")
+}
+
+/// The block without the theorems of these names, and without their proofs.
+fn without_theorems(block: &str, names: &[String]) -> String {
+    let mut out = String::new();
+    let mut is_dropped = false;
+    for line in block.lines() {
+        let is_continuation = [" ", "PROOF", "BY ", "<"].iter().any(|start| line.starts_with(start));
+        is_dropped = (is_dropped && is_continuation)
+            || ["LEMMA ", "THEOREM "].iter().any(|keyword| {
+                let name = line.strip_prefix(keyword).and_then(|rest| rest.split_once(" =="));
+                name.is_some_and(|(name, _)| names.iter().any(|dropped| dropped == name))
+            });
+        if !is_dropped {
+            out.push_str(line);
+            out.push('\n');
+        }
+    }
+    out
+}
+
+/// The diagnostics that reject a module.
+struct Refusal {
+    codes: Vec<String>,
+    rendered: String,
+}
+
+/// Proves an example, with the default budget unless `rlimit` is given.
+pub fn run(block: &str, rlimit: Option<u32>) -> Run {
+    prove(
+        read("Example.pax", &module(block), &[root().join("stdlib"), root().join("tests/soundness/modules")]),
+        &Setup { rlimit, cache: Some(shared_cache()), ..Setup::default() },
+    )
+}
+
+/// Returns the name and status of each theorem.
+fn theorem_statuses(block: &str, rlimit: Option<u32>) -> Result<Vec<(String, TheoremStatus)>, Refusal> {
+    let run = run(block, rlimit);
+    if run.front.has_errors() {
+        let codes = run.front.diagnostics.iter().map(|diagnostic| diagnostic.code.0.to_owned()).collect();
+        return Err(Refusal { codes, rendered: render_run(&run) });
+    }
+    let verdicts = run.proof.iter().flat_map(|proof| proof.verdicts.theorems.iter());
+    let plans = run.front.decomposition.iter().flat_map(|decomposition| &decomposition.tree.theorems);
+    let refusals: Vec<String> = plans
+        .clone()
+        .filter_map(|plan| plan.rejection.as_ref())
+        .map(|refused| refused.code.0.to_owned())
+        // This concerns one theorem, which counts as not proved.
+        .filter(|code| code != "no-next-value")
+        .collect();
+    if !refusals.is_empty() {
+        return Err(Refusal { codes: refusals, rendered: render_run(&run) });
+    }
+    Ok(plans.map(|plan| plan.name.clone()).zip(verdicts.map(|verdict| verdict.status.clone())).collect())
+}
+
+/// Lists the differences between a block's expected and actual results.
+///
+/// False theorems are attempted together, to check that proofs from other false theorems do not count, and
+/// then one at a time, so that the others cannot hide an unsound proof.
+pub fn problems(block: &str) -> Vec<String> {
+    let expected = parse_expectations(block);
+    if !expected.refused.is_empty() {
+        let codes =
+            theorem_statuses(block, Some(RLIMIT)).err().map(|refusal| refusal.codes).unwrap_or_default();
+        let missing = expected.refused.iter().filter(|code| !codes.contains(code));
+        return missing.map(|code| format!("expected `{code}`, found {codes:?}")).collect();
+    }
+    let mut problems = Vec::new();
+    let mut compare = |block: &str, rlimit: Option<u32>| match theorem_statuses(block, rlimit) {
+        Ok(found) => {
+            for (name, status) in &found {
+                if expected.not_proved.contains(name) && *status == TheoremStatus::Proved {
+                    problems.push(format!("`{name}` must not be proved"));
+                } else if !expected.not_proved.contains(name) && !expected.proved.contains(name) {
+                    problems.push(format!("`{name}` has no annotation"));
+                }
+            }
+            found
+        }
+        Err(refusal) => {
+            problems.push(format!("the module is refused:\n{}", refusal.rendered));
+            Vec::new()
+        }
+    };
+    let together = compare(block, Some(RLIMIT));
+    for name in &expected.not_proved {
+        let others: Vec<String> =
+            expected.not_proved.iter().filter(|other| *other != name).cloned().collect();
+        compare(&without_theorems(block, &others), Some(RLIMIT));
+    }
+    let only_true = compare(&without_theorems(block, &expected.not_proved), None);
+    for name in &expected.proved {
+        match only_true.iter().find(|(found, _)| found == name) {
+            Some((_, TheoremStatus::Proved)) => {}
+            Some((_, status)) => problems.push(format!("`{name}`: {status:?}")),
+            None => problems.push(format!("there is no theorem `{name}`")),
+        }
+    }
+    for name in &expected.not_proved {
+        if !together.iter().any(|(found, _)| found == name) {
+            problems.push(format!("there is no theorem `{name}`"));
+        }
+    }
+    problems
+}

@@ -1,0 +1,175 @@
+//! The well-definedness conditions that are left for the solver, and the link from each obligation to its
+//! term.
+
+use std::collections::BTreeMap;
+
+use lang::ids::Id;
+use lang::sort::Sort;
+use lang::typed::{Binder, Expr, ExprKind, Quantifier};
+
+use crate::action::{Branch, Step};
+use crate::decompose::facts::is_constant;
+use crate::decompose::step_context::tier;
+use crate::decompose::tree_builder::TreeBuilder;
+use crate::obligation::{Hypothesis, ObligationIdx, Remedy, UndefinedTerm};
+use crate::program::Program;
+use crate::rewrite::{Known, rewrite};
+use crate::well_definedness::{Condition, Shapes};
+use crate::{expr, print};
+
+/// The conjuncts that remain to be proved, each with the well-definedness condition that it comes from.
+#[derive(Default)]
+pub(in crate::decompose) struct OpenConditions(Vec<(Expr, Option<Condition>)>);
+
+impl OpenConditions {
+    /// Keeps the conditions that neither record tags nor rewriting close.
+    pub(super) fn new(program: &Program, shapes: &Shapes, known: &Known, conditions: Vec<Condition>) -> Self {
+        Self::of(conditions, |formula| {
+            Some(shapes.simplify_requirement(program, formula, &[]))
+                .filter(|left| !is_closed(program, known, left))
+        })
+    }
+
+    /// Like [`Self::new`], in the context of a step.
+    pub(super) fn in_step(step: &Step<'_>, shapes: &Shapes, conditions: Vec<Condition>) -> Self {
+        let program = step.program;
+        Self::of(conditions, |formula| {
+            let left = shapes.simplify_requirement(program, formula, &step.branch.guards);
+            let forward =
+                if expr::mentions_next(program, &left) { step.substitute_next(&left) } else { left.clone() };
+            (!is_closed(program, step.known, &forward)).then_some(left)
+        })
+    }
+
+    fn of(conditions: Vec<Condition>, left_of: impl Fn(&Expr) -> Option<Expr>) -> Self {
+        let mut open = Vec::new();
+        for condition in conditions {
+            let parts = left_of(&condition.formula()).map_or_else(Vec::new, |left| expr::conjuncts(&left));
+            open.extend(parts.into_iter().map(|part| (part, Some(condition.clone()))));
+        }
+        // `FALSE` absorbs the other conjuncts.
+        match open.iter().position(|(part, _)| expr::is_bool(part, false)) {
+            Some(position) => Self(vec![open.swap_remove(position)]),
+            None => Self(open),
+        }
+    }
+
+    /// Adds formulas that do not belong to a single term.
+    pub(super) fn extend(&mut self, formulas: &[Expr]) {
+        let parts = formulas.iter().flat_map(expr::conjuncts).filter(|part| !expr::is_bool(part, true));
+        self.0.extend(parts.map(|part| (part, None)));
+    }
+
+    pub(super) fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
+    /// Returns the conjunction of all open formulas; `None` if there are none.
+    pub(in crate::decompose) fn formula(&self) -> Option<Expr> {
+        let span = self.0.first()?.0.span;
+        Some(expr::and(self.0.iter().map(|(part, _)| part.clone()), span))
+    }
+
+    /// Attaches the term and a suggested fix to each obligation that [`Self::formula`] was split into. The
+    /// obligations are below `path`, numbered by conjunct.
+    pub(super) fn annotate_obligations(
+        &self,
+        program: &Program,
+        out: &mut TreeBuilder,
+        path: &str,
+        obligations: &[ObligationIdx],
+        branch: Option<&Branch>,
+    ) {
+        for idx in obligations {
+            let obligation = &mut out.tree.obligations[*idx];
+            let segments = obligation.id.strip_prefix(path).unwrap_or_default();
+            let number = segments.split(['.', '#']).nth(1).and_then(|it| it.parse::<usize>().ok());
+            let entry = match self.0.as_slice() {
+                [only] => Some(only),
+                several => number.and_then(|number| several.get(number.checked_sub(1)?)),
+            };
+            // A state that falsifies a well-definedness condition does not refute the theorem.
+            obligation.original = None;
+            obligation.undefined = Some(match entry.and_then(|(_, condition)| condition.as_ref()) {
+                Some(condition) => {
+                    obligation.span = condition.term.span;
+                    if matches!(condition.term.kind, ExprKind::Choose(..)) {
+                        postpone_choices(program, &mut obligation.hypotheses);
+                    }
+                    describe_undefined_term(program, condition, branch)
+                }
+                None => UndefinedTerm { term: None, remedy: None },
+            });
+        }
+    }
+}
+
+/// Moves the facts that mention a `CHOOSE` to the last tier. They rarely show that a choice has a witness,
+/// and the definition of a maximum causes a matching loop that produces ever greater members.
+fn postpone_choices(program: &Program, hypotheses: &mut [Hypothesis]) {
+    let mut has_choice: Vec<bool> = Vec::new();
+    let mentions_choice = |e: &Expr, has_choice: &[bool]| {
+        expr::any(e, &mut |node| match &node.kind {
+            ExprKind::Choose(..) => true,
+            ExprKind::Apply(operator, ..) => has_choice.get(operator.index()) == Some(&true),
+            _ => false,
+        })
+    };
+    for operator in &program.module.operators {
+        has_choice.push(mentions_choice(&operator.body, &has_choice));
+    }
+    for hypothesis in hypotheses.iter_mut().filter(|it| it.tier > tier::NEAR) {
+        if mentions_choice(&hypothesis.formula, &has_choice) {
+            hypothesis.tier = tier::REMOTE;
+        }
+    }
+}
+
+fn describe_undefined_term(
+    program: &Program,
+    condition: &Condition,
+    branch: Option<&Branch>,
+) -> UndefinedTerm {
+    let term = Some(print::formula(program, &condition.term));
+    if condition.is_untyped() {
+        return UndefinedTerm { term, remedy: None };
+    }
+    let closed = branch.map_or_else(
+        || condition.clone(),
+        |branch| condition.clone().in_branch(&branch.params, &branch.guards),
+    );
+    let conjunct = closed.conjunct(program);
+    let text = print::formula(program, &conjunct);
+    let remedy = if expr::mentions_next(program, &conjunct) {
+        Remedy::Guard(print::formula(program, &condition.conjunct(program)))
+    } else if is_constant(program, &conjunct) {
+        Remedy::Assumption(text)
+    } else {
+        Remedy::Invariant(text)
+    };
+    UndefinedTerm { term, remedy: Some(remedy) }
+}
+
+fn is_closed(program: &Program, known: &Known, formula: &Expr) -> bool {
+    expr::is_bool(&rewrite(program, known, formula), true) || is_met_by_empty_set(program, known, formula)
+}
+
+/// Whether the conclusion of a formula is an existential over sets with the empty set as a witness, which
+/// solvers do not try.
+fn is_met_by_empty_set(program: &Program, known: &Known, formula: &Expr) -> bool {
+    match &formula.kind {
+        ExprKind::Implies(_, conclusion) => is_met_by_empty_set(program, known, conclusion),
+        ExprKind::Quantifier(Quantifier::Exists, binders, body) => {
+            let [Binder { local, domain: Some(domain) }] = binders.as_slice() else { return false };
+            let sort = program.sort_of(*local);
+            if !matches!(sort, Sort::Set(_)) {
+                return false;
+            }
+            let empty = Expr::new(ExprKind::SetEnum(Vec::new()), sort, formula.span);
+            let chosen = expr::substitute(program, body, &BTreeMap::from([(*local, empty.clone())]));
+            let holds = expr::and([expr::is_in(&empty, domain), chosen], formula.span);
+            expr::is_bool(&rewrite(program, known, &holds), true)
+        }
+        _ => false,
+    }
+}

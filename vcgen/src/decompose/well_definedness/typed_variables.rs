@@ -1,0 +1,276 @@
+//! Determines which variables of a specification are typed: their values belong to their sorts in every
+//! reachable state.
+//!
+//! After `Next == x' = x + 1`, another variable `y` may have any value. The typed variables are the greatest
+//! set such that the initial predicate and every step give each of them a value built from typed variables.
+//! The submodule `actions` proves that these values are well defined. A theorem that depends on the sort of
+//! an untyped variable is rejected.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::rc::Rc;
+
+use lang::diag::{Code, Diagnostic};
+use lang::source::Span;
+use lang::typed::{Expr, ExprKind, Time, VariableId};
+
+use super::cone::{Cone, with_always};
+use super::{state_conditions, states_tautology};
+use crate::action::{Branch, branches};
+use crate::alpha::Key;
+use crate::decompose::consecution::{STUTTER, branches_with_stuttering};
+use crate::decompose::property::Property;
+use crate::decompose::specification::Specification;
+use crate::expr;
+use crate::program::Program;
+use crate::well_definedness::{Analysis, BranchWalk, Condition, Demand};
+
+/// A cache of the variable types of each specification.
+#[derive(Default)]
+pub(crate) struct VariableTypesCache {
+    known: Vec<(Key, Rc<VariableTypes>)>,
+    /// Whether a theorem is rejected while some variable holds an unbounded `CHOOSE`, so that an implicit
+    /// assumption about its sort may help.
+    pub(crate) needs_choice_sorts: bool,
+    /// Warnings about actions that leave a variable unspecified.
+    pub(crate) warnings: Vec<Diagnostic>,
+}
+
+impl VariableTypesCache {
+    pub(super) fn types_of(&mut self, program: &Program, specification: &Specification) -> Rc<VariableTypes> {
+        if let Some((_, types)) = self.known.iter().find(|(key, _)| *key == specification.key) {
+            return Rc::clone(types);
+        }
+        let types = Rc::new(VariableTypes::of(program, specification));
+        self.warnings.extend(types.warnings(program, specification));
+        self.known.push((specification.key.clone(), Rc::clone(&types)));
+        types
+    }
+
+    /// Returns an error if a theorem, or a guard that it depends on, needs the sort of an untyped variable.
+    pub(crate) fn rejection(
+        &mut self,
+        program: &Program,
+        index: usize,
+        property: &Property,
+    ) -> Option<Diagnostic> {
+        let specification = property.specification()?;
+        let types = self.types_of(program, specification);
+        if types.untyped.is_empty() || states_tautology(program, property) {
+            return None;
+        }
+        let analysis = types.analysis(program, specification);
+        let mut conditions = state_conditions(&analysis, property);
+        if let Property::Refinement { init, simulated, .. } = property {
+            conditions.extend(analysis.conditions(init, Demand::Goal));
+            conditions.extend(
+                simulated.iter().flat_map(|it| analysis.goal_conditions(&it.binders, &[], &it.action)),
+            );
+        }
+        let cone = types.cone(program, property);
+        let relevant = types.steps().filter(|branch| cone.is_changed_by(branch));
+        conditions.extend(relevant.flat_map(|branch| analysis.branch(branch).guard_conditions().0));
+        let mut needed = conditions.iter().filter_map(Condition::untyped_variable);
+        let (variable, _) = needed.find(|(id, _)| types.untyped.contains_key(id))?;
+        self.needs_choice_sorts |= types.untyped.values().any(|cause| cause.is_out_of_sort);
+        let fact = &program.module.facts[index];
+        types.untyped_variable_error(program, &fact.name, fact.span, variable)
+    }
+}
+
+/// The untyped variables of a specification.
+#[derive(Default)]
+pub(super) struct VariableTypes {
+    untyped: BTreeMap<VariableId, UntypedCause>,
+    initial: Vec<NamedBranch>,
+    /// The branches of each `[][A]_v`.
+    next: Vec<Vec<NamedBranch>>,
+}
+
+/// Why a variable may have any value.
+#[derive(Clone, Debug)]
+struct UntypedCause {
+    /// A description of the responsible action, for use as the subject of a message.
+    action: String,
+    span: Span,
+    /// The untyped variable that its value is built from, if any.
+    from: Option<VariableId>,
+    /// Whether the variable is assigned, but to a value that need not belong to its sort.
+    is_out_of_sort: bool,
+}
+
+struct NamedBranch {
+    name: String,
+    branch: Branch,
+}
+
+impl VariableTypes {
+    fn of(program: &Program, specification: &Specification) -> Self {
+        let span = specification.init.first().or(specification.next.first().map(|(action, _)| action));
+        let Some(span) = span.map(|part| part.span) else { return Self::default() };
+        let init = expr::prime(program, &expr::and(specification.init.iter().cloned(), span));
+        let initial = branches(program, &init).into_iter();
+        let initial = initial.map(|branch| NamedBranch { name: "the initial predicate".to_owned(), branch });
+        let mut types = Self { initial: initial.collect(), ..Self::default() };
+        for (action, subscript) in &specification.next {
+            let name = |branch: &Branch| match (&action.kind, branch.name.as_str()) {
+                (_, STUTTER) => "a stuttering step".to_owned(),
+                (ExprKind::Apply(operator, _, _), "next") => {
+                    format!("`{}`", program.module.operators[*operator].name)
+                }
+                (_, "next") => "the next-state action".to_owned(),
+                (_, name) => format!("`{name}`"),
+            };
+            let named = |branch: &Branch| NamedBranch {
+                name: name(branch),
+                branch: with_always(program, specification, branch),
+            };
+            types.next.push(branches_with_stuttering(program, action, subscript).iter().map(named).collect());
+        }
+        loop {
+            let found = types.newly_untyped(&types.analysis(program, specification), program);
+            if found.is_empty() {
+                return types;
+            }
+            types.untyped.extend(found);
+        }
+    }
+
+    /// Returns the well-definedness analysis for formulas about the reachable states.
+    pub(super) fn analysis<'p>(&self, program: &'p Program, specification: &Specification) -> Analysis<'p> {
+        Analysis::new(program, self.untyped.keys().copied().collect(), &specification.always)
+    }
+
+    pub(super) fn is_typed(&self, variable: VariableId) -> bool {
+        !self.untyped.contains_key(&variable)
+    }
+
+    /// Returns the branches of all steps, with the conjuncts `[]P` of the specification as extra guards.
+    pub(super) fn steps(&self) -> impl Iterator<Item = &Branch> {
+        self.next.iter().flatten().map(|named| &named.branch)
+    }
+
+    /// Returns the cone of influence of a property.
+    pub(super) fn cone(&self, program: &Program, property: &Property) -> Cone {
+        Cone::of(program, &property.variables(program), &self.steps().collect::<Vec<_>>())
+    }
+
+    /// Performs one iteration of the fixed point: returns the remaining variables that are untyped even if
+    /// all remaining variables are typed in the pre-state.
+    fn newly_untyped(
+        &self,
+        analysis: &Analysis<'_>,
+        program: &Program,
+    ) -> BTreeMap<VariableId, UntypedCause> {
+        let causes = |branches: &Vec<NamedBranch>| {
+            let mut causes = BTreeMap::new();
+            for named in branches.iter().filter(|named| !named.branch.guards.iter().any(is_never)) {
+                let mut walk = analysis.branch(&named.branch);
+                for id in
+                    program.module.variables.ids().filter(|id| self.is_typed(*id) && !named.branch.keeps(*id))
+                {
+                    if let Some(cause) = untyped_cause(&mut walk, named, id) {
+                        causes.entry(id).or_insert(cause);
+                    }
+                }
+            }
+            causes
+        };
+        // A step satisfies every `[A]_v`, so a value from one of them suffices.
+        let of_steps = self.next.iter().map(causes).reduce(|mut first, other| {
+            first.retain(|id, _| other.contains_key(id));
+            first
+        });
+        of_steps.unwrap_or_default().into_iter().chain(causes(&self.initial)).collect()
+    }
+
+    /// Returns a warning for each variable that the specification mentions and that an action leaves
+    /// unspecified.
+    fn warnings(&self, program: &Program, specification: &Specification) -> Vec<Diagnostic> {
+        let mut read = BTreeSet::new();
+        let actions = specification.next.iter().flat_map(|(action, subscript)| [action, subscript]);
+        for part in specification.init.iter().chain(actions) {
+            expr::reads(program, part, Time::Now, &mut read);
+            expr::reads(program, part, Time::Next, &mut read);
+        }
+        let roots =
+            self.untyped.iter().filter(|(variable, cause)| cause.from.is_none() && read.contains(variable));
+        roots.map(|(variable, cause)| cause.diagnostic(program, *variable).warning()).collect()
+    }
+
+    /// Builds the error for a theorem that needs the sort of an untyped variable.
+    fn untyped_variable_error(
+        &self,
+        program: &Program,
+        theorem: &str,
+        at: Span,
+        needed: VariableId,
+    ) -> Option<Diagnostic> {
+        let mut variable = needed;
+        let mut cause = self.untyped.get(&needed)?;
+        while let Some(from) = cause.from {
+            (variable, cause) = (from, self.untyped.get(&from)?);
+        }
+        let name = &program.module.variables[needed].name;
+        let because = cause.diagnostic(program, variable);
+        let source = &program.module.variables[variable].name;
+        let message = if variable == needed {
+            format!("`{theorem}` depends on `{name}`, which may have any value")
+        } else {
+            format!(
+                "`{theorem}` depends on `{name}`, which is computed from `{source}`, a variable that may have any value"
+            )
+        };
+        let mut refusal = Diagnostic::error(because.code, message, at, "cannot be proved")
+            .because(because.primary.span, because.message);
+        refusal.help = because.help;
+        Some(refusal)
+    }
+}
+
+impl UntypedCause {
+    fn diagnostic(&self, program: &Program, variable: VariableId) -> Diagnostic {
+        let name = &program.module.variables[variable].name;
+        let Self { action, span, from: _, is_out_of_sort } = self;
+        if *is_out_of_sort {
+            let message = format!("{action} gives `{name}` a value that may be outside its sort");
+            return Diagnostic::error(Code("no-next-value"), message, *span, "assigns an unbounded `CHOOSE`")
+                .help("use a value of the same sort: a string such as \"none\", a number such as -1, or an element of a constant set");
+        }
+        let message = format!("{action} leaves `{name}` unspecified");
+        Diagnostic::error(
+            Code("no-next-value"),
+            message,
+            *span,
+            format!("`{name}` may have any value after this"),
+        )
+        .help(format!("add `UNCHANGED {name}`, or specify `{name}'`"))
+    }
+}
+
+/// Returns the reason why a branch leaves a variable untyped, if it does.
+fn untyped_cause(
+    walk: &mut BranchWalk<'_>,
+    named: &NamedBranch,
+    variable: VariableId,
+) -> Option<UntypedCause> {
+    let cause = |from, is_out_of_sort| {
+        Some(UntypedCause { action: named.name.clone(), span: named.branch.span, from, is_out_of_sort })
+    };
+    if !walk.gives_value(variable) {
+        return cause(None, false);
+    }
+    let conditions = walk.value_conditions(variable, Demand::Defined);
+    match conditions.iter().find_map(Condition::untyped_variable) {
+        Some((from, Time::Now)) => cause(Some(from), false),
+        Some((_, Time::Next)) => cause(None, false),
+        None if conditions.iter().any(Condition::is_impossible) => cause(None, true),
+        None => None,
+    }
+}
+
+/// Whether a guard is `FALSE`, or is the value of a `CASE` without a true guard. The well-definedness
+/// obligations of the guards show that the latter is never reached.
+pub(super) fn is_never(guard: &Expr) -> bool {
+    expr::is_bool(guard, false)
+        || matches!(&guard.kind, ExprKind::Choose(binder, body) if binder.domain.is_none() && expr::is_bool(body, false))
+}
