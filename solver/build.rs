@@ -3,7 +3,7 @@
 //! There are three methods, and the error message of each names the other two: the prebuilt library of the
 //! pinned version (the default), a static build from source (`vendored`), or the library that pkg-config
 //! finds (`system-z3`). The prebuilt library is stored in the user's data folder. A program installed by
-//! `cargo install` loads it from there on every start, so it must outlive both `target/` and the user's cache.
+//! `cargo install` loads it from there on every start, so it must outlive `target/` and the user's cache.
 
 use std::env;
 use std::ffi::OsString;
@@ -126,8 +126,8 @@ fn fetch(folder: &Path, system: &str, machine: &str, cached: Option<PathBuf>) ->
     }
 }
 
-/// Adds the library's folder to the linker's search path through a symlink in `OUT_DIR`, because Cargo puts only
-/// folders below the target folder on the run-time library path of tests and `cargo run`.
+/// Adds the library's folder to the linker's search path through a symlink in `OUT_DIR`, because Cargo puts
+/// only folders below the target folder on the run-time library path of tests and `cargo run`.
 fn link_folder(folder: &Path) -> Result<(), String> {
     let out = PathBuf::from(env::var_os("OUT_DIR").unwrap_or_default()).join("z3");
     if fs::symlink_metadata(&out).is_ok() {
