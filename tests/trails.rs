@@ -155,7 +155,7 @@ fn check_equations(
             Finding::Proved { .. } => outcome.n_proved += 1,
             // The solver receives only some axioms about cardinalities and out-of-domain values.
             Finding::PossibleCounterexample { .. } if !is_complete_encoding(equation) => {
-                outcome.n_undecided += 1
+                outcome.n_undecided += 1;
             }
             Finding::PossibleCounterexample { model } => outcome.wrong.push(format!("{text}\n{model}")),
             Finding::Unknown(_) => outcome.n_undecided += 1,

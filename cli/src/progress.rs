@@ -216,7 +216,7 @@ impl ProgressWatcher {
     pub fn on_event(&self, event: Event<'_>) {
         match event {
             Event::Phase(Phase::Retry) => {
-                self.start_phase("retrying obligations that hit the resource limit")
+                self.start_phase("retrying obligations that hit the resource limit");
             }
             Event::Phase(Phase::Strengthen) => self.start_phase("searching the definitions for invariants"),
             Event::Phase(Phase::Lower) => {

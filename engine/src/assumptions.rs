@@ -69,7 +69,7 @@ fn dependents(
     let (mut theorems, mut names) = (BTreeSet::new(), BTreeSet::new());
     match assumption.about {
         ImplicitAssumptionKind::Size | ImplicitAssumptionKind::Value => {
-            names.extend([assumption.statement.as_str()])
+            names.extend([assumption.statement.as_str()]);
         }
         ImplicitAssumptionKind::Constant
         | ImplicitAssumptionKind::Choice

@@ -181,7 +181,7 @@ impl<'a> Solving<'a> {
         (self.on_event)(Event::Expected(&names));
         let on_start = |job_idx: usize| (self.on_event)(Event::Started(names[job_idx]));
         let on_done = |job_idx: usize, done: &Discharged| {
-            (self.on_event)(Event::Done(names[job_idx], QueryDone::solved(done)))
+            (self.on_event)(Event::Done(names[job_idx], QueryDone::solved(done)));
         };
         let make_backend = |worker_idx: usize| self.backends.backend(worker_idx, self.stop);
         let by_index = |round: Round, open: &[usize]| -> Vec<usize> {

@@ -218,7 +218,7 @@ impl Prover<'_> {
         let Some(refuter) = self.refuter(module, decomposition) else { return Ok(()) };
         (self.solving.on_event)(Event::Phase(Phase::Search));
         timed(&mut self.times.search, || {
-            refuter.refute_theorems(&mut results.searches, &results.verdicts, effort)
+            refuter.refute_theorems(&mut results.searches, &results.verdicts, effort);
         });
         results.judge(decomposition, &self.selection.for_tree(&decomposition.tree));
         Ok(())

@@ -168,7 +168,7 @@ impl Parser<'_, '_> {
         for part in units::split(self.tokens, self.partners, first..range.end) {
             match part {
                 ModulePart::Declaration { tokens, steps } => {
-                    self.declaration(&tokens, &steps, begun, &mut module)
+                    self.declaration(&tokens, &steps, begun, &mut module);
                 }
                 ModulePart::Module(range) => self.inner(range, depth + 1, &mut module),
             }

@@ -82,7 +82,7 @@ pub fn refute(
                     return SearchOutcome::Found { counterexample: Box::new(counterexample), size };
                 }
                 TurnOutcome::Exhausted if search.n_unconfirmed == 0 => {
-                    tried.push((position, search.builder.size))
+                    tried.push((position, search.builder.size));
                 }
                 TurnOutcome::Exhausted => is_unconfirmed = true,
                 TurnOutcome::Unfinished if search.n_unconfirmed >= MAX_UNCONFIRMED => is_unconfirmed = true,

@@ -26,7 +26,7 @@ fn search(body: &str) -> (Vec<String>, Vec<String>) {
             SearchOutcome::Found { .. } => refuted.push(name),
             SearchOutcome::NotFound { .. } => kept.push(name),
             SearchOutcome::GaveUp { why, tried } => {
-                kept.push(format!("{name} ({why}, {} sizes)", tried.len()))
+                kept.push(format!("{name} ({why}, {} sizes)", tried.len()));
             }
         }
     }

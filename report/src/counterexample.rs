@@ -114,7 +114,7 @@ pub fn describe_counterexample(
         None => {
             description.evaluation = explain_falsity(module, &names, obligation, fact, counterexample)
                 .map(|it| it.lines)
-                .unwrap_or_default()
+                .unwrap_or_default();
         }
     }
     description.hypotheses = known_hypotheses(module, obligation, fact, counterexample);

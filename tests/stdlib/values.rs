@@ -409,7 +409,7 @@ fn definitions_have_the_expected_values() {
                 Some(Ok(Value::Bool(true))) => {}
                 Some(Ok(_)) => wrong.push(format!("{name}: {expression} is not {value}")),
                 Some(Err(stuck)) => {
-                    wrong.push(format!("{name}: {expression} cannot be evaluated: {:?}", stuck.reason))
+                    wrong.push(format!("{name}: {expression} cannot be evaluated: {:?}", stuck.reason));
                 }
                 None => wrong.push(format!("{name}: {expression} has no sort")),
             }

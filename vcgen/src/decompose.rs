@@ -238,8 +238,9 @@ fn plan_theorem(
                     _ => false,
                 };
                 if !is_supported {
-                    let note = format!("hint `{}` in the `BY` of `{}` is ignored", strategy.name, fact.name);
-                    out.tree.notes.push(note);
+                    let message =
+                        format!("hint `{}` in the `BY` of `{}` is ignored", strategy.name, fact.name);
+                    out.tree.notes.push(message);
                 }
             }
             Some(hints)

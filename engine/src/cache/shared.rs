@@ -177,7 +177,7 @@ impl Shared {
                     Ok(Some(Ok(Ok(answer)))) => on_done(answer),
                     Ok(Some(Ok(Err(problem)))) => self.record_failure(problem, MAX_FAILURES),
                     Ok(Some(Err(_))) => {
-                        self.record_failure(timeout_message(self.timeouts.per_request), MAX_FAILURES)
+                        self.record_failure(timeout_message(self.timeouts.per_request), MAX_FAILURES);
                     }
                     Err(_) => self.record_failure(timeout_message(self.timeouts.total), 0),
                 }

@@ -53,13 +53,13 @@ pub(super) fn find_traces(
         let tracer = Tracer { typed, stop, n_states, default: &|| default.as_ref() };
         for fact in &facts {
             let of_theorem = || targets.iter().filter(|it| it.fact == *fact);
-            let refuted: Vec<&Target<'_>> =
+            let with_counterexample: Vec<&Target<'_>> =
                 of_theorem().filter(|it| searches.refutation(it.claim).is_some()).collect();
-            if refuted.is_empty() {
+            if with_counterexample.is_empty() {
                 tracer.check_theorem(refuter, searches, &of_theorem().collect::<Vec<_>>());
             }
-            for (position, target) in refuted.iter().enumerate() {
-                let is_violated = refuted
+            for (position, target) in with_counterexample.iter().enumerate() {
+                let is_violated = with_counterexample
                     .iter()
                     .any(|it| searches.refutation(it.claim).is_some_and(|it| it.refutes_theorem));
                 if n_states == TURNS[0] || (!is_violated && position < MAX_PER_THEOREM) {

@@ -120,7 +120,7 @@ fn add_typed_by_formula(module: &Module, formula: &Expr, typed: &mut Symbols) {
     match &formula.kind {
         ExprKind::And(items) => items.iter().for_each(|item| add_typed_by_formula(module, item, typed)),
         ExprKind::Apply(def, args, _) if args.is_empty() => {
-            add_typed_by_formula(module, &module.defs[*def].body, typed)
+            add_typed_by_formula(module, &module.defs[*def].body, typed);
         }
         ExprKind::In(element, set) | ExprKind::SubsetEq(element, set) if is_typed(module, set, typed) => {
             typed.mark_typed(element);
@@ -182,7 +182,9 @@ fn add_typed_by_premises(module: &Module, formula: &Expr, typed: &mut Symbols) {
 fn typed_bound_variables(module: &Module, formula: &Expr, typed: &Symbols, into: &mut Vec<LocalId>) {
     match &formula.kind {
         ExprKind::And(items) => {
-            items.iter().for_each(|item| typed_bound_variables(module, item, typed, into))
+            for item in items {
+                typed_bound_variables(module, item, typed, into);
+            }
         }
         ExprKind::In(element, set) | ExprKind::SubsetEq(element, set) if is_typed(module, set, typed) => {
             if let ExprKind::Local(id, _) = element.kind {

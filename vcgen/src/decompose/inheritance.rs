@@ -202,7 +202,7 @@ fn inherit_transitively(
                     );
                 }
                 Property::Refinement { conclusion: Some(next), .. } => {
-                    pending.push((next.clone(), dependencies()))
+                    pending.push((next.clone(), dependencies()));
                 }
                 Property::Refinement { conclusion: None, .. }
                 | Property::Formula(_)

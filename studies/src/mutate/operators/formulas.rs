@@ -104,7 +104,7 @@ impl MutationWalk<'_> {
                 }
                 self.domains(expr, bounds);
                 self.with_bound_variables(bounds, |walk| {
-                    walk.descend(expr, body, |walk| walk.formula(body, sign))
+                    walk.descend(expr, body, |walk| walk.formula(body, sign));
                 });
             }
             ExprKind::If { .. } | ExprKind::Case { .. } | ExprKind::Let { .. } => {
@@ -215,7 +215,7 @@ impl MutationWalk<'_> {
         }
         for operand in [left, right] {
             self.descend(expr, operand, |walk| {
-                walk.not_asserted(|walk| walk.formula_or_term(operand, Polarity::Both))
+                walk.not_asserted(|walk| walk.formula_or_term(operand, Polarity::Both));
             });
         }
     }
@@ -258,10 +258,10 @@ impl MutationWalk<'_> {
             ExprKind::Case { arms, other } => self.not_asserted(|walk| {
                 for (arm_idx, (guard, value)) in arms.iter().enumerate() {
                     walk.descend_labeled(expr, guard, format!("case{}", arm_idx + 1), |walk| {
-                        walk.condition(guard)
+                        walk.condition(guard);
                     });
                     walk.descend_labeled(expr, value, format!("case{}", arm_idx + 1), |walk| {
-                        branch(walk, value)
+                        branch(walk, value);
                     });
                 }
                 if let Some(value) = other {
@@ -273,7 +273,7 @@ impl MutationWalk<'_> {
                     if let Some((name, local)) = definition(unit) {
                         self.not_asserted(|walk| {
                             walk.descend_labeled(expr, local, name, |walk| {
-                                walk.formula_or_term(local, Polarity::Both)
+                                walk.formula_or_term(local, Polarity::Both);
                             });
                         });
                     }

@@ -52,13 +52,13 @@ impl MutationWalk<'_> {
             ExprKind::SetMap { element, bounds } => {
                 self.domains(expr, bounds);
                 self.with_bound_variables(bounds, |walk| {
-                    walk.descend(expr, element, |walk| walk.term(element))
+                    walk.descend(expr, element, |walk| walk.term(element));
                 });
             }
             ExprKind::Function { bounds, body } => {
                 self.domains(expr, bounds);
                 self.with_bound_variables(bounds, |walk| {
-                    walk.descend(expr, body, |walk| walk.formula_or_term(body, Polarity::Both))
+                    walk.descend(expr, body, |walk| walk.formula_or_term(body, Polarity::Both));
                 });
             }
             ExprKind::SetEnum(items) => {
@@ -94,7 +94,7 @@ impl MutationWalk<'_> {
                 }
                 for update in updates {
                     self.descend(expr, &update.value, |walk| {
-                        walk.formula_or_term(&update.value, Polarity::Both)
+                        walk.formula_or_term(&update.value, Polarity::Both);
                     });
                 }
             }
@@ -133,7 +133,7 @@ impl MutationWalk<'_> {
     pub(super) fn operands(&mut self, expr: &Expr) {
         expr.for_each_child(|operand| {
             self.not_asserted(|walk| {
-                walk.descend(expr, operand, |walk| walk.formula_or_term(operand, Polarity::Both))
+                walk.descend(expr, operand, |walk| walk.formula_or_term(operand, Polarity::Both));
             });
         });
     }

@@ -348,7 +348,7 @@ fn collect_set_bounds(set: &Expr, into: &mut Bounds) {
         }
         ExprKind::Minus(from, _) => collect_set_bounds(from, into),
         ExprKind::SetFilter(binder, _) => {
-            binder.domain.iter().for_each(|from| collect_set_bounds(from, into))
+            binder.domain.iter().for_each(|from| collect_set_bounds(from, into));
         }
         _ => {}
     }

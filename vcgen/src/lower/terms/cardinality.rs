@@ -132,10 +132,10 @@ impl Lowering<'_> {
             }
             match &part.kind {
                 K::Compare(Comparison::LessEqual, bound, upper) if is_variable(upper) => {
-                    low = Some(bound.clone())
+                    low = Some(bound.clone());
                 }
                 K::Compare(Comparison::LessEqual, upper, bound) if is_variable(upper) => {
-                    high = Some(bound.clone())
+                    high = Some(bound.clone());
                 }
                 K::In(image, _) if !is_variable(image) => self.notice_image(image, binder),
                 K::Quantifier(Quantifier::Exists, binders, inner) => {
