@@ -310,3 +310,11 @@ fn no_arguments_prints_help() {
     assert_eq!(output.status.code(), Some(2));
     assert!(String::from_utf8_lossy(&output.stderr).contains("Main commands"));
 }
+
+#[test]
+fn strategies_are_logged_at_the_second_level_of_verbosity() {
+    let file = program::module("logged", program::WEAK);
+    let log = |verbosity: &str| String::from_utf8(paxprove(&[&file, verbosity]).stderr).expect("text");
+    assert!(log("-vv").contains("strategy: short trace search"));
+    assert!(!log("-v").contains("strategy:"));
+}

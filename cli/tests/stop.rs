@@ -68,7 +68,7 @@ fn an_interrupt_ends_decomposition() {
 #[test]
 fn time_and_memory_of_the_program_are_bounded() {
     let file = write_large_module("bounded");
-    for limits in [["--timeout", "1"], ["--memory", "60"]] {
+    for limits in [["--timeout", "1"], ["--time-limit", "1"], ["--memory", "60"]] {
         let start = Instant::now();
         let (code, _) = run(&[&[file.as_str()], &limits[..]].concat());
         assert_eq!(code, 3, "{limits:?}");

@@ -38,7 +38,7 @@ const ROWS: [&str; 11] = [
 
 /// Published statistics, by file name and prover. The TLAPS figures are from Chand, Liu and Stoller, "Formal
 /// Verification of Multi-Paxos for Distributed Consensus", Fig. 7. The Coq figures are from Honoré,
-/// "Verification of distributed systems with atomic distributed objects", which gives only rounded line
+/// "The Atomic Distributed Object Model for Distributed System Verification", which gives only rounded line
 /// counts.
 const PUBLISHED: [(&str, &str, &[u32]); 9] = [
     ("paxos", "TLAPS", &[115, 423, 7, 3, 4, 1, 8, 0, 1, 239, 24]),

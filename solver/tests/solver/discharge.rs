@@ -5,7 +5,7 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use solver::backend::{Answer, Backend, Check, Limits, SolverError, UnknownReason};
-use solver::discharge::{Discharged, Hooks, Job, NotProved, Outcome, SatResultKind, discharge};
+use solver::discharge::{Discharged, Hooks, Job, NotProved, Outcome, Round, SatResultKind, discharge};
 use solver::model::Model;
 use solver::scripted::Scripted;
 use solver::z3::Z3;
@@ -45,6 +45,29 @@ fn the_first_unsat_ends_the_stages() {
     assert_eq!(done.stages.iter().map(|stage| stage.tier).collect::<Vec<_>>(), [0, 1]);
     assert_eq!(done.stages[1].said, SatResultKind::Unsat);
     assert_eq!(done.rlimit_total, 2);
+}
+
+#[test]
+fn an_exhausted_probe_is_followed_by_a_shallow_one_and_is_not_counted() {
+    let exhausted = Ok(Answer::Unknown(UnknownReason::ResourceLimit));
+    let done = scripted(job(simple(), vec![stage(0)]), &[exhausted, Ok(unsat())]);
+    assert!(matches!(done.outcome, Outcome::Proved { .. }));
+    assert_eq!((done.stages.len(), done.rlimit_total), (1, 1));
+}
+
+#[test]
+fn a_dropped_job_is_undecided_and_is_not_solved_further() {
+    let exhausted = || Ok(Answer::Unknown(UnknownReason::ResourceLimit));
+    let answers = [exhausted(), exhausted(), Ok(unsat())];
+    let make = |_| -> Box<dyn Backend + Send> { Box::new(Scripted::in_order(answers.to_vec())) };
+    for is_dropped in [true, false] {
+        let triage = |_: Round, open: &[usize]| if is_dropped { open.to_vec() } else { Vec::new() };
+        let hooks = Hooks { triage: Some(&triage), ..Hooks::NONE };
+        let results =
+            discharge(&[job(simple(), vec![stage(0)])], 1, limits(), &make, &AtomicBool::new(false), hooks);
+        let outcome = &results[0].as_ref().expect("nothing stopped the run").outcome;
+        assert_eq!(matches!(outcome, Outcome::Proved { .. }), !is_dropped, "{outcome:?}");
+    }
 }
 
 #[test]

@@ -1,0 +1,84 @@
+//! The scheduler: a counterexample ends the work on its obligation, and bugs are told from weak invariants.
+
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU32, Ordering};
+use std::time::Duration;
+
+use engine::driver::{Run, exit};
+use engine::exit::ExitStatus;
+use engine::verdict::TheoremStatus;
+use solver::backend::{Backend, Check, Limits, SolverError};
+use solver::discharge::CHEAP;
+use tests::{Setup, prove, read, read_file, render_run, root, z3};
+use vcgen::vc::{Stage, Vc};
+
+/// Long enough that only the budgets in conflicts and states end a search.
+const SEARCH: Option<Duration> = Some(Duration::from_secs(600));
+
+/// Z3, recording the largest budget that it is given.
+struct Recording(Box<dyn Backend + Send>, Arc<AtomicU32>);
+
+impl Backend for Recording {
+    fn check(&mut self, vc: &Vc, stage: &Stage, limits: Limits) -> Result<Check, SolverError> {
+        self.1.fetch_max(stage.rlimit, Ordering::Relaxed);
+        self.0.check(vc, stage, limits)
+    }
+}
+
+#[test]
+fn a_false_obligation_and_the_theorems_it_blocks_get_small_budgets_only() {
+    let largest = Arc::new(AtomicU32::new(0));
+    let make_backend =
+        |_: usize| -> Box<dyn Backend + Send> { Box::new(Recording(z3(), Arc::clone(&largest))) };
+    let text = read_file(&root().join("specs/broken/paxos_lowest_vote.pax"));
+    let setup = Setup { make_backend: &make_backend, search: SEARCH, ..Setup::default() };
+    let run = prove(read("paxos_lowest_vote.pax", &text, &[]), &setup);
+    let theorems = &run.proof.as_ref().expect("the module has no errors").verdicts.theorems;
+    let statuses: Vec<&TheoremStatus> = theorems.iter().map(|it| &it.status).collect();
+    assert!(
+        matches!(
+            statuses[..],
+            [TheoremStatus::Proved, TheoremStatus::Proved, _, TheoremStatus::Blocked { .. }]
+        ),
+        "{}",
+        render_run(&run)
+    );
+    assert_ne!(exit(&run), ExitStatus::Proved);
+    assert_eq!(largest.load(Ordering::Relaxed), CHEAP);
+}
+
+/// Proves a module with two counters that start at 0.
+fn prove_counters(next: &str, invariant: &str) -> Run {
+    let text = format!(
+        "---- MODULE Counters ----\nEXTENDS Integers\nVARIABLES x, y\nStep == x' = x + 1 /\\ y' = y + x\n\
+         Next == {next}\nTHEOREM T == x = 0 /\\ y = 0 /\\ [][Next]_<<x, y>> => []({invariant})\n====\n"
+    );
+    prove(read("Counters.tla", &text, &[]), &Setup { search: SEARCH, ..Setup::default() })
+}
+
+#[test]
+fn a_bug_is_reported_with_its_trace() {
+    let run = prove_counters("Step", "x \\in Nat /\\ y \\in Nat /\\ y < 1");
+    let report = render_run(&run);
+    assert_eq!(exit(&run), ExitStatus::Refuted, "{report}");
+    assert!(report.starts_with("error[violated]: invariant "), "{report}");
+    assert!(report.contains("is violated after 2 steps") && report.contains("y: 0 \u{2192} 1"), "{report}");
+}
+
+#[test]
+fn a_weak_invariant_is_reported_with_a_counterexample_to_induction() {
+    let run = prove_counters("x < 3 /\\ Step", "x \\in Nat /\\ y \\in Nat /\\ y # 2");
+    let report = render_run(&run);
+    assert_eq!(exit(&run), ExitStatus::Undecided, "{report}");
+    assert!(report.starts_with("error[not-inductive]"), "{report}");
+    assert!(report.contains("counterexample to induction") && !report.contains("violated"), "{report}");
+}
+
+#[test]
+fn only_a_stuttering_disjunct_may_be_dead() {
+    let invariant = "x \\in Nat /\\ y \\in Nat";
+    let stuttering = prove_counters("Step \\/ (x < 0 /\\ UNCHANGED <<x, y>>)", invariant);
+    assert_eq!(exit(&stuttering), ExitStatus::Proved, "{}", render_run(&stuttering));
+    let changing = prove_counters("Step \\/ (x < 0 /\\ x' = 0 /\\ UNCHANGED y)", invariant);
+    assert_eq!(exit(&changing), ExitStatus::Vacuous, "{}", render_run(&changing));
+}
