@@ -1,4 +1,4 @@
-//! Lets the program find its Z3, and say which commit it was built from.
+//! Build script: sets the library search path for Z3 and records the commit that is built.
 
 use std::process::Command;
 
@@ -8,7 +8,7 @@ mod find_z3;
 #[allow(clippy::print_stdout, reason = "this is how a build script talks to Cargo")]
 fn main() {
     find_z3::main();
-    // Where there is no checkout there is nothing to name.
+    // Outside a git checkout, the commit is empty.
     let commit = git(&["rev-parse", "--short=9", "HEAD"]).unwrap_or_default();
     println!("cargo::rustc-env=PAXPROVE_COMMIT={commit}");
     if let Some(log) = git(&["rev-parse", "--git-path", "logs/HEAD"]) {
@@ -16,7 +16,7 @@ fn main() {
     }
 }
 
-/// What a question to git is answered with.
+/// Runs git and returns its output.
 fn git(args: &[&str]) -> Option<String> {
     let output = Command::new("git").args(args).output().ok()?;
     let answer = String::from_utf8(output.stdout).ok()?;

@@ -60,7 +60,7 @@ impl Advisor for Everything {
     }
 }
 
-/// The theorems of an example that the kernel confirms when a prover claims all of them, by every rule.
+/// The theorems of an example that the kernel confirms when a certificate tries every rule on each of them.
 ///
 /// A comment `\* step: NAME RULE FORMULA` adds a step before these.
 fn confirmed(front: &Front, block: &str) -> BTreeSet<String> {

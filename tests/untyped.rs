@@ -18,7 +18,7 @@ use tests::{Setup, examples, files, prove, read, read_file, render_run, root};
 const N_CLAIMS: usize = 50;
 const N_SYSTEMS: usize = 20;
 const N_INSTANCES: usize = 10;
-/// Two for each route.
+/// The number of random modules with undefined terms: two for each entry of `ROUTES` in `leaks.rs`.
 const N_LEAKS: usize = 32;
 const RLIMIT: u32 = 30_000;
 /// Number of states in a behavior; the last one stutters forever.

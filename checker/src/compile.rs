@@ -58,7 +58,8 @@ impl<'a> Compiler<'a> {
         let mut compiler = Self { graph, settings, machine, plain, memoized, stepped: Vec::new() };
         for (routine, code) in graph.routines.iter().zip(routines) {
             if let Some(body) = routine.body {
-                // Without its table a recursive function may take exponential time, so the table is never bypassed.
+                // Without its table a recursive function may take exponential time, so the table is never
+                // bypassed.
                 let body = compiler.with_memo(body, None);
                 code.value.get_or_init(|| body.into_code());
             }
@@ -81,7 +82,7 @@ impl<'a> Compiler<'a> {
         self.with_memo(id, Some(misses_per_hit))
     }
 
-    /// Compiles an operand. It gets a table of its own if that can hit where the parent's misses.
+    /// Compiles an operand. It gets a separate memo table if that can hit where the parent's table misses.
     fn operand(&mut self, parent: &Node, position: usize) -> Operand {
         let id = parent.args[position];
         let node = &self.graph[id];
@@ -266,7 +267,8 @@ impl<'a> Compiler<'a> {
     }
 }
 
-/// A call of a recursive operator. Arguments are passed by value; an error in one is raised only if it is read.
+/// A call of a recursive operator. Arguments are passed by value; an error in one is raised only if it is
+/// read.
 struct CallSite {
     args: Vec<(usize, Operand)>,
     span: Span,

@@ -1,9 +1,11 @@
 //! Hash-consed values: each value is one 32-bit [`Id`], and equal values have equal ids.
 //!
-//! Booleans, small integers, model values and the module's strings are encoded in the id. Everything else lives in an
-//! arena. Each search thread has a heap of its own; fingerprints depend on the value alone, so they agree across heaps.
+//! Booleans, small integers, model values and the module's strings are encoded in the id. Everything else
+//! lives in an arena. Each search thread has a heap of its own; fingerprints depend on the value alone, so
+//! they agree across heaps.
 //!
-//! Invariant: sets and domains are sorted in TLC's order without duplicates, and a function on `1..n` is a sequence.
+//! Invariant: sets and domains are sorted in TLC's order without duplicates, and a function on `1..n` is a
+//! sequence.
 
 mod convert;
 mod functions;
@@ -256,8 +258,8 @@ impl Arena {
         }
     }
 
-    /// Combines the fingerprints of the children of an entry. Sets and functions sum over their items, so that the
-    /// fingerprint of a permuted value can be computed without sorting it.
+    /// Combines the fingerprints of the children of an entry. Sets and functions sum over their items, so
+    /// that the fingerprint of a permuted value can be computed without sorting it.
     fn combine(&self, kind: Kind, words: &[Id], of: impl Fn(Id) -> u64) -> u64 {
         let sum = match kind {
             Kind::Set => words.iter().fold(0, |sum: u64, item| sum.wrapping_add(of(*item))),
@@ -345,8 +347,8 @@ impl Heap {
         4 * self.n_words() + 16 * self.n_entries + 8 * self.permuted.len()
     }
 
-    /// Goes back to the heap of which this is a clone, and returns the old entries. The buffers are kept: growing new
-    /// ones after each garbage collection leaves the allocator with several times their size.
+    /// Goes back to the heap of which this is a clone, and returns the old entries. The buffers are kept:
+    /// growing new ones after each garbage collection leaves the allocator with several times their size.
     pub(crate) fn reset(&mut self, initial: &Self) -> Arena {
         let old = self.arena.clone();
         self.arena.words.clone_from(&initial.arena.words);

@@ -1,4 +1,5 @@
-//! The intermediate representation: a DAG of operations on registers, with all non-recursive definitions inlined.
+//! The intermediate representation: a DAG of operations on registers, with all non-recursive definitions
+//! inlined.
 //!
 //! Invariant: a node's `inputs` are all the registers that its value depends on, unless it is volatile.
 
@@ -126,7 +127,8 @@ pub(crate) enum Op {
     In {
         is_strict: bool,
     },
-    /// `x \in S` for a variable `x`. The operands are the membership test, `x`, and `S`, which an action enumerates.
+    /// `x \in S` for a variable `x`. The operands are the membership test, `x`, and `S`, which an action
+    /// enumerates.
     AssignFrom,
     Index,
     Except,

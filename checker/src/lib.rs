@@ -1,11 +1,12 @@
-//! `checker`: an explicit-state model checker with TLC's semantics. It works on the resolved tree and needs no sorts.
+//! `checker`: an explicit-state model checker with TLC's semantics. It works on the resolved tree and needs
+//! no sorts.
 //!
 //! ```text
 //! module + configuration ─Task::configured→ task ─lower→ graph ─compile→ closures (a Model)
 //! Model ─check→ Report, with a trace that the reference interpreter has replayed
 //! ```
 //!
-//! Invariant: an expression without a value is an error at its location, never a guess.
+//! Invariant: an undefined expression is an error at its location; its value is never guessed.
 #![warn(clippy::disallowed_methods)]
 #![allow(
     clippy::cast_possible_truncation,

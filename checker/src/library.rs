@@ -1,7 +1,7 @@
 //! Executable replacements for some operators of the standard modules.
 //!
-//! The standard modules define some operators for proofs, in ways that take exponential or infinite time to evaluate, or fold in
-//! another order than TLC. The files in `overrides/` redefine them.
+//! The standard modules define some operators for proofs, in ways that take exponential or infinite time to
+//! evaluate, or fold in another order than TLC. The files in `overrides/` redefine them.
 
 use lang::ast::{Module, Unit, UnitKind};
 use lang::source::{FileId, SourceMap};

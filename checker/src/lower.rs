@@ -1,8 +1,8 @@
 //! Lowers resolved expressions to the [`Graph`].
 //!
-//! Definitions are inlined with their arguments passed by name, as TLA+ defines them. An argument is therefore only
-//! evaluated if it is used, may be an infinite set, and may be a primed variable that the body assigns. Each bound
-//! variable of each inlined copy has a register of its own, so nothing is captured.
+//! Definitions are inlined with their arguments passed by name, as TLA+ defines them. An argument is
+//! therefore only evaluated if it is used, may be an infinite set, and may be a primed variable that the body
+//! assigns. Each bound variable of each inlined copy has a register of its own, so nothing is captured.
 #![allow(clippy::wildcard_enum_match_arm, reason = "rewrites apply to few forms")]
 
 mod actions;
@@ -336,7 +336,8 @@ impl<'m> Lowering<'m> {
         self.primitive(make(domain), keyed.into_iter().map(|field| field.1).collect::<Vec<_>>(), span)
     }
 
-    /// `function[key]`. A function constructor is applied without building it, as in TLC: its domain may be infinite.
+    /// `function[key]`. A function constructor is applied without building it, as in TLC: its domain may be
+    /// infinite.
     fn index(&mut self, function: NodeId, key: NodeId, span: Span) -> NodeId {
         let node = self.graph[function].clone();
         match (node.op, &node.args[..]) {
@@ -404,7 +405,8 @@ impl<'m> Lowering<'m> {
         let def = &self.module.defs[id];
         let locals = def.params.iter().copied().zip(args.iter().copied()).collect();
         let call_site = self.settings.standard_files.contains(&def.span.file).then_some(span);
-        // As in TLC, a `LET` definition is evaluated once for its scope, and a constant definition once in all.
+        // As in TLC, a `LET` definition is evaluated once for its scope, and a constant definition once in
+        // all.
         let (salt, is_constant) = match def.owner {
             None if args.is_empty() && def.body.level == Level::Constant => (Vec::new(), true),
             None => (caller.salt.clone(), caller.is_constant),

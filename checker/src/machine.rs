@@ -28,7 +28,7 @@ pub(crate) type Code<T> = Arc<dyn Fn(&mut Machine<'_>) -> Eval<T> + Send + Sync>
 #[derive(Default)]
 pub(crate) struct Routine {
     pub(crate) value: OnceLock<Code<Id>>,
-    /// As an initial predicate, and as an action.
+    /// The operator compiled as an initial predicate, and as an action.
     pub(crate) steps: [OnceLock<Code<bool>>; 2],
 }
 
@@ -59,7 +59,7 @@ pub(crate) struct Budget<'a> {
     pub(crate) stop: &'a (dyn Fn() -> Option<Limit> + Sync),
 }
 
-/// The figures of the search that `TLCGet` reads.
+/// The search statistics that `TLCGet` reads.
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct Counters {
     /// The length of the trace to the current state; 0 before there is one.
@@ -85,7 +85,7 @@ pub(crate) struct Effects {
     pub(crate) bounded: Vec<Span>,
 }
 
-/// A bound variable or parameter on the way to a step, for its label.
+/// A bound variable or parameter that was bound in producing a step; it appears in the step's label.
 #[derive(Clone, Debug)]
 pub(crate) struct Witness {
     pub(crate) name: Arc<str>,

@@ -1,8 +1,8 @@
 //! Memoization of compiled expressions.
 //!
-//! An expression is a function of the registers that it reads, and these hold interned ids, so a key is a few words.
-//! Most expressions read few variables, whose values repeat from state to state. A table is a direct-mapped cache that
-//! grows while it pays and is bypassed while it does not.
+//! An expression is a function of the registers that it reads, and these hold interned ids, so a key is a few
+//! words. Most expressions read few variables, whose values repeat from state to state. A table is a
+//! direct-mapped cache that grows while it pays and is bypassed while it does not.
 
 use std::sync::Arc;
 

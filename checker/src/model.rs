@@ -69,7 +69,7 @@ pub struct Task {
     pub liveness: Vec<Named>,
     /// A state that violates one of these is checked, but not counted or expanded.
     pub constraints: Vec<Named>,
-    /// The same for the state after a step that violates one of these.
+    /// A state reached by a step that violates one of these is checked, but not counted or expanded.
     pub action_constraints: Vec<Named>,
     /// Formulas that must be true after the search.
     pub postconditions: Vec<Named>,

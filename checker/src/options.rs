@@ -27,7 +27,8 @@ pub struct Settings {
     pub constants: BTreeMap<ConstantId, Value>,
     /// Model values besides those of the module, in order.
     pub model_values: Vec<String>,
-    /// The range that `\E n \in Nat` and `x' \in Int` enumerate in an action. Without it they are errors, as in TLC.
+    /// The range that `\E n \in Nat` and `x' \in Int` enumerate in an action. Without it they are errors, as
+    /// in TLC.
     pub integers: Option<RangeInclusive<i64>>,
     /// How `CHOOSE` picks among several candidates.
     pub choice: Choice,
@@ -63,7 +64,8 @@ pub struct Options<'a> {
     pub threads: usize,
     /// Random walks instead of a breadth-first search.
     pub walks: Option<Walks>,
-    /// Polled every few thousand evaluation steps, from any thread; this is where time limits and interrupts go.
+    /// Polled every few thousand evaluation steps, from any thread; this is where time limits and interrupts
+    /// go.
     pub stop: &'a (dyn Fn() -> Option<Limit> + Sync),
     /// Called after each batch of states.
     pub progress: &'a (dyn Fn(Progress) + Sync),

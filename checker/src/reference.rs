@@ -1,8 +1,8 @@
 //! The reference interpreter's verdict on traces and formulas.
 //!
-//! The interpreter ([`interpret()`]) walks the resolved tree on plain values. It shares no code with the compiler, reads
-//! the standard modules' TLA+ definitions where the compiler has native code, and treats an action as a predicate of
-//! two states where the compiler generates successors.
+//! The interpreter ([`interpret()`]) walks the resolved tree on plain values. It shares no code with the
+//! compiler, reads the standard modules' TLA+ definitions where the compiler has native code, and treats an
+//! action as a predicate of two states where the compiler generates successors.
 
 mod interpret;
 
@@ -15,14 +15,14 @@ use crate::report::{Confirmation, ViolationKind};
 use crate::trace::Trace;
 use crate::value::Value;
 
-/// The value of a closed expression of the model's module in a state or a step, by the reference interpreter. The error
-/// is the location of a subexpression that it cannot evaluate.
+/// The value of a closed expression of the model's module in a state or a step, by the reference interpreter.
+/// The error is the location of a subexpression that it cannot evaluate.
 pub fn interpret(model: &Model, expr: &Expr, now: &[Value], next: &[Value]) -> Result<Value, Span> {
     Interpreter::new(model, now, next).evaluate(expr)
 }
 
-/// Checks that the trace is a behavior of the model, and that the formula is false at its end. Also returns the false
-/// conjunct of the formula.
+/// Checks that the trace is a behavior of the model, and that the formula is false at its end. Also returns
+/// the false conjunct of the formula.
 pub(crate) fn confirm(
     model: &Model,
     trace: &Trace,

@@ -86,7 +86,8 @@ pub enum ViolationKind {
 pub enum Confirmation {
     /// Every step, and the violation, hold by the module's formulas.
     Confirmed,
-    /// Nothing is contradicted, but this could not be evaluated: a random choice, `TLCGet` or `ENABLED`, for example.
+    /// Nothing is contradicted, but this could not be evaluated: a random choice, `TLCGet` or `ENABLED`, for
+    /// example.
     Partial(Span),
     /// This formula contradicts the trace. That is a bug in the checker.
     Denied(Span),
@@ -213,7 +214,8 @@ impl Report {
         }
     }
 
-    /// The findings without their traces: the violation or error, a deadlock warning, and unchecked liveness properties.
+    /// The findings without their traces: the violation or error, a deadlock warning, and unchecked liveness
+    /// properties.
     pub fn diagnostics(&self, model: &Model) -> Vec<Diagnostic> {
         let mut found = Vec::new();
         match &self.outcome {

@@ -1,8 +1,9 @@
 //! Breadth-first search, in batches that several threads expand.
 //!
-//! The workers expand their states of a batch against a frozen set of fingerprints. Their discoveries are then merged
-//! in the order of the parents, so states are numbered as a single thread would number them. A state is stored in full
-//! only while it is queued; afterwards its fingerprint and its parent remain, and a trace is rebuilt by replaying it.
+//! The workers expand their states of a batch against a frozen set of fingerprints. Their discoveries are
+//! then merged in the order of the parents, so states are numbered as a single thread would number them. A
+//! state is stored in full only while it is queued; afterwards its fingerprint and its parent remain, and a
+//! trace is rebuilt by replaying it.
 //!
 //! As in TLC, two states with the same 64-bit fingerprint are taken to be equal.
 
@@ -27,13 +28,13 @@ use crate::report::Report;
 const BATCH: usize = 4096;
 /// A smaller batch is not worth starting threads for.
 const MIN_PARALLEL_BATCH: usize = 64;
-/// The same for inserting fingerprints.
+/// The smallest number of fingerprints that are inserted in parallel.
 const MIN_PARALLEL_MERGE: usize = 2048;
 /// The stack of a search thread, for deeply nested expressions.
 const STACK_BYTES: usize = 32 << 20;
 /// The parent of an initial state.
 const NO_PARENT: u32 = u32::MAX;
-/// State numbers travel among values, so they must not look like ids in the arena.
+/// State numbers are stored in the same words as values, so they must not look like ids in the arena.
 const MAX_STATES: usize = (1 << 31) - 1;
 
 /// How a state was discovered.
@@ -195,7 +196,7 @@ impl Search<'_> {
     }
 }
 
-/// Works on each item in a thread of its own; the first is done by the caller's.
+/// Processes each item on a separate thread; the calling thread takes the first.
 fn in_parallel<T: Send>(items: &mut [T], work: impl Fn(&mut T) + Sync) {
     let Some((first, others)) = items.split_first_mut() else { return };
     std::thread::scope(|scope| {

@@ -1,4 +1,4 @@
-//! Stack growth for recursion whose depth the user's module decides.
+//! Grows the stack on demand, for recursion whose depth depends on the user's module.
 
 /// Runs `work` with at least 128 KiB of stack left.
 #[inline]
@@ -6,7 +6,8 @@ pub(crate) fn deeper<T>(work: impl FnOnce() -> T) -> T {
     stacker::maybe_grow(128 << 10, 4 << 20, work)
 }
 
-/// Runs compiled code, whose closures nest as deeply as the expressions do, on a thread whose stack may be small.
+/// Runs compiled code, whose closures nest as deeply as the expressions do, on a thread whose stack may be
+/// small.
 pub(crate) fn with_room<T>(work: impl FnOnce() -> T) -> T {
     stacker::maybe_grow(1 << 20, 32 << 20, work)
 }

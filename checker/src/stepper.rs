@@ -15,8 +15,8 @@ use crate::value::Value;
 const STEPS: u64 = 2_000_000;
 const BYTES: usize = 64 << 20;
 
-/// Computes successors, invariants and fingerprints of states. Each method returns `None` if an expression has no finite
-/// value, or is too costly. Constraints and views do not apply.
+/// Computes successors, invariants and fingerprints of states. Each method returns `None` if an expression
+/// has no finite value, or is too costly. Constraints and views do not apply.
 pub struct Stepper {
     model: Arc<Model>,
     symmetry: Option<Symmetry>,
@@ -42,7 +42,8 @@ pub struct Successor {
 pub enum Order {
     /// All, in TLC's order.
     All,
-    /// The first few in a random order of the disjuncts and of the values of bound variables, without stuttering steps.
+    /// The first few in a random order of the disjuncts and of the values of bound variables, without
+    /// stuttering steps.
     Random {
         /// Determines the order.
         seed: u64,
@@ -70,7 +71,8 @@ impl Stepper {
         self.model.actions.keys()
     }
 
-    /// The memory of its values. There is no garbage collection: the caller replaces a stepper that is too large.
+    /// The memory of its values. There is no garbage collection: the caller replaces a stepper that is too
+    /// large.
     pub fn n_bytes(&self) -> usize {
         self.heap().n_bytes()
     }
@@ -109,7 +111,8 @@ impl Stepper {
         self.run(state, |m, model| model.code.invariants[invariant].test(m))
     }
 
-    /// A 64-bit hash of a state. With `is_orbit`, the states that the model's symmetry identifies have the same.
+    /// A 64-bit hash of a state. With `is_orbit`, the states that the model's symmetry identifies have the
+    /// same.
     pub fn fingerprint(&mut self, state: &[Handle], is_orbit: bool) -> u64 {
         let state: Vec<Id> = state.iter().map(|handle| handle.0).collect();
         let heap = &mut self.parked.as_mut().expect("no call is under way").0;

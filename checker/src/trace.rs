@@ -53,7 +53,8 @@ impl Trace {
         self.steps.len().saturating_sub(1)
     }
 
-    /// The trace with full states, which can be pasted into a module. A comment marks each value that changed.
+    /// The trace with full states, which can be pasted into a module. A comment marks each value that
+    /// changed.
     pub fn render(&self, model: &Model) -> String {
         let mut out = String::new();
         let mut before: Vec<(&str, &Value)> = Vec::new();
@@ -76,7 +77,8 @@ impl Trace {
         out
     }
 
-    /// The trace in Apalache's Informal Trace Format. The constants are its `params`, with their values in the first state.
+    /// The trace in Apalache's Informal Trace Format. The constants are its `params`, with their values in
+    /// the first state.
     pub fn to_itf(&self, model: &Model) -> Json {
         let constants = model.constants();
         let state = |(index, step): (usize, &Step)| {

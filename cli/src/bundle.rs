@@ -1,5 +1,5 @@
-//! Bug bundles: when two of our own checks disagree, everything that somebody needs to look at it goes into a
-//! folder: what disagreed, the texts, the report, the conditions.
+//! Bug report bundles: when two internal checks disagree, the data needed to investigate is written to a
+//! folder: the internal errors, the source files, the report and the verification conditions.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -12,9 +12,9 @@ use engine::driver::Run;
 use engine::identity;
 use vcgen::obligation::ObligationKind;
 
-/// Writes a bundle for a run with internal errors into a new folder of `parent`, and says which.
+/// Writes a bundle for a run with internal errors into a new subfolder of `parent`, and returns its path.
 ///
-/// The folder's name depends on what is in it, so that the same trouble twice makes one folder.
+/// The folder's name is a hash of its contents, so a repeated error reuses the same folder.
 pub fn write(parent: &Path, run: &Run, rlimit: Option<u32>, report: &str) -> Result<PathBuf> {
     let files = files(run, rlimit, report);
     let mut hasher = DefaultHasher::new();
@@ -30,7 +30,7 @@ pub fn write(parent: &Path, run: &Run, rlimit: Option<u32>, report: &str) -> Res
     Ok(folder)
 }
 
-/// The bundle's files, by their paths in it.
+/// The contents of the bundle's files, by relative path.
 fn files(run: &Run, rlimit: Option<u32>, report: &str) -> BTreeMap<PathBuf, String> {
     let mut files = BTreeMap::new();
     let problems = run.proof.iter().flat_map(|proof| &proof.verdicts.internal);

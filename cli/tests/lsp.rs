@@ -1,4 +1,4 @@
-//! `paxprove lsp` as an editor uses it: messages over its standard input and output.
+//! Tests of `paxprove lsp`, which exchange messages over its standard input and output as an editor does.
 
 use std::io::{BufReader, BufWriter, Write as _};
 use std::path::Path;
@@ -11,7 +11,7 @@ use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 use serde_json::{Value, json};
 
-/// A counter that never goes below 0, with a variable that nobody mentions in `Next`.
+/// A counter that never goes below 0, with a variable that `Next` does not mention.
 const COUNTER: &str = "---- MODULE Counter ----
 EXTENDS Integers
 VARIABLES x, y
@@ -24,7 +24,7 @@ Inv == /\\ x >= 0
 THEOREM Safe == Spec => []Inv
 ====
 ";
-/// Whoever waits so long for an answer waits in vain.
+/// The timeout for a message from the server.
 const MOST: Duration = Duration::from_secs(120);
 const URI: &str = "file:///nowhere/Counter.tla";
 
@@ -109,7 +109,7 @@ impl Editor {
         }
     }
 
-    /// What the server tells by this method next, if that is as wanted.
+    /// Waits for the next notification with this method whose parameters satisfy `is_wanted`.
     fn wait_for(&mut self, method: &str, is_wanted: impl Fn(&Value) -> bool) -> Value {
         loop {
             if let Message::Notification(found) = self.read()
@@ -135,7 +135,7 @@ impl Editor {
         self.ask(method, params)
     }
 
-    /// What the official extension shows of the proof step at a line.
+    /// The details that the official extension shows for the proof step at a line.
     fn step_at(&mut self, line: u32) -> Value {
         let place = json!({ "line": line, "character": 0 });
         let arguments = json!([{ "uri": URI }, { "start": place, "end": place }]);
@@ -162,7 +162,7 @@ impl Editor {
     }
 }
 
-/// A server that nobody talks to any more would wait for ever, and whoever waits for it.
+/// Kills the server, which would otherwise wait for input forever and block the test.
 impl Drop for Editor {
     fn drop(&mut self) {
         let _ = self.child.kill();
@@ -202,7 +202,7 @@ fn a_saved_text_is_proved_at_its_places() {
     assert!(first["normalized"].as_str().unwrap().contains("\n  before\n    x = 2\n    y = "), "{step}");
     assert_eq!(editor.step_at(6)[0]["kind"], "action");
     assert_eq!(editor.step_at(3)[0], Value::Null);
-    // A change above moves the finding, one of the line removes it.
+    // An edit above the diagnostic moves it, and an edit of its line removes it.
     editor.edit(&format!("\n{good}"));
     let marks = editor.wait_for(MARKERS, |_| true);
     let theorem = marks[1].as_array().unwrap().iter().find(|mark| mark["range"]["start"]["line"] == 10);
@@ -356,7 +356,8 @@ fn a_forgotten_variable_is_added_by_a_fix() {
     editor.end();
 }
 
-/// How long an editor waits with a spec of 260 lines; `--nocapture` shows it, and a release build is what people have.
+/// Measures the latency on a spec of 260 lines. Run it with `--nocapture` in a release build to see the
+/// times.
 #[test]
 fn a_keystroke_is_answered_at_once() {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../specs/multipaxos.pax").canonicalize().unwrap();
@@ -397,7 +398,7 @@ fn a_keystroke_is_answered_at_once() {
     editor.end();
 }
 
-/// A real editor. Skipped, and told so, where there is no Neovim.
+/// Tests with a real editor. Skipped with a notice if Neovim is not installed.
 #[test]
 fn neovim_shows_what_is_wrong_while_it_is() {
     let is_there = Command::new("nvim").arg("--version").stdout(Stdio::null()).status().is_ok();

@@ -21,7 +21,8 @@ pub(crate) struct Portfolio<'a> {
 enum Selection {
     /// The prover's core, the goal's own conjunct, and types.
     Core,
-    /// Also the type invariant in both states, and in turn each lemma that may show that a `CHOOSE` has a witness.
+    /// Also the type invariant in both states, and in turn each lemma that may show that a `CHOOSE` has a
+    /// witness.
     Typed,
     /// The cores of all obligations of the branch or conjunct.
     Near,
@@ -122,7 +123,8 @@ impl Advisor for Portfolio<'_> {
 }
 
 impl Portfolio<'_> {
-    /// The labels in the cores of the prover's obligations for this goal, and in those for its branch or conjunct.
+    /// The labels in the cores of the prover's obligations for this goal, and in those for its branch or
+    /// conjunct.
     fn labels(&self, goal: &GoalView<'_>) -> (BTreeSet<&str>, BTreeSet<&str>) {
         let [kind, branch, conjunct] = goal.path;
         let is_init = |core: &Core| core.id.contains(".init.");
@@ -216,7 +218,8 @@ fn using(goal: &GoalView<'_>, selection: Selection, labels: &BTreeSet<&str>) -> 
     names.into_iter().map(str::to_owned).collect()
 }
 
-/// The lemmas and axioms to add one at a time if the goal or its hypotheses use `CHOOSE`; otherwise only `None`.
+/// The lemmas and axioms to add one at a time if the goal or its hypotheses use `CHOOSE`; otherwise only
+/// `None`.
 fn choice_lemmas(goal: &GoalView<'_>, using: &[String]) -> Vec<Option<String>> {
     let is_used =
         |it: &HypothesisView<'_>| it.role == Role::Premise || using.iter().any(|name| name == it.name);

@@ -4,7 +4,8 @@
 //! run ─outline→ outline ─search→ certificate + the kernel's report
 //! ```
 //!
-//! Only [`pool`] and [`source`] are trusted. The rest proposes steps and hints, and the kernel checks each of them.
+//! Only [`pool`] and [`source`] are trusted. The rest proposes steps and hints, and the kernel checks each of
+//! them.
 
 mod advisor;
 pub mod outline;

@@ -1,4 +1,5 @@
-//! Extracts from a run how the prover proved each theorem: the method, inferred invariants, unsat cores and witnesses.
+//! Extracts from a run how the prover proved each theorem: the method, inferred invariants, unsat cores and
+//! witnesses.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -59,7 +60,8 @@ pub(crate) struct Core {
     pub(crate) labels: BTreeSet<String>,
 }
 
-/// The outlines of a run's module and, before it, of the modules whose theorems it uses. Those are proved again.
+/// The outlines of a run's module and, before it, of the modules whose theorems it uses. Those are proved
+/// again.
 pub fn outlines(run: &Run, solving: &Solving<'_>) -> Result<Vec<Outline>> {
     let mut all = Vec::new();
     collect(run, solving, &mut all)?;
@@ -198,7 +200,8 @@ impl Reader<'_> {
         Core { id: obligations[idx].id.clone(), branch, labels }
     }
 
-    /// Adds the names of the conjuncts that a rewritten formula comes from. Unfolding moves the locations of some parts.
+    /// Adds the names of the conjuncts that a rewritten formula comes from. Unfolding moves the locations of
+    /// some parts.
     fn add_conjuncts(&self, formula: &Expr, names: &mut BTreeSet<String>) {
         match self.conjunct_at(formula.span) {
             Some(name) => names.extend([name]),
@@ -242,7 +245,8 @@ impl Reader<'_> {
         variables.iter().filter_map(measure).collect()
     }
 
-    /// Reads the prover's `Action(x = e, ...)`. Each value becomes a function of the bound variables that it mentions.
+    /// Reads the prover's `Action(x = e, ...)`. Each value becomes a function of the bound variables that it
+    /// mentions.
     fn witness(&self, way: &str) -> Option<Witness> {
         let (action, arguments) =
             way.strip_suffix(')').and_then(|it| it.split_once('(')).unwrap_or((way, ""));

@@ -1,4 +1,5 @@
-//! Searches for steps that the kernel accepts, following the prover's outline, and records them as a certificate.
+//! Searches for steps that the kernel accepts, following the prover's outline, and records them as a
+//! certificate.
 
 use std::collections::BTreeSet;
 
@@ -147,7 +148,8 @@ impl Search<'_, '_> {
         if self.step(name, rule, &[], portfolio).is_ok() {
             return;
         }
-        // The prover's sorts may hold the missing facts. They may be inductive only together with the theorem.
+        // The prover's sorts may hold the missing facts. They may be inductive only together with the
+        // theorem.
         let is_known = |formula: &String| {
             self.steps.iter().any(|step| step.rule != Rule::Deduction && step.formulas.contains(formula))
         };

@@ -1,4 +1,5 @@
-//! States the sorts of variables as TLA+ formulas. The prover assumes them implicitly; the kernel must prove them.
+//! States the sorts of variables as TLA+ formulas. The prover assumes them implicitly; the kernel must prove
+//! them.
 
 use lang::sort::Sort;
 use lang::typed::Module;

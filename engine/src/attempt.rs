@@ -100,15 +100,17 @@ pub struct Solving<'a> {
     pub limits: Limits,
     /// The largest budget of a stage, if it overrides the budgets chosen by lowering.
     pub rlimit: Option<u32>,
-    /// If set, a single stage with all hypotheses and this quantifier instantiation depth replaces the usual stages.
+    /// If set, a single stage with all hypotheses and this quantifier instantiation depth replaces the usual
+    /// stages.
     pub depth: Option<u8>,
     /// The source of solver backends.
     pub backends: &'a dyn Backends,
-    /// Set when the run is cancelled.
+    /// Set when the run is canceled.
     pub stop: &'a Stop,
     /// The time limit of each counterexample search; `None` disables the search.
     pub search: Option<Duration>,
-    /// Whether the strategies that decompose the module again are enabled, such as Houdini and written proofs.
+    /// Whether the strategies that decompose the module again are enabled, such as Houdini and written
+    /// proofs.
     pub may_redecompose: bool,
     /// Whether obligations that hit the resource limit are retried with other solver settings.
     pub may_retry: bool,
@@ -124,7 +126,8 @@ pub struct Solving<'a> {
     pub on_event: Tell<'a>,
 }
 
-/// Given the ids of the obligations that are open after a solver round, returns the positions of those to drop.
+/// Given the ids of the obligations that are open after a solver round, returns the positions of those to
+/// drop.
 pub type Triage<'a> = dyn Fn(Round, &[&str]) -> Vec<usize> + 'a;
 
 /// The settings and optional services for attempting obligations.
@@ -171,7 +174,7 @@ impl<'a> Solving<'a> {
         self.discharge_with(jobs, None)
     }
 
-    /// The same, dropping the jobs that `triage` selects between rounds.
+    /// Like [`Self::discharge`], but drops the jobs that `triage` selects between rounds.
     pub(crate) fn discharge_with<J: Borrow<Job> + Sync>(
         &self,
         jobs: &[J],
@@ -387,7 +390,7 @@ fn is_failure_final(obligation: &Obligation) -> bool {
     }
 }
 
-/// Lowers obligations in parallel, keeping their order. Returns `None` if the run was cancelled.
+/// Lowers obligations in parallel, keeping their order. Returns `None` if the run was canceled.
 pub fn lower_all(
     program: &Program,
     obligations: &[Cow<'_, Obligation>],

@@ -107,8 +107,8 @@ pub struct Proof {
     pub kernel: Option<Confirmation>,
 }
 
-/// The exit status for one module. Unsupported theorems are usage errors, unless the module's model could be checked: then
-/// the module is valid TLA+, and they only block the proof.
+/// The exit status for one module. Unsupported theorems are usage errors, unless the module's model could be
+/// checked: then the module is valid TLA+, and they only block the proof.
 pub fn exit(run: &Run) -> ExitStatus {
     let is_model_checked = run.model.as_ref().is_some_and(|it| it.check.has_passed() || it.is_violated());
     let of_errors = match (run.front.has_errors(), is_model_checked) {
@@ -136,7 +136,7 @@ pub enum Until {
     Obligations,
     /// Decomposition, with the queries that recheck it.
     Rechecks,
-    /// The same, with the derivation of each obligation.
+    /// Decomposition and rechecks, with the derivation of each obligation.
     Trails,
 }
 
@@ -159,7 +159,8 @@ pub fn read_main(file: &Path, wanted: &ProofRequest, until: Until) -> Result<Fro
     Ok(front(&configuration::module_path(file), loaded, times, until))
 }
 
-/// The same with each module of a file that has theorems; the main one comes first, and only it has a configuration.
+/// The same with each module of a file that has theorems; the main one comes first, and only it has a
+/// configuration.
 pub fn read_all(file: &Path, wanted: &ProofRequest, until: Until) -> Result<Vec<Front>> {
     let file = &load::find_module(file)?;
     let mut times = StageTimes::default();
@@ -172,7 +173,7 @@ pub fn read_all(file: &Path, wanted: &ProofRequest, until: Until) -> Result<Vec<
     Ok(loaded.into_iter().map(|loaded| front(file, loaded, std::mem::take(&mut times), until)).collect())
 }
 
-/// The same, without those modules of a file in which nothing is selected while something is in another.
+/// Like [`read_all`], but drops the modules without a selected obligation, unless that would drop all.
 pub fn read_selected(
     file: &Path,
     wanted: &ProofRequest,
@@ -190,8 +191,8 @@ pub fn read_selected(
     Ok(fronts)
 }
 
-/// Adds the assumptions up to `strength` that are true of the configured model, to this module and to those that are made
-/// from it with [`Front::model`]. Returns whether any is new.
+/// Adds the assumptions up to `strength` that are true of the configured model, to this module and to those
+/// that are made from it with [`Front::model`]. Returns whether any is new.
 pub fn assume_configured(front: &mut Front, strength: Strength) -> bool {
     let (Some(typed), Some(model)) = (&mut front.typed, &mut front.model) else { return false };
     model.strength = strength;
@@ -253,8 +254,8 @@ pub fn front(file: &Path, loaded: LoadedModule, mut times: StageTimes, until: Un
     }
 }
 
-/// Proves the selected theorems of a module, after a brief check of its configured model. An error means that a verification
-/// condition could not be written to a file.
+/// Proves the selected theorems of a module, after a brief check of its configured model. An error means that
+/// a verification condition could not be written to a file.
 pub fn prove(front: Front, selection: &Selection, solving: &Solving<'_>) -> Result<Run> {
     if solving.is_strict {
         return prove_strictly(front, selection, solving);
@@ -346,7 +347,8 @@ fn prove_theorems(mut front: Front, selection: &Selection, solving: &Solving<'_>
     Ok(Run { front, proof: Some(proof), model: None })
 }
 
-/// Errors for facts of the root module that sort inference lost without reporting an error, which would be a bug.
+/// Errors for facts of the root module that sort inference lost without reporting an error, which would be a
+/// bug.
 fn lost_facts(
     resolved: &resolved::Module,
     typed: &typed::Module,

@@ -128,8 +128,8 @@ struct Prover<'a> {
     times: &'a mut StageTimes,
 }
 
-/// Proves the selected theorems of a module, starting from its first decomposition. An error means that a query
-/// could not be written to a file.
+/// Proves the selected theorems of a module, starting from its first decomposition. An error means that a
+/// query could not be written to a file.
 pub(crate) fn prove(
     front: &Front,
     module: Module,
@@ -180,7 +180,7 @@ impl Prover<'_> {
         Ok(ProofState { module, strength, decomposition, results })
     }
 
-    /// Decomposes a variant of the module. Returns `None` if the run was cancelled.
+    /// Decomposes a variant of the module. Returns `None` if the run was canceled.
     fn decompose(&mut self, module: &Module, guidance: &Guidance) -> Option<Decomposition> {
         decompose(module, self.front.extras, guidance, self.solving, self.times)
     }
@@ -200,7 +200,7 @@ impl Prover<'_> {
         Ok(ProofState { module, strength: current.strength, decomposition, results })
     }
 
-    /// Decomposes and solves a variant of the current module. Returns `None` if the run was cancelled.
+    /// Decomposes and solves a variant of the current module. Returns `None` if the run was canceled.
     fn prove_variant(
         &mut self,
         current: &ProofState,
@@ -225,8 +225,8 @@ impl Prover<'_> {
     }
 }
 
-/// Decomposes a module. Returns `None` if the run was cancelled, because a partial decomposition would be judged
-/// as if it were complete.
+/// Decomposes a module. Returns `None` if the run was canceled, because a partial decomposition would be
+/// judged as if it were complete.
 pub(crate) fn decompose(
     module: &Module,
     extras: Extras,

@@ -1,8 +1,8 @@
 //! Shards: distributes a proof over machines by hashing the names of its obligations.
 //!
 //! Invariants: every obligation belongs to one shard, the same on every machine. A choice that depends on the
-//! results of other obligations (the alternative of a theorem, the way to simulate a branch) is made within
-//! one shard.
+//! results of other obligations (the alternative of a theorem, the candidate proof of a branch) is made
+//! within one shard.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;

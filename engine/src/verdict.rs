@@ -87,7 +87,7 @@ pub struct TheoremVerdict {
     pub status: TheoremStatus,
     /// The index of the alternative that the verdict is about; `None` if no obligation was attempted.
     pub alternative: Option<usize>,
-    /// The index of the chosen way for each part of that alternative.
+    /// The index of the chosen candidate proof for each part of that alternative.
     pub ways: Vec<usize>,
     /// The attempted obligations: those of the alternative, and the helper lemmas that it needs.
     pub tried: Vec<ObligationIdx>,
@@ -142,18 +142,18 @@ pub enum VacuityVerdict {
 /// The chosen alternative of each theorem.
 pub type AlternativeChoices = Vec<ChosenAlternative>;
 
-/// A proof alternative of a theorem, with a way to simulate each of its parts.
+/// A proof alternative of a theorem, with a candidate proof for each of its parts.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ChosenAlternative {
     /// The index of the alternative.
     pub alternative: usize,
-    /// For each part, the index of the way.
+    /// For each part, the index of the candidate proof.
     pub ways: Vec<usize>,
 }
 
 impl ChosenAlternative {
-    /// Chooses for each part of an alternative the first way with a selected obligation, or else the first
-    /// way.
+    /// Chooses for each part of an alternative the first candidate proof with a selected obligation, or else
+    /// the first one.
     pub fn first_ways(
         tree: &ProofTree,
         selection: &Selection,
@@ -166,7 +166,7 @@ impl ChosenAlternative {
     }
 }
 
-/// The first way of a part, starting at index `from`, that has a selected obligation.
+/// The first candidate proof of a part, starting at index `from`, that has a selected obligation.
 pub fn next_way(
     tree: &ProofTree,
     selection: &Selection,

@@ -496,7 +496,7 @@ fn a_choose_that_can_tell_elements_apart_ends_symmetry() {
     let symmetry = queue.symmetry();
     assert_eq!((symmetry.permutations().len(), symmetry.chosen.len()), (6, 0));
     assert_eq!((queue.search(&symmetry, 1).states, queue.search(&Symmetry::none(), 1).states), (4, 13));
-    // A number is chosen: that cannot tell nodes apart.
+    // Choosing a number cannot distinguish nodes.
     let number = World::small(
         "CONSTANT Nodes\nVARIABLES seen, n\nInit == seen = {} /\\ n = 0\nLargest(S) == CHOOSE k \\in S : \\A l \\in S : l =< k\n\
          Next == \\E x \\in Nodes : seen' = seen \\cup {x} /\\ n' = Largest({n, 1})\n\

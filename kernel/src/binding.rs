@@ -6,7 +6,8 @@ use lang::typed::Time;
 use crate::logic::{make, truth};
 use crate::term::{Level, Op, Term};
 
-/// Rebuilds a term. `rule` gets each subterm with the number of binders above it, and may return its replacement.
+/// Rebuilds a term. `rule` gets each subterm with the number of binders above it, and may return its
+/// replacement.
 fn rewrite(term: &Term, rule: &dyn Fn(&Term, u32) -> Option<Term>) -> Term {
     type Done = IndexMap<(Term, u32), Term>;
     fn visit(term: &Term, depth: u32, rule: &dyn Fn(&Term, u32) -> Option<Term>, done: &mut Done) -> Term {
@@ -34,7 +35,8 @@ pub(crate) fn open(binder: &Term, value: &Term) -> Term {
     instantiate(binder, value)
 }
 
-/// Whether a predicate simplifies to `FALSE` for a closed value. The predicate may mention outer bound variables.
+/// Whether a predicate simplifies to `FALSE` for a closed value. The predicate may mention outer bound
+/// variables.
 pub(crate) fn is_false_of(predicate: &Term, value: &Term) -> bool {
     value.n_loose == 0 && instantiate(predicate, value) == truth(false)
 }

@@ -1,7 +1,7 @@
 //! The certificate: an untrusted plan of a proof. Formulas in it are TLA+ text, in the scope of their module.
 //!
-//! A formula that starts with `LAMBDA x, y :` may mention the bound variables `x` and `y` of the goal. A trailing
-//! underscore in such a name is ignored, so that it need not clash with a definition.
+//! A formula that starts with `LAMBDA x, y :` may mention the bound variables `x` and `y` of the goal. A
+//! trailing underscore in such a name is ignored, so that it need not clash with a definition.
 
 use std::collections::BTreeMap;
 
@@ -37,7 +37,8 @@ pub struct ModuleProof {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Step {
-    /// The name of a theorem, of an instance's theorem or assumption (`V!Safety`), or of a recursive definition.
+    /// The name of a theorem, of an instance's theorem or assumption (`V!Safety`), or of a recursive
+    /// definition.
     pub subject: String,
     /// The rule.
     pub rule: Rule,
@@ -61,7 +62,8 @@ pub enum Rule {
     AuxiliaryInduction,
     /// The formulas are invariants of the theorem's specification that follow from earlier results.
     AuxiliaryDeduction,
-    /// Induction on a natural number. The formula is this measure, a function of the theorem's bound variables.
+    /// Induction on a natural number. The formula is this measure, a function of the theorem's bound
+    /// variables.
     WellFounded,
     /// The recursive definition terminates. The formula is a measure, a function of its parameters.
     Recursion,

@@ -1,6 +1,7 @@
 //! Checks the steps of a certificate in order.
 //!
-//! A statement becomes known only if the user's module assumes it, or all goals of a step for it are confirmed.
+//! A statement becomes known only if the user's module assumes it, or all goals of a step for it are
+//! confirmed.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -273,7 +274,8 @@ impl<'a> Checker<'a> {
         let exports = self.checked.get(&own.module).filter(|exports| exports.theorems.contains(&own.span));
         let exports =
             exports.ok_or_else(|| format!("`{}` is not confirmed in `{}`", own.fact, own.module))?;
-        // A module without variables may be instantiated with variables, which priming and `[]` would then affect.
+        // A module without variables may be instantiated with variables, which priming and `[]` would then
+        // affect.
         if self.loaded.has_overrides || (!exports.has_variables && theorem.level > Level::State) {
             return Err("the substitution does not preserve the theorem".to_owned());
         }
@@ -383,7 +385,8 @@ fn is_assumed(fact: &resolved::Fact) -> bool {
     fact.kind != FactKind::Theorem || matches!(fact.proof, Proof::Omitted(_))
 }
 
-/// Translates a formula of the certificate. Each of its parameters is the last constant of that name in `scope`.
+/// Translates a formula of the certificate. Each of its parameters is the last constant of that name in
+/// `scope`.
 fn formula(
     loaded: &Loaded,
     translator: &mut Translator<'_>,

@@ -1,4 +1,5 @@
-//! Discharges goals. A goal is confirmed only if it is one of its hypotheses, or the solver answers unsat for it.
+//! Discharges goals. A goal is confirmed only if it is one of its hypotheses, or the solver answers unsat for
+//! it.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;

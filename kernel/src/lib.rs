@@ -4,9 +4,10 @@
 //! source + certificate ─load→ resolved module ─translate→ terms ─rules→ goals ─smt→ queries ─solver→ unsat
 //! ```
 //!
-//! Theorems and specifications come from the user's source. The [`certificate`] only proposes: each formula in it is
-//! proved or reported as an assumption, and each hint only selects among sound rules. The encoding has one sort, and a
-//! partial operation is uninterpreted outside its domain, so a missing rule gives "not confirmed", never a wrong proof.
+//! Theorems and specifications come from the user's source. The [`certificate`] only proposes: each formula
+//! in it is proved or reported as an assumption, and each hint only selects among sound rules. The encoding
+//! has one sort, and a partial operation is uninterpreted outside its domain, so a missing rule gives "not
+//! confirmed", never a wrong proof.
 #![warn(clippy::disallowed_methods)]
 #![allow(clippy::wildcard_enum_match_arm, reason = "a term that no rule names stays uninterpreted")]
 

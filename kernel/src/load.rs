@@ -1,7 +1,7 @@
 //! Resolves the user's module together with the formulas of a certificate.
 //!
-//! A certificate adds only unnamed assumptions and new definitions, at the end of a module, so it cannot change the
-//! meaning of the user's text.
+//! A certificate adds only unnamed assumptions and new definitions, at the end of a module, so it cannot
+//! change the meaning of the user's text.
 
 use std::collections::BTreeMap;
 

@@ -1,7 +1,7 @@
 //! Term constructors, with the few simplifications that need no fresh variable.
 //!
-//! Formulas and values are kept apart, under the liberal interpretation of Boolean operators (Lamport, Specifying
-//! Systems, 16.1.3): a value `v` used as a formula means `v = TRUE`.
+//! Formulas and values are kept apart, under the liberal interpretation of Boolean operators (Lamport,
+//! Specifying Systems, 16.1.3): a value `v` used as a formula means `v = TRUE`.
 
 use std::mem::discriminant;
 

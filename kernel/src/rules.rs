@@ -44,7 +44,8 @@ pub(crate) struct Hypothesis {
 pub enum Role {
     /// A conjunct of the action or initial predicate. Every query asserts it.
     Premise,
-    /// A conjunct of an invariant or of the theorem's premises. It is about the next state if its name ends in a prime.
+    /// A conjunct of an invariant or of the theorem's premises. It is about the next state if its name ends
+    /// in a prime.
     Fact,
     /// An assumption or lemma about constants.
     Constant,
@@ -67,9 +68,10 @@ pub(crate) fn deduction(statement: &Statement, known: &[Statement]) -> Vec<Goal>
 
 /// Goals for a temporal statement.
 ///
-/// Induction over behaviors: if the conclusions hold up to some state, they hold of the behavior that stutters in that
-/// state forever, and so do the premises. Every invariant that is known to follow from them therefore holds in that state,
-/// and may be assumed before the next step. Without `is_inductive`, invariants must follow from known ones.
+/// Induction over behaviors: if the conclusions hold up to some state, they hold of the behavior that
+/// stutters in that state forever, and so do the premises. Every invariant that is known to follow from them
+/// therefore holds in that state, and may be assumed before the next step. Without `is_inductive`, invariants
+/// must follow from known ones.
 pub(crate) fn temporal(statement: &Statement, known: &[Statement], is_inductive: bool) -> Vec<Goal> {
     let behavior = consequences(statement.premises.clone(), known);
     let holds = |part: &&Part| {

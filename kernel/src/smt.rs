@@ -1,7 +1,8 @@
 //! The encoding of terms in SMT-LIB, with one sort `U` for all values.
 //!
-//! Soundness: interpret `U` as the values of TLA+, and each symbol as the operator that it encodes. Then each encoded
-//! formula means what its term means, and each axiom is true. A query without a model therefore proves its goal.
+//! Soundness: interpret `U` as the values of TLA+, and each symbol as the operator that it encodes. Then each
+//! encoded formula has the meaning of its term, and each axiom is true. A query without a model therefore
+//! proves its goal.
 
 mod definitions;
 mod encode;

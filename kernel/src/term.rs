@@ -1,7 +1,8 @@
 //! Terms: TLA+ expressions with definitions unfolded and primes on variables only.
 //!
-//! Terms are hash-consed, so `==` is syntactic identity. They are locally nameless: a bound variable is a de Bruijn index
-//! under [`Op::Bind`], and every term that a rule handles is closed, so substitution cannot capture.
+//! Terms are hash-consed, so `==` is syntactic identity. They are locally nameless: a bound variable is a de
+//! Bruijn index under [`Op::Bind`], and every term that a rule handles is closed, so substitution cannot
+//! capture.
 
 use std::cell::{Cell, RefCell};
 use std::hash::{Hash, Hasher};
@@ -30,12 +31,12 @@ pub(crate) enum Op {
     IsFinite,
     /// The value equals `[x \in DOMAIN f |-> f[x]]`.
     IsFunction,
-    /// `Bind(... formula), arguments`: the formula with the arguments substituted. The number groups the calls of one
-    /// definition.
+    /// `Bind(... formula), arguments`: the formula with the arguments substituted. The number groups the
+    /// calls of one definition.
     Call(usize),
-    /// `formula`: means the formula. The name is that of its definition.
+    /// `formula`: equivalent to the formula. The name is that of its definition.
     Label(Rc<str>),
-    /// `formula, terms`: means the formula. The terms are a trigger for the quantifier around it.
+    /// `formula, terms`: equivalent to the formula. The terms are a trigger for the quantifier around it.
     Trigger,
     /// `[]formula`
     Always,
@@ -47,7 +48,8 @@ pub(crate) enum Op {
     Int(i128),
     Str(Rc<str>),
     Variable(usize, Time),
-    /// A constant, an operator that is declared or recursive, or a fresh name; the operands are its arguments.
+    /// A constant, an operator that is declared or recursive, or a fresh name; the operands are its
+    /// arguments.
     Symbol(Symbol, Rc<str>),
     /// `formula, value, value`
     If,
@@ -66,7 +68,7 @@ pub(crate) enum Op {
     /// An arithmetic operator, by its name in SMT-LIB.
     Arithmetic(&'static str),
     Set(SetOp),
-    /// `value`: means the value, and hides its structure from simplification.
+    /// `value`: equal to the value, but hides its structure from simplification.
     Opaque,
 
     // Binders.

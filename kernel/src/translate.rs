@@ -70,7 +70,8 @@ impl<'a> Translator<'a> {
             if !is_state_function {
                 return Err(format!("the recursive definition `{}` is an action", def.name));
             }
-            // The operator is uninterpreted. The variables are further arguments, so that priming reaches them.
+            // The operator is uninterpreted. The variables are further arguments, so that priming reaches
+            // them.
             if def.body.level == resolved::Level::State {
                 args.extend(
                     (0..self.module.variables.len()).map(|id| Term::leaf(Op::Variable(id, Time::Now))),

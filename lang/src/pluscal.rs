@@ -5,7 +5,7 @@
 //! syntax tree, which the submodules rebuild. Without a usable `chksum(pcal)`, the weaker check in `search`
 //! applies.
 //!
-//! Invariant: nothing here affects what is proved, and an algorithm that cannot be parsed is never reported
+//! Invariant: nothing here affects any proof, and an algorithm that cannot be parsed is never reported
 //! as changed.
 
 use std::ops::Range;

@@ -1,5 +1,5 @@
-//! Claims that are false in states with infinite sets only: they are refuted, and those that exclude such
-//! states are not.
+//! Tests that properties that are false only in states with infinite sets are refuted, and that properties
+//! that exclude such states are not.
 
 #[path = "common/questions.rs"]
 mod common;
@@ -11,7 +11,7 @@ use eval::show::Names;
 use eval::value::Value;
 use refute::{SearchBudget, SearchOutcome, refute, replay};
 
-/// The claims of a module that are refuted, with the infinite sets of the state before.
+/// The properties of a module that are refuted, with the infinite sets of the pre-state.
 fn refuted(body: &str) -> Vec<(String, Vec<String>)> {
     let module = common::module("Claims", &format!("---- MODULE Claims ----\n{body}\n====\n"));
     let mut found = Vec::new();
@@ -34,7 +34,7 @@ fn refuted(body: &str) -> Vec<(String, Vec<String>)> {
     found
 }
 
-/// Checks which claims are refuted, and in which infinite sets.
+/// Checks which properties are refuted, and in which infinite sets.
 fn check(body: &str, expected: &[(&str, &[&str])]) {
     let found = refuted(body);
     let found: Vec<(&str, Vec<&str>)> =
@@ -99,7 +99,7 @@ THEOREM Records == Init /\\ [][\\E p \\in P : Ask(p)]_<<msgs, last>> => []Typing
 
 #[test]
 fn goals_that_hold_for_infinite_sets_are_not_refuted() {
-    // Above the bound numbers remain, whatever is taken.
+    // Numbers above the bound always remain untaken.
     let bounded = "taken \\in SUBSET [number : Nat, by : P] /\\ mine \\in [P -> Nat] /\\ \\E b \\in Nat : \\A t \\in taken : t.number =< b";
     check(&format!("{TICKETS}THEOREM Typed == Spec => []({bounded})"), &[]);
     // So do the odd ones, if only even ones may be taken.

@@ -1,4 +1,4 @@
-//! Claims in many styles, false and true: the false ones are refuted, the true ones are not.
+//! Tests properties written in many styles: the false ones are refuted, and the true ones are not.
 
 #[path = "common/questions.rs"]
 mod common;
@@ -8,12 +8,12 @@ use std::time::Duration;
 
 use refute::{InstanceSize, SearchBudget, SearchOutcome, refute, replay};
 
-/// The sizes that the tests try: few, so that true claims end soon.
+/// The instance sizes to try: only a few, so that the search ends soon for true properties.
 fn sizes() -> Vec<InstanceSize> {
     InstanceSize::schedule().into_iter().take(3).collect()
 }
 
-/// The names of the claims of a module that are refuted, and of those that are not though the search ended.
+/// The names of the refuted properties of a module, and of those that a finished search did not refute.
 fn search(body: &str) -> (Vec<String>, Vec<String>) {
     let text = format!("---- MODULE Claims ----\n{body}\n====\n");
     let module = common::module("Claims", &text);

@@ -51,7 +51,7 @@ pub(crate) fn is_name(text: &str) -> bool {
 }
 
 impl Names {
-    /// Indexes an analysed module, which may have errors.
+    /// Indexes an analyzed module, which may have errors.
     pub(crate) fn of(front: &Front) -> Self {
         let Checked { value: module, diagnostics } =
             resolve(&front.ast, &front.library, UnparsedNames::default());

@@ -35,7 +35,7 @@ use crate::names::{Names, is_name, outline};
 use crate::places::{Moved, offset, range};
 use crate::proofs::{News, ProofId, Proofs, Proved};
 
-/// Our own command, and those that the official extension sends to the TLAPS language server.
+/// The paxprove command, and those that the official TLA+ extension sends to the TLAPS language server.
 const PROVE: &str = "paxprove.prove";
 const CHECK_STEP: &str = "tlaplus.tlaps.check-step.lsp";
 const FETCH_MARKERS: &str = "tlaplus.tlaps.proofStepMarkers.fetch.lsp";
@@ -254,7 +254,7 @@ impl Server<'_> {
         self.look(&path)
     }
 
-    /// Analyses a document and publishes its diagnostics.
+    /// Analyzes a document and publishes its diagnostics.
     fn look(&mut self, path: &Path) -> Result<()> {
         let Some((root, beside)) = self.documents.around(path) else { return Ok(()) };
         let front = self.proofs.session().analyse(root, &beside, Until::Typed)?;

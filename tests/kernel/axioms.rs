@@ -1,4 +1,5 @@
-//! Evaluates each axiom of the kernel with the reference interpreter, for all arguments from small sets of values.
+//! Evaluates each axiom of the kernel with the reference interpreter, for all arguments from small sets of
+//! values.
 
 use std::fmt::Write as _;
 

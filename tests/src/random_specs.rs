@@ -1,5 +1,5 @@
-//! Random specs: modules with sets of elements, functions, records, numbers and sequences as variables, actions
-//! that change them, invariants, and lemmas.
+//! Random specs: modules with sets of elements, functions, records, numbers and sequences as variables,
+//! actions that change them, invariants, and lemmas.
 //!
 //! Invariant: a generated module is well sorted and depends only on the seed. Most conjuncts quantify over
 //! the elements of one variable, so that a fair share of the actions preserve a fair share of them.

@@ -14,7 +14,7 @@
 //! is a hypothesis that depends on its termination (`decompose/recursion.rs`). It has two *twins*, synonyms
 //! that lowering uses to limit the unfolding depth, like fuel in Dafny (`lower/levels.rs`); no obligation
 //! mentions them. A *mask* is an uninterpreted synonym of any operator, marked as recursive so that nothing
-//! unfolds it (`decompose/steps/masks.rs`).
+//! unfolds it (`decompose/structured_proof/masks.rs`).
 
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -63,7 +63,7 @@ pub struct Program {
     rewritten: RefCell<BTreeMap<OperatorId, Expr>>,
     /// The cache of lowered hypotheses.
     pub(crate) templates: RefCell<Templates>,
-    /// Whether trails are recorded.
+    /// Whether derivations (*trails*) are recorded.
     has_trails: bool,
     /// The log of rewriting, while it is being recorded.
     rewrite_log: RefCell<Option<Vec<Move>>>,

@@ -1,7 +1,7 @@
 //! Compiles actions and initial predicates to continuations that assign the variables of one state.
 //!
-//! The rules are TLC's. Conjuncts run from left to right; disjunctions and `\E` branch; `x' = e` and `x' \in S` assign
-//! `x'` if it has no value yet, and test it otherwise. Every other formula is a guard.
+//! The rules are TLC's. Conjuncts run from left to right; disjunctions and `\E` branch; `x' = e` and
+//! `x' \in S` assign `x'` if it has no value yet, and test it otherwise. Every other formula is a guard.
 
 use std::ops::Range;
 use std::sync::Arc;
@@ -237,8 +237,8 @@ impl Compiler<'_> {
         Domain::Interval(Box::new([low, Form::Const(high)].map(|form| Operand { form, span })))
     }
 
-    /// A disjunction. Where disjuncts begin with `e = constant` for the same `e`, as those of PlusCal do, `e` is
-    /// evaluated once and selects among them.
+    /// A disjunction. Where disjuncts begin with `e = constant` for the same `e`, as those of PlusCal do, `e`
+    /// is evaluated once and selects among them.
     fn disjunction(&mut self, node: &Node, target: Target, rest: &Rest) -> Rest {
         let (mut branches, mut disjuncts): (Vec<Rest>, Vec<Rest>) = Default::default();
         let is_same_test = |a: &NodeId, b: &NodeId| {
@@ -296,7 +296,8 @@ impl Compiler<'_> {
         }
     }
 
-    /// `\A x \in S : A` is the conjunction of its instances: each runs on the partial states of the one before.
+    /// `\A x \in S : A` is the conjunction of its instances: each runs on the partial states of the one
+    /// before.
     fn for_all(&mut self, node: &Node, register: Reg, target: Target, rest: Rest) -> Rest {
         let (domain, registers) = (self.domain(node.args[0]), self.registers(target));
         let instance = Staged {
@@ -380,7 +381,8 @@ struct Staged {
 }
 
 impl Staged {
-    /// Takes the partial states after `mark`, whose production ended with `result`, and runs the rest on each.
+    /// Takes the partial states after `mark`, whose production ended with `result`, and runs the rest on
+    /// each.
     fn resume(&self, m: &mut Machine<'_>, mark: usize, mut result: Eval<bool>) -> Eval<bool> {
         let states = m.produced.split_off(mark);
         let saved = m.registers[self.registers.clone()].to_vec();

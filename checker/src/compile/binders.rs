@@ -13,7 +13,7 @@ use crate::options::Choice;
 #[derive(Clone)]
 pub(super) enum Domain {
     Set(Operand),
-    /// `a..b`, which is not built.
+    /// `a..b`, which is iterated without building the set.
     Interval(Box<[Operand; 2]>),
     /// The values of a function.
     Values(Operand),
@@ -43,7 +43,8 @@ impl Domain {
         result
     }
 
-    /// The same for a choice of an action, whose order is random under [`Machine::sampling`].
+    /// Like [`Self::any`], for a nondeterministic choice in an action; the order is random under
+    /// [`Machine::sampling`].
     #[inline]
     pub(super) fn choose(
         &self,

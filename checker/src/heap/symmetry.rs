@@ -1,14 +1,16 @@
-//! Symmetry reduction: a state is identified by its least fingerprint under a group of permutations of model values.
+//! Symmetry reduction: a state is identified by its least fingerprint under a group of permutations of model
+//! values.
 //!
-//! The fingerprints of a value under all permutations are computed once and cached, so no permuted state is built.
+//! The fingerprints of a value under all permutations are computed once and cached, so no permuted state is
+//! built.
 
 use indexmap::IndexSet;
 
 use super::{Arena, Heap, Id, Kind, mix_pair};
 use crate::stack::deeper;
 
-/// The last header word is 0 for a value without model values, 1 before its fingerprints are cached, and afterwards
-/// this plus their row in the cache.
+/// The last header word is 0 for a value without model values, 1 before its fingerprints are cached, and
+/// afterwards this plus their row in the cache.
 const FIRST_ROW: u32 = 2;
 
 /// A group of permutations of the model values. The first is the identity.
@@ -18,8 +20,8 @@ pub(crate) struct Symmetry {
 }
 
 impl Symmetry {
-    /// The group that these permutations generate, each given as the images of all model values; `None` if it has more
-    /// than `max_order` elements.
+    /// The group that these permutations generate, each given as the images of all model values; `None` if it
+    /// has more than `max_order` elements.
     pub(crate) fn generate(n_model_values: usize, generators: &[Vec<Id>], max_order: usize) -> Option<Self> {
         let mut group = IndexSet::from([(0..n_model_values).map(Id::model_value).collect::<Vec<Id>>()]);
         let mut needed: Vec<&Vec<Id>> = Vec::new();

@@ -1,7 +1,7 @@
 //! Names the parts of the next-state action, for the labels of steps and for coverage.
 //!
-//! An action is an operator that is reached from `Next` through disjunctions, `\E` and `IF`. A disjunct of `Next`
-//! itself that is no operator is named by its position: `Next.2`.
+//! An action is an operator that is reached from `Next` through disjunctions, `\E` and `IF`. A disjunct of
+//! `Next` itself that is no operator is named by its position: `Next.2`.
 
 use indexmap::IndexMap;
 use lang::resolved::{DefId, Expr, ExprKind, Level};

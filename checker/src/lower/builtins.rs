@@ -1,7 +1,7 @@
 //! Operators of the standard modules that are evaluated natively, as TLC evaluates them in Java.
 //!
-//! A random choice is a hash of the seed, its location, the bound variables around it and the current state. So it is
-//! the same on every thread, and again when a trace is rebuilt.
+//! A random choice is a hash of the seed, its location, the bound variables around it and the current state.
+//! So it is the same on every thread, and again when a trace is rebuilt.
 
 use lang::source::Span;
 use lang::typed::{Arithmetic, Comparison};

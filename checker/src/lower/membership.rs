@@ -10,7 +10,8 @@ use crate::report::ErrorKind;
 use crate::stack::deeper;
 
 impl Lowering<'_> {
-    /// `item \in set` as written. If `item` is a variable, the node can also assign it: see [`Self::assigning`].
+    /// `item \in set` as written. If `item` is a variable, the node can also assign it: see
+    /// [`Self::assigning`].
     pub(super) fn membership(&mut self, item: NodeId, set: NodeId, span: Span) -> NodeId {
         let test = self.member_test(item, set, true, span);
         self.assigning(test, item, set, span)

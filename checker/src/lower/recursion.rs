@@ -53,8 +53,8 @@ impl Lowering<'_> {
         })
     }
 
-    /// Calls a recursive definition. A recursive function `f[x \in S] == e` is `[x \in S |-> F(x)]` for a recursive
-    /// operator `F`, so applying it computes only the values that are needed.
+    /// Calls a recursive definition. A recursive function `f[x \in S] == e` is `[x \in S |-> F(x)]` for a
+    /// recursive operator `F`, so applying it computes only the values that are needed.
     pub(super) fn call(&mut self, id: DefId, mut args: Vec<NodeId>, caller: &Env, span: Span) -> NodeId {
         let (routine, is_new) = self.routines.insert_full(id);
         if is_new {

@@ -14,8 +14,8 @@ use crate::options::Settings;
 impl Task {
     /// Reads a configuration against a module that was resolved with its bindings, for model checking.
     ///
-    /// Without `SPECIFICATION`, `INIT` and `NEXT`, a module with variables is taken to mean `Spec`, or else `Init` and
-    /// `Next`, if the configuration has something to check.
+    /// Without `SPECIFICATION`, `INIT` and `NEXT`, a module with variables is taken to mean `Spec`, or else
+    /// `Init` and `Next`, if the configuration has something to check.
     pub fn configured(
         module: &mut Module,
         config: &Config,
@@ -80,8 +80,8 @@ impl Task {
         if errors.is_empty() { Ok(task) } else { Err(errors) }
     }
 
-    /// For a module without a configured specification: takes that of its last theorem `Spec => P`, or else the default
-    /// one, and adds the `P` of each theorem about it. An error is located at `at`.
+    /// For a module without a configured specification: takes that of its last theorem `Spec => P`, or else
+    /// the default one, and adds the `P` of each theorem about it. An error is located at `at`.
     pub fn add_theorems(&mut self, module: &mut Module, at: Span) -> Result<(), Vec<Diagnostic>> {
         let about_definition = |fact: &lang::resolved::Fact| {
             let ExprKind::Implies(premise, conclusion) = &fact.statement.kind else { return None };
@@ -204,7 +204,8 @@ impl Reader<'_> {
         Some(Behavior { init: init?, next: next? })
     }
 
-    /// Fairness and other liveness conjuncts are dropped, as in TLC: they do not restrict the reachable states.
+    /// Fairness and other liveness conjuncts are dropped, as in TLC: they do not restrict the reachable
+    /// states.
     fn specification(&mut self, name: &Name) -> Option<Behavior> {
         let formula = self.lookup(name, Level::Temporal, "a specification")?;
         self.temporal_formula(name, &formula)

@@ -321,7 +321,8 @@ impl<'a> Interpreter<'a> {
         })
     }
 
-    /// `function[key]`. A function constructor is applied without building it, which gives recursive functions a value.
+    /// `function[key]`. A function constructor is applied without building it, which gives recursive
+    /// functions a value.
     fn apply(&self, function: &'a Expr, env: &Env<'a>, key: Value) -> Outcome {
         self.nested(function, || match (&function.kind, self.unfold(function, env)) {
             (K::Function(Binder { local, domain: Some(domain), .. }, body), _)

@@ -2,8 +2,8 @@
 
 const N_SHARDS: usize = 64;
 
-/// The fingerprints of all states. Threads fill its shards in parallel, and each shard grows by itself, so the table is
-/// never in memory twice.
+/// The fingerprints of all states. Threads fill its shards in parallel, and each shard grows by itself, so
+/// the table is never in memory twice.
 #[derive(Debug)]
 pub(super) struct Seen {
     shards: [FingerprintSet; N_SHARDS],
@@ -70,7 +70,8 @@ impl FingerprintSet {
     #[inline]
     fn slot(&self, fingerprint: u64) -> usize {
         let mask = self.slots.len() - 1;
-        // The high bits keep the order of the entries when the table doubles, so growing it writes sequentially.
+        // The high bits keep the order of the entries when the table doubles, so growing it writes
+        // sequentially.
         let mut slot = (fingerprint >> mask.leading_zeros()) as usize & mask;
         while self.slots[slot] != 0 && self.slots[slot] != fingerprint {
             slot = (slot + 1) & mask;

@@ -115,8 +115,9 @@ impl Worker<'_> {
     }
 }
 
-/// Moves states from the workers with the largest batches to those with the smallest. The moved states are consecutive:
-/// neighbors in the queue share successors, which both workers would otherwise discover and check.
+/// Moves states from the workers with the largest batches to those with the smallest. The moved states are
+/// consecutive: neighbors in the queue share successors, which both workers would otherwise discover and
+/// check.
 pub(super) fn balance(workers: &mut [Worker<'_>]) {
     let width = workers[0].row_width();
     let mut sizes: Vec<usize> = workers.iter().map(|worker| worker.batch.len() / width).collect();

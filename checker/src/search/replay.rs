@@ -30,7 +30,8 @@ impl Search<'_> {
         self.replay(&path)
     }
 
-    /// Follows a path from an initial state. Where `TLCGet` makes the steps differ this time, the trace ends early.
+    /// Follows a path from an initial state. Where `TLCGet` makes the steps differ this time, the trace ends
+    /// early.
     pub(super) fn replay(&self, path: &[Waypoint<'_>]) -> Trace {
         // The search has taken these steps already, so they need no further limits.
         let limits = Limits { steps: u64::MAX, ..self.options.limits };
@@ -94,7 +95,8 @@ impl Worker<'_> {
         Label { action: name.clone(), witnesses: bound.collect(), args }
     }
 
-    /// The fields of the `ALIAS`. As in TLC, the last state is followed by itself, and an error is shown as a field.
+    /// The fields of the `ALIAS`. As in TLC, the last state is followed by itself, and an error is shown as a
+    /// field.
     fn alias(&mut self, state: &[Id], next: &[Id]) -> Option<Vec<(String, Value)>> {
         let code = self.model.code.alias.as_ref()?;
         self.m.registers[..2 * state.len()].copy_from_slice(&[state, next].concat());

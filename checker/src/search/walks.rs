@@ -1,4 +1,5 @@
-//! Random walks. As in TLC's simulation mode, every successor is checked and one inside the constraints is taken.
+//! Random walks. As in TLC's simulation mode, every successor is checked and one inside the constraints is
+//! taken.
 
 use super::Search;
 use super::replay::Waypoint;
@@ -45,7 +46,8 @@ impl Worker<'_> {
             let (is_initial, salt) = (path.is_empty(), mix_pair(seed, path.len() as u64));
             self.collect_garbage();
             self.m.effects.counters.level = path.len().max(1);
-            // The initial states are the same in every walk, so they are generated once and kept as the batch.
+            // The initial states are the same in every walk, so they are generated once and kept as the
+            // batch.
             self.m.effects.walk = if is_initial { 0 } else { salt };
             let is_known = is_initial && !self.batch.is_empty();
             if !is_known {

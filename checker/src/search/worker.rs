@@ -40,7 +40,8 @@ impl Event {
         Self { finding, parent: NO_PARENT, successor: None }
     }
 
-    /// The position in a sequential search. A limit comes last: a violation that another thread found is reported.
+    /// The position in a sequential search. A limit comes last: a violation that another thread found is
+    /// reported.
     pub(super) fn order(&self) -> u32 {
         if matches!(self.finding, Finding::Limit(_)) { NO_PARENT } else { self.parent }
     }
@@ -58,7 +59,8 @@ pub(super) struct Worker<'a> {
     pub(super) m: Machine<'a>,
     pub(super) model: &'a Model,
     pub(super) options: &'a Options<'a>,
-    /// The states to expand later, and those to expand in this batch: for each, the variables and then its number.
+    /// The states to expand later, and those to expand in this batch: for each, the variables and then its
+    /// number.
     pub(super) queue: VecDeque<Id>,
     pub(super) batch: Vec<Id>,
     /// States for this batch from other workers.
@@ -166,8 +168,8 @@ impl<'a> Worker<'a> {
         state.iter().map(|value| self.m.heap.export(*value)).collect()
     }
 
-    /// Puts the successors of [`Self::current`], or the initial states, into [`Machine::produced`]. After a failure, the
-    /// states that were produced before it are there.
+    /// Puts the successors of [`Self::current`], or the initial states, into [`Machine::produced`]. After a
+    /// failure, the states that were produced before it are there.
     pub(super) fn generate(&mut self, is_initial: bool) -> Result<(), Finding> {
         let (Some([init, next]), Some(behavior)) = (&self.model.generators, &self.model.task.behavior) else {
             return Ok(());

@@ -40,7 +40,8 @@ fn constant_expressions_agree() {
                     assert_eq!(compiled, expected, "{definition}");
                     n_compared += 1;
                 }
-                // Either may skip an undefined operand that the other evaluates. Only a divisor can be at fault.
+                // Either may skip an undefined operand that the other evaluates. Only a divisor can be at
+                // fault.
                 (Err(error), _) => assert!(definition.contains(r"\div"), "{definition}{error:?}"),
                 (Ok(_), None) => assert!(definition.contains(r"\div"), "{definition}"),
             }
@@ -81,7 +82,8 @@ Show == PrintT(Row)"
     assert_mostly_defined(n_compared, n_cases);
 }
 
-/// The number of reachable states and the depth, from `Init` and `Next` as predicates of all states and pairs of states.
+/// The number of reachable states and the depth, from `Init` and `Next` as predicates of all states and pairs
+/// of states.
 fn brute_force(model: &Model) -> Option<(usize, usize)> {
     let (mut unseen, mut frontier) = (states(model), vec![Vec::new()]);
     let (mut n_states, mut n_levels) = (0, 0);

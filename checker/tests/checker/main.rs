@@ -1,4 +1,5 @@
-//! Tests of the model checker: tables of small models, and differential tests against the reference interpreter.
+//! Tests of the model checker: tables of small models, and differential tests against the reference
+//! interpreter.
 #![allow(clippy::unwrap_used, reason = "test helpers fail by panicking")]
 
 mod differential;
@@ -10,8 +11,8 @@ use lang::ast;
 use lang::resolve::{self, Purpose, UnparsedNames};
 use lang::source::SourceMap;
 
-/// Compiles a module, given without its first and last line, under a configuration. The definitions that are named in
-/// `constants` become [`Task::constants`].
+/// Compiles a module, given without its first and last line, under a configuration. The definitions that are
+/// named in `constants` become [`Task::constants`].
 fn compile(body: &str, config: &str, constants: &[String], settings: Settings) -> Model {
     let text = format!("---- MODULE Test ----\n{body}\n====\n");
     let mut sources = SourceMap::default();

@@ -69,7 +69,7 @@ pub fn import(folder: &CacheFolder, path: &Path) -> Result<ArchiveSummary> {
                 continue;
             }
         };
-        // Only deterministic results may be cached, whoever wrote the archive.
+        // Only deterministic results may be cached, regardless of the archive's origin.
         let Some(entry) = entry.into_cacheable(true) else { continue };
         if matches!(folder.load_entry(entry.key), Ok(Some(_))) {
             summary.n_present += 1;

@@ -29,7 +29,7 @@ pub struct JobResult {
     pub cacheable: Option<Discharged>,
 }
 
-/// Resolves the jobs of the named module, in order, from the cache or the solver. `is_failure_final` tells,
+/// Resolves the jobs of the named module, in order, from the cache or the solver. `is_failure_final` decides,
 /// by index, whether a job's failure may be cached too.
 pub fn resolve_jobs(
     module: &str,

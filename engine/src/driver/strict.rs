@@ -11,8 +11,8 @@ use crate::model::assumptions::without_model_assumptions;
 use crate::scheduler::{decompose, has_open_theorem};
 use crate::select::Selection;
 
-/// Proves a module without implicit assumptions. If a theorem fails, a second proof with them finds out which ones the user
-/// should write; it changes no verdict.
+/// Proves a module without implicit assumptions. If a theorem fails, a second proof with them finds out which
+/// ones the user should write; it changes no verdict.
 pub(super) fn prove_strictly(mut front: Front, selection: &Selection, solving: &Solving<'_>) -> Result<Run> {
     let original = front.typed.clone();
     // Analysis has already added the basic assumptions of the configured model.

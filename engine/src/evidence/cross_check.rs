@@ -1,9 +1,9 @@
 //! Cross-checks proofs against counterexamples: nothing that is proved may be false in a state that was
 //! found.
 //!
-//! A state or a step refutes a [`Claim`] if it satisfies the hypotheses about the pre-state and the action,
-//! and falsifies the goal. If the evaluator refutes a formula whose obligations are all proved, then either
-//! the prover or the evaluator has a bug, and neither result can be trusted.
+//! A state or a step refutes an [`OriginalFormula`] if it satisfies the hypotheses about the pre-state and
+//! the action, and falsifies the goal. If the evaluator refutes a formula whose obligations are all proved,
+//! then either the prover or the evaluator has a bug, and neither result can be trusted.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -73,7 +73,7 @@ fn proved_claims<'a>(decomposition: &'a Decomposition, verdicts: &Verdicts) -> V
 }
 
 /// A key that groups the obligations that together prove one formula. A single case of an induction proves
-/// nothing: each case has the whole formula as its [`Claim`], and all cases are needed.
+/// nothing: each case has the whole formula as its [`OriginalFormula`], and all cases are needed.
 fn claim_key(kind: &ObligationKind, claim: &Arc<OriginalFormula>) -> usize {
     match kind {
         ObligationKind::Induction => claim.goal.as_written().address(),

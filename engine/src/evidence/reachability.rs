@@ -1,10 +1,10 @@
-//! Searches for traces that violate a theorem, which tell a real bug from a weak invariant.
+//! Searches for traces that violate a theorem, which distinguish a real bug from a weak invariant.
 //!
-//! Each counterexample to induction suggests an instance and the conjuncts to check. The searches for all of them
-//! take turns with growing numbers of states, on that instance and on a default one.
+//! Each counterexample to induction suggests an instance and the conjuncts to check. The searches for all of
+//! them take turns with growing numbers of states, on that instance and on a default one.
 //!
-//! Soundness: the evaluator confirms the whole trace, from an initial state through steps of the specification to a
-//! state that violates the theorem.
+//! Soundness: the evaluator confirms the whole trace, from an initial state through steps of the
+//! specification to a state that violates the theorem.
 
 use std::cell::LazyCell;
 use std::collections::BTreeSet;
@@ -37,8 +37,8 @@ const MAX_PER_THEOREM: usize = 2;
 /// The integers of the default instance.
 const DEFAULT_INTEGERS: RangeInclusive<i64> = 0..=2;
 
-/// Searches for traces to the violations that the counterexamples suggest. A theorem without a counterexample is
-/// model-checked on the default instance.
+/// Searches for traces to the violations that the counterexamples suggest. A theorem without a counterexample
+/// is model-checked on the default instance.
 pub(super) fn find_traces(
     refuter: &Refuter<'_>,
     searches: &mut Searches,
@@ -116,8 +116,8 @@ impl Tracer<'_> {
         refutation.refutes_theorem |= is_reachable;
     }
 
-    /// Model-checks a theorem on the default instance, and refutes the goals that the end of a violating trace
-    /// falsifies. Other theorems may be false along that trace.
+    /// Model-checks a theorem on the default instance, and refutes the goals that the end of a violating
+    /// trace falsifies. Other theorems may be false along that trace.
     fn check_theorem(&self, refuter: &Refuter<'_>, searches: &mut Searches, targets: &[&Target<'_>]) {
         let Some(entry) = searches.entry(targets[0]).filter(|it| it.n_states_traced < self.n_states) else {
             return;
@@ -163,8 +163,8 @@ impl Tracer<'_> {
         }
     }
 
-    /// Searches for a trace that falsifies one of the conjuncts that the counterexample falsifies: on its instance,
-    /// which may be too small, and then on the default one.
+    /// Searches for a trace that falsifies one of the conjuncts that the counterexample falsifies: on its
+    /// instance, which may be too small, and then on the default one.
     fn reach_violation(
         &self,
         behaviour: &SafetySpec,
@@ -188,7 +188,8 @@ impl Tracer<'_> {
         Some(reach)
     }
 
-    /// Searches for a trace to the state before the counterexample's step, or else to any step that refines nothing.
+    /// Searches for a trace to the state before the counterexample's step, or else to any step that refines
+    /// nothing.
     fn reach_step(&self, refinement: &Refinement, counterexample: &Counterexample) -> Option<Reachability> {
         let Counterexample { instance, before, after } = counterexample;
         let (before, _) = before.as_ref().zip(after.as_ref())?;

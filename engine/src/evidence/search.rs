@@ -1,7 +1,7 @@
 //! Searches for counterexamples to the obligations that are not proved, with growing effort.
 //!
-//! Soundness: the search is not trusted. Each candidate is replayed on the typed module against the theorem's own
-//! statement, and only a confirmed one refutes an obligation.
+//! Soundness: the search is not trusted. Each candidate is replayed on the typed module against the theorem's
+//! own statement, and only a confirmed one refutes an obligation.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
@@ -24,8 +24,8 @@ use crate::verdict::{ObligationVerdict, Verdicts};
 const STACK_BYTES: usize = 256 << 20;
 /// The maximum number of goals that are searched for one report.
 const MAX_GOALS: usize = 24;
-/// Between solver rounds, the searches of one effort end after this many have found nothing: hard obligations are
-/// usually true. They run [`SUSPECTS_AT_ONCE`] at a time, whatever the number of threads.
+/// Between solver rounds, the searches of one effort end after this many have found nothing: hard obligations
+/// are usually true. They run [`SUSPECTS_AT_ONCE`] at a time, whatever the number of threads.
 const MAX_FRUITLESS: usize = 4;
 const SUSPECTS_AT_ONCE: usize = 2;
 
@@ -41,8 +41,8 @@ pub enum SearchEffort {
 }
 
 impl SearchEffort {
-    /// The budget in instance sizes and conflicts. Its time is only a backstop: a search that it cuts short is
-    /// repeated with the next effort.
+    /// The budget in instance sizes and conflicts. Its time is only a backstop: a search that it cuts short
+    /// is repeated with the next effort.
     fn budget(self, limits: SearchLimits<'_>) -> SearchBudget<'_> {
         let full = SearchBudget::new(limits.time, limits.stop);
         let (n_sizes, conflicts, share) = match self {
@@ -61,7 +61,7 @@ pub struct SearchLimits<'a> {
     pub time: Duration,
     /// The number of threads.
     pub n_workers: usize,
-    /// Set when the run is cancelled.
+    /// Set when the run is canceled.
     pub stop: &'a AtomicBool,
 }
 
@@ -79,7 +79,7 @@ pub(super) struct Entry {
     pub(super) search: CounterexampleSearch,
     /// The formulas of the theorem that the counterexample falsifies.
     pub(super) falsified: Vec<Expr>,
-    /// The number of states among which a violating trace has been sought.
+    /// The number of states that have been searched for a violating trace.
     pub(super) n_states_traced: usize,
 }
 
@@ -89,7 +89,8 @@ pub struct Searches {
     /// By the address of the goal, which all its obligations share.
     by_goal: BTreeMap<usize, Entry>,
     n_fruitless: BTreeMap<SearchEffort, usize>,
-    /// The obligations that were dropped because of some counterexample, and that need no search of their own.
+    /// The obligations that were dropped because of some counterexample, and that need no search of their
+    /// own.
     pub skipped: BTreeSet<ObligationIdx>,
 }
 
@@ -114,7 +115,7 @@ impl Searches {
         self.by_goal.get_mut(&address(target.claim))
     }
 
-    /// Whether a search with this effort could tell more about a goal.
+    /// Whether a search with this effort could reveal more about a goal.
     fn is_due(&self, target: &Target<'_>, effort: SearchEffort) -> bool {
         self.refutation(target.claim).is_none()
             && self.by_goal.get(&address(target.claim)).is_none_or(|entry| entry.effort < effort)
@@ -129,7 +130,8 @@ impl Searches {
         for target in unproved_targets(decomposition, verdicts) {
             let Some(entry) = self.by_goal.get(&address(target.claim)) else { continue };
             let mut search = entry.search.clone();
-            // The counterexample may violate an assumption that was ignored, and then says nothing about the theorem.
+            // The counterexample may violate an assumption that was ignored, and then says nothing about the
+            // theorem.
             if let SearchFinding::Refuted(refutation) = &mut search.finding {
                 refutation.refutes_theorem &= decomposition.program.module.left_out.is_empty();
             }
@@ -166,7 +168,8 @@ impl Refuter<'_> {
         }
     }
 
-    /// Searches for counterexamples to the unproved obligations of the theorems, and for traces that violate these.
+    /// Searches for counterexamples to the unproved obligations of the theorems, and for traces that violate
+    /// these.
     pub fn refute_theorems(&self, searches: &mut Searches, verdicts: &Verdicts, effort: SearchEffort) {
         let mut targets = unproved_targets(self.decomposition, verdicts);
         let is_refuted = |searches: &Searches, it: &Target<'_>| searches.refutation(it.claim).is_some();
@@ -185,7 +188,8 @@ impl Refuter<'_> {
         reachability::find_traces(self, searches, &targets, effort);
     }
 
-    /// The module that the goals are expressed in, which includes the variables that decomposition introduced.
+    /// The module that the goals are expressed in, which includes the variables that decomposition
+    /// introduced.
     pub(super) fn decomposed_module(&self) -> Module {
         let program = &self.decomposition.program;
         Module { locals: program.all_locals(), ..program.module.clone() }
@@ -256,7 +260,8 @@ fn unproved_targets<'a>(decomposition: &'a Decomposition, verdicts: &Verdicts) -
     })
 }
 
-/// The goals of the obligations that pass a test, in the order of the tree. The test also gets the theorem's index.
+/// The goals of the obligations that pass a test, in the order of the tree. The test also gets the theorem's
+/// index.
 fn targets(
     decomposition: &Decomposition,
     is_wanted: impl Fn(usize, ObligationIdx) -> bool,

@@ -37,8 +37,8 @@ pub(super) fn first_choice(decomposition: &Decomposition, selection: &Selection)
         .collect()
 }
 
-/// Advances the theorems that are not proved: each unproved part to its next method, or else the theorem to its
-/// next alternative. Blocked theorems advance only when no other can. Returns whether any advanced.
+/// Advances the theorems that are not proved: each unproved part to its next method, or else the theorem to
+/// its next alternative. Blocked theorems advance only when no other can. Returns whether any advanced.
 pub(super) fn next_choice(
     decomposition: &Decomposition,
     selection: &Selection,
@@ -146,8 +146,8 @@ pub(super) fn best_choice(
             };
             ChosenAlternative { alternative, ways: parts.iter().enumerate().map(best_way).collect() }
         });
-        // An alternative that is merely blocked is closest. After that, a failed induction is more informative than a
-        // failed derivation from earlier invariants.
+        // An alternative that is merely blocked is closest. After that, a failed induction is more
+        // informative than a failed derivation from earlier invariants.
         let distance = |chosen: &ChosenAlternative| {
             let selected = verdict::selected_obligations(decomposition, selection, theorem_idx, chosen);
             let alternative = &plan.alternatives[chosen.alternative];

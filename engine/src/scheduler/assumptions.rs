@@ -20,8 +20,8 @@ fn may_assume(prover: &Prover<'_>, state: &ProofState) -> bool {
     !prover.solving.is_strict && !prover.selection.is_sharded() && has_open_theorem(&state.results.verdicts)
 }
 
-/// Proves again, assuming that counted sets are finite and that the relations of the configured model hold, unless
-/// that is contradictory. On a tie the assumptions stay, so that counterexamples satisfy them.
+/// Proves again, assuming that counted sets are finite and that the relations of the configured model hold,
+/// unless that is contradictory. On a tie the assumptions stay, so that counterexamples satisfy them.
 pub(super) fn add_implicit(prover: &mut Prover<'_>, state: &mut ProofState) -> Result<()> {
     if !may_assume(prover, state) {
         return Ok(());
@@ -77,8 +77,8 @@ fn propose(prover: &mut Prover<'_>, state: &mut ProofState, module: Module, tie:
     Ok(state.accept(candidate, tie))
 }
 
-/// Tries to drop each used assumption that `base` lacks, the strongest first, because an unsat core need not name
-/// the weakest.
+/// Tries to drop each used assumption that `base` lacks, the strongest first, because an unsat core need not
+/// name the weakest.
 fn weaken(prover: &mut Prover<'_>, state: &mut ProofState, base: &Module) -> Result<()> {
     let mut tried: Vec<String> = Vec::new();
     while tried.len() < MAX_TRIALS && state.results.cost() < CHEAP {

@@ -1,7 +1,7 @@
 //! Filters Houdini's candidates on finite instances, before any solver query.
 //!
-//! A candidate that is false in a reachable state is no invariant. One that a step falsifies from a state that
-//! satisfies all candidates is in no inductive subset. Houdini would drop both anyway, at a higher cost.
+//! A candidate that is false in a reachable state is no invariant. One that a step falsifies from a state
+//! that satisfies all candidates is in no inductive subset. Houdini would drop both anyway, at a higher cost.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
@@ -26,9 +26,9 @@ const TIME: Duration = Duration::from_millis(300);
 const TIME_FOR_STEPS: Duration = Duration::from_secs(2);
 const CONFLICTS: u64 = 100_000;
 
-/// For each specification worth strengthening, the names of the candidates that are ruled out. A theorem is skipped if
-/// its formula invariant is ruled out, or if an earlier invariant of its specification is `refuted`. The `proved`
-/// invariants are assumed before a step.
+/// For each specification worth strengthening, the names of the candidates that are ruled out. A theorem is
+/// skipped if its formula invariant is ruled out, or if an earlier invariant of its specification is
+/// `refuted`. The `proved` invariants are assumed before a step.
 pub(super) fn filter_candidates(
     decomposition: &Decomposition,
     mut open: BTreeSet<usize>,
@@ -98,8 +98,8 @@ impl Explorer<'_> {
         look.sample_instances()
     }
 
-    /// Houdini on one instance: the names of the candidates that some step falsifies from a state that satisfies all
-    /// remaining ones. The evaluator confirms each such step.
+    /// Houdini on one instance: the names of the candidates that some step falsifies from a state that
+    /// satisfies all remaining ones. The evaluator confirms each such step.
     fn not_inductive(
         &self,
         behaviour: &SafetySpec,

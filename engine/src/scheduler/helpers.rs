@@ -30,7 +30,8 @@ pub(super) fn untried_helpers(
         .collect()
 }
 
-/// The termination obligations that `wanted` depends on. They go first, so that a cancelled run proves something.
+/// The termination obligations that `wanted` depends on. They go first, so that a canceled run proves
+/// something.
 pub(super) fn untried_termination(
     decomposition: &Decomposition,
     selection: &Selection,
@@ -46,9 +47,9 @@ pub(super) fn untried_termination(
         .collect()
 }
 
-/// Withdraws unproved obligations from the proofs that used them, and returns these users for another attempt.
-/// An obligation that decomposition closed has no other proof, and is not returned. One that needs a recursion
-/// without a termination proof is retried once without it, and otherwise stays blocked.
+/// Withdraws unproved obligations from the proofs that used them, and returns these users for another
+/// attempt. An obligation that decomposition closed has no other proof, and is not returned. One that needs a
+/// recursion without a termination proof is retried once without it, and otherwise stays blocked.
 pub(super) fn withdraw_failed(
     decomposition: &Decomposition,
     attempts: &mut BTreeMap<ObligationIdx, Attempt>,

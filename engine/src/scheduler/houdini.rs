@@ -1,7 +1,8 @@
-//! Houdini: strengthens an invariant with the largest inductive subset of the module's other state predicates.
+//! Houdini: strengthens an invariant with the largest inductive subset of the module's other state
+//! predicates.
 //!
-//! The same strategy proves a refinement jointly with the invariants of the abstract module, and proves blocked
-//! theorems without the unproved ones. All three only guide another decomposition of the same module.
+//! The same strategy proves a refinement jointly with the invariants of the abstract module, and proves
+//! blocked theorems without the unproved ones. All three only guide another decomposition of the same module.
 
 use std::collections::BTreeSet;
 
@@ -22,8 +23,8 @@ use crate::select::Selection;
 use crate::verdict::{TheoremStatus, TheoremVerdict};
 use crate::wording::listed;
 
-/// The budget in resource units, or half the cost of the first pass if that is more: a failure should not take many
-/// times as long as a proof.
+/// The budget in resource units, or half the cost of the first pass if that is more: a failure should not
+/// take many times as long as a proof.
 const BUDGET: u64 = 50_000_000;
 
 const OUT_OF_BUDGET: &str = "the search for invariants among the module's other definitions ran out of budget; \
@@ -126,11 +127,11 @@ impl Houdini<'_, '_> {
         Ok(state.accept(candidate, Tie::Current))
     }
 
-    /// Drops candidates until the rest is inductive. Returns its decomposition with the attempts so far, or `None` if
-    /// the run was cancelled or the budget ran out.
+    /// Drops candidates until the rest is inductive. Returns its decomposition with the attempts so far, or
+    /// `None` if the run was canceled or the budget ran out.
     ///
-    /// Candidates with a satisfiable query are dropped first. Undecided ones get one more round with a larger budget
-    /// when there is nothing else to drop.
+    /// Candidates with a satisfiable query are dropped first. Undecided ones get one more round with a larger
+    /// budget when there is nothing else to drop.
     fn fixpoint(&mut self, module: &Module) -> Result<Option<(Decomposition, Results)>> {
         while self.budget > 0 {
             let Some(decomposition) = self.prover.decompose(module, &self.guidance) else { return Ok(None) };
@@ -146,8 +147,8 @@ impl Houdini<'_, '_> {
         Ok(None)
     }
 
-    /// Attempts the candidates' initiation or consecution obligations, and updates the guidance. Returns whether any
-    /// is not proved.
+    /// Attempts the candidates' initiation or consecution obligations, and updates the guidance. Returns
+    /// whether any is not proved.
     fn drop_failed(
         &mut self,
         decomposition: &Decomposition,

@@ -1,7 +1,8 @@
 //! Retries the few obligations of a nearly proved theorem that hit the resource limit.
 //!
-//! The usual cause is a matching loop: two quorums share a member, which has voted, for which there was a quorum,
-//! and so on. So the first retry limits the depth of quantifier instantiation, and the second doubles the budget.
+//! The usual cause is a matching loop: two quorums share a member, which has voted, for which there was a
+//! quorum, and so on. So the first retry limits the depth of quantifier instantiation, and the second doubles
+//! the budget.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -78,8 +78,8 @@ impl<'a> Prover<'a> {
         Some(Refuter { module, decomposition, limits, is_exhaustive: !self.selection.is_everything() })
     }
 
-    /// Attempts obligations until none is left: the alternatives of each theorem in turn, and the helper lemmas that
-    /// their proofs use. Continues from `results`.
+    /// Attempts obligations until none is left: the alternatives of each theorem in turn, and the helper
+    /// lemmas that their proofs use. Continues from `results`.
     pub(super) fn solve(
         &mut self,
         module: &Module,

@@ -18,8 +18,9 @@ use crate::model::{self, assumptions};
 use crate::resources::timed;
 use crate::verdict::{TheoremStatus, TheoremVerdict};
 
-/// Reduces the budget of lemmas with a structured proof, except those that are `followed`. Their author knew that
-/// they are hard, and failing with the full budget takes longer than proving the steps. Returns whether there are any.
+/// Reduces the budget of lemmas with a structured proof, except those that are `followed`. Their author knew
+/// that they are hard, and failing with the full budget takes longer than proving the steps. Returns whether
+/// there are any.
 pub(super) fn reduce_budgets(
     prover: &Prover<'_>,
     decomposition: &mut Decomposition,
@@ -59,7 +60,8 @@ pub(super) fn follow(prover: &mut Prover<'_>, state: &mut ProofState) -> Result<
     Ok(())
 }
 
-/// Whether a theorem's proof is followed if needed. It is not for a selection of single obligations, or a shard.
+/// Whether a theorem's proof is followed if needed. It is not for a selection of single obligations, or a
+/// shard.
 fn may_follow(prover: &Prover<'_>, decomposition: &Decomposition, plan: &TheoremPlan) -> bool {
     let program = &decomposition.program;
     prover.solving.may_redecompose
@@ -76,8 +78,8 @@ fn is_structured_lemma(decomposition: &Decomposition, plan: &TheoremPlan) -> boo
     is_lemma(plan) && matches!(decomposition.program.module.facts[plan.fact].proof, Proof::Structured(_))
 }
 
-/// The unproved theorems that have a proof to follow. Blocked lemmas count, because their proofs may not cite the
-/// theorem that blocks them.
+/// The unproved theorems that have a proof to follow. Blocked lemmas count, because their proofs may not cite
+/// the theorem that blocks them.
 fn open_theorems<'s>(prover: &Prover<'_>, state: &'s ProofState) -> Vec<&'s TheoremPlan> {
     let is_open = |(plan, verdict): &(&TheoremPlan, &TheoremVerdict)| {
         let is_blocked = is_lemma(plan) && matches!(verdict.status, TheoremStatus::Blocked { .. });

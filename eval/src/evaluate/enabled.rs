@@ -27,7 +27,7 @@ impl Evaluation<'_> {
         let now = self.state(Time::Now).map(|state| Arc::new(state.clone()));
         let mut names = Env::default();
         for local in evaluator.free_locals(action).iter() {
-            // A stuck local matters only if the action reads it.
+            // A local that cannot be evaluated matters only if the action reads it.
             let val = self.env.get(lang::ids::Id::index(*local)).and_then(Clone::clone);
             if let Some(Ok(value)) = val.map(|val: LazyValue| self.force(val, span)) {
                 names = names.with(*local, value);

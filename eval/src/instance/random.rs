@@ -12,7 +12,7 @@ use crate::dice::Dice;
 const MEMBERS: [u32; 6] = [1, 2, 2, 3, 3, 4];
 /// The distribution of the largest integer.
 const HIGHEST: [i64; 5] = [1, 2, 2, 3, 4];
-/// The distribution of the number of most natural instances from which one is picked.
+/// The distribution of N: the instance is picked among the first N that are enumerated.
 const AMONG: [usize; 4] = [1, 1, 6, 60];
 
 /// The number of elements of a sort that supplies fresh identifiers.

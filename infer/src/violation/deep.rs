@@ -23,7 +23,7 @@ const MANY_STATES: usize = 100_000;
 /// The number of random instances per round, and the time for each in the first round.
 const N_RANDOM_INSTANCES: u32 = 16;
 const FIRST_ROUND_TIME: Duration = Duration::from_millis(60);
-/// The sizes at which the SAT solver chooses the constants.
+/// The instance sizes for bounded model checking, in which the SAT solver chooses the constants.
 static SIZES: [InstanceSize; 3] = [
     SMALLEST,
     InstanceSize { elements: 2, other_elements: 3, highest: 2, ..SMALLEST },

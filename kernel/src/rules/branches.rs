@@ -76,8 +76,8 @@ fn conjoin(left: &Branch, right: &Branch, keeps_name: bool) -> Branch {
 }
 
 impl Branch {
-    /// The values that equations `x' = e` (or `x = e`, for [`Time::Now`]) among the conjuncts give to variables. Each
-    /// variable equals its value wherever the branch is true.
+    /// The values that equations `x' = e` (or `x = e`, for [`Time::Now`]) among the conjuncts give to
+    /// variables. Each variable equals its value wherever the branch is true.
     pub(crate) fn assignments(&self, time: Time) -> IndexMap<Term, Term> {
         let mut values: IndexMap<Term, Term> = IndexMap::new();
         for equation in self.conjuncts.iter().filter(|conjunct| conjunct.op == Op::Equal) {

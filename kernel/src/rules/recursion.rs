@@ -16,8 +16,8 @@ type Measure<'a> = &'a mut dyn FnMut(&[Term]) -> Result<Term>;
 
 /// A statement that implies `theorem`: its body, assuming the theorem for all values of smaller measure.
 ///
-/// A counterexample whose measure is natural leads to one with the least measure, for which the hypothesis is true. For
-/// any other counterexample the hypothesis is vacuous. So any measure is sound.
+/// A counterexample whose measure is natural leads to one with the least measure, for which the hypothesis is
+/// true. For any other counterexample the hypothesis is vacuous. So any measure is sound.
 pub(crate) fn well_founded(name: &str, theorem: &Term, measure: Measure<'_>) -> Result<Statement> {
     if theorem.level == Level::Temporal {
         return Err("induction on a measure does not apply to a temporal formula".to_owned());
@@ -43,11 +43,13 @@ pub(crate) fn well_founded(name: &str, theorem: &Term, measure: Measure<'_>) -> 
     Statement::new(name, &implies(&unary(Op::Label("hypothesis".into()), &hypothesis), claim))
 }
 
-/// For a recursive definition `call == body` with these parameters: a statement to prove, and the equation that follows.
+/// For a recursive definition `call == body` with these parameters: a statement to prove, and the equation
+/// that follows.
 ///
-/// The statement says that the body depends only on recursive calls of smaller measure: it has the same value for any two
-/// operators that agree on those. The equation then has a unique solution wherever the measure is natural. A recursive
-/// function `f[x \in S] == e` is the same with `x` as the only parameter, provided the measure is natural on all of `S`.
+/// The statement says that the body depends only on recursive calls of smaller measure: it has the same value
+/// for any two operators that agree on those. The equation then has a unique solution wherever the measure is
+/// natural. A recursive function `f[x \in S] == e` is the same with `x` as the only parameter, provided the
+/// measure is natural on all of `S`.
 pub(crate) fn recursion(
     call: &Term,
     params: &[Term],

@@ -77,7 +77,8 @@ impl Sequent<'_> {
         goals
     }
 
-    /// The hypotheses for the conclusion at `position`. A lemma loses those of its premises that are hypotheses.
+    /// The hypotheses for the conclusion at `position`. A lemma loses those of its premises that are
+    /// hypotheses.
     fn context(&self, position: usize, lemmas: &[Statement]) -> Vec<Hypothesis> {
         let fact = |part: &Part| Hypothesis {
             name: part.name.clone(),
@@ -106,8 +107,9 @@ impl Sequent<'_> {
     }
 }
 
-/// Tautologies for each function that the facts construct from the state, such as a refinement mapping. An application
-/// of it after the step then produces the application before the step as a term for triggers, and conversely.
+/// Tautologies for each function that the facts construct from the state, such as a refinement mapping. An
+/// application of it after the step then produces the application before the step as a term for triggers, and
+/// conversely.
 fn function_links(facts: &[Part]) -> Vec<Term> {
     let all = and(facts.iter().map(|part| part.formula.clone())).subterms();
     let functions =

@@ -109,8 +109,8 @@ pub(crate) fn conjuncts(name: &str, formula: &Term) -> Result<Vec<Part>> {
     Ok(splitter.parts)
 }
 
-/// Formulas whose conjunction is equivalent to a goal: its conjuncts, with one case for each part of a union that it
-/// quantifies over.
+/// Formulas whose conjunction is equivalent to a goal: its conjuncts, with one case for each part of a union
+/// that it quantifies over.
 pub(crate) fn cases(goal: &Term) -> Vec<Term> {
     let mut splitter = Splitter { splits_bounds: true, ..Splitter::default() };
     let is_split =
@@ -163,7 +163,8 @@ impl Splitter {
         Ok(())
     }
 
-    /// Puts the parts from `first` on under a bound or condition. This commutes with `[]` only if it is constant.
+    /// Puts the parts from `first` on under a bound or condition. This commutes with `[]` only if it is
+    /// constant.
     fn wrap(&mut self, first: usize, condition: &Term, wrap: impl Fn(&Term) -> Term) -> Result<()> {
         let is_under_always = self.parts[first..].iter().any(|part| part.is_always);
         if condition.level == Level::Temporal || (is_under_always && condition.level > Level::Constant) {

@@ -11,8 +11,8 @@ use crate::logic::{and, forall, implies, member, not, or};
 use crate::term::{Level, Op, Term};
 use crate::translate::STUTTER;
 
-/// A formula that implies the goal's formula for all values of its fresh constants. `formula` translates the text of a
-/// witness in a scope of variables.
+/// A formula that implies the goal's formula for all values of its fresh constants. `formula` translates the
+/// text of a witness in a scope of variables.
 pub(crate) fn with_witness(
     goal: &Goal,
     witness: &Witness,

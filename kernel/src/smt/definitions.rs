@@ -12,8 +12,8 @@ use crate::term::{Op, SetOp, Symbol, Term};
 /// The longest literal range that a quantifier enumerates.
 const MAX_ENUMERATED: i128 = 8;
 
-/// A formula equivalent to `x \in set`, if the set is constructed. `is_positive` selects the form that suits a
-/// hypothesis or a goal. The encoder handles `Nat`, `Int` and `STRING`.
+/// A formula equivalent to `x \in set`, if the set is constructed. `is_positive` selects the form that suits
+/// a hypothesis or a goal. The encoder handles `Nat`, `Int` and `STRING`.
 pub(super) fn membership(x: &Term, set: &Term, is_positive: bool) -> Option<Term> {
     let args = &set.args;
     let kind = match &set.op {
@@ -88,8 +88,8 @@ pub(crate) fn instances(set: &Term, body: &dyn Fn(&Term) -> Term) -> Option<Term
     })
 }
 
-/// The axiom for a value or predicate that the encoding names by a symbol: its definition, for all values of the
-/// quantified variables in it.
+/// The axiom for a value or predicate that the encoding names by a symbol: its definition, for all values of
+/// the quantified variables in it.
 pub(super) fn axiom(term: &Term) -> Term {
     let named = &Term::new(Op::Opaque, vec![term.clone()]);
     let args = &term.args;
@@ -188,7 +188,8 @@ fn is_outside_a_set(choice: &Term) -> bool {
         && matches!(&body.args[0].args[..], [x, set] if body.args[0].op == Op::In && x.op == Op::Bound(0) && set.n_loose == 0)
 }
 
-/// Whether the set's elements are drawn from all subsets, functions or numbers, which no trigger should enumerate.
+/// Whether the set's elements are drawn from all subsets, functions or numbers, which no trigger should
+/// enumerate.
 fn is_power(set: &Term) -> bool {
     match &set.op {
         Op::Set(SetOp::Filter | SetOp::Image | SetOp::Difference | SetOp::Intersection) => {

@@ -1,7 +1,7 @@
 //! Encodes terms as first-order formulas.
 //!
-//! Membership in a constructed set and quantifiers over one are rewritten by [`super::definitions`]. A constructor that
-//! remains becomes a symbol, with its definition as an axiom.
+//! Membership in a constructed set and quantifiers over one are rewritten by [`super::definitions`]. A
+//! constructor that remains becomes a symbol, with its definition as an axiom.
 
 use std::rc::Rc;
 
@@ -166,7 +166,8 @@ impl Walk<'_> {
         })
     }
 
-    /// `part \subseteq whole`, or its negation. `isset` is true, and serves as a trigger for quantifiers over sets.
+    /// `part \subseteq whole`, or its negation. `isset` is true, and serves as a trigger for quantifiers over
+    /// sets.
     fn subset(&mut self, part: &Term, whole: &Term, is_positive: bool) -> Result<Smt> {
         let mut conjuncts = Vec::new();
         if !matches!(part.op, Op::Set(_)) {
@@ -251,7 +252,8 @@ impl Walk<'_> {
                 return Ok(Smt::Symbol(shape, parts.into()));
             }
             Op::Record(_) | Op::Arithmetic(_) | Op::Set(SetOp::Range) => {
-                // One axiom serves all operands. Literal factors and divisors stay, to keep arithmetic linear.
+                // One axiom serves all operands. Literal factors and divisors stay, to keep arithmetic
+                // linear.
                 let stays = |arg: &Term| matches!((&term.op, &arg.op), (Op::Arithmetic(_), Op::Int(_)));
                 let general = term
                     .args

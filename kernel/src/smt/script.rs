@@ -1,7 +1,8 @@
-//! Prints a query as SMT-LIB text: the prelude, the axioms of the symbols in use, the hypotheses and the negated goal.
+//! Prints a query as SMT-LIB text: the prelude, the axioms of the symbols in use, the hypotheses and the
+//! negated goal.
 //!
-//! Symbols are numbered in order of appearance, so no text of the user reaches the solver, and a query does not depend on
-//! what was encoded before it.
+//! Symbols are numbered in order of appearance, so no text of the user reaches the solver, and a query does
+//! not depend on earlier queries.
 
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
@@ -23,8 +24,8 @@ const SUCCESSORS: &str =
 (assert (forall ((x U)) (! (exists_int (+ (toint x) 1)) :pattern ((isint x)) :weight 10)))\n";
 /// The instantiation cost of a quantifier whose instances introduce a witness; that of others is 1.
 const WITNESS_WEIGHT: u32 = 3;
-/// The cost of a quantifier in the goal or an axiom whose witnesses match its own trigger. In a hypothesis, a guard
-/// usually ends such a chain.
+/// The cost of a quantifier in the goal or an axiom whose witnesses match its own trigger. In a hypothesis, a
+/// guard usually ends such a chain.
 const LOOP_WEIGHT: u32 = 12;
 /// The limit on the axioms of one query.
 const MAX_AXIOMS: usize = 20_000;
@@ -98,7 +99,8 @@ fn declarations(symbols: &IndexSet<(Term, usize)>) -> String {
             Op::Str(_) => writeln!(text, "(assert (and (isstr s{id}) (= (strid s{id}) {id})))"),
             _ => Ok(()),
         };
-        // Versions of one predicate, such as before and after a step, each make the others visible to triggers.
+        // Versions of one predicate, such as before and after a step, each make the others visible to
+        // triggers.
         let versions =
             symbols.iter().take(id).enumerate().filter(|(_, (it, n))| it.op == symbol.op && n == arity);
         for (other, _) in versions.filter(|_| matches!(symbol.op, Op::Call(_))) {
@@ -159,7 +161,8 @@ impl Printer {
         let triggers = if let Smt::Builtin(TRIGGER, parts) = body {
             vec![parts[1..].iter().collect()]
         } else {
-            // An inner quantifier joins this one if that eliminates a variable, or provides the only good trigger.
+            // An inner quantifier joins this one if that eliminates a variable, or provides the only good
+            // trigger.
             let wider = Smt::prenex(variables, body);
             let simpler = Smt::one_point(variables, variables, body)
                 .or_else(|| wider.as_ref().and_then(|(all, body)| Smt::one_point(all, variables, body)))

@@ -13,7 +13,8 @@ pub(crate) enum Smt {
     Number(i128),
     /// An operator of SMT-LIB or of the prelude.
     Builtin(&'static str, Rc<[Smt]>),
-    /// An uninterpreted symbol with arguments of sort `U`. The term identifies it and says whether it is a predicate.
+    /// An uninterpreted symbol with arguments of sort `U`. The term identifies it and says whether it is a
+    /// predicate.
     Symbol(Term, Rc<[Smt]>),
     Forall(Vec<u32>, Rc<Smt>),
     Exists(Vec<u32>, Rc<Smt>),

@@ -1,4 +1,4 @@
-//! Chooses the triggers of universal quantifiers. Triggers decide which proofs are found, never what is true.
+//! Chooses the triggers of universal quantifiers. Triggers affect completeness, never soundness.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -79,9 +79,9 @@ pub(super) enum Kind {
     Assign(Vec<String>),
     If,
     Either,
-    /// An `if` with a label inside; only lowering tells it from [`Kind::If`].
+    /// An `if` with a label inside; only lowering distinguishes it from [`Kind::If`].
     LabeledIf,
-    /// The same for `either`.
+    /// An `either` with a label inside.
     LabeledEither,
     While,
     With {

@@ -65,13 +65,13 @@ impl<'a> Resolver<'a> {
     pub(super) fn inherit(&mut self, module: &'a ast::Module) {
         for extended in &module.extends {
             let Some(found) = self.find(&extended.text) else {
-                // Already reported by `modules::order`, unless this is a nested module.
+                // Already reported by `modules::dependency_order`, unless this is a nested module.
                 self.report_missing_module(extended);
                 self.scope.open = true;
                 continue;
             };
             if self.is_being_resolved(found.module()) {
-                // A cycle, which `modules::order` has reported.
+                // A cycle, which `modules::dependency_order` has reported.
                 self.scope.open = true;
                 continue;
             }

@@ -1,8 +1,8 @@
 //! The bindings of a TLC configuration: `N = 3`, `Op(a) = 1`, `Step <- Faulty`, `Ballot <-[Voting] Few`.
 //!
 //! A replacement may be defined after the name that it replaces, so the module is resolved twice. The first
-//! pass finds the declaration that each binding refers to ([`Ctx::plan_overrides`]). The second declares a
-//! *stub* in its place, and fills in the stub's body at the end ([`Ctx::fill_stubs`]).
+//! pass finds the declaration that each binding refers to ([`Resolver::plan_overrides`]). The second declares
+//! a *stub* in its place, and fills in the stub's body at the end ([`Resolver::fill_stubs`]).
 //!
 //! As in TLC, a replaced definition is also replaced inside every instance of its module. Standard modules
 //! keep their own definitions: their theorems are about the real `Nat`.

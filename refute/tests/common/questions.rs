@@ -1,4 +1,4 @@
-//! Questions from the theorems of a module.
+//! Builds counterexample queries from the theorems of a module.
 #![allow(dead_code, unreachable_pub, reason = "each test uses a part")]
 #![allow(clippy::wildcard_enum_match_arm, reason = "few formulas are split")]
 
@@ -84,7 +84,7 @@ pub fn leaves(module: &Module, name: &str, formula: &Expr, into: &mut Vec<Leaf>)
     }
 }
 
-/// The formula, read in the next state: an operator of its own, primed.
+/// Primes a formula by defining a new operator for it and applying that in the next state.
 fn primed(module: &mut Module, formula: &Expr) -> Expr {
     let id: OperatorId = module.operators.push(Operator {
         name: "Goal".to_owned(),
@@ -101,7 +101,7 @@ fn primed(module: &mut Module, formula: &Expr) -> Expr {
 /// A named query, with its module and formulas.
 pub type Asked = (String, Module, Box<dyn Fn(&Module) -> CounterexampleQuery<'_>>);
 
-/// All questions that the theorems and lemmas of a module ask, by name: `Invariance.step.MsgInv2a.1`,
+/// The queries for all theorems and lemmas of a module, by name: `Invariance.step.MsgInv2a.1`,
 /// `Invariance.init.AccInv.2`, `VotedOnce`.
 pub fn questions(module: &Module) -> Vec<Asked> {
     let assumptions: Vec<Expr> = module

@@ -56,7 +56,7 @@ impl Hooks<'_> {
 /// A round after which open jobs may be dropped.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Round {
-    /// No stage has had more than [`CHEAP`] resource units.
+    /// Only cheap stages have run.
     Cheap,
     /// Only the largest budgets remain.
     Moderate,

@@ -7,7 +7,8 @@
 use super::claims::RandomModule;
 use crate::random_specs::Random;
 
-/// Module bodies, in which `$T` is the term, `$V` a literal of its sort and `$S` the set of all values of that sort.
+/// Module bodies, in which `$T` is the term, `$V` a literal of its sort and `$S` the set of all values of
+/// that sort.
 const ROUTES: [&str; 16] = [
     "VARIABLE x\nTHEOREM Goal == x = $V /\\ [][x' \\in {$T, $V}]_x => [](x \\in $S)",
     "VARIABLE x\nTHEOREM Goal == x \\in {$T : n \\in 1..2} /\\ [][x' = x]_x => [](x \\in $S)",

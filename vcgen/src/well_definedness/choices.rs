@@ -40,7 +40,7 @@ impl Walk<'_> {
         }
     }
 
-    /// Whether an implicit assumption gives the type of a choice: see `decompose/beside.rs`.
+    /// Whether an implicit assumption gives the type of a choice: see `decompose/unbounded_choice.rs`.
     fn is_assumed_typed(&self, choice: &Expr) -> bool {
         let module = &self.program.module;
         module.implicit_assumptions.iter().any(|it| it.about == ImplicitAssumptionKind::Choice)

@@ -1,4 +1,5 @@
-//! Validates rewriting: each rewrite step in a trail becomes an obligation that its two sides are equal.
+//! Validates rewriting: each step of a recorded derivation (a *trail*) becomes an obligation that its two
+//! sides are equal.
 //!
 //! As in all rechecks, nothing is rewritten here, so an unsound rewrite rule leaves an equation that is not
 //! provable.
@@ -16,7 +17,7 @@ use crate::obligation::{Hypothesis, NodeId, Obligation, ObligationKind};
 use crate::program::Program;
 use crate::trail::Move;
 
-/// Builds the obligation that the two sides of a move are equal in its context; `None` if the move is not an
+/// Builds the obligation that the two sides of a step are equal in its context; `None` if the step is not an
 /// equation.
 pub fn rewrite_step_obligation(program: &Program, id: String, rewrite_step: &Move) -> Option<Obligation> {
     if !rewrite_step.rule.is_equation() {

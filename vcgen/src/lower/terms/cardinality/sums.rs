@@ -1,4 +1,5 @@
-//! Axioms for sums over finite sets, that is, for recursive definitions recognized as sums ([`Adds`]).
+//! Axioms for sums over finite sets, that is, for recursive definitions recognized as sums
+//! ([`SumDefinition`]).
 //!
 //! The index sets of a VC's sums, and the single points at which functions are updated, divide their sort
 //! into Venn regions, as for cardinalities. Each region has an integer for its partial sum, and a sum over a
