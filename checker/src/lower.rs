@@ -164,7 +164,7 @@ impl<'m> Lowering<'m> {
             K::SequenceSet(_) => Op::Infinite(Infinite::Sequences),
             K::Local(local, time) => match env.locals.iter().rfind(|(known, _)| known == local) {
                 Some((_, node)) => return self.at_time(*node, *time),
-                None => return self.fail(ErrorKind::Unsupported, "this name has no value here", span),
+                None => return self.fail(ErrorKind::Unsupported, "this name cannot be evaluated here", span),
             },
             K::Constant(constant, _) => match self.constants.get(constant) {
                 Some(value) if args.is_empty() => Op::Const(*value),
@@ -251,7 +251,7 @@ impl<'m> Lowering<'m> {
             _ => {
                 return self.fail(
                     ErrorKind::Unsupported,
-                    "a temporal formula has no value in a state or a step",
+                    "a temporal formula cannot be evaluated in a state or a step",
                     span,
                 );
             }
@@ -270,7 +270,7 @@ impl<'m> Lowering<'m> {
             ExprKind::Choose(bound, body)
                 if bound.domain.is_none() && matches!(body.kind, ExprKind::Bool(false)) =>
             {
-                return self.fail(ErrorKind::Undefined, "no case applies, so this has no value", span);
+                return self.fail(ErrorKind::Undefined, "no `CASE` guard is true, so this expression is undefined", span);
             }
             ExprKind::Choose(_, body) => (Binder::Choose, body),
             ExprKind::SetFilter(_, body) => (Binder::Filter, body),

@@ -166,7 +166,7 @@ impl Move {
         let description = match self.rule {
             Rule::Primed => "evaluate in the next state",
             Rule::Step => "substitute the next-state values",
-            Rule::Frame => "frame: the action changes nothing that it reads",
+            Rule::Frame => "frame rule: the action changes no variable that the formula reads",
             Rule::Continuity => "by definition, before and after the step",
             Rule::Let => match &self.before.kind {
                 ExprKind::Quantifier(_, binders, _)
@@ -224,7 +224,7 @@ fn describe_operator_rule(expr: &Expr) -> &'static str {
         K::Union(..) | K::Minus(..) | K::Intersect(..) => "with the empty set",
         K::Field(of, _) => match &of.kind {
             K::Record(..) => "a field of a record",
-            K::If(..) => "a field, in each case",
+            K::If(..) => "a field of an IF: split on the condition",
             _ => "a field of an updated record",
         },
         K::Component(..) => "a component of a tuple",
@@ -232,7 +232,7 @@ fn describe_operator_rule(expr: &Expr) -> &'static str {
             K::Function(..) => "a function at an argument in its domain",
             K::Except(..) => "an updated function: the new value at the updated argument, else the old one",
             K::Sequence(_) => "an element of a sequence",
-            _ => "a function at an argument, in each case",
+            _ => "application of an IF: split on the condition",
         },
         K::Domain(of) => match &of.kind {
             K::Function(..) => "the domain of a function",
@@ -270,7 +270,7 @@ fn describe_membership_rule(element: &Expr, set: &Expr) -> &'static str {
         K::Product(_) => "a member of S \\X T: each component is in its set",
         K::FunctionSet(..) => "a member of [S -> T]: the domain is S, the values are in T",
         K::SequenceSet(_) => "a member of Seq(S): a sequence, with values in S",
-        K::If(..) => "a member of a conditional set, in each case",
+        K::If(..) => "membership in an IF: split on the condition",
         _ => "a member of a superset of a set that contains it",
     }
 }
@@ -295,18 +295,18 @@ fn describe_quantifier_rule(is_all: bool, domain: &Expr) -> &'static str {
     use ExprKind as K;
     match (&domain.kind, is_all) {
         (K::SetEnum(items), _) if items.is_empty() => "over the empty set",
-        (K::SetEnum(_), true) => "for all of {a, b}: for each of them",
-        (K::SetEnum(_), false) => "for some of {a, b}: for one of them",
-        (K::Union(..), true) => "for all of S \\cup T: for all of S, and for all of T",
-        (K::Union(..), false) => "for some of S \\cup T: for some of S, or for some of T",
+        (K::SetEnum(_), true) => "\\A over {a, b}: expand to a conjunction",
+        (K::SetEnum(_), false) => "\\E over {a, b}: expand to a disjunction",
+        (K::Union(..), true) => "\\A over S \\cup T: split into \\A over S and \\A over T",
+        (K::Union(..), false) => "\\E over S \\cup T: split into \\E over S or \\E over T",
         (K::Minus(..) | K::Intersect(..), _) => "over S \\ T or S \\cap T: over S, with a condition",
         (K::SetFilter(..), _) => "over {x \\in S : P}: over S, with the condition P",
         (K::SetMap(..), _) => "over {e : x \\in S}: over S",
-        (K::BigUnion(_), _) => "over UNION S: over the sets of S, and their elements",
+        (K::BigUnion(_), _) => "quantifier over UNION S: quantify over the sets in S, then over their elements",
         (K::RecordSet(..), _) => "over a set of records: over the fields",
         (K::Product(_), _) => "over S \\X T: over the components",
-        (K::Range(..), _) => "over a..b: number by number",
-        (K::If(..), _) => "over a conditional set, in each case",
+        (K::Range(..), _) => "quantifier over a..b: expand for each number",
+        (K::If(..), _) => "quantifier over an IF: split on the condition",
         _ => "over the set",
     }
 }

@@ -309,7 +309,7 @@ impl ModelOutcome {
                 "the counterexample to its proof shows the other values and the trace".to_owned(),
             ])
             .fold(warning.warning(), Diagnostic::note)
-            .help("state with `ASSUME` what the constants must satisfy, or weaken the property")
+            .help("add an `ASSUME` that constrains the constants, or weaken the property")
     }
 }
 

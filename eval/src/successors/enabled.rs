@@ -9,8 +9,7 @@
 //! read but never assigned. The result is then stuck, unless another path yields a next state. Variables that
 //! the action does not read in the next state are irrelevant.
 //!
-//! `b' <=> e` is treated as `b' = e`, since the typed tree does not distinguish them. Any other use of `b'`
-//! as a formula does not determine its value.
+//! A use of `b'` as a formula, as in `b' <=> e`, does not determine its value.
 
 use std::ops::ControlFlow;
 use std::sync::Arc;

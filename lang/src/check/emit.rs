@@ -323,7 +323,7 @@ impl<'a> Emit<'a> {
             From::And(items) => ExprKind::And(self.exprs(items, cursor)),
             From::Or(items) => ExprKind::Or(self.exprs(items, cursor)),
             From::Implies(a, b) => ExprKind::Implies(self.expr(a, cursor), self.expr(b, cursor)),
-            From::Iff(a, b) => ExprKind::Iff(self.expr(a, cursor), self.expr(b, cursor)),
+            From::Iff(a, b) => ExprKind::Iff(as_formula(self.expr(a, cursor)), as_formula(self.expr(b, cursor))),
             From::Equal(a, b) => {
                 let a = self.expr(a, cursor);
                 let b = self.expr(b, cursor);
@@ -562,4 +562,20 @@ fn replace_component(tuple: &Expr, parts: &[Sort], index: i128, value: &Expr) ->
         }
     };
     ExprKind::Tuple(parts.iter().enumerate().map(part).collect())
+}
+
+/// An operand of a written `<=>`, as a formula rather than a value.
+///
+/// `Iff` also represents `=` on Booleans, which assigns a variable or gives it a type. `x <=> FALSE` must do neither,
+/// because it may hold for an `x` that is no Boolean. So a stored value is wrapped in a double negation.
+fn as_formula(operand: Expr) -> Expr {
+    use ExprKind as K;
+    if !matches!(operand.kind, K::Variable(..) | K::Local(_) | K::Index(..) | K::Field(..) | K::Component(..)) {
+        return operand;
+    }
+    let negate = |inner: Expr| {
+        let span = inner.span;
+        Expr::new(K::Not(inner), Sort::Bool, span)
+    };
+    negate(negate(operand))
 }

@@ -356,7 +356,7 @@ impl From<ParseError> for Diagnostic {
                 },
                 at,
                 match what {
-                    Nested::Expression => "too deep from here outward",
+                    Nested::Expression => "the expressions that enclose this one exceed the nesting limit",
                     Nested::Proof | Nested::Module => "too deep from here on",
                 },
             )

@@ -219,7 +219,7 @@ pub(super) fn guess_measure(
         |call: &usize| slots.iter().all(|slot| matches!(slot.changes[*call], Change::Same | Change::Up));
     let call = (0..definition.calls.len()).find(never_decreases).unwrap_or(0);
     let at = definition.calls.get(call).map_or(definition.body.span, |call| call.span);
-    Err((at, "no argument of this call is seen to decrease"))
+    Err((at, "cannot show that an argument of this call decreases"))
 }
 
 fn measure_candidates(program: &Program, definition: &RecursiveDefinition) -> Vec<MeasureCandidate> {
