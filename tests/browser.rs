@@ -7,11 +7,11 @@ use std::time::Duration;
 use engine::driver::Run;
 use report::html;
 use serde_json::{Value, json};
-use tests::browser::Browser;
+use tests::browser::{Browser, Viewport};
 use tests::{Setup, prove, read, read_file, request, root};
 
-const DESKTOP: (u32, u32) = (1280, 900);
-const PHONE: (u32, u32) = (360, 780);
+const DESKTOP: Viewport = Viewport { width: 1280, height: 900 };
+const PHONE: Viewport = Viewport { width: 360, height: 780 };
 
 fn folder() -> PathBuf {
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("browser");
@@ -236,7 +236,7 @@ fn photographs_can_be_taken() {
     std::fs::create_dir_all(&target).unwrap();
     for (name, path) in [("proved", proved), ("refuted", broken)] {
         let (file, _) = write_page(name, &[run(path)]);
-        for (device, size) in [("desktop", DESKTOP), ("phone", (390, 844))] {
+        for (device, size) in [("desktop", DESKTOP), ("phone", Viewport { width: 390, height: 844 })] {
             for (mode, is_dark) in [("light", false), ("dark", true)] {
                 browser.load(&file, size, is_dark);
                 for part in ["top", "matrix", "helps", "tree"] {

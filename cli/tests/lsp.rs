@@ -128,7 +128,7 @@ impl Editor {
         self.tell("textDocument/didChange", params);
     }
 
-    fn at(&mut self, method: &str, (line, character): (u32, u32)) -> Value {
+    fn at(&mut self, method: &str, line: u32, character: u32) -> Value {
         let position = json!({ "line": line, "character": character });
         let context = json!({ "includeDeclaration": true });
         let params = json!({ "textDocument": { "uri": URI }, "position": position, "context": context });
@@ -144,7 +144,7 @@ impl Editor {
         self.wait_for("tlaplus/tlaps/currentProofStep", |_| true)
     }
 
-    fn rename(&mut self, (line, character): (u32, u32), name: &str) -> Value {
+    fn rename(&mut self, line: u32, character: u32, name: &str) -> Value {
         let position = json!({ "line": line, "character": character });
         let params = json!({ "textDocument": { "uri": URI }, "position": position, "newName": name });
         self.ask("textDocument/rename", params)
@@ -235,16 +235,16 @@ fn an_added_assumption_is_shown() {
 #[test]
 fn names_are_found_renamed_and_told_of() {
     let mut editor = Editor::open(COUNTER);
-    let declared = editor.at("textDocument/definition", (5, 9));
+    let declared = editor.at("textDocument/definition", 5, 9);
     assert_eq!(declared["range"]["start"], json!({ "line": 4, "character": 0 }));
-    let uses = editor.at("textDocument/references", (2, 10));
+    let uses = editor.at("textDocument/references", 2, 10);
     assert_eq!(uses.as_array().unwrap().len(), 7, "{uses}");
-    let hover = editor.at("textDocument/hover", (8, 10));
+    let hover = editor.at("textDocument/hover", 8, 10);
     assert!(hover["contents"]["value"].as_str().unwrap().contains("VARIABLES x, y"), "{hover}");
     assert!(hover["contents"]["value"].as_str().unwrap().contains("`Int`"), "{hover}");
-    let edits = editor.rename((4, 1), "Count");
+    let edits = editor.rename(4, 1, "Count");
     assert_eq!(edits["changes"][URI].as_array().unwrap().len(), 2, "{edits}");
-    assert!(editor.rename((4, 1), "a b")["error"].is_object());
+    assert!(editor.rename(4, 1, "a b")["error"].is_object());
     let outline = editor.ask("textDocument/documentSymbol", json!({ "textDocument": { "uri": URI } }));
     let names: Vec<&str> =
         outline.as_array().unwrap().iter().map(|it| it["name"].as_str().unwrap()).collect();
@@ -285,15 +285,15 @@ THEOREM Safe == TRUE
     );
     let (x, some, j) = ((2, 9), (3, 0), (4, 10));
     let taken = [(some, "x"), (some, "All"), (some, "Safe"), (x, "i"), (x, "Nat"), (j, "k"), (j, "x")];
-    for (position, name) in taken {
-        let answer = editor.rename(position, name);
+    for ((line, character), name) in taken {
+        let answer = editor.rename(line, character, name);
         let expected = format!("`{name}` is already in use: choose another name");
         assert_eq!(answer["error"]["message"], expected, "{answer}");
     }
-    assert!(editor.rename(x, "THEN")["error"].is_object());
+    assert!(editor.rename(x.0, x.1, "THEN")["error"].is_object());
     // The scope of `i` does not overlap that of `j`.
     for name in ["i", "j", "longer"] {
-        let answer = editor.rename(j, name);
+        let answer = editor.rename(j.0, j.1, name);
         assert_eq!(answer["changes"][URI].as_array().map(Vec::len), Some(2), "{answer}");
     }
     editor.end();
@@ -340,7 +340,7 @@ fn messages_between_shutdown_and_exit_are_tolerated() {
     assert_eq!(editor.ask("shutdown", Value::Null), Value::Null);
     // A late response to the server's request for a progress token.
     editor.send(&Response::new_ok(1.into(), Value::Null).into());
-    assert_eq!(editor.at("textDocument/hover", (8, 10))["error"]["code"], -32600);
+    assert_eq!(editor.at("textDocument/hover", 8, 10)["error"]["code"], -32600);
     assert_eq!(editor.exit(), Some(0));
 }
 

@@ -184,12 +184,12 @@ pub fn recheck_formulas(
             wanted.iter().map(|recheck| Cow::Owned(recheck.obligation(tree))).collect();
         let mut unconfirmed: BTreeSet<String> = BTreeSet::new();
         let mut wholes = Vec::new();
-        for (recheck, result) in
+        for (recheck, (job, result)) in
             wanted.iter().zip(solve_obligations(decomposition, &obligations, "recheck.", solving)?)
         {
             let is_closed = |case: &ObligationIdx| tree.obligations[*case].closed.is_some();
             let closed = recheck.cases.iter().map(|(case, _)| *case).filter(is_closed).collect();
-            let whole = interpret_result(result, &recheck.whole, closed, &unconfirmed);
+            let whole = interpret_result(job, result, &recheck.whole, closed, &unconfirmed);
             if !whole.is_confirmed() {
                 unconfirmed.insert(whole.id.clone());
             }
@@ -201,11 +201,11 @@ pub fn recheck_formulas(
             .collect();
         let rests: Vec<Cow<'_, Obligation>> =
             open.iter().filter_map(|idx| wanted[*idx].rest(tree)).map(Cow::Owned).collect();
-        for (idx, result) in
+        for (idx, (job, result)) in
             open.into_iter().zip(solve_obligations(decomposition, &rests, "recheck.rest.", solving)?)
         {
             let whole = &mut wholes[idx];
-            let rest = interpret_result(result, &wanted[idx].whole, Vec::new(), &unconfirmed);
+            let rest = interpret_result(job, result, &wanted[idx].whole, Vec::new(), &unconfirmed);
             whole.rlimit += rest.rlimit;
             whole.time += rest.time;
             match rest.outcome {
@@ -247,7 +247,8 @@ fn solve_obligations(
 }
 
 fn interpret_result(
-    (job, result): (Job, Option<Discharged>),
+    job: Job,
+    result: Option<Discharged>,
     obligation: &Obligation,
     closed: Vec<ObligationIdx>,
     unconfirmed: &BTreeSet<String>,

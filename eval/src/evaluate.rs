@@ -406,7 +406,9 @@ impl<'e> Evaluation<'e> {
     /// Applies an operator: evaluates its body with the parameters bound to the arguments.
     fn apply<R: EvaluationOutput>(
         &mut self,
-        (operator, args, time): (OperatorId, &[Expr], Time),
+        operator: OperatorId,
+        args: &[Expr],
+        time: Time,
         span: Span,
         evaluate: impl FnOnce(&mut Self, &'e Expr) -> Result<R, Stuck>,
     ) -> Result<R, Stuck> {

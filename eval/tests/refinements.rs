@@ -125,7 +125,8 @@ impl World {
 }
 
 /// A state with these values of `x` and `y`.
-fn state((x, y): (i64, i64)) -> State {
+fn state(pair: (i64, i64)) -> State {
+    let (x, y) = pair;
     let mut values = IdVec::new();
     values.push(Value::Int(x));
     values.push(Value::Int(y));

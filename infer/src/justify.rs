@@ -12,8 +12,10 @@ use crate::states::InstanceSet;
 /// `claim` maps the index of a property to its name.
 pub(crate) fn justify_conjunct(
     chooser: &mut Chooser<'_>,
-    (conjuncts, position): (&[Vec<CandidateId>], usize),
-    (steps, worlds): (&SpecPlan<'_>, &InstanceSet),
+    conjuncts: &[Vec<CandidateId>],
+    position: usize,
+    steps: &SpecPlan<'_>,
+    worlds: &InstanceSet,
     claim: &dyn Fn(usize) -> String,
 ) -> Option<InductionFailure> {
     let others = || conjuncts.iter().enumerate().filter(|(other, _)| *other != position);
@@ -24,16 +26,18 @@ pub(crate) fn justify_conjunct(
     });
     claims.chain(rest).find_map(|(goal, falsified)| {
         chooser.support_of(goal).iter().find(|id| conjuncts[position].contains(id))?;
-        find_induction_failure(chooser, (goal, falsified), &held, (steps, worlds))
+        find_induction_failure(chooser, goal, falsified, &held, steps, worlds)
     })
 }
 
 /// Finds a counterexample to induction for a goal, with the candidates in `held` assumed before the step.
 pub(crate) fn find_induction_failure(
     chooser: &mut Chooser<'_>,
-    (goal, broken): (Goal, Falsified),
+    goal: Goal,
+    broken: Falsified,
     held: &[CandidateId],
-    (steps, worlds): (&SpecPlan<'_>, &InstanceSet),
+    steps: &SpecPlan<'_>,
+    worlds: &InstanceSet,
 ) -> Option<InductionFailure> {
     let (instance_id, StepExample { before, after, .. }) = chooser.find_counterexample(goal, held)?;
     let instance = &worlds.instances[instance_id];

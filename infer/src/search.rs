@@ -104,7 +104,7 @@ pub fn infer(
             solving: Solving { stop: &stop, limits, ..*solving },
             wants_all: !options.is_tried,
         };
-        let answer = run_inference(prover, options, (&stop, deadline), report_progress);
+        let answer = run_inference(prover, options, &stop, deadline, report_progress);
         drop(done);
         answer
     })
@@ -113,7 +113,8 @@ pub fn infer(
 fn run_inference(
     prover: Prover<'_>,
     options: Options,
-    (stop, deadline): (&Stop, Instant),
+    stop: &Stop,
+    deadline: Instant,
     tell: &(dyn Fn(&str) + Sync),
 ) -> Result<InferenceResult> {
     let Some(typed) = &prover.front.typed else { bail!("the module has errors") };
@@ -239,7 +240,7 @@ impl Inference<'_> {
         if best.infinite_function.is_some() {
             return Ok(self.prove_unchanged(Effort::Full)?.unwrap_or_else(|| self.partial_outcome(best)));
         }
-        let typing = &infer_type_invariant(module, protocol, vocabulary, (worlds, &pool.reached_states()));
+        let typing = &infer_type_invariant(module, protocol, vocabulary, worlds, &pool.reached_states());
         let mut claims = protocol.claims.clone();
         claims.extend(typing.added.iter().flat_map(|added| conjuncts(module, "typing", added)));
         let claims: &[Expr] = &claims.into_iter().map(|claim| claim.formula).collect::<Vec<_>>();

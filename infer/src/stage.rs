@@ -96,7 +96,7 @@ impl StageContext<'_> {
                 InvariantForm::WithClaims
             };
             let gaps = match self.prove_conjuncts(texts, form, Effort::Brief)? {
-                Ok(proof) => return Ok(self.finish(printed, proof)),
+                Ok((change, run)) => return Ok(self.finish(printed, change, run)),
                 Err(gaps) => gaps,
             };
             self.record_unproved(&printed, &gaps);
@@ -110,7 +110,7 @@ impl StageContext<'_> {
                 continue;
             }
             let gaps = match self.prove_conjuncts(texts, form, Effort::Full)? {
-                Ok(proof) => return Ok(self.finish(printed, proof)),
+                Ok((change, run)) => return Ok(self.finish(printed, change, run)),
                 Err(gaps) => gaps,
             };
             // The prover may succeed with a different formulation.
@@ -157,9 +157,11 @@ impl StageContext<'_> {
             let falsified = Falsified::Claim(self.claim_text(at));
             find_induction_failure(
                 &mut self.chooser,
-                (goal, falsified),
+                goal,
+                falsified,
                 &[],
-                (self.explorer.steps, self.instance_set),
+                self.explorer.steps,
+                self.instance_set,
             )
         });
     }
@@ -223,15 +225,18 @@ impl StageContext<'_> {
     fn finish(
         &mut self,
         PrintedConjuncts { texts, groups }: PrintedConjuncts,
-        (change, run): (ModuleEdit, Run),
+        change: ModuleEdit,
+        run: Run,
     ) -> StageOutcome {
         let claims: Vec<String> = (0..self.chooser.claims().count()).map(|at| self.claim_text(at)).collect();
         let with_reason = |(position, text)| Conjunct {
             text,
             justification: justify_conjunct(
                 &mut self.chooser,
-                (&groups, position),
-                (self.explorer.steps, self.instance_set),
+                &groups,
+                position,
+                self.explorer.steps,
+                self.instance_set,
                 &|at| claims[at].clone(),
             ),
         };

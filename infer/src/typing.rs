@@ -40,7 +40,8 @@ pub(crate) fn infer_type_invariant(
     module: &Module,
     protocol: &Protocol,
     vocabulary: &Vocabulary,
-    (worlds, reached): (&InstanceSet, &[(WorldId, &State)]),
+    worlds: &InstanceSet,
+    reached: &[(WorldId, &State)],
 ) -> TypeInvariant {
     let mut invariant = TypeInvariant::default();
     let mut missing: BTreeSet<VariableId> = module.variables.ids().collect();

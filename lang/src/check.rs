@@ -143,8 +143,8 @@ fn add_unused_definitions<'a>(
         .collect();
     let is_constant = |def: &DefId| defs[*def].body.level == Level::Constant;
     let (of_constants, others): (Vec<DefId>, Vec<DefId>) = unneeded.into_iter().partition(is_constant);
-    let (infer, mut all) = add_well_sorted(infer, &others, (theorem_sorts, true), reached);
-    let (infer, more) = add_well_sorted(infer, &of_constants, (theorem_sorts, false), reached);
+    let (infer, mut all) = add_well_sorted(infer, &others, theorem_sorts, true, reached);
+    let (infer, more) = add_well_sorted(infer, &of_constants, theorem_sorts, false, reached);
     all.extend(more);
     all.sort_by_key(|(def, _)| *def);
     (infer, all)
@@ -154,16 +154,21 @@ fn add_unused_definitions<'a>(
 fn add_well_sorted<'a>(
     mut infer: Infer<'a>,
     defs: &[DefId],
-    sorts: (&[SortVar], bool),
+    theorem_sorts: &[SortVar],
+    may_merge: bool,
     reached: &mut Vec<bool>,
 ) -> (Infer<'a>, Vec<(DefId, InstanceId)>) {
-    if let Some((attempt, added, marks)) = try_add_definitions(&infer, defs, sorts, reached) {
+    if let Some((attempt, added, marks)) =
+        try_add_definitions(&infer, defs, theorem_sorts, may_merge, reached)
+    {
         *reached = marks;
         return (attempt, added);
     }
     let mut all = Vec::new();
     for def in defs {
-        if let Some((next, added, marks)) = try_add_definitions(&infer, &[*def], sorts, reached) {
+        if let Some((next, added, marks)) =
+            try_add_definitions(&infer, &[*def], theorem_sorts, may_merge, reached)
+        {
             infer = next;
             *reached = marks;
             all.extend(added);
@@ -177,7 +182,8 @@ type Attempt<'a> = (Infer<'a>, Vec<(DefId, InstanceId)>, Vec<bool>);
 fn try_add_definitions<'a>(
     infer: &Infer<'a>,
     defs: &[DefId],
-    (theorem_sorts, may_merge): (&[SortVar], bool),
+    theorem_sorts: &[SortVar],
+    may_merge: bool,
     reached: &[bool],
 ) -> Option<Attempt<'a>> {
     let n_sorts = |infer: &Infer<'_>| {

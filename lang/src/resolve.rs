@@ -581,13 +581,7 @@ impl<'a> Resolver<'a> {
         self.defining.pop();
         if !self.has_facts() {
             let body_span = assume.body.span;
-            return self.declare_named_formula(
-                kind,
-                assume.name.as_ref(),
-                (statement, body_span),
-                inner,
-                unit,
-            );
+            return self.declare_named_formula(kind, assume.name.as_ref(), statement, body_span, inner, unit);
         }
         self.at_most(&statement, Level::Constant, "an assumption");
         self.reject_placeholders(&statement);
@@ -615,7 +609,8 @@ impl<'a> Resolver<'a> {
             return self.declare_named_formula(
                 FactKind::Theorem,
                 theorem.name.as_ref(),
-                (statement, statement_span),
+                statement,
+                statement_span,
                 inner,
                 unit,
             );
@@ -645,7 +640,8 @@ impl<'a> Resolver<'a> {
         &mut self,
         kind: FactKind,
         name: Option<&ast::Name>,
-        (statement, statement_span): (Expr, Span),
+        statement: Expr,
+        statement_span: Span,
         inner: usize,
         unit: &ast::Unit,
     ) {

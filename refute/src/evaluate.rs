@@ -43,6 +43,15 @@ const MAX_DEPTH: usize = 10;
 /// A set of composite values with more elements than this is not expanded if one unknown witness suffices.
 const MAX_EXPANDED_COMPOSITES: usize = 8;
 
+/// An existential formula: `body`, negated if `is_negated`, with each binder ranging over its domain.
+#[derive(Clone, Copy)]
+struct Existential<'e> {
+    binders: &'e [Binder],
+    domains: &'e [V],
+    body: &'e Expr,
+    is_negated: bool,
+}
+
 impl Builder<'_> {
     fn key(&mut self, expr: &Expr, want: u8) -> Key {
         let reads: Rc<_> = self.reads(expr);
@@ -287,6 +296,7 @@ impl Builder<'_> {
         let ([binder, binders @ ..], [domain, domains @ ..]) = (binders, domains) else {
             return if is_negated { !self.formula(body, want.flipped()) } else { self.formula(body, want) };
         };
+        let rest = Existential { binders, domains, body, is_negated };
         if self.is_composite(*domain) {
             let expanded = self.expand(*domain);
             let is_small = matches!(&expanded, Some((items, true)) if items.len() <= MAX_EXPANDED_COMPOSITES);
@@ -302,22 +312,14 @@ impl Builder<'_> {
                 if want.no
                     && let Some((items, _)) = expanded
                 {
-                    let found = self.exists_among(
-                        &items,
-                        binder,
-                        (binders, domains),
-                        body,
-                        (is_negated, Polarity::NO),
-                    );
+                    let found = self.exists_among(&items, binder, rest, Polarity::NO);
                     truth.no = found.no;
                 }
                 return truth;
             }
         }
         match self.expand(*domain) {
-            Some((items, _)) => {
-                self.exists_among(&items, binder, (binders, domains), body, (is_negated, want))
-            }
+            Some((items, _)) => self.exists_among(&items, binder, rest, want),
             None => Truth::UNKNOWN,
         }
     }
@@ -326,10 +328,10 @@ impl Builder<'_> {
         &mut self,
         items: &[(V, Truth)],
         binder: &Binder,
-        (binders, domains): (&[Binder], &[V]),
-        body: &Expr,
-        (is_negated, want): (bool, Polarity),
+        rest: Existential<'_>,
+        want: Polarity,
     ) -> Truth {
+        let Existential { binders, domains, body, is_negated } = rest;
         let mut parts = Vec::with_capacity(items.len());
         for (item, present) in items {
             let here =

@@ -40,7 +40,8 @@ impl Builder<'_> {
     /// members to `items`, and the constraints that they belong to `of` to `parts`.
     pub(crate) fn with_family(
         &mut self,
-        (element, present): (V, Lit),
+        element: V,
+        present: Lit,
         of: V,
         items: &mut Vec<(V, Truth)>,
         parts: &mut Vec<Truth>,

@@ -166,8 +166,8 @@ impl Builder<'_> {
         let mut slots: Vec<(V, Lit)> = items.iter().map(|(value, present)| (*value, present.yes)).collect();
         if self.has_families && self.is_state && level == 0 && n > 0 {
             // The first slot is no longer interchangeable with the others.
-            let first = slots.remove(0);
-            self.with_family(first, of, &mut items, &mut parts);
+            let (element, present) = slots.remove(0);
+            self.with_family(element, present, of, &mut items, &mut parts);
         }
         self.order_slots(&slots);
         let inside = self.circuit.all(&parts);

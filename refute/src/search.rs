@@ -72,7 +72,7 @@ pub fn refute(
     loop {
         let mut unfinished = Vec::new();
         let started = sizes.by_ref().take(n_due).map(|(position, size)| {
-            (position, SizeSearch::new(query, size, &literals, &is_over, (budget, deadline), false))
+            (position, SizeSearch::new(query, size, &literals, &is_over, budget, deadline, false))
         });
         // Unfinished sizes come first, with a larger budget; each turn starts one more size.
         for (position, mut search) in std::mem::take(&mut waiting).into_iter().chain(started) {
@@ -108,7 +108,7 @@ pub fn refute(
         return SearchOutcome::Found { counterexample: Box::new(counterexample), size };
     }
     if with_families
-        && let Some((counterexample, size)) = search_with_families(query, &literals, (budget, last), confirm)
+        && let Some((counterexample, size)) = search_with_families(query, &literals, budget, last, confirm)
     {
         return SearchOutcome::Found { counterexample: Box::new(counterexample), size };
     }
@@ -127,7 +127,8 @@ pub fn refute(
 fn search_with_families(
     query: &CounterexampleQuery<'_>,
     literals: &Literals,
-    (budget, deadline): (&SearchBudget<'_>, Instant),
+    budget: &SearchBudget<'_>,
+    deadline: Instant,
     confirm: &mut dyn FnMut(&Counterexample) -> bool,
 ) -> Option<(Counterexample, InstanceSize)> {
     let watch = StopCondition::new(budget.stop, deadline);
@@ -141,7 +142,7 @@ fn search_with_families(
             && confirm(candidate)
     };
     for size in budget.sizes.iter().take(SIZES_WITH_FAMILIES) {
-        let mut search = SizeSearch::new(query, size, literals, &is_over, (budget, deadline), true);
+        let mut search = SizeSearch::new(query, size, literals, &is_over, budget, deadline, true);
         if let TurnOutcome::Found(counterexample) = search.run_turn(deadline, &mut confirm) {
             return Some((counterexample, size.clone()));
         }
@@ -191,7 +192,8 @@ impl<'a> SizeSearch<'a> {
         size: &InstanceSize,
         literals: &Literals,
         is_over: &'a dyn Fn() -> bool,
-        (budget, deadline): (&SearchBudget<'a>, Instant),
+        budget: &SearchBudget<'a>,
+        deadline: Instant,
         has_families: bool,
     ) -> Self {
         let mut builder = Builder::new(query.module, size.clone(), literals, is_over);

@@ -21,6 +21,15 @@ const SHELL: &str = r#"exec "$0" "$@" 3<&0 4>&1 </dev/null >/dev/null 2>&1"#;
 /// Timeout for a protocol call, generous enough for a busy machine.
 const CALL_TIMEOUT: Duration = Duration::from_secs(180);
 
+/// The size of the browser's window, in CSS pixels.
+#[derive(Clone, Copy, Debug)]
+pub struct Viewport {
+    /// The width. Below 600, a mobile device is emulated.
+    pub width: u32,
+    /// The height.
+    pub height: u32,
+}
+
 /// A browser with one page.
 pub struct Browser {
     process: Child,
@@ -107,7 +116,8 @@ impl Browser {
     }
 
     /// Loads a local file with the given viewport and color scheme, and waits until it is complete.
-    pub fn load(&mut self, file: &Path, (width, height): (u32, u32), is_dark: bool) {
+    pub fn load(&mut self, file: &Path, viewport: Viewport, is_dark: bool) {
+        let Viewport { width, height } = viewport;
         let scheme = if is_dark { "dark" } else { "light" };
         let size = json!({"width": width, "height": height, "deviceScaleFactor": 1, "mobile": width < 600});
         self.call("Emulation.setDeviceMetricsOverride", &size);

@@ -280,7 +280,8 @@ fn plan_theorem(
             program,
             out,
             library,
-            ((index, position), node),
+            (index, position),
+            node,
             specification,
             guidance,
         );
@@ -315,9 +316,9 @@ fn plan_theorem(
                 alternatives
                     .push(lemma::prove_from_invariants(program, out, library, index, node, of.0, of.1));
             }
-            alternatives.extend(final_alternative(program, out, library, (index, node), property, guidance));
+            alternatives.extend(final_alternative(program, out, library, index, node, property, guidance));
         }
-        several => alternatives.push(prove_all(program, out, library, (index, node), several, guidance)),
+        several => alternatives.push(prove_all(program, out, library, index, node, several, guidance)),
     }
     if let Some((_, before)) = alternatives.split_last() {
         for obligation in before.iter().flat_map(Alternative::all_obligations) {
@@ -337,12 +338,7 @@ fn plan_theorem(
     // A structured proof is read only after the automatic proof was unsuccessful, so it is tried first here.
     if let ([property], Some(automatic)) = (properties.as_slice(), alternatives.last()) {
         let by_steps = structured_proof::follow_structured_proof(
-            program,
-            out,
-            library,
-            (index, node),
-            property,
-            automatic,
+            program, out, library, index, node, property, automatic,
         );
         alternatives.splice(0..0, by_steps);
     }
@@ -381,7 +377,8 @@ fn plan_theorem(
                     library,
                     index,
                     node,
-                    (&of(specification), conclusion),
+                    &of(specification),
+                    conclusion,
                 );
             }
             Property::Formula(_)
@@ -405,7 +402,8 @@ fn final_alternative(
     program: &Program,
     out: &mut TreeBuilder,
     library: &mut FactLibrary,
-    (index, node): (usize, NodeId),
+    index: usize,
+    node: NodeId,
     property: &Property,
     guidance: &Guidance,
 ) -> Option<Alternative> {
@@ -430,20 +428,12 @@ fn final_alternative(
             };
             let image = match conclusion {
                 Some(to) if guidance.use_abstract_invariants.contains(&index) || needs_image() => {
-                    inheritance::abstract_hypotheses(program, out, library, index, node, (specification, to))
+                    inheritance::abstract_hypotheses(program, out, library, index, node, specification, to)
                 }
-                _ => (Vec::new(), Vec::new()),
+                _ => inheritance::AbstractInvariants::default(),
             };
-            let claimed = (init, simulated.as_slice());
-            Some(refinement::prove_by_simulation(
-                program,
-                out,
-                library,
-                (index, node),
-                specification,
-                claimed,
-                image,
-            ))
+            let goal = refinement::RefinementGoal { specification, init, simulated };
+            Some(refinement::prove_by_simulation(program, out, library, index, node, goal, image))
         }
         Property::Formula(_) | Property::Several(_) => None,
     }
@@ -454,7 +444,8 @@ fn prove_all(
     program: &Program,
     out: &mut TreeBuilder,
     library: &mut FactLibrary,
-    (index, node): (usize, NodeId),
+    index: usize,
+    node: NodeId,
     properties: &[Property],
     guidance: &Guidance,
 ) -> Alternative {
@@ -465,7 +456,7 @@ fn prove_all(
     for (position, property) in properties.iter().enumerate() {
         let number = (position + 1).to_string();
         let child = out.child(node, &number, "one of several properties", fact.span);
-        let Some(proof) = final_alternative(program, out, library, (index, child), property, guidance) else {
+        let Some(proof) = final_alternative(program, out, library, index, child, property, guidance) else {
             continue;
         };
         if let Property::Invariant { specification, invariant } = property {

@@ -127,6 +127,17 @@ struct Rewriter<'p> {
 /// The context on which a memoized result depends: the version of the known formulas, and the pattern depth.
 type MemoContext = (usize, usize);
 
+/// A state of a [`Rewriter`] to which it can return.
+#[derive(Clone, Copy)]
+struct Checkpoint {
+    /// The extent of the known formulas.
+    known: Mark,
+    /// The version of the known formulas.
+    version: usize,
+    /// The number of memoized rewrites.
+    n_shared: usize,
+}
+
 impl Rewriter<'_> {
     fn memo_context(&self) -> MemoContext {
         (self.version, self.depth)
@@ -138,15 +149,15 @@ impl Rewriter<'_> {
         self.known.assume(formula);
     }
 
-    fn mark(&self) -> (Mark, usize, usize) {
-        (self.known.mark(), self.version, self.shared.len())
+    fn mark(&self) -> Checkpoint {
+        Checkpoint { known: self.known.mark(), version: self.version, n_shared: self.shared.len() }
     }
 
     /// Retracts the formulas assumed since the mark, and the memoized rewrites that depend on them.
-    fn forget(&mut self, (since, version, n_shared): (Mark, usize, usize)) {
-        self.known.forget(since);
-        self.version = version;
-        self.shared.truncate(n_shared);
+    fn forget(&mut self, mark: Checkpoint) {
+        self.known.forget(mark.known);
+        self.version = mark.version;
+        self.shared.truncate(mark.n_shared);
     }
 
     /// Runs `body` with `formulas` assumed.

@@ -26,13 +26,13 @@ pub fn run(args: &Graph, style: Style, user: &Supervisor) -> Result<Output> {
     let text = match args.of {
         GraphOf::Proof => {
             let proof_graphs = |run: &Run| graphs::theorem_graph(run).into_iter().collect();
-            render_graphs(&runs, args.format, ("proof", proof_graphs, layered), |it| {
-                format!("Dependencies of {it}")
-            })
+            let kind = GraphKind { of: "proof", find: proof_graphs, draw: layered };
+            render_graphs(&runs, args.format, kind, |it| format!("Dependencies of {it}"))
         }
-        GraphOf::Helps => render_graphs(&runs, args.format, ("helps", conjunct_graphs, arcs::draw), |it| {
-            format!("Conjunct dependencies in {it}")
-        }),
+        GraphOf::Helps => {
+            let kind = GraphKind { of: "helps", find: conjunct_graphs, draw: arcs::draw };
+            render_graphs(&runs, args.format, kind, |it| format!("Conjunct dependencies in {it}"))
+        }
         GraphOf::Matrix => render_matrices(&runs, args.format),
     }?;
     if runs.iter().all(|run| run.proof.is_some() && has_nothing_to_draw(args.of, run)) {
@@ -59,15 +59,24 @@ fn file_and_module(run: &Run) -> (String, &str) {
     (run.front.file.display().to_string(), &run.front.ast.name.text)
 }
 
-/// A kind of graph: its name, the function that extracts it from a run, and its layout function.
-type GraphKind = (&'static str, fn(&Run) -> Vec<graphs::Graph>, fn(String, &graphs::Graph) -> Drawing);
+/// A kind of graph, with the functions that extract and draw it.
+#[derive(Clone, Copy)]
+struct GraphKind {
+    /// The name in JSON output.
+    of: &'static str,
+    /// Extracts the graphs from a run.
+    find: fn(&Run) -> Vec<graphs::Graph>,
+    /// Lays out a graph under a title.
+    draw: fn(String, &graphs::Graph) -> Drawing,
+}
 
 fn render_graphs(
     runs: &[Run],
     format: GraphFormat,
-    (of, find, draw): GraphKind,
+    kind: GraphKind,
     title: fn(&str) -> String,
 ) -> Result<String> {
+    let GraphKind { of, find, draw } = kind;
     let found: Vec<Vec<graphs::Graph>> = runs.iter().map(find).collect();
     let all = || found.iter().flatten();
     Ok(match format {

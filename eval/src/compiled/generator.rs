@@ -122,7 +122,8 @@ impl<'m> Generator<'m> {
     pub(crate) fn pick(
         &mut self,
         from: Option<&State>,
-        (dice, limit): (&Dice, usize),
+        dice: &Dice,
+        limit: usize,
         penalty: &dyn Fn(ActionId) -> usize,
         is_over: &dyn Fn() -> bool,
     ) -> Result<Option<(ActionId, State)>, SuccessorError> {

@@ -75,9 +75,7 @@ impl Evaluation<'_> {
                     }
                 }
             },
-            ExprKind::Apply(operator, args, time) => {
-                self.apply((*operator, args, *time), e.span, Self::truth)
-            }
+            ExprKind::Apply(operator, args, time) => self.apply(*operator, args, *time, e.span, Self::truth),
             ExprKind::Temporal("ENABLED", operands) => match operands.as_slice() {
                 [action] => self.is_enabled(action, e.span),
                 _ => stuck(StuckReason::Temporal, e.span),

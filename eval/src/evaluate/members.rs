@@ -77,7 +77,7 @@ impl Evaluation<'_> {
             Lazy::Functions(domain, range) => self.is_function(val, domain, range, span),
             Lazy::Records(sort, shape, sets) => {
                 let value = self.force(val.clone(), span)?;
-                self.is_record(&value, (*sort, *shape), sets, span)
+                self.is_record(&value, *sort, *shape, sets, span)
             }
             Lazy::Product(sets) => match self.force(val.clone(), span)? {
                 Value::Tuple(items) if items.len() == sets.len() => self
@@ -229,7 +229,8 @@ impl Evaluation<'_> {
     fn is_record(
         &mut self,
         value: &Value,
-        (sort, shape): (lang::sort::RecordId, usize),
+        sort: lang::sort::RecordId,
+        shape: usize,
         sets: &[LazyValue],
         span: Span,
     ) -> Result<bool, Stuck> {

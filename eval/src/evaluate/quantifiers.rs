@@ -103,7 +103,7 @@ impl Evaluation<'_> {
             base = inner;
         }
         let tried = match base {
-            Domain::Set(set) => match self.members_to_try(e, all, (body, decided), set, *sort == Sort::Int) {
+            Domain::Set(set) => match self.members_to_try(e, all, body, decided, set, *sort == Sort::Int) {
                 Ok(tried) => tried,
                 Err(reason) => {
                     open.get_or_insert(reason);
@@ -210,7 +210,8 @@ impl Evaluation<'_> {
         &mut self,
         e: &Expr,
         binders: &[Binder],
-        (body, decided): (&Expr, bool),
+        body: &Expr,
+        decided: bool,
         set: &LazyValue,
         of_integers: bool,
     ) -> Result<Enumeration, Stuck> {

@@ -51,7 +51,7 @@ impl Evaluation<'_> {
                 self.temporal_part_for_all(binders, body, view)
             }
             ExprKind::Apply(operator, args, Time::Now) => {
-                self.apply((*operator, args, Time::Now), e.span, |run, body| run.temporal_part(body, view))
+                self.apply(*operator, args, Time::Now, e.span, |run, body| run.temporal_part(body, view))
             }
             ExprKind::Always(inner) => match (&inner.kind, view) {
                 (ExprKind::ActionBox(..), TemporalPart::InitialState) => Ok(true),

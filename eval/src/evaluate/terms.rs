@@ -138,7 +138,7 @@ impl Evaluation<'_> {
                 }
             }
             ExprKind::Apply(operator, args, time) => {
-                return self.apply((*operator, args, *time), e.span, Self::eval);
+                return self.apply(*operator, args, *time, e.span, Self::eval);
             }
             ExprKind::If(..) if e.sort == Sort::Bool => Value::Bool(self.truth(e)?),
             ExprKind::If(condition, then, otherwise) => {

@@ -98,25 +98,23 @@ pub fn instances_until<'m>(
     runs.into_iter().flat_map(move |((full, is_apart), extra)| {
         let required_distinct = if is_apart { apart.clone() } else { Vec::new() };
         let apart = apart.clone();
-        InstanceSearch::new((module, sizes), &extra, (full, required_distinct), is_over).filter(
-            move |found| {
-                let constants = &found.instance.constants;
-                (full || !is_full(module, sizes, &found.instance))
-                    && (is_apart || !apart.iter().all(|pair| are_distinct(constants, *pair)))
-            },
-        )
+        InstanceSearch::new(module, sizes, &extra, full, required_distinct, is_over).filter(move |found| {
+            let constants = &found.instance.constants;
+            (full || !is_full(module, sizes, &found.instance))
+                && (is_apart || !apart.iter().all(|&(one, other)| are_distinct(constants, one, other)))
+        })
     })
 }
 
 impl Instance {
     /// Whether the constants that are presumed to be model values are distinct in this instance.
     pub fn has_distinct_model_values(&self, module: &Module) -> bool {
-        distinct_constants(module).into_iter().all(|pair| are_distinct(&self.constants, pair))
+        distinct_constants(module).into_iter().all(|(one, other)| are_distinct(&self.constants, one, other))
     }
 }
 
 /// Whether the first constant is outside the second (a set), or differs from it (an element).
-fn are_distinct(constants: &IdVec<ConstantId, Constant>, (one, other): (ConstantId, ConstantId)) -> bool {
+fn are_distinct(constants: &IdVec<ConstantId, Constant>, one: ConstantId, other: ConstantId) -> bool {
     let (Constant::Value(one), Constant::Value(other)) = (&constants[one], &constants[other]) else {
         return true;
     };
@@ -214,9 +212,11 @@ struct InstanceSearch<'m> {
 
 impl<'m> InstanceSearch<'m> {
     fn new(
-        (module, sizes): (&'m Module, &'m Sizes),
+        module: &'m Module,
+        sizes: &'m Sizes,
         extra: &IdVec<SortId, u32>,
-        (full, apart): (bool, Vec<(ConstantId, ConstantId)>),
+        full: bool,
+        apart: Vec<(ConstantId, ConstantId)>,
         is_over: &'m dyn Fn() -> bool,
     ) -> Self {
         let mut all = IdVec::new();
@@ -340,7 +340,7 @@ impl<'m> InstanceSearch<'m> {
         }
         let has_value = |other: &ConstantId| self.levels.iter().any(|level| level.constant == *other);
         let known = self.distinct_pairs.iter().filter(|(one, other)| has_value(one) && has_value(other));
-        if !known.clone().all(|pair| are_distinct(&self.draft.constants, *pair)) {
+        if !known.clone().all(|&(one, other)| are_distinct(&self.draft.constants, one, other)) {
             return false;
         }
         let evaluator = Evaluator::new(self.module, &self.draft, Bounds::Bounded).until(self.is_over);

@@ -92,7 +92,7 @@ impl InstanceSampler<'_> {
         let until = Instant::now() + self.time;
         let is_over = || (self.is_over)() || Instant::now() >= until;
         let task = SearchTask::unchecked(self.steps, &instance);
-        let sample = sample_states(task, &self.symmetry(&instance), (N_STATES, self.seed), &is_over).ok()?;
+        let sample = sample_states(task, &self.symmetry(&instance), N_STATES, self.seed, &is_over).ok()?;
         (!sample.states.is_empty()).then_some(SampledInstance { instance, sample })
     }
 
@@ -104,7 +104,7 @@ impl InstanceSampler<'_> {
         for found in instances_until(self.steps.module(), sizes, &is_over).take(N_INSTANCES) {
             let symmetry = self.symmetry(&found.instance);
             let task = SearchTask::unchecked(self.steps, &found.instance);
-            match sample_states(task, &symmetry, (n_states, self.seed), &is_over) {
+            match sample_states(task, &symmetry, n_states, self.seed, &is_over) {
                 Ok(sample) if !sample.states.is_empty() => {
                     if sample.states.len() >= FEW_STATES && n_states == N_STATES {
                         n_states = N_SECONDARY_STATES;

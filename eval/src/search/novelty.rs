@@ -43,7 +43,7 @@ struct StateFact {
 
 impl Novelty {
     /// Counts the pairs that a step makes true. `position` and `depth` describe the state after it.
-    pub(super) fn record_step(&mut self, (before, after): (&State, &State), position: usize, depth: usize) {
+    pub(super) fn record_step(&mut self, before: &State, after: &State, position: usize, depth: usize) {
         let (old, all) = (state_facts(before), state_facts(after));
         for new in all.iter().filter(|fact| !old.contains(fact)) {
             for other in &all {

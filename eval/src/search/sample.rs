@@ -24,7 +24,8 @@ pub struct Sample {
 pub fn sample_states(
     task: SearchTask<'_>,
     symmetry: &Symmetry,
-    (n, seed): (usize, u64),
+    n: usize,
+    seed: u64,
     is_over: &dyn Fn() -> bool,
 ) -> Result<Sample, SuccessorError> {
     let mut visited = Visited::new(Generator::new(task, symmetry));

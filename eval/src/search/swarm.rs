@@ -157,7 +157,7 @@ impl<'m> Swarm<'m> {
             if at == n_before {
                 self.states_by_action.entry(action.index()).or_default().push(at);
                 if let Some(novelty) = &mut self.novelty {
-                    novelty.record_step((&self.states.keys()[from], &self.states.keys()[at]), at, depth);
+                    novelty.record_step(&self.states.keys()[from], &self.states.keys()[at], at, depth);
                 }
             }
         }
@@ -183,7 +183,7 @@ impl<'m> Swarm<'m> {
         }
         let first = match &self.start {
             Some(state) => Some(state.clone()),
-            None => self.generator.pick(None, (&self.dice, 1), &|_| 0, is_over)?.map(|(_, state)| state),
+            None => self.generator.pick(None, &self.dice, 1, &|_| 0, is_over)?.map(|(_, state)| state),
         };
         Ok(first.map(|state| self.record_state(state, Origin::default())))
     }
@@ -196,7 +196,7 @@ impl<'m> Swarm<'m> {
         is_over: &dyn Fn() -> bool,
     ) -> Result<Option<(ActionId, State)>, SuccessorError> {
         let penalty = |action: ActionId| self.dice.below(reluctance[action.index()]);
-        self.generator.pick(Some(&self.states.keys()[from]), (&self.dice, MAX_OFFERS), &penalty, is_over)
+        self.generator.pick(Some(&self.states.keys()[from]), &self.dice, MAX_OFFERS, &penalty, is_over)
     }
 
     fn record_state(&mut self, state: State, origin: Origin) -> usize {

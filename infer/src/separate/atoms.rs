@@ -64,7 +64,7 @@ impl Grammar<'_> {
     /// Builds an atom whose cost is that of its arguments plus `more`.
     fn atom(&mut self, op: Op, args: &[Term], more: u32) -> Term {
         let cost = more + args.iter().map(|arg| self.terms[*arg].cost).sum::<u32>();
-        self.terms.intern(op, args, (Sort::Bool, self.terms[args[0]].role), cost)
+        self.terms.intern(op, args, Sort::Bool, self.terms[args[0]].role, cost)
     }
 
     fn is_constant(&self, term: Term) -> bool {
@@ -169,7 +169,7 @@ impl Grammar<'_> {
                 let op = Op::HasMember(parts.iter().map(|(at, _)| 1 << at).sum());
                 let args: Vec<Term> =
                     [set].into_iter().chain(parts.iter().map(|(_, value)| *value)).collect();
-                all.push(self.terms.intern(op, &args, (Sort::Bool, self.terms[set].role), cost));
+                all.push(self.terms.intern(op, &args, Sort::Bool, self.terms[set].role, cost));
             }
         }
     }
@@ -184,7 +184,7 @@ impl Grammar<'_> {
             cheap.iter().copied().filter(is_counter).partition(|term| self.is_constant(*term));
         for &number in &numbers {
             let info = self.terms[number].clone();
-            let next = self.terms.intern(Op::Successor, &[number], (Sort::Int, info.role), info.cost + 1);
+            let next = self.terms.intern(Op::Successor, &[number], Sort::Int, info.role, info.cost + 1);
             for &other in numbers.iter().filter(|other| **other != number) {
                 let more = if self.terms[other].role == info.role { 0 } else { UNRELATED_ROLE_COST };
                 all.extend([
@@ -207,7 +207,7 @@ impl Grammar<'_> {
         for (position, &one) in counters.iter().enumerate() {
             for &other in numbers[position + 1..].iter().take(MAX_SUMMANDS) {
                 let cost = self.terms[one].cost + self.terms[other].cost + UNRELATED_ROLE_COST;
-                let sum = self.terms.intern(Op::Sum, &[one, other], (Sort::Int, self.terms[one].role), cost);
+                let sum = self.terms.intern(Op::Sum, &[one, other], Sort::Int, self.terms[one].role, cost);
                 for &total in counters.iter().chain(&constants).filter(|total| ![one, other].contains(total))
                 {
                     all.extend([
@@ -223,11 +223,11 @@ impl Grammar<'_> {
     /// Builds the cardinalities of the sets in `values`, and of the subsets of a constant set that satisfy an
     /// atom.
     fn cardinalities(&mut self, names: &[Term], values: &[Term]) -> Vec<Term> {
-        let number = (Sort::Int, self.roles.fresh());
+        let role = self.roles.fresh();
         let mut all = Vec::new();
         for &set in values {
             if self.terms[set].reads_state && self.element(set).is_some() {
-                all.push(self.terms.intern(Op::Size, &[set], number.clone(), 1));
+                all.push(self.terms.intern(Op::Size, &[set], Sort::Int, role, 1));
             }
         }
         for set in if names.is_empty() { self.domains.clone() } else { Vec::new() } {
@@ -235,7 +235,7 @@ impl Grammar<'_> {
                 all.extend(
                     atoms
                         .into_iter()
-                        .map(|atom| self.terms.intern(Op::Count, &[name, atom], number.clone(), 2)),
+                        .map(|atom| self.terms.intern(Op::Count, &[name, atom], Sort::Int, role, 2)),
                 );
             }
         }

@@ -59,7 +59,8 @@ impl<'m> Grammar<'m> {
             wholes.push(self.terms.intern(
                 Op::Variable(id),
                 &[],
-                (symbol.sort.clone(), vocabulary.variables[id]),
+                symbol.sort.clone(),
+                vocabulary.variables[id],
                 1,
             ));
         }
@@ -94,7 +95,7 @@ impl<'m> Grammar<'m> {
         if let Sort::Function(from, to) = &info.sort {
             let [key, result] = [Part::Argument, Part::Result].map(|part| self.roles.part(info.role, part));
             if vocabulary.sequences.contains(&info.role) {
-                all.insert(self.terms.intern(Op::Size, &[whole], (Sort::Int, key), info.cost));
+                all.insert(self.terms.intern(Op::Size, &[whole], Sort::Int, key, info.cost));
             } else if vocabulary.partial.contains(&info.role) {
                 all.insert(self.domain(whole, from));
             }
@@ -105,7 +106,7 @@ impl<'m> Grammar<'m> {
                     // are cheaper.
                     let is_nested = self.terms[key].cost > 0 && self.terms[key].slots != 0;
                     let cost = cost + if is_nested { NESTED_INDEX_COST } else { 0 };
-                    let part = self.terms.intern(Op::Index, &[whole, key], ((**to).clone(), result), cost);
+                    let part = self.terms.intern(Op::Index, &[whole, key], (**to).clone(), result, cost);
                     self.add_parts(part, keys, depth, all);
                 }
             }
@@ -123,7 +124,7 @@ impl<'m> Grammar<'m> {
         };
         for at in fields {
             let role = self.roles.part(info.role, Part::Field(at));
-            let part = self.terms.intern(Op::Part(at), &[whole], (sorts[at].clone(), role), info.cost);
+            let part = self.terms.intern(Op::Part(at), &[whole], sorts[at].clone(), role, info.cost);
             self.add_parts(part, keys, depth, all);
         }
     }
@@ -135,7 +136,7 @@ impl<'m> Grammar<'m> {
         }
         let columns = self.columns(values, sort, role);
         let rows = self.argument_lists(&columns, 0);
-        rows.iter().map(|row| self.terms.intern(Op::Tuple, row, (sort.clone(), role), 0)).collect()
+        rows.iter().map(|row| self.terms.intern(Op::Tuple, row, sort.clone(), role, 0)).collect()
     }
 
     /// For each field of a record or tuple, the terms in `values` that fit its sort and role.
@@ -150,8 +151,14 @@ impl<'m> Grammar<'m> {
 
     fn domain(&mut self, function: Term, from: &Sort) -> Term {
         let key = self.roles.part(self.terms[function].role, Part::Argument);
-        let set = (Sort::Set(from.clone().into()), self.roles.with_parts([(Part::Element, key)]));
-        self.terms.intern(Op::Domain, &[function], set, self.terms[function].cost)
+        let role = self.roles.with_parts([(Part::Element, key)]);
+        self.terms.intern(
+            Op::Domain,
+            &[function],
+            Sort::Set(from.clone().into()),
+            role,
+            self.terms[function].cost,
+        )
     }
 
     /// Enumerates the variables that can be bound after `names`. They range over constant sets, sets in the
@@ -188,7 +195,7 @@ impl<'m> Grammar<'m> {
         let variants = self.variants(&sort, role).into_iter();
         let name = |Variant { tag, .. }| {
             let args: Vec<Term> = [set].into_iter().chain(tag.map(|(_, value)| value)).collect();
-            self.terms.intern(Op::Bound { slot, tag: tag.map(|(at, _)| at) }, &args, (sort.clone(), role), 0)
+            self.terms.intern(Op::Bound { slot, tag: tag.map(|(at, _)| at) }, &args, sort.clone(), role, 0)
         };
         variants.map(name).collect()
     }
@@ -262,7 +269,7 @@ impl<'m> Grammar<'m> {
     fn apply_word(&mut self, id: WordId, args: &[Term]) -> Term {
         let word = &self.terms.vocabulary.words[id];
         let cost = word.cost + args.iter().map(|arg| self.cost_as_argument(*arg)).sum::<u32>();
-        self.terms.intern(Op::Word(id), args, (word.body.sort.clone(), word.role), cost)
+        self.terms.intern(Op::Word(id), args, word.body.sort.clone(), word.role, cost)
     }
 
     /// Enumerates the argument lists, with one term from each column, that have exactly this cost.

@@ -125,7 +125,7 @@ impl<'m> Terms<'m> {
         (*op, args)
     }
 
-    pub(crate) fn intern(&mut self, op: Op, args: &[Term], (sort, role): (Sort, Role), cost: u32) -> Term {
+    pub(crate) fn intern(&mut self, op: Op, args: &[Term], sort: Sort, role: Role, cost: u32) -> Term {
         let mut slots = args.iter().fold(0, |slots, arg| slots | self[*arg].slots);
         let mut reads_state = args.iter().any(|arg| self[*arg].reads_state);
         if let Op::Bound { slot, .. } = op {

@@ -43,11 +43,11 @@ impl TypeGuesser<'_> {
             Sort::Bool => K::Builtin(BuiltinSet::Boolean),
             Sort::Int | Sort::Str | Sort::Uninterpreted(_) => return self.scalar_type(sort, role, observed),
             Sort::Set(element) => {
-                K::Powerset(self.guess_part_type(element, (role, Part::Element), observed)?)
+                K::Powerset(self.guess_part_type(element, role, Part::Element, observed)?)
             }
-            Sort::Function(from, to) => return self.function_type(sort, (from, to), role, observed),
+            Sort::Function(from, to) => return self.function_type(sort, from, to, role, observed),
             Sort::Tuple(parts) => {
-                let column = |(at, part)| self.guess_part_type(part, (role, Part::Field(at)), observed);
+                let column = |(at, part)| self.guess_part_type(part, role, Part::Field(at), observed);
                 K::Product(parts.iter().enumerate().map(column).collect::<Option<_>>()?)
             }
             Sort::Record(id) => return self.record_type(*id, sort, role, observed),
@@ -58,7 +58,8 @@ impl TypeGuesser<'_> {
     fn guess_part_type(
         &mut self,
         sort: &Sort,
-        (whole, part): (Role, Part),
+        whole: Role,
+        part: Part,
         observed: &Observed<'_>,
     ) -> Option<Expr> {
         let role = self.roles.part(whole, part);
@@ -174,12 +175,13 @@ impl TypeGuesser<'_> {
     fn function_type(
         &mut self,
         sort: &Sort,
-        (from, to): (&Sort, &Sort),
+        from: &Sort,
+        to: &Sort,
         role: Role,
         observed: &Observed<'_>,
     ) -> Option<Expr> {
         type Entries = [(Value, Value)];
-        let range = self.guess_part_type(to, (role, Part::Result), observed)?;
+        let range = self.guess_part_type(to, role, Part::Result, observed)?;
         let all = |fits: &dyn Fn(WorldId, &Entries) -> bool| {
             observed.iter()
                 .all(|(instance_id, value)| matches!(value, Value::Function(entries) if fits(*instance_id, entries)))
@@ -187,8 +189,7 @@ impl TypeGuesser<'_> {
         let key = self.roles.part(role, Part::Argument);
         let mut known = self.constant_sets(from, key);
         known.extend(
-            self.guess_part_type(from, (role, Part::Argument), observed)
-                .and_then(|set| self.evaluate_set(set)),
+            self.guess_part_type(from, role, Part::Argument, observed).and_then(|set| self.evaluate_set(set)),
         );
         let is_domain = |(_, members): &ConstantSet| {
             all(&|instance_id, entries| entries.iter().map(|(key, _)| key).eq(&members[instance_id]))
@@ -237,7 +238,7 @@ impl TypeGuesser<'_> {
                     parts.iter().all(|(instance_id, value)| members[*instance_id].contains(value))
                 });
                 tags.map(|(set, _)| set)
-                    .or_else(|| self.guess_part_type(of, (role, Part::Field(*at)), &matching))
+                    .or_else(|| self.guess_part_type(of, role, Part::Field(*at), &matching))
             };
             let columns = fields.iter().map(column).collect::<Option<_>>()?;
             sets.push(self.set(K::RecordSet(id, shape, columns), sort));

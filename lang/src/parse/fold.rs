@@ -27,9 +27,10 @@ pub(super) type Suffixed<'s> = (Tree, Vec<Symbol<'s>>);
 /// Appends an operand and the infix operator after it to a chain.
 pub(super) fn link<'s>(
     mut pieces: Vec<Piece<'s>>,
-    (operand, postfixes): Suffixed<'s>,
+    suffixed: Suffixed<'s>,
     symbol: Symbol<'s>,
 ) -> Vec<Piece<'s>> {
+    let (operand, postfixes) = suffixed;
     pieces.push(Piece::Operand(operand));
     pieces.extend(postfixes.into_iter().map(Piece::Postfix));
     pieces.push(Piece::Infix(symbol));
@@ -56,11 +57,8 @@ enum Order {
 
 impl<'s> Builder<'s> {
     /// Appends the final operand to a chain and folds it into a tree.
-    pub(super) fn end_chain(
-        &mut self,
-        mut pieces: Vec<Piece<'s>>,
-        (operand, postfixes): Suffixed<'s>,
-    ) -> Tree {
+    pub(super) fn end_chain(&mut self, mut pieces: Vec<Piece<'s>>, suffixed: Suffixed<'s>) -> Tree {
+        let (operand, postfixes) = suffixed;
         if pieces.is_empty() && postfixes.is_empty() {
             return operand;
         }

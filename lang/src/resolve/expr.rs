@@ -433,7 +433,7 @@ impl<'a> Resolver<'a> {
                 return self.apply(*id, args, Time::Now, span);
             }
             Meaning::Primitive { primitive, name, module, .. } => {
-                return self.primitive(*primitive, (name, module), args, span);
+                return self.primitive(*primitive, name, module, args, span);
             }
             Meaning::Symbol { symbol, .. } => {
                 let mut args = args.into_iter();
@@ -453,7 +453,8 @@ impl<'a> Resolver<'a> {
     fn primitive(
         &mut self,
         primitive: Primitive,
-        (name, module): (&str, &str),
+        name: &str,
+        module: &str,
         args: Vec<Expr>,
         span: Span,
     ) -> Expr {

@@ -28,7 +28,7 @@ impl<'a> Resolver<'a> {
                 self.apply_meaning(&meaning, name, &args, declared, span)
             }
             PathTarget::Part { meaning, values, args, steps } => {
-                self.resolve_subexpression((&meaning, &values), args, steps, span)
+                self.resolve_subexpression(&meaning, &values, args, steps, span)
             }
             PathTarget::Broken => error(span),
         }

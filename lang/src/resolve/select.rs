@@ -48,7 +48,8 @@ impl<'a> Resolver<'a> {
     /// substituted for the parameters of the instance that contains the definition.
     pub(super) fn resolve_subexpression(
         &mut self,
-        (meaning, values): (&Meaning, &Values),
+        meaning: &Meaning,
+        values: &Values,
         args: &'a [ast::Expr],
         steps: &'a [ast::PathStep],
         span: Span,

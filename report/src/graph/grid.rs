@@ -47,7 +47,7 @@ pub fn draw(title: String, matrix: &Matrix) -> Drawing {
                 "good" => format!("c{}", cell.class),
                 mood => mood.to_owned(),
             };
-            square(&mut body, (left + CELL * index_to_f64(column), y), &color, cell.mark.symbol(), &words);
+            square(&mut body, left + CELL * index_to_f64(column), y, &color, cell.mark.symbol(), &words);
         }
     }
     let bottom = top + CELL * index_to_f64(matrix.rows.len()) + 16.0;
@@ -56,7 +56,7 @@ pub fn draw(title: String, matrix: &Matrix) -> Drawing {
     Drawing { title, width, height: bottom + 3.0 * CELL, body }
 }
 
-fn square(body: &mut String, (x, y): (f64, f64), color: &str, sign: &str, words: &str) {
+fn square(body: &mut String, x: f64, y: f64, color: &str, sign: &str, words: &str) {
     let _ = writeln!(
         body,
         "<g class=\"g-cell g-{color}\"><title>{}</title><rect x=\"{:.1}\" y=\"{:.1}\" width=\"{size:.1}\" \
@@ -76,7 +76,7 @@ fn legend(body: &mut String, matrix: &Matrix, left: f64, top: f64) -> f64 {
     let mut x = left;
     for class in 0..=COST_BOUNDS.len() + 1 {
         let words = cost_label(class);
-        square(body, (x, top), &format!("c{class}"), "", &words);
+        square(body, x, top, &format!("c{class}"), "", &words);
         let _ = writeln!(
             body,
             "<text x=\"{:.1}\" y=\"{:.1}\">{}</text>",

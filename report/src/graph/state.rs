@@ -67,7 +67,8 @@ impl<'m> StateDrawer<'m> {
     /// Draws a state below its caption, highlighting the parts that differ from `before`.
     pub fn draw(
         &self,
-        (title, text): (&str, &str),
+        title: &str,
+        text: &str,
         state: &State,
         before: Option<&State>,
     ) -> Result<Drawing, DrawError> {

@@ -239,7 +239,7 @@ fn drawings(run: &Run, obligation: ObligationIdx, request: &Request) -> Vec<(&'s
     let states = [(before, &found.before, &None), (after, &found.after, &found.before)];
     let drawn = states.into_iter().filter_map(|(title, state, earlier)| {
         let state = state.as_ref().filter(|state| artist.is_worth_drawing(state))?;
-        Some((title, artist.draw((title, ""), state, earlier.as_ref()).ok()?.inline()))
+        Some((title, artist.draw(title, "", state, earlier.as_ref()).ok()?.inline()))
     });
     drawn.collect()
 }

@@ -76,7 +76,7 @@ pub fn matrices(run: &Run) -> Vec<Matrix> {
     let tree = &decomposition.tree;
     let marks = marks(tree, proof);
     let theorems = tree.theorems.iter().zip(&proof.verdicts.theorems);
-    theorems.filter_map(|(plan, verdict)| matrix(run, proof, tree, &marks, (plan, verdict))).collect()
+    theorems.filter_map(|(plan, verdict)| matrix(run, proof, tree, &marks, plan, verdict)).collect()
 }
 
 fn matrix(
@@ -84,7 +84,8 @@ fn matrix(
     proof: &Proof,
     tree: &ProofTree,
     marks: &Marks,
-    (plan, verdict): (&TheoremPlan, &TheoremVerdict),
+    plan: &TheoremPlan,
+    verdict: &TheoremVerdict,
 ) -> Option<Matrix> {
     let conjuncts = &plan.alternatives.get(verdict.alternative?)?.conjuncts;
     let mut owners: BTreeMap<ObligationIdx, usize> = BTreeMap::new();

@@ -266,13 +266,10 @@ mod tests {
     }
 
     fn describe_matching(old: &[&str], new: &[&str]) -> String {
-        describe_matching_with_rules(("induction", old), ("induction", new))
+        describe_matching_with_rules("induction", old, "induction", new)
     }
 
-    fn describe_matching_with_rules(
-        (old_by, old): (&str, &[&str]),
-        (new_by, new): (&str, &[&str]),
-    ) -> String {
+    fn describe_matching_with_rules(old_by: &str, old: &[&str], new_by: &str, new: &[&str]) -> String {
         let (old, new) = (baseline(old_by, old), baseline(new_by, new));
         let matching = match_baselines(&old, &new);
         let ids =
@@ -369,18 +366,15 @@ mod tests {
     #[test]
     fn a_new_rule_must_prove_the_same_formulas() {
         assert_eq!(
-            describe_matching_with_rules(("induction", &["T.A.1 A a"]), ("implied", &["T.1  a"])),
+            describe_matching_with_rules("induction", &["T.A.1 A a"], "implied", &["T.1  a"]),
             "dropped T.A.1; added T.1"
         );
         assert_eq!(
-            describe_matching_with_rules(("direct", &["T.1  a"]), ("natural induction", &["T.base"])),
+            describe_matching_with_rules("direct", &["T.1  a"], "natural induction", &["T.base"]),
             "dropped T.1; added T.base"
         );
         assert_eq!(
-            describe_matching_with_rules(
-                ("induction", &["T.A.1 A a", "T.A.2 A b"]),
-                ("implied", &["T.1  a"])
-            ),
+            describe_matching_with_rules("induction", &["T.A.1 A a", "T.A.2 A b"], "implied", &["T.1  a"]),
             "gone T.A 2; dropped T.A.1; added T.1".replace("gone T.A 2", "gone T.A 1")
         );
     }

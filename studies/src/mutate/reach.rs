@@ -237,7 +237,8 @@ impl<'a> DefinitionReach<'a> {
         })
     }
 
-    fn body(&self, (module_idx, unit_idx): UnitId) -> Option<&'a Expr> {
+    fn body(&self, unit: UnitId) -> Option<&'a Expr> {
+        let (module_idx, unit_idx) = unit;
         definition(&self.modules[module_idx].units[unit_idx]).map(|(_, body)| body)
     }
 

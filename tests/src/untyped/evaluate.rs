@@ -124,7 +124,8 @@ impl<'m> Evaluator<'m> {
     /// Evaluates a universal quantifier if `wanted` is true, and an existential one otherwise.
     fn quantified(
         &mut self,
-        (binders, body): (&[Binder], &Expr),
+        binders: &[Binder],
+        body: &Expr,
         ranges: &[EvalResult<(Vec<Value>, bool)>],
         wanted: bool,
         at: Moment,
@@ -140,8 +141,7 @@ impl<'m> Evaluator<'m> {
             Err(Undecided("a quantifier over a set too large to enumerate"))
         };
         for item in items {
-            match self
-                .with(binder.local, Ok(item), |this| this.quantified((binders, body), ranges, wanted, at))
+            match self.with(binder.local, Ok(item), |this| this.quantified(binders, body, ranges, wanted, at))
             {
                 Ok(truth) if truth != wanted => return Ok(truth),
                 Ok(_) => {}
@@ -383,7 +383,7 @@ impl<'m> Evaluator<'m> {
                 if ranges.iter().any(|range| matches!(range, Ok((items, true)) if items.is_empty())) {
                     Ok(*quantifier == Quantifier::Forall)
                 } else {
-                    self.quantified((binders, body), &ranges, *quantifier == Quantifier::Forall, at)
+                    self.quantified(binders, body, &ranges, *quantifier == Quantifier::Forall, at)
                 }
             }
             ExprKind::Choose(binder, body) => return self.choose(binder, body, at),

@@ -69,7 +69,7 @@ pub(crate) fn prove_by_action(
         let (rewriting, guards, typing) = branch_context(program, branch, &shared.pre_state);
         let step = Step::new(program, branch, &rewriting);
         let facts = library.state_facts(program, Some(&step), &available, |_| tier::FACTS);
-        let mut context = StepContext::for_action(&shared, &step, (guards, typing), facts, branch_node);
+        let mut context = StepContext::for_action(&shared, &step, guards, typing, facts, branch_node);
         let kind = ObligationKind::Consecution { branch: branch.name.clone() };
         let (mut available_next, mut used_facts) = (BTreeMap::new(), BTreeSet::new());
         for goal in &goals {

@@ -20,7 +20,7 @@ use lang::typed::{
 use super::consecution::prove_by_induction;
 use super::facts::{FactLibrary, is_constant};
 use super::goal::{Leaf, split_into_leaves};
-use super::implication::implication_obligations;
+use super::implication::{Implication, implication_obligations};
 use super::property::{Property, classify_theorem, is_temporal};
 use super::specification::Specification;
 use super::step_context::tier;
@@ -161,13 +161,26 @@ pub(super) fn add_auxiliary_invariants(
     program: &Program,
     out: &mut TreeBuilder,
     library: &mut FactLibrary,
-    target: (SpecPosition, NodeId),
+    about: SpecPosition,
+    node: NodeId,
     specification: &Specification,
     guidance: &Guidance,
 ) {
-    let Some(dropped) = guidance.eliminated_candidates.get(&target.0) else { return };
-    add_inductive(program, out, library, target, specification, (dropped, guidance.has_larger_budget));
-    add_abstract_invariants(program, out, library, target, specification, dropped);
+    let Some(dropped) = guidance.eliminated_candidates.get(&about) else { return };
+    let scope = CandidateScope { about, node, specification, dropped };
+    add_inductive(program, out, library, scope, guidance.has_larger_budget);
+    add_abstract_invariants(program, out, library, scope);
+}
+
+/// A specification whose candidate invariants are to be proved.
+#[derive(Clone, Copy)]
+struct CandidateScope<'a> {
+    about: SpecPosition,
+    /// The node below which the obligations go.
+    node: NodeId,
+    specification: &'a Specification,
+    /// The names of the candidates that have been eliminated.
+    dropped: &'a BTreeSet<String>,
 }
 
 /// Adds the obligations that the conjunction of the remaining candidates is inductive.
@@ -175,10 +188,10 @@ fn add_inductive(
     program: &Program,
     out: &mut TreeBuilder,
     library: &mut FactLibrary,
-    (about, node): (SpecPosition, NodeId),
-    specification: &Specification,
-    (dropped, has_larger_budget): (&BTreeSet<String>, bool),
+    scope: CandidateScope<'_>,
+    has_larger_budget: bool,
 ) {
+    let CandidateScope { about, node, specification, dropped } = scope;
     let index = about.0;
     let mut kept = candidate_conjuncts(program, specification);
     kept.retain(|leaf| !dropped.contains(&leaf.name));
@@ -210,10 +223,9 @@ fn add_abstract_invariants(
     program: &Program,
     out: &mut TreeBuilder,
     library: &mut FactLibrary,
-    (about, node): (SpecPosition, NodeId),
-    specification: &Specification,
-    dropped: &BTreeSet<String>,
+    scope: CandidateScope<'_>,
 ) {
+    let CandidateScope { about, node, specification, dropped } = scope;
     let mut kept = abstract_invariants(program, specification);
     kept.retain(|leaf| !dropped.contains(&leaf.name));
     let Some(span) = kept.first().map(|leaf| leaf.span) else { return };
@@ -223,8 +235,14 @@ fn add_abstract_invariants(
     let before = library.raw_invariants_of(specification).collect();
     let kind = ObligationKind::Implication;
     let conjuncts = kept.iter().map(|leaf| {
-        let implied =
-            implication_obligations(program, out, library, about.0, child, &leaf.raw, &known, &kind, &before);
+        let implied = implication_obligations(
+            program,
+            out,
+            library,
+            about.0,
+            child,
+            Implication { formula: &leaf.raw, premises: &known, kind: &kind, before: &before },
+        );
         let claimed =
             Property::Invariant { specification: specification.clone(), invariant: leaf.raw.clone() };
         let mut alternative = [Alternative::of(IMAGE, child, implied)];

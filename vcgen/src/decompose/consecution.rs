@@ -100,7 +100,7 @@ pub(crate) fn prove_by_induction(
             let (known, guards, typing) = branch_context(program, branch, &shared.pre_state);
             let step = Step::new(program, branch, &known);
             let facts = library.state_facts(program, Some(&step), &available, |_| tier::FACTS);
-            let mut context = StepContext::for_action(&shared, &step, (guards, typing), facts, branch_node);
+            let mut context = StepContext::for_action(&shared, &step, guards, typing, facts, branch_node);
             let kind = ObligationKind::Consecution { branch: branch.name.clone() };
             // An invariant of an earlier theorem also holds in the post-state.
             let mut available_next = context.add_invariants_after(tier::ALL);
@@ -165,7 +165,7 @@ pub(super) fn for_each_initial_branch(
     for branch in branches(program, &init) {
         let (known, guards, typing) = branch_context(program, &branch, &[]);
         let step = Step::new(program, &branch, &known);
-        let context = StepContext::initial(&shared, &step, (guards, typing), init_node);
+        let context = StepContext::initial(&shared, &step, guards, typing, init_node);
         let branch_node = if branch.name == "next" {
             init_node
         } else {

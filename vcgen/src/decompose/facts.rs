@@ -476,7 +476,8 @@ pub(crate) fn index_available(program: &Program, hypotheses: &[Hypothesis]) -> A
 pub(crate) fn definitions<'f>(
     program: &Program,
     step: Option<&Step<'_>>,
-    (goal, goal_tier): (&Expr, u8),
+    goal: &Expr,
+    goal_tier: u8,
     formulas: impl IntoIterator<Item = (&'f Expr, u8)>,
 ) -> Vec<Hypothesis> {
     let mut found: BTreeMap<(OperatorId, Time), u8> = BTreeMap::new();

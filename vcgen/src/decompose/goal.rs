@@ -476,7 +476,7 @@ fn split_quantifier(
     if parts.len() == 1 && !matches!(domain.kind, ExprKind::SetEnum(_)) {
         let name = program.fresh_constant(binder.local);
         if let Some(domain_now) = &domain_now {
-            let element = pre_state_instance(&state.known, &name, binder.local, (rest, body), domain_now);
+            let element = pre_state_instance(&state.known, &name, binder.local, rest, body, domain_now);
             state.premises_now.push(expr::is_in(&element, domain_now));
         }
         let member = state.rewritten(program, &expr::is_in(&name, &domain));

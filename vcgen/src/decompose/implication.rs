@@ -22,49 +22,44 @@ use crate::program::Program;
 use crate::rewrite::{Known, rewrite};
 use crate::trail::{Move, Rule};
 
+/// A formula to be proved from premises.
+#[derive(Clone, Copy)]
+pub(crate) struct Implication<'a> {
+    pub(crate) formula: &'a Expr,
+    pub(crate) premises: &'a [Hypothesis],
+    /// The kind of the resulting obligations.
+    pub(crate) kind: &'a ObligationKind,
+    /// The formulas, in source form, that a counterexample must satisfy.
+    pub(crate) before: &'a Arc<[Expr]>,
+}
+
 /// Adds one obligation for each case of each leaf of a formula, using the hints of the theorem at `index`.
-#[expect(clippy::too_many_arguments, reason = "the context, the goal and its premises are all needed")]
 pub(crate) fn implication_obligations(
     program: &Program,
     out: &mut TreeBuilder,
     library: &FactLibrary,
     index: usize,
     node: NodeId,
-    formula: &Expr,
-    premises: &[Hypothesis],
-    kind: &ObligationKind,
-    before: &Arc<[Expr]>,
+    implication: Implication<'_>,
 ) -> Vec<ObligationIdx> {
     let hints = match &program.module.facts[index].proof {
         Proof::By(hints) => Some(hints),
         Proof::None | Proof::Omitted(_) | Proof::Structured(_) => None,
     };
-    implication_obligations_with_hints(
-        program,
-        out,
-        library,
-        index,
-        node,
-        formula,
-        (premises, hints),
-        kind,
-        before,
-    )
+    implication_obligations_with_hints(program, out, library, index, node, implication, hints)
 }
 
 /// Like [`implication_obligations`], with explicit hints in place of those of the theorem.
-#[expect(clippy::too_many_arguments, reason = "the context, the goal and its premises are all needed")]
 pub(crate) fn implication_obligations_with_hints(
     program: &Program,
     out: &mut TreeBuilder,
     library: &FactLibrary,
     index: usize,
     node: NodeId,
-    formula: &Expr,
-    (premises, hints): (&[Hypothesis], Option<&Hints>),
-    kind: &ObligationKind,
-    before: &Arc<[Expr]>,
+    implication: Implication<'_>,
+    hints: Option<&Hints>,
 ) -> Vec<ObligationIdx> {
+    let Implication { formula, premises, kind, before } = implication;
     let cited = |fact: usize| hints.is_some_and(|hints| hints.facts.contains(&fact));
     let only = hints.is_some_and(|hints| hints.only);
     let unfolded: Vec<String> = hints
@@ -95,7 +90,8 @@ pub(crate) fn implication_obligations_with_hints(
             };
             let given = held.iter().filter(is_given).map(|item| item.formula.clone());
             let before: Vec<Expr> = before.iter().cloned().chain(given).collect();
-            obligations.push(add_repeated_leaf(program, out, node, &leaf, held, (kind, &before, claim)));
+            let repeated = RepeatedLeaf { leaf: &leaf, held, before: &before, claim };
+            obligations.push(add_repeated_leaf(program, out, node, kind, repeated));
             continue;
         }
         let found = split_into_cases(program, &Known::default(), None, &leaf.formula);
@@ -145,7 +141,7 @@ pub(crate) fn implication_obligations_with_hints(
                 });
             }
             let formulas = all.iter().map(|hypothesis| (&hypothesis.formula, tier::FACTS));
-            let mut definitions = definitions(program, None, (&case.goal, tier::NEAR), formulas);
+            let mut definitions = definitions(program, None, &case.goal, tier::NEAR, formulas);
             for definition in &mut definitions {
                 if unfolded.contains(&definition.label) {
                     definition.tier = tier::NEAR;
@@ -265,15 +261,26 @@ fn repeated_premises(leaf: &Leaf, premises: &[Hypothesis]) -> Option<Vec<Hypothe
     Some(used.into_iter().map(|position| premises[position].clone()).collect())
 }
 
+/// A leaf that repeats some of its hypotheses.
+struct RepeatedLeaf<'a> {
+    leaf: &'a Leaf,
+    /// The hypotheses that it repeats.
+    held: Vec<Hypothesis>,
+    /// The formulas that its recheck may assume, besides the statements of the facts in `held`.
+    before: &'a [Expr],
+    /// The formula against which a counterexample is checked.
+    claim: Arc<OriginalFormula>,
+}
+
 /// Adds the closed obligation of a leaf that repeats its hypotheses.
 fn add_repeated_leaf(
     program: &Program,
     out: &mut TreeBuilder,
     node: NodeId,
-    leaf: &Leaf,
-    held: Vec<Hypothesis>,
-    (kind, before, claim): (&ObligationKind, &[Expr], Arc<OriginalFormula>),
+    kind: &ObligationKind,
+    repeated: RepeatedLeaf<'_>,
 ) -> ObligationIdx {
+    let RepeatedLeaf { leaf, held, before, claim } = repeated;
     let stated = held.iter().flat_map(|hypothesis| &hypothesis.sources).filter_map(|source| match source {
         Source::Fact(fact) => Some(program.module.facts[*fact].statement.clone()),
         Source::Inherited(_) | Source::Obligation(_) | Source::Definition(_) => None,

@@ -19,7 +19,7 @@ use lang::source::Span;
 use lang::typed::{Expr, FactKind, Inherited, Time};
 
 use super::facts::FactLibrary;
-use super::implication::implication_obligations;
+use super::implication::{Implication, implication_obligations};
 use super::step_context::tier;
 use super::tree_builder::{DraftObligation, TreeBuilder};
 use super::{Decomposition, Property, Specification, classify_theorem};
@@ -61,9 +61,11 @@ pub(crate) fn inherit_from_refinement(
     library: &mut FactLibrary,
     index: usize,
     node: NodeId,
-    (from, to): (&Key, &Key),
+    from: &Key,
+    to: &Key,
 ) {
-    inherit_transitively(program, out, library, index, node, (from, to, vec![Source::Fact(index)]), true);
+    let refinement = Refinement { from, to, by: vec![Source::Fact(index)] };
+    inherit_transitively(program, out, library, index, node, refinement, true);
 }
 
 /// Adds the theorems that an instantiated module has about this very specification, which trivially refines
@@ -82,8 +84,17 @@ pub(crate) fn inherit_from_instance(
         property.is_ok_and(|property| property.specification().is_some_and(|known| known.key == *key))
     };
     if theorems.into_iter().any(is_of_specification) {
-        inherit_transitively(program, out, library, index, node, (key, key, Vec::new()), true);
+        let refinement = Refinement { from: key, to: key, by: Vec::new() };
+        inherit_transitively(program, out, library, index, node, refinement, true);
     }
+}
+
+/// The invariants of an abstract specification, under the refinement mapping.
+#[derive(Default)]
+pub(crate) struct AbstractInvariants {
+    pub(super) hypotheses: Vec<Hypothesis>,
+    /// The same invariants in source form.
+    pub(super) written: Vec<Expr>,
 }
 
 /// Returns the abstract invariants that a refinement proof may assume in the pre-state, as hypotheses and in
@@ -94,17 +105,18 @@ pub(super) fn abstract_hypotheses(
     library: &mut FactLibrary,
     index: usize,
     node: NodeId,
-    (specification, to): (&Specification, &Key),
-) -> (Vec<Hypothesis>, Vec<Expr>) {
+    specification: &Specification,
+    to: &Key,
+) -> AbstractInvariants {
     let checkpoint = library.checkpoint();
-    let refinement = (&specification.key, to, Vec::new());
+    let refinement = Refinement { from: &specification.key, to, by: Vec::new() };
     inherit_transitively(program, out, library, index, node, refinement, false);
     let (mut hypotheses, written) = library.added_since(checkpoint, specification, tier::FACTS);
     for hypothesis in &mut hypotheses {
         hypothesis.label = format!("image.{}", hypothesis.label);
     }
     library.roll_back(checkpoint);
-    (hypotheses, written)
+    AbstractInvariants { hypotheses, written }
 }
 
 /// Selects those of `theorems` that state a refinement whose abstract specification has an invariant theorem.
@@ -141,6 +153,14 @@ pub fn refinements_with_abstract_invariants(
     theorems.iter().copied().filter(is_wanted).collect()
 }
 
+/// The statement that the specification `from` implies the specification `to`.
+struct Refinement<'a> {
+    from: &'a Key,
+    to: &'a Key,
+    /// The facts and obligations on which the statement depends.
+    by: Vec<Source>,
+}
+
 /// Adds the invariants that follow, transitively, from one specification implying another, with the given
 /// dependencies. If `is_proved` is set, the refinements themselves are recorded, too.
 fn inherit_transitively(
@@ -149,9 +169,10 @@ fn inherit_transitively(
     library: &mut FactLibrary,
     index: usize,
     node: NodeId,
-    (from, to, by): (&Key, &Key, Vec<Source>),
+    refinement: Refinement<'_>,
     is_proved: bool,
 ) {
+    let Refinement { from, to, by } = refinement;
     let mut seen: Vec<Key> = Vec::new();
     let mut assumptions: BTreeMap<String, Vec<Source>> = BTreeMap::new();
     let mut pending = vec![(to.clone(), by)];
@@ -234,10 +255,7 @@ fn instance_assumption_obligations(
             library,
             index,
             below,
-            &formula,
-            &[],
-            &kind,
-            &nothing,
+            Implication { formula: &formula, premises: &[], kind: &kind, before: &nothing },
         ));
     }
     obligations.into_iter().map(Source::Obligation).collect()

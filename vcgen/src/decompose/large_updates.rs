@@ -29,7 +29,8 @@ pub(super) fn preserves_conjunct(
     program: &Program,
     branch: &Branch,
     known: &Known,
-    (raw, before): (&Expr, &Expr),
+    raw: &Expr,
+    before: &Expr,
 ) -> bool {
     let mut read = BTreeSet::new();
     expr::reads(program, raw, Time::Now, &mut read);

@@ -12,7 +12,7 @@ use lang::typed::{Arithmetic, Binder, BuiltinSet, Comparison, Expr, ExprKind, Pr
 use self::sequences::{ENDS, over_sequences, sequence_induction, structural_induction};
 use super::Specification;
 use super::facts::FactLibrary;
-use super::implication::implication_obligations;
+use super::implication::{Implication, implication_obligations};
 use super::step_context::tier;
 use super::tree_builder::TreeBuilder;
 use crate::expr;
@@ -35,8 +35,14 @@ pub(crate) fn prove_from_invariants(
     let invariants = library.invariants_of(specification, tier::ALL);
     let before = library.raw_invariants_of(specification).collect();
     let kind = ObligationKind::Implication;
-    let obligations =
-        implication_obligations(program, out, library, index, child, invariant, &invariants, &kind, &before);
+    let obligations = implication_obligations(
+        program,
+        out,
+        library,
+        index,
+        child,
+        Implication { formula: invariant, premises: &invariants, kind: &kind, before: &before },
+    );
     Alternative::of("implied", child, obligations)
 }
 
@@ -82,10 +88,7 @@ pub(crate) fn add_lemma_alternatives(
             library,
             index,
             child,
-            formula,
-            &[],
-            &ObligationKind::Implication,
-            &[].into(),
+            Implication { formula, premises: &[], kind: &ObligationKind::Implication, before: &[].into() },
         );
         into.push(Alternative::of("direct", child, obligations));
     }
@@ -122,10 +125,12 @@ pub(crate) fn add_lemma_alternatives(
                 library,
                 index,
                 child,
-                &goal,
-                &premises,
-                &ObligationKind::Induction,
-                &[].into(),
+                Implication {
+                    formula: &goal,
+                    premises: &premises,
+                    kind: &ObligationKind::Induction,
+                    before: &[].into(),
+                },
             );
             into.push(Alternative::of("sequence induction", child, obligations));
         }
@@ -174,8 +179,14 @@ fn set_induction(
     let kind = ObligationKind::Induction;
     let base = out.child(node, "base", "the empty set", span);
     let empty = set(ExprKind::SetEnum(Vec::new()));
-    let mut obligations =
-        implication_obligations(program, out, library, index, base, &at(&empty), &[], &kind, &[].into());
+    let mut obligations = implication_obligations(
+        program,
+        out,
+        library,
+        index,
+        base,
+        Implication { formula: &at(&empty), premises: &[], kind: &kind, before: &[].into() },
+    );
     let smaller = program.fresh_constant(binder.local);
     let added = expr::local(program.fresh("x", (**element).clone(), span), (**element).clone(), span);
     let larger = set(ExprKind::Union(smaller.clone(), set(ExprKind::SetEnum(vec![added.clone()]))));
@@ -191,10 +202,7 @@ fn set_induction(
         library,
         index,
         step,
-        &at(&larger),
-        &premises,
-        &kind,
-        &[].into(),
+        Implication { formula: &at(&larger), premises: &premises, kind: &kind, before: &[].into() },
     ));
     obligations
 }
@@ -237,10 +245,12 @@ fn strong_set_induction(
         library,
         index,
         node,
-        &at(&set),
-        &premises,
-        &ObligationKind::Induction,
-        &[].into(),
+        Implication {
+            formula: &at(&set),
+            premises: &premises,
+            kind: &ObligationKind::Induction,
+            before: &[].into(),
+        },
     )
 }
 
@@ -313,8 +323,14 @@ fn natural_induction(
     let at = |value: &Expr| expr::substitute_one(program, body, binder.local, value);
     let kind = ObligationKind::Induction;
     let base = out.child(node, "base", "0", span);
-    let mut obligations =
-        implication_obligations(program, out, library, index, base, &at(&int(0)), &[], &kind, &[].into());
+    let mut obligations = implication_obligations(
+        program,
+        out,
+        library,
+        index,
+        base,
+        Implication { formula: &at(&int(0)), premises: &[], kind: &kind, before: &[].into() },
+    );
     let n = program.fresh_constant(binder.local);
     let next = Expr::new(ExprKind::Arithmetic(Arithmetic::Add, n.clone(), int(1)), Sort::Int, span);
     let natural =
@@ -330,10 +346,7 @@ fn natural_induction(
         library,
         index,
         step,
-        &at(&next),
-        &premises,
-        &kind,
-        &[].into(),
+        Implication { formula: &at(&next), premises: &premises, kind: &kind, before: &[].into() },
     ));
     obligations
 }
@@ -368,9 +381,11 @@ fn strong_natural_induction(
         library,
         index,
         node,
-        &at(&n),
-        &premises,
-        &ObligationKind::Induction,
-        &[].into(),
+        Implication {
+            formula: &at(&n),
+            premises: &premises,
+            kind: &ObligationKind::Induction,
+            before: &[].into(),
+        },
     )
 }

@@ -156,7 +156,8 @@ impl ProbeBuilder<'_> {
             let part = leaf.name.clone();
             let raw = leaves.iter().filter(|other| other.name != leaf.name).map(|other| other.raw.clone());
             let question = Entailment { known: raw.collect(), goal: leaf.raw.clone() };
-            self.add_probe(index, ProbeKind::Redundant, part, obligation, leaf.span, (None, Some(question)));
+            let evidence = ProbeEvidence { witness: None, question: Some(question) };
+            self.add_probe(index, ProbeKind::Redundant, part, obligation, leaf.span, evidence);
         }
         let earlier = self.library.invariants_of(specification, tier::FACTS);
         let conjuncts = leaves.iter().map(|leaf| (leaf.name.as_str(), leaf.raw.clone()));
@@ -203,7 +204,8 @@ impl ProbeBuilder<'_> {
             let others = state_predicates.iter().filter(|(name, _)| !names.contains(name));
             let known = others.map(|(_, raw)| raw.clone()).collect();
             let question = Entailment { known, goal: with_false_conclusion(&leaf.raw) };
-            let evidence = (Some(premises_satisfiable(&leaf.raw)), Some(question));
+            let evidence =
+                ProbeEvidence { witness: Some(premises_satisfiable(&leaf.raw)), question: Some(question) };
             self.add_probe(index, subject, leaf.name.clone(), obligation, leaf.span, evidence);
         }
     }
@@ -307,7 +309,7 @@ impl ProbeBuilder<'_> {
                     part,
                     obligation,
                     disjunct.span,
-                    (witness, None),
+                    ProbeEvidence { witness, question: None },
                 );
             }
         }
@@ -323,7 +325,7 @@ impl ProbeBuilder<'_> {
         span: Span,
     ) -> Obligation {
         let formulas = hypotheses.iter().map(|hypothesis| (&hypothesis.formula, tier::NEAR));
-        let definitions = definitions(self.program, None, (&goal, tier::NEAR), formulas);
+        let definitions = definitions(self.program, None, &goal, tier::NEAR, formulas);
         hypotheses.extend(definitions);
         for hypothesis in &mut hypotheses {
             hypothesis.tier = tier::NEAR;
@@ -358,11 +360,18 @@ impl ProbeBuilder<'_> {
         part: String,
         obligation: Obligation,
         span: Span,
-        (witness, question): (Option<Expr>, Option<Entailment>),
+        evidence: ProbeEvidence,
     ) {
+        let ProbeEvidence { witness, question } = evidence;
         let theorem = self.program.module.facts[index].name.clone();
         self.probes.push(Probe { subject, theorem, part, obligation, span, witness, question });
     }
+}
+
+/// The optional formulas of a [`Probe`]; see its fields of the same names.
+struct ProbeEvidence {
+    witness: Option<Expr>,
+    question: Option<Entailment>,
 }
 
 /// Whether a conjunct is a membership or inclusion that follows from sorts alone. It is not reported as

@@ -144,7 +144,7 @@ fn prove_termination(
             all.extend(assumptions.constant_facts(program, |_| tier::FACTS));
             let formulas = all.iter().map(|hypothesis| (&hypothesis.formula, tier::FACTS));
             // The operator's own equations are not recorded yet, so the proof cannot be circular.
-            let definitions = definitions(program, None, (&case.goal, tier::NEAR), formulas);
+            let definitions = definitions(program, None, &case.goal, tier::NEAR, formulas);
             all.extend(definitions);
             let is_closed = expr::is_bool(&case.goal, true) || case.known.contradictory();
             let segments: Vec<String> =

@@ -25,6 +25,7 @@ use lang::typed::{Binder, Expr, ExprKind, LocalId, Proof, Quantifier, Time};
 use super::consecution::{STUTTER, branches_with_stuttering, for_each_initial_branch};
 use super::facts::{FactLibrary, index_available};
 use super::goal::{skolemize, split_into_leaves};
+use super::inheritance::AbstractInvariants;
 use super::property::variables_of;
 use super::step_context::{SharedHypotheses, StepContext, StepGoal, branch_context, tier};
 use super::tree_builder::TreeBuilder;
@@ -45,17 +46,30 @@ use witness::WitnessGuess;
 /// proofs.
 const MAX_GUESSES: usize = 3;
 
+/// The two sides of a refinement to be proved.
+#[derive(Clone, Copy)]
+pub(crate) struct RefinementGoal<'a> {
+    /// The concrete specification.
+    pub(super) specification: &'a Specification,
+    /// The abstract initial predicate.
+    pub(super) init: &'a Expr,
+    /// The abstract actions that every step must satisfy.
+    pub(super) simulated: &'a [AbstractAction],
+}
+
 /// Builds the alternative that proves a refinement: `init` for every initial state, and each of `simulated`
 /// for every step. `image` has the abstract invariants that may be assumed in the pre-state.
 pub(crate) fn prove_by_simulation(
     program: &Program,
     out: &mut TreeBuilder,
     library: &FactLibrary,
-    (index, node): (usize, NodeId),
-    specification: &Specification,
-    (init, simulated): (&Expr, &[AbstractAction]),
-    (image, image_written): (Vec<Hypothesis>, Vec<Expr>),
+    index: usize,
+    node: NodeId,
+    goal: RefinementGoal<'_>,
+    image: AbstractInvariants,
 ) -> Alternative {
+    let RefinementGoal { specification, init, simulated } = goal;
+    let AbstractInvariants { hypotheses: image, written: image_written } = image;
     let fact = &program.module.facts[index];
     let leaves = split_into_leaves(program, init);
     let mut obligations = Vec::new();
@@ -95,7 +109,7 @@ pub(crate) fn prove_by_simulation(
         let branch_node = out.child(step_node, &branch.name, "action", branch.span);
         let (known, guards, typing) = branch_context(program, branch, &shared.pre_state);
         let step = Step::new(program, branch, &known);
-        let context = StepContext::for_action(&shared, &step, (guards, typing), Vec::new(), branch_node);
+        let context = StepContext::for_action(&shared, &step, guards, typing, Vec::new(), branch_node);
         out.common_dependencies = conditions.earlier_proof(out, branch);
         obligations.extend(conditions.step(out, branch_node, &context));
         for (position, simulated) in simulated.iter().enumerate() {
@@ -303,8 +317,8 @@ impl Simulation<'_> {
     fn context<'s>(&'s self, view: &'s StepView<'_>, node: NodeId) -> StepContext<'s> {
         let at_hand = index_available(self.program, &self.shared.pre_state);
         let facts = self.library.state_facts(self.program, Some(view.step), &at_hand, |_| tier::FACTS);
-        let hypotheses = (view.guards.clone(), view.typing.clone());
-        let mut context = StepContext::for_action(self.shared, view.step, hypotheses, facts, node);
+        let (guards, typing) = (view.guards.clone(), view.typing.clone());
+        let mut context = StepContext::for_action(self.shared, view.step, guards, typing, facts, node);
         let premises = view.premises.iter();
         context.premises.extend(premises.map(|premise| (premise.label.clone(), premise.formula.clone())));
         let mut available_next = context.add_invariants_after(tier::FACTS);

@@ -33,7 +33,8 @@ pub(super) fn pre_state_instance(
     known: &Known,
     name: &Expr,
     local: LocalId,
-    (rest, body): (&[Binder], &Expr),
+    rest: &[Binder],
+    body: &Expr,
     before: &Expr,
 ) -> Expr {
     if is_used(local, rest, body) {

@@ -136,7 +136,8 @@ impl<'a> StepContext<'a> {
     pub(super) fn for_action(
         shared: &'a SharedHypotheses,
         step: &'a Step<'a>,
-        (guards, typing): (Vec<Hypothesis>, Vec<String>),
+        guards: Vec<Hypothesis>,
+        typing: Vec<String>,
         facts: Vec<Hypothesis>,
         node: NodeId,
     ) -> Self {
@@ -159,17 +160,19 @@ impl<'a> StepContext<'a> {
     pub(super) fn initial(
         shared: &'a SharedHypotheses,
         step: &'a Step<'a>,
-        (guards, typing): (Vec<Hypothesis>, Vec<String>),
+        guards: Vec<Hypothesis>,
+        typing: Vec<String>,
         node: NodeId,
     ) -> Self {
-        Self { action_branch: None, ..Self::for_action(shared, step, (guards, typing), Vec::new(), node) }
+        Self { action_branch: None, ..Self::for_action(shared, step, guards, typing, Vec::new(), node) }
     }
 
     /// Creates a context like this one for a step with different guards, and without facts.
     pub(super) fn with_step<'s>(
         &self,
         step: &'s Step<'s>,
-        (guards, typing): (Vec<Hypothesis>, Vec<String>),
+        guards: Vec<Hypothesis>,
+        typing: Vec<String>,
     ) -> StepContext<'s>
     where
         'a: 's,
@@ -177,7 +180,7 @@ impl<'a> StepContext<'a> {
         let taken = self.action_branch.clone();
         StepContext {
             action_branch: taken,
-            ..StepContext::for_action(self.shared, step, (guards, typing), Vec::new(), self.node)
+            ..StepContext::for_action(self.shared, step, guards, typing, Vec::new(), self.node)
         }
     }
 
@@ -239,9 +242,14 @@ impl<'a> StepContext<'a> {
         kind: &ObligationKind,
     ) -> Vec<ObligationIdx> {
         let primed = expr::prime(self.step.program, &leaf.formula);
-        let pair = (&leaf.raw, &leaf.formula);
         let is_kept = self.has_pre_state()
-            && large_updates::preserves_conjunct(self.step.program, self.step.branch, self.step.known, pair);
+            && large_updates::preserves_conjunct(
+                self.step.program,
+                self.step.branch,
+                self.step.known,
+                &leaf.raw,
+                &leaf.formula,
+            );
         let forward = if is_kept { primed.clone() } else { self.step.substitute_next(&primed) };
         let stated = StepGoal {
             trail: self.trail_of(leaf, &primed, &forward),
@@ -262,34 +270,37 @@ impl<'a> StepContext<'a> {
         expr::reads(self.step.program, &leaf.formula, Time::Now, &mut read);
         if self.has_pre_state() && read.iter().all(|variable| self.step.branch.keeps(*variable)) {
             let kept = Move::new(Rule::Frame, &primed, &leaf.formula, &[]);
-            let by = (ClosingMethod::Frame, vec![leaf.name.clone()]);
-            return self.add_closed_conjunct(out, node, (leaf, &stated), by, (&leaf.trail, kept));
+            let by = Closed { means: ClosingMethod::Frame, used: vec![leaf.name.clone()] };
+            return self.add_closed_conjunct(out, node, &stated, by, &leaf.trail, kept);
         }
         if is_kept {
             let holds = expr::bool(true, leaf.span);
             let kept = Move::new(Rule::Cases, &primed, &holds, self.step.known.formulas());
-            let by = (ClosingMethod::Rewriting, self.typing.iter().chain([&leaf.name]).cloned().collect());
-            return self.add_closed_conjunct(out, node, (leaf, &stated), by, (&stated.trail, kept));
+            let used = self.typing.iter().chain([&leaf.name]).cloned().collect();
+            let by = Closed { means: ClosingMethod::Rewriting, used };
+            return self.add_closed_conjunct(out, node, &stated, by, &stated.trail, kept);
         }
         self.add_cases(out, node, &stated)
     }
 
-    /// Adds the single obligation of a conjunct that is closed without splitting. `used` has the labels of
+    /// Adds the single obligation of a conjunct that is closed without splitting. `by` has the labels of
     /// the hypotheses that close it, and `last` is the final move of its trail.
     fn add_closed_conjunct(
         &self,
         out: &mut TreeBuilder,
         node: NodeId,
-        (leaf, stated): (&Leaf, &StepGoal<'_>),
-        (means, used): (ClosingMethod, Vec<String>),
-        (trail, last): (&[Move], Move),
+        stated: &StepGoal<'_>,
+        by: Closed,
+        trail: &[Move],
+        last: Move,
     ) -> Vec<ObligationIdx> {
-        let hypothesis = self.shared.pre_state.iter();
-        let hypotheses = hypothesis.filter(|hypothesis| used.contains(&hypothesis.label)).cloned().collect();
+        let pre_state = self.shared.pre_state.iter();
+        let hypotheses =
+            pre_state.filter(|hypothesis| by.used.contains(&hypothesis.label)).cloned().collect();
         let left = last.after.clone();
-        let draft = self.draft(stated, hypotheses, left.clone(), Some(Closed { means, used }));
-        let closed = out.add_obligation(node, &leaf.name, "conjunct", draft);
-        out.record_trail(self.step.program, closed, &leaf.raw, [trail, &[last]]);
+        let draft = self.draft(stated, hypotheses, left.clone(), Some(by));
+        let closed = out.add_obligation(node, stated.name, "conjunct", draft);
+        out.record_trail(self.step.program, closed, stated.raw, [trail, &[last]]);
         self.record_recheck(out, node, stated, vec![(closed, left)]);
         vec![closed]
     }
@@ -322,7 +333,7 @@ impl<'a> StepContext<'a> {
                 _ => Effort::Decisive,
             };
             let same = stated.now.map(|_| stated.name);
-            let hypotheses = self.hypotheses(out, &case, same, (&self.guards, effort));
+            let hypotheses = self.hypotheses(out, &case, same, &self.guards, effort);
             let statement = case.statement();
             let draft = self.draft(stated, hypotheses, case.goal, closed);
             let obligation = out.add_obligation(node, &segments.join("."), "case", draft);
@@ -432,7 +443,8 @@ impl<'a> StepContext<'a> {
         out: &mut TreeBuilder,
         case: &Case,
         same: Option<&str>,
-        (guards, effort): (&[Hypothesis], Effort),
+        guards: &[Hypothesis],
+        effort: Effort,
     ) -> Vec<Hypothesis> {
         let mut all = case.premise_hypotheses();
         let mut wanted = BTreeSet::new();
@@ -458,12 +470,8 @@ impl<'a> StepContext<'a> {
         }
         let formulas = all.iter().chain(&self.next).map(|hypothesis| (&hypothesis.formula, tier::FACTS));
         let of_facts = self.facts.iter().map(|fact| (&fact.formula, tier::REMOTE));
-        let definitions = definitions(
-            self.step.program,
-            Some(self.step),
-            (&case.goal, tier::NEAR),
-            formulas.chain(of_facts),
-        );
+        let definitions =
+            definitions(self.step.program, Some(self.step), &case.goal, tier::NEAR, formulas.chain(of_facts));
         all.extend([&self.facts, &self.next].into_iter().flatten().cloned());
         all.extend(definitions);
         all
@@ -529,7 +537,7 @@ impl<'a> StepContext<'a> {
         for case in split_into_cases(self.step.program, self.step.known, None, &goal) {
             let holds = expr::is_bool(&case.goal, true) || case.known.contradictory();
             let closed = holds.then(|| Closed { means: ClosingMethod::Rewriting, used: self.typing.clone() });
-            let hypotheses = self.hypotheses(out, &case, None, (&[], effort));
+            let hypotheses = self.hypotheses(out, &case, None, &[], effort);
             let draft = DraftObligation {
                 kind: kind.clone(),
                 hypotheses,

@@ -50,7 +50,8 @@ pub(crate) fn follow_structured_proof(
     program: &Program,
     out: &mut TreeBuilder,
     library: &FactLibrary,
-    (index, node): (usize, NodeId),
+    index: usize,
+    node: NodeId,
     property: &Property,
     automatic: &Alternative,
 ) -> Option<Alternative> {
@@ -97,7 +98,7 @@ impl<'a> ProofTranslator<'a> {
             let name = label(step);
             match step.kind {
                 StepKind::Assert(n_assumed) => {
-                    self.add_assertion(&mut context, (step, n_assumed), Some(&goal), node);
+                    self.add_assertion(&mut context, step, n_assumed, Some(&goal), node);
                 }
                 StepKind::Case => {
                     let mut inner = context.clone();
@@ -130,7 +131,8 @@ impl<'a> ProofTranslator<'a> {
     fn add_assertion(
         &mut self,
         context: &mut ProofContext<'a>,
-        (step, n_assumed): (&Step<Expr>, usize),
+        step: &Step<Expr>,
+        n_assumed: usize,
         goal: Option<&Expr>,
         node: NodeId,
     ) {

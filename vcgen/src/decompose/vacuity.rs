@@ -57,7 +57,7 @@ pub(crate) fn check_action(
         return;
     }
     let subject = VacuitySubject::Action { theorem: theorem.to_owned(), branch: branch.name.clone() };
-    check_branch(program, out, (node, &format!("vacuity.{}", branch.name)), subject, hypotheses, branch);
+    check_branch(program, out, node, &format!("vacuity.{}", branch.name), subject, hypotheses, branch);
 }
 
 /// Whether a branch is a fallback: `ELSE`, `OTHER`, or the case in which no arm of a `CASE` applies. Such a
@@ -76,13 +76,14 @@ pub(crate) fn check_initial(
     node: NodeId,
 ) {
     let subject = VacuitySubject::Initial { theorem: theorem.to_owned() };
-    check_branch(program, out, (node, "vacuity.init"), subject, hypotheses, branch);
+    check_branch(program, out, node, "vacuity.init", subject, hypotheses, branch);
 }
 
 fn check_branch(
     program: &Program,
     out: &mut TreeBuilder,
-    (node, segments): (NodeId, &str),
+    node: NodeId,
+    segments: &str,
     subject: VacuitySubject,
     mut hypotheses: Vec<Hypothesis>,
     branch: &Branch,
@@ -97,7 +98,7 @@ fn check_branch(
 /// Adds the definitions of the opaque operators in the hypotheses, since they may hide a contradiction.
 fn add_definitions(program: &Program, hypotheses: &mut Vec<Hypothesis>, span: Span) {
     let formulas = hypotheses.iter().map(|hypothesis| (&hypothesis.formula, 0));
-    let defined = definitions(program, None, (&expr::bool(false, span), 0), formulas);
+    let defined = definitions(program, None, &expr::bool(false, span), 0, formulas);
     let is_new = |definition: &Hypothesis| hypotheses.iter().all(|known| known.label != definition.label);
     let new: Vec<Hypothesis> = defined.into_iter().filter(is_new).collect();
     hypotheses.extend(new);

@@ -25,7 +25,7 @@ use self::cone::Cone;
 use self::open_conditions::OpenConditions;
 use super::facts::FactLibrary;
 use super::goal::split_into_leaves;
-use super::implication::implication_obligations;
+use super::implication::{Implication, implication_obligations};
 use super::property::Property;
 use super::step_context::tier;
 use super::tree_builder::TreeBuilder;
@@ -196,8 +196,14 @@ fn prove_open(
     let node = out.child(node, "values", "well-definedness", formula.span);
     let before = premises.iter().filter(|it| !it.sources.is_empty()).map(|it| it.formula.clone()).collect();
     let kind = ObligationKind::Implication;
-    let obligations =
-        implication_obligations(program, out, library, index, node, &formula, premises, &kind, &before);
+    let obligations = implication_obligations(
+        program,
+        out,
+        library,
+        index,
+        node,
+        Implication { formula: &formula, premises, kind: &kind, before: &before },
+    );
     let path = out.tree.nodes[node].path.clone();
     open.annotate_obligations(program, out, &path, &obligations, None);
     obligations

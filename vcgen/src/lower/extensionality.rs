@@ -77,7 +77,7 @@ pub(super) fn add_extensionality_axioms(vc: &mut Vc) {
         let sort = vc.symbols[symbol].args[position];
         let of = &contents[&sort];
         let witness = witnesses.entry(sort).or_insert_with(|| difference(vc, sort, of)).clone();
-        formulas.push(axiom(vc, (symbol, position), of, &witness, &mut next));
+        formulas.push(axiom(vc, symbol, position, of, &witness, &mut next));
     }
     if !formulas.is_empty() {
         let formula = Term::And(formulas);
@@ -197,7 +197,8 @@ fn difference(vc: &mut Vc, sort: VcSort, contents: &Accessors) -> Vec<SymbolId> 
 /// The axiom that two elements at an argument position are equal unless their contents differ.
 fn axiom(
     vc: &Vc,
-    (symbol, position): ArgPosition,
+    symbol: SymbolId,
+    position: usize,
     contents: &Accessors,
     witness: &[SymbolId],
     next: &mut usize,

@@ -181,7 +181,7 @@ impl WitnessFinder<'_> {
             Sort::Set(_) => constraints.iter().find_map(|constraint| {
                 Self::set(binder, &sort, constraint).or_else(|| self.diagonal_set(binder, &sort, constraint))
             }),
-            Sort::Function(from, _) => self.function(binder, (&sort, from), &constraints),
+            Sort::Function(from, _) => self.function(binder, &sort, from, &constraints),
             _ => None,
         }
     }
@@ -240,7 +240,8 @@ impl WitnessFinder<'_> {
     fn function(
         &self,
         binder: &Binder,
-        (sort, from): (&Sort, &Sort),
+        sort: &Sort,
+        from: &Sort,
         constraints: &[Constraint<'_>],
     ) -> Option<Expr> {
         use ExprKind as K;

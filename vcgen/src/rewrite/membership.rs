@@ -101,7 +101,7 @@ impl Rewriter<'_> {
                     None => expr.clone(),
                 }
             }
-            K::RecordSet(id, shape, sets) => self.record_membership(element, (*id, *shape, sets), expr),
+            K::RecordSet(id, shape, sets) => self.record_membership(element, *id, *shape, sets, expr),
             K::Product(sets) => match &element.kind {
                 K::Tuple(items) => {
                     let parts = items.iter().zip(sets).map(|(item, set)| expr::is_in(item, set));
@@ -125,7 +125,9 @@ impl Rewriter<'_> {
     fn record_membership(
         &mut self,
         element: &Expr,
-        (id, shape, sets): (RecordId, usize, &[Expr]),
+        id: RecordId,
+        shape: usize,
+        sets: &[Expr],
         expr: &Expr,
     ) -> Expr {
         let ExprKind::Record(_, element_shape, values) = &element.kind else { return expr.clone() };

@@ -209,7 +209,7 @@ pub(super) fn draw(
         let pairs = step.label.args.iter().chain(&step.label.witnesses);
         let arguments: Vec<String> = pairs.map(|(name, value)| format!("{name} = {value}")).collect();
         let drawing =
-            artist.draw((&format!("{number}. {}", step.label.action), &arguments.join(", ")), state, before);
+            artist.draw(&format!("{number}. {}", step.label.action), &arguments.join(", "), state, before);
         drawings.push(drawing.map_err(|undrawn| match &undrawn {
             DrawError::EvaluationFailed(_, _, span) => {
                 let (line, column) = front.sources.line_col(*span);

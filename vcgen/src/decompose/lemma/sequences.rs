@@ -5,7 +5,7 @@ use lang::typed::{Arithmetic, Binder, Comparison, Expr, ExprKind, Quantifier};
 
 use super::prenex;
 use crate::decompose::facts::FactLibrary;
-use crate::decompose::implication::implication_obligations;
+use crate::decompose::implication::{Implication, implication_obligations};
 use crate::decompose::tree_builder::TreeBuilder;
 use crate::expr;
 use crate::obligation::{Hypothesis, NodeId, ObligationIdx, ObligationKind};
@@ -80,10 +80,12 @@ pub(super) fn sequence_induction(
         library,
         index,
         node,
-        &at(&sequence),
-        &premises,
-        &ObligationKind::Induction,
-        &[].into(),
+        Implication {
+            formula: &at(&sequence),
+            premises: &premises,
+            kind: &ObligationKind::Induction,
+            before: &[].into(),
+        },
     )
 }
 

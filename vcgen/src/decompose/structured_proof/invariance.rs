@@ -38,7 +38,7 @@ impl ProofTranslator<'_> {
         for step in steps {
             match step.kind {
                 StepKind::Assert(n_assumed) => {
-                    self.add_assertion(&mut context, (step, n_assumed), None, node);
+                    self.add_assertion(&mut context, step, n_assumed, None, node);
                     cited.facts.push(step.name.clone());
                 }
                 StepKind::Use => context.always_cite(&step.cited),

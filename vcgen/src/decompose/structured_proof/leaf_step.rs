@@ -7,7 +7,7 @@ use super::ProofTranslator;
 use super::context::ProofContext;
 use super::masks::masked;
 use crate::decompose::facts::{FactLibrary, is_constant};
-use crate::decompose::implication::implication_obligations_with_hints;
+use crate::decompose::implication::{Implication, implication_obligations_with_hints};
 use crate::decompose::step_context::tier;
 use crate::decompose::tree_builder::DraftObligation;
 use crate::expr;
@@ -30,7 +30,7 @@ impl ProofTranslator<'_> {
         hypotheses.extend(self.cited_facts(context, goal, &cited, &Expr::clone));
         let hints = resolve_citations(self.program, &cited, goal);
         let child = self.out.child(node, "all", "from all available facts", goal.span);
-        let from_all = self.obligations(self.library, &formula, (&hypotheses, Some(&hints)), child);
+        let from_all = self.obligations(self.library, &formula, &hypotheses, Some(&hints), child);
         vec![self.add_either([("cited", as_written), ("all", from_all)], goal, node)]
     }
 
@@ -78,7 +78,7 @@ impl ProofTranslator<'_> {
         let (formula, mut hypotheses) = (read(goal), context.cited_hypotheses(cited, &read));
         hypotheses.extend(self.cited_facts(context, goal, cited, &read));
         let child = self.out.child(node, "cited", "from the cited facts", goal.span);
-        self.obligations(&FactLibrary::default(), &formula, (&hypotheses, None), child)
+        self.obligations(&FactLibrary::default(), &formula, &hypotheses, None, child)
     }
 
     /// Returns the cited facts as hypotheses, each transformed by `read`. Includes their instances at the
@@ -119,7 +119,8 @@ impl ProofTranslator<'_> {
         &mut self,
         library: &FactLibrary,
         formula: &Expr,
-        from: (&[Hypothesis], Option<&Hints>),
+        premises: &[Hypothesis],
+        hints: Option<&Hints>,
         node: NodeId,
     ) -> Vec<ObligationIdx> {
         let (kind, before, n_before) =
@@ -130,10 +131,8 @@ impl ProofTranslator<'_> {
             library,
             self.index,
             node,
-            formula,
-            from,
-            &kind,
-            &before,
+            Implication { formula, premises, kind: &kind, before: &before },
+            hints,
         );
         self.limit_effort(n_before, Effort::Likely);
         obligations

@@ -191,7 +191,7 @@ impl<'p> StepConditions<'p> {
         let all: Vec<Hypothesis> = shared.pre_state.iter().chain(&shared.constants).cloned().collect();
         let (known, guards, typing) = branch_context(self.program, &branch, &all);
         let step = Step::new(self.program, &branch, &known);
-        add_open_conditions(out, node, &context.with_step(&step, (guards, typing)), "guards", &open, kind)
+        add_open_conditions(out, node, &context.with_step(&step, guards, typing), "guards", &open, kind)
             .into_iter()
             .chain(termination_obligations)
             .collect()

@@ -121,14 +121,15 @@ impl<'t> CandidateCollector<'t, '_> {
         if let (Term::App(symbol, args), true) = (term, is_application) {
             let name = &self.vc.symbols[*symbol].name;
             info.is_synthetic |= [SKOLEM, PART].iter().any(|prefix| name.starts_with(prefix));
-            self.found[slot] = self.candidate((*symbol, args), term, info, premise);
+            self.found[slot] = self.candidate(*symbol, args, term, info, premise);
         }
         info
     }
 
     fn candidate(
         &self,
-        (symbol, args): (SymbolId, &[Term]),
+        symbol: SymbolId,
+        args: &[Term],
         term: &'t Term,
         info: TermInfo,
         premise: bool,

@@ -262,7 +262,7 @@ impl Lowering<'_> {
                 let beyond = if is_below { at_most(&zero, &value) } else { at_most(&value, &zero) };
                 let exception = Term::And(vec![inside, not(beyond)]);
                 if is_below {
-                    self.each_at_most((inner, atoms, region), total, &exception, |this, element| {
+                    self.each_at_most(inner, atoms, region, total, &exception, |this, element| {
                         this.with_local(sum.element, element, |this| this.one(&sum.summand))
                     });
                 }
@@ -290,7 +290,7 @@ impl Lowering<'_> {
             let there = self.with_local(right.element, &element, |this| this.one(&right.value));
             let more = Term::And(vec![inside, Term::Lt(there.into(), here.into())]);
             let gap = arith(ArithOp::Sub, right.over[position].clone(), left.over[position].clone());
-            self.each_at_most((inner, atoms, region), &gap, &more, |this, element| {
+            self.each_at_most(inner, atoms, region, &gap, &more, |this, element| {
                 let [here, there] = [left, right].map(|summand| {
                     this.with_local(summand.element, element, |this| this.one(&summand.value))
                 });
@@ -304,7 +304,9 @@ impl Lowering<'_> {
     /// (some summand is negative).
     fn each_at_most(
         &mut self,
-        (inner, atoms, region): (&Sort, &[Expr], &Region),
+        inner: &Sort,
+        atoms: &[Expr],
+        region: &Region,
         total: &Term,
         is_negative: &Term,
         added: impl FnOnce(&mut Self, &[Term]) -> Term,
