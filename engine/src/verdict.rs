@@ -284,7 +284,8 @@ pub fn compute_verdicts(
     selection: &Selection,
     attempts: &BTreeMap<ObligationIdx, Attempt>,
     evidence: &Evidence,
-    (choice, unproved_elsewhere): (&AlternativeChoices, &BTreeSet<usize>),
+    choice: &AlternativeChoices,
+    unproved_elsewhere: &BTreeSet<usize>,
 ) -> Verdicts {
     let mut judge = VerdictBuilder {
         decomposition,

@@ -16,7 +16,7 @@ use refute::{Gate, StepExample, StepSolver};
 
 use crate::pool::{CandidateId, Pool};
 use crate::protocol::is_type_constraint;
-use crate::states::WorldId;
+use crate::states::InstanceId;
 
 /// The SAT conflict budgets for checking that a goal is preserved, and for each attempt to drop a candidate.
 const CHECK_CONFLICTS: u64 = 300_000;
@@ -64,7 +64,7 @@ pub(crate) struct Chooser<'a> {
     pub(crate) pool: Pool<'a>,
     claims: Claims<'a>,
     /// The one-step circuit of each instance in use, smallest first.
-    circuits: Vec<(WorldId, StepSolver<'a>)>,
+    circuits: Vec<(InstanceId, StepSolver<'a>)>,
     /// The support of each goal that has one so far.
     supports: BTreeMap<Goal, Vec<CandidateId>>,
     /// Whether the candidates must imply the properties. If not, the properties are also assumed before each
@@ -73,7 +73,7 @@ pub(crate) struct Chooser<'a> {
 }
 
 impl<'a> Chooser<'a> {
-    pub(crate) fn new(pool: Pool<'a>, claims: Claims<'a>, circuit: (WorldId, StepSolver<'a>)) -> Self {
+    pub(crate) fn new(pool: Pool<'a>, claims: Claims<'a>, circuit: (InstanceId, StepSolver<'a>)) -> Self {
         Self { pool, claims, circuits: vec![circuit], supports: BTreeMap::new(), are_implied: false }
     }
 
@@ -139,7 +139,7 @@ impl<'a> Chooser<'a> {
     }
 
     /// Whether the circuit of an instance is in use.
-    pub(crate) fn has_circuit(&self, instance_id: WorldId) -> bool {
+    pub(crate) fn has_circuit(&self, instance_id: InstanceId) -> bool {
         self.circuits.iter().any(|(id, _)| *id == instance_id)
     }
 
@@ -147,7 +147,7 @@ impl<'a> Chooser<'a> {
     /// whether it was added.
     pub(crate) fn add_circuit_if_needed(
         &mut self,
-        circuit: (WorldId, StepSolver<'a>),
+        circuit: (InstanceId, StepSolver<'a>),
         goals: &[Goal],
         chosen: &[CandidateId],
     ) -> bool {
@@ -202,7 +202,7 @@ impl<'a> Chooser<'a> {
 
     /// Abandons a goal: bans a candidate, or returns an error for a property. `state` falsifies the goal and
     /// cannot be excluded.
-    fn give_up(&mut self, goal: Goal, state: Option<(WorldId, State)>) -> Result<(), Unsupported> {
+    fn give_up(&mut self, goal: Goal, state: Option<(InstanceId, State)>) -> Result<(), Unsupported> {
         match goal {
             Goal::Claim(claim) => Err(Unsupported::Claim(claim)),
             Goal::Candidate(candidate) => {
@@ -218,7 +218,7 @@ impl<'a> Chooser<'a> {
     }
 
     /// Searches for an initial state, missed by the random walks, that falsifies a candidate.
-    fn falsifying_initial_state(&mut self, goal: Goal) -> Option<(WorldId, State)> {
+    fn falsifying_initial_state(&mut self, goal: Goal) -> Option<(InstanceId, State)> {
         let Goal::Candidate(candidate) = goal else { return None };
         let (instance_id, step) = &mut self.circuits[0];
         let assumed =
@@ -287,7 +287,7 @@ impl<'a> Chooser<'a> {
         &mut self,
         goal: Goal,
         held: &[CandidateId],
-    ) -> Option<(WorldId, StepExample)> {
+    ) -> Option<(InstanceId, StepExample)> {
         self.reset_circuits();
         let Preservation::Counterexample(circuit) = self.check_preservation(goal, held, MINIMIZE_CONFLICTS)
         else {
@@ -301,7 +301,7 @@ impl<'a> Chooser<'a> {
         circuit: usize,
         goal: Goal,
         held: &[CandidateId],
-    ) -> Option<(WorldId, StepExample)> {
+    ) -> Option<(InstanceId, StepExample)> {
         let assumed = self.counterexample_assumptions(circuit, goal, held);
         let n_reasons = 1 + usize::from(self.is_after_step(goal));
         let (instance_id, step) = &mut self.circuits[circuit];

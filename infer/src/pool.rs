@@ -16,7 +16,7 @@ use refute::StepExample;
 use crate::candidate::Candidate;
 use crate::result::Violation;
 use crate::separate::{Clause, Language, Separator};
-use crate::states::{Explorer, InstanceSet, STACK_BYTES, WorldId};
+use crate::states::{Explorer, InstanceSet, STACK_BYTES, InstanceId};
 
 /// The initial and the maximum number of sample states of the first instance.
 const FIRST_STATES: usize = 400;
@@ -67,7 +67,7 @@ impl<'a> Pool<'a> {
     }
 
     /// The states that the walks have reached.
-    pub(crate) fn reached_states(&self) -> Vec<(WorldId, &State)> {
+    pub(crate) fn reached_states(&self) -> Vec<(InstanceId, &State)> {
         let swarms = self.instance_set.instances.ids().zip(&self.swarms);
         swarms
             .flat_map(|(instance_id, swarm)| swarm.states().map(move |state| (instance_id, state)))
@@ -115,7 +115,7 @@ impl<'a> Pool<'a> {
     /// live one, or else a new one if the language has any.
     pub(crate) fn exclude(
         &mut self,
-        instance_id: WorldId,
+        instance_id: InstanceId,
         case: &StepExample,
         held: &[CandidateId],
     ) -> Option<CandidateId> {
@@ -148,7 +148,7 @@ impl<'a> Pool<'a> {
     /// Presumes a state reachable because no invariant of the current language excludes it; the same then
     /// holds for its successors. If one of these states falsifies a property, returns its index: this
     /// language cannot prove it.
-    pub(crate) fn presume_reachable(&mut self, instance_id: WorldId, state: State) -> Option<usize> {
+    pub(crate) fn presume_reachable(&mut self, instance_id: InstanceId, state: State) -> Option<usize> {
         let mut swarm = self.swarms[instance_id.index()].restarted(state, self.explorer.options.seed);
         let violated = self.explorer.walk(&mut swarm, PRESUMED_SUCCESSORS);
         let n_good = self.separator.n_good();

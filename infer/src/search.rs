@@ -26,7 +26,7 @@ use crate::protocol::extract_protocol;
 use crate::result::{InferenceOutcome, InferenceResult, PartialResult};
 use crate::separate::{Language, Separator};
 use crate::stage::{StageContext, StageOutcome};
-use crate::states::{Explorer, InstanceSet, STACK_BYTES, WorldId};
+use crate::states::{Explorer, InstanceSet, STACK_BYTES, InstanceId};
 use crate::typing::infer_type_invariant;
 use crate::violation::ViolationSearch;
 use crate::vocabulary::unused::{usable_predicates, with_synthetic_uses};
@@ -244,10 +244,10 @@ impl Inference<'_> {
         let mut claims = protocol.claims.clone();
         claims.extend(typing.added.iter().flat_map(|added| conjuncts(module, "typing", added)));
         let claims: &[Expr] = &claims.into_iter().map(|claim| claim.formula).collect::<Vec<_>>();
-        let circuit = &|world: WorldId| {
+        let circuit = &|world: InstanceId| {
             let (instance, next) = (&worlds.instances[world], &protocol.next);
             let of = StepProblem { module, instance, typing: &typing.constraints, next, is_exhaustive: true };
-            let step = StepSolver::new(&of, (stop.flag(), deadline), &is_over);
+            let step = StepSolver::new(&of, stop.flag(), deadline, &is_over);
             (!step.is_incomplete()).then_some((world, step))
         };
         let Some(step) = circuit(first) else {
@@ -310,7 +310,7 @@ impl Inference<'_> {
     }
 
     /// Runs the stages. If none finds a proof, searches the first instance for a violation.
-    fn run_stages(&self, mut context: StageContext<'_>, first: WorldId) -> Result<InferenceOutcome> {
+    fn run_stages(&self, mut context: StageContext<'_>, first: InstanceId) -> Result<InferenceOutcome> {
         let Options { n_names, n_literals, time, .. } = self.explorer.options;
         context.record_induction_failure();
         for (number, language) in STAGES.into_iter().enumerate() {

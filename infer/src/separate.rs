@@ -26,7 +26,7 @@ use lang::typed::Module;
 
 use crate::candidate::Candidate;
 use crate::expr::is_scalar;
-use crate::states::WorldId;
+use crate::states::InstanceId;
 use crate::vocabulary::Vocabulary;
 use cover::{CoverLimits, NoCover, cheapest_cover};
 use evaluate::{InternedState, TermEvaluator};
@@ -91,7 +91,7 @@ impl<'m> Separator<'m> {
     pub(crate) fn new(
         module: &'m Module,
         vocabulary: &'m Vocabulary,
-        instances: &'m IdVec<WorldId, Instance>,
+        instances: &'m IdVec<InstanceId, Instance>,
         is_over: &'m dyn Fn() -> bool,
     ) -> Self {
         let (grammar, truths) =
@@ -101,7 +101,7 @@ impl<'m> Separator<'m> {
     }
 
     /// Adds a good state, which either was reached (`is_reached`) or cannot be excluded in this language.
-    pub(crate) fn add_good_state(&mut self, instance_id: WorldId, state: &State, is_reached: bool) {
+    pub(crate) fn add_good_state(&mut self, instance_id: InstanceId, state: &State, is_reached: bool) {
         self.order.push(self.good.len());
         self.good.push((self.evaluator.intern_state(instance_id, state), is_reached));
         // Consecutive states of a walk are similar, so shuffle them.
@@ -124,7 +124,7 @@ impl<'m> Separator<'m> {
     /// The index of the first clause that is false in a state.
     pub(crate) fn first_false<'c>(
         &mut self,
-        instance_id: WorldId,
+        instance_id: InstanceId,
         state: &State,
         mut clauses: impl Iterator<Item = &'c Clause>,
     ) -> Option<usize> {
@@ -195,7 +195,7 @@ impl<'m> Separator<'m> {
     /// cause, so it may cost slightly more.
     pub(crate) fn separate(
         &mut self,
-        instance_id: WorldId,
+        instance_id: InstanceId,
         bad: &State,
         variations: &[State],
     ) -> Option<(Clause, Candidate)> {

@@ -18,7 +18,7 @@ use crate::pretty::print_candidate;
 use crate::proof::{Effort, ProofGaps, Prover};
 use crate::protocol::is_type_constraint;
 use crate::result::{Conjunct, Falsified, Invariant, PartialResult};
-use crate::states::{Explorer, InstanceSet, WorldId};
+use crate::states::{Explorer, InstanceSet, InstanceId};
 use crate::typing::TypeInvariant;
 use crate::vocabulary::Vocabulary;
 
@@ -38,7 +38,7 @@ pub(crate) struct StageContext<'a> {
     pub(crate) claims: &'a [Expr],
     pub(crate) instance_set: &'a InstanceSet,
     /// Builds the one-step circuit of an instance, unless it is too large.
-    pub(crate) circuit: &'a dyn Fn(WorldId) -> Option<(WorldId, StepSolver<'a>)>,
+    pub(crate) circuit: &'a dyn Fn(InstanceId) -> Option<(InstanceId, StepSolver<'a>)>,
     pub(crate) chooser: Chooser<'a>,
     /// The best unproved result so far.
     pub(crate) best: PartialResult,

@@ -36,15 +36,15 @@ const SAMPLE_DIVISOR: usize = 16;
 
 define_id! {
     /// The index of an instance in an [`InstanceSet`].
-    pub(crate) struct WorldId;
+    pub(crate) struct InstanceId;
 }
 
 /// Small instances that have states. The first is the smallest that shows enough of the protocol's behavior.
 #[derive(Debug)]
 pub(crate) struct InstanceSet {
-    pub(crate) instances: IdVec<WorldId, Instance>,
+    pub(crate) instances: IdVec<InstanceId, Instance>,
     /// For each instance, the divisor of its sample size relative to the first instance.
-    pub(crate) sample_divisors: IdVec<WorldId, usize>,
+    pub(crate) sample_divisors: IdVec<InstanceId, usize>,
 }
 
 /// The context for exploring the states of a protocol.

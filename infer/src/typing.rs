@@ -16,7 +16,7 @@ use lang::sort::Sort;
 use lang::typed::{Expr, ExprKind as K, Module, Time, VariableId};
 
 use crate::protocol::{Protocol, state_predicates};
-use crate::states::{InstanceSet, WorldId};
+use crate::states::{InstanceSet, InstanceId};
 use crate::vocabulary::Vocabulary;
 use guess::{Observed, TypeGuesser};
 
@@ -41,7 +41,7 @@ pub(crate) fn infer_type_invariant(
     protocol: &Protocol,
     vocabulary: &Vocabulary,
     worlds: &InstanceSet,
-    reached: &[(WorldId, &State)],
+    reached: &[(InstanceId, &State)],
 ) -> TypeInvariant {
     let mut invariant = TypeInvariant::default();
     let mut missing: BTreeSet<VariableId> = module.variables.ids().collect();
@@ -55,7 +55,7 @@ pub(crate) fn infer_type_invariant(
         (!new.is_empty(), missing.is_empty())
     };
     let (_, mut is_complete) = take(&protocol.claims, &mut invariant);
-    let evaluators: IdVec<WorldId, Evaluator<'_>> =
+    let evaluators: IdVec<InstanceId, Evaluator<'_>> =
         worlds.instances.iter().map(|instance| Evaluator::new(module, instance, Bounds::Bounded)).collect();
     let states = || reached.iter().copied();
     let mut predicates: Vec<_> = state_predicates(module)
@@ -68,7 +68,7 @@ pub(crate) fn infer_type_invariant(
         parts.iter().filter(|part| constrained_variable(&part.formula).is_none()).count()
     });
     for (parts, predicate) in predicates {
-        let holds = |(instance_id, state): (WorldId, _)| {
+        let holds = |(instance_id, state): (InstanceId, _)| {
             evaluators[instance_id].formula(&predicate, Moment { now: Some(state), next: None }) == Ok(true)
         };
         if !is_complete

@@ -91,7 +91,8 @@ impl<'a> StepSolver<'a> {
     /// reports the same condition during circuit construction.
     pub fn new(
         of: &StepProblem<'a>,
-        (stop, deadline): (&'a AtomicBool, Instant),
+        stop: &'a AtomicBool,
+ deadline: Instant,
         is_over: &'a dyn Fn() -> bool,
     ) -> Self {
         let StepProblem { module, instance, typing, next, is_exhaustive } = *of;

@@ -120,7 +120,7 @@ impl Explorer<'_> {
             next: &next,
             is_exhaustive: false,
         };
-        let mut step = StepSolver::new(&of, (self.stop.flag(), deadline), &is_over);
+        let mut step = StepSolver::new(&of, self.stop.flag(), deadline, &is_over);
         let with_gates = |(name, formula): (String, Expr)| {
             let gates = (step.before(&formula), step.after(&formula));
             (name, formula, gates)

@@ -51,13 +51,13 @@ impl Results {
 
     /// Recomputes the verdicts from the attempts and the searches.
     pub(crate) fn judge(&mut self, decomposition: &Decomposition, selection: &Selection) {
-        let judging = (&self.choice, &self.unproved_imports);
-        self.verdicts =
-            verdict::compute_verdicts(decomposition, selection, &self.attempts, &Evidence::new(), judging);
+        let verdicts = |evidence: &Evidence| {
+            verdict::compute_verdicts(decomposition, selection, &self.attempts, evidence, &self.choice, &self.unproved_imports)
+        };
+        self.verdicts = verdicts(&Evidence::new());
         self.evidence = self.searches.evidence(decomposition, &self.verdicts);
         if !self.evidence.is_empty() {
-            self.verdicts =
-                verdict::compute_verdicts(decomposition, selection, &self.attempts, &self.evidence, judging);
+            self.verdicts = verdicts(&self.evidence);
         }
     }
 }
@@ -117,7 +117,7 @@ impl<'a> Prover<'a> {
                 selection,
                 attempts,
                 &Evidence::new(),
-                (choice, unproved_imports),
+                choice, unproved_imports,
             );
             if self.solving.stop.is_set() {
                 break;

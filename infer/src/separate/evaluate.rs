@@ -19,7 +19,7 @@ use lang::typed::{Module, VariableId};
 
 use super::intern::{Val, ValueTable};
 use super::terms::{Clause, Literal, Op, Term, Terms, set_bits};
-use crate::states::WorldId;
+use crate::states::InstanceId;
 use crate::vocabulary::{N_SLOTS, WordId};
 
 /// The maximum number of arguments of a term.
@@ -28,7 +28,7 @@ pub(crate) const MAX_ARGS: usize = 8;
 /// A state with its values interned.
 #[derive(Debug)]
 pub(crate) struct InternedState {
-    instance_id: WorldId,
+    instance_id: InstanceId,
     state: State,
     variables: IdVec<VariableId, Val>,
     /// The finite substitutes for `Int` and `Nat`.
@@ -38,7 +38,7 @@ pub(crate) struct InternedState {
 
 /// The term evaluator, with its caches.
 pub(crate) struct TermEvaluator<'m> {
-    evaluators: IdVec<WorldId, Evaluator<'m>>,
+    evaluators: IdVec<InstanceId, Evaluator<'m>>,
     values: ValueTable<'m>,
     /// The cached values of each word, keyed by a hash of its inputs. A collision can only mislead the
     /// heuristic search.
@@ -59,7 +59,7 @@ pub(crate) struct StateView<'a, 'm> {
 }
 
 impl<'m> TermEvaluator<'m> {
-    pub(crate) fn new(module: &'m Module, instances: &'m IdVec<WorldId, Instance>) -> Self {
+    pub(crate) fn new(module: &'m Module, instances: &'m IdVec<InstanceId, Instance>) -> Self {
         Self {
             evaluators: instances
                 .iter()
@@ -73,7 +73,7 @@ impl<'m> TermEvaluator<'m> {
         }
     }
 
-    pub(crate) fn intern_state(&mut self, world: WorldId, state: &State) -> InternedState {
+    pub(crate) fn intern_state(&mut self, world: InstanceId, state: &State) -> InternedState {
         let variables: IdVec<VariableId, Val> = state.iter().map(|value| self.values.intern(value)).collect();
         let own = &self.evaluators[world].instance().integers;
         let mut numbers: BTreeSet<i64> = (*own.start()..=own.end() + 1).collect();

@@ -13,24 +13,24 @@ use lang::sort::{RecordId, Sort};
 use lang::source::Span;
 use lang::typed::{BuiltinSet, Expr, ExprKind as K, Module};
 
-use crate::states::WorldId;
+use crate::states::InstanceId;
 use crate::vocabulary::roles::{Part, Role, Roles};
 use crate::vocabulary::{Vocabulary, WordKind};
 
 /// Observed values, each with its instance.
-pub(super) type Observed<'v> = IndexSet<(WorldId, &'v Value)>;
+pub(super) type Observed<'v> = IndexSet<(InstanceId, &'v Value)>;
 
 /// Builds set expressions that contain observed values.
 pub(super) struct TypeGuesser<'m> {
     pub(super) module: &'m Module,
     pub(super) vocabulary: &'m Vocabulary,
-    pub(super) evaluators: &'m IdVec<WorldId, Evaluator<'m>>,
+    pub(super) evaluators: &'m IdVec<InstanceId, Evaluator<'m>>,
     pub(super) roles: Roles,
     pub(super) span: Span,
 }
 
 /// A constant set with its elements in each instance.
-type ConstantSet = (Expr, IdVec<WorldId, Vec<Value>>);
+type ConstantSet = (Expr, IdVec<InstanceId, Vec<Value>>);
 
 impl TypeGuesser<'_> {
     fn set(&self, kind: K, element: &Sort) -> Expr {
@@ -182,7 +182,7 @@ impl TypeGuesser<'_> {
     ) -> Option<Expr> {
         type Entries = [(Value, Value)];
         let range = self.guess_part_type(to, role, Part::Result, observed)?;
-        let all = |fits: &dyn Fn(WorldId, &Entries) -> bool| {
+        let all = |fits: &dyn Fn(InstanceId, &Entries) -> bool| {
             observed.iter()
                 .all(|(instance_id, value)| matches!(value, Value::Function(entries) if fits(*instance_id, entries)))
         };
