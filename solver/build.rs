@@ -30,7 +30,7 @@ fn main() {
     }
     let vendored = env::var_os("CARGO_FEATURE_VENDORED").is_some();
     let system = env::var_os("CARGO_FEATURE_SYSTEM_Z3").is_some();
-    let (way, linked) = match (vendored, system) {
+    let (method, linked) = match (vendored, system) {
         (false, false) => ("prebuilt", link_prebuilt()),
         (true, false) => ("vendored", check_compiler()),
         (false, true) => ("system", link_system()),
@@ -38,7 +38,7 @@ fn main() {
             ("none", Err("the features `vendored` and `system-z3` exclude each other".to_owned()))
         }
     };
-    println!("cargo::rustc-env=PAXPROVE_Z3_WAY={way}");
+    println!("cargo::rustc-env=PAXPROVE_Z3_WAY={method}");
     if let Err(problem) = linked {
         fail(&problem);
     }
@@ -67,15 +67,15 @@ fn encoding() -> std::io::Result<String> {
 
 /// Fails the build, reporting the problem and the other ways to obtain Z3.
 fn fail(problem: &str) {
-    let ways = [
+    let methods = [
         "the default: the prebuilt library out of the wheel `z3-solver` (needs python3 and the package index that pip \
          is configured for; offline, set PAXPROVE_Z3_WHEEL to the path of the wheel)",
         "--features vendored: Z3 built from source (needs CMake and GCC 13 or Clang 17; takes long)",
         "--features system-z3: the library that pkg-config finds (needs 4.13.3 or newer)",
     ];
     println!("cargo::error=Z3 {PINNED} cannot be linked: {}", problem.replace('\n', " "));
-    for way in ways {
-        println!("cargo::error=a way to get Z3 is {way}");
+    for method in methods {
+        println!("cargo::error=a way to get Z3 is {method}");
     }
 }
 
@@ -182,9 +182,9 @@ fn link_system() -> Result<(), String> {
     Ok(())
 }
 
-fn pkg_config(what: &str) -> Result<String, String> {
+fn pkg_config(option: &str) -> Result<String, String> {
     let output = Command::new("pkg-config")
-        .args([what, "z3"])
+        .args([option, "z3"])
         .output()
         .map_err(|error| format!("pkg-config does not start: {error}"))?;
     if output.status.success() {

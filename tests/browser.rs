@@ -117,7 +117,7 @@ fn everything_can_be_done_by_keyboard() {
         |stops: &Value| stops.as_array().is_some_and(|all| !all.is_empty() && all.iter().all(|n| *n == 1));
     assert!(is_one(&browser.evaluate(stops)));
     browser.evaluate("document.querySelector('[role=grid] td a').focus()");
-    let place = "(() => { const cell = document.activeElement.closest('td'); return [cell.parentElement.rowIndex, cell.cellIndex]; })()";
+    let focused_cell = "(() => { const cell = document.activeElement.closest('td'); return [cell.parentElement.rowIndex, cell.cellIndex]; })()";
     for (key, expected) in [
         ("ArrowRight", [1, 2]),
         ("ArrowDown", [2, 2]),
@@ -126,7 +126,7 @@ fn everything_can_be_done_by_keyboard() {
         ("ArrowUp", [1, 1]),
     ] {
         browser.press(key);
-        assert_eq!(browser.evaluate(place), json!(expected), "{key}");
+        assert_eq!(browser.evaluate(focused_cell), json!(expected), "{key}");
         assert!(is_one(&browser.evaluate(stops)), "{key}");
     }
     let label = browser.evaluate("document.activeElement.getAttribute('aria-label')");
@@ -136,7 +136,7 @@ fn everything_can_be_done_by_keyboard() {
     assert_eq!(browser.evaluate(panel), json!(true));
     browser.press("Escape");
     assert_eq!(browser.evaluate(panel), json!(false));
-    assert_eq!(browser.evaluate(place), json!([1, 1]), "the focus is restored");
+    assert_eq!(browser.evaluate(focused_cell), json!([1, 1]), "the focus is restored");
 
     // In a graph, focusing a node highlights its neighbors.
     browser.evaluate("document.querySelector('.g-node').focus()");

@@ -44,14 +44,14 @@ fn mutant_outcomes(subject: &MutationTarget, judging: &MutationOptions<'_>) -> S
     let mutants = all(subject);
     let judged = run_mutants(subject, &mutants, judging, &|_, _| {});
     let line = |(mutant, judged): (&&Mutant, &Option<MutantResult>)| {
-        let MutantResult { fate, because } = judged.as_ref().expect("no interrupt");
+        let MutantResult { fate: outcome, because } = judged.as_ref().expect("no interrupt");
         let counts = if mutant.is_implied() { " (implied)" } else { "" };
         format!(
             "{} [{}{counts}] {}: {} {because}",
             mutant.name,
             mutant.role.word(),
             mutant.describe_change(),
-            fate.word()
+            outcome.word()
         )
         .trim_end()
         .to_owned()
@@ -125,8 +125,8 @@ fn an_interrupt_leaves_the_remaining_mutants_without_outcome() {
     let judging = judging(1, &stop);
     let subject = prove_subject(lock(), &judging);
     let mutants = all(&subject);
-    let judged = run_mutants(&subject, &mutants, &judging, &|place, _| {
-        if place == 1 {
+    let judged = run_mutants(&subject, &mutants, &judging, &|index, _| {
+        if index == 1 {
             stop.set(Reason::Asked);
         }
     });
@@ -258,10 +258,11 @@ fn documented_survivors_exist() {
         let subject = spec(name, &judging);
         assert!(subject.is_proved(), "{name}");
         let sources = &subject.run.front.sources;
-        let place = |mutant: &Mutant| {
+        let location = |mutant: &Mutant| {
             (mutant.name.clone(), sources.line_col(mutant.span).0, mutant.describe_change())
         };
-        let known: Vec<_> = subject.mutants.iter().filter(|mutant| !mutant.is_implied()).map(place).collect();
+        let known: Vec<_> =
+            subject.mutants.iter().filter(|mutant| !mutant.is_implied()).map(location).collect();
         for row in documented_survivors(name) {
             assert!(known.contains(&row), "{name}: {row:?}");
         }

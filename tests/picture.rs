@@ -215,8 +215,8 @@ fn module_text_is_escaped() {
     assert!(page.contains("&lt;b onmouseover=alert(6)&gt;"), "the string of the module is shown");
     assert!(page.contains("{{ 7 * 7 }}"), "template syntax is not interpreted");
     assert!(page.contains("confirmed by the evaluator"));
-    for (what, n) in [("<script", 1), ("</script", 1), ("<style", 1), ("</style", 1), ("</article", 1)] {
-        assert_eq!(page.matches(what).count(), n, "{what}");
+    for (tag, n) in [("<script", 1), ("</script", 1), ("<style", 1), ("</style", 1), ("</article", 1)] {
+        assert_eq!(page.matches(tag).count(), n, "{tag}");
     }
     // Every `<` opens an element that the report itself uses.
     let script = page.find("<script").unwrap();

@@ -43,7 +43,7 @@ fn cost(size: Size) -> Cost {
 fn the_cost_of_actions_and_conjuncts_grows_with_the_obligations() {
     let (small, large) = (cost(Size::of(10, 10)), cost(Size::of(32, 32)));
     assert!(small.n_obligations >= 100 && large.n_obligations >= 1_000, "{small:?}, {large:?}");
-    for (what, of) in [
+    for (label, of) in [
         ("hypotheses", (|cost| cost.n_hypotheses as u64) as Count),
         ("open obligations", |cost| cost.n_open as u64),
         ("resource units", |cost| cost.rlimit),
@@ -52,7 +52,7 @@ fn the_cost_of_actions_and_conjuncts_grows_with_the_obligations() {
         // In a module ten times as large, the cost per obligation may grow by at most 50%.
         let before = of(&small) * large.n_obligations as u64;
         let after = of(&large) * small.n_obligations as u64;
-        assert!(2 * after <= 3 * before, "{what} for each obligation: {small:?}, {large:?}");
+        assert!(2 * after <= 3 * before, "{label} for each obligation: {small:?}, {large:?}");
     }
 }
 

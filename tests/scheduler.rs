@@ -8,7 +8,7 @@ use engine::driver::{Run, exit};
 use engine::exit::ExitStatus;
 use engine::verdict::TheoremStatus;
 use solver::backend::{Backend, Check, Limits, SolverError};
-use solver::discharge::CHEAP;
+use solver::discharge::CHEAP_BUDGET;
 use tests::{Setup, prove, read, read_file, render_run, root, z3};
 use vcgen::vc::{Stage, Vc};
 
@@ -44,7 +44,7 @@ fn a_false_obligation_and_the_theorems_it_blocks_get_small_budgets_only() {
         render_run(&run)
     );
     assert_ne!(exit(&run), ExitStatus::Proved);
-    assert_eq!(largest.load(Ordering::Relaxed), CHEAP);
+    assert_eq!(largest.load(Ordering::Relaxed), CHEAP_BUDGET);
 }
 
 /// Proves a module with two counters that start at 0.

@@ -67,8 +67,8 @@ fn each_broken_spec_has_the_verdict_in_its_header() {
 
 fn run(path: &Path, only: &[&str], rlimit: Option<u32>) -> Run {
     // Imported modules are in the spec's folder or in `specs`.
-    let beside = path.parent().expect("a folder").to_owned();
-    let front = read(&path.display().to_string(), &read_file(path), &[beside, root().join("specs")]);
+    let folder = path.parent().expect("a folder").to_owned();
+    let front = read(&path.display().to_string(), &read_file(path), &[folder, root().join("specs")]);
     // A generous limit, so that the search ends only by finding a counterexample or exhausting all sizes.
     let search = rlimit.map(|_| Duration::from_secs(120));
     prove(front, &Setup { only, rlimit, search, cache: Some(shared_cache()), ..Setup::default() })

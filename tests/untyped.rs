@@ -15,11 +15,11 @@ use tests::untyped::leaks::leak;
 use tests::{Setup, examples, files, prove, read, read_file, render_run, root};
 
 /// Default numbers of random modules.
-const N_CLAIMS: usize = 50;
+const N_THEOREMS: usize = 50;
 const N_SYSTEMS: usize = 20;
 const N_INSTANCES: usize = 10;
 /// The number of random modules with undefined terms: two for each entry of `ROUTES` in `leaks.rs`.
-const N_LEAKS: usize = 32;
+const N_UNDEFINED_TERMS: usize = 32;
 const RLIMIT: u32 = 30_000;
 /// Number of states in a behavior; the last one stutters forever.
 const N_STATES: usize = 4;
@@ -123,11 +123,11 @@ impl RandomStats {
         }
         let setup = Setup { rlimit: Some(RLIMIT), n_workers: 1, ..Setup::default() };
         // Write the instantiated module to a folder on the search path.
-        let beside = tempfile::tempdir().expect("a folder");
+        let library_folder = tempfile::tempdir().expect("a folder");
         if let Some(inner) = &claim.inner {
-            std::fs::write(beside.path().join("Inner.tla"), inner).expect("a file");
+            std::fs::write(library_folder.path().join("Inner.tla"), inner).expect("a file");
         }
-        let folders = [beside.path().to_owned()];
+        let folders = [library_folder.path().to_owned()];
         let run = prove(read("Example.pax", &claim.text, &folders), &setup);
         let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) else {
             return "without sorts";
@@ -184,7 +184,7 @@ fn check(make: fn(u64) -> RandomModule, n_usual: usize, share: usize) -> String 
 
 #[test]
 fn theorems_about_constants() {
-    println!("{}", check(constant_theorem, N_CLAIMS, 1));
+    println!("{}", check(constant_theorem, N_THEOREMS, 1));
 }
 
 #[test]
@@ -199,5 +199,5 @@ fn instances() {
 
 #[test]
 fn undefined_terms() {
-    println!("{}", check(leak, N_LEAKS, 5));
+    println!("{}", check(leak, N_UNDEFINED_TERMS, 5));
 }

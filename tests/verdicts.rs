@@ -311,7 +311,7 @@ fn a_proved_obligation_with_a_counterexample_is_an_internal_error() {
     let run = prove(read("Example.pax", &text, &[]), &setup);
     assert_eq!(exit(&run).code(), 70, "{}", render_run(&run));
     let parent = PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join("bundle");
-    let folder = cli::bundle::write(&parent, &run, None, "{}").expect("a writable folder");
+    let folder = cli::bundle::write_bundle(&parent, &run, None, "{}").expect("a writable folder");
     let problem = fs::read_to_string(folder.join("problem.txt")).expect("a description");
     assert!(
         problem.contains("`Apart.1`: proved, but the evaluator found a state that falsifies it"),

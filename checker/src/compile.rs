@@ -25,7 +25,7 @@ use crate::machine::{Budget, Eval, Failure, Machine, Routine};
 use crate::memo::{Memo, MemoSite, memoize};
 use crate::options::Settings;
 use crate::report::ErrorKind;
-use crate::stack::deeper;
+use crate::stack::with_stack;
 
 /// The steps for folding one constant; a costlier one is computed when it is first needed.
 const FOLDING_STEPS: u64 = 50_000;
@@ -119,7 +119,7 @@ impl<'a> Compiler<'a> {
             return known.clone();
         }
         let node = &self.graph[id];
-        let mut operand = Operand { form: deeper(|| self.form(node)), span: node.span };
+        let mut operand = Operand { form: with_stack(|| self.form(node)), span: node.span };
         if node.inputs.is_empty() && !node.is_volatile && !node.is_infinite {
             self.machine.budget.steps = (self.machine.n_steps + FOLDING_STEPS).min(ALL_FOLDING_STEPS);
             // An error is no error yet: the expression may never be evaluated.
@@ -301,7 +301,7 @@ impl CallSite {
         };
         swap(m);
         m.depth += 1;
-        let result = deeper(|| code(m));
+        let result = with_stack(|| code(m));
         m.depth -= 1;
         swap(m);
         m.heap.stack.truncate(mark);

@@ -297,7 +297,7 @@ impl Graph {
         } else if matches!(op, Op::Call(_) | Op::Enabled) {
             self.add(Op::Primed, vec![id], span)
         } else {
-            let args = args.into_iter().map(|arg| crate::stack::deeper(|| self.prime(arg))).collect();
+            let args = args.into_iter().map(|arg| crate::stack::with_stack(|| self.prime(arg))).collect();
             self.add(op, args, span)
         };
         self.primed.insert(id, primed);

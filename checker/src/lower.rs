@@ -23,7 +23,7 @@ use crate::ir::{Binder, Graph, Infinite, NodeId, Op, Primitive};
 use crate::machine::Reg;
 use crate::options::Settings;
 use crate::report::ErrorKind;
-use crate::stack::deeper;
+use crate::stack::with_stack;
 
 /// Inlining stops with an error beyond this many nodes.
 const MAX_NODES: usize = 2_000_000;
@@ -125,7 +125,7 @@ impl<'m> Lowering<'m> {
     }
 
     fn expr(&mut self, expr: &Expr, env: &mut Env) -> NodeId {
-        deeper(|| self.lower(expr, env))
+        with_stack(|| self.lower(expr, env))
     }
 
     fn all<'e>(&mut self, exprs: impl IntoIterator<Item = &'e Expr>, env: &mut Env) -> Vec<NodeId> {
@@ -270,7 +270,11 @@ impl<'m> Lowering<'m> {
             ExprKind::Choose(bound, body)
                 if bound.domain.is_none() && matches!(body.kind, ExprKind::Bool(false)) =>
             {
-                return self.fail(ErrorKind::Undefined, "no `CASE` guard is true, so this expression is undefined", span);
+                return self.fail(
+                    ErrorKind::Undefined,
+                    "no `CASE` guard is true, so this expression is undefined",
+                    span,
+                );
             }
             ExprKind::Choose(_, body) => (Binder::Choose, body),
             ExprKind::SetFilter(_, body) => (Binder::Filter, body),

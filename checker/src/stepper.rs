@@ -8,7 +8,7 @@ use crate::heap::{Heap, Id, Symmetry};
 use crate::machine::{Budget, Eval, Machine, Sampling};
 use crate::memo::Memo;
 use crate::model::Model;
-use crate::stack::with_room;
+use crate::stack::with_large_stack;
 use crate::value::Value;
 
 /// The budget of one call. It is short, because a call cannot be interrupted.
@@ -138,7 +138,7 @@ impl Stepper {
         (m.memos, m.registers) = (memos, registers);
         m.registers[..2 * n].fill(Id::UNSET);
         m.registers.iter_mut().zip(state).for_each(|(register, handle)| *register = handle.0);
-        let result = with_room(|| code(&mut m, &self.model)).map_err(|_| m.recover()).ok();
+        let result = with_large_stack(|| code(&mut m, &self.model)).map_err(|_| m.recover()).ok();
         self.parked = Some((m.heap, m.memos, m.registers));
         result
     }

@@ -4,7 +4,7 @@ use std::fmt;
 
 use serde_json::{Value as Json, json};
 
-use crate::stack::deeper;
+use crate::stack::with_stack;
 
 /// A TLA+ value. The checker returns sets and functions sorted in TLC's order, without duplicates.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -57,7 +57,7 @@ impl Value {
 
     /// The value in the Informal Trace Format of Apalache. A model value is a string there.
     pub fn to_itf(&self) -> Json {
-        deeper(|| match self {
+        with_stack(|| match self {
             Self::Bool(truth) => json!(truth),
             Self::Int(number) => json!({ "#bigint": number.to_string() }),
             Self::Str(text) | Self::Model(text) => json!(text),
@@ -90,7 +90,7 @@ impl fmt::Display for Value {
             separator: &str,
             show: impl Fn(T) -> String,
         ) -> String {
-            deeper(|| items.into_iter().map(show).collect::<Vec<_>>().join(separator))
+            with_stack(|| items.into_iter().map(show).collect::<Vec<_>>().join(separator))
         }
         match self {
             Self::Bool(truth) => out.write_str(if *truth { "TRUE" } else { "FALSE" }),

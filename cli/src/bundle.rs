@@ -15,8 +15,8 @@ use vcgen::obligation::ObligationKind;
 /// Writes a bundle for a run with internal errors into a new subfolder of `parent`, and returns its path.
 ///
 /// The folder's name is a hash of its contents, so a repeated error reuses the same folder.
-pub fn write(parent: &Path, run: &Run, rlimit: Option<u32>, report: &str) -> Result<PathBuf> {
-    let files = files(run, rlimit, report);
+pub fn write_bundle(parent: &Path, run: &Run, rlimit: Option<u32>, report: &str) -> Result<PathBuf> {
+    let files = bundle_files(run, rlimit, report);
     let mut hasher = DefaultHasher::new();
     files.hash(&mut hasher);
     let module = &run.front.ast.name.text;
@@ -31,7 +31,7 @@ pub fn write(parent: &Path, run: &Run, rlimit: Option<u32>, report: &str) -> Res
 }
 
 /// The contents of the bundle's files, by relative path.
-fn files(run: &Run, rlimit: Option<u32>, report: &str) -> BTreeMap<PathBuf, String> {
+fn bundle_files(run: &Run, rlimit: Option<u32>, report: &str) -> BTreeMap<PathBuf, String> {
     let mut files = BTreeMap::new();
     let problems = run.proof.iter().flat_map(|proof| &proof.verdicts.internal);
     let problems: Vec<String> = problems.map(|problem| format!("- {problem}\n")).collect();

@@ -25,7 +25,7 @@ THEOREM Safe == Spec => []Inv
 ====
 ";
 /// The timeout for a message from the server.
-const MOST: Duration = Duration::from_secs(120);
+const TIMEOUT: Duration = Duration::from_secs(120);
 const URI: &str = "file:///nowhere/Counter.tla";
 
 struct Editor {
@@ -55,7 +55,7 @@ impl Editor {
             .expect("the program starts");
         let pid = Pid::from_raw(i32::try_from(child.id()).expect("a process"));
         thread::spawn(move || {
-            thread::sleep(MOST);
+            thread::sleep(TIMEOUT);
             let _ = kill(pid, Signal::SIGKILL);
         });
         let input = BufWriter::new(child.stdin.take().expect("its input"));
@@ -66,11 +66,11 @@ impl Editor {
     fn open_at(uri: &str, text: &str, caching: &[&str]) -> Self {
         let mut editor = Self::start(uri, caching);
         let capabilities = json!({ "window": { "workDoneProgress": true } });
-        let answer = editor.ask("initialize", json!({ "capabilities": capabilities }));
+        let answer = editor.request("initialize", json!({ "capabilities": capabilities }));
         assert_eq!(answer["capabilities"]["hoverProvider"], true);
-        editor.tell("initialized", json!({}));
+        editor.notify("initialized", json!({}));
         let document = json!({ "uri": uri, "languageId": "tlaplus", "version": 1, "text": text });
-        editor.tell("textDocument/didOpen", json!({ "textDocument": document }));
+        editor.notify("textDocument/didOpen", json!({ "textDocument": document }));
         editor
     }
 
@@ -79,7 +79,7 @@ impl Editor {
         self.input.flush().expect("the server listens");
     }
 
-    fn tell(&mut self, method: &str, params: Value) {
+    fn notify(&mut self, method: &str, params: Value) {
         self.send(&Notification::new(method.to_owned(), params).into());
     }
 
@@ -95,7 +95,7 @@ impl Editor {
         message
     }
 
-    fn ask(&mut self, method: &str, params: Value) -> Value {
+    fn request(&mut self, method: &str, params: Value) -> Value {
         self.n_requests += 1;
         let id = self.n_requests;
         self.send(&Request::new(id.into(), method.to_owned(), params).into());
@@ -125,20 +125,20 @@ impl Editor {
         self.version += 1;
         let document = json!({ "uri": self.uri, "version": self.version });
         let params = json!({ "textDocument": document, "contentChanges": [{ "text": text }] });
-        self.tell("textDocument/didChange", params);
+        self.notify("textDocument/didChange", params);
     }
 
     fn at(&mut self, method: &str, line: u32, character: u32) -> Value {
         let position = json!({ "line": line, "character": character });
         let context = json!({ "includeDeclaration": true });
         let params = json!({ "textDocument": { "uri": URI }, "position": position, "context": context });
-        self.ask(method, params)
+        self.request(method, params)
     }
 
     /// The details that the official extension shows for the proof step at a line.
     fn step_at(&mut self, line: u32) -> Value {
-        let place = json!({ "line": line, "character": 0 });
-        let arguments = json!([{ "uri": URI }, { "start": place, "end": place }]);
+        let position = json!({ "line": line, "character": 0 });
+        let arguments = json!([{ "uri": URI }, { "start": position, "end": position }]);
         let params = json!({ "command": "tlaplus.tlaps.currentProofStep.set.lsp", "arguments": arguments });
         self.send(&Request::new(0.into(), "workspace/executeCommand".to_owned(), params).into());
         self.wait_for("tlaplus/tlaps/currentProofStep", |_| true)
@@ -147,17 +147,17 @@ impl Editor {
     fn rename(&mut self, line: u32, character: u32, name: &str) -> Value {
         let position = json!({ "line": line, "character": character });
         let params = json!({ "textDocument": { "uri": URI }, "position": position, "newName": name });
-        self.ask("textDocument/rename", params)
+        self.request("textDocument/rename", params)
     }
 
     /// Sends `exit`, and returns the server's exit code.
     fn exit(mut self) -> Option<i32> {
-        self.tell("exit", Value::Null);
+        self.notify("exit", Value::Null);
         self.child.wait().expect("the server exits").code()
     }
 
     fn end(mut self) {
-        assert_eq!(self.ask("shutdown", Value::Null), Value::Null);
+        assert_eq!(self.request("shutdown", Value::Null), Value::Null);
         assert_eq!(self.exit(), Some(0));
     }
 }
@@ -178,7 +178,7 @@ const PUBLISH: &str = "textDocument/publishDiagnostics";
 const MARKERS: &str = "tlaplus/tlaps/proofStepMarkers";
 
 #[test]
-fn what_is_wrong_comes_and_goes_with_the_text() {
+fn diagnostics_follow_edits() {
     let mut editor = Editor::open(&COUNTER.replace("x + 1", "z + 1"));
     let published = editor.wait_for(PUBLISH, |_| true);
     assert_eq!(codes(&published), ["unknown-name"]);
@@ -189,7 +189,7 @@ fn what_is_wrong_comes_and_goes_with_the_text() {
 }
 
 #[test]
-fn a_saved_text_is_proved_at_its_places() {
+fn saving_proves_the_document_and_marks_results() {
     let good = COUNTER.replace("Next == Up", "Next == Up /\\ UNCHANGED y");
     let mut editor = Editor::open(&good);
     let published = editor.wait_for(PUBLISH, |found| codes(found).contains(&"not-inductive"));
@@ -211,7 +211,7 @@ fn a_saved_text_is_proved_at_its_places() {
     assert_eq!(published["diagnostics"][0]["range"]["start"]["line"], 9);
     editor.edit(&good.replace("x < 3", "x > -3"));
     editor.wait_for(PUBLISH, |found| found["version"] == 3 && codes(found).is_empty());
-    editor.tell("textDocument/didSave", json!({ "textDocument": { "uri": URI } }));
+    editor.notify("textDocument/didSave", json!({ "textDocument": { "uri": URI } }));
     let is_proved = |found: &Value| {
         let marks = found[1].as_array().unwrap();
         marks.len() >= 4 && marks.iter().all(|mark| mark["status"] == "proved")
@@ -233,7 +233,7 @@ fn an_added_assumption_is_shown() {
 }
 
 #[test]
-fn names_are_found_renamed_and_told_of() {
+fn definition_rename_and_hover_work() {
     let mut editor = Editor::open(COUNTER);
     let declared = editor.at("textDocument/definition", 5, 9);
     assert_eq!(declared["range"]["start"], json!({ "line": 4, "character": 0 }));
@@ -245,12 +245,12 @@ fn names_are_found_renamed_and_told_of() {
     let edits = editor.rename(4, 1, "Count");
     assert_eq!(edits["changes"][URI].as_array().unwrap().len(), 2, "{edits}");
     assert!(editor.rename(4, 1, "a b")["error"].is_object());
-    let outline = editor.ask("textDocument/documentSymbol", json!({ "textDocument": { "uri": URI } }));
+    let outline = editor.request("textDocument/documentSymbol", json!({ "textDocument": { "uri": URI } }));
     let names: Vec<&str> =
         outline.as_array().unwrap().iter().map(|it| it["name"].as_str().unwrap()).collect();
     assert_eq!(names, ["x", "y", "Init", "Up", "Next", "Spec", "Inv", "Safe"]);
-    let place = json!({ "textDocument": { "uri": URI }, "position": { "line": 5, "character": 8 } });
-    let items = editor.ask("textDocument/completion", place);
+    let position = json!({ "textDocument": { "uri": URI }, "position": { "line": 5, "character": 8 } });
+    let items = editor.request("textDocument/completion", position);
     assert!(items.as_array().unwrap().iter().any(|item| item["label"] == "Inv"));
     editor.end();
 }
@@ -264,7 +264,7 @@ fn references_include_the_declaration_only_on_request() {
             "position": { "line": 5, "character": 9 },
             "context": { "includeDeclaration": is_included },
         });
-        let found = editor.ask("textDocument/references", params);
+        let found = editor.request("textDocument/references", params);
         let lines = found.as_array().unwrap().iter().map(|at| at["range"]["start"]["line"].as_u64().unwrap());
         assert_eq!(lines.collect::<Vec<_>>(), expected, "{found}");
     }
@@ -306,19 +306,19 @@ fn each_progress_token_is_created_begun_and_ended_once() {
     // An edit and a cancellation after the proof has finished.
     let token = editor.wait_for("$/progress", |found| found["value"]["kind"] == "end")["token"].clone();
     editor.edit(COUNTER);
-    editor.tell("window/workDoneProgress/cancel", json!({ "token": token }));
+    editor.notify("window/workDoneProgress/cancel", json!({ "token": token }));
     // Proofs that a save, an edit, a cancellation and closing interrupt, unless they finish first.
-    editor.tell("textDocument/didSave", document.clone());
-    editor.tell("textDocument/didSave", document.clone());
+    editor.notify("textDocument/didSave", document.clone());
+    editor.notify("textDocument/didSave", document.clone());
     editor.edit(COUNTER);
-    editor.ask("textDocument/documentSymbol", document.clone());
-    editor.tell("textDocument/didSave", document.clone());
+    editor.request("textDocument/documentSymbol", document.clone());
+    editor.notify("textDocument/didSave", document.clone());
     let token = editor.wait_for("$/progress", |found| found["value"]["kind"] == "begin")["token"].clone();
-    editor.tell("window/workDoneProgress/cancel", json!({ "token": token }));
+    editor.notify("window/workDoneProgress/cancel", json!({ "token": token }));
     editor.wait_for("$/progress", |found| found["value"]["kind"] == "end");
-    editor.tell("textDocument/didSave", document.clone());
-    editor.tell("textDocument/didClose", document.clone());
-    editor.ask("textDocument/documentSymbol", document);
+    editor.notify("textDocument/didSave", document.clone());
+    editor.notify("textDocument/didClose", document.clone());
+    editor.request("textDocument/documentSymbol", document);
     assert_eq!(editor.progress.len(), 5 * 3, "{:?}", editor.progress);
     for (token, _) in &editor.progress {
         let messages = editor.progress.iter().filter(|(other, _)| other == token);
@@ -337,7 +337,7 @@ fn exit_without_shutdown_gives_exit_code_1() {
 #[test]
 fn messages_between_shutdown_and_exit_are_tolerated() {
     let mut editor = Editor::open(COUNTER);
-    assert_eq!(editor.ask("shutdown", Value::Null), Value::Null);
+    assert_eq!(editor.request("shutdown", Value::Null), Value::Null);
     // A late response to the server's request for a progress token.
     editor.send(&Response::new_ok(1.into(), Value::Null).into());
     assert_eq!(editor.at("textDocument/hover", 8, 10)["error"]["code"], -32600);
@@ -349,7 +349,7 @@ fn a_forgotten_variable_is_added_by_a_fix() {
     let mut editor = Editor::open(COUNTER);
     let range = json!({ "start": { "line": 0, "character": 0 }, "end": { "line": 9, "character": 0 } });
     let params = json!({ "textDocument": { "uri": URI }, "range": range, "context": { "diagnostics": [] } });
-    let actions = editor.ask("textDocument/codeAction", params);
+    let actions = editor.request("textDocument/codeAction", params);
     let edit = &actions[0]["edit"]["changes"][URI][0];
     assert_eq!(edit["newText"], "\n  /\\ UNCHANGED y", "{actions}");
     assert_eq!(edit["range"]["start"], json!({ "line": 5, "character": 10 }));
@@ -390,7 +390,7 @@ fn a_keystroke_is_answered_at_once() {
     editor.edit(&changed);
     let begin = Instant::now();
     let uri = editor.uri.clone();
-    editor.tell("textDocument/didSave", json!({ "textDocument": { "uri": uri } }));
+    editor.notify("textDocument/didSave", json!({ "textDocument": { "uri": uri } }));
     editor.wait_for("$/progress", is_end);
     let save = begin.elapsed();
     println!("open {open:?}, proved after {proof:?}, keystroke {keystroke:?}, saved and proved {save:?}");
@@ -400,7 +400,7 @@ fn a_keystroke_is_answered_at_once() {
 
 /// Tests with a real editor. Skipped with a notice if Neovim is not installed.
 #[test]
-fn neovim_shows_what_is_wrong_while_it_is() {
+fn neovim_shows_and_clears_diagnostics() {
     let is_there = Command::new("nvim").arg("--version").stdout(Stdio::null()).status().is_ok();
     if !is_there {
         eprintln!("skipped: there is no Neovim");

@@ -137,9 +137,9 @@ impl Portfolio<'_> {
         let exact = if of_conjunct.is_empty() {
             of_branch.clone()
         } else {
-            let own: Vec<&Core> =
+            let of_definition: Vec<&Core> =
                 of_branch.iter().copied().filter(|core| has_component(&core.id, definition)).collect();
-            narrowed(&own, |core| has_component(&core.id, conjunct))
+            narrowed(&of_definition, |core| has_component(&core.id, conjunct))
         };
         let near = [of_branch, of_conjunct].concat();
         [exact, near]

@@ -74,7 +74,7 @@ pub fn outlines(run: &Run, solving: &Solving<'_>) -> Result<Vec<Outline>> {
 
 fn collect(run: &Run, solving: &Solving<'_>, all: &mut Vec<Outline>) -> Result<()> {
     let front = &run.front;
-    let mut own = Outline { module: front.ast.name.text.clone(), ..Outline::default() };
+    let mut root_outline = Outline { module: front.ast.name.text.clone(), ..Outline::default() };
     if let (Some(proof), Some(decomposition)) = (&run.proof, &front.decomposition) {
         for module in front.library.iter().filter(|it| proof.imports.contains_key(&it.name.text)) {
             if all.iter().all(|known| known.module != module.name.text) {
@@ -89,9 +89,10 @@ fn collect(run: &Run, solving: &Solving<'_>, all: &mut Vec<Outline>) -> Result<(
                 collect(&driver::prove(other, &Selection::default(), &quiet)?, solving, all)?;
             }
         }
-        own = Reader { proof, decomposition, module: &decomposition.program.module }.outline(own);
+        root_outline =
+            Reader { proof, decomposition, module: &decomposition.program.module }.outline(root_outline);
     }
-    all.push(own);
+    all.push(root_outline);
     Ok(())
 }
 
@@ -140,7 +141,7 @@ impl Reader<'_> {
         let parts = alternative
             .iter()
             .flat_map(|it| &it.parts)
-            .zip(verdict.ways.iter().copied().chain(std::iter::repeat(0)));
+            .zip(verdict.candidates.iter().copied().chain(std::iter::repeat(0)));
         let inferred = tree
             .generated_invariants
             .iter()
@@ -158,8 +159,8 @@ impl Reader<'_> {
             measures: self.measures(&leading_variables(statement)),
             cores: verdict.needed.iter().map(|idx| self.core(*idx)).collect(),
             witnesses: parts
-                .filter_map(|(part, way)| {
-                    Some((part.branch.clone(), self.witness(&part.candidates.get(way)?.name)?))
+                .filter_map(|(part, candidate)| {
+                    Some((part.branch.clone(), self.witness(&part.candidates.get(candidate)?.name)?))
                 })
                 .collect(),
         }
@@ -247,9 +248,11 @@ impl Reader<'_> {
 
     /// Reads the prover's `Action(x = e, ...)`. Each value becomes a function of the bound variables that it
     /// mentions.
-    fn witness(&self, way: &str) -> Option<Witness> {
-        let (action, arguments) =
-            way.strip_suffix(')').and_then(|it| it.split_once('(')).unwrap_or((way, ""));
+    fn witness(&self, candidate_name: &str) -> Option<Witness> {
+        let (action, arguments) = candidate_name
+            .strip_suffix(')')
+            .and_then(|it| it.split_once('('))
+            .unwrap_or((candidate_name, ""));
         let module = self.module;
         let is_declared = |name: &str| {
             module.constants.iter().chain(module.variables.iter()).any(|symbol| symbol.name == name)

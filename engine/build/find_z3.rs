@@ -9,12 +9,14 @@ pub(crate) fn main() {
     let Some(folder) = env::var_os("DEP_PAXPROVE_Z3_LIBDIR") else {
         return;
     };
-    let beside = if env::var("CARGO_CFG_TARGET_OS").is_ok_and(|system| system == "macos") {
+    let executable_dir = if env::var("CARGO_CFG_TARGET_OS").is_ok_and(|system| system == "macos") {
         "@loader_path"
     } else {
         "$ORIGIN"
     };
-    for path in [beside.to_owned(), format!("{beside}/../lib"), folder.to_string_lossy().into_owned()] {
+    for path in
+        [executable_dir.to_owned(), format!("{executable_dir}/../lib"), folder.to_string_lossy().into_owned()]
+    {
         println!("cargo::rustc-link-arg=-Wl,-rpath,{path}");
     }
 }

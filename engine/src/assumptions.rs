@@ -97,8 +97,8 @@ fn dependents(
     }
 }
 
-fn is_proved(standing: &TheoremStatus) -> bool {
-    matches!(standing, TheoremStatus::Proved | TheoremStatus::Partial)
+fn is_proved(status: &TheoremStatus) -> bool {
+    matches!(status, TheoremStatus::Proved | TheoremStatus::Partial)
 }
 
 /// The source texts of the root module's assumptions and of their conjuncts, without white space.

@@ -12,7 +12,7 @@ use std::time::Duration;
 
 use anyhow::{Context, Result};
 use solver::backend::{Limits, SolverError, UnknownReason};
-use solver::discharge::{CHEAP, Discharged, Hooks, Job, NotProved, Outcome, Round, discharge};
+use solver::discharge::{CHEAP_BUDGET, Discharged, Hooks, Job, NotProved, Outcome, Round, discharge};
 use vcgen::decompose::Decomposition;
 use vcgen::obligation::{
     Closed, ClosingMethod, Effort, Hypothesis, Obligation, ObligationIdx, ObligationKind, ProofTree, Source,
@@ -362,7 +362,7 @@ fn attempt_batch(
 
 /// Removes the stages after the cheap ones. Returns whether there were any.
 fn keep_cheap_stages(vc: &mut Vc) -> bool {
-    let n_cheap = vc.stages.iter().take_while(|stage| stage.rlimit <= CHEAP).count();
+    let n_cheap = vc.stages.iter().take_while(|stage| stage.rlimit <= CHEAP_BUDGET).count();
     let is_shortened = n_cheap < vc.stages.len();
     vc.stages.truncate(n_cheap.max(1));
     is_shortened

@@ -12,7 +12,7 @@ use std::time::Duration;
 use anyhow::Result;
 use solver::backend::{SolverError, UnknownReason};
 use solver::discharge::{Discharged, Job, NotProved, Outcome};
-use vcgen::decompose::{ACROSS, Decomposition};
+use vcgen::decompose::{Decomposition, NEXT_VALUE_LABEL_PREFIX};
 use vcgen::lower::{hypothesis_of, is_complete_encoding};
 use vcgen::obligation::{Obligation, ObligationIdx, Recheck};
 use vcgen::vc::Vc;
@@ -167,7 +167,7 @@ pub fn select_rechecks<'a>(
 
 /// The id of the operator lemma that a hypothesis states, if it has the label of such a lemma.
 fn operator_lemma_id(label: &str) -> Option<String> {
-    hypothesis_of(label).strip_prefix(ACROSS).map(str::to_owned)
+    hypothesis_of(label).strip_prefix(NEXT_VALUE_LABEL_PREFIX).map(str::to_owned)
 }
 
 /// Rechecks these formulas. One that is not confirmed in full is retried without the elements that the step
@@ -199,10 +199,10 @@ pub fn recheck_formulas(
             .filter(|idx| matches!(wholes[*idx].outcome, RecheckOutcome::NotConfirmed(_)))
             .filter(|idx| wanted[*idx].rest.is_some())
             .collect();
-        let rests: Vec<Cow<'_, Obligation>> =
+        let remainders: Vec<Cow<'_, Obligation>> =
             open.iter().filter_map(|idx| wanted[*idx].rest(tree)).map(Cow::Owned).collect();
         for (idx, (job, result)) in
-            open.into_iter().zip(solve_obligations(decomposition, &rests, "recheck.rest.", solving)?)
+            open.into_iter().zip(solve_obligations(decomposition, &remainders, "recheck.rest.", solving)?)
         {
             let whole = &mut wholes[idx];
             let rest = interpret_result(job, result, &wanted[idx].whole, Vec::new(), &unconfirmed);
@@ -255,18 +255,18 @@ fn interpret_result(
 ) -> RecheckedFormula {
     let id = job.id;
     let Some(discharged) = result else {
-        let opinion = RecheckOutcome::NotConfirmed(UnknownReason::Interrupted);
+        let keyword = RecheckOutcome::NotConfirmed(UnknownReason::Interrupted);
         return RecheckedFormula {
             id,
             closed,
-            outcome: opinion,
+            outcome: keyword,
             core: Vec::new(),
             rlimit: 0,
             time: Duration::ZERO,
         };
     };
     let mut found_core = Vec::new();
-    let opinion = match discharged.outcome {
+    let keyword = match discharged.outcome {
         Outcome::Proved { core } => {
             found_core.clone_from(&core);
             let used = core.iter().filter_map(|label| operator_lemma_id(label));
@@ -286,5 +286,5 @@ fn interpret_result(
         Outcome::NotProved(NotProved::Failed(error)) => RecheckOutcome::Failed(error),
     };
     let (rlimit, time) = (discharged.rlimit_total, discharged.time_total);
-    RecheckedFormula { id, closed, outcome: opinion, core: found_core, rlimit, time }
+    RecheckedFormula { id, closed, outcome: keyword, core: found_core, rlimit, time }
 }

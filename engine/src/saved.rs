@@ -176,8 +176,8 @@ pub fn merge_runs(runs: Vec<(PathBuf, SavedRun)>) -> Result<MergedRuns> {
     let mut taken = BTreeSet::new();
     let mut answers: BTreeMap<Key, Entry> = BTreeMap::new();
     for (path, run) in runs {
-        if let Some(what) = first_difference(&first.asked, &run.asked) {
-            bail!("`{}` and `{}` differ in {what}", first_path.display(), path.display());
+        if let Some(setting) = first_difference(&first.asked, &run.asked) {
+            bail!("`{}` and `{}` differ in {setting}", first_path.display(), path.display());
         }
         ensure!(
             run.shard.count() == count,
@@ -214,7 +214,7 @@ fn first_difference(one: &RunParameters, other: &RunParameters) -> Option<&'stat
         ("`--seed`", one.seed != other.seed),
         ("`--strict`", one.strict != other.strict),
     ];
-    differ.into_iter().find(|(_, differs)| *differs).map(|(what, _)| what)
+    differ.into_iter().find(|(_, differs)| *differs).map(|(setting, _)| setting)
 }
 
 #[cfg(test)]

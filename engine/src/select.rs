@@ -33,8 +33,8 @@ impl Selection {
     /// Assigns the obligations of a proof tree to shards. Until then, the shards are empty.
     #[must_use]
     pub fn for_tree(&self, tree: &ProofTree) -> Self {
-        let own = self.shards.as_ref().map(|shards| shards.included_ids(tree)).unwrap_or_default();
-        Self { shard_ids: own, ..self.clone() }
+        let included_ids = self.shards.as_ref().map(|shards| shards.included_ids(tree)).unwrap_or_default();
+        Self { shard_ids: included_ids, ..self.clone() }
     }
 
     /// Whether nothing is left out.

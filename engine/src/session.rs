@@ -56,12 +56,12 @@ impl Session {
 
     /// Proves the selected part of a module, until everything has been attempted or `stop` is set. An error
     /// means that a query could not be written to a file.
-    pub fn prove(&self, front: Front, selection: &Selection, stop: &Stop, tell: Tell<'_>) -> Result<Run> {
-        driver::prove(front, selection, &self.solving(stop, tell))
+    pub fn prove(&self, front: Front, selection: &Selection, stop: &Stop, on_event: Tell<'_>) -> Result<Run> {
+        driver::prove(front, selection, &self.solving(stop, on_event))
     }
 
     /// The solver context of this session, for callers that make their own queries.
-    pub fn solving<'a>(&'a self, stop: &'a Stop, tell: Tell<'a>) -> Solving<'a> {
+    pub fn solving<'a>(&'a self, stop: &'a Stop, event_sink: Tell<'a>) -> Solving<'a> {
         Solving {
             n_workers: self.options.n_workers(),
             limits: self.options.limits(),
@@ -77,7 +77,7 @@ impl Session {
             dump_smt: self.options.dump_smt.as_deref(),
             cache: self.cache.as_ref(),
             failures: None,
-            on_event: tell,
+            on_event: event_sink,
         }
     }
 

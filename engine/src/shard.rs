@@ -132,7 +132,7 @@ fn group_theorem(tree: &ProofTree, plan: &TheoremPlan, groups: &mut BTreeMap<Obl
     groups.extend(alternative.obligations.iter().map(by_itself));
     for part in &alternative.parts {
         let name = format!("{} {}", plan.name, part.branch);
-        let all = part.candidates.iter().flat_map(|way| &way.obligations);
+        let all = part.candidates.iter().flat_map(|candidate| &candidate.obligations);
         groups.extend(all.map(|idx| (*idx, name.clone())));
     }
 }

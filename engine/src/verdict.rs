@@ -88,7 +88,7 @@ pub struct TheoremVerdict {
     /// The index of the alternative that the verdict is about; `None` if no obligation was attempted.
     pub alternative: Option<usize>,
     /// The index of the chosen candidate proof for each part of that alternative.
-    pub ways: Vec<usize>,
+    pub candidates: Vec<usize>,
     /// The attempted obligations: those of the alternative, and the helper lemmas that it needs.
     pub tried: Vec<ObligationIdx>,
     /// The attempted obligations that the theorem needs: all except unused helper lemmas.
@@ -148,26 +148,26 @@ pub struct ChosenAlternative {
     /// The index of the alternative.
     pub alternative: usize,
     /// For each part, the index of the candidate proof.
-    pub ways: Vec<usize>,
+    pub candidates: Vec<usize>,
 }
 
 impl ChosenAlternative {
     /// Chooses for each part of an alternative the first candidate proof with a selected obligation, or else
     /// the first one.
-    pub fn first_ways(
+    pub fn first_candidates(
         tree: &ProofTree,
         selection: &Selection,
         plan: &TheoremPlan,
         alternative: usize,
     ) -> Self {
         let parts = plan.alternatives.get(alternative).into_iter().flat_map(|chosen| &chosen.parts);
-        let first = |part: &Part| next_way(tree, selection, plan, part, 0).unwrap_or(0);
-        Self { alternative, ways: parts.map(first).collect() }
+        let first = |part: &Part| next_candidate(tree, selection, plan, part, 0).unwrap_or(0);
+        Self { alternative, candidates: parts.map(first).collect() }
     }
 }
 
 /// The first candidate proof of a part, starting at index `from`, that has a selected obligation.
-pub fn next_way(
+pub fn next_candidate(
     tree: &ProofTree,
     selection: &Selection,
     plan: &TheoremPlan,
@@ -175,7 +175,8 @@ pub fn next_way(
     from: usize,
 ) -> Option<usize> {
     let is_selected = |idx: &ObligationIdx| selection.selects(&tree.obligations[*idx].id, Some(&plan.name));
-    (from..part.candidates.len()).find(|way| part.candidates[*way].obligations.iter().any(is_selected))
+    (from..part.candidates.len())
+        .find(|candidate| part.candidates[*candidate].obligations.iter().any(is_selected))
 }
 
 /// The selected obligations of a theorem's chosen alternative. If only some of them are selected, the result
@@ -195,8 +196,8 @@ pub fn selected_obligations(
     let id = |obligation_idx: ObligationIdx| &tree.obligations[obligation_idx].id;
     let is_selected = |idx: &ObligationIdx| selection.selects(id(*idx), Some(&plan.name));
     let mut selected: BTreeSet<ObligationIdx> =
-        alternative.obligations_with(&chosen.ways).filter(is_selected).collect();
-    if alternative.obligations_with(&chosen.ways).all(|idx| selected.contains(&idx)) {
+        alternative.obligations_with(&chosen.candidates).filter(is_selected).collect();
+    if alternative.obligations_with(&chosen.candidates).all(|idx| selected.contains(&idx)) {
         return selected;
     }
     let in_alternatives: BTreeSet<ObligationIdx> =
@@ -256,7 +257,7 @@ pub fn selected_vacuity(decomposition: &Decomposition, selection: &Selection) ->
     let taken: LazyCell<BTreeSet<&str>, _> = LazyCell::new(|| {
         let is_taken = |(theorem_idx, plan): &(usize, &TheoremPlan)| {
             (0..plan.alternatives.len()).any(|alternative| {
-                let chosen = ChosenAlternative::first_ways(tree, selection, plan, alternative);
+                let chosen = ChosenAlternative::first_candidates(tree, selection, plan, alternative);
                 !selected_obligations(decomposition, selection, *theorem_idx, &chosen).is_empty()
             })
         };
@@ -377,7 +378,7 @@ impl VerdictBuilder<'_> {
         let selected = self.selected(theorem_idx);
         let chosen = &self.choice[theorem_idx];
         plan.alternatives.get(chosen.alternative).is_none_or(|alternative| {
-            alternative.obligations_with(&chosen.ways).all(|idx| selected.contains(&idx))
+            alternative.obligations_with(&chosen.candidates).all(|idx| selected.contains(&idx))
         })
     }
 
@@ -564,7 +565,7 @@ impl VerdictBuilder<'_> {
                     on.extend(self.names(claims));
                 }
             }
-            let standing = if tried.is_empty() && !self.selection.selects_theorem(&plan.name) {
+            let theorem_status = if tried.is_empty() && !self.selection.selects_theorem(&plan.name) {
                 TheoremStatus::NotSelected
             } else if plan.omitted {
                 TheoremStatus::Assumed
@@ -588,9 +589,9 @@ impl VerdictBuilder<'_> {
             let needed = self.needed(required);
             let uses = self.uses(&needed);
             theorems.push(TheoremVerdict {
-                status: standing,
+                status: theorem_status,
                 alternative: (!tried.is_empty()).then_some(self.choice[theorem_idx].alternative),
-                ways: self.choice[theorem_idx].ways.clone(),
+                candidates: self.choice[theorem_idx].candidates.clone(),
                 tried: tried.union(&needed).copied().collect(),
                 needed,
                 uses,

@@ -110,8 +110,8 @@ impl<'m> Names<'m> {
             return;
         }
         let inside = |position: usize| {
-            let (place, name) = named?;
-            let (first, rest) = place.split_first()?;
+            let (field_position, name) = named?;
+            let (first, rest) = field_position.split_first()?;
             (*first == position).then_some((rest, name))
         };
         match value {

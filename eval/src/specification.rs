@@ -30,10 +30,10 @@ pub struct InvarianceClaim {
 pub fn invariance_claim(module: &Module, fact: &Fact) -> Option<InvarianceClaim> {
     let statement = unfold_head(module, &fact.statement);
     let ExprKind::Implies(premise, conclusion) = &statement.kind else { return None };
-    let behaviour = parse_spec(module, premise)?;
+    let safety_spec = parse_spec(module, premise)?;
     let mut invariants = Vec::new();
     read_invariants(module, conclusion, &mut invariants)?;
-    Some(InvarianceClaim { spec: behaviour, invariants })
+    Some(InvarianceClaim { spec: safety_spec, invariants })
 }
 
 /// The main specification of a module: that of its last invariance or refinement theorem, or else `Spec`, or

@@ -5,19 +5,19 @@ use eval::explain::Explainer;
 use eval::instance::Choices;
 use eval::show::Names;
 
-use self::support::world;
+use self::support::build_fixture;
 
 #[path = "support/world.rs"]
 mod support;
 
 fn check(formula: &str, expected: &[&str]) {
-    let world = world(&[formula], Choices::default());
-    let evaluator = Evaluator::new(&world.module, &world.instance, Bounds::Strict);
-    let names = Names::new(&world.module, &world.instance);
-    let moment = Moment { now: Some(&world.states[0]), next: Some(&world.states[1]) };
-    let before = Moment { now: Some(&world.states[0]), next: Some(&world.states[0]) };
-    let explainer = Explainer::new(&world.module, &evaluator, &names).compared_with(before);
-    let lines = explainer.explain(&world.body(0), moment).lines();
+    let fixture = build_fixture(&[formula], Choices::default());
+    let evaluator = Evaluator::new(&fixture.module, &fixture.instance, Bounds::Strict);
+    let names = Names::new(&fixture.module, &fixture.instance);
+    let moment = Moment { now: Some(&fixture.states[0]), next: Some(&fixture.states[1]) };
+    let before = Moment { now: Some(&fixture.states[0]), next: Some(&fixture.states[0]) };
+    let explainer = Explainer::new(&fixture.module, &evaluator, &names).compared_with(before);
+    let lines = explainer.explain(&fixture.body(0), moment).lines();
     assert_eq!(lines, expected, "{formula}");
 }
 

@@ -15,11 +15,11 @@ use self::support::{World, world};
 mod support;
 
 /// The value of an expression, or the reason why it is stuck.
-fn shown(world: &World, bounds: Bounds, position: usize) -> String {
-    let evaluator = Evaluator::new(&world.module, &world.instance, bounds);
-    let moment = Moment { now: Some(&world.states[0]), next: Some(&world.states[1]) };
-    match evaluator.value(&world.body(position), moment) {
-        Ok(value) => Names::new(&world.module, &world.instance).value(&value),
+fn shown(fixture: &World, bounds: Bounds, position: usize) -> String {
+    let evaluator = Evaluator::new(&fixture.module, &fixture.instance, bounds);
+    let moment = Moment { now: Some(&fixture.states[0]), next: Some(&fixture.states[1]) };
+    match evaluator.value(&fixture.body(position), moment) {
+        Ok(value) => Names::new(&fixture.module, &fixture.instance).value(&value),
         Err(Stuck { reason: why, .. }) => match why {
             StuckReason::Infinite => "infinite",
             StuckReason::Unspecified => "unspecified",
@@ -33,10 +33,10 @@ fn shown(world: &World, bounds: Bounds, position: usize) -> String {
 
 fn check_with(bounds: Bounds, choices: Choices, table: &[(&str, &str)]) {
     let expressions: Vec<&str> = table.iter().map(|(expression, _)| *expression).collect();
-    let world = world(&expressions, choices);
+    let fixture = world(&expressions, choices);
     let mut wrong = Vec::new();
     for (position, (expression, expected)) in table.iter().enumerate() {
-        let found = shown(&world, bounds, position);
+        let found = shown(&fixture, bounds, position);
         if found != *expected {
             wrong.push(format!("{expression}\n  is {found}\n  not {expected}"));
         }
@@ -603,19 +603,20 @@ fn enabled_non_stuttering_steps() {
 
 #[test]
 fn enabled_without_states() {
-    let world = world(&["ENABLED (UNCHANGED x)", "ENABLED (x' = 3)", "ENABLED (x' = x)"], Choices::default());
-    let evaluator = Evaluator::new(&world.module, &world.instance, Bounds::Strict);
+    let fixture =
+        world(&["ENABLED (UNCHANGED x)", "ENABLED (x' = 3)", "ENABLED (x' = x)"], Choices::default());
+    let evaluator = Evaluator::new(&fixture.module, &fixture.instance, Bounds::Strict);
     let answers =
-        [0, 1, 2].map(|n| evaluator.formula(&world.body(n), Moment::default()).map_err(|e| e.reason));
+        [0, 1, 2].map(|n| evaluator.formula(&fixture.body(n), Moment::default()).map_err(|e| e.reason));
     assert_eq!(answers, [Err(StuckReason::NoState), Ok(true), Err(StuckReason::NoState)]);
 }
 
 #[test]
 fn enabled_with_bounded_integers() {
-    let world = world(&["ENABLED (\\E i \\in Nat : x' = i /\\ i < 0)"], Choices::default());
-    let evaluator = Evaluator::new(&world.module, &world.instance, Bounds::Bounded);
-    let moment = Moment { now: Some(&world.states[0]), next: None };
-    assert_eq!(evaluator.formula(&world.body(0), moment), Ok(false));
+    let fixture = world(&["ENABLED (\\E i \\in Nat : x' = i /\\ i < 0)"], Choices::default());
+    let evaluator = Evaluator::new(&fixture.module, &fixture.instance, Bounds::Bounded);
+    let moment = Moment { now: Some(&fixture.states[0]), next: None };
+    assert_eq!(evaluator.formula(&fixture.body(0), moment), Ok(false));
     assert_eq!(evaluator.bounded_at().len(), 1);
 }
 
@@ -629,12 +630,12 @@ fn bounded() {
         ("\\A k \\in Nat : k >= 0", "TRUE"),
     ];
     check_with(Bounds::Bounded, Choices::default(), &cases);
-    let world = world(&["\\A k \\in Nat : k * k # 50", "\\A k \\in Nat : k >= 0"], Choices::default());
-    let evaluator = Evaluator::new(&world.module, &world.instance, Bounds::Bounded);
-    assert_eq!(evaluator.formula(&world.body(1), Moment::default()), Ok(true));
+    let fixture = world(&["\\A k \\in Nat : k * k # 50", "\\A k \\in Nat : k >= 0"], Choices::default());
+    let evaluator = Evaluator::new(&fixture.module, &fixture.instance, Bounds::Bounded);
+    assert_eq!(evaluator.formula(&fixture.body(1), Moment::default()), Ok(true));
     assert_eq!(evaluator.bounded_at(), []);
-    assert_eq!(evaluator.formula(&world.body(0), Moment::default()), Ok(true));
-    assert_eq!(evaluator.bounded_at(), [world.body(0).span]);
+    assert_eq!(evaluator.formula(&fixture.body(0), Moment::default()), Ok(true));
+    assert_eq!(evaluator.bounded_at(), [fixture.body(0).span]);
 }
 
 #[test]

@@ -34,11 +34,13 @@ fn formula(random: &mut Random, depth: u64, n_bound: u64) -> (String, String) {
     let is_bound = n_bound == 0 || (depth > 0 && n_bound < 2 && random.below(2) == 0);
     if is_bound {
         let quantifier = random.pick(&["\\A", "\\E"]);
-        let (least, beside, extra) = (random.below(4), random.below(3), random.below(5));
+        let (least, fixed_component, extra) = (random.below(4), random.below(3), random.below(5));
         let (body, plain) = formula(random, depth.saturating_sub(1), n_bound + 1);
         let i = n_bound;
-        let family =
-            format!("{{<<k, {beside}>> : k \\in Nat \\ 0 .. {}}}", i64::try_from(least).expect("few") - 1);
+        let family = format!(
+            "{{<<k, {fixed_component}>> : k \\in Nat \\ 0 .. {}}}",
+            i64::try_from(least).expect("few") - 1
+        );
         let numbers = format!("k{i} \\in Nat \\ 0 .. {}", i64::try_from(least).expect("few") - 1);
         // A pair that is in no family, or just below the lower bound of one.
         let other = (i64::try_from(extra).expect("few") - 1, random.below(3));
@@ -46,7 +48,7 @@ fn formula(random: &mut Random, depth: u64, n_bound: u64) -> (String, String) {
         let here =
             format!("({quantifier} p{i} \\in {family} \\cup {{<<{}, {}>>}} : {body})", other.0, other.1);
         let there = format!(
-            "(({quantifier} {numbers} : LET t{i} == {beside} IN {plain}) {junction} \
+            "(({quantifier} {numbers} : LET t{i} == {fixed_component} IN {plain}) {junction} \
              (LET k{i} == {} t{i} == {} IN {plain}))",
             other.0, other.1
         );
@@ -85,9 +87,9 @@ fn families_are_quantified_over_like_numbers() {
     let mut random = Random(1);
     let pairs: Vec<(String, String)> = (0..400).map(|_| formula(&mut random, 3, 0)).collect();
     let texts: Vec<&str> = pairs.iter().flat_map(|(a, b)| [a.as_str(), b.as_str()]).collect();
-    let world = world(&texts, Choices::default());
-    let evaluator = Evaluator::new(&world.module, &world.instance, Bounds::Strict);
-    let truth = |position: usize| evaluator.formula(&world.body(position), Moment::default());
+    let fixture = world(&texts, Choices::default());
+    let evaluator = Evaluator::new(&fixture.module, &fixture.instance, Bounds::Strict);
+    let truth = |position: usize| evaluator.formula(&fixture.body(position), Moment::default());
     let (mut n_true, mut n_false) = (0, 0);
     for (position, (here, there)) in pairs.iter().enumerate() {
         let (a, b) = (truth(2 * position), truth(2 * position + 1));
@@ -103,11 +105,11 @@ fn families_are_quantified_over_like_numbers() {
 }
 
 /// The state with the value of an expression for `msgs`.
-fn with_messages(world: &World, position: usize) -> State {
-    let evaluator = Evaluator::new(&world.module, &world.instance, Bounds::Strict);
-    let messages = evaluator.value(&world.body(position), Moment::default()).expect("a value");
+fn with_messages(fixture: &World, position: usize) -> State {
+    let evaluator = Evaluator::new(&fixture.module, &fixture.instance, Bounds::Strict);
+    let messages = evaluator.value(&fixture.body(position), Moment::default()).expect("a value");
     let mut state = IdVec::new();
-    for (symbol, value) in world.module.variables.iter().zip(&*world.states[0]) {
+    for (symbol, value) in fixture.module.variables.iter().zip(&*fixture.states[0]) {
         state.push(if symbol.name == "msgs" { messages.clone() } else { value.clone() });
     }
     Arc::new(state)
@@ -134,17 +136,17 @@ fn variables_hold_families() {
         "UNCHANGED msgs".to_owned(),
     ];
     let texts: Vec<&str> = texts.iter().map(String::as_str).collect();
-    let world = world(&texts, Choices::default());
-    let infinite = with_messages(&world, 0);
+    let fixture = world(&texts, Choices::default());
+    let infinite = with_messages(&fixture, 0);
     // One evaluator is shared, to check that its caches do not mix up finite and infinite states.
-    let evaluator = Evaluator::new(&world.module, &world.instance, Bounds::Strict);
+    let evaluator = Evaluator::new(&fixture.module, &fixture.instance, Bounds::Strict);
     let value = |position: usize, state: &State| {
-        evaluator.value(&world.body(position), Moment { now: Some(state), next: Some(&infinite) })
+        evaluator.value(&fixture.body(position), Moment { now: Some(state), next: Some(&infinite) })
     };
     let truth = |truth: bool| Ok(Value::Bool(truth));
     let why = |value: Result<Value, Stuck>| value.map_err(|stuck| stuck.reason);
     for _ in 0..2 {
-        let finite = |position| why(value(position, &world.states[0]));
+        let finite = |position| why(value(position, &fixture.states[0]));
         let lasting = |position| why(value(position, &infinite));
         assert_eq!((finite(1), lasting(1)), (truth(false), truth(true)));
         assert_eq!((finite(2), lasting(2)), (truth(false), truth(false)));

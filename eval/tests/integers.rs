@@ -526,12 +526,12 @@ fn compare(seed: u64, n_formulas: usize, size: u32) -> (usize, Vec<String>) {
     let formulas: Vec<Formula> = (0..n_formulas).map(|_| maker.quantified(size)).collect();
     let texts: Vec<String> = formulas.iter().map(formula_text).collect();
     let expressions: Vec<&str> = texts.iter().map(String::as_str).collect();
-    let world = world(&expressions, Choices::default());
-    let evaluator = Evaluator::new(&world.module, &world.instance, Bounds::Strict);
-    let moment = Moment { now: Some(&world.states[0]), next: Some(&world.states[1]) };
+    let fixture = world(&expressions, Choices::default());
+    let evaluator = Evaluator::new(&fixture.module, &fixture.instance, Bounds::Strict);
+    let moment = Moment { now: Some(&fixture.states[0]), next: Some(&fixture.states[1]) };
     let (mut n_compared, mut wrong) = (0, Vec::new());
     for (position, formula) in formulas.iter().enumerate() {
-        let Ok(found) = evaluator.formula(&world.body(position), moment) else { continue };
+        let Ok(found) = evaluator.formula(&fixture.body(position), moment) else { continue };
         let mut plain = Plain { names: vec![0; maker.n_names], depth: 0, n_steps: 0 };
         let expected = plain.formula(formula);
         if expected == Err(Open::Unknown) {

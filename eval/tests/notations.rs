@@ -7,7 +7,7 @@
 use eval::evaluate::{Bounds, Evaluator, Moment};
 use eval::instance::Choices;
 
-use self::support::world;
+use self::support::build_fixture;
 
 #[path = "support/world.rs"]
 mod support;
@@ -194,10 +194,10 @@ fn compare(seed: u64, n_formulas: usize, size: u32) -> (usize, Vec<String>) {
     let mut maker = Maker { state: seed.wrapping_mul(0x9e37_79b9_7f4a_7c15) + 1, n_names: 0 };
     let formulas: Vec<Both> = (0..n_formulas).map(|_| maker.formula(size)).collect();
     let expressions: Vec<&str> = formulas.iter().flatten().map(String::as_str).collect();
-    let world = world(&expressions, Choices::default());
-    let evaluator = Evaluator::new(&world.module, &world.instance, Bounds::Strict);
-    let moment = Moment { now: Some(&world.states[0]), next: Some(&world.states[1]) };
-    let answer = |position: usize| evaluator.formula(&world.body(position), moment).ok();
+    let fixture = build_fixture(&expressions, Choices::default());
+    let evaluator = Evaluator::new(&fixture.module, &fixture.instance, Bounds::Strict);
+    let moment = Moment { now: Some(&fixture.states[0]), next: Some(&fixture.states[1]) };
+    let answer = |position: usize| evaluator.formula(&fixture.body(position), moment).ok();
     let (mut n_both, mut wrong) = (0, Vec::new());
     for (position, [a, b]) in formulas.iter().enumerate() {
         let (Some(plain), Some(described)) = (answer(2 * position), answer(2 * position + 1)) else {

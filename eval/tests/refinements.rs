@@ -45,12 +45,12 @@ THEOREM Formula == x >= 0
 ====
 ";
 
-struct World {
+struct RefinementFixture {
     module: Module,
     instance: Instance,
 }
 
-impl World {
+impl RefinementFixture {
     fn new() -> Self {
         let mut sources = SourceMap::default();
         let mut standard = |text: &&str| {
@@ -135,23 +135,26 @@ fn state(pair: (i64, i64)) -> State {
 
 #[test]
 fn the_form_of_a_refinement() {
-    let world = World::new();
+    let fixture = RefinementFixture::new();
     for theorem in ["Refines", "Outside", "Inside"] {
-        let found = specification::refinement(&world.module, world.fact(theorem)).expect(theorem);
+        let found = specification::refinement(&fixture.module, fixture.fact(theorem)).expect(theorem);
         assert_eq!((found.spec.init.len(), found.spec.next.len()), (1, 1), "{theorem}");
-        assert!(specification::invariance_claim(&world.module, world.fact(theorem)).is_none(), "{theorem}");
+        assert!(
+            specification::invariance_claim(&fixture.module, fixture.fact(theorem)).is_none(),
+            "{theorem}"
+        );
     }
-    assert!(specification::refinement(&world.module, world.fact("Formula")).is_none());
-    assert!(specification::specification(&world.module, world.fact("Formula")).is_none());
+    assert!(specification::refinement(&fixture.module, fixture.fact("Formula")).is_none());
+    assert!(specification::specification(&fixture.module, fixture.fact("Formula")).is_none());
     for theorem in ["Low", "Refines", "Outside"] {
-        assert!(specification::specification(&world.module, world.fact(theorem)).is_some(), "{theorem}");
+        assert!(specification::specification(&fixture.module, fixture.fact(theorem)).is_some(), "{theorem}");
     }
 }
 
 #[test]
 fn the_initial_state_part_of_a_refinement() {
-    let world = World::new();
-    let seen = |theorem, x| world.seen(theorem, TemporalPart::InitialState, [(x, 0), (9, 9)]);
+    let fixture = RefinementFixture::new();
+    let seen = |theorem, x| fixture.seen(theorem, TemporalPart::InitialState, [(x, 0), (9, 9)]);
     assert_eq!(seen("Refines", 0), Ok(true));
     assert_eq!(seen("Refines", 1), Ok(false));
     for theorem in ["Outside", "Inside"] {
@@ -161,8 +164,8 @@ fn the_initial_state_part_of_a_refinement() {
 
 #[test]
 fn the_step_part_of_a_refinement() {
-    let world = World::new();
-    let seen = |theorem, before, after| world.seen(theorem, TemporalPart::Step, [before, after]);
+    let fixture = RefinementFixture::new();
+    let seen = |theorem, before, after| fixture.seen(theorem, TemporalPart::Step, [before, after]);
     assert_eq!(seen("Refines", (0, 0), (1, 0)), Ok(true));
     assert_eq!(seen("Refines", (2, 0), (0, 1)), Ok(true));
     // The step is a stuttering step of the abstract specification.
@@ -177,19 +180,19 @@ fn the_step_part_of_a_refinement() {
 
 #[test]
 fn other_temporal_formulas_are_stuck() {
-    let world = World::new();
+    let fixture = RefinementFixture::new();
     for view in [TemporalPart::InitialState, TemporalPart::Step] {
-        let found = world.seen("Low", view, [(0, 0), (1, 0)]);
+        let found = fixture.seen("Low", view, [(0, 0), (1, 0)]);
         assert!(matches!(found, Err(Stuck { reason: StuckReason::Temporal, .. })), "{found:?}");
     }
 }
 
 #[test]
 fn the_image_of_a_step() {
-    let world = World::new();
-    assert!(world.image("Refines", [(0, 0), (1, 0)]).is_none());
-    assert!(world.image("Refines", [(5, 0), (5, 1)]).is_none());
-    let found = world.image("Refines", [(2, 0), (1, 1)]).expect("no abstract step");
+    let fixture = RefinementFixture::new();
+    assert!(fixture.image("Refines", [(0, 0), (1, 0)]).is_none());
+    assert!(fixture.image("Refines", [(5, 0), (5, 1)]).is_none());
+    let found = fixture.image("Refines", [(2, 0), (1, 1)]).expect("no abstract step");
     assert!(found.parameters.is_empty());
     let [watched] = found.components.as_slice() else { panic!("{:?}", found.components) };
     assert_eq!((&watched.before, &watched.after), (&Some(Value::Int(2)), &Some(Value::Int(1))));
@@ -203,9 +206,9 @@ fn the_image_of_a_step() {
 
 #[test]
 fn the_image_under_one_of_many_mappings() {
-    let world = World::new();
+    let fixture = RefinementFixture::new();
     // With 0 the abstract step is from 2 to 3; with 1 it is from 3 to 4, which is not allowed.
-    let found = world.image("Inside", [(2, 0), (3, 0)]).expect("no abstract step");
+    let found = fixture.image("Inside", [(2, 0), (3, 0)]).expect("no abstract step");
     let values: Vec<&Value> = found.parameters.iter().map(|(_, value)| value).collect();
     assert_eq!(values, [&Value::Int(1)]);
     assert_eq!(found.components[0].after, Some(Value::Int(4)));
@@ -213,8 +216,8 @@ fn the_image_under_one_of_many_mappings() {
 
 #[test]
 fn states_that_refute_a_refinement() {
-    let world = World::new();
-    let step = |theorem, before, after| world.replay(theorem, Subject::Simulation, before, Some(after));
+    let fixture = RefinementFixture::new();
+    let step = |theorem, before, after| fixture.replay(theorem, Subject::Simulation, before, Some(after));
     assert_eq!(step("Refines", (3, 0), (0, 0)), "confirmed");
     assert_eq!(step("Outside", (2, 0), (3, 0)), "confirmed");
     assert_eq!(step("Refines", (0, 0), (1, 0)), "claim");
@@ -222,7 +225,7 @@ fn states_that_refute_a_refinement() {
     // `Low` is assumed before the step, and the step must satisfy the specification.
     assert_eq!(step("Refines", (3, -1), (0, 0)), "before");
     assert_eq!(step("Refines", (3, 0), (10, 0)), "step");
-    let first = |theorem, state| world.replay(theorem, Subject::Initiation, state, None);
+    let first = |theorem, state| fixture.replay(theorem, Subject::Initiation, state, None);
     assert_eq!(first("Refines", (0, 0)), "claim");
     assert_eq!(first("Refines", (1, 0)), "before");
     assert_eq!(first("Inside", (0, 0)), "confirmed");

@@ -55,13 +55,13 @@ fn small(body: &str) -> Module {
 }
 
 /// A module, its specification, and its first instance.
-struct World {
+struct SearchFixture {
     module: Module,
-    behaviour: SafetySpec,
+    spec: SafetySpec,
     instance: Instance,
 }
 
-impl World {
+impl SearchFixture {
     fn new(module: Module, size: impl Fn(&str) -> u32, integers: std::ops::RangeInclusive<i64>) -> Self {
         let behaviour = specification::main_spec(&module).expect("a behaviour");
         let mut sizes = Sizes::all(&module, 2, integers);
@@ -69,7 +69,7 @@ impl World {
             sizes.members[sort] = size(name);
         }
         let instance = instances(&module, &sizes).next().expect("an instance").instance;
-        Self { module, behaviour, instance }
+        Self { module, spec: behaviour, instance }
     }
 
     fn small(body: &str) -> Self {
@@ -77,10 +77,10 @@ impl World {
     }
 
     fn symmetry(&self) -> Symmetry {
-        let predicates = default_predicates(&self.module, &self.behaviour);
-        let actions = self.behaviour.next.iter().map(|(action, _)| action);
+        let predicates = default_predicates(&self.module, &self.spec);
+        let actions = self.spec.next.iter().map(|(action, _)| action);
         let formulas: Vec<_> = self
-            .behaviour
+            .spec
             .init
             .iter()
             .chain(actions)
@@ -90,15 +90,15 @@ impl World {
     }
 
     fn search(&self, symmetry: &Symmetry, n_threads: usize) -> SearchResult {
-        let steps = SpecPlan::new(&self.module, &self.behaviour);
-        let predicates = default_predicates(&self.module, &self.behaviour);
+        let steps = SpecPlan::new(&self.module, &self.spec);
+        let predicates = default_predicates(&self.module, &self.spec);
         let task = SearchTask { steps: &steps, instance: &self.instance, predicates: &predicates };
         search(task, symmetry, LIMITS, n_threads)
     }
 
     /// The next states of the only initial state, as text, with the steps to them.
     fn steps(&self) -> Result<Vec<String>, SuccessorError> {
-        let steps = SpecPlan::new(&self.module, &self.behaviour);
+        let steps = SpecPlan::new(&self.module, &self.spec);
         let stepper = Stepper::new(&steps, &self.instance);
         let initial = stepper.initial()?;
         assert_eq!(initial.len(), 1, "{initial:?}");
@@ -138,7 +138,7 @@ fn steps(next: &str) -> Result<Vec<String>, SuccessorError> {
     let text = format!(
         "VARIABLES x, y\nInit == x = 0 /\\ y = 0\n{next}\nTHEOREM Init /\\ [][Next]_<<x, y>> => [](x \\in Int /\\ y \\in Int)"
     );
-    World::small(&text).steps()
+    SearchFixture::small(&text).steps()
 }
 
 #[test]
@@ -219,12 +219,12 @@ fn an_unassigned_variable_is_an_error_with_a_location() {
         ("Next == UNCHANGED x", "y", false),
     ];
     for (next, variable, is_read) in table {
-        let world = World::small(&format!(
+        let fixture = SearchFixture::small(&format!(
             "VARIABLES x, y\nInit == x = 0 /\\ y = 0\n{next}\nTHEOREM Init /\\ [][Next]_<<x, y>> => [](x + y >= 0)"
         ));
-        match world.steps() {
+        match fixture.steps() {
             Err(SuccessorError::NotAssigned { variable: found, read_at, .. }) => {
-                assert_eq!(world.module.variables[found].name, variable, "{next}");
+                assert_eq!(fixture.module.variables[found].name, variable, "{next}");
                 assert_eq!(read_at.is_some(), is_read, "{next}");
             }
             other => panic!("{next}\n{other:?}"),
@@ -234,10 +234,10 @@ fn an_unassigned_variable_is_an_error_with_a_location() {
 
 #[test]
 fn a_subscript_that_leaves_variables_out_lets_them_change_in_any_way() {
-    let world = World::small(
+    let fixture = SearchFixture::small(
         "VARIABLES x, y\nInit == x = 0 /\\ y = 0\nNext == x' = 1 - x /\\ y' = y\nTHEOREM Init /\\ [][Next]_x => [](x + y >= 0)",
     );
-    assert!(matches!(world.steps(), Err(SuccessorError::NotAssigned { .. })));
+    assert!(matches!(fixture.steps(), Err(SuccessorError::NotAssigned { .. })));
 }
 
 #[test]
@@ -271,17 +271,17 @@ fn enabled_works_in_actions_and_state_predicates() {
         assert_eq!(found, *expected, "{next}");
     }
     let found = |bound: u32, invariant: &str| {
-        let world = World::small(&format!(
+        let fixture = SearchFixture::small(&format!(
             "VARIABLE x\nInit == x = 0\nNext == x < {bound} /\\ x' = x + 1\n\
              THEOREM Init /\\ [][Next]_x => []({invariant})"
         ));
-        let found = world.search(&world.symmetry(), 1);
+        let found = fixture.search(&fixture.symmetry(), 1);
         match found.end {
             SearchEnd::Violated { predicate, trace } => {
-                let predicates = default_predicates(&world.module, &world.behaviour);
-                let steps = SpecPlan::new(&world.module, &world.behaviour);
-                let task = SearchTask { steps: &steps, instance: &world.instance, predicates: &predicates };
-                let confirmation = confirm_trace(task, &world.behaviour, &trace, &predicates[predicate]);
+                let predicates = default_predicates(&fixture.module, &fixture.spec);
+                let steps = SpecPlan::new(&fixture.module, &fixture.spec);
+                let task = SearchTask { steps: &steps, instance: &fixture.instance, predicates: &predicates };
+                let confirmation = confirm_trace(task, &fixture.spec, &trace, &predicates[predicate]);
                 assert_eq!(confirmation, Confirmation::Confirmed, "{invariant}");
                 Some(trace.states.len())
             }
@@ -298,21 +298,21 @@ fn enabled_works_in_actions_and_state_predicates() {
 
 #[test]
 fn a_counterexample_to_enabled_is_replayed() {
-    let world = World::small(
+    let fixture = SearchFixture::small(
         "VARIABLE x\nInit == x = 0\nNext == x < 2 /\\ x' = x + 1\nInv == ENABLED Next\n\
          THEOREM Init /\\ [][Next]_x => []Inv\nTHEOREM Init /\\ [][Next]_x => [](x < 2)\nTHEOREM Init /\\ [][Next]_x => [](x < 3)",
     );
     // `ENABLED` cannot be proved, so it is not assumed when other theorems are refuted.
-    assert_eq!(earlier_invariants(&world.module, 2, &world.behaviour).len(), 1);
+    assert_eq!(earlier_invariants(&fixture.module, 2, &fixture.spec).len(), 1);
     let replay_of = |before: i64, after: i64| {
         let state = |x: i64| {
             let mut state = IdVec::new();
             state.push(Value::Int(x));
             Some(Arc::new(state))
         };
-        let instance = world.instance.clone();
+        let instance = fixture.instance.clone();
         let counterexample = Counterexample { instance, before: state(before), after: state(after) };
-        replay(&world.module, 0, Subject::Consecution, &counterexample)
+        replay(&fixture.module, 0, Subject::Consecution, &counterexample)
     };
     assert!(matches!(replay_of(1, 2), Replay::Confirmed { .. }));
     assert!(matches!(replay_of(0, 1), Replay::Rejected { part: FormulaRole::Claim, .. }));
@@ -330,12 +330,12 @@ fn undefined_expressions_are_reported() {
 
 #[test]
 fn initial_states_come_from_the_initial_predicate() {
-    let world = World::small(
+    let fixture = SearchFixture::small(
         "VARIABLES x, f\nTypeOK == x \\in 0..2 /\\ f \\in [{1, 2} -> BOOLEAN]\nInit == TypeOK /\\ x # 1 /\\ (f[1] \\/ x = 2)\n\
          Next == UNCHANGED <<x, f>>\nTHEOREM Init /\\ [][Next]_<<x, f>> => []TypeOK",
     );
-    let steps = SpecPlan::new(&world.module, &world.behaviour);
-    let stepper = Stepper::new(&steps, &world.instance);
+    let steps = SpecPlan::new(&fixture.module, &fixture.spec);
+    let stepper = Stepper::new(&steps, &fixture.instance);
     assert_eq!(stepper.initial().unwrap().len(), 6);
     assert_eq!(stepper.bounded_at(), BTreeSet::<Span>::new());
 }
@@ -358,29 +358,29 @@ THEOREM Typing == Init /\\ [][Next]_vars => []TypeOK
 
 #[test]
 fn die_hard_has_sixteen_states_and_a_shortest_solution_of_six_steps() {
-    let world = World::small(DIE_HARD);
+    let fixture = SearchFixture::small(DIE_HARD);
     for n_threads in [1, 2, 3] {
-        let found = world.search(&Symmetry::none(), n_threads);
+        let found = fixture.search(&Symmetry::none(), n_threads);
         assert!(matches!(found.end, SearchEnd::Exhausted), "{:?}", found.end);
         assert_eq!((found.states, found.transitions, found.deadlock.is_none()), (16, 96, true));
     }
-    let world = World::small(&format!("{DIE_HARD}\nTHEOREM Init /\\ [][Next]_vars => [](big # 4)"));
-    let found = world.search(&Symmetry::none(), 2);
+    let fixture = SearchFixture::small(&format!("{DIE_HARD}\nTHEOREM Init /\\ [][Next]_vars => [](big # 4)"));
+    let found = fixture.search(&Symmetry::none(), 2);
     let SearchEnd::Violated { predicate, trace } = found.end else { panic!("{:?}", found.end) };
     assert_eq!(trace.labels.len(), 6);
-    assert_confirmed(&world, &trace, predicate);
+    assert_confirmed(&fixture, &trace, predicate);
 }
 
 /// The strict evaluator confirms a trace, and rejects it if its states are out of order.
-fn assert_confirmed(world: &World, trace: &Trace, predicate: usize) {
-    let steps = SpecPlan::new(&world.module, &world.behaviour);
-    let predicates = default_predicates(&world.module, &world.behaviour);
-    let task = SearchTask { steps: &steps, instance: &world.instance, predicates: &predicates };
-    let confirmed = confirm_trace(task, &world.behaviour, trace, &predicates[predicate]);
+fn assert_confirmed(fixture: &SearchFixture, trace: &Trace, predicate: usize) {
+    let steps = SpecPlan::new(&fixture.module, &fixture.spec);
+    let predicates = default_predicates(&fixture.module, &fixture.spec);
+    let task = SearchTask { steps: &steps, instance: &fixture.instance, predicates: &predicates };
+    let confirmed = confirm_trace(task, &fixture.spec, trace, &predicates[predicate]);
     assert_eq!(confirmed, Confirmation::Confirmed);
     let mut shuffled = trace.clone();
     shuffled.states.reverse();
-    let denied = confirm_trace(task, &world.behaviour, &shuffled, &predicates[predicate]);
+    let denied = confirm_trace(task, &fixture.spec, &shuffled, &predicates[predicate]);
     assert!(matches!(denied, Confirmation::Rejected(_)), "{denied:?}");
 }
 
@@ -443,12 +443,12 @@ THEOREM Invariance == Init /\ [][Next]_vars => [](TypeOK /\ Consistent)
 #[test]
 fn two_phase_commit_has_the_states_that_are_known() {
     // TLC finds 288 distinct states for three resource managers, and 80 up to symmetry.
-    let world = World::new(small(TWO_PHASE), |_| 3, 0..=2);
-    let all = world.search(&Symmetry::none(), 2);
+    let fixture = SearchFixture::new(small(TWO_PHASE), |_| 3, 0..=2);
+    let all = fixture.search(&Symmetry::none(), 2);
     assert!(matches!(all.end, SearchEnd::Exhausted), "{:?}", all.end);
     assert_eq!((all.states, all.transitions), (288, 1145));
-    let symmetry = world.symmetry();
-    let reduced = world.search(&symmetry, 2);
+    let symmetry = fixture.symmetry();
+    let reduced = fixture.search(&symmetry, 2);
     assert!(matches!(reduced.end, SearchEnd::Exhausted), "{:?}", reduced.end);
     assert_eq!((reduced.permutations, reduced.states, reduced.depth), (6, 80, all.depth));
     let bounded: Vec<Span> = all.bounded.into_iter().collect();
@@ -458,16 +458,17 @@ fn two_phase_commit_has_the_states_that_are_known() {
 #[test]
 fn symmetry_keeps_verdicts_and_the_length_of_traces() {
     let claim = r#"THEOREM Wrong == Init /\ [][Next]_vars => [](\A r \in RM : rmState[r] # "committed")"#;
-    let world = World::new(small(&format!("{TWO_PHASE}\n{claim}")), |_| 3, 0..=2);
-    let [plain, reduced] = [Symmetry::none(), world.symmetry()].map(|symmetry| world.search(&symmetry, 2));
+    let fixture = SearchFixture::new(small(&format!("{TWO_PHASE}\n{claim}")), |_| 3, 0..=2);
+    let [plain, reduced] =
+        [Symmetry::none(), fixture.symmetry()].map(|symmetry| fixture.search(&symmetry, 2));
     let (SearchEnd::Violated { trace, predicate }, SearchEnd::Violated { trace: other, predicate: same }) =
         (plain.end, reduced.end)
     else {
         panic!("violated in both")
     };
     assert_eq!((trace.labels.len(), predicate), (other.labels.len(), same));
-    assert_confirmed(&world, &trace, predicate);
-    assert_confirmed(&world, &other, predicate);
+    assert_confirmed(&fixture, &trace, predicate);
+    assert_confirmed(&fixture, &other, predicate);
 }
 
 #[test]
@@ -479,17 +480,17 @@ fn a_choose_that_can_tell_elements_apart_ends_symmetry() {
              THEOREM Init /\\ [][Next]_seen => [](seen \\subseteq Nodes)"
         )
     };
-    let chosen = World::small(&text("CHOOSE n \\in Nodes : TRUE"));
+    let chosen = SearchFixture::small(&text("CHOOSE n \\in Nodes : TRUE"));
     let symmetry = chosen.symmetry();
     assert_eq!((symmetry.permutations().len(), symmetry.chosen.len()), (1, 1));
     // A constant is fixed; the two others may be exchanged.
-    let constant = World::small(&text("First"));
+    let constant = SearchFixture::small(&text("First"));
     let symmetry = constant.symmetry();
     assert_eq!((symmetry.permutations().len(), symmetry.chosen.len()), (2, 0));
     assert_eq!(constant.search(&symmetry, 1).states, 3);
     assert_eq!(constant.search(&Symmetry::none(), 1).states, 4);
     // The missing arm of a CASE chooses nothing.
-    let queue = World::small(
+    let queue = SearchFixture::small(
         "CONSTANT Nodes\nVARIABLES q\nInit == q = <<>>\nNext == \\/ q # <<>> /\\ q' = Tail(q)\n        \\/ Len(q) < 2 /\\ \\E n \\in Nodes : q' = Append(q, n)\n\
          THEOREM Init /\\ [][Next]_q => [](q \\in Seq(Nodes))",
     );
@@ -497,7 +498,7 @@ fn a_choose_that_can_tell_elements_apart_ends_symmetry() {
     assert_eq!((symmetry.permutations().len(), symmetry.chosen.len()), (6, 0));
     assert_eq!((queue.search(&symmetry, 1).states, queue.search(&Symmetry::none(), 1).states), (4, 13));
     // Choosing a number cannot distinguish nodes.
-    let number = World::small(
+    let number = SearchFixture::small(
         "CONSTANT Nodes\nVARIABLES seen, n\nInit == seen = {} /\\ n = 0\nLargest(S) == CHOOSE k \\in S : \\A l \\in S : l =< k\n\
          Next == \\E x \\in Nodes : seen' = seen \\cup {x} /\\ n' = Largest({n, 1})\n\
          THEOREM Init /\\ [][Next]_<<seen, n>> => [](seen \\subseteq Nodes /\\ n \\in Int)",
@@ -507,18 +508,18 @@ fn a_choose_that_can_tell_elements_apart_ends_symmetry() {
 
 #[test]
 fn limits_and_deadlocks_are_reported() {
-    let world = World::small(
+    let fixture = SearchFixture::small(
         "VARIABLE x\nInit == x = 0\nNext == x < 9 /\\ x' = x + 1\nTHEOREM Init /\\ [][Next]_x => [](x < 20)",
     );
-    let found = world.search(&Symmetry::none(), 2);
+    let found = fixture.search(&Symmetry::none(), 2);
     assert_eq!((found.states, found.depth), (10, 9));
     assert_eq!(found.deadlock.expect("a deadlock").labels.len(), 9);
-    let world = World::small(
+    let fixture = SearchFixture::small(
         "VARIABLE x\nInit == x = 0\nNext == x' = x + 1\nTHEOREM Init /\\ [][Next]_x => [](x >= 0)",
     );
-    let steps = SpecPlan::new(&world.module, &world.behaviour);
-    let predicates = default_predicates(&world.module, &world.behaviour);
-    let task = SearchTask { steps: &steps, instance: &world.instance, predicates: &predicates };
+    let steps = SpecPlan::new(&fixture.module, &fixture.spec);
+    let predicates = default_predicates(&fixture.module, &fixture.spec);
+    let task = SearchTask { steps: &steps, instance: &fixture.instance, predicates: &predicates };
     for (limits, limit, states) in [
         (Limits { depth: 3, ..LIMITS }, Limit::Depth, Some(4)),
         (Limits { states: 5, ..LIMITS }, Limit::States, Some(5)),
@@ -533,25 +534,25 @@ fn limits_and_deadlocks_are_reported() {
 
 #[test]
 fn bounded_integers_cause_no_spurious_violation() {
-    let world = World::small(
+    let fixture = SearchFixture::small(
         "VARIABLE x\nInit == x = 0\nNext == x < 9 /\\ x' = x + 1\n\
          THEOREM Init /\\ [][Next]_x => [](\\E n \\in Nat : n > x)",
     );
-    let found = world.search(&Symmetry::none(), 1);
+    let found = fixture.search(&Symmetry::none(), 1);
     assert!(!matches!(found.end, SearchEnd::Violated { .. }), "{:?}", found.end);
 }
 
 #[test]
 fn reachable_states_are_found_within_their_distance() {
-    let world = World::new(small(TWO_PHASE), |_| 2, 0..=2);
-    let steps = SpecPlan::new(&world.module, &world.behaviour);
-    let mut generator = Generator::new(SearchTask::unchecked(&steps, &world.instance), &Symmetry::none());
+    let fixture = SearchFixture::new(small(TWO_PHASE), |_| 2, 0..=2);
+    let steps = SpecPlan::new(&fixture.module, &fixture.spec);
+    let mut generator = Generator::new(SearchTask::unchecked(&steps, &fixture.instance), &Symmetry::none());
     let mut state = generator.successors(None, &|| false).unwrap().remove(0);
     for _ in 0..3 {
         state = generator.successors(Some(&state), &|| false).unwrap().remove(0);
     }
     let reach = |depth| {
-        search_reachability(&world.module, &world.behaviour, &world.instance, &state, depth, &|_| false)
+        search_reachability(&fixture.module, &fixture.spec, &fixture.instance, &state, depth, &|_| false)
     };
     assert!(matches!(reach(9), Reachability::Reached { steps } if steps <= 3), "{:?}", reach(9));
     assert!(matches!(reach(0), Reachability::NotWithin { steps: 0, is_all: false, .. }));
@@ -559,21 +560,21 @@ fn reachable_states_are_found_within_their_distance() {
     let values = Arc::make_mut(&mut unreachable);
     values[lang::ids::Id::from_index(1)] = Value::Str("committed".into());
     let reach =
-        search_reachability(&world.module, &world.behaviour, &world.instance, &unreachable, 99, &|_| false);
+        search_reachability(&fixture.module, &fixture.spec, &fixture.instance, &unreachable, 99, &|_| false);
     assert!(matches!(reach, Reachability::NotWithin { is_all: true, .. }), "{reach:?}");
     let reach =
-        search_reachability(&world.module, &world.behaviour, &world.instance, &unreachable, 99, &|_| true);
+        search_reachability(&fixture.module, &fixture.spec, &fixture.instance, &unreachable, 99, &|_| true);
     assert!(matches!(reach, Reachability::GaveUp { .. }), "{reach:?}");
 }
 
 #[test]
 fn bounded_integers_cause_no_spurious_reachability() {
-    let world = World::small(
+    let fixture = SearchFixture::small(
         "VARIABLE x\nInit == x = 0\nNext == ~ (\\E n \\in Nat : n > x + 5) /\\ x' = 1\nTHEOREM Init /\\ [][Next]_x => [](x \\in Nat)",
     );
     let mut state = eval::value::State::default();
     Arc::make_mut(&mut state).push(Value::Int(1));
-    let reach = search_reachability(&world.module, &world.behaviour, &world.instance, &state, 9, &|_| false);
+    let reach = search_reachability(&fixture.module, &fixture.spec, &fixture.instance, &state, 9, &|_| false);
     assert!(!matches!(reach, Reachability::Reached { .. }), "{reach:?}");
 }
 
@@ -623,8 +624,8 @@ fn instances_satisfy_the_assumptions() {
 
 #[test]
 fn predicates_are_conjuncts_with_names() {
-    let world = World::new(small(TWO_PHASE), |_| 2, 0..=2);
-    let names: Vec<String> = default_predicates(&world.module, &world.behaviour)
+    let fixture = SearchFixture::new(small(TWO_PHASE), |_| 2, 0..=2);
+    let names: Vec<String> = default_predicates(&fixture.module, &fixture.spec)
         .into_iter()
         .map(|Predicate { name, .. }| name)
         .collect();
@@ -634,11 +635,11 @@ fn predicates_are_conjuncts_with_names() {
 /// A uniform random walk reaches 20 once in a million times.
 #[test]
 fn a_swarm_gets_past_an_action_that_undoes_all() {
-    let world = World::small(
+    let fixture = SearchFixture::small(
         "VARIABLE x\nInit == x = 0\nUp == x < 20 /\\ x' = x + 1\nReset == x' = 0\nNext == Up \\/ Reset",
     );
-    let steps = SpecPlan::new(&world.module, &world.behaviour);
-    let mut swarm = Swarm::new(SearchTask::unchecked(&steps, &world.instance), 0);
+    let steps = SpecPlan::new(&fixture.module, &fixture.spec);
+    let mut swarm = Swarm::new(SearchTask::unchecked(&steps, &fixture.instance), 0);
     swarm.grow(1_000, &|| false);
     assert!(swarm.is_saturated());
     assert_eq!(swarm.states().len(), 21);
@@ -646,8 +647,8 @@ fn a_swarm_gets_past_an_action_that_undoes_all() {
 }
 
 /// A module whose `x` starts at 0.
-fn counter(definitions: &str) -> World {
-    World::small(&format!("VARIABLE x\nInit == x = 0\n{definitions}"))
+fn counter(definitions: &str) -> SearchFixture {
+    SearchFixture::small(&format!("VARIABLE x\nInit == x = 0\n{definitions}"))
 }
 
 #[test]
@@ -658,22 +659,23 @@ fn only_infinite_values_and_late_assignments_need_the_interpreter() {
         (r"Next == x' = IF \A n \in Nat : n >= x THEN 1 ELSE 2", false),
         (r"Next == x' > x /\ x' \in 0..2", false),
     ] {
-        let world = counter(definitions);
-        let steps = SpecPlan::new(&world.module, &world.behaviour);
-        let mut generator = Generator::new(SearchTask::unchecked(&steps, &world.instance), &Symmetry::none());
+        let fixture = counter(definitions);
+        let steps = SpecPlan::new(&fixture.module, &fixture.spec);
+        let mut generator =
+            Generator::new(SearchTask::unchecked(&steps, &fixture.instance), &Symmetry::none());
         let initial = generator.successors(None, &|| false).unwrap();
         assert!(!generator.successors(initial.first(), &|| false).unwrap().is_empty(), "{definitions}");
         assert_eq!(generator.n_interpreted() == 0, is_compiled, "{definitions}");
-        world.steps().unwrap();
+        fixture.steps().unwrap();
     }
 }
 
 #[test]
 fn a_swarm_needs_only_some_successors_and_draws_from_infinite_sets() {
     for next in [r"\E a, b, c, d \in 1..1000 : x' = a + b + c + d", r"\E s \in Seq(Nat) : x' = x + Len(s)"] {
-        let world = counter(&format!("Next == {next}"));
-        let steps = SpecPlan::new(&world.module, &world.behaviour);
-        let mut swarm = Swarm::new(SearchTask::unchecked(&steps, &world.instance), 0);
+        let fixture = counter(&format!("Next == {next}"));
+        let steps = SpecPlan::new(&fixture.module, &fixture.spec);
+        let mut swarm = Swarm::new(SearchTask::unchecked(&steps, &fixture.instance), 0);
         swarm.grow(50, &|| false);
         assert!(swarm.states().len() >= 50 && swarm.error.is_none(), "{next}");
     }
@@ -682,13 +684,13 @@ fn a_swarm_needs_only_some_successors_and_draws_from_infinite_sets() {
 #[test]
 fn a_swarm_finds_the_first_false_predicate() {
     // The second needs the interpreter.
-    let world = counter(
+    let fixture = counter(
         "Next == x < 5 /\\ x' = x + 1\nTHEOREM Init /\\ [][Next]_x => [](x < 4 /\\ \\A n \\in Nat : n + 2 # x)",
     );
-    let steps = SpecPlan::new(&world.module, &world.behaviour);
-    let predicates = default_predicates(&world.module, &world.behaviour);
+    let steps = SpecPlan::new(&fixture.module, &fixture.spec);
+    let predicates = default_predicates(&fixture.module, &fixture.spec);
     let mut swarm =
-        Swarm::new(SearchTask { steps: &steps, instance: &world.instance, predicates: &predicates }, 0);
+        Swarm::new(SearchTask { steps: &steps, instance: &fixture.instance, predicates: &predicates }, 0);
     swarm.grow(6, &|| false);
     assert_eq!(
         [1, 2, 4].map(|position| swarm.false_predicate(position, &|| false)),
@@ -698,20 +700,20 @@ fn a_swarm_finds_the_first_false_predicate() {
 
 #[test]
 fn visited_states_are_those_of_the_breadth_first_search() {
-    let world = World::new(small(TWO_PHASE), |_| 4, 0..=2);
-    let steps = SpecPlan::new(&world.module, &world.behaviour);
+    let fixture = SearchFixture::new(small(TWO_PHASE), |_| 4, 0..=2);
+    let steps = SpecPlan::new(&fixture.module, &fixture.spec);
     let count = |symmetry: Symmetry| {
         let mut visited =
-            Visited::new(Generator::new(SearchTask::unchecked(&steps, &world.instance), &symmetry));
+            Visited::new(Generator::new(SearchTask::unchecked(&steps, &fixture.instance), &symmetry));
         visited.add_initial(usize::MAX, &|| false).unwrap();
         let mut position = 0;
         while position < visited.len() {
             visited.expand(position, &|| false).unwrap();
             position += 1;
         }
-        let found = world.search(&symmetry, 1);
+        let found = fixture.search(&symmetry, 1);
         assert_eq!((visited.len(), symmetry.permutations().len()), (found.states, found.permutations));
         visited.len()
     };
-    assert!(count(world.symmetry()) * 5 < count(Symmetry::none()));
+    assert!(count(fixture.symmetry()) * 5 < count(Symmetry::none()));
 }

@@ -90,15 +90,15 @@ impl EditBuilder<'_> {
         let instances = modules.iter().map(|name| format!("LOCAL INSTANCE {name}\n\n"));
         text.extend(instances.chain(assumed.iter().map(|formula| format!("ASSUME {formula}\n\n"))));
         let _ = writeln!(text, "{invariant} ==");
-        let mut places = Vec::new();
+        let mut offsets = Vec::new();
         for part in self.typing.iter().chain(&claims).chain(conjuncts) {
             text.push_str("  /\\ ");
             let start = at + text.len();
             text.push_str(&wrap_conjunct(part));
-            places.push(start..at + text.len());
+            offsets.push(start..at + text.len());
             text.push('\n');
         }
-        let places = places.split_off(places.len() - conjuncts.len());
+        let offsets = offsets.split_off(offsets.len() - conjuncts.len());
         let spec = &protocol.name;
         let _ = writeln!(text, "\nTHEOREM {theorem} == {spec} => []{invariant}");
         let mut theorems = vec![theorem];
@@ -121,7 +121,7 @@ impl EditBuilder<'_> {
         }
         let before = &self.text()[..at];
         let line = before.matches('\n').count() + 1;
-        ModuleEdit { at, line, text, invariant, assumed, theorems, conjunct_ranges: places }
+        ModuleEdit { at, line, text, invariant, assumed, theorems, conjunct_ranges: offsets }
     }
 
     fn text(&self) -> &str {

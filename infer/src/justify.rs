@@ -15,7 +15,7 @@ pub(crate) fn justify_conjunct(
     conjuncts: &[Vec<CandidateId>],
     position: usize,
     steps: &SpecPlan<'_>,
-    worlds: &InstanceSet,
+    instances: &InstanceSet,
     claim: &dyn Fn(usize) -> String,
 ) -> Option<InductionFailure> {
     let others = || conjuncts.iter().enumerate().filter(|(other, _)| *other != position);
@@ -26,7 +26,7 @@ pub(crate) fn justify_conjunct(
     });
     claims.chain(rest).find_map(|(goal, falsified)| {
         chooser.support_of(goal).iter().find(|id| conjuncts[position].contains(id))?;
-        find_induction_failure(chooser, goal, falsified, &held, steps, worlds)
+        find_induction_failure(chooser, goal, falsified, &held, steps, instances)
     })
 }
 
@@ -37,10 +37,10 @@ pub(crate) fn find_induction_failure(
     broken: Falsified,
     held: &[CandidateId],
     steps: &SpecPlan<'_>,
-    worlds: &InstanceSet,
+    instances: &InstanceSet,
 ) -> Option<InductionFailure> {
     let (instance_id, StepExample { before, after, .. }) = chooser.find_counterexample(goal, held)?;
-    let instance = &worlds.instances[instance_id];
+    let instance = &instances.instances[instance_id];
     let label = if chooser.is_after_step(goal) {
         Some(steps.label(&Stepper::new(steps, instance).step_to(&before, &after)?))
     } else {

@@ -16,7 +16,7 @@ use refute::StepExample;
 use crate::candidate::Candidate;
 use crate::result::Violation;
 use crate::separate::{Clause, Language, Separator};
-use crate::states::{Explorer, InstanceSet, STACK_BYTES, InstanceId};
+use crate::states::{Explorer, InstanceId, InstanceSet, STACK_BYTES};
 
 /// The initial and the maximum number of sample states of the first instance.
 const FIRST_STATES: usize = 400;
@@ -45,8 +45,8 @@ pub(crate) struct Pool<'a> {
 
 impl<'a> Pool<'a> {
     /// Creates a pool without candidates and samples the first states.
-    pub(crate) fn new(explorer: Explorer<'a>, worlds: &'a InstanceSet, separator: Separator<'a>) -> Self {
-        let swarms = worlds
+    pub(crate) fn new(explorer: Explorer<'a>, instances: &'a InstanceSet, separator: Separator<'a>) -> Self {
+        let swarms = instances
             .instances
             .iter()
             .map(|instance| Swarm::new(explorer.task(instance), explorer.options.seed))
@@ -54,7 +54,7 @@ impl<'a> Pool<'a> {
         let (made, alive, violation) = Default::default();
         let mut pool = Self {
             explorer,
-            instance_set: worlds,
+            instance_set: instances,
             swarms,
             n_states: 0,
             separator,
@@ -172,14 +172,15 @@ impl<'a> Pool<'a> {
         }
         self.n_states = n_states;
         let n_good = self.separator.n_good();
-        let (explorer, worlds) = (self.explorer, self.instance_set);
+        let (explorer, instances) = (self.explorer, self.instance_set);
         let walked: Vec<_> = thread::scope(|scope| {
-            let threads = worlds.instances.ids().zip(self.swarms.iter_mut()).map(|(instance_id, swarm)| {
-                let n_known = swarm.states().len();
-                thread::Builder::new().stack_size(STACK_BYTES).spawn_scoped(scope, move || {
-                    (n_known, explorer.walk(swarm, n_states / worlds.sample_divisors[instance_id]))
-                })
-            });
+            let threads =
+                instances.instances.ids().zip(self.swarms.iter_mut()).map(|(instance_id, swarm)| {
+                    let n_known = swarm.states().len();
+                    thread::Builder::new().stack_size(STACK_BYTES).spawn_scoped(scope, move || {
+                        (n_known, explorer.walk(swarm, n_states / instances.sample_divisors[instance_id]))
+                    })
+                });
             let threads: Vec<_> = threads.collect();
             threads
                 .into_iter()
@@ -188,7 +189,7 @@ impl<'a> Pool<'a> {
                 })
                 .collect()
         });
-        for (instance_id, (n_known, violated)) in worlds.instances.ids().zip(walked) {
+        for (instance_id, (n_known, violated)) in instances.instances.ids().zip(walked) {
             let swarm = &self.swarms[instance_id.index()];
             if let (Some((state, claim)), None) = (violated, &self.violation) {
                 self.violation = self.explorer.violation_from_walk(swarm, state, claim);

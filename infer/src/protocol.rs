@@ -19,7 +19,7 @@ use crate::expr::unfold_call;
 /// A specification with the properties to prove about it.
 #[derive(Clone, Debug)]
 pub(crate) struct Protocol {
-    pub(crate) behaviour: SafetySpec,
+    pub(crate) safety_spec: SafetySpec,
     pub(crate) init: Expr,
     pub(crate) next: Expr,
     /// The specification as the module names it, such as `Spec`.
@@ -86,7 +86,7 @@ pub(crate) fn extract_protocol(module: &Module) -> Option<Protocol> {
     let mut found = Protocol {
         init,
         next,
-        behaviour,
+        safety_spec: behaviour,
         name,
         theorems: Vec::new(),
         written: Vec::new(),

@@ -26,7 +26,7 @@ use crate::protocol::extract_protocol;
 use crate::result::{InferenceOutcome, InferenceResult, PartialResult};
 use crate::separate::{Language, Separator};
 use crate::stage::{StageContext, StageOutcome};
-use crate::states::{Explorer, InstanceSet, STACK_BYTES, InstanceId};
+use crate::states::{Explorer, InstanceId, InstanceSet, STACK_BYTES};
 use crate::typing::infer_type_invariant;
 use crate::violation::ViolationSearch;
 use crate::vocabulary::unused::{usable_predicates, with_synthetic_uses};
@@ -115,7 +115,7 @@ fn run_inference(
     options: Options,
     stop: &Stop,
     deadline: Instant,
-    tell: &(dyn Fn(&str) + Sync),
+    on_progress: &(dyn Fn(&str) + Sync),
 ) -> Result<InferenceResult> {
     let Some(typed) = &prover.front.typed else { bail!("the module has errors") };
     let (mut module, unused) = with_synthetic_uses(prover.front, typed);
@@ -143,11 +143,11 @@ fn run_inference(
     let vocabulary = extract_vocabulary(&mut module, &phrase_sources, &other_sources);
     let claims = protocol.claim_texts(&module);
     let found = {
-        let steps = SpecPlan::new(&module, &protocol.behaviour);
+        let steps = SpecPlan::new(&module, &protocol.safety_spec);
         let n_workers = prover.solving.n_workers;
         let explorer =
             Explorer { module: &module, protocol: &protocol, steps: &steps, options, stop, n_workers };
-        Inference { prover, explorer, deadline, report_progress: tell }.run(&vocabulary)?
+        Inference { prover, explorer, deadline, report_progress: on_progress }.run(&vocabulary)?
     };
     let model = prover
         .front
@@ -167,13 +167,14 @@ struct Inference<'a> {
 
 impl Inference<'_> {
     fn run(&self, vocabulary: &Vocabulary) -> Result<InferenceOutcome> {
-        let Self { prover, explorer, report_progress: tell, .. } = *self;
+        let Self { prover, explorer, report_progress: on_progress, .. } = *self;
         let Explorer { options, stop, .. } = explorer;
-        tell("sampling reachable states");
-        let worlds = explorer.pick_instances(&prover.front.sources);
-        let natural = worlds.as_ref().ok().and_then(|worlds| worlds.instances.iter().next().cloned());
-        let search = || match worlds {
-            Ok(worlds) => self.infer_conjuncts(vocabulary, &worlds),
+        on_progress("sampling reachable states");
+        let instances = explorer.pick_instances(&prover.front.sources);
+        let natural =
+            instances.as_ref().ok().and_then(|instances| instances.instances.iter().next().cloned());
+        let search = || match instances {
+            Ok(instances) => self.infer_conjuncts(vocabulary, &instances),
             Err(no_states) => self.prove_unchanged(Effort::Full)?.ok_or(no_states),
         };
         if options.is_tried {
@@ -220,15 +221,18 @@ impl Inference<'_> {
     }
 
     /// Searches for conjuncts, starting with the circuit of the first instance only.
-    fn infer_conjuncts(&self, vocabulary: &Vocabulary, worlds: &InstanceSet) -> Result<InferenceOutcome> {
-        let Some(first) = worlds.instances.ids().next() else {
+    fn infer_conjuncts(&self, vocabulary: &Vocabulary, instances: &InstanceSet) -> Result<InferenceOutcome> {
+        let Some(first) = instances.instances.ids().next() else {
             return Ok(self.partial_outcome(PartialResult::default()));
         };
-        let Self { prover, explorer, report_progress: tell, deadline, .. } = *self;
+        let Self { prover, explorer, report_progress: on_progress, deadline, .. } = *self;
         let Explorer { module, protocol, stop, .. } = explorer;
         let is_over = || stop.is_set();
-        let pool =
-            Pool::new(explorer, worlds, Separator::new(module, vocabulary, &worlds.instances, &is_over));
+        let pool = Pool::new(
+            explorer,
+            instances,
+            Separator::new(module, vocabulary, &instances.instances, &is_over),
+        );
         if let Some(violation) = pool.violation {
             return Ok(InferenceOutcome::Violation(violation));
         }
@@ -240,15 +244,15 @@ impl Inference<'_> {
         if best.infinite_function.is_some() {
             return Ok(self.prove_unchanged(Effort::Full)?.unwrap_or_else(|| self.partial_outcome(best)));
         }
-        let typing = &infer_type_invariant(module, protocol, vocabulary, worlds, &pool.reached_states());
+        let typing = &infer_type_invariant(module, protocol, vocabulary, instances, &pool.reached_states());
         let mut claims = protocol.claims.clone();
         claims.extend(typing.added.iter().flat_map(|added| conjuncts(module, "typing", added)));
         let claims: &[Expr] = &claims.into_iter().map(|claim| claim.formula).collect::<Vec<_>>();
-        let circuit = &|world: InstanceId| {
-            let (instance, next) = (&worlds.instances[world], &protocol.next);
+        let circuit = &|instance_id: InstanceId| {
+            let (instance, next) = (&instances.instances[instance_id], &protocol.next);
             let of = StepProblem { module, instance, typing: &typing.constraints, next, is_exhaustive: true };
             let step = StepSolver::new(&of, stop.flag(), deadline, &is_over);
-            (!step.is_incomplete()).then_some((world, step))
+            (!step.is_incomplete()).then_some((instance_id, step))
         };
         let Some(step) = circuit(first) else {
             return Ok(self.prove_unchanged(Effort::Full)?.unwrap_or_else(|| {
@@ -281,11 +285,11 @@ impl Inference<'_> {
             StageContext {
                 prover,
                 explorer,
-                report_progress: tell,
+                report_progress: on_progress,
                 vocabulary,
                 typing,
                 claims,
-                instance_set: worlds,
+                instance_set: instances,
                 circuit,
                 chooser,
                 best,

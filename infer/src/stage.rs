@@ -18,7 +18,7 @@ use crate::pretty::print_candidate;
 use crate::proof::{Effort, ProofGaps, Prover};
 use crate::protocol::is_type_constraint;
 use crate::result::{Conjunct, Falsified, Invariant, PartialResult};
-use crate::states::{Explorer, InstanceSet, InstanceId};
+use crate::states::{Explorer, InstanceId, InstanceSet};
 use crate::typing::TypeInvariant;
 use crate::vocabulary::Vocabulary;
 

@@ -16,7 +16,7 @@ use lang::sort::Sort;
 use lang::typed::{Expr, ExprKind as K, Module, Time, VariableId};
 
 use crate::protocol::{Protocol, state_predicates};
-use crate::states::{InstanceSet, InstanceId};
+use crate::states::{InstanceId, InstanceSet};
 use crate::vocabulary::Vocabulary;
 use guess::{Observed, TypeGuesser};
 
@@ -40,7 +40,7 @@ pub(crate) fn infer_type_invariant(
     module: &Module,
     protocol: &Protocol,
     vocabulary: &Vocabulary,
-    worlds: &InstanceSet,
+    instances: &InstanceSet,
     reached: &[(InstanceId, &State)],
 ) -> TypeInvariant {
     let mut invariant = TypeInvariant::default();
@@ -55,8 +55,11 @@ pub(crate) fn infer_type_invariant(
         (!new.is_empty(), missing.is_empty())
     };
     let (_, mut is_complete) = take(&protocol.claims, &mut invariant);
-    let evaluators: IdVec<InstanceId, Evaluator<'_>> =
-        worlds.instances.iter().map(|instance| Evaluator::new(module, instance, Bounds::Bounded)).collect();
+    let evaluators: IdVec<InstanceId, Evaluator<'_>> = instances
+        .instances
+        .iter()
+        .map(|instance| Evaluator::new(module, instance, Bounds::Bounded))
+        .collect();
     let states = || reached.iter().copied();
     let mut predicates: Vec<_> = state_predicates(module)
         .into_iter()

@@ -90,18 +90,18 @@ impl Explorer<'_> {
         depths: &mut RangeInclusive<usize>,
         time: Duration,
     ) -> Option<Box<Violation>> {
-        let Protocol { init, next, claims, implicit_assumption: unsaid, .. } = self.protocol;
+        let Protocol { init, next, claims, implicit_assumption: assumption, .. } = self.protocol;
         if claims.is_empty() || depths.is_empty() || self.stop.is_set() {
             return None;
         }
         let claims = claims.iter().map(|claim| claim.formula.clone()).collect();
-        let init = and(unsaid.iter().chain([init]).cloned(), init.span);
-        let behaviours =
+        let init = and(assumption.iter().chain([init]).cloned(), init.span);
+        let traces =
             TransitionSystem { module: self.module, instances: on, init, next: next.clone(), claims };
         let bound =
             UnrollLimits { depths: depths.clone(), deadline: Instant::now() + time, stop: self.stop.flag() };
         let mut found = None;
-        let unrolled = unroll(&behaviours, &bound, &mut |run| {
+        let unrolled = unroll(&traces, &bound, &mut |run| {
             let trace = Trace::from_states(&Stepper::new(self.steps, &run.instance), run.states.clone());
             let Some(violation) =
                 trace.and_then(|trace| self.confirm_violation(&run.instance, trace, run.claim))
@@ -205,7 +205,7 @@ impl Explorer<'_> {
 
     /// Builds a violation if the strict evaluator confirms every step of the trace.
     fn confirm_violation(&self, instance: &Instance, trace: Trace, claim: usize) -> Option<Box<Violation>> {
-        let Protocol { claims, behaviour, .. } = self.protocol;
+        let Protocol { claims, safety_spec: behaviour, .. } = self.protocol;
         let task = self.task(instance);
         let until = Instant::now() + CONFIRM_TIMEOUT;
         let is_confirmed =

@@ -141,7 +141,7 @@ impl ModuleProof {
     /// All formulas that the steps mention.
     pub fn formulas(&self) -> Vec<String> {
         let witnesses = self.steps.iter().flat_map(|step| step.hints.values()).flat_map(|it| &it.witness);
-        let own = self.steps.iter().flat_map(|step| &step.formulas);
-        own.chain(witnesses.flat_map(|witness| witness.values.values())).cloned().collect()
+        let of_steps = self.steps.iter().flat_map(|step| &step.formulas);
+        of_steps.chain(witnesses.flat_map(|witness| witness.values.values())).cloned().collect()
     }
 }

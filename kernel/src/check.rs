@@ -270,10 +270,11 @@ impl<'a> Checker<'a> {
             return Err("it is no theorem of an instance".to_owned());
         };
         let all = &self.loaded.module.inherited;
-        let own = &all[position];
-        let exports = self.checked.get(&own.module).filter(|exports| exports.theorems.contains(&own.span));
+        let inherited = &all[position];
         let exports =
-            exports.ok_or_else(|| format!("`{}` is not confirmed in `{}`", own.fact, own.module))?;
+            self.checked.get(&inherited.module).filter(|exports| exports.theorems.contains(&inherited.span));
+        let exports = exports
+            .ok_or_else(|| format!("`{}` is not confirmed in `{}`", inherited.fact, inherited.module))?;
         // A module without variables may be instantiated with variables, which priming and `[]` would then
         // affect.
         if self.loaded.has_overrides || (!exports.has_variables && theorem.level > Level::State) {
@@ -281,10 +282,13 @@ impl<'a> Checker<'a> {
         }
         for span in &exports.assumptions {
             let mut copies = (0..all.len())
-                .filter(|at| all[*at].prefix == own.prefix && all[*at].span == *span)
+                .filter(|at| all[*at].prefix == inherited.prefix && all[*at].span == *span)
                 .peekable();
             if copies.peek().is_none() || !copies.all(|at| self.is_confirmed(Subject::Inherited(at))) {
-                return Err(format!("an assumption of `{}` is not confirmed for the instance", own.module));
+                return Err(format!(
+                    "an assumption of `{}` is not confirmed for the instance",
+                    inherited.module
+                ));
             }
         }
         Ok(())
@@ -297,8 +301,10 @@ impl<'a> Checker<'a> {
     }
 
     fn subject(&self, name: &str) -> Option<Subject> {
-        let own = self.loaded.module.facts.iter().position(|fact| fact.name == name).map(Subject::Fact);
-        own.or_else(|| self.inherited().iter().position(|(known, _)| known == name).map(Subject::Inherited))
+        let local_fact =
+            self.loaded.module.facts.iter().position(|fact| fact.name == name).map(Subject::Fact);
+        local_fact
+            .or_else(|| self.inherited().iter().position(|(known, _)| known == name).map(Subject::Inherited))
     }
 
     fn expr(&self, subject: Subject) -> &'a Expr {

@@ -104,13 +104,14 @@ pub(crate) fn load(
         let is_wrong = |file: FileId| diagnostics.iter().any(|it: &Diagnostic| it.primary.span.file == file);
         let formulas: Vec<String> =
             files.into_iter().filter(|(file, _)| is_wrong(*file)).map(|(_, text)| text).collect();
-        let place = formulas.first().map_or(String::new(), |text| format!(" in `{text}`"));
-        return Err(LoadError { message: format!("{}{place}", first.message), formulas });
+        let context = formulas.first().map_or(String::new(), |text| format!(" in `{text}`"));
+        return Err(LoadError { message: format!("{}{context}", first.message), formulas });
     }
     let module = resolved.value;
     let definition = |file: FileId| {
-        let is_own = |id: &DefId| module.defs[*id].span.file == file && module.defs[*id].owner.is_none();
-        module.defs.ids().rfind(is_own)
+        let is_in_module =
+            |id: &DefId| module.defs[*id].span.file == file && module.defs[*id].owner.is_none();
+        module.defs.ids().rfind(is_in_module)
     };
     let formulas = files
         .split_off(n_assumptions)

@@ -253,7 +253,18 @@ fn write_kind(names: &Names<'_>, e: &Expr, out: &mut String) {
         ExprKind::Not(inner) => match &inner.kind {
             ExprKind::Equal(a, b) => infix(names, a, "#", b, Precedence::Relation, out),
             // Sort inference marks the operands of `<=>` in this way.
-            ExprKind::Not(value) if matches!(value.kind, ExprKind::Variable(..) | ExprKind::Local(_) | ExprKind::Index(..) | ExprKind::Field(..) | ExprKind::Component(..)) => write(names, value, Precedence::Prefix, out),
+            ExprKind::Not(value)
+                if matches!(
+                    value.kind,
+                    ExprKind::Variable(..)
+                        | ExprKind::Local(_)
+                        | ExprKind::Index(..)
+                        | ExprKind::Field(..)
+                        | ExprKind::Component(..)
+                ) =>
+            {
+                write(names, value, Precedence::Prefix, out);
+            }
             ExprKind::In(a, b) => infix(names, a, "\\notin", b, Precedence::Relation, out),
             _ => {
                 out.push('~');

@@ -412,8 +412,8 @@ impl<'a> Resolver<'a> {
                     let (name, module) = (&def.name.text, &module.name.text);
                     self.out.defs[*id].builtin = Some(format!("{module}!{name}"));
                     if is_stub {
-                        let what = format!("`{name}` of the module `{module}`");
-                        self.out.defs[*id].body = unsupported(what, def.name.span, "");
+                        let construct = format!("`{name}` of the module `{module}`");
+                        self.out.defs[*id].body = unsupported(construct, def.name.span, "");
                     }
                 }
                 self.declare_definition(&def.name, meaning, announced, unit.local);
@@ -751,9 +751,10 @@ impl<'a> Resolver<'a> {
                     let meaning = if supported {
                         Meaning::Local(local)
                     } else {
-                        let what = format!("`NEW {} {}`", level.as_deref().unwrap_or("CONSTANT"), name.text);
+                        let construct =
+                            format!("`NEW {} {}`", level.as_deref().unwrap_or("CONSTANT"), name.text);
                         // Add an unsupported premise, so that the declaration is not silently ignored.
-                        let premise = unsupported(what, name.span, "use `NEW x` or `NEW x \\in S`");
+                        let premise = unsupported(construct, name.span, "use `NEW x` or `NEW x \\in S`");
                         parts.push(Part::Premise(vec![premise]));
                         Meaning::Broken
                     };

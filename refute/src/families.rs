@@ -48,7 +48,7 @@ impl Builder<'_> {
     ) {
         let numbers = self.family_numbers();
         let mut guards = Vec::new();
-        for (place, has_place) in self.integer_components(element) {
+        for (component_idx, has_place) in self.integer_components(element) {
             let guard = self.circuit.input();
             self.record_presence(guard);
             self.circuit.clauses.push(vec![!guard, present]);
@@ -56,13 +56,13 @@ impl Builder<'_> {
             guards.push(guard);
             let mut last = None;
             for number in &numbers {
-                let member = self.with_number(element, place, *number);
+                let member = self.with_number(element, component_idx, *number);
                 let inside = self.member(member, of);
                 parts.push(self.circuit.any(&[Truth::total(!guard), inside]));
                 items.push((member, Truth::total(guard)));
                 last = Some(member);
             }
-            self.families.push(PossibleFamily { guard, element, component: place, last });
+            self.families.push(PossibleFamily { guard, element, component: component_idx, last });
         }
         self.circuit.at_most_one(&guards);
     }
@@ -101,17 +101,17 @@ impl Builder<'_> {
         match self.node(value) {
             Node::Tuple(items) => {
                 let numbers = items.iter().enumerate().filter(|(_, item)| is_number(**item));
-                numbers.map(|(place, _)| (place, Lit::TRUE)).collect()
+                numbers.map(|(component_idx, _)| (component_idx, Lit::TRUE)).collect()
             }
             Node::Record(id, shapes, _, fields) => {
                 let record = &self.module.sorts.records[*id];
                 let mut found = Vec::new();
-                for (place, field) in fields.iter().enumerate() {
-                    let has = |shape: usize| record.shapes[shape].binary_search(&place).is_ok();
+                for (component_idx, field) in fields.iter().enumerate() {
+                    let has = |shape: usize| record.shapes[shape].binary_search(&component_idx).is_ok();
                     if field.is_some_and(is_number) {
                         // If several shapes have the field, any of them will do.
                         let guards = shapes.iter().filter(|(shape, _)| has(*shape));
-                        found.extend(guards.map(|(_, guard)| (place, *guard)));
+                        found.extend(guards.map(|(_, guard)| (component_idx, *guard)));
                     }
                 }
                 found
@@ -120,15 +120,15 @@ impl Builder<'_> {
         }
     }
 
-    fn with_number(&mut self, value: V, place: usize, number: i64) -> V {
+    fn with_number(&mut self, value: V, component_idx: usize, number: i64) -> V {
         let number = self.integer(number);
         match self.node(value).clone() {
             Node::Tuple(mut items) => {
-                items[place] = number;
+                items[component_idx] = number;
                 self.values.intern(Node::Tuple(items))
             }
             Node::Record(id, shapes, total, mut fields) => {
-                fields[place] = Some(number);
+                fields[component_idx] = Some(number);
                 self.values.intern(Node::Record(id, shapes, total, fields))
             }
             _ => self.undefined(),
@@ -139,18 +139,18 @@ impl Builder<'_> {
     /// model gets the whole family.
     pub(crate) fn lift_to_families(&mut self, model: &Model, state: State) -> State {
         let mut families = Vec::new();
-        for PossibleFamily { guard, element, component: place, .. } in self.families.clone() {
+        for PossibleFamily { guard, element, component: component_idx, .. } in self.families.clone() {
             if !model.holds(guard) {
                 continue;
             }
             let Some(value) = self.decode(model, element) else { continue };
-            let place = match &value {
+            let component_idx = match &value {
                 Value::Record(id, shape, _) => {
-                    self.module.sorts.records[*id].shapes[*shape].binary_search(&place).ok()
+                    self.module.sorts.records[*id].shapes[*shape].binary_search(&component_idx).ok()
                 }
-                _ => Some(place),
+                _ => Some(component_idx),
             };
-            families.extend(place.and_then(|place| Family::new(&value, &[place], 0)));
+            families.extend(component_idx.and_then(|component_idx| Family::new(&value, &[component_idx], 0)));
         }
         if families.is_empty() {
             return state;

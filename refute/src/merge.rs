@@ -196,17 +196,17 @@ impl Builder<'_> {
             let present = self.circuit.select(&present, total);
             merged.push((*item, present));
         }
-        let rests: Vec<(Lit, Vec<(V, Truth)>)> = lists
+        let remainders: Vec<(Lit, Vec<(V, Truth)>)> = lists
             .into_iter()
             .map(|(guard, items)| {
                 (guard, items.into_iter().filter(|(item, _)| !is_shared(self, *item)).collect())
             })
             .collect();
-        let longest = rests.iter().map(|(_, items)| items.len()).max().unwrap_or(0);
+        let longest = remainders.iter().map(|(_, items)| items.len()).max().unwrap_or(0);
         for position in 0..longest {
             let mut parts = Vec::new();
             let mut present = Vec::new();
-            for (guard, items) in &rests {
+            for (guard, items) in &remainders {
                 match items.get(position) {
                     Some((item, presence)) => {
                         parts.push((*guard, *item));

@@ -92,7 +92,7 @@ impl<'a> StepSolver<'a> {
     pub fn new(
         of: &StepProblem<'a>,
         stop: &'a AtomicBool,
- deadline: Instant,
+        deadline: Instant,
         is_over: &'a dyn Fn() -> bool,
     ) -> Self {
         let StepProblem { module, instance, typing, next, is_exhaustive } = *of;
@@ -215,8 +215,8 @@ impl<'a> StepSolver<'a> {
         let model = Model::of(circuit, n_gates, |input| small.values.get(input) == Some(&true));
         let (others, now) =
             (vary_model(circuit, &model, &reasons, presence, self.n_gates_of_states), now.clone());
-        let alike = others.iter().filter_map(|other| self.builder.decode_state(other, &now)).collect();
-        Some(StepExample { before, after, variations: alike })
+        let other_states = others.iter().filter_map(|other| self.builder.decode_state(other, &now)).collect();
+        Some(StepExample { before, after, variations: other_states })
     }
 
     fn small_model(&mut self, assumed: &[Gate]) -> Model {

@@ -84,20 +84,20 @@ impl Builder<'_> {
         for formula in assumptions.iter().chain(before) {
             conjuncts(self.module, formula, &mut formulas);
         }
-        let mut places: Vec<(Unknown, ConstraintKind, Expr, Expr)> = Vec::new();
+        let mut constraints: Vec<(Unknown, ConstraintKind, Expr, Expr)> = Vec::new();
         for formula in &formulas {
-            for (name, lies, set) in type_constraint(formula) {
-                places.push((name, lies, set, formula.clone()));
+            for (name, constraint_kind, set) in type_constraint(formula) {
+                constraints.push((name, constraint_kind, set, formula.clone()));
             }
         }
         // Equations are the strongest constraints, so they come first.
-        places.sort_by_key(|(_, lies, _, _)| *lies != ConstraintKind::Equal);
+        constraints.sort_by_key(|(_, constraint_kind, _, _)| *constraint_kind != ConstraintKind::Equal);
         let mut required = Vec::new();
         while !waiting.is_empty() {
             let n_waiting = waiting.len();
             let mut still = Vec::new();
             for name in waiting {
-                match self.make_constrained(name, &places) {
+                match self.make_constrained(name, &constraints) {
                     Some(requirement) => required.push(requirement),
                     None => still.push(name),
                 }
@@ -120,19 +120,19 @@ impl Builder<'_> {
     fn make_constrained(
         &mut self,
         name: Unknown,
-        places: &[(Unknown, ConstraintKind, Expr, Expr)],
+        constraints: &[(Unknown, ConstraintKind, Expr, Expr)],
     ) -> Option<Lit> {
-        let mut is_told = false;
-        for (other, lies, set, formula) in places {
+        let mut is_constrained = false;
+        for (other, constraint_kind, set, formula) in constraints {
             if *other != name {
                 continue;
             }
-            is_told = true;
+            is_constrained = true;
             if !self.is_known(set) {
                 continue;
             }
             let set = self.value(set);
-            let (value, inside) = match lies {
+            let (value, inside) = match constraint_kind {
                 ConstraintKind::Equal => (set, Truth::TRUE),
                 ConstraintKind::Member => self.fresh_member(set, 0),
                 ConstraintKind::Subset => self.fresh_subset(set, 0),
@@ -145,7 +145,7 @@ impl Builder<'_> {
                 return Some(required);
             }
         }
-        if is_told {
+        if is_constrained {
             return None;
         }
         self.make_any(name);

@@ -120,14 +120,14 @@ pub fn describe_counterexample(
     description.hypotheses = known_hypotheses(module, obligation, fact, counterexample);
     description.reachability =
         reach.map(|reach| describe_reachability(reach, &instance.integers, !description.image.is_empty()));
-    if let Some(Reachability::Violated(behaviour)) = reach {
-        description.violation = violation(module, obligation, fact, behaviour);
-        let names = Names::new(module, &behaviour.instance);
-        if behaviour.is_other_instance {
-            let on = format_constants(module, &behaviour.instance, &names).join(", ");
+    if let Some(Reachability::Violated(violating_trace)) = reach {
+        description.violation = violation(module, obligation, fact, violating_trace);
+        let names = Names::new(module, &violating_trace.instance);
+        if violating_trace.is_other_instance {
+            let on = format_constants(module, &violating_trace.instance, &names).join(", ");
             description.trace.push(format!("0. with {on}"));
         }
-        let steps = behaviour.trace.labels.iter().enumerate();
+        let steps = violating_trace.trace.labels.iter().enumerate();
         description.trace.extend(
             steps.map(|(position, label)| format!("{}. {}", position + 1, format_action(&names, label))),
         );
@@ -218,8 +218,8 @@ fn find_action(
     fact: usize,
     counterexample: &Counterexample,
 ) -> Option<String> {
-    let behaviour = specification::specification(module, &module.facts[fact])?;
-    let steps = SpecPlan::new(module, &behaviour);
+    let spec = specification::specification(module, &module.facts[fact])?;
+    let steps = SpecPlan::new(module, &spec);
     let stepper = Stepper::new(&steps, &counterexample.instance);
     let (before, after) = (counterexample.before.as_ref()?, counterexample.after.as_ref()?);
     let mut found = None;
@@ -386,8 +386,8 @@ fn known_hypotheses(
     use vcgen::obligation::ObligationKind as Kind;
     let evaluator = Evaluator::new(module, &counterexample.instance, Bounds::Strict);
     let before = Moment { now: counterexample.before.as_ref(), next: None };
-    let earlier = |behaviour: &specification::SafetySpec| {
-        let mut earlier = earlier_invariants(module, fact, behaviour);
+    let earlier = |spec: &specification::SafetySpec| {
+        let mut earlier = earlier_invariants(module, fact, spec);
         earlier.retain(|formula| evaluator.formula(formula, before) != Ok(false));
         earlier
     };

@@ -187,7 +187,7 @@ pub fn explain(
     let mut spelling = Spelling::new(&decomposition.program, formulas(obligation, trail));
     let closing = proof_result(decomposition, obligation_idx, attempt, proof, request);
     let hypotheses = hypotheses(decomposition, obligation, &closing.core, &mut spelling);
-    let (verdict, says) =
+    let (verdict, description) =
         explain_verdict(obligation, attempt, proof.verdicts.obligations.get(&obligation_idx));
     let [kind, ..] = obligation.kind.descriptions();
     let reproduce = request.reproduce_command(&run.front.file, &obligation.id);
@@ -201,7 +201,7 @@ pub fn explain(
         file: run.front.file.display().to_string(),
         kind,
         verdict,
-        says,
+        says: description,
         path: path(&run.front.sources, decomposition, obligation_idx),
         claim: obligation.original.as_ref().map(|claim| written_statement(decomposition, claim)),
         hypotheses,
@@ -266,8 +266,8 @@ fn path(sources: &SourceMap, decomposition: &Decomposition, obligation_idx: Obli
     let tree = &decomposition.tree;
     let obligation = &tree.obligations[obligation_idx];
     let split = |(node, words): (NodeId, origins::NodeDescription)| {
-        let (place, line) = source_line(sources, tree.nodes[node].span);
-        PathNode { name: words.name, title: words.title, place, line, why: words.why }
+        let (location, line) = source_line(sources, tree.nodes[node].span);
+        PathNode { name: words.name, title: words.title, place: location, line, why: words.why }
     };
     let mut path: Vec<PathNode> =
         origins::describe_path(tree, obligation.node).into_iter().map(split).collect();
@@ -458,9 +458,9 @@ fn needed_by(decomposition: &Decomposition, obligation_idx: ObligationIdx) -> Op
 fn dependents(decomposition: &Decomposition, obligation_idx: ObligationIdx) -> Vec<Dependent> {
     let is_source = |source: &Source| *source == Source::Obligation(obligation_idx);
     let offers = decomposition.tree.obligations.iter().flat_map(|user| {
-        let rests = user.dependencies.iter().any(is_source).then(|| "rewriting".to_owned());
+        let via_rewriting = user.dependencies.iter().any(is_source).then(|| "rewriting".to_owned());
         let named = user.hypotheses.iter().filter(|hypothesis| hypothesis.sources.iter().any(is_source));
-        let labels = named.map(|hypothesis| hypothesis.label.clone()).chain(rests);
+        let labels = named.map(|hypothesis| hypothesis.label.clone()).chain(via_rewriting);
         labels.map(|label| Dependent { id: user.id.clone(), label }).collect::<Vec<_>>()
     });
     offers.collect()

@@ -171,14 +171,15 @@ fn proof_findings(run: &Run, request: &Request) -> Vec<Finding> {
                 if finding.counterexample.is_some() {
                     shown.extend(claim);
                 }
-                let violation = finding.counterexample.as_ref().and_then(|told| told.violation.as_ref());
+                let violation =
+                    finding.counterexample.as_ref().and_then(|explained| explained.violation.as_ref());
                 if let Some(violation) = violation.filter(|_| finding.priority == Priority::Refutation) {
                     let label = "false at the end of the trace";
                     let error =
                         Diagnostic::error(Code("violated"), &violation.message, violation.span, label);
                     finding.diagnostic = Diagnostic { help: finding.diagnostic.help, ..error };
-                } else if let Some(told) = &mut finding.counterexample {
-                    told.violation = None;
+                } else if let Some(explained) = &mut finding.counterexample {
+                    explained.violation = None;
                 }
                 let left_out = run.front.typed.as_ref().and_then(|typed| typed.left_out.first());
                 finding.trailing_notes.extend(left_out.filter(|_| finding.counterexample.is_some()).map(
@@ -414,10 +415,10 @@ fn model_excerpt(model: &str) -> String {
     text
 }
 
-fn theorem_diagnostic(plan: &TheoremPlan, standing: &TheoremStatus) -> Option<Diagnostic> {
+fn theorem_diagnostic(plan: &TheoremPlan, status: &TheoremStatus) -> Option<Diagnostic> {
     let error =
         |code: Code, message: String, label: &str| Some(Diagnostic::error(code, message, plan.span, label));
-    match standing {
+    match status {
         TheoremStatus::Proved
         | TheoremStatus::Partial
         | TheoremStatus::Refuted(_)

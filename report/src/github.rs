@@ -35,17 +35,17 @@ pub fn render(runs: &[Run], request: &Request) -> String {
 /// Formats a finding as a workflow command.
 fn annotation(sources: &SourceMap, finding: &Finding) -> String {
     let Diagnostic { severity, code, message, primary, secondary: _, notes, help } = &finding.diagnostic;
-    let place = source_range(sources, primary.span, Columns::Characters);
-    let (line, end_line) = (place.start.0, place.end.0);
+    let range = source_range(sources, primary.span, Columns::Characters);
+    let (line, end_line) = (range.start.0, range.end.0);
     let command = match severity {
         Severity::Error => "error",
         Severity::Warning => "warning",
         Severity::Note => "notice",
     };
-    let mut out = format!("::{command} file={},line={line}", escape_property(place.file));
+    let mut out = format!("::{command} file={},line={line}", escape_property(range.file));
     // The runner drops the columns of a range that spans several lines.
     if line == end_line {
-        let _ = write!(out, ",col={},endLine={end_line},endColumn={}", place.start.1, place.end.1);
+        let _ = write!(out, ",col={},endLine={end_line},endColumn={}", range.start.1, range.end.1);
     } else {
         let _ = write!(out, ",endLine={end_line}");
     }

@@ -145,16 +145,16 @@ fn node_tooltip(graph: &Graph, node: usize) -> String {
         [] => "nothing".to_owned(),
         _ => nodes.iter().map(|it| graph.nodes[*it].name.as_str()).collect::<Vec<_>>().join(", "),
     };
-    let standing = graph.nodes[node].standing.map(|word| format!(", {word}")).unwrap_or_default();
+    let status = graph.nodes[node].standing.map(|word| format!(", {word}")).unwrap_or_default();
     let name = &graph.nodes[node].name;
-    format!("{name}{standing}; depends on {}; used by {}", names(&helpers), names(&helped))
+    format!("{name}{status}; depends on {}; used by {}", names(&helpers), names(&helped))
 }
 
 /// The opening tag and tooltip of a node's SVG group.
 fn open_node(graph: &Graph, node: usize) -> String {
     let words = escape_xml(&node_tooltip(graph, node));
     let kind = kind_class(graph.nodes[node].kind);
-    let mood = graph.nodes[node].standing.map_or("", |standing| match standing {
+    let mood = graph.nodes[node].standing.map_or("", |status| match status {
         "proved" => "",
         "refuted" | "vacuous" => " g-bad",
         _ => " g-open",

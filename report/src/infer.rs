@@ -288,8 +288,12 @@ fn verdict_line(answer: &InferenceResult) -> String {
     match &answer.outcome {
         InferenceOutcome::AlreadyProved(_) => proved("no more conjuncts are needed"),
         InferenceOutcome::Invariant(found) => {
-            let assumed =
-                found.change.assumed.as_ref().map(|said| format!(" and `ASSUME {said}`")).unwrap_or_default();
+            let assumed = found
+                .change
+                .assumed
+                .as_ref()
+                .map(|assumption| format!(" and `ASSUME {assumption}`"))
+                .unwrap_or_default();
             proved(&format!("with {}{assumed}", counted(found.conjuncts.len(), "more conjunct")))
         }
         InferenceOutcome::Violation(found) => match passed_check(answer) {

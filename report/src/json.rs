@@ -383,8 +383,8 @@ pub fn message<'a>(sources: &'a SourceMap, diagnostic: &'a Diagnostic) -> Messag
 }
 
 /// The JSON name of a theorem's status.
-pub fn status_name(standing: &TheoremStatus) -> &'static str {
-    match standing {
+pub fn status_name(status: &TheoremStatus) -> &'static str {
+    match status {
         TheoremStatus::Proved => "proved",
         TheoremStatus::Partial => "partial",
         TheoremStatus::Refuted(_) => "refuted",

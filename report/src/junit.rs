@@ -173,9 +173,9 @@ fn non_success(kind: NonSuccessKind, word: &str, message: &str) -> TestCaseStatu
 fn attach_finding(run: &Run, mut status: TestCaseStatus, finding: Option<&Finding>) -> TestCaseStatus {
     let Some(Finding { diagnostic, .. }) = finding else { return status };
     let Diagnostic { severity: _, code, message, primary, secondary: _, notes, help } = diagnostic;
-    let place = source_range(&run.front.sources, primary.span, Columns::Characters);
+    let range = source_range(&run.front.sources, primary.span, Columns::Characters);
     let mut lines =
-        vec![format!("{}:{}:{}: {}: {message}", place.file, place.start.0, place.start.1, code.0)];
+        vec![format!("{}:{}:{}: {}: {message}", range.file, range.start.0, range.start.1, code.0)];
     lines.extend(notes.iter().cloned());
     lines.extend(help.iter().map(|help| format!("help: {help}")));
     if matches!(status, TestCaseStatus::NonSuccess { .. }) {

@@ -52,8 +52,8 @@ impl Tally {
         (self.killed() * 1000).checked_div(self.all())
     }
 
-    fn add(&mut self, fate: Fate) {
-        match fate {
+    fn add(&mut self, outcome: Fate) {
+        match outcome {
             Fate::Refuted => self.refuted += 1,
             Fate::Undecided => self.undecided += 1,
             Fate::Vacuous => self.vacuous += 1,
@@ -103,12 +103,12 @@ impl MutationResults<'_> {
     /// The mutants with a given outcome, either the implied ones or the others.
     pub fn with_outcome(
         &self,
-        fate: Fate,
+        outcome: Fate,
         is_implied: bool,
     ) -> impl Iterator<Item = (&Mutant, &MutantResult)> {
         self.mutants.iter().filter_map(move |(mutant, judged)| {
             let judged = judged.as_ref()?;
-            (judged.fate == fate && mutant.is_implied() == is_implied).then_some((*mutant, judged))
+            (judged.fate == outcome && mutant.is_implied() == is_implied).then_some((*mutant, judged))
         })
     }
 
@@ -152,8 +152,9 @@ pub fn render_text(outcome: &MutationResults<'_>, detail: u8) -> String {
         if detail > 1 {
             for (mutant, judged) in &outcome.mutants {
                 if let Some(judged) = judged.as_ref().filter(|judged| judged.fate != Fate::Survives) {
-                    let fate = judged.fate.word();
-                    let _ = writeln!(out, "{}\n    {fate}: {}", line(outcome, mutant), judged.because);
+                    let mutant_outcome = judged.fate.word();
+                    let _ =
+                        writeln!(out, "{}\n    {mutant_outcome}: {}", line(outcome, mutant), judged.because);
                 }
             }
             out.push('\n');
@@ -207,8 +208,8 @@ fn write_survivors(out: &mut String, outcome: &MutationResults<'_>, title: &str,
 }
 
 fn line(outcome: &MutationResults<'_>, mutant: &Mutant) -> String {
-    let place = mutant.location_text(outcome.sources());
-    format!("{place}: {} ({}): {}", mutant.name, mutant.role.word(), mutant.describe_change())
+    let location = mutant.location_text(outcome.sources());
+    format!("{location}: {} ({}): {}", mutant.name, mutant.role.word(), mutant.describe_change())
 }
 
 fn write_table(out: &mut String, outcome: &MutationResults<'_>) {

@@ -154,14 +154,14 @@ fn fingerprint(run: &driver::Run, finding: &Finding, seen: &mut BTreeMap<String,
 }
 
 fn location(sources: &SourceMap, span: Span) -> Location {
-    let place = source_range(sources, span, Columns::Utf16);
+    let range = source_range(sources, span, Columns::Utf16);
     let region = Region {
-        start_line: place.start.0,
-        start_column: place.start.1,
-        end_line: place.end.0,
-        end_column: place.end.1,
+        start_line: range.start.0,
+        start_column: range.start.1,
+        end_line: range.end.0,
+        end_column: range.end.1,
     };
-    let artifact_location = ArtifactLocation { uri: uri(place.file) };
+    let artifact_location = ArtifactLocation { uri: uri(range.file) };
     Location { id: None, physical_location: PhysicalLocation { artifact_location, region }, message: None }
 }
 

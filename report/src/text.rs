@@ -157,14 +157,14 @@ fn proof_verdict(run: &Run, status: ExitStatus) -> String {
     let count = |is_wanted: fn(&TheoremStatus) -> bool| {
         theorems.iter().filter(|verdict| is_wanted(&verdict.status)).count()
     };
-    let n_proved = count(|standing| matches!(standing, TheoremStatus::Proved));
+    let n_proved = count(|theorem_status| matches!(theorem_status, TheoremStatus::Proved));
     let n_all = counted(theorems.len(), "theorem");
     let proved = format!("{n_proved} of {n_all} proved");
     let unconfirmed = proof.kernel.as_ref().map(|kernel| kernel.unconfirmed()).unwrap_or_default();
     match status {
         ExitStatus::Proved if proof.verdicts.is_partial => {
-            let n_partial = count(|standing| matches!(standing, TheoremStatus::Partial));
-            let n_left_out = count(|standing| matches!(standing, TheoremStatus::NotSelected));
+            let n_partial = count(|theorem_status| matches!(theorem_status, TheoremStatus::Partial));
+            let n_left_out = count(|theorem_status| matches!(theorem_status, TheoremStatus::NotSelected));
             format!(
                 "PARTIAL: all selected obligations are proved; {proved}, {n_partial} partial, {n_left_out} \
                  not selected"
@@ -184,11 +184,11 @@ fn proof_verdict(run: &Run, status: ExitStatus) -> String {
             format!("NOT PROVED: {proved}; stopped before all obligations were attempted")
         }
         ExitStatus::Undecided => {
-            let n_assumed = count(|standing| matches!(standing, TheoremStatus::Assumed));
-            let n_blocked = count(|standing| matches!(standing, TheoremStatus::Blocked { .. }));
-            let n_failed = count(|standing| {
+            let n_assumed = count(|theorem_status| matches!(theorem_status, TheoremStatus::Assumed));
+            let n_blocked = count(|theorem_status| matches!(theorem_status, TheoremStatus::Blocked { .. }));
+            let n_failed = count(|theorem_status| {
                 matches!(
-                    standing,
+                    theorem_status,
                     TheoremStatus::Refuted(_) | TheoremStatus::NotProved(_) | TheoremStatus::NoProof
                 )
             });
@@ -233,8 +233,8 @@ fn write_theorem(
     let simulated = simulated_steps(proof, plan, verdict);
     for (branch, obligations) in &branches {
         let _ = writeln!(out, "  {branch:width$}  {}", format_tally(proof, verdict, obligations));
-        for (_, way) in simulated.iter().filter(|(action, _)| action == branch) {
-            match *way {
+        for (_, candidate) in simulated.iter().filter(|(action, _)| action == branch) {
+            match *candidate {
                 "unchanged" => {}
                 "any" => drop(writeln!(out, "  {:width$}  simulates some abstract step", "")),
                 step => drop(writeln!(out, "  {:width$}  simulates {step}", "")),
@@ -259,13 +259,14 @@ pub fn simulated_steps<'a>(
     verdict: &TheoremVerdict,
 ) -> Vec<(&'a str, &'a str)> {
     let alternative = verdict.alternative.map(|idx| &plan.alternatives[idx]);
-    let parts = alternative.into_iter().flat_map(|alternative| &alternative.parts).zip(&verdict.ways);
-    let ways = parts.filter_map(|(part, way)| Some((part, part.candidates.get(*way)?)));
+    let parts = alternative.into_iter().flat_map(|alternative| &alternative.parts).zip(&verdict.candidates);
+    let candidates = parts.filter_map(|(part, candidate)| Some((part, part.candidates.get(*candidate)?)));
     let is_proved = |idx: &ObligationIdx| {
         matches!(proof.verdicts.obligations.get(idx), Some(ObligationVerdict::Proved(_)))
     };
-    ways.filter(|(_, way)| way.obligations.iter().all(is_proved))
-        .map(|(part, way)| (part.branch.as_str(), way.name.as_str()))
+    candidates
+        .filter(|(_, candidate)| candidate.obligations.iter().all(is_proved))
+        .map(|(part, candidate)| (part.branch.as_str(), candidate.name.as_str()))
         .collect()
 }
 

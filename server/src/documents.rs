@@ -63,21 +63,21 @@ impl Documents {
     }
 
     /// An open document as the root module, with a loader for other modules that searches from its folder.
-    pub(crate) fn around(&self, path: &Path) -> Option<(Text, Beside<'_>)> {
+    pub(crate) fn root_and_loader(&self, path: &Path) -> Option<(Text, DocumentLoader<'_>)> {
         let root = Text::new(&path.to_string_lossy(), &self.open.get(path)?.text);
         let folder = path.parent().unwrap_or(Path::new(""));
         let folders = std::iter::once(folder.to_owned()).chain(self.folders.iter().cloned());
-        Some((root, Beside { documents: self, folders: folders.collect() }))
+        Some((root, DocumentLoader { documents: self, folders: folders.collect() }))
     }
 }
 
 /// A module loader that searches a list of folders, preferring open documents to files on disk.
-pub(crate) struct Beside<'d> {
+pub(crate) struct DocumentLoader<'d> {
     documents: &'d Documents,
     folders: Vec<PathBuf>,
 }
 
-impl SourceProvider for Beside<'_> {
+impl SourceProvider for DocumentLoader<'_> {
     fn read(&self, module: &str) -> Result<Option<Text>> {
         self.find(&self.folders, module)
     }
@@ -89,7 +89,7 @@ impl SourceProvider for Beside<'_> {
     }
 }
 
-impl Beside<'_> {
+impl DocumentLoader<'_> {
     fn find(&self, folders: &[PathBuf], module: &str) -> Result<Option<Text>> {
         for folder in folders {
             for extension in ["pax", "tla"] {
@@ -111,7 +111,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn paths_come_back() {
+    fn paths_round_trip() {
         for path in ["/a/b c.tla", "/ä/100%/x#y.tla", "/plain.pax"] {
             let uri = Documents::default().uri_of(Path::new(path));
             assert!(uri.0.is_ascii(), "{}", uri.0);
@@ -122,20 +122,20 @@ mod tests {
     }
 
     #[test]
-    fn what_is_open_counts() {
+    fn open_documents_override_files() {
         let mut documents = Documents::default();
         for (path, text) in [("/m/Root.tla", "root"), ("/m/Other.tla", "other"), ("/Above.tla", "above")] {
             let path = PathBuf::from(path);
             let uri = documents.uri_of(&path);
             documents.open.insert(path, Document { uri, version: 1, text: text.into() });
         }
-        let (root, beside) = documents.around(Path::new("/m/Root.tla")).unwrap();
+        let (root, loader) = documents.root_and_loader(Path::new("/m/Root.tla")).unwrap();
         assert_eq!(root.bytes, b"root");
-        let read = |module| beside.read(module).unwrap().map(|text| text.bytes);
+        let read = |module| loader.read(module).unwrap().map(|text| text.bytes);
         assert_eq!(read("Other").as_deref(), Some(&b"other"[..]));
         assert_eq!(read("Above"), None);
-        assert_eq!(beside.read_from_parent("Above").unwrap().unwrap().bytes, b"above");
+        assert_eq!(loader.read_from_parent("Above").unwrap().unwrap().bytes, b"above");
         assert_eq!(read("Nowhere"), None);
-        assert!(documents.around(Path::new("/m/Closed.tla")).is_none());
+        assert!(documents.root_and_loader(Path::new("/m/Closed.tla")).is_none());
     }
 }

@@ -7,7 +7,7 @@ use lang::diag::{self, Severity};
 use lang::source::{FileId, SourceMap, Span};
 
 use crate::documents::Documents;
-use crate::places::range;
+use crate::positions::range;
 
 /// The `source` field of every diagnostic.
 const SOURCE: &str = "paxprove";

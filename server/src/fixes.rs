@@ -6,7 +6,7 @@ use lang::ast::{self, ExprKind, UnitKind};
 use lang::diag::Diagnostic;
 use lang::source::Span;
 
-use crate::places::{position, range};
+use crate::positions::{position, range};
 
 /// A quick fix: a title and its edits.
 pub(crate) struct Fix {
@@ -17,19 +17,18 @@ pub(crate) struct Fix {
 /// The quick fix for a diagnostic, if there is one.
 pub(crate) fn fix(front: &Front, found: &Diagnostic) -> Option<Fix> {
     match found.code.0 {
-        "no-next-value" => unchanged(front, found),
-        "initial-claim" => Some(always(front, found.primary.span)),
+        "no-next-value" => add_unchanged_fix(front, found),
+        "initial-claim" => Some(add_always_fix(front, found.primary.span)),
         _ => None,
     }
 }
 
 /// Adds `UNCHANGED x` to an action that leaves `x'` unconstrained.
 #[expect(clippy::wildcard_enum_match_arm, reason = "to other forms a conjunct cannot be added at the end")]
-fn unchanged(front: &Front, found: &Diagnostic) -> Option<Fix> {
+fn add_unchanged_fix(front: &Front, found: &Diagnostic) -> Option<Fix> {
     let added = found.help.as_ref()?.split('`').nth(1).filter(|text| text.starts_with("UNCHANGED "))?;
-    let mut places =
-        std::iter::once(found.primary.span).chain(found.secondary.iter().map(|label| label.span));
-    let action = places.find_map(|span| action(front, span))?;
+    let mut spans = std::iter::once(found.primary.span).chain(found.secondary.iter().map(|label| label.span));
+    let action = spans.find_map(|span| enclosing_action(front, span))?;
     let end = end_of(front, action.body.span);
     let text = &front.sources.files[end.file].text;
     let column = match action.body.kind.as_ref() {
@@ -54,10 +53,14 @@ fn unchanged(front: &Front, found: &Diagnostic) -> Option<Fix> {
 
 /// The definition of the action whose name is at a span.
 #[expect(clippy::wildcard_enum_match_arm, reason = "other declarations are no actions")]
-fn action(front: &Front, at: Span) -> Option<&ast::OperatorDef> {
+fn enclosing_action(front: &Front, at: Span) -> Option<&ast::OperatorDef> {
     let named = front.sources.text(at).split('(').next().unwrap_or_default().trim();
     front.ast.units.iter().find_map(|unit| match &unit.kind {
-        UnitKind::Operator(own) if own.name.text == named && own.name.span.file == at.file => Some(own),
+        UnitKind::Operator(definition)
+            if definition.name.text == named && definition.name.span.file == at.file =>
+        {
+            Some(definition)
+        }
         _ => None,
     })
 }
@@ -70,7 +73,7 @@ fn end_of(front: &Front, span: Span) -> Span {
 }
 
 /// Inserts `[]` before a property.
-fn always(front: &Front, claim: Span) -> Fix {
+fn add_always_fix(front: &Front, claim: Span) -> Fix {
     let Range { start, end } = range(&front.sources, claim);
     let insert = |at: Position, text: &str| TextEdit {
         range: Range { start: at, end: at },

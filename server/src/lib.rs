@@ -15,7 +15,7 @@ mod fixes;
 mod lifecycle;
 mod marks;
 mod names;
-mod places;
+mod positions;
 mod proofs;
 mod serve;
 

@@ -17,7 +17,7 @@ use serde::Serialize;
 use vcgen::decompose::Decomposition;
 use vcgen::obligation::ObligationIdx;
 
-use crate::places::{Moved, range};
+use crate::positions::{RangeShift, range};
 
 /// The kinds of marks, as the extension displays them.
 const THEOREM: &str = "theorem";
@@ -107,14 +107,14 @@ impl Count {
     fn of(parts: &[Part]) -> Self {
         let mut count = Self::default();
         for part in parts {
-            let own = match part.status {
+            let counter = match part.status {
                 Status::Proved => &mut count.proved,
                 Status::Failed => &mut count.failed,
                 Status::Omitted => &mut count.omitted,
                 Status::Pending => &mut count.pending,
                 Status::Progress => &mut count.progress,
             };
-            *own += 1;
+            *counter += 1;
         }
         count
     }
@@ -134,7 +134,7 @@ impl Mark {
     }
 
     /// Moves the mark to follow an edit. Returns `None` if the edit changed the marked text.
-    pub(crate) fn moved(mut self, moved: Moved) -> Option<Self> {
+    pub(crate) fn moved(mut self, moved: RangeShift) -> Option<Self> {
         self.range = moved.apply(self.range)?;
         self.whole = moved.apply(self.whole)?;
         self.parts.retain_mut(|part| {
@@ -153,16 +153,16 @@ impl Mark {
 }
 
 /// The innermost mark that contains the line of a position.
-pub(crate) fn at(marks: &[Mark], place: Position) -> Option<&Mark> {
-    let is_around = |mark: &&Mark| (mark.whole.start.line..=mark.whole.end.line).contains(&place.line);
+pub(crate) fn at(marks: &[Mark], position: Position) -> Option<&Mark> {
+    let is_around = |mark: &&Mark| (mark.whole.start.line..=mark.whole.end.line).contains(&position.line);
     marks.iter().filter(is_around).max_by_key(|mark| mark.range.start)
 }
 
 /// The in-progress marks for a module's theorems when a proof starts.
-pub(crate) fn begun(front: &Front) -> Vec<Mark> {
+pub(crate) fn pending_marks(front: &Front) -> Vec<Mark> {
     let file = front.ast.name.span.file;
     let plans = front.decomposition.iter().flat_map(|it| &it.tree.theorems);
-    let own = plans.filter(|plan| plan.root && plan.span.file == file);
+    let root_plans = plans.filter(|plan| plan.root && plan.span.file == file);
     let mark = |span, name: &str| Mark {
         range: range(&front.sources, span),
         whole: range(&front.sources, declaration(front, span).unwrap_or(span)),
@@ -171,7 +171,7 @@ pub(crate) fn begun(front: &Front) -> Vec<Mark> {
         hover: format!("`{name}` is being proved"),
         parts: Vec::new(),
     };
-    own.map(|plan| mark(plan.span, &plan.name)).collect()
+    root_plans.map(|plan| mark(plan.span, &plan.name)).collect()
 }
 
 /// The marks for the result of a proof.
@@ -179,23 +179,23 @@ pub(crate) fn marks(run: &Run) -> Vec<Mark> {
     let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) else {
         return Vec::new();
     };
-    let maker = Maker { run, proof, decomposition };
+    let maker = MarkBuilder { run, proof, decomposition };
     let mut marks: Vec<Mark> = maker.theorems();
-    let mut places: BTreeMap<(Span, &'static str), Vec<ObligationIdx>> = BTreeMap::new();
+    let mut by_span: BTreeMap<(Span, &'static str), Vec<ObligationIdx>> = BTreeMap::new();
     for (plan, verdict) in decomposition.tree.theorems.iter().zip(&proof.verdicts.theorems) {
         for idx in &verdict.needed {
             if let Some(action) = decomposition.tree.obligations[*idx].action {
-                places.entry((action, ACTION)).or_default().push(*idx);
+                by_span.entry((action, ACTION)).or_default().push(*idx);
             }
         }
         let chosen = verdict.alternative.and_then(|position| plan.alternatives.get(position));
         for conjunct in chosen.iter().flat_map(|alternative| &alternative.conjuncts) {
             let needed = conjunct.obligations.iter().filter(|idx| verdict.needed.contains(idx));
-            places.entry((conjunct.span, CONJUNCT)).or_default().extend(needed.copied());
+            by_span.entry((conjunct.span, CONJUNCT)).or_default().extend(needed.copied());
         }
     }
     let file = run.front.ast.name.span.file;
-    for ((span, kind), obligations) in places {
+    for ((span, kind), obligations) in by_span {
         if span.file == file && !obligations.is_empty() {
             marks.push(maker.mark(span, kind, &obligations));
         }
@@ -204,35 +204,38 @@ pub(crate) fn marks(run: &Run) -> Vec<Mark> {
     marks
 }
 
-struct Maker<'r> {
+struct MarkBuilder<'r> {
     run: &'r Run,
     proof: &'r Proof,
     decomposition: &'r Decomposition,
 }
 
-impl Maker<'_> {
+impl MarkBuilder<'_> {
     fn theorems(&self) -> Vec<Mark> {
         let file = self.run.front.ast.name.span.file;
         let all = self.decomposition.tree.theorems.iter().zip(&self.proof.verdicts.theorems);
-        let own = all.filter(|(plan, _)| plan.root && plan.span.file == file);
-        own.map(|(plan, verdict)| {
-            let needed: Vec<ObligationIdx> = verdict.needed.iter().copied().collect();
-            let mark = self.mark(plan.span, THEOREM, &needed);
-            let status = match &verdict.status {
-                TheoremStatus::Proved => Status::Proved,
-                TheoremStatus::Assumed => Status::Omitted,
-                TheoremStatus::Partial | TheoremStatus::NotSelected => Status::Pending,
-                TheoremStatus::NotProved(_) if self.proof.verdicts.unfinished.is_some() => Status::Pending,
-                TheoremStatus::NotProved(_)
-                | TheoremStatus::Refuted(_)
-                | TheoremStatus::NoProof
-                | TheoremStatus::Blocked { .. }
-                | TheoremStatus::Vacuous => Status::Failed,
-            };
-            let hover = format!("`{}`: {}", plan.name, mark.hover);
-            Mark { status, hover, ..mark }
-        })
-        .collect()
+        let root_plans = all.filter(|(plan, _)| plan.root && plan.span.file == file);
+        root_plans
+            .map(|(plan, verdict)| {
+                let needed: Vec<ObligationIdx> = verdict.needed.iter().copied().collect();
+                let mark = self.mark(plan.span, THEOREM, &needed);
+                let status = match &verdict.status {
+                    TheoremStatus::Proved => Status::Proved,
+                    TheoremStatus::Assumed => Status::Omitted,
+                    TheoremStatus::Partial | TheoremStatus::NotSelected => Status::Pending,
+                    TheoremStatus::NotProved(_) if self.proof.verdicts.unfinished.is_some() => {
+                        Status::Pending
+                    }
+                    TheoremStatus::NotProved(_)
+                    | TheoremStatus::Refuted(_)
+                    | TheoremStatus::NoProof
+                    | TheoremStatus::Blocked { .. }
+                    | TheoremStatus::Vacuous => Status::Failed,
+                };
+                let hover = format!("`{}`: {}", plan.name, mark.hover);
+                Mark { status, hover, ..mark }
+            })
+            .collect()
     }
 
     fn mark(&self, span: Span, kind: &'static str, obligations: &[ObligationIdx]) -> Mark {
@@ -270,13 +273,13 @@ impl Maker<'_> {
             None => (Status::Pending, None),
         };
         let claim = self.run.front.sources.text(obligation.span);
-        let told = verdict
+        let counterexample = verdict
             .and_then(|verdict| {
                 findings::obligation_counterexample(self.run, self.decomposition, idx, verdict)
             })
-            .map(|told| told.to_notes(true));
+            .map(|counterexample| counterexample.to_notes(true));
         // This is the only field in which the extension preserves line breaks.
-        let normalized = told
+        let normalized = counterexample
             .into_iter()
             .flatten()
             .fold(format!("{}: {claim}", obligation.id), |text, note| text + "\n\n" + &note);

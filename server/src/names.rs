@@ -16,7 +16,7 @@ use lang::source::{FileId, SourceMap, Span};
 use lang::typed;
 use report::picture::texts::declaration;
 
-use crate::places::range;
+use crate::positions::range;
 
 /// The maximum number of lines of a definition shown on hover.
 const MAX_LINES: usize = 16;
@@ -41,13 +41,13 @@ pub(crate) struct Names {
 }
 
 /// Whether a character may occur in an identifier.
-fn is_part(character: char) -> bool {
+fn is_name_character(character: char) -> bool {
     character.is_alphanumeric() || character == '_'
 }
 
 /// Whether a string is a valid identifier.
 pub(crate) fn is_name(text: &str) -> bool {
-    text.chars().all(is_part) && text.chars().any(char::is_alphabetic) && text.is_ascii()
+    text.chars().all(is_name_character) && text.chars().any(char::is_alphabetic) && text.is_ascii()
 }
 
 impl Names {
@@ -56,7 +56,7 @@ impl Names {
         let Checked { value: module, diagnostics } =
             resolve(&front.ast, &front.library, UnparsedNames::default());
         let n_clashes = diagnostics.iter().filter(|found| CLASH_CODES.contains(&found.code.0)).count();
-        let mut finder = Finder {
+        let mut finder = UseCollector {
             module: &module,
             sources: &front.sources,
             file: front.ast.name.span.file,
@@ -100,7 +100,7 @@ impl Names {
 
     /// The hover text for the name at a byte offset: its definition, and its sort if sort inference
     /// succeeded.
-    pub(crate) fn told(&self, front: &Front, file: FileId, offset: usize) -> Option<(Span, String)> {
+    pub(crate) fn hover_text(&self, front: &Front, file: FileId, offset: usize) -> Option<(Span, String)> {
         let Use { at, declared } = self.at(file, offset)?;
         let text = words(front, declared).unwrap_or_else(|| front.sources.text(declared).to_owned());
         let sort = front.typed.as_ref().and_then(|typed| sort_of(typed, declared));
@@ -109,7 +109,7 @@ impl Names {
     }
 
     /// The completion items: constants, variables and top-level definitions.
-    pub(crate) fn items(&self, sources: &SourceMap) -> Vec<CompletionItem> {
+    pub(crate) fn completion_items(&self, sources: &SourceMap) -> Vec<CompletionItem> {
         let item = |label: &str, kind: CompletionItemKind, detail: Option<String>| CompletionItem {
             label: label.to_owned(),
             kind: Some(kind),
@@ -124,14 +124,14 @@ impl Names {
             text.get(span.start as usize..)?.lines().next().map(str::to_owned)
         };
         constants
-            .map(|own| item(&own.name.text, CompletionItemKind::Constant, None))
-            .chain(variables.map(|own| item(&own.text, CompletionItemKind::Variable, None)))
+            .map(|declaration| item(&declaration.name.text, CompletionItemKind::Constant, None))
+            .chain(variables.map(|declaration| item(&declaration.text, CompletionItemKind::Variable, None)))
             .chain(defs.map(|def| item(&def.name, CompletionItemKind::Function, detail(def.span))))
             .collect()
     }
 }
 
-struct Finder<'m> {
+struct UseCollector<'m> {
     module: &'m Module,
     sources: &'m SourceMap,
     /// The root module's file. Only occurrences in it are recorded.
@@ -139,7 +139,7 @@ struct Finder<'m> {
     uses: BTreeSet<Use>,
 }
 
-impl Finder<'_> {
+impl UseCollector<'_> {
     fn add(&mut self, at: Span, declared: Span) {
         if at.file == self.file && at.start < at.end {
             self.uses.insert(Use { at, declared });
@@ -148,11 +148,11 @@ impl Finder<'_> {
 
     /// The spans of all declared names, including bound variables.
     fn declared(&self) -> Vec<Span> {
-        let constants = self.module.constants.iter().map(|own| own.name.span);
-        let variables = self.module.variables.iter().map(|own| own.span);
+        let constants = self.module.constants.iter().map(|declaration| declaration.name.span);
+        let variables = self.module.variables.iter().map(|declaration| declaration.span);
         let defs = self.module.defs.iter().map(|def| def.span);
         let facts = self.module.facts.iter().map(|fact| fact.span);
-        let locals = self.module.locals.iter().map(|own| own.span);
+        let locals = self.module.locals.iter().map(|declaration| declaration.span);
         let all = constants.chain(variables).chain(defs).chain(facts).chain(locals);
         // Skip unnamed items, whose span covers their text rather than a name.
         all.filter(|span| is_name(self.sources.text(*span))).collect()
@@ -210,7 +210,7 @@ impl Finder<'_> {
         let is_whole = |at: usize| {
             let before = text[..at].chars().next_back();
             let after = text[at + name.len()..].chars().next();
-            !name.starts_with(is_part) || !before.into_iter().chain(after).any(is_part)
+            !name.starts_with(is_name_character) || !before.into_iter().chain(after).any(is_name_character)
         };
         let (at, _) = text.match_indices(name).find(|(at, _)| is_whole(*at) && !is_in_args(*at))?;
         let start = span.start + u32::try_from(at).ok()?;
@@ -287,15 +287,19 @@ fn symbols(front: &Front, unit: &ast::Unit) -> Vec<DocumentSymbol> {
     };
     match &unit.kind {
         UnitKind::Constants(names) => {
-            names.iter().map(|own| symbol(&own.name, SymbolKind::Constant)).collect()
+            names.iter().map(|declaration| symbol(&declaration.name, SymbolKind::Constant)).collect()
         }
         UnitKind::Variables(names) => names.iter().map(|name| symbol(name, SymbolKind::Variable)).collect(),
-        UnitKind::Assume(own) => own.name.iter().map(|name| symbol(name, SymbolKind::Property)).collect(),
-        UnitKind::Operator(own) => vec![symbol(&own.name, SymbolKind::Function)],
-        UnitKind::Function(own) => vec![symbol(&own.name, SymbolKind::Function)],
-        UnitKind::Theorem(own) => own.name.iter().map(|name| symbol(name, SymbolKind::Event)).collect(),
-        UnitKind::InstanceDef(own) => vec![symbol(&own.name, SymbolKind::Module)],
-        UnitKind::Module(own) => vec![symbol(&own.name, SymbolKind::Module)],
+        UnitKind::Assume(declaration) => {
+            declaration.name.iter().map(|name| symbol(name, SymbolKind::Property)).collect()
+        }
+        UnitKind::Operator(declaration) => vec![symbol(&declaration.name, SymbolKind::Function)],
+        UnitKind::Function(declaration) => vec![symbol(&declaration.name, SymbolKind::Function)],
+        UnitKind::Theorem(declaration) => {
+            declaration.name.iter().map(|name| symbol(name, SymbolKind::Event)).collect()
+        }
+        UnitKind::InstanceDef(declaration) => vec![symbol(&declaration.name, SymbolKind::Module)],
+        UnitKind::Module(declaration) => vec![symbol(&declaration.name, SymbolKind::Module)],
         UnitKind::Recursive(_) | UnitKind::Instance(_) | UnitKind::Use(_) => Vec::new(),
     }
 }

@@ -37,17 +37,17 @@ const STEP: usize = 8;
 pub(crate) struct ProofId(pub(crate) i32);
 
 /// A message from a proof thread to the server loop.
-pub(crate) enum News {
+pub(crate) enum ProofEvent {
     /// The proof has started.
     Begun(Vec<Mark>),
     /// `n_done` of `n_all` verification conditions are done.
     Done { n_done: usize, n_all: usize },
     /// The proof has finished.
-    Ended(Result<Proved>),
+    Ended(Result<ProofResult>),
 }
 
 /// The result of a proof.
-pub(crate) struct Proved {
+pub(crate) struct ProofResult {
     /// The diagnostics other than name and sort errors, which the editor already has.
     pub(crate) diagnostics: Vec<Diagnostic>,
     /// The status of each theorem, action and conjunct.
@@ -59,14 +59,14 @@ pub(crate) struct Proved {
 /// The running proofs.
 pub(crate) struct Proofs {
     session: Arc<Session>,
-    news: Sender<(ProofId, News)>,
+    news: Sender<(ProofId, ProofEvent)>,
     running: BTreeMap<PathBuf, (ProofId, Stop)>,
     n_started: i32,
 }
 
 impl Proofs {
     /// Creates an empty set of proofs.
-    pub(crate) fn new(session: Session, news: Sender<(ProofId, News)>) -> Self {
+    pub(crate) fn new(session: Session, news: Sender<(ProofId, ProofEvent)>) -> Self {
         Self { session: Arc::new(session), news, running: BTreeMap::new(), n_started: 0 }
     }
 
@@ -80,7 +80,7 @@ impl Proofs {
         self.stop(file);
         self.n_started += 1;
         let (id, stop) = (ProofId(self.n_started), Stop::default());
-        let work = Work {
+        let work = ProofJob {
             id,
             stop: stop.clone(),
             session: Arc::clone(&self.session),
@@ -114,35 +114,36 @@ impl Drop for Proofs {
 }
 
 /// One proof.
-struct Work {
+struct ProofJob {
     id: ProofId,
     stop: Stop,
     session: Arc<Session>,
     documents: Documents,
     file: PathBuf,
-    news: Sender<(ProofId, News)>,
+    news: Sender<(ProofId, ProofEvent)>,
 }
 
-impl Work {
+impl ProofJob {
     fn run(&self) {
-        self.send(News::Ended(self.prove()));
+        self.send(ProofEvent::Ended(self.prove()));
     }
 
-    fn send(&self, news: News) {
+    fn send(&self, news: ProofEvent) {
         // The receiver is gone if the editor has disconnected.
         let _ = self.news.send((self.id, news));
     }
 
-    fn prove(&self) -> Result<Proved> {
+    fn prove(&self) -> Result<ProofResult> {
         let analyse = |until: Until| -> Result<Front> {
-            let (root, beside) = self.documents.around(&self.file).context("the document is not open")?;
-            self.session.analyse(root, &beside, until)
+            let (root, loader) =
+                self.documents.root_and_loader(&self.file).context("the document is not open")?;
+            self.session.analyse(root, &loader, until)
         };
         let known = analyse(Until::Typed)?.diagnostics;
         let front = analyse(Until::Obligations)?;
-        self.send(News::Begun(marks::begun(&front)));
+        self.send(ProofEvent::Begun(marks::pending_marks(&front)));
         let (n_all, n_done) = (AtomicUsize::new(0), AtomicUsize::new(0));
-        let tell = |event: Event<'_>| match event {
+        let on_event = |event: Event<'_>| match event {
             Event::Expected(names) => {
                 n_all.fetch_add(names.len(), Ordering::Relaxed);
             }
@@ -150,23 +151,24 @@ impl Work {
                 let n_done = n_done.fetch_add(1, Ordering::Relaxed) + 1;
                 if n_done % STEP == 0 {
                     let n_all = n_all.load(Ordering::Relaxed);
-                    self.send(News::Done { n_done, n_all });
+                    self.send(ProofEvent::Done { n_done, n_all });
                 }
             }
             Event::Phase(_) | Event::Started(_) | Event::Asked(_) => {}
         };
-        let run = self.session.prove(front, &Selection::default(), &self.stop, &tell)?;
+        let run = self.session.prove(front, &Selection::default(), &self.stop, &on_event)?;
         if let Some(answers) = self.session.cache() {
             answers.finish_run();
         }
         let (sources, root) = (&run.front.sources, run.front.ast.name.span);
-        let own = run.front.diagnostics.iter().filter(|found| !known.contains(found)).cloned();
+        let new_diagnostics = run.front.diagnostics.iter().filter(|found| !known.contains(found)).cloned();
         // Show counterexamples in full, because an editor has no way to request more detail.
         let whole = Request { show_all: true, ..Request::default() };
         let found = findings::detailed_findings(&run, &Request::default()).into_iter();
-        let found =
-            own.chain(added_notes(&run)).chain(found.map(|finding| finding.flatten(&whole).diagnostic));
-        Ok(Proved {
+        let found = new_diagnostics
+            .chain(added_notes(&run))
+            .chain(found.map(|finding| finding.flatten(&whole).diagnostic));
+        Ok(ProofResult {
             diagnostics: found.map(|found| diagnostic(sources, &self.documents, root, &found)).collect(),
             marks: marks::marks(&run),
             conclusion: conclusion(&run),

@@ -32,8 +32,8 @@ use crate::fixes;
 use crate::lifecycle::{Ending, wait_for_exit, wait_for_initialize};
 use crate::marks::{self, Mark};
 use crate::names::{Names, is_name, outline};
-use crate::places::{Moved, offset, range};
-use crate::proofs::{News, ProofId, Proofs, Proved};
+use crate::positions::{RangeShift, offset, range};
+use crate::proofs::{ProofEvent, ProofId, ProofResult, Proofs};
 
 /// The paxprove command, and those that the official TLA+ extension sends to the TLAPS language server.
 const PROVE: &str = "paxprove.prove";
@@ -42,7 +42,7 @@ const FETCH_MARKERS: &str = "tlaplus.tlaps.proofStepMarkers.fetch.lsp";
 const SET_CURRENT: &str = "tlaplus.tlaps.currentProofStep.set.lsp";
 
 /// The analysis results for an open document.
-struct Known {
+struct DocumentAnalysis {
     front: Front,
     names: Names,
     /// The diagnostics of the last proof, with ranges moved to follow later edits.
@@ -53,7 +53,7 @@ struct Known {
 struct Server<'c> {
     connection: &'c Connection,
     documents: Documents,
-    known: BTreeMap<PathBuf, Known>,
+    analysis_of: BTreeMap<PathBuf, DocumentAnalysis>,
     proofs: Proofs,
     /// Whether the editor shows progress.
     shows_progress: bool,
@@ -71,7 +71,7 @@ pub fn serve(connection: &Connection, session: Session, folders: Vec<PathBuf>) -
     let mut server = Server {
         connection,
         documents: Documents { open: BTreeMap::new(), folders },
-        known: BTreeMap::new(),
+        analysis_of: BTreeMap::new(),
         proofs: Proofs::new(session, sender),
         shows_progress: params["capabilities"]["window"]["workDoneProgress"] == true,
     };
@@ -108,7 +108,7 @@ fn params<T: DeserializeOwned>(params: Value) -> Result<T> {
 
 impl Server<'_> {
     /// Handles messages until the editor sends `shutdown` or `exit`, or disconnects.
-    fn listen(&mut self, news: &Receiver<(ProofId, News)>) -> Result<Ending> {
+    fn listen(&mut self, news: &Receiver<(ProofId, ProofEvent)>) -> Result<Ending> {
         loop {
             select! {
                 recv(self.connection.receiver) -> message => match message {
@@ -116,12 +116,12 @@ impl Server<'_> {
                         self.send(Response::new_ok(request.id, Value::Null))?;
                         return Ok(Ending::Orderly);
                     }
-                    Ok(Message::Request(request)) => self.answer(request)?,
+                    Ok(Message::Request(request)) => self.handle_request(request)?,
                     Ok(Message::Notification(notification)) if notification.method == "exit" => {
                         return Ok(Ending::ExitWithoutShutdown);
                     }
                     Ok(Message::Notification(notification)) => {
-                        if let Err(error) = self.note(notification) {
+                        if let Err(error) = self.handle_notification(notification) {
                             let message = format!("{error:#}");
                             self.notify("window/logMessage", json!({ "type": 1, "message": message }))?;
                         }
@@ -132,7 +132,7 @@ impl Server<'_> {
                 },
                 recv(news) -> news => {
                     if let Ok((id, news)) = news {
-                        self.tell(id, news)?;
+                        self.forward_proof_event(id, news)?;
                     }
                 }
             }
@@ -148,9 +148,9 @@ impl Server<'_> {
     }
 
     /// Handles a request. A failure becomes an error response.
-    fn answer(&mut self, request: Request) -> Result<()> {
+    fn handle_request(&mut self, request: Request) -> Result<()> {
         let Request { id, method, params } = request;
-        let response = match self.result(&method, params) {
+        let response = match self.dispatch_request(&method, params) {
             Ok(Some(result)) => Response::new_ok(id, result),
             Ok(None) => Response::new_err(
                 id,
@@ -162,7 +162,7 @@ impl Server<'_> {
         self.send(response)
     }
 
-    fn result(&mut self, method: &str, given: Value) -> Result<Option<Value>> {
+    fn dispatch_request(&mut self, method: &str, given: Value) -> Result<Option<Value>> {
         let answer = match method {
             "textDocument/definition" => {
                 let given: DefinitionParams = params(given)?;
@@ -172,7 +172,7 @@ impl Server<'_> {
             "textDocument/rename" => json!(self.rename(&params(given)?)?),
             "textDocument/documentSymbol" => {
                 let given: DocumentSymbolParams = params(given)?;
-                json!(self.known(&given.text_document).map(|known| outline(&known.front)))
+                json!(self.analysis_of(&given.text_document).map(|known| outline(&known.front)))
             }
             "textDocument/hover" => {
                 let given: HoverParams = params(given)?;
@@ -180,8 +180,8 @@ impl Server<'_> {
             }
             "textDocument/completion" => {
                 let given: CompletionParams = params(given)?;
-                let known = self.known(&given.text_document_position_params.text_document);
-                json!(known.map(|known| known.names.items(&known.front.sources)))
+                let known = self.analysis_of(&given.text_document_position_params.text_document);
+                json!(known.map(|known| known.names.completion_items(&known.front.sources)))
             }
             "textDocument/codeAction" => json!(self.fixes(&params(given)?)),
             "workspace/executeCommand" => {
@@ -194,15 +194,16 @@ impl Server<'_> {
     }
 
     /// Handles a notification. The caller logs an error and continues.
-    fn note(&mut self, notification: Notification) -> Result<()> {
+    fn handle_notification(&mut self, notification: Notification) -> Result<()> {
         let Notification { method, params: given } = notification;
         match method.as_str() {
             "textDocument/didOpen" => {
-                let DidOpenTextDocumentParams { text_document: own } = params(given)?;
-                let path = path_of(&own.uri);
-                let document = Document { uri: own.uri, version: own.version, text: own.text.into() };
+                let DidOpenTextDocumentParams { text_document: opened } = params(given)?;
+                let path = path_of(&opened.uri);
+                let document =
+                    Document { uri: opened.uri, version: opened.version, text: opened.text.into() };
                 self.documents.open.insert(path.clone(), document);
-                self.look(&path)?;
+                self.analyze(&path)?;
                 self.prove(&path)
             }
             "textDocument/didChange" => {
@@ -214,12 +215,12 @@ impl Server<'_> {
                 self.prove(&path_of(&given.text_document.uri))
             }
             "textDocument/didClose" => {
-                let DidCloseTextDocumentParams { text_document: own } = params(given)?;
-                let path = path_of(&own.uri);
+                let DidCloseTextDocumentParams { text_document: opened } = params(given)?;
+                let path = path_of(&opened.uri);
                 self.stop_proof(&path, "the document was closed")?;
                 self.documents.open.remove(&path);
-                self.known.remove(&path);
-                self.publish_these(&path, own.uri, None, Vec::new())
+                self.analysis_of.remove(&path);
+                self.publish_diagnostics(&path, opened.uri, None, Vec::new())
             }
             "window/workDoneProgress/cancel" => {
                 let Some(path) = self.proofs.file(params(given["token"].clone())?) else { return Ok(()) };
@@ -237,12 +238,12 @@ impl Server<'_> {
         else {
             return Ok(());
         };
-        let moved = Moved::between(&document.text, &change.text);
+        let moved = RangeShift::between(&document.text, &change.text);
         document.text = change.text.into();
         document.version = given.text_document.version;
         // The running proof is about an outdated version.
         self.stop_proof(&path, "the document has changed")?;
-        if let Some(known) = self.known.get_mut(&path) {
+        if let Some(known) = self.analysis_of.get_mut(&path) {
             known.found.retain_mut(|found| {
                 let range = moved.apply(found.range);
                 found.range = range.unwrap_or(found.range);
@@ -251,32 +252,34 @@ impl Server<'_> {
             let marks = std::mem::take(&mut known.marks);
             known.marks = marks.into_iter().filter_map(|mark| mark.moved(moved)).collect();
         }
-        self.look(&path)
+        self.analyze(&path)
     }
 
     /// Analyzes a document and publishes its diagnostics.
-    fn look(&mut self, path: &Path) -> Result<()> {
-        let Some((root, beside)) = self.documents.around(path) else { return Ok(()) };
-        let front = self.proofs.session().analyse(root, &beside, Until::Typed)?;
+    fn analyze(&mut self, path: &Path) -> Result<()> {
+        let Some((root, loader)) = self.documents.root_and_loader(path) else { return Ok(()) };
+        let front = self.proofs.session().analyse(root, &loader, Until::Typed)?;
         let names = Names::of(&front);
-        let before = self.known.remove(path).map(|known| (known.found, known.marks));
+        let before = self.analysis_of.remove(path).map(|known| (known.found, known.marks));
         let (found, marks) = before.unwrap_or_default();
-        self.known.insert(path.to_owned(), Known { front, names, found, marks });
+        self.analysis_of.insert(path.to_owned(), DocumentAnalysis { front, names, found, marks });
         self.publish(path)
     }
 
     fn publish(&self, path: &Path) -> Result<()> {
-        let (Some(known), Some(document)) = (self.known.get(path), self.documents.open.get(path)) else {
+        let (Some(known), Some(document)) = (self.analysis_of.get(path), self.documents.open.get(path))
+        else {
             return Ok(());
         };
         let (sources, root) = (&known.front.sources, known.front.ast.name.span);
-        let own = known.front.diagnostics.iter();
-        let own = own.map(|found| diagnostic(sources, &self.documents, root, found));
-        let all = own.chain(known.found.iter().cloned()).collect();
-        self.publish_these(path, document.uri.clone(), Some(document.version), all)
+        let front_diagnostics = known.front.diagnostics.iter();
+        let front_diagnostics =
+            front_diagnostics.map(|found| diagnostic(sources, &self.documents, root, found));
+        let all = front_diagnostics.chain(known.found.iter().cloned()).collect();
+        self.publish_diagnostics(path, document.uri.clone(), Some(document.version), all)
     }
 
-    fn publish_these(
+    fn publish_diagnostics(
         &self,
         path: &Path,
         uri: gen_lsp_types::Uri,
@@ -284,7 +287,7 @@ impl Server<'_> {
         diagnostics: Vec<Diagnostic>,
     ) -> Result<()> {
         let markers =
-            self.known.get(path).map(|known| known.marks.iter().map(Mark::marker).collect::<Vec<_>>());
+            self.analysis_of.get(path).map(|known| known.marks.iter().map(Mark::marker).collect::<Vec<_>>());
         self.notify("tlaplus/tlaps/proofStepMarkers", (&uri, markers.unwrap_or_default()))?;
         self.notify("textDocument/publishDiagnostics", PublishDiagnosticsParams { uri, version, diagnostics })
     }
@@ -321,28 +324,28 @@ impl Server<'_> {
 
     /// Forwards a message from a proof to the editor, unless the proof has been stopped. Every edit stops the
     /// proof, so a forwarded message is about the current version of the document.
-    fn tell(&mut self, id: ProofId, news: News) -> Result<()> {
+    fn forward_proof_event(&mut self, id: ProofId, news: ProofEvent) -> Result<()> {
         let Some(file) = self.proofs.file(id) else { return Ok(()) };
         match news {
-            News::Begun(marks) => {
-                if let Some(known) = self.known.get_mut(&file) {
+            ProofEvent::Begun(marks) => {
+                if let Some(known) = self.analysis_of.get_mut(&file) {
                     known.marks = marks;
                 }
                 self.publish(&file)
             }
-            News::Done { n_done, n_all } => {
+            ProofEvent::Done { n_done, n_all } => {
                 let percentage = (n_done * 100).checked_div(n_all).unwrap_or_default().min(100);
                 let message = format!("{n_done} of {n_all} verification conditions");
                 self.progress(id, &json!({ "kind": "report", "message": message, "percentage": percentage }))
             }
-            News::Ended(Ok(Proved { diagnostics, marks, conclusion })) => {
-                if let Some(known) = self.known.get_mut(&file) {
+            ProofEvent::Ended(Ok(ProofResult { diagnostics, marks, conclusion })) => {
+                if let Some(known) = self.analysis_of.get_mut(&file) {
                     (known.found, known.marks) = (diagnostics, marks);
                 }
                 self.publish(&file)?;
                 self.stop_proof(&file, &conclusion)
             }
-            News::Ended(Err(error)) => {
+            ProofEvent::Ended(Err(error)) => {
                 self.notify("window/showMessage", json!({ "type": 1, "message": format!("{error:#}") }))?;
                 self.stop_proof(&file, "stopped by an error")
             }
@@ -358,35 +361,35 @@ impl Server<'_> {
             PROVE | CHECK_STEP => self.prove(&path),
             FETCH_MARKERS => self.publish(&path),
             SET_CURRENT => {
-                let place = arguments.get(1).and_then(|range| range.get("start")).cloned();
-                let place: Position = params(place.context("the command needs a range")?)?;
-                let marks = self.known.get(&path).map(|known| &*known.marks).unwrap_or_default();
-                let details = marks::at(marks, place).map(|mark| mark.details(document.uri));
+                let start = arguments.get(1).and_then(|range| range.get("start")).cloned();
+                let start: Position = params(start.context("the command needs a range")?)?;
+                let marks = self.analysis_of.get(&path).map(|known| &*known.marks).unwrap_or_default();
+                let details = marks::at(marks, start).map(|mark| mark.details(document.uri));
                 self.notify("tlaplus/tlaps/currentProofStep", [details])
             }
             other => anyhow::bail!("unknown command `{other}`"),
         }
     }
 
-    fn known(&self, document: &TextDocumentIdentifier) -> Option<&Known> {
-        self.known.get(&path_of(&document.uri))
+    fn analysis_of(&self, document: &TextDocumentIdentifier) -> Option<&DocumentAnalysis> {
+        self.analysis_of.get(&path_of(&document.uri))
     }
 
     /// The document and byte offset that a request refers to.
-    fn place(&self, at: &TextDocumentPositionParams) -> Option<(&Known, usize)> {
-        let known = self.known(&at.text_document)?;
+    fn locate(&self, at: &TextDocumentPositionParams) -> Option<(&DocumentAnalysis, usize)> {
+        let known = self.analysis_of(&at.text_document)?;
         let text = &known.front.sources.files[known.front.ast.name.span.file].text;
         Some((known, offset(text, at.position)))
     }
 
     fn definition(&self, at: &TextDocumentPositionParams) -> Option<Location> {
-        let (known, offset) = self.place(at)?;
+        let (known, offset) = self.locate(at)?;
         let declared = known.names.declared(known.front.ast.name.span.file, offset)?;
         location(&known.front.sources, &self.documents, declared)
     }
 
     fn references(&self, given: &ReferenceParams) -> Option<Vec<Location>> {
-        let (known, offset) = self.place(&given.text_document_position_params)?;
+        let (known, offset) = self.locate(&given.text_document_position_params)?;
         let Some(declared) = known.names.declared(known.front.ast.name.span.file, offset) else {
             return Some(Vec::new());
         };
@@ -398,7 +401,7 @@ impl Server<'_> {
 
     fn rename(&self, given: &RenameParams) -> Result<WorkspaceEdit> {
         let at = &given.text_document_position_params;
-        let (known, offset) = self.place(at).context("the document is not open")?;
+        let (known, offset) = self.locate(at).context("the document is not open")?;
         let file = known.front.ast.name.span.file;
         let declared = known.names.declared(file, offset).context("there is no name at this position")?;
         ensure!(declared.file == file, "this name is declared in another module: rename it there");
@@ -415,7 +418,13 @@ impl Server<'_> {
 
     /// Fails if a new name is reserved, clashes with another declaration, or captures the uses of one. It
     /// resolves a renamed copy of the document, so that the scope rules are exactly those of the resolver.
-    fn check_new_name(&self, path: &Path, known: &Known, declared: Span, new_name: &str) -> Result<()> {
+    fn check_new_name(
+        &self,
+        path: &Path,
+        known: &DocumentAnalysis,
+        declared: Span,
+        new_name: &str,
+    ) -> Result<()> {
         let spans = known.names.occurrences(declared);
         let source = &known.front.sources.files[declared.file].text;
         let (mut renamed, mut n_copied, mut new_start) = (String::new(), 0, None);
@@ -429,8 +438,8 @@ impl Server<'_> {
         }
         renamed.push_str(source.get(n_copied..).unwrap_or_default());
         let new_start = new_start.context("modules and operator symbols cannot be renamed")?;
-        let (root, beside) = self.documents.around(path).context("the document is not open")?;
-        let front = self.proofs.session().analyse(Text::new(&root.name, &renamed), &beside, Until::Typed)?;
+        let (root, loader) = self.documents.root_and_loader(path).context("the document is not open")?;
+        let front = self.proofs.session().analyse(Text::new(&root.name, &renamed), &loader, Until::Typed)?;
         let names = Names::of(&front);
         let (start, end) = (u32::try_from(new_start)?, u32::try_from(new_start + new_name.len())?);
         let n_occurrences = names.occurrences(Span { file: front.ast.name.span.file, start, end }).len();
@@ -443,8 +452,8 @@ impl Server<'_> {
     }
 
     fn hover(&self, at: &TextDocumentPositionParams) -> Option<Hover> {
-        let (known, offset) = self.place(at)?;
-        let (span, value) = known.names.told(&known.front, known.front.ast.name.span.file, offset)?;
+        let (known, offset) = self.locate(at)?;
+        let (span, value) = known.names.hover_text(&known.front, known.front.ast.name.span.file, offset)?;
         Some(Hover {
             contents: Contents::MarkupContent(MarkupContent { kind: MarkupKind::Markdown, value }),
             range: Some(range(&known.front.sources, span)),
@@ -454,8 +463,8 @@ impl Server<'_> {
     /// The quick fixes for the diagnostics in a range.
     fn fixes(&self, given: &CodeActionParams) -> Option<Vec<CodeAction>> {
         let path = path_of(&given.text_document.uri);
-        let (root, beside) = self.documents.around(&path)?;
-        let front = self.proofs.session().analyse(root, &beside, Until::Obligations).ok()?;
+        let (root, loader) = self.documents.root_and_loader(&path)?;
+        let front = self.proofs.session().analyse(root, &loader, Until::Obligations).ok()?;
         let is_meant = |found: &&lang::diag::Diagnostic| {
             let range = range(&front.sources, found.primary.span);
             range.start.line <= given.range.end.line && given.range.start.line <= range.end.line

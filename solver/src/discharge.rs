@@ -17,7 +17,7 @@ use vcgen::vc::{Stage, Vc};
 
 use crate::backend::{Answer, Backend, Check, Limits, SolverError, UnknownReason};
 use crate::model::Model;
-pub use rounds::{CHEAP, Hooks, Round, Triage, discharge};
+pub use rounds::{CHEAP_BUDGET, Hooks, Round, Triage, discharge};
 
 /// One verification condition to discharge.
 #[derive(Clone, Debug, PartialEq)]
@@ -228,12 +228,18 @@ impl InProgress {
     /// Adds the result of a stage to that of the job.
     fn record(&mut self, vc: &Vc, stage: &Stage, check: Check) {
         let Check { answer, rlimit, time } = check;
-        let said = match &answer {
+        let result_kind = match &answer {
             Answer::Unsat { .. } => SatResultKind::Unsat,
             Answer::Sat(_) => SatResultKind::Sat,
             Answer::Unknown(reason) => SatResultKind::Unknown(reason.clone()),
         };
-        self.so_far.stages.push(StageReport { tier: stage.tier, mbqi: stage.mbqi, said, rlimit, time });
+        self.so_far.stages.push(StageReport {
+            tier: stage.tier,
+            mbqi: stage.mbqi,
+            said: result_kind,
+            rlimit,
+            time,
+        });
         self.so_far.rlimit_total += rlimit;
         self.so_far.time_total += time;
         (self.so_far.outcome, self.is_settled) = interpret_answer(vc, stage, answer);

@@ -23,14 +23,14 @@ pub fn shuffled(vc: &Vc, seed: u64) -> Vc {
     let map = TermRenamer { sort: &sort, symbols: &symbols };
     let mut out = vc.clone();
     out.sorts = IdVec::new();
-    for place in 0..vc.sorts.len() {
-        out.sorts.push(format!("{}{place}", random.word()));
+    for index in 0..vc.sorts.len() {
+        out.sorts.push(format!("{}{index}", random.word()));
     }
     out.symbols = IdVec::new();
-    for (place, old) in symbols.old.iter().enumerate() {
+    for (index, old) in symbols.old.iter().enumerate() {
         let symbol = &vc.symbols[SymbolId::from_index(*old)];
         out.symbols.push(Symbol {
-            name: format!("{}{place}", random.word()),
+            name: format!("{}{index}", random.word()),
             args: symbol.args.iter().map(|arg| sort(*arg)).collect(),
             result: sort(symbol.result),
         });
@@ -53,12 +53,12 @@ struct Permutation {
 impl Permutation {
     fn new(n: usize, random: &mut Random) -> Self {
         let mut old: Vec<usize> = (0..n).collect();
-        for place in (1..n).rev() {
-            old.swap(place, random.below(place + 1));
+        for index in (1..n).rev() {
+            old.swap(index, random.below(index + 1));
         }
         let mut new = vec![0; n];
-        for (place, was) in old.iter().enumerate() {
-            new[*was] = place;
+        for (index, was) in old.iter().enumerate() {
+            new[*was] = index;
         }
         Self { old, new }
     }

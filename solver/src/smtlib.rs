@@ -202,9 +202,9 @@ impl Printer<'_> {
         let n_outer = self.scope.len();
         let name = (!quant.name.is_empty()).then(|| self.quants.fresh(&quant.name));
         self.out.push_str(if quant.forall { "(forall (" } else { "(exists (" });
-        for (place, (var, sort)) in quant.vars.iter().enumerate() {
+        for (index, (var, sort)) in quant.vars.iter().enumerate() {
             let text =
-                format!("{}(?v{} {})", if place == 0 { "" } else { " " }, self.n_vars, self.sort(*sort));
+                format!("{}(?v{} {})", if index == 0 { "" } else { " " }, self.n_vars, self.sort(*sort));
             self.out.push_str(&text);
             self.scope.push((*var, self.n_vars));
             self.n_vars += 1;
@@ -217,8 +217,8 @@ impl Printer<'_> {
         self.term(&quant.body);
         for trigger in &quant.triggers {
             self.out.push_str(" :pattern (");
-            for (place, term) in trigger.iter().enumerate() {
-                self.out.push_str(if place == 0 { "" } else { " " });
+            for (index, term) in trigger.iter().enumerate() {
+                self.out.push_str(if index == 0 { "" } else { " " });
                 self.term(term);
             }
             self.out.push(')');

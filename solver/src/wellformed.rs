@@ -32,12 +32,12 @@ pub(crate) fn check(vc: &Vc, stage: &Stage) -> Result<(), SolverError> {
         }
     }
     let asserted = vc.hypotheses.iter().filter(|hypothesis| stage.asserts(hypothesis));
-    for (formula, place) in asserted
+    for (formula, location) in asserted
         .map(|hypothesis| (&hypothesis.formula, hypothesis.label.as_str()))
         .chain(vc.goal.iter().map(|goal| (goal, "the goal")))
     {
         ctx.expect(formula, VcSort::Bool, &mut Vec::new())
-            .map_err(|problem| SolverError::IllFormed(format!("in `{place}`: {problem}")))?;
+            .map_err(|problem| SolverError::IllFormed(format!("in `{location}`: {problem}")))?;
     }
     Ok(())
 }

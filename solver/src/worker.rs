@@ -233,9 +233,9 @@ impl Subprocess {
                 UnknownReason::Interrupted
             }
             Err(NoReply::Closed) => UnknownReason::SolverDied(self.kill_worker()),
-            Err(NoReply::Malformed(what)) => {
+            Err(NoReply::Malformed(problem)) => {
                 self.kill_worker();
-                UnknownReason::SolverDied(format!("its reply is malformed: {what}"))
+                UnknownReason::SolverDied(format!("its reply is malformed: {problem}"))
             }
         };
         Ok(Check { answer: Answer::Unknown(reason), rlimit: 0, time: start.elapsed() })
@@ -327,7 +327,7 @@ fn write_frame(output: &mut impl Write, bytes: &[u8]) -> io::Result<()> {
 
 /// Reads the payload of the next frame; `None` at the end of `input`.
 fn read_frame(input: &mut impl Read) -> io::Result<Option<Vec<u8>>> {
-    let invalid = |what: &str| io::Error::new(io::ErrorKind::InvalidData, what.to_owned());
+    let invalid = |problem: &str| io::Error::new(io::ErrorKind::InvalidData, problem.to_owned());
     let mut header = Vec::new();
     input.by_ref().take(8).read_to_end(&mut header)?;
     let Some((magic, length)) = header.split_first_chunk::<4>() else {

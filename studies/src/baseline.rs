@@ -270,7 +270,7 @@ impl Digests {
     }
 
     fn formula_key(&mut self, obligation: &Obligation) -> Option<FormulaKey> {
-        let place = match &obligation.kind {
+        let action_name = match &obligation.kind {
             ObligationKind::Initiation => "init",
             ObligationKind::Consecution { branch } | ObligationKind::Simulation { branch } => branch,
             ObligationKind::Implication => "",
@@ -281,7 +281,7 @@ impl Digests {
             | ObligationKind::Vacuity => return None,
         };
         let claim = obligation.original.as_ref()?;
-        Some(FormulaKey { action: place.to_owned(), formula: self.digest(claim.goal.as_written()) })
+        Some(FormulaKey { action: action_name.to_owned(), formula: self.digest(claim.goal.as_written()) })
     }
 
     /// The digest of a formula, with its bound variables replaced by numbers.

@@ -127,8 +127,8 @@ pub fn cross_check(run: &Run, seed: u64, effort: SampleSizes) -> CrossCheckStats
     let program = &decomposition.program;
     // Claims may mention the local names that decomposition introduced.
     let module = Module { locals: program.all_locals(), ..program.module.clone() };
-    let Some(behaviour) = specification::main_spec(typed) else { return tally };
-    let steps = SpecPlan::new(typed, &behaviour);
+    let Some(spec) = specification::main_spec(typed) else { return tally };
+    let steps = SpecPlan::new(typed, &spec);
     // Also check the theorems as written, independently of their obligations.
     let claimed: Vec<(usize, Vec<Expr>, Vec<Expr>)> = typed
         .facts
@@ -186,7 +186,7 @@ pub fn cross_check(run: &Run, seed: u64, effort: SampleSizes) -> CrossCheckStats
                 for check in questions.iter_mut().filter(|check| check.step.is_some()) {
                     evaluate_claim(check, &evaluator, now, both, &mut tally, typed, &instance);
                 }
-                check_invariant_step(typed, &plain, &claimed, both, &behaviour, &mut tally, &instance);
+                check_invariant_step(typed, &plain, &claimed, both, &spec, &mut tally, &instance);
             }
         }
     }
@@ -201,8 +201,8 @@ pub fn cross_check(run: &Run, seed: u64, effort: SampleSizes) -> CrossCheckStats
 
 /// Returns the operators that are not false in any sampled reachable state.
 pub fn never_false(module: &Module, operators: &[String], seed: u64, effort: SampleSizes) -> Vec<String> {
-    let Some(behaviour) = specification::main_spec(module) else { return Vec::new() };
-    let steps = SpecPlan::new(module, &behaviour);
+    let Some(spec) = specification::main_spec(module) else { return Vec::new() };
+    let steps = SpecPlan::new(module, &spec);
     let mut random = Random::new(seed);
     let defined = module.operators.iter().filter(|definition| operators.contains(&definition.name));
     let mut left: Vec<(&str, &Expr)> =
@@ -327,13 +327,13 @@ fn check_invariant_step(
     evaluator: &Evaluator<'_>,
     claimed: &[(usize, Vec<Expr>, Vec<Expr>)],
     both: Moment<'_>,
-    behaviour: &specification::SafetySpec,
+    spec: &specification::SafetySpec,
     tally: &mut CrossCheckStats,
     instance: &Instance,
 ) {
     let now = Moment { now: both.now, next: None };
     let after = Moment { now: both.next, next: None };
-    let is_step = behaviour.next.iter().all(|(action, _)| evaluator.formula(action, both) == Ok(true));
+    let is_step = spec.next.iter().all(|(action, _)| evaluator.formula(action, both) == Ok(true));
     if !is_step {
         return;
     }

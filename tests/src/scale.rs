@@ -68,13 +68,13 @@ pub fn module(name: &str, size: Size) -> String {
     let _ = write!(out, "Next ==\n{}Spec == Init /\\ [][Next]_vars\n", next.collect::<String>());
     let per_theorem = size.conjuncts.div_ceil(size.theorems.max(1)).max(1);
     let conjuncts: Vec<usize> = (0..size.conjuncts).collect();
-    for (theorem, own) in conjuncts.chunks(per_theorem).enumerate() {
-        let own = own.iter().map(|position| format!("  /\\ {}\n", conjunct(size, *position)));
+    for (theorem, positions) in conjuncts.chunks(per_theorem).enumerate() {
+        let positions = positions.iter().map(|position| format!("  /\\ {}\n", conjunct(size, *position)));
         let number = theorem + 1;
         let _ = write!(
             out,
             "Inv{number} ==\n{}THEOREM Invariance{number} == Spec => []Inv{number}\n",
-            own.collect::<String>()
+            positions.collect::<String>()
         );
     }
     out.push_str("====\n");

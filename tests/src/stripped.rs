@@ -67,7 +67,9 @@ fn parts(module: &Module, formula: &Expr) -> Vec<Expr> {
 /// Whether a formula is a type invariant.
 fn is_type_invariant(module: &Module, formula: &Expr) -> bool {
     conjuncts(module, "part", formula).iter().all(|part| match &part.formula.kind {
-        ExprKind::In(place, _) | ExprKind::SubsetEq(place, _) => matches!(place.kind, ExprKind::Variable(..)),
+        ExprKind::In(subject, _) | ExprKind::SubsetEq(subject, _) => {
+            matches!(subject.kind, ExprKind::Variable(..))
+        }
         _ => false,
     })
 }

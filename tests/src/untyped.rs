@@ -129,8 +129,8 @@ impl Untyped {
         let moments = [Moment::FIRST, Moment::FIRST.next()];
         for number in 0..n_worlds {
             let seed = seed.wrapping_mul(0x9e37_79b9_7f4a_7c15).wrapping_add(number as u64);
-            let Ok(world) = UntypedModel::new(&self.module, &self.words, n_states, seed) else { continue };
-            let mut evaluator = Evaluator::new(&self.module, world);
+            let Ok(model) = UntypedModel::new(&self.module, &self.words, n_states, seed) else { continue };
+            let mut evaluator = Evaluator::new(&self.module, model);
             for fact in &assumed {
                 for at in moments {
                     evaluator.make_true(fact, at);
@@ -144,7 +144,7 @@ impl Untyped {
             if let Some(premise) = premise {
                 evaluator.make_true(premise, Moment::FIRST);
             }
-            evaluator.world.complete();
+            evaluator.model.complete();
             if assumed
                 .iter()
                 .any(|fact| moments.iter().any(|at| evaluator.evaluate_formula(fact, *at) != Ok(true)))
@@ -159,7 +159,7 @@ impl Untyped {
             outcome.n_decided += usize::from(truth.is_ok());
             outcome.undecided_reason = truth.err().map(|Undecided(why)| why).or(outcome.undecided_reason);
             if truth == Ok(false) {
-                outcome.refutation = Some(evaluator.world.describe(&self.module));
+                outcome.refutation = Some(evaluator.model.describe(&self.module));
                 break;
             }
         }

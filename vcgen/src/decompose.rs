@@ -57,7 +57,7 @@ pub use finiteness::with_finiteness;
 use goal::split_into_leaves;
 pub use inheritance::refinements_with_abstract_invariants;
 pub(crate) use property::{AbstractAction, Property, classify_theorem, is_temporal};
-pub use recheck::{ACROSS, rewrite_step_obligation};
+pub use recheck::{NEXT_VALUE_LABEL_PREFIX, rewrite_step_obligation};
 pub(crate) use recursion::descent::{self, Descent};
 pub(crate) use recursion::sums::{Sum, SumDefinition, recognize_primed_sum};
 pub(crate) use specification::Specification;

@@ -302,7 +302,9 @@ fn describe_quantifier_rule(is_all: bool, domain: &Expr) -> &'static str {
         (K::Minus(..) | K::Intersect(..), _) => "over S \\ T or S \\cap T: over S, with a condition",
         (K::SetFilter(..), _) => "over {x \\in S : P}: over S, with the condition P",
         (K::SetMap(..), _) => "over {e : x \\in S}: over S",
-        (K::BigUnion(_), _) => "quantifier over UNION S: quantify over the sets in S, then over their elements",
+        (K::BigUnion(_), _) => {
+            "quantifier over UNION S: quantify over the sets in S, then over their elements"
+        }
         (K::RecordSet(..), _) => "over a set of records: over the fields",
         (K::Product(_), _) => "over S \\X T: over the components",
         (K::Range(..), _) => "quantifier over a..b: expand for each number",

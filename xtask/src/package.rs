@@ -78,8 +78,12 @@ fn resolved_z3(libraries: &str) -> Option<PathBuf> {
 
 /// Cargo's target folder, derived from the path of this executable.
 fn target() -> Result<PathBuf, Problem> {
-    let own = std::env::current_exe().map_err(|error| format!("this program has no path: {error}"))?;
-    own.ancestors().nth(2).map(Path::to_owned).ok_or_else(|| format!("`{}` is in no folder", own.display()))
+    let executable = std::env::current_exe().map_err(|error| format!("this program has no path: {error}"))?;
+    executable
+        .ancestors()
+        .nth(2)
+        .map(Path::to_owned)
+        .ok_or_else(|| format!("`{}` is in no folder", executable.display()))
 }
 
 fn python(arguments: &[&Path]) -> Result<(), Problem> {

@@ -15,7 +15,7 @@ use crate::heap::Id;
 use crate::ir::{Binder, Infinite, Node, NodeId, Op};
 use crate::machine::{Abort, Code, Eval, Failure, Machine, Reg, Witness};
 use crate::report::ErrorKind;
-use crate::stack::deeper;
+use crate::stack::with_stack;
 
 /// The variables that a formula assigns.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -109,7 +109,7 @@ impl Compiler<'_> {
                 }
             } else {
                 let after = sequence(&mut simple, rest);
-                rest = deeper(|| self.branching(&self.graph[conjunct], target, after));
+                rest = with_stack(|| self.branching(&self.graph[conjunct], target, after));
             }
         }
         sequence(&mut simple, rest)

@@ -1,7 +1,7 @@
 //! Moving values out of a heap and into one: as trees ([`Value`]) and as parcels.
 
 use super::{ARENA, Arena, HEADER, Heap, Id, Kind, characters};
-use crate::stack::deeper;
+use crate::stack::with_stack;
 use crate::value::Value;
 
 /// Values with everything that they contain, independent of any heap. Threads exchange states in parcels.
@@ -40,7 +40,7 @@ impl Heap {
         let mark = self.stack.len();
         for word in words {
             let is_child = kind.has_children() && word.is_in_arena();
-            let word = if is_child { deeper(|| self.copy(from, *word, copied)) } else { *word };
+            let word = if is_child { with_stack(|| self.copy(from, *word, copied)) } else { *word };
             self.stack.push(word);
         }
         let copy = self.finish(kind, mark);
@@ -59,7 +59,7 @@ impl Heap {
         if let Some(index) = id.as_model_value() {
             return Value::Model(self.symbols.model_values[index].clone());
         }
-        deeper(|| match self.arena.entry(id) {
+        with_stack(|| match self.arena.entry(id) {
             Some((Kind::Set, items)) => Value::Set(items.iter().map(|item| self.export(*item)).collect()),
             Some((Kind::Symbolic, words)) => Value::Symbolic(characters(words)),
             Some(_) => {

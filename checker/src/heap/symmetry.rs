@@ -7,7 +7,7 @@
 use indexmap::IndexSet;
 
 use super::{Arena, Heap, Id, Kind, mix_pair};
-use crate::stack::deeper;
+use crate::stack::with_stack;
 
 /// The last header word is 0 for a value without model values, 1 before its fingerprints are cached, and
 /// afterwards this plus their row in the cache.
@@ -107,7 +107,7 @@ impl Heap {
     #[inline]
     fn cache_permuted(&mut self, id: Id, symmetry: &Symmetry) {
         if id.is_in_arena() && self.arena.words[id.offset() + 3].0 == 1 {
-            deeper(|| self.compute_permuted(id, symmetry));
+            with_stack(|| self.compute_permuted(id, symmetry));
         }
     }
 
@@ -172,14 +172,14 @@ impl Heap {
                 let mut pairs = self.arena.pairs(id);
                 for (key, value) in &mut pairs {
                     (*key, *value) =
-                        deeper(|| (self.permute(*key, permutation), self.permute(*value, permutation)));
+                        with_stack(|| (self.permute(*key, permutation), self.permute(*value, permutation)));
                 }
                 self.function_of(pairs)
             }
             Some((kind, _)) => {
                 let mark = self.stack.len();
                 for position in self.arena.item_positions(id) {
-                    let item = deeper(|| self.permute(self.arena.word(position), permutation));
+                    let item = with_stack(|| self.permute(self.arena.word(position), permutation));
                     self.stack.push(item);
                 }
                 if kind == Kind::Set { self.finish_set(mark) } else { self.finish(kind, mark) }

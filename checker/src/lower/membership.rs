@@ -7,7 +7,7 @@ use super::Lowering;
 use crate::heap::Id;
 use crate::ir::{Binder, Infinite, Node, NodeId, Op, Primitive as P};
 use crate::report::ErrorKind;
-use crate::stack::deeper;
+use crate::stack::with_stack;
 
 impl Lowering<'_> {
     /// `item \in set` as written. If `item` is a variable, the node can also assign it: see
@@ -42,7 +42,7 @@ impl Lowering<'_> {
 
     /// `item \in set`, false for an item of another kind.
     pub(super) fn member(&mut self, item: NodeId, set: NodeId, span: Span) -> NodeId {
-        deeper(|| self.member_test(item, set, false, span))
+        with_stack(|| self.member_test(item, set, false, span))
     }
 
     fn member_test(&mut self, item: NodeId, set: NodeId, is_strict: bool, span: Span) -> NodeId {

@@ -11,7 +11,7 @@ use lang::source::Span;
 use lang::typed::{Arithmetic, BuiltinSet, Comparison, Quantifier, Time};
 
 use crate::model::Model;
-use crate::stack::deeper;
+use crate::stack::with_stack;
 use crate::value::Value::{self, Bool, Function, Int, Set, Str};
 
 /// The interpreter gives up after this many steps, or at this depth.
@@ -82,7 +82,7 @@ impl<'a> Interpreter<'a> {
     fn nested<T>(&self, at: &Expr, work: impl FnOnce() -> Outcome<T>) -> Outcome<T> {
         self.spend(1, at)?;
         self.depth.set(self.depth.get() + 1);
-        let result = deeper(work);
+        let result = with_stack(work);
         self.depth.set(self.depth.get() - 1);
         result
     }

@@ -86,8 +86,8 @@ impl Worker<'_> {
             return Label::default();
         };
         let pair = |name: &str, value: Id| (name.to_owned(), self.m.heap.export(value));
-        let own = witnesses.iter().filter(|witness| witness.action == Some(action));
-        let known = info.params.iter().zip(own).filter(|(_, witness)| witness.value != Id::UNSET);
+        let of_action = witnesses.iter().filter(|witness| witness.action == Some(action));
+        let known = info.params.iter().zip(of_action).filter(|(_, witness)| witness.value != Id::UNSET);
         let args: Vec<(String, Value)> = known.map(|(param, witness)| pair(param, witness.value)).collect();
         let bound = witnesses.iter().filter(|witness| witness.action.is_none() && &*witness.name != "_");
         let bound =

@@ -216,11 +216,11 @@ fn render_json(modules: &[CrossCheckedModule], version: &str, status: ExitStatus
 
 fn query_json(query: &CrossCheck) -> Question<'_> {
     let CrossCheck { id, kind, n_obligations, outcome: second, time } = query;
-    let (opinion, reason) = match second {
+    let (keyword, reason) = match second {
         CrossCheckOutcome::Agreed => ("agreed", None),
         CrossCheckOutcome::GaveUp(reason) => ("gave-up", Some(reason.as_str())),
         CrossCheckOutcome::Disagreement => ("disagreed", None),
         CrossCheckOutcome::Stopped => ("stopped", None),
     };
-    Question { id, kind, obligations: *n_obligations, opinion, reason, time_ms: millis(*time) }
+    Question { id, kind, obligations: *n_obligations, opinion: keyword, reason, time_ms: millis(*time) }
 }

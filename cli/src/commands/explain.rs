@@ -30,8 +30,8 @@ use crate::supervisor::Supervisor;
 /// Explains an obligation if a file is given, and otherwise a diagnostic code.
 pub fn run(args: &Explain, style: Style, user: &Supervisor) -> Result<Output> {
     match (&args.what, &args.file) {
-        (Some(what), Some(file)) => find_and_explain(args, what, file, style, user),
-        (what, _) => explain_code(what.as_deref()),
+        (Some(subject), Some(file)) => find_and_explain(args, subject, file, style, user),
+        (subject, _) => explain_code(subject.as_deref()),
     }
 }
 

@@ -77,14 +77,14 @@ pub fn run(args: &Infer, style: Style, user: &Supervisor) -> Result<Output> {
         return report_model(args, &checked, style);
     }
     let mut front = checked.front;
-    let mut answer = infer::infer(&front, &solving, search, &|what| watcher.start_phase(what))?;
+    let mut answer = infer::infer(&front, &solving, search, &|phase| watcher.start_phase(phase))?;
     // The invariant may hold for the configured constants but not for others, so retry with stronger
     // assumptions about the constants.
     for strength in [Strength::Bounds, Strength::Values] {
         if matches!(answer.outcome, InferenceOutcome::Violation(_))
             && driver::assume_configured(&mut front, strength)
         {
-            let narrower = infer::infer(&front, &solving, search, &|what| watcher.start_phase(what));
+            let narrower = infer::infer(&front, &solving, search, &|phase| watcher.start_phase(phase));
             answer = narrower
                 .ok()
                 .filter(|it| !matches!(it.outcome, InferenceOutcome::Partial(_)))

@@ -95,7 +95,7 @@ pub fn report_runs(runs: &[Run], request: &Request, options: &OutputOptions, sty
 /// Writes a bug bundle for a run with an internal error, and prints its location.
 fn write_bundle(bug_dir: &Path, run: &Run, request: &Request) -> Result<()> {
     let whole = json::render(std::slice::from_ref(run), request, peak_memory())?;
-    let folder = bundle::write(bug_dir, run, request.options.rlimit, &whole)?;
+    let folder = bundle::write_bundle(bug_dir, run, request.options.rlimit, &whole)?;
     writeln!(io::stderr(), "internal error: the files for a bug report are in `{}`", folder.display())?;
     Ok(())
 }

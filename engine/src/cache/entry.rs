@@ -231,8 +231,9 @@ mod tests {
 
     fn entry(answer: Answer) -> Entry {
         let key = Key::of(&Vc::default(), 0);
-        let said = SatResultKind::Unknown(UnknownReason::ResourceLimit);
-        let stage = StageReport { tier: 0, mbqi: false, said, rlimit: 7, time: Duration::from_micros(8) };
+        let result = SatResultKind::Unknown(UnknownReason::ResourceLimit);
+        let stage =
+            StageReport { tier: 0, mbqi: false, said: result, rlimit: 7, time: Duration::from_micros(8) };
         Entry { stages: vec![stage], rlimit: 7, time_us: 8, ..Entry::for_test(key, answer) }
     }
 

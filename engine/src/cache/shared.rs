@@ -78,9 +78,9 @@ enum SharedLocation {
 impl Shared {
     /// Opens the shared cache at `url`. An invalid location is an error; an unreachable one is not.
     pub fn open(url: &str, mode: SharedMode) -> Result<Self> {
-        let place = parse_location(url)?;
+        let parsed_location = parse_location(url)?;
         let mut shared = Self::new(url, mode, None, Timeouts::DEFAULT)?;
-        shared.store = match place {
+        shared.store = match parsed_location {
             SharedLocation::Bucket { name, prefix } => {
                 let bucket =
                     connect_bucket(&name).with_context(|| format!("cannot use `{url}` as a shared cache"))?;

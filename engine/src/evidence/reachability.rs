@@ -167,7 +167,7 @@ impl Tracer<'_> {
     /// instance, which may be too small, and then on the default one.
     fn reach_violation(
         &self,
-        behaviour: &SafetySpec,
+        spec: &SafetySpec,
         counterexample: &Counterexample,
         mut predicates: Vec<Predicate>,
     ) -> Option<Reachability> {
@@ -175,10 +175,10 @@ impl Tracer<'_> {
         let at = Moment { now: Some(after.as_ref().or(before.as_ref())?), next: None };
         let evaluator = Evaluator::new(self.typed, instance, Bounds::Strict);
         predicates.retain(|part| evaluator.formula(&part.formula, at) == Ok(false));
-        let reach = self.check(behaviour, instance, &predicates);
+        let reach = self.check(spec, instance, &predicates);
         if !matches!(reach, Reachability::Violated(_))
             && let Some(default) = (self.default)()
-            && let Reachability::Violated(run) = self.check(behaviour, default, &predicates)
+            && let Reachability::Violated(run) = self.check(spec, default, &predicates)
         {
             return Some(Reachability::Violated(Box::new(super::ViolatingTrace {
                 is_other_instance: true,
@@ -233,12 +233,12 @@ impl Tracer<'_> {
     }
 
     /// Model-checks the predicates on an instance.
-    fn check(&self, behaviour: &SafetySpec, instance: &Instance, predicates: &[Predicate]) -> Reachability {
-        let steps = SpecPlan::new(self.typed, behaviour);
+    fn check(&self, spec: &SafetySpec, instance: &Instance, predicates: &[Predicate]) -> Reachability {
+        let steps = SpecPlan::new(self.typed, spec);
         let task = SearchTask { steps: &steps, instance, predicates };
-        let actions = behaviour.next.iter().map(|(action, _)| action);
+        let actions = spec.next.iter().map(|(action, _)| action);
         let formulas = predicates.iter().map(|predicate| &predicate.formula);
-        let formulas: Vec<&Expr> = behaviour.init.iter().chain(actions).chain(formulas).collect();
+        let formulas: Vec<&Expr> = spec.init.iter().chain(actions).chain(formulas).collect();
         let symmetry = Symmetry::of(self.typed, instance, &formulas);
         let is_over = self.limit();
         let stop = || is_over(0).then_some(Limit::Time);
@@ -251,7 +251,7 @@ impl Tracer<'_> {
             }
             SearchEnd::Exhausted | SearchEnd::Limited(_) => not_met,
             SearchEnd::Violated { predicate, trace } => {
-                match confirm_trace(task, behaviour, &trace, &predicates[predicate]) {
+                match confirm_trace(task, spec, &trace, &predicates[predicate]) {
                     Confirmation::Confirmed => Reachability::Violated(Box::new(super::ViolatingTrace {
                         instance: instance.clone(),
                         is_other_instance: false,

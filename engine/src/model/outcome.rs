@@ -103,15 +103,15 @@ impl ModelOutcome {
 
     /// A clause that lists the checks that the proof does not cover.
     pub fn model_only_text(&self) -> Option<String> {
-        let what = listed(&self.model_only);
+        let names = listed(&self.model_only);
         (!self.model_only.is_empty()).then(|| match self.check.end {
-            CheckEnd::Complete => format!("{what} checked on the model only"),
-            CheckEnd::Stopped => format!("{what} checked on a part of the model only"),
+            CheckEnd::Complete => format!("{names} checked on the model only"),
+            CheckEnd::Stopped => format!("{names} checked on a part of the model only"),
             CheckEnd::Violated(_)
             | CheckEnd::EvaluationError(_)
             | CheckEnd::NotChecked(_)
             | CheckEnd::InternalError(_) => {
-                format!("{what} not checked")
+                format!("{names} not checked")
             }
         })
     }
@@ -287,13 +287,13 @@ impl ModelOutcome {
         let constants = (!self.values.is_empty() || constraints.is_empty()).then(|| which.to_owned());
         let beyond =
             (!constraints.is_empty()).then(|| format!("beyond the constraint {}", listed(constraints)));
-        let place = constants.into_iter().chain(beyond).collect::<Vec<_>>().join(" or ");
+        let unchecked_cases = constants.into_iter().chain(beyond).collect::<Vec<_>>().join(" or ");
         let found = if is_configured && self.check.end == CheckEnd::Complete {
             "holds in the configured model"
         } else {
             "has no known violation in the configured model"
         };
-        let message = format!("`{}` {found}, but is violated {place}", plan.name);
+        let message = format!("`{}` {found}, but is violated {unchecked_cases}", plan.name);
         let warning = Diagnostic::error(
             Code("outside-model"),
             message,

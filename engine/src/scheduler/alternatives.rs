@@ -17,7 +17,7 @@ pub(super) fn choices(
 ) -> Vec<usize> {
     let plan = &decomposition.tree.theorems[theorem_idx];
     let is_selected = |idx: &usize| {
-        let chosen = ChosenAlternative::first_ways(&decomposition.tree, selection, plan, *idx);
+        let chosen = ChosenAlternative::first_candidates(&decomposition.tree, selection, plan, *idx);
         !verdict::selected_obligations(decomposition, selection, theorem_idx, &chosen).is_empty()
     };
     (0..plan.alternatives.len()).filter(is_selected).collect()
@@ -27,7 +27,7 @@ pub(super) fn first_choice(decomposition: &Decomposition, selection: &Selection)
     (0..decomposition.tree.theorems.len())
         .map(|theorem_idx| {
             let first = choices(decomposition, selection, theorem_idx).first().copied().unwrap_or(0);
-            ChosenAlternative::first_ways(
+            ChosenAlternative::first_candidates(
                 &decomposition.tree,
                 selection,
                 &decomposition.tree.theorems[theorem_idx],
@@ -46,10 +46,9 @@ pub(super) fn next_choice(
     verdicts: &Verdicts,
     choice: &mut AlternativeChoices,
 ) -> bool {
-    let is_failed = |standing: &TheoremStatus| {
-        matches!(standing, TheoremStatus::NotProved(_) | TheoremStatus::Refuted(_))
-    };
-    let is_blocked = |standing: &TheoremStatus| matches!(standing, TheoremStatus::Blocked { .. });
+    let is_failed =
+        |status: &TheoremStatus| matches!(status, TheoremStatus::NotProved(_) | TheoremStatus::Refuted(_));
+    let is_blocked = |status: &TheoremStatus| matches!(status, TheoremStatus::Blocked { .. });
     for is_due in [is_failed as fn(&TheoremStatus) -> bool, is_blocked] {
         let mut has_moved = false;
         for (theorem_idx, verdict) in verdicts.theorems.iter().enumerate() {
@@ -58,13 +57,13 @@ pub(super) fn next_choice(
             }
             let plan = &decomposition.tree.theorems[theorem_idx];
             let current = &mut choice[theorem_idx];
-            if next_ways(&decomposition.tree, selection, plan, attempts, current) {
+            if next_candidates(&decomposition.tree, selection, plan, attempts, current) {
                 has_moved = true;
                 continue;
             }
             let mut others = choices(decomposition, selection, theorem_idx).into_iter();
             if let Some(next) = others.find(|idx| *idx > current.alternative) {
-                *current = ChosenAlternative::first_ways(&decomposition.tree, selection, plan, next);
+                *current = ChosenAlternative::first_candidates(&decomposition.tree, selection, plan, next);
                 has_moved = true;
             }
         }
@@ -76,7 +75,7 @@ pub(super) fn next_choice(
 }
 
 /// Advances each unproved part of an alternative to its next method, if any. Returns whether any advanced.
-fn next_ways(
+fn next_candidates(
     tree: &ProofTree,
     selection: &Selection,
     plan: &TheoremPlan,
@@ -85,13 +84,14 @@ fn next_ways(
 ) -> bool {
     let Some(alternative) = plan.alternatives.get(chosen.alternative) else { return false };
     let mut has_moved = false;
-    for (part, way) in alternative.parts.iter().zip(&mut chosen.ways) {
-        let tried = part.candidates[*way].obligations.iter().filter(|idx| attempts.contains_key(idx));
+    for (part, candidate_idx) in alternative.parts.iter().zip(&mut chosen.candidates) {
+        let tried =
+            part.candidates[*candidate_idx].obligations.iter().filter(|idx| attempts.contains_key(idx));
         if n_failures(attempts, tried) == 0 {
             continue;
         }
-        if let Some(next) = verdict::next_way(tree, selection, plan, part, *way + 1) {
-            *way = next;
+        if let Some(next) = verdict::next_candidate(tree, selection, plan, part, *candidate_idx + 1) {
+            *candidate_idx = next;
             has_moved = true;
         }
     }
@@ -134,17 +134,21 @@ pub(super) fn best_choice(
         let closest = tried.map(|alternative| {
             let parts = &plan.alternatives[alternative].parts;
             let best_way = |(position, part): (usize, &Part)| {
-                let is_tried = |way: &usize| {
-                    let is_past = alternative < last.alternative || *way <= last.ways[position];
+                let is_tried = |candidate_idx: &usize| {
+                    let is_past =
+                        alternative < last.alternative || *candidate_idx <= last.candidates[position];
                     is_past
-                        && verdict::next_way(&decomposition.tree, selection, plan, part, *way) == Some(*way)
+                        && verdict::next_candidate(&decomposition.tree, selection, plan, part, *candidate_idx)
+                            == Some(*candidate_idx)
                 };
                 let tried = (0..part.candidates.len()).filter(is_tried);
                 tried
-                    .min_by_key(|way| n_failures(attempts, part.candidates[*way].obligations.iter()))
+                    .min_by_key(|candidate_idx| {
+                        n_failures(attempts, part.candidates[*candidate_idx].obligations.iter())
+                    })
                     .unwrap_or(0)
             };
-            ChosenAlternative { alternative, ways: parts.iter().enumerate().map(best_way).collect() }
+            ChosenAlternative { alternative, candidates: parts.iter().enumerate().map(best_way).collect() }
         });
         // An alternative that is merely blocked is closest. After that, a failed induction is more
         // informative than a failed derivation from earlier invariants.

@@ -43,24 +43,28 @@ pub(super) fn filter_candidates(
         let n_open = open.len();
         let is_hopeless = |it: &SpecCandidates| it.earlier.iter().any(|(fact, _)| refuted.contains(fact));
         for candidate in of_each.into_iter().filter(|it| !is_hopeless(it)) {
-            let behaviour = SafetySpec { init: candidate.init.clone(), next: candidate.next.clone() };
-            let explorer = Explorer { module: &module, steps: &SpecPlan::new(&module, &behaviour), stop };
-            let worlds =
-                if candidate.has_state_constraint { Vec::new() } else { explorer.worlds(&behaviour) };
-            let is_false = |formula: &Expr| is_refuted(&module, &worlds, formula);
+            let spec = SafetySpec { init: candidate.init.clone(), next: candidate.next.clone() };
+            let explorer = Explorer { module: &module, steps: &SpecPlan::new(&module, &spec), stop };
+            let instances =
+                if candidate.has_state_constraint { Vec::new() } else { explorer.sample_instances(&spec) };
+            let is_false = |formula: &Expr| is_refuted(&module, &instances, formula);
             let SpecCandidates {
-                position: about, conjuncts: said, theorem_conjuncts: claimed, earlier, ..
+                position: about,
+                conjuncts: candidate_conjuncts,
+                theorem_conjuncts: claimed,
+                earlier,
+                ..
             } = candidate;
             let (refuted, left): (Vec<_>, Vec<_>) =
-                said.into_iter().partition(|(_, formula)| is_false(formula));
+                candidate_conjuncts.into_iter().partition(|(_, formula)| is_false(formula));
             let known: Vec<Expr> = earlier
                 .into_iter()
                 .filter(|(fact, _)| proved.contains(fact))
                 .map(|(_, known)| known)
                 .collect();
             let mut ruled_out: BTreeSet<String> = refuted.into_iter().map(|(name, _)| name).collect();
-            if let Some(world) = worlds.first().filter(|_| ruled_out.is_disjoint(&claimed)) {
-                ruled_out.extend(explorer.not_inductive(&behaviour, world, left, &known));
+            if let Some(instance) = instances.first().filter(|_| ruled_out.is_disjoint(&claimed)) {
+                ruled_out.extend(explorer.not_inductive(&spec, instance, left, &known));
             }
             // No subset of the candidates makes this invariant inductive.
             if !ruled_out.is_disjoint(&claimed) {
@@ -83,8 +87,8 @@ struct Explorer<'a> {
 
 impl Explorer<'_> {
     /// Samples of reachable states; empty if none can be computed.
-    fn worlds(&self, behaviour: &SafetySpec) -> Vec<SampledInstance> {
-        let (init, next) = formulas(self.module, behaviour);
+    fn sample_instances(&self, spec: &SafetySpec) -> Vec<SampledInstance> {
+        let (init, next) = formulas(self.module, spec);
         let is_over = || self.stop.is_set();
         let (steps, formulas) = (self.steps, [&init, &next]);
         let look = InstanceSampler {
@@ -102,20 +106,20 @@ impl Explorer<'_> {
     /// satisfies all remaining ones. The evaluator confirms each such step.
     fn not_inductive(
         &self,
-        behaviour: &SafetySpec,
-        world: &SampledInstance,
+        spec: &SafetySpec,
+        instance_id: &SampledInstance,
         left: Vec<(String, Expr)>,
         known: &[Expr],
     ) -> BTreeSet<String> {
         let mut dropped = BTreeSet::new();
         let formulas_of = left.iter().map(|(_, formula)| formula).chain(known);
         let Some(typing) = type_invariants(self.module, formulas_of) else { return dropped };
-        let (_, next) = formulas(self.module, behaviour);
+        let (_, next) = formulas(self.module, spec);
         let deadline = Instant::now() + TIME_FOR_STEPS;
         let is_over = || self.stop.is_set() || Instant::now() >= deadline;
         let of = StepProblem {
             module: self.module,
-            instance: &world.instance,
+            instance: &instance_id.instance,
             typing: &typing,
             next: &next,
             is_exhaustive: false,
@@ -130,8 +134,8 @@ impl Explorer<'_> {
         if step.is_incomplete() {
             return dropped;
         }
-        let evaluator = Evaluator::new(self.module, &world.instance, Bounds::Bounded);
-        let stepper = Stepper::new(self.steps, &world.instance);
+        let evaluator = Evaluator::new(self.module, &instance_id.instance, Bounds::Bounded);
+        let stepper = Stepper::new(self.steps, &instance_id.instance);
         let is_false = |formula: &Expr, state: &State| {
             evaluator.formula(formula, Moment { now: Some(state), next: None }) == Ok(false)
         };
@@ -164,8 +168,8 @@ impl Explorer<'_> {
 fn type_invariants<'e>(module: &Module, formulas: impl Iterator<Item = &'e Expr>) -> Option<Vec<Expr>> {
     let mut found: BTreeMap<VariableId, Expr> = BTreeMap::new();
     for formula in formulas.flat_map(vcgen::expr::conjuncts) {
-        if let ExprKind::In(place, _) | ExprKind::SubsetEq(place, _) = &formula.kind
-            && let ExprKind::Variable(id, Time::Now) = place.kind
+        if let ExprKind::In(subject, _) | ExprKind::SubsetEq(subject, _) = &formula.kind
+            && let ExprKind::Variable(id, Time::Now) = subject.kind
         {
             found.entry(id).or_insert(formula);
         }

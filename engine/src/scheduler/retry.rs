@@ -90,7 +90,8 @@ fn open_obligations(
         }
         let plan = &decomposition.tree.theorems[theorem_idx];
         let open = |alternative: usize| {
-            let chosen = ChosenAlternative::first_ways(&decomposition.tree, selection, plan, alternative);
+            let chosen =
+                ChosenAlternative::first_candidates(&decomposition.tree, selection, plan, alternative);
             let wanted = verdict::selected_obligations(decomposition, selection, theorem_idx, &chosen);
             let mut open = BTreeSet::new();
             for idx in wanted {

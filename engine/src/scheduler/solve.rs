@@ -52,7 +52,14 @@ impl Results {
     /// Recomputes the verdicts from the attempts and the searches.
     pub(crate) fn judge(&mut self, decomposition: &Decomposition, selection: &Selection) {
         let verdicts = |evidence: &Evidence| {
-            verdict::compute_verdicts(decomposition, selection, &self.attempts, evidence, &self.choice, &self.unproved_imports)
+            verdict::compute_verdicts(
+                decomposition,
+                selection,
+                &self.attempts,
+                evidence,
+                &self.choice,
+                &self.unproved_imports,
+            )
         };
         self.verdicts = verdicts(&Evidence::new());
         self.evidence = self.searches.evidence(decomposition, &self.verdicts);
@@ -117,7 +124,8 @@ impl<'a> Prover<'a> {
                 selection,
                 attempts,
                 &Evidence::new(),
-                choice, unproved_imports,
+                choice,
+                unproved_imports,
             );
             if self.solving.stop.is_set() {
                 break;

@@ -60,7 +60,7 @@ fn witness_theorem_checks(
 ) -> BTreeSet<ObligationIdx> {
     let mut witnessed = BTreeSet::new();
     let fact = module.facts.iter().find(|fact| fact.name == theorem);
-    let Some(behaviour) = fact.and_then(|fact| specification::specification(module, fact)) else {
+    let Some(spec) = fact.and_then(|fact| specification::specification(module, fact)) else {
         return witnessed;
     };
     let mut open: Vec<(ObligationIdx, Expr)> = checks
@@ -69,7 +69,7 @@ fn witness_theorem_checks(
         .collect();
     let deadline = Instant::now() + TIME_PER_CHECK * u32::try_from(checks.len()).unwrap_or(u32::MAX);
     let is_over = || stop.is_set() || Instant::now() >= deadline;
-    let steps = SpecPlan::new(module, &behaviour);
+    let steps = SpecPlan::new(module, &spec);
     // With one element per sort, the path to each action is shortest. Some actions need a second element.
     for size in [1, 2] {
         let sizes = Sizes::all(module, size, 0..=1);

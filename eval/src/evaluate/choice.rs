@@ -89,9 +89,9 @@ impl Evaluation<'_> {
         let is_apart = |part: &&Expr| !self.evaluator.free_locals(part).contains(&binder.local);
         let arm = |case: &'b Expr| {
             let ExprKind::And(parts) = &case.kind else { return None };
-            let (guards, said): (Vec<&Expr>, Vec<&Expr>) = parts.iter().partition(is_apart);
-            let [said] = said[..] else { return None };
-            let ExprKind::Equal(name, value) = &said.kind else { return None };
+            let (guards, equations): (Vec<&Expr>, Vec<&Expr>) = parts.iter().partition(is_apart);
+            let [equations] = equations[..] else { return None };
+            let ExprKind::Equal(name, value) = &equations.kind else { return None };
             (matches!(name.kind, ExprKind::Local(_)) && is_apart(&value)).then_some((guards, value))
         };
         cases.iter().map(arm).collect()

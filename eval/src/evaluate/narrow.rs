@@ -107,7 +107,7 @@ impl Evaluation<'_> {
 }
 
 fn is_name(e: &Expr, name: LocalId) -> bool {
-    matches!(e.kind, K::Local(own) if own == name)
+    matches!(e.kind, K::Local(local) if local == name)
 }
 
 /// Whether `name` is syntactically an element of `set`.

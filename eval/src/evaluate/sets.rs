@@ -137,8 +137,8 @@ impl Evaluation<'_> {
         set: &LazyValue,
         span: Span,
     ) -> Result<Option<Value>, Stuck> {
-        let mut place = Vec::new();
-        if self.evaluator.is_confusable || !self.path_to_local(body, local, &mut place) || place.is_empty() {
+        let mut path = Vec::new();
+        if self.evaluator.is_confusable || !self.path_to_local(body, local, &mut path) || path.is_empty() {
             return Ok(None);
         }
         let Some((numbers, least)) = self.numbers_from(set, span)? else { return Ok(None) };
@@ -146,7 +146,7 @@ impl Evaluation<'_> {
         let pattern = self.value(body);
         self.unbind(local, before);
         // Stay lazy: some queries about the set may still be decidable.
-        let Some(family) = pattern.ok().and_then(|pattern| Family::new(&pattern, &place, least)) else {
+        let Some(family) = pattern.ok().and_then(|pattern| Family::new(&pattern, &path, least)) else {
             return Ok(None);
         };
         let others: Vec<Value> = numbers.into_iter().map(|number| family.member(number)).collect();
@@ -154,7 +154,7 @@ impl Evaluation<'_> {
     }
 
     /// Finds the path to the only occurrence of a local in nested tuples and records.
-    fn path_to_local(&self, e: &Expr, local: LocalId, place: &mut Vec<usize>) -> bool {
+    fn path_to_local(&self, e: &Expr, local: LocalId, path: &mut Vec<usize>) -> bool {
         match &e.kind {
             ExprKind::Local(id) => *id == local,
             ExprKind::Tuple(items) | ExprKind::Record(_, _, items) => {
@@ -162,8 +162,8 @@ impl Evaluation<'_> {
                 let mut mentions =
                     parts.by_ref().filter(|(_, item)| self.evaluator.free_locals(item).contains(&local));
                 let (Some((at, item)), None) = (mentions.next(), mentions.next()) else { return false };
-                place.push(at);
-                self.path_to_local(item, local, place)
+                path.push(at);
+                self.path_to_local(item, local, path)
             }
             _ => false,
         }

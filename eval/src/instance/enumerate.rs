@@ -143,12 +143,12 @@ fn has_full_size(constant: &Constant, members: u32) -> bool {
 /// Enumerates the numbers of elements that each sort may need outside its constant sets, fewest first: up to
 /// one per scalar constant, plus one if a value outside a set is chosen, as is usual for `None`.
 fn extra_elements(module: &Module) -> Vec<IdVec<SortId, u32>> {
-    let beside = sorts_with_outside_choice(module);
+    let outside_sorts = sorts_with_outside_choice(module);
     let mut all = vec![IdVec::new()];
     for sort in module.sorts.uninterpreted.ids() {
         let is_element = |sort_of: &Sort| matches!(sort_of, Sort::Uninterpreted(id) if *id == sort);
         let n_elements = module.constants.iter().filter(|constant| is_element(&constant.sort)).count();
-        let min = u32::from(beside.contains(&sort));
+        let min = u32::from(outside_sorts.contains(&sort));
         let max = min + u32::try_from(n_elements.min(3)).unwrap_or(0);
         all = all
             .iter()
@@ -168,7 +168,7 @@ fn extra_elements(module: &Module) -> Vec<IdVec<SortId, u32>> {
 
 /// The sorts for which the module chooses a value outside a set: `CHOOSE v : v \notin Value`.
 fn sorts_with_outside_choice(module: &Module) -> BTreeSet<SortId> {
-    let beside = all_expressions(module).filter_map(|expr| {
+    let outside_sorts = all_expressions(module).filter_map(|expr| {
         let (ExprKind::Choose(binder, body), Sort::Uninterpreted(sort)) = (&expr.kind, &expr.sort) else {
             return None;
         };
@@ -177,7 +177,7 @@ fn sorts_with_outside_choice(module: &Module) -> BTreeSet<SortId> {
         let is_bound_variable = matches!(element.kind, ExprKind::Local(id) if id == binder.local);
         (binder.domain.is_none() && is_bound_variable).then_some(*sort)
     });
-    beside.collect()
+    outside_sorts.collect()
 }
 
 /// A level of the search: a constant with its remaining candidates.

@@ -9,11 +9,11 @@ use super::{Instance, Sizes, instances_until};
 use crate::dice::Dice;
 
 /// The distribution of the sizes of constant sets.
-const MEMBERS: [u32; 6] = [1, 2, 2, 3, 3, 4];
+const SET_SIZES: [u32; 6] = [1, 2, 2, 3, 3, 4];
 /// The distribution of the largest integer.
-const HIGHEST: [i64; 5] = [1, 2, 2, 3, 4];
+const MAX_INTEGERS: [i64; 5] = [1, 2, 2, 3, 4];
 /// The distribution of N: the instance is picked among the first N that are enumerated.
-const AMONG: [usize; 4] = [1, 1, 6, 60];
+const POOL_SIZES: [usize; 4] = [1, 1, 6, 60];
 
 /// The number of elements of a sort that supplies fresh identifiers.
 pub const N_FRESH_IDS: u32 = 11;
@@ -22,14 +22,14 @@ pub const N_FRESH_IDS: u32 = 11;
 /// The result is determined by the seed.
 pub fn random_instance(module: &Module, seed: u64, is_over: &dyn Fn() -> bool) -> Option<Instance> {
     let dice = Dice::new(seed);
-    let most = *dice.pick(&MEMBERS)?;
-    let mut sizes = Sizes::usual(module, -1..=*dice.pick(&HIGHEST)?);
+    let most = *dice.pick(&SET_SIZES)?;
+    let mut sizes = Sizes::usual(module, -1..=*dice.pick(&MAX_INTEGERS)?);
     for sort in module.sorts.uninterpreted.ids() {
         let has_quorums = sizes.members[sort] > 2;
         sizes.members[sort] = if has_quorums { most } else { *dice.pick(&[1, 2, 2, most, most])? };
     }
     let settled = instances_until(module, &sizes, is_over).filter(|found| found.undecided.is_empty());
-    let mut instance = settled.take(1 + dice.below(*dice.pick(&AMONG)?)).last()?.instance;
+    let mut instance = settled.take(1 + dice.below(*dice.pick(&POOL_SIZES)?)).last()?.instance;
     instance.choices.seed = dice.roll();
     Some(instance)
 }

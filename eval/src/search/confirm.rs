@@ -26,11 +26,11 @@ pub enum Confirmation {
 /// Checks that a trace satisfies the specification and violates a predicate.
 pub fn confirm_trace(
     task: SearchTask<'_>,
-    behaviour: &SafetySpec,
+    spec: &SafetySpec,
     trace: &Trace,
     predicate: &Predicate,
 ) -> Confirmation {
-    confirm_trace_until(task, behaviour, trace, predicate, &|| false)
+    confirm_trace_until(task, spec, trace, predicate, &|| false)
 }
 
 /// Like [`confirm_trace`], but long evaluations remain undecided once `is_over` returns true.

@@ -90,8 +90,9 @@ impl EnabledQuery {
         let names = names.visible_bindings();
         // If no attempt succeeds, an untried value still might.
         let mut open = Stuck { reason: StuckReason::Infinite, span: self.action.span };
-        let n_combinations =
-            options.iter().fold(1, |ways: usize, options| ways.saturating_mul(options.len()));
+        let n_combinations = options
+            .iter()
+            .fold(1, |n_completions: usize, options| n_completions.saturating_mul(options.len()));
         for position in 0..n_combinations.min(MAX_TRIED) {
             let mut rest = position;
             let mut taken: Vec<Option<Value>> = values.to_vec();

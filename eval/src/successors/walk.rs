@@ -378,14 +378,14 @@ impl Walker<'_, '_> {
                     walk.todo.push((body, env));
                 }
                 Plan::Forall(ranges, body) => {
-                    let ways = match self.bindings(ranges, None, &env, &walk, context) {
-                        Ok(Bindings { assignments: ways, is_complete: true }) => ways,
+                    let environments = match self.bindings(ranges, None, &env, &walk, context) {
+                        Ok(Bindings { assignments: environments, is_complete: true }) => environments,
                         Ok(_) => {
                             return self.handle_stuck(walk, infinite_domain_error(ranges, context), context);
                         }
                         Err(stuck) => return self.handle_stuck(walk, stuck, context),
                     };
-                    walk.todo.extend(ways.into_iter().rev().map(|(env, _)| (&**body, env)));
+                    walk.todo.extend(environments.into_iter().rev().map(|(env, _)| (&**body, env)));
                 }
                 Plan::Exists(ranges, body) => {
                     let mut bindings = match self.bindings(ranges, Some(body), &env, &walk, context) {
@@ -602,7 +602,7 @@ impl Walker<'_, '_> {
         walk: &Walk<'_>,
         context: &WalkContext<'_, B>,
     ) -> Result<Bindings, Stuck> {
-        let mut ways = vec![(env.clone(), Vec::new())];
+        let mut environments = vec![(env.clone(), Vec::new())];
         let mut is_all = true;
         for (position, range) in ranges.iter().enumerate() {
             let items = match &range.domain {
@@ -613,21 +613,21 @@ impl Walker<'_, '_> {
             if let Some(step) = wanted
                 && (items.values.len() > LOOKAHEAD_THRESHOLD || position + 1 < ranges.len())
             {
-                ways.retain(|(env, _)| {
+                environments.retain(|(env, _)| {
                     env.iter().next().is_none() || !self.rules_out(&ranges[position..], step, env, context)
                 });
             }
-            let mut longer = Vec::with_capacity(ways.len() * items.values.len());
-            for (env, taken) in ways {
+            let mut longer = Vec::with_capacity(environments.len() * items.values.len());
+            for (env, taken) in environments {
                 for item in items.values.iter() {
                     let mut taken = taken.clone();
                     taken.push((range.local, item.clone()));
                     longer.push((env.with(range.local, item.clone()), taken));
                 }
             }
-            ways = longer;
+            environments = longer;
         }
-        Ok(Bindings { assignments: ways, is_complete: is_all })
+        Ok(Bindings { assignments: environments, is_complete: is_all })
     }
 
     /// Enumerates the sort of a variable that has no domain. In TLA+ it ranges over all values, so strict

@@ -38,11 +38,15 @@ pub struct Families {
 impl Family {
     /// The family of values that agree with `value` except at the path `place`, where they have any integer
     /// from `least` on. Returns `None` if the path is empty or does not lead to an integer.
-    pub fn new(value: &Value, place: &[usize], least: i64) -> Option<Self> {
-        if place.is_empty() || !matches!(at(value, place)?, Value::Int(_)) {
+    pub fn new(value: &Value, component_path: &[usize], least: i64) -> Option<Self> {
+        if component_path.is_empty() || !matches!(at(value, component_path)?, Value::Int(_)) {
             return None;
         }
-        Some(Self { pattern: with(value, place, &Value::Int(0)), path: place.into(), least })
+        Some(Self {
+            pattern: with(value, component_path, &Value::Int(0)),
+            path: component_path.into(),
+            least,
+        })
     }
 
     /// The pattern with `number` in the varying component.
@@ -172,8 +176,8 @@ fn contains(others: &[Value], families: &[Family], value: &Value) -> bool {
 }
 
 /// The component of a value at a path.
-fn at<'v>(value: &'v Value, place: &[usize]) -> Option<&'v Value> {
-    let Some((first, rest)) = place.split_first() else { return Some(value) };
+fn at<'v>(value: &'v Value, path: &[usize]) -> Option<&'v Value> {
+    let Some((first, rest)) = path.split_first() else { return Some(value) };
     match value {
         Value::Tuple(items) | Value::Record(_, _, items) => at(items.get(*first)?, rest),
         Value::Bool(_)
@@ -189,8 +193,8 @@ fn at<'v>(value: &'v Value, place: &[usize]) -> Option<&'v Value> {
 }
 
 /// Replaces the component of a value at a valid path.
-fn with(value: &Value, place: &[usize], item: &Value) -> Value {
-    let Some((first, rest)) = place.split_first() else { return item.clone() };
+fn with(value: &Value, path: &[usize], item: &Value) -> Value {
+    let Some((first, rest)) = path.split_first() else { return item.clone() };
     let changed = |items: &Arc<[Value]>| -> Arc<[Value]> {
         let parts = items.iter().enumerate();
         parts.map(|(at, part)| if at == *first { with(part, rest, item) } else { part.clone() }).collect()

@@ -66,7 +66,7 @@ Ballots == Nat
 fn instance(module: &Module, choices: Choices) -> Instance {
     let sort = |name: &str| -> SortId {
         let mut sorts = module.sorts.uninterpreted.iter_enumerated();
-        sorts.find(|(_, (own, _))| own == name).expect("a sort").0
+        sorts.find(|(_, (sort_name, _))| sort_name == name).expect("a sort").0
     };
     let (acceptors, values) = (sort("A"), sort("V"));
     let element = |sort, n| Value::Element(sort, n);
@@ -101,14 +101,14 @@ fn constant(module: &Module, instance: &Instance, name: &str) -> Value {
         .expect("a value")
 }
 
-pub(crate) struct World {
+pub(crate) struct EvalFixture {
     pub(crate) module: Module,
     pub(crate) instance: Instance,
     pub(crate) states: [State; 2],
 }
 
 /// Two states, and the expressions as operators `E0`, `E1`, ...
-pub(crate) fn world(expressions: &[&str], choices: Choices) -> World {
+pub(crate) fn build_fixture(expressions: &[&str], choices: Choices) -> EvalFixture {
     use std::fmt::Write as _;
     let mut body = DECLARATIONS.to_owned();
     body.push_str(
@@ -143,10 +143,10 @@ LEMMA x = X0 /\ f = F0 /\ msgs = M0 /\ seq = S0 /\ rec = R0 /\ x = X1 /\ f = F1 
         Arc::new(state)
     };
     let states = [state(0), state(1)];
-    World { module, instance, states }
+    EvalFixture { module, instance, states }
 }
 
-impl World {
+impl EvalFixture {
     pub(crate) fn body(&self, position: usize) -> Expr {
         let name = format!("E{position}");
         let operator = self.module.operators.iter().find(|operator| operator.name == name);

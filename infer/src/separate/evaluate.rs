@@ -73,17 +73,21 @@ impl<'m> TermEvaluator<'m> {
         }
     }
 
-    pub(crate) fn intern_state(&mut self, world: InstanceId, state: &State) -> InternedState {
+    pub(crate) fn intern_state(&mut self, instance: InstanceId, state: &State) -> InternedState {
         let variables: IdVec<VariableId, Val> = state.iter().map(|value| self.values.intern(value)).collect();
-        let own = &self.evaluators[world].instance().integers;
-        let mut numbers: BTreeSet<i64> = (*own.start()..=own.end() + 1).collect();
+        let integer_range = &self.evaluators[instance].instance().integers;
+        let mut numbers: BTreeSet<i64> = (*integer_range.start()..=integer_range.end() + 1).collect();
         for value in &variables {
             self.values.for_each_number(*value, &mut |number| numbers.extend([number]));
         }
-        let mut from =
-            |least: i64| numbers.range(least..).map(|own| self.values.intern(&Value::Int(*own))).collect();
+        let mut from = |least: i64| {
+            numbers
+                .range(least..)
+                .map(|integer_range| self.values.intern(&Value::Int(*integer_range)))
+                .collect()
+        };
         InternedState {
-            instance_id: world,
+            instance_id: instance,
             state: state.clone(),
             variables,
             integers: from(i64::MIN),

@@ -57,7 +57,7 @@ pub(crate) fn usable_predicates(front: &Front, module: &Module, protocol: &Proto
     let theorems = protocol.theorems.iter().map(|position| module.facts[*position].span);
     let end = theorems.filter(|span| span.file == file).map(|span| span.start).min().unwrap_or(u32::MAX);
     let known: Vec<String> = protocol
-        .behaviour
+        .safety_spec
         .init
         .iter()
         .chain(&protocol.written)

@@ -30,12 +30,13 @@ pub(crate) fn branches(action: &Term, opened: Level) -> Vec<Branch> {
         }
         (Op::Or, items) if action.level == Level::Action => {
             for (position, item) in items.iter().enumerate() {
-                let mut own = branches(item, opened);
+                let mut of_item = branches(item, opened);
                 let number = format!(".{}", position + 1);
-                own.iter_mut()
+                of_item
+                    .iter_mut()
                     .filter(|it| is_unnamed(it))
                     .for_each(|branch| branch.name.insert_str(0, &number));
-                all.extend(own);
+                all.extend(of_item);
             }
         }
         (Op::Exists, [domain, body]) if action.level >= opened => {
@@ -50,14 +51,14 @@ pub(crate) fn branches(action: &Term, opened: Level) -> Vec<Branch> {
             all.push(Branch::default());
             let is_only_action = items.iter().filter(|item| item.level == Level::Action).count() == 1;
             for item in items {
-                let mut own = branches(item, opened);
-                if all.len() > 1 && own.len() > 1 && all.len() * own.len() > MAX_PRODUCT {
-                    own = whole(item);
+                let mut of_item = branches(item, opened);
+                if all.len() > 1 && of_item.len() > 1 && all.len() * of_item.len() > MAX_PRODUCT {
+                    of_item = whole(item);
                 }
-                let keeps_name = own.len() > 1 || (is_only_action && item.level == Level::Action);
+                let keeps_name = of_item.len() > 1 || (is_only_action && item.level == Level::Action);
                 all = all
                     .iter()
-                    .flat_map(|left| own.iter().map(|right| conjoin(left, right, keeps_name)))
+                    .flat_map(|left| of_item.iter().map(|right| conjoin(left, right, keeps_name)))
                     .collect();
             }
         }

@@ -48,8 +48,10 @@ pub(super) fn membership(x: &Term, set: &Term, is_positive: bool) -> Option<Term
         SetOp::Records(keys) => {
             let fields = and(keys.iter().zip(args).map(|(key, set)| member(&apply(x, key), set)));
             let has_keys = match &x.op {
-                Op::Record(own) if own == keys => truth(true),
-                Op::Record(own) if own.iter().chain(keys.iter()).all(|it| matches!(it.op, Op::Str(_))) => {
+                Op::Record(field_names) if field_names == keys => truth(true),
+                Op::Record(field_names)
+                    if field_names.iter().chain(keys.iter()).all(|it| matches!(it.op, Op::Str(_))) =>
+                {
                     truth(false)
                 }
                 _ if is_positive => {

@@ -126,7 +126,11 @@ fn candidates<'a>(variables: &[u32], body: &'a Smt) -> Vec<Candidate<'a>> {
         .filter(|it| it.rank == Rank::Selective)
         .map(|it| (it.term, it.variables.clone()))
         .collect();
-    found.retain(|it| !minimal.iter().any(|(term, own)| *own == it.variables && is_inside(term, it.term)));
+    found.retain(|it| {
+        !minimal
+            .iter()
+            .any(|(term, term_variables)| *term_variables == it.variables && is_inside(term, it.term))
+    });
     found
 }
 

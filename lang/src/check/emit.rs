@@ -323,7 +323,9 @@ impl<'a> Emit<'a> {
             From::And(items) => ExprKind::And(self.exprs(items, cursor)),
             From::Or(items) => ExprKind::Or(self.exprs(items, cursor)),
             From::Implies(a, b) => ExprKind::Implies(self.expr(a, cursor), self.expr(b, cursor)),
-            From::Iff(a, b) => ExprKind::Iff(as_formula(self.expr(a, cursor)), as_formula(self.expr(b, cursor))),
+            From::Iff(a, b) => {
+                ExprKind::Iff(as_formula(self.expr(a, cursor)), as_formula(self.expr(b, cursor)))
+            }
             From::Equal(a, b) => {
                 let a = self.expr(a, cursor);
                 let b = self.expr(b, cursor);
@@ -570,7 +572,8 @@ fn replace_component(tuple: &Expr, parts: &[Sort], index: i128, value: &Expr) ->
 /// because it may hold for an `x` that is no Boolean. So a stored value is wrapped in a double negation.
 fn as_formula(operand: Expr) -> Expr {
     use ExprKind as K;
-    if !matches!(operand.kind, K::Variable(..) | K::Local(_) | K::Index(..) | K::Field(..) | K::Component(..)) {
+    if !matches!(operand.kind, K::Variable(..) | K::Local(_) | K::Index(..) | K::Field(..) | K::Component(..))
+    {
         return operand;
     }
     let negate = |inner: Expr| {

@@ -390,9 +390,9 @@ fn decimal(base: u32, digits: &str) -> String {
     let mut value: Vec<u32> = vec![0];
     for digit in digits.chars() {
         let mut carry = digit.to_digit(base).unwrap_or(0);
-        for place in &mut value {
-            let sum = *place * base + carry;
-            *place = sum % 10;
+        for decimal_digit in &mut value {
+            let sum = *decimal_digit * base + carry;
+            *decimal_digit = sum % 10;
             carry = sum / 10;
         }
         while carry > 0 {

@@ -58,8 +58,8 @@ impl<'a> Resolver<'a> {
                 ExprKind::Error
             }
             ast::ExprKind::TemporalQuantifier { universal, .. } => {
-                let what = if *universal { "`\\AA`" } else { "`\\EE`" };
-                return unsupported(what, span, "define the hidden variable explicitly instead");
+                let construct = if *universal { "`\\AA`" } else { "`\\EE`" };
+                return unsupported(construct, span, "define the hidden variable explicitly instead");
             }
             ast::ExprKind::Label { body, .. } => return self.expr(body),
             ast::ExprKind::Chain { operator, operands } => return self.chain(operator, operands, span),
@@ -162,8 +162,8 @@ impl<'a> Resolver<'a> {
     /// the next values of the variables, so that substitution would change its meaning.
     fn enabled_of_substituted(&mut self, span: Span) -> Option<Expr> {
         (!self.scope.plain && !self.is_model_checking()).then(|| {
-            let what = "`ENABLED` in an instance that substitutes expressions for variables";
-            unsupported(what, span, "state the refinement of the safety part separately")
+            let construct = "`ENABLED` in an instance that substitutes expressions for variables";
+            unsupported(construct, span, "state the refinement of the safety part separately")
         })
     }
 
@@ -365,8 +365,8 @@ impl<'a> Resolver<'a> {
                 return Expr::new(ExprKind::Unsupported(Arc::clone(why)), Level::Constant, span);
             }
             Meaning::Pragma { .. } => {
-                let what = format!("the pragma operator `{}` outside `BY`", operator.text);
-                return unsupported(what, operator.span, "pragma operators only guide proofs");
+                let construct = format!("the pragma operator `{}` outside `BY`", operator.text);
+                return unsupported(construct, operator.span, "pragma operators only guide proofs");
             }
             Meaning::Instance(_) => {
                 self.errors

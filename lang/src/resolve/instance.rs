@@ -256,9 +256,12 @@ impl<'a> Resolver<'a> {
     /// `V(x) == INSTANCE M WITH ...`.
     pub(super) fn named_instance(&mut self, def: &'a ast::InstanceDef, owner: &str) -> Meaning {
         if let Some(param) = def.params.iter().find(|param| param.arity > 0) {
-            let what = format!("the operator parameter `{}` of an instance", param.name.text);
-            let refused =
-                unsupported(what, param.name.span, "write one instance for each operator that is passed");
+            let construct = format!("the operator parameter `{}` of an instance", param.name.text);
+            let refused = unsupported(
+                construct,
+                param.name.span,
+                "write one instance for each operator that is passed",
+            );
             return meaning_of(&refused);
         }
         let mark = self.scope.enter();

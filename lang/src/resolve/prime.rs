@@ -131,8 +131,8 @@ impl Resolver<'_> {
             }
             ExprKind::Apply(id, args, _) => {
                 if self.is_pending(*id) && !self.is_model_checking() {
-                    let what = format!("a prime on `{}` in its own definition", self.out.defs[*id].name);
-                    return unsupported(what, expr.span, "");
+                    let construct = format!("a prime on `{}` in its own definition", self.out.defs[*id].name);
+                    return unsupported(construct, expr.span, "");
                 }
                 let args: Vec<Expr> = args.iter().map(|arg| self.push_prime(arg)).collect();
                 let constant = self.out.defs[*id].body.level == Level::Constant;
@@ -300,9 +300,9 @@ pub(super) fn error(span: Span) -> Expr {
 
 /// An expression that the prover does not support, which is an error only if a fact depends on it. Its
 /// operands are irrelevant and are dropped.
-pub(super) fn unsupported(what: impl Into<String>, at: Span, help: &str) -> Expr {
+pub(super) fn unsupported(construct: impl Into<String>, at: Span, help: &str) -> Expr {
     let help = (!help.is_empty()).then(|| help.to_owned());
-    let why = Arc::new(Unsupported { what: what.into(), help });
+    let why = Arc::new(Unsupported { what: construct.into(), help });
     Expr::new(ExprKind::Unsupported(why), Level::Constant, at)
 }
 

@@ -257,8 +257,9 @@ impl Resolver<'_> {
             .keys()
             .any(|other| mentions(&one.body, *other) || mentions(&two.body, *other));
         if one.params.len() != two.params.len() || !is_plain(&one) || !is_plain(&two) || !is_alone {
-            let what = format!("`{}` and `{}`, which mention each other and themselves,", one.name, two.name);
-            let refused = unsupported(what, span, "give them the same number of parameters");
+            let construct =
+                format!("`{}` and `{}`, which mention each other and themselves,", one.name, two.name);
+            let refused = unsupported(construct, span, "give them the same number of parameters");
             for id in [first, second] {
                 self.out.defs[id].recursive = false;
                 self.out.defs[id].body = refused.clone();
@@ -324,9 +325,9 @@ impl Resolver<'_> {
         let span = def.span;
         let (body, params) = (def.body.clone(), def.params.clone());
         if (body.level > Level::State && !self.is_model_checking()) || def.primed.contains(&true) {
-            let what = format!("`{}`, a recursive action,", def.name);
+            let construct = format!("`{}`, a recursive action,", def.name);
             let help = "define the values recursively, and prime them where the action uses them";
-            self.out.defs[id].body = unsupported(what, span, help);
+            self.out.defs[id].body = unsupported(construct, span, help);
             return;
         }
         let captured_args =

@@ -57,8 +57,8 @@ impl<'a> Resolver<'a> {
         let source =
             if let Meaning::Def { id, .. } = meaning { self.templates.source(*id).cloned() } else { None };
         let Some(source) = source else {
-            let what = "a subexpression of anything but an ordinary operator definition";
-            return unsupported(what, span, "give the subexpression a name");
+            let construct = "a subexpression of anything but an ordinary operator definition";
+            return unsupported(construct, span, "give the subexpression a name");
         };
         if source.params.len() != args.len() {
             return self.wrong_arity(&source.name, source.params.len(), args.len(), span, Some(source.span));
@@ -88,7 +88,9 @@ impl<'a> Resolver<'a> {
                 });
                 error(span)
             }
-            Err(SelectError::Unsupported(what, at)) => unsupported(what, at, "give the subexpression a name"),
+            Err(SelectError::Unsupported(construct, at)) => {
+                unsupported(construct, at, "give the subexpression a name")
+            }
             Err(SelectError::Reported) => error(span),
         }
     }
@@ -178,8 +180,8 @@ impl<'a> Resolver<'a> {
                     match outer {
                         Enclosing::Let(unit) => self.let_definition(unit),
                         Enclosing::Bound => {
-                            let what = "a definition under a binder";
-                            return Err(SelectError::Unsupported(what, step.span));
+                            let construct = "a definition under a binder";
+                            return Err(SelectError::Unsupported(construct, step.span));
                         }
                     }
                 }
@@ -229,8 +231,8 @@ impl<'a> Resolver<'a> {
             if arg.level > Level::Constant {
                 // A bound variable is constant, so substituting a state expression for it would be wrong
                 // under a prime.
-                let what = "substituting a non-constant expression for a bound variable";
-                return Err(SelectError::Unsupported(what, step.span));
+                let construct = "substituting a non-constant expression for a bound variable";
+                return Err(SelectError::Unsupported(construct, step.span));
             }
             let local = self.fresh(name, false);
             self.bind(name, Meaning::Local(local));

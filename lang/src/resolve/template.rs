@@ -160,9 +160,9 @@ impl<'a> Resolver<'a> {
             return meaning;
         }
         if let Some(placeholder) = announced {
-            let what = format!("`{}`, which is recursive and takes an operator,", def.name.text);
+            let construct = format!("`{}`, which is recursive and takes an operator,", def.name.text);
             let help = "write a recursive definition for each operator that is passed";
-            let refused = unsupported(what, def.name.span, help);
+            let refused = unsupported(construct, def.name.span, help);
             let meaning = meaning_of(&refused);
             self.mark_unsupported(placeholder, refused.clone());
             self.scope.redeclare(&def.name.text, meaning.clone(), def.name.span);
@@ -260,8 +260,8 @@ impl<'a> Resolver<'a> {
         let key: Option<Vec<OperatorKey>> = operators.iter().map(operator_key).collect();
         let is_made = key.is_some_and(|passed| self.templates.made.contains_key(&(template, passed)));
         if self.templates.open.contains(&template) && !is_made {
-            let what = format!("the recursive definition of `{}`", source.name);
-            return unsupported(what, span, "write a definition for each operator that is passed");
+            let construct = format!("the recursive definition of `{}`", source.name);
+            return unsupported(construct, span, "write a definition for each operator that is passed");
         }
         if self.templates.made.len() > MAX_SPECIALIZATIONS {
             return unsupported("specializing operators for this many operator arguments", span, "");

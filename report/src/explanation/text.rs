@@ -99,10 +99,10 @@ impl ExplanationWriter {
         self.line(6, &goal);
     }
 
-    fn write_omitted_count(&mut self, indent: usize, n: usize, what: &str) {
+    fn write_omitted_count(&mut self, indent: usize, n: usize, noun: &str) {
         if n > 0 {
             self.is_truncated = true;
-            self.line(indent, &format!("({n} {what})"));
+            self.line(indent, &format!("({n} {noun})"));
         }
     }
 
@@ -138,8 +138,8 @@ impl ExplanationWriter {
         self.line(6, &written);
         let mut rest = steps.as_slice();
         while let Some(first) = rest.first() {
-            let n_alike = rest.iter().take_while(|step| step.is_equation == first.is_equation).count();
-            let (run, others) = rest.split_at(n_alike);
+            let run_length = rest.iter().take_while(|step| step.is_equation == first.is_equation).count();
+            let (run, others) = rest.split_at(run_length);
             rest = others;
             if first.is_equation {
                 self.equations(run);
@@ -235,12 +235,12 @@ impl ExplanationWriter {
         }
         self.heading("EFFECT OF DROPPING EACH HYPOTHESIS");
         for DroppedHypothesis { label, found, states } in without {
-            let what = match *found {
+            let noun = match *found {
                 "still-proved" => "still proved, the others suffice",
                 "fails" => "refuted, confirmed by the evaluator",
                 _ => "undecided with a small budget",
             };
-            self.line(2, &format!("without `{label}`: {what}"));
+            self.line(2, &format!("without `{label}`: {noun}"));
             for state in states {
                 let state = self.formula(state);
                 self.line(6, &state);

@@ -21,8 +21,8 @@ pub fn draw(title: String, graph: &Graph) -> Drawing {
                 || drawn.any(|edge| edge.from == *node || edge.to == *node)
         })
         .collect();
-    let place = |node: usize| shown.iter().position(|it| *it == node).unwrap_or_default();
-    let length = |edge: &Edge| place(edge.from).abs_diff(place(edge.to));
+    let row_of = |node: usize| shown.iter().position(|it| *it == node).unwrap_or_default();
+    let length = |edge: &Edge| row_of(edge.from).abs_diff(row_of(edge.to));
     let longest = graph.edges.iter().filter(is_drawn).map(length).max().unwrap_or(1);
     let reach = REACH.min(20.0 + 12.0 * index_to_f64(longest));
     let out = |edge: &Edge| {
@@ -36,7 +36,7 @@ pub fn draw(title: String, graph: &Graph) -> Drawing {
         shown.iter().map(|node| width_of(&truncate_name(&graph.nodes[*node].name))).fold(0.0, f64::max);
     let left = farthest(false) + 14.0;
     let right = left + 22.0 + widest + 12.0;
-    let y = |node: usize| 14.0 + LINE * index_to_f64(place(node));
+    let y = |node: usize| 14.0 + LINE * index_to_f64(row_of(node));
     let mut body = String::new();
     for edge in graph.edges.iter().filter(is_drawn) {
         let (side, x) = if edge.from < edge.to { (1.0, right) } else { (-1.0, left) };

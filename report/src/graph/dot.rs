@@ -17,8 +17,8 @@ pub fn graph(title: &str, graph: &Graph) -> String {
             NodeKind::Theorem => "",
             NodeKind::Conjunct => ", style=rounded",
         };
-        let standing = node.standing.map(|word| format!("\n{word}")).unwrap_or_default();
-        let label = quoted(&format!("{}{standing}", node.name));
+        let status = node.standing.map(|word| format!("\n{word}")).unwrap_or_default();
+        let label = quoted(&format!("{}{status}", node.name));
         let _ = writeln!(out, "  n{position} [label={label}{style}];");
     }
     for edge in &graph.edges {

@@ -37,9 +37,9 @@ pub fn draw(title: String, graph: &Graph) -> Drawing {
         let arrow = Arrow::simple_with_properties("", position.to_string());
         visual.add_edge(arrow, handles[edge.to], handles[edge.from]);
     }
-    let mut placed = LayoutRecorder::default();
-    visual.do_it(false, false, false, &mut placed);
-    placed.drawing(title, graph)
+    let mut recorder = LayoutRecorder::default();
+    visual.do_it(false, false, false, &mut recorder);
+    recorder.drawing(title, graph)
 }
 
 /// An edge's index, the points of its path, and whether its arrowhead is at the end.

@@ -141,7 +141,7 @@ fn counterexample_of(
     obligation_idx: ObligationIdx,
     verdict: &ObligationVerdict,
 ) -> Option<Counterexample> {
-    let told = obligation_counterexample(run, decomposition, obligation_idx, verdict)?;
+    let explained = obligation_counterexample(run, decomposition, obligation_idx, verdict)?;
     let reach = match verdict {
         ObligationVerdict::Refuted(refutation) => refutation.reach.as_ref(),
         ObligationVerdict::PossibleCounterexample(_)
@@ -152,8 +152,8 @@ fn counterexample_of(
     };
     let reach = reach.map(|reach| {
         let (verdict, states, steps) = match reach {
-            evidence::Reachability::Violated(behaviour) => {
-                ("violated", None, Some(behaviour.trace.labels.len()))
+            evidence::Reachability::Violated(violation) => {
+                ("violated", None, Some(violation.trace.labels.len()))
             }
             evidence::Reachability::Reached { n_steps } => ("reached", None, Some(*n_steps)),
             evidence::Reachability::Unreachable { n_states } => ("never", Some(*n_states), None),
@@ -162,20 +162,26 @@ fn counterexample_of(
             }
             evidence::Reachability::Unknown(_) => ("unknown", None, None),
         };
-        Reach { verdict, steps, states, text: told.reachability.clone(), behaviour: told.trace.clone() }
+        Reach {
+            verdict,
+            steps,
+            states,
+            text: explained.reachability.clone(),
+            behaviour: explained.trace.clone(),
+        }
     });
     Some(Counterexample {
         confirmed: matches!(verdict, ObligationVerdict::Refuted(_)),
         refutes_theorem: matches!(verdict, ObligationVerdict::Refuted(found) if found.refutes_theorem),
-        constants: told.instance,
-        action: told.action,
-        before: told.before.into_iter().map(|reading| (reading.variable, reading.value)).collect(),
-        changed: told.changed,
-        image: told.image,
-        why: told.evaluation,
-        known: told.hypotheses,
+        constants: explained.instance,
+        action: explained.action,
+        before: explained.before.into_iter().map(|reading| (reading.variable, reading.value)).collect(),
+        changed: explained.changed,
+        image: explained.image,
+        why: explained.evaluation,
+        known: explained.hypotheses,
         reach,
-        itf: told.itf,
+        itf: explained.itf,
     })
 }
 
@@ -232,10 +238,10 @@ fn rechecked<'a>(run: &'a Run, rechecked: &'a engine::recheck::RecheckResults) -
     let tree = &run.front.decomposition.as_ref()?.tree;
     let (confirmed, closed) = rechecked.closed_counts();
     let one = |whole: &'a engine::recheck::RecheckedFormula| {
-        let (opinion, detail) = whole.outcome.keyword_and_detail();
+        let (outcome, detail) = whole.outcome.keyword_and_detail();
         Rechecked {
             id: &whole.id,
-            opinion,
+            opinion: outcome,
             detail,
             closed: whole.closed.iter().map(|idx| tree.obligations[*idx].id.as_str()).collect(),
             rlimit: whole.rlimit,

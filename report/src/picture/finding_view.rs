@@ -202,7 +202,7 @@ fn counterexample(description: CounterexampleText) -> Counterexample {
         evaluation: why,
         hypotheses: known,
         reachability: reach,
-        trace: behaviour,
+        trace: trace_lines,
         violation: _,
         itf: _,
         is_unconfirmed: is_open,
@@ -219,7 +219,7 @@ fn counterexample(description: CounterexampleText) -> Counterexample {
         why: why.iter().map(|line| split_indent(line)).collect(),
         known,
         reach,
-        behaviour,
+        behaviour: trace_lines,
         drawings: Vec::new(),
     }
 }

@@ -133,7 +133,7 @@ pub fn statistics(run: &Run) -> Option<Statistics> {
         *tally.entry(*mark).or_default() += 1;
     }
     let vacuity = &proof.verdicts.vacuity;
-    let is_proved = |standing: &TheoremStatus| *standing == TheoremStatus::Proved;
+    let is_proved = |status: &TheoremStatus| *status == TheoremStatus::Proved;
     Some(Statistics {
         n_theorems: tree.theorems.len(),
         n_theorems_proved: proof.verdicts.theorems.iter().filter(|it| is_proved(&it.status)).count(),
@@ -247,7 +247,7 @@ pub fn assumed(run: &Run) -> Vec<AssumedFact> {
     };
     let sources = &run.front.sources;
     let module = &decomposition.program.module;
-    let place = |span: Span| format!("{}:{}", sources.files[span.file].name, sources.line_col(span).0);
+    let location = |span: Span| format!("{}:{}", sources.files[span.file].name, sources.line_col(span).0);
     let given = module.facts.iter().filter_map(|fact| {
         let kind = match fact.kind {
             FactKind::Assumption => "assumption",
@@ -258,7 +258,7 @@ pub fn assumed(run: &Run) -> Vec<AssumedFact> {
             kind: kind.to_owned(),
             name: fact.name.clone(),
             text: source_excerpt(sources, fact.statement.span),
-            place: place(fact.span),
+            place: location(fact.span),
             remark: None,
         })
     });
@@ -266,7 +266,7 @@ pub fn assumed(run: &Run) -> Vec<AssumedFact> {
         kind: "theorem without proof".to_owned(),
         name: plan.name.clone(),
         text: sources.text(module.facts[plan.fact].statement.span).to_owned(),
-        place: place(plan.span),
+        place: location(plan.span),
         remark: Some("its proof is OMITTED, so theorems that depend on it do not count as proved".to_owned()),
     });
     let used = imported::used_theorems(decomposition, &proof.attempts).into_iter();
@@ -282,7 +282,7 @@ pub fn assumed(run: &Run) -> Vec<AssumedFact> {
             kind: format!("theorem of module {}", theorem.module),
             name: theorem.name(),
             text: source_excerpt(sources, theorem.span),
-            place: place(theorem.span),
+            place: location(theorem.span),
             remark: Some(format!("{proved} in a run of that module{cost}")),
         }
     });

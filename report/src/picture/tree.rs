@@ -140,8 +140,8 @@ fn node_statuses(proof: &Proof, decomposition: &Decomposition) -> BTreeMap<NodeI
 }
 
 /// The CSS class of a status: `good`, `open`, `bad`, or `idle`.
-pub fn status_class(standing: &TheoremStatus) -> &'static str {
-    match standing {
+pub fn status_class(status: &TheoremStatus) -> &'static str {
+    match status {
         TheoremStatus::Proved => "good",
         TheoremStatus::Refuted(_) | TheoremStatus::Vacuous => "bad",
         TheoremStatus::Partial
@@ -267,8 +267,8 @@ impl TreeBuilder<'_> {
     /// Interns the source lines under a span.
     fn intern_source(&mut self, span: Span) -> usize {
         let sources = &self.run.front.sources;
-        let place = format!("{}:{}", sources.files[span.file].name, sources.line_col(span).0);
-        self.texts.intern(TextKind::Source, &place, &source_excerpt(sources, span), Vec::new())
+        let location = format!("{}:{}", sources.files[span.file].name, sources.line_col(span).0);
+        self.texts.intern(TextKind::Source, &location, &source_excerpt(sources, span), Vec::new())
     }
 }
 

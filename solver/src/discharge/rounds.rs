@@ -19,11 +19,11 @@ use crate::panic_text;
 const STACK_BYTES: usize = 256 << 20;
 
 /// The largest budget of a cheap stage. The cheap stages of all conditions run before any other stage.
-pub const CHEAP: u32 = 200_000;
+pub const CHEAP_BUDGET: u32 = 200_000;
 /// The largest budget of a stage in the second round.
-const MODERATE: u32 = 1_500_000;
+const MODERATE_BUDGET: u32 = 1_500_000;
 /// The budget of the breadth-first probe that ends the second round.
-const SHALLOW: u32 = 1_000_000;
+const SHALLOW_BUDGET: u32 = 1_000_000;
 
 /// The number of a theorem's conditions that get their full budget in the first batch. If a whole batch
 /// fails, the theorem fails, and its remaining conditions stay unproved. Otherwise the next batch is
@@ -167,8 +167,10 @@ impl<J: Borrow<Job> + Sync> Rounds<'_, J> {
     /// Runs a round and lets the caller drop jobs. Returns the jobs that are still open.
     fn run_and_triage(&self, wanted: &[usize], round: Round, triage: Option<&Triage<'_>>) -> Vec<usize> {
         let slice = match round {
-            Round::Cheap => Slice { largest: CHEAP, is_probing: true, shallow: Some(CHEAP) },
-            Round::Moderate => Slice { largest: MODERATE, is_probing: false, shallow: Some(SHALLOW) },
+            Round::Cheap => Slice { largest: CHEAP_BUDGET, is_probing: true, shallow: Some(CHEAP_BUDGET) },
+            Round::Moderate => {
+                Slice { largest: MODERATE_BUDGET, is_probing: false, shallow: Some(SHALLOW_BUDGET) }
+            }
         };
         let mut open = self.run(wanted, slice);
         if let Some(triage) = triage
@@ -242,7 +244,7 @@ impl<J: Borrow<Job> + Sync> Rounds<'_, J> {
         let job = self.jobs[job_idx].borrow();
         let mut state = self.state(job_idx);
         let known = std::mem::replace(&mut *state, JobState::Waiting);
-        if slice.largest > CHEAP {
+        if slice.largest > CHEAP_BUDGET {
             self.announce_start(job_idx);
         }
         let attempt = catch_unwind(AssertUnwindSafe(|| {

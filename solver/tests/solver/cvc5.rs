@@ -44,7 +44,7 @@ fn reply(name: &str, script: &str) -> Reply {
 }
 
 #[test]
-fn answers_are_what_they_say() {
+fn replies_are_parsed() {
     assert_eq!(reply("unsat", "cat >/dev/null; echo unsat"), Reply::Unsat);
     assert_eq!(reply("sat", "cat >/dev/null; echo sat"), Reply::Sat);
     assert_eq!(reply("unknown", "cat >/dev/null; echo unknown"), Reply::GaveUp("incomplete".to_owned()));
@@ -57,7 +57,7 @@ fn it_is_given_the_text_and_its_limit() {
 }
 
 #[test]
-fn what_makes_no_sense_is_no_answer() {
+fn malformed_replies_are_rejected() {
     let scripts = [
         ("rubbish", "echo 'unsat, or so'"),
         ("nothing", "true"),

@@ -186,10 +186,10 @@ fn every_job_is_reported_once_when_it_begins_and_once_when_it_is_done() {
         &AtomicBool::new(false),
         Hooks { on_start: &on_start, on_done: &on_done, triage: None },
     );
-    for told in [seen, begun] {
-        let mut told = told.into_inner().unwrap();
-        told.sort_unstable();
-        assert_eq!(told, (0..jobs.len()).collect::<Vec<_>>());
+    for reported in [seen, begun] {
+        let mut reported = reported.into_inner().unwrap();
+        reported.sort_unstable();
+        assert_eq!(reported, (0..jobs.len()).collect::<Vec<_>>());
     }
 }
 
@@ -262,8 +262,8 @@ const COSTLY: u32 = 4_000_000;
 fn record_queries(n_jobs: usize, provable: &[usize]) -> (Vec<(usize, u32)>, usize) {
     let numbered = |number: usize| {
         let mut vc = simple();
-        for own in 0..number {
-            vc.sorts.push(format!("Own{own}"));
+        for index in 0..number {
+            vc.sorts.push(format!("Own{index}"));
         }
         let stages = [CHEAP, COSTLY].map(|rlimit| Stage { rlimit, ..stage(0) });
         let theorem = Some(if number < n_jobs { "T" } else { "U" }.to_owned());

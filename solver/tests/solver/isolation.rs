@@ -73,7 +73,7 @@ fn a_worker_that_does_not_read_is_killed() {
 }
 
 #[test]
-fn a_worker_that_dies_is_told_of() {
+fn a_worker_that_dies_is_reported() {
     let how = died(&mut shell("kill -9 $$"));
     assert!(how.contains("signal: 9"), "{how}");
     assert!(died(&mut shell("exit 3")).contains('3'));

@@ -85,11 +85,11 @@ pub fn print(baseline: &Baseline) -> String {
     }
     for Theorem { name, rule: by, is_helper, entries } in theorems {
         let _ = writeln!(out, "\n{} {name} by {by}", if *is_helper { HELPER } else { THEOREM });
-        let mut place = "";
+        let mut action_name = "";
         for entry in entries {
-            if let Some(about) = entry.formula_key.as_ref().filter(|about| about.action != place) {
-                place = &about.action;
-                let _ = writeln!(out, " {}", if place.is_empty() { NO_ACTION } else { place });
+            if let Some(about) = entry.formula_key.as_ref().filter(|about| about.action != action_name) {
+                action_name = &about.action;
+                let _ = writeln!(out, " {}", if action_name.is_empty() { NO_ACTION } else { action_name });
             }
             print_entry(&mut out, entry);
         }
@@ -160,7 +160,7 @@ pub fn parse(text: &str) -> Result<Baseline, BaselineSyntaxError> {
         );
     }
     baseline.configuration = field("configuration").map(|(_, name)| name.to_owned());
-    let mut place = String::new();
+    let mut action_name = String::new();
     let mut ids = BTreeSet::new();
     for (number, line) in lines {
         if let Some(heading) = parse_heading(number, line)? {
@@ -168,20 +168,20 @@ pub fn parse(text: &str) -> Result<Baseline, BaselineSyntaxError> {
                 return Err(syntax_error(number, &format!("`{}` occurs twice", heading.name)));
             }
             baseline.theorems.push(heading);
-            place.clear();
+            action_name.clear();
             continue;
         }
         let Some(theorem) = baseline.theorems.last_mut() else {
             return Err(syntax_error(number, "expected `theorem NAME by RULE` first"));
         };
         if let Some(entry) = line.strip_prefix("  ") {
-            let entry = parse_entry(number, entry, &place)?;
+            let entry = parse_entry(number, entry, &action_name)?;
             if !ids.insert(entry.id.clone()) {
                 return Err(syntax_error(number, &format!("`{}` occurs twice", entry.id)));
             }
             theorem.entries.push(entry);
         } else if let Some(named) = line.strip_prefix(' ') {
-            place = if named == NO_ACTION { String::new() } else { named.to_owned() };
+            action_name = if named == NO_ACTION { String::new() } else { named.to_owned() };
         } else {
             return Err(syntax_error(number, &format!("cannot parse `{line}`")));
         }
@@ -217,7 +217,7 @@ fn parse_heading(number: usize, line: &str) -> Result<Option<Theorem>, BaselineS
     Ok(Some(Theorem { name, rule: by, is_helper: word == HELPER, entries: Vec::new() }))
 }
 
-fn parse_entry(number: usize, line: &str, place: &str) -> Result<Entry, BaselineSyntaxError> {
+fn parse_entry(number: usize, line: &str, action_name: &str) -> Result<Entry, BaselineSyntaxError> {
     let line = line.trim_start();
     // An id may contain spaces after commas, in a list of operator arguments such as `Fold[+, F]`. The rest
     // of the line has no commas.
@@ -231,7 +231,7 @@ fn parse_entry(number: usize, line: &str, place: &str) -> Result<Entry, Baseline
         "-" => None,
         digest => {
             check_hexadecimal(number, digest, ABOUT_DIGITS)?;
-            Some(FormulaKey { action: place.to_owned(), formula: digest.to_owned() })
+            Some(FormulaKey { action: action_name.to_owned(), formula: digest.to_owned() })
         }
     };
     let closed = match (*word, costs) {
@@ -280,8 +280,9 @@ mod tests {
     use super::*;
 
     fn baseline() -> Baseline {
-        let about =
-            |place: &str| Some(FormulaKey { action: place.to_owned(), formula: "0123abcd".to_owned() });
+        let about = |action_name: &str| {
+            Some(FormulaKey { action: action_name.to_owned(), formula: "0123abcd".to_owned() })
+        };
         let z3 = ProofMethod::Z3(Cost {
             key: "0123456789abcdef".to_owned(),
             default_seed_cost: 12,

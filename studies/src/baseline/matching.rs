@@ -238,9 +238,9 @@ impl Entry {
 mod tests {
     use super::*;
 
-    fn entry(id: &str, place: &str, formula: &str) -> Entry {
+    fn entry(id: &str, action_name: &str, formula: &str) -> Entry {
         let about = (!formula.is_empty())
-            .then(|| FormulaKey { action: place.to_owned(), formula: formula.to_owned() });
+            .then(|| FormulaKey { action: action_name.to_owned(), formula: formula.to_owned() });
         Entry { id: id.to_owned(), formula_key: about, method: ProofMethod::Rewriting }
     }
 

@@ -172,7 +172,7 @@ impl<'a> DefinitionReach<'a> {
                 }
             }
         }
-        while let Some(WorkItem { expr, module_idx, role: as_what, sign }) = todo.pop() {
+        while let Some(WorkItem { expr, module_idx, role: use_role, sign }) = todo.pop() {
             let mut references = Vec::new();
             collect_references(expr, sign, &mut references);
             for Reference { path, name, sign } in references {
@@ -182,19 +182,19 @@ impl<'a> DefinitionReach<'a> {
                 todo.extend(given.into_iter().map(|(expr, module_idx)| WorkItem {
                     expr,
                     module_idx,
-                    role: as_what,
+                    role: use_role,
                     sign: Polarity::Both,
                 }));
                 for unit_id in found {
                     let uses = self.uses.entry(unit_id).or_default();
-                    let known = uses.get(&as_what).copied();
+                    let known = uses.get(&use_role).copied();
                     let joined = known.map_or(sign, |known| known.join(sign));
                     if known != Some(joined) {
-                        uses.insert(as_what, joined);
+                        uses.insert(use_role, joined);
                         todo.extend(self.body(unit_id).map(|expr| WorkItem {
                             expr,
                             module_idx: unit_id.0,
-                            role: as_what,
+                            role: use_role,
                             sign: joined,
                         }));
                     }
@@ -243,8 +243,8 @@ impl<'a> DefinitionReach<'a> {
     }
 
     fn theorem(&self, theorem: &'a Theorem, theorem_idx: usize, todo: &mut Vec<WorkItem<'a>>) {
-        let as_what = UseRole::Statement(theorem_idx);
-        let waiting = |expr, sign| WorkItem { expr, module_idx: 0, role: as_what, sign };
+        let use_role = UseRole::Statement(theorem_idx);
+        let waiting = |expr, sign| WorkItem { expr, module_idx: 0, role: use_role, sign };
         match &theorem.statement {
             Statement::Formula(formula) => match implication(formula) {
                 Some((left, right)) if self.is_temporal(formula) => {
@@ -277,10 +277,10 @@ impl<'a> DefinitionReach<'a> {
     /// Splits a specification: `N` in `[][N]_v` is an action, non-temporal conjuncts are initial predicates,
     /// and fairness is ignored because safety does not depend on it.
     fn split_specification(&self, expr: &'a Expr, todo: &mut Vec<WorkItem<'a>>) {
-        let found = |expr, as_what, module_idx| WorkItem {
+        let found = |expr, use_role, module_idx| WorkItem {
             expr,
             module_idx,
-            role: as_what,
+            role: use_role,
             sign: Polarity::Positive,
         };
         let mut waiting = vec![(expr, 0)];

@@ -247,13 +247,13 @@ fn run_mutant(
             inner: backend(options, worker_idx),
         })
     };
-    let tell = |event: Event<'_>| watch.observe(event);
+    let observe_event = |event: Event<'_>| watch.observe(event);
     // Invariant inference and retries are off: if they could rescue a mutant, its first failure would mean
     // nothing.
     let solving = Solving {
         n_workers: 1,
         backends: &make_backend,
-        on_event: &tell,
+        on_event: &observe_event,
         may_redecompose: false,
         may_retry: false,
         ..options.solving
@@ -265,7 +265,7 @@ fn run_mutant(
     if options.solving.stop.is_set() {
         return None;
     }
-    let fate = match exit(&run) {
+    let outcome = match exit(&run) {
         ExitStatus::Proved if run.proof.as_ref().is_some_and(|proof| proof.verdicts.is_verified()) => {
             Fate::Survives
         }
@@ -282,7 +282,7 @@ fn run_mutant(
         ExitStatus::Usage => Fate::NoSpec,
         ExitStatus::Internal => Fate::Disagreement,
     };
-    Some(MutantResult { fate, because: describe_outcome(&run, fate, watch.failed()) })
+    Some(MutantResult { fate: outcome, because: describe_outcome(&run, outcome, watch.failed()) })
 }
 
 /// Whether a counterexample to some obligation was confirmed.

@@ -65,10 +65,10 @@ pub fn has_countermodel(program: &Program, question: &probes::Entailment, stop: 
 pub fn find_witnesses(program: &Program, formulas: &[Expr], is_stopped: &dyn Fn() -> bool) -> Vec<bool> {
     let module = Module { locals: program.all_locals(), ..program.module.clone() };
     let mut is_witnessed = vec![false; formulas.len()];
-    let Some(behaviour) = specification::main_spec(&module) else {
+    let Some(spec) = specification::main_spec(&module) else {
         return is_witnessed;
     };
-    let steps = SpecPlan::new(&module, &behaviour);
+    let steps = SpecPlan::new(&module, &spec);
     let sizes = Sizes::usual(&module, INTEGERS);
     let satisfying = instances(&module, &sizes).filter(|found| found.undecided.is_empty());
     for found in satisfying.take(MAX_INSTANCES) {

@@ -44,7 +44,7 @@ pub struct Evaluator<'m> {
     /// The module.
     pub module: &'m Module,
     /// The model.
-    pub world: UntypedModel,
+    pub model: UntypedModel,
     /// The values of bound variables and parameters.
     locals: IdVec<LocalId, Option<EvalResult<Value>>>,
     steps: u32,
@@ -55,7 +55,7 @@ impl<'m> Evaluator<'m> {
     /// An evaluator of a module.
     pub fn new(module: &'m Module, world: UntypedModel) -> Self {
         let locals = module.locals.ids().map(|_| None).collect();
-        Self { module, world, locals, steps: 0, depth: 0 }
+        Self { module, model: world, locals, steps: 0, depth: 0 }
     }
 
     /// Evaluates a top-level formula with a fresh evaluation budget.
@@ -67,7 +67,7 @@ impl<'m> Evaluator<'m> {
     /// Whether a formula is true.
     pub fn truth(&mut self, formula: &Expr, at: Moment) -> EvalResult<bool> {
         let value = self.value(formula, at)?;
-        self.world.truth(&value)
+        self.model.truth(&value)
     }
 
     /// Runs `work` with `local` bound to `value`.
@@ -112,7 +112,7 @@ impl<'m> Evaluator<'m> {
 
     /// The values that a bound variable ranges over, and whether the list is complete.
     pub fn range(&mut self, binder: &Binder, at: Moment) -> EvalResult<(Vec<Value>, bool)> {
-        let Some(domain) = &binder.domain else { return Ok((self.world.pool.clone(), false)) };
+        let Some(domain) = &binder.domain else { return Ok((self.model.pool.clone(), false)) };
         let mut members = self.value(domain, at)?.members()?;
         if let Some(arity) = binder.arity {
             let arity = i64::try_from(arity).ok();
@@ -173,7 +173,7 @@ impl<'m> Evaluator<'m> {
         if let Some(domain) = &binder.domain {
             let domain = self.value(domain, at)?;
             if !are_all {
-                items.clone_from(&self.world.pool);
+                items.clone_from(&self.model.pool);
             }
             let mut kept = Vec::new();
             for item in items {
@@ -183,14 +183,14 @@ impl<'m> Evaluator<'m> {
             }
             items = kept;
         }
-        items.sort_by_cached_key(|item| self.world.rank(item));
+        items.sort_by_cached_key(|item| self.model.rank(item));
         for item in items {
             if self.with(binder.local, Ok(item.clone()), |this| this.truth(body, at))? {
                 return Ok(item);
             }
         }
         if are_all {
-            self.world.unspecified("CHOOSE", &[])
+            self.model.unspecified("CHOOSE", &[])
         } else {
             Err(Undecided("a choice among all values"))
         }
@@ -228,10 +228,10 @@ impl<'m> Evaluator<'m> {
         match function {
             Value::Function(pairs) => match pairs.get(argument) {
                 Some(value) => Ok(value.clone()),
-                None => self.world.unspecified("[]", &[function, argument]),
+                None => self.model.unspecified("[]", &[function, argument]),
             },
             Value::Text(_) => Err(Undecided("a string as a sequence")),
-            _ => self.world.unspecified("[]", &[function, argument]),
+            _ => self.model.unspecified("[]", &[function, argument]),
         }
     }
 
@@ -240,7 +240,7 @@ impl<'m> Evaluator<'m> {
         match function {
             Value::Function(pairs) => Value::set(pairs.keys().cloned()),
             Value::Text(_) => Err(Undecided("a string as a sequence")),
-            _ => self.world.unspecified("DOMAIN", &[function]),
+            _ => self.model.unspecified("DOMAIN", &[function]),
         }
     }
 
@@ -263,7 +263,7 @@ impl<'m> Evaluator<'m> {
 
     fn arithmetic(&self, op: Arithmetic, a: &Value, b: &Value) -> EvalResult<Value> {
         let (Value::Number(x), Value::Number(y)) = (a, b) else {
-            return self.world.unspecified(&format!("{op:?}"), &[a, b]);
+            return self.model.unspecified(&format!("{op:?}"), &[a, b]);
         };
         let (x, y) = (*x, *y);
         let result = match op {
@@ -273,9 +273,9 @@ impl<'m> Evaluator<'m> {
             Arithmetic::Divide if y > 0 => x.checked_div_euclid(y),
             Arithmetic::Modulo if y > 0 => x.checked_rem_euclid(y),
             Arithmetic::Divide | Arithmetic::Modulo => {
-                return self.world.unspecified(&format!("{op:?}"), &[a, b]);
+                return self.model.unspecified(&format!("{op:?}"), &[a, b]);
             }
-            Arithmetic::Power if x == 0 && y == 0 => return self.world.unspecified("^", &[a, b]),
+            Arithmetic::Power if x == 0 && y == 0 => return self.model.unspecified("^", &[a, b]),
             Arithmetic::Power => u32::try_from(y).ok().and_then(|y| x.checked_pow(y)),
         };
         result.map(Value::Number).ok_or(Undecided("a number that is too large, or none"))
@@ -301,7 +301,7 @@ impl<'m> Evaluator<'m> {
     /// Evaluates `[]formula` if `wanted` is true, and `<>formula` otherwise. The last state stutters forever.
     fn always(&mut self, formula: &Expr, at: Moment, wanted: bool) -> EvalResult<bool> {
         let mut result = Ok(wanted);
-        for state in at.state..self.world.n_states() {
+        for state in at.state..self.model.n_states() {
             match self.truth(formula, Moment { state, is_next: false }) {
                 Ok(truth) if truth != wanted => return Ok(truth),
                 Ok(_) => {}
@@ -319,7 +319,7 @@ impl<'m> Evaluator<'m> {
             return Err(Undecided("the evaluation budget"));
         }
         let both = |this: &mut Self, a: &Expr, b: &Expr| Ok((this.value(a, at)?, this.value(b, at)?));
-        let told = match &expr.kind {
+        let evaluated = match &expr.kind {
             ExprKind::Error | ExprKind::Unsupported(_) => return Err(Undecided("an unsupported expression")),
             ExprKind::Bool(truth) => Ok(*truth),
             ExprKind::Int(number) => {
@@ -332,16 +332,16 @@ impl<'m> Evaluator<'m> {
             ExprKind::Local(local, _) => {
                 return self.locals[*local].clone().unwrap_or(Err(Undecided("a name out of scope")));
             }
-            ExprKind::Constant(id, args) if args.is_empty() => return self.world.value(Slot::Constant(*id)),
+            ExprKind::Constant(id, args) if args.is_empty() => return self.model.value(Slot::Constant(*id)),
             ExprKind::Constant(id, args) => {
                 let args = args.iter().map(|arg| self.value(arg, at)).collect::<EvalResult<Vec<_>>>()?;
                 let args: Vec<&Value> = args.iter().collect();
-                return self.world.applied(*id, &args);
+                return self.model.applied(*id, &args);
             }
             ExprKind::Variable(id, time) => {
                 let is_next = at.is_next || *time == Time::Next;
-                let state = self.world.state(at.state + usize::from(is_next));
-                return self.world.value(Slot::Variable(*id, state));
+                let state = self.model.state(at.state + usize::from(is_next));
+                return self.model.value(Slot::Variable(*id, state));
             }
             ExprKind::Apply(def, args, time) => {
                 let inner = if *time == Time::Next { at.next() } else { at };
@@ -373,7 +373,7 @@ impl<'m> Evaluator<'m> {
             ExprKind::Quantifier(quantifier, binders, body) => {
                 if *quantifier == Quantifier::Forall
                     && let Some((constant, set)) = results_in(binders, body)
-                    && let Some(results) = self.world.results(constant).map(<[Value]>::to_vec)
+                    && let Some(results) = self.model.results(constant).map(<[Value]>::to_vec)
                 {
                     let set = self.value(set, at)?;
                     return super::value::all(&results, |result| set.has(result)).map(Value::Truth);
@@ -498,7 +498,7 @@ impl<'m> Evaluator<'m> {
                     Value::Set(items) => {
                         i64::try_from(items.len()).map(Value::Number).map_err(|_| Undecided("a large set"))
                     }
-                    other => self.world.unspecified("Cardinality", &[&other]),
+                    other => self.model.unspecified("Cardinality", &[&other]),
                 };
             }
             ExprKind::Len(a) => {
@@ -507,7 +507,7 @@ impl<'m> Evaluator<'m> {
                     (Some(length), _) => Ok(Value::Number(length)),
                     (None, Value::Text(_)) => Err(Undecided("a string as a sequence")),
                     // `CHOOSE n \in Nat : DOMAIN s = 1..n`
-                    (None, _) => self.world.unspecified("CHOOSE", &[]),
+                    (None, _) => self.model.unspecified("CHOOSE", &[]),
                 };
             }
             ExprKind::SequenceSet(a) => return self.value(a, at).and_then(Value::sequences),
@@ -518,15 +518,15 @@ impl<'m> Evaluator<'m> {
             ExprKind::Negate(a) => {
                 return match self.value(a, at)? {
                     Value::Number(a) => Ok(Value::Number(-a)),
-                    other => self.world.unspecified("-", &[&other]),
+                    other => self.model.unspecified("-", &[&other]),
                 };
             }
             ExprKind::Compare(op, a, b) => match (both(self, a, b)?, op) {
                 ((Value::Number(a), Value::Number(b)), Comparison::Less) => Ok(a < b),
                 ((Value::Number(a), Value::Number(b)), Comparison::LessEqual) => Ok(a <= b),
                 ((a, b), op) => {
-                    let value = self.world.unspecified(&format!("{op:?}"), &[&a, &b])?;
-                    self.world.truth(&value)
+                    let value = self.model.unspecified(&format!("{op:?}"), &[&a, &b])?;
+                    self.model.truth(&value)
                 }
             },
             ExprKind::Unchanged(a) => self.unchanged(a, at),
@@ -548,7 +548,7 @@ impl<'m> Evaluator<'m> {
             },
             ExprKind::Temporal(..) => Err(Undecided("fairness or `ENABLED`")),
         };
-        told.map(Value::Truth)
+        evaluated.map(Value::Truth)
     }
 
     fn fields(
@@ -605,11 +605,11 @@ pub fn results_in<'e>(binders: &[Binder], body: &'e Expr) -> Option<(ConstantId,
     let is_bound = |(binder, arg): (&Binder, &Expr)| {
         binder.domain.is_none() && matches!(arg.kind, ExprKind::Local(local, _) if local == binder.local)
     };
-    let is_said = !args.is_empty()
+    let is_type_statement = !args.is_empty()
         && args.len() == binders.len()
         && binders.iter().zip(args).all(is_bound)
         && !binders.iter().any(|binder| mentions(set, binder.local));
-    is_said.then_some((*constant, set))
+    is_type_statement.then_some((*constant, set))
 }
 
 fn mentions(expr: &Expr, local: LocalId) -> bool {

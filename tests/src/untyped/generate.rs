@@ -18,7 +18,7 @@ impl Evaluator<'_> {
         match &formula.kind {
             ExprKind::And(items) => items.iter().for_each(|item| self.make_true(item, at)),
             ExprKind::Or(items) => {
-                let chosen = self.world.below(items.len());
+                let chosen = self.model.below(items.len());
                 if let Some(item) = items.get(chosen) {
                     self.make_true(item, at);
                 }
@@ -33,18 +33,18 @@ impl Evaluator<'_> {
                 if let Some((constant, set)) = results_in(binders, body)
                     && let Ok(members) = self.value(set, at).and_then(|set| set.members())
                 {
-                    self.world.restrict_results(constant, members.items);
+                    self.model.restrict_results(constant, members.items);
                 }
                 if let [binder] = binders.as_slice()
                     && let Some(set) = &binder.domain
                     && let Some(slot) = self.unassigned_slot(set, at)
                 {
                     // Choose a set of pool values that satisfy the body.
-                    let mut items = self.world.pool.clone();
+                    let mut items = self.model.pool.clone();
                     items.retain(|item| {
                         self.with(binder.local, Ok(item.clone()), |this| this.truth(body, at)) == Ok(true)
                     });
-                    items.retain(|_| self.world.below(3) > 0);
+                    items.retain(|_| self.model.below(3) > 0);
                     items.truncate(4);
                     self.assign(slot, Value::set(items));
                 }
@@ -70,14 +70,14 @@ impl Evaluator<'_> {
                     let members = self.value(set, at).and_then(|set| set.members());
                     let part = members.and_then(|members| {
                         let items = members.items.into_iter().take(6);
-                        Value::set(items.filter(|_| self.world.below(3) > 0).collect::<Vec<_>>())
+                        Value::set(items.filter(|_| self.model.below(3) > 0).collect::<Vec<_>>())
                     });
                     self.assign(slot, part);
                 }
             }
             ExprKind::Not(a) => {
                 if let Some(slot) = self.unassigned_slot(a, at) {
-                    self.world.assign(slot, Value::Truth(false));
+                    self.model.assign(slot, Value::Truth(false));
                 }
             }
             ExprKind::Apply(def, args, time) => {
@@ -90,14 +90,14 @@ impl Evaluator<'_> {
             }
             ExprKind::Unchanged(expr) => self.make_unchanged(expr, at),
             ExprKind::ActionBox(action, subscript) => {
-                if self.world.below(5) == 0 {
+                if self.model.below(5) == 0 {
                     self.make_unchanged(subscript, at);
                 } else {
                     self.make_true(action, at);
                 }
             }
             ExprKind::Always(inner) => {
-                let n_states = self.world.n_states();
+                let n_states = self.model.n_states();
                 // The last state stutters forever, so no step is generated from it.
                 let is_action = matches!(inner.kind, ExprKind::ActionBox(..));
                 for state in at.state..n_states - usize::from(is_action) {
@@ -106,7 +106,7 @@ impl Evaluator<'_> {
             }
             ExprKind::Variable(..) | ExprKind::Constant(..) => {
                 if let Some(slot) = self.unassigned_slot(formula, at) {
-                    self.world.assign(slot, Value::Truth(true));
+                    self.model.assign(slot, Value::Truth(true));
                 }
             }
             _ => {}
@@ -116,7 +116,7 @@ impl Evaluator<'_> {
     fn pick(&mut self, binders: &[Binder], body: &Expr, at: Moment) {
         let Some((binder, binders)) = binders.split_first() else { return self.make_true(body, at) };
         let Ok((items, _)) = self.range(binder, at) else { return };
-        let chosen = self.world.below(items.len());
+        let chosen = self.model.below(items.len());
         if let Some(item) = items.into_iter().nth(chosen) {
             self.with(binder.local, Ok(item), |this| this.pick(binders, body, at));
         }
@@ -129,24 +129,24 @@ impl Evaluator<'_> {
             ExprKind::Constant(id, args) if args.is_empty() => Slot::Constant(*id),
             ExprKind::Variable(id, time) => {
                 let is_next = at.is_next || *time == Time::Next;
-                Slot::Variable(*id, self.world.state(at.state + usize::from(is_next)))
+                Slot::Variable(*id, self.model.state(at.state + usize::from(is_next)))
             }
             _ => return None,
         };
-        self.world.is_unassigned(slot).then_some(slot)
+        self.model.is_unassigned(slot).then_some(slot)
     }
 
     fn assign(&mut self, slot: Slot, value: EvalResult<Value>) {
         if let Ok(value) = value {
-            self.world.assign(slot, value);
+            self.model.assign(slot, value);
         }
     }
 
     fn assign_one_of(&mut self, slot: Slot, items: EvalResult<Vec<Value>>) {
         let Ok(items) = items else { return };
-        let chosen = self.world.below(items.len());
+        let chosen = self.model.below(items.len());
         if let Some(value) = items.into_iter().nth(chosen) {
-            self.world.assign(slot, value);
+            self.model.assign(slot, value);
         }
     }
 
@@ -155,9 +155,9 @@ impl Evaluator<'_> {
     fn make_unchanged(&mut self, expr: &Expr, at: Moment) {
         match &expr.kind {
             ExprKind::Variable(id, _) => {
-                let value = self.world.value(Slot::Variable(*id, self.world.state(at.state)));
-                let next = Slot::Variable(*id, self.world.state(at.state + 1));
-                if self.world.is_unassigned(next) {
+                let value = self.model.value(Slot::Variable(*id, self.model.state(at.state)));
+                let next = Slot::Variable(*id, self.model.state(at.state + 1));
+                if self.model.is_unassigned(next) {
                     self.assign(next, value);
                 }
             }

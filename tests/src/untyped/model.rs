@@ -138,18 +138,18 @@ impl UntypedModel {
         self.construction_rng = None;
     }
 
-    fn number(&self, what: &str, about: &[&Value]) -> u64 {
+    fn number(&self, label: &str, about: &[&Value]) -> u64 {
         let mut hasher = DefaultHasher::new();
-        (self.seed, what, about).hash(&mut hasher);
+        (self.seed, label, about).hash(&mut hasher);
         hasher.finish()
     }
 
     /// The value of an unspecified term, which is the same for the same operator and equal arguments.
-    pub fn unspecified(&self, what: &str, about: &[&Value]) -> EvalResult<Value> {
-        self.any_of(&self.pool, what, about)
+    pub fn unspecified(&self, label: &str, about: &[&Value]) -> EvalResult<Value> {
+        self.any_of(&self.pool, label, about)
     }
 
-    fn any_of(&self, values: &[Value], what: &str, about: &[&Value]) -> EvalResult<Value> {
+    fn any_of(&self, values: &[Value], label: &str, about: &[&Value]) -> EvalResult<Value> {
         // Equal symbolic sets may have different representations, except for the built-in sets.
         let is_unclear =
             |value: &&Value| matches!(value, Value::Large(set) if !matches!(**set, Large::Builtin(_)));
@@ -157,7 +157,7 @@ impl UntypedModel {
             return Err(Undecided("an unspecified operation on a large set"));
         }
         let n = u64::try_from(values.len()).unwrap_or(1).max(1);
-        let position = usize::try_from(self.number(what, about) % n).unwrap_or_default();
+        let position = usize::try_from(self.number(label, about) % n).unwrap_or_default();
         values.get(position).cloned().ok_or(Undecided("no values"))
     }
 

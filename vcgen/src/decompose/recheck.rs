@@ -27,14 +27,14 @@ pub use equations::rewrite_step_obligation;
 
 /// The label prefix of a hypothesis that gives the post-state value of an operator. It is followed by the id
 /// of the recheck that proves the hypothesis.
-pub const ACROSS: &str = "across:";
+pub const NEXT_VALUE_LABEL_PREFIX: &str = "across:";
 
 /// The tiers of the hypotheses of a recheck.
 mod tier {
     /// The step, the pre-state conjunct, the cases, and the definitions of the operators in them.
-    pub(super) const NEAR: u8 = 0;
+    pub(super) const NEAR_TIER: u8 = 0;
     /// The other pre-state conjuncts, and the definitions of operators that only definitions mention.
-    pub(super) const FAR: u8 = 1;
+    pub(super) const FAR_TIER: u8 = 1;
 }
 
 /// A formula that was split into cases, in source form, with its premises. It becomes an obligation only
@@ -103,7 +103,7 @@ fn build_recheck(
     let mut wanted: BTreeMap<(OperatorId, Time), u8> = BTreeMap::new();
     let stated = cases.iter().map(|(_, stated)| stated);
     for formula in premises.iter().map(|hypothesis| &hypothesis.formula).chain(stated).chain([&goal]) {
-        collect_operators(formula, tier::NEAR, &mut wanted);
+        collect_operators(formula, tier::NEAR_TIER, &mut wanted);
     }
     let step = branch.as_ref().map(|(at, branch)| StepLemmaContext {
         node: *at,
@@ -212,7 +212,7 @@ fn obligation(
 fn premises(program: &Program, branch: Option<&Branch>, before: [Vec<(String, Expr)>; 2]) -> Vec<Hypothesis> {
     let mut out: Vec<Hypothesis> =
         branch.iter().flat_map(|branch| branch_hypotheses(program, branch)).collect();
-    for (before, tier) in before.into_iter().zip([tier::NEAR, tier::FAR]) {
+    for (before, tier) in before.into_iter().zip([tier::NEAR_TIER, tier::FAR_TIER]) {
         let held = |(label, formula)| Hypothesis { tier, ..Hypothesis::local(label, formula) };
         out.extend(before.into_iter().map(held));
     }
@@ -265,7 +265,7 @@ impl StepLemmaContext<'_> {
             expr::and(premises.iter().map(|premise| expand_definitions(program, premise)), definition.span);
         let formula = expr::quantifier(Quantifier::Forall, binders, expr::implies(&premise, &same));
         let id = format!("{}.across.{}", self.path, definition_label(program, operator, Time::Next));
-        let lemma = Hypothesis::local(format!("{ACROSS}{id}"), formula.clone());
+        let lemma = Hypothesis::local(format!("{NEXT_VALUE_LABEL_PREFIX}{id}"), formula.clone());
         lemmas.known.insert((self.path.clone(), operator), lemma.clone());
         // The lemma is proved from the definitions of the operator, and from the lemmas about the operators
         // in them.
@@ -273,7 +273,7 @@ impl StepLemmaContext<'_> {
         let mut wanted: BTreeMap<(OperatorId, Time), u8> = BTreeMap::new();
         for time in [Time::Now, Time::Next] {
             let defining_formula = expand_definitions(program, &self::definition(program, operator, time));
-            collect_operators(&defining_formula, tier::NEAR, &mut wanted);
+            collect_operators(&defining_formula, tier::NEAR_TIER, &mut wanted);
             wanted.remove(&(operator, time));
             if time == Time::Now {
                 let same = congruences(program, &defining_formula).into_iter().enumerate();
@@ -283,7 +283,7 @@ impl StepLemmaContext<'_> {
             }
             hypotheses.push(Hypothesis::local(definition_label(program, operator, time), defining_formula));
         }
-        collect_operators(&expand_definitions(program, &template), tier::NEAR, &mut wanted);
+        collect_operators(&expand_definitions(program, &template), tier::NEAR_TIER, &mut wanted);
         wanted.remove(&(operator, Time::Now));
         wanted.remove(&(operator, Time::Next));
         let known = definitions(program, wanted, Some(self), lemmas);
@@ -468,13 +468,13 @@ fn definitions(
             (Time::Next, Some(step)) => step.operator_lemma(program, operator, lemmas),
             (Time::Next, None) | (Time::Now, _) => None,
         };
-        let tier = if lemma.is_some() { tier::FAR } else { near };
+        let tier = if lemma.is_some() { tier::FAR_TIER } else { near };
         if let Some(lemma) = lemma {
             collect_operators(&lemma.formula, near, &mut wanted);
             out.push(lemma);
         }
         let formula = expand_definitions(program, &definition(program, operator, time));
-        collect_operators(&formula, tier::FAR, &mut wanted);
+        collect_operators(&formula, tier::FAR_TIER, &mut wanted);
         let base_label = definition_label(program, operator, time);
         let label = if program.is_recursive(operator) { format!("kept:{base_label}") } else { base_label };
         let sources = vec![Source::Definition(program.module.operators[operator].name.clone())];

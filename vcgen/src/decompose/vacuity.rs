@@ -170,9 +170,10 @@ fn boundary_instances(program: &Program, hypothesis: &Hypothesis) -> Vec<(Quanti
             let values = instance.values.iter().map(|(_, value)| crate::print::formula(program, value));
             let values: Vec<String> = values.collect();
             instance.label = format!("{}({})", hypothesis.label, values.join(", "));
-            let n_alike = found.iter().filter(|(other, _)| other.label.starts_with(&instance.label)).count();
-            if n_alike > 0 {
-                instance.label = format!("{}@{}", instance.label, n_alike + 1);
+            let n_same_label =
+                found.iter().filter(|(other, _)| other.label.starts_with(&instance.label)).count();
+            if n_same_label > 0 {
+                instance.label = format!("{}@{}", instance.label, n_same_label + 1);
             }
             found.push((instance, formula));
         }

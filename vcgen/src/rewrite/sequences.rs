@@ -208,6 +208,8 @@ fn starts_at_one(set: &Expr) -> bool {
     matches!(&set.kind, ExprKind::Range(low, _) if matches!(low.kind, ExprKind::Int(1)))
 }
 
-fn mentions(expr: &Expr, what: &Expr) -> bool {
-    expr::any(expr, &mut |node| matches!(node.kind, ExprKind::Len(_)) && is_alpha_equivalent(node, what))
+fn mentions(expr: &Expr, subexpression: &Expr) -> bool {
+    expr::any(expr, &mut |node| {
+        matches!(node.kind, ExprKind::Len(_)) && is_alpha_equivalent(node, subexpression)
+    })
 }

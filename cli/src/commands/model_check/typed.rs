@@ -64,20 +64,19 @@ pub(super) fn check_instance(
     request: SearchRequest<'_>,
 ) -> Result<ModelCheckResult> {
     let (args, EnumeratedInstance { mut instance, undecided: unsettled }) = (request.args, found);
-    let behaviour = specification::main_spec(module).ok_or_else(|| {
+    let spec = specification::main_spec(module).ok_or_else(|| {
         anyhow!(
             "`{}` has no specification: add a theorem `Spec => []P`, or define `Spec`, or `Init` and `Next`",
             module.name
         )
     })?;
-    let (predicates, steps) =
-        (predicates(module, &behaviour, &args.check)?, SpecPlan::new(module, &behaviour));
+    let (predicates, steps) = (predicates(module, &spec, &args.check)?, SpecPlan::new(module, &spec));
     let (converter, task) =
         (Converter::new(names), SearchTask { steps: &steps, instance: &instance, predicates: &predicates });
-    let symmetry = symmetry(args, task, &behaviour);
+    let symmetry = symmetry(args, task, &spec);
     let mut checked = if let Some(depths) = args.unroll.clone() {
         let bound = UnrollLimits { depths, deadline: request.deadline, stop: request.user.stop.flag() };
-        let (report, solved) = unrolled::search(task, &behaviour, &bound, &converter);
+        let (report, solved) = unrolled::search(task, &spec, &bound, &converter);
         let model = compiled::compile(task, &symmetry, &converter);
         instance.choices = solved.choices.unwrap_or(instance.choices);
         ModelCheckResult {
@@ -105,14 +104,13 @@ pub(super) fn check_instance(
         let task = SearchTask { steps: &steps, instance: &instance, predicates: &predicates };
         let trace =
             converter.typed_states(&violation.trace).map(|states| Trace { states, labels: Vec::new() });
-        violation.confirmation = match trace
-            .map(|trace| confirm_trace(task, &behaviour, &trace, &predicates[violation.position]))
-        {
-            Some(search::Confirmation::Confirmed) => Confirmation::Confirmed,
-            Some(search::Confirmation::Undecided(stuck)) => Confirmation::Partial(stuck.span),
-            Some(search::Confirmation::Rejected(span)) => Confirmation::Denied(span),
-            None => Confirmation::Partial(violation.span),
-        };
+        violation.confirmation =
+            match trace.map(|trace| confirm_trace(task, &spec, &trace, &predicates[violation.position])) {
+                Some(search::Confirmation::Confirmed) => Confirmation::Confirmed,
+                Some(search::Confirmation::Undecided(stuck)) => Confirmation::Partial(stuck.span),
+                Some(search::Confirmation::Rejected(span)) => Confirmation::Denied(span),
+                None => Confirmation::Partial(violation.span),
+            };
         checked.hints.extend(overlap_hint(module, &instance));
     }
     draw(front, &instance, &converter, checked.report.trace(), args)?;
@@ -155,7 +153,7 @@ pub(super) fn check_instance(
 }
 
 /// The invariants of the module's theorems, or the predicates that the command line names.
-fn predicates(module: &Module, behaviour: &SafetySpec, names: &[String]) -> Result<Vec<Predicate>> {
+fn predicates(module: &Module, spec: &SafetySpec, names: &[String]) -> Result<Vec<Predicate>> {
     let mut all = Vec::new();
     for name in names {
         let fact = module.facts.iter().find(|fact| fact.name == *name);
@@ -169,16 +167,16 @@ fn predicates(module: &Module, behaviour: &SafetySpec, names: &[String]) -> Resu
         };
         all.extend(formulas.iter().flat_map(|formula| conjuncts(module, name, formula)));
     }
-    Ok(if names.is_empty() { default_predicates(module, behaviour) } else { all })
+    Ok(if names.is_empty() { default_predicates(module, spec) } else { all })
 }
 
-fn symmetry(args: &ModelCheck, task: SearchTask<'_>, behaviour: &SafetySpec) -> Symmetry {
+fn symmetry(args: &ModelCheck, task: SearchTask<'_>, spec: &SafetySpec) -> Symmetry {
     if args.no_symmetry || args.walks.is_some() || args.unroll.is_some() {
         return Symmetry::none();
     }
-    let actions = behaviour.next.iter().map(|(action, _)| action);
+    let actions = spec.next.iter().map(|(action, _)| action);
     let predicates = task.predicates.iter().map(|predicate| &predicate.formula);
-    let formulas: Vec<&Expr> = behaviour.init.iter().chain(actions).chain(predicates).collect();
+    let formulas: Vec<&Expr> = spec.init.iter().chain(actions).chain(predicates).collect();
     Symmetry::of(task.steps.module(), task.instance, &formulas)
 }
 

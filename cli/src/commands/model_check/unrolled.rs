@@ -21,20 +21,20 @@ pub(super) struct BoundedResult {
 /// Looks for a violation within the bound.
 pub(super) fn search(
     task: SearchTask<'_>,
-    behaviour: &SafetySpec,
+    spec: &SafetySpec,
     bound: &UnrollLimits<'_>,
     converter: &Converter<'_>,
 ) -> (Report, BoundedResult) {
     let module = task.steps.module();
-    let (init, next) = formulas(module, behaviour);
+    let (init, next) = formulas(module, spec);
     let claims = task.predicates.iter().map(|predicate| predicate.formula.clone()).collect();
-    let behaviours =
+    let traces =
         TransitionSystem { module, instances: InstanceScope::Instance(task.instance), init, next, claims };
     let mut best: Option<Replayed> = None;
-    let unrolled = unroll(&behaviours, bound, &mut |run| {
+    let unrolled = unroll(&traces, bound, &mut |run| {
         let Some(replayed) = replay_candidate(task, run) else { return false };
         let candidate_task = SearchTask { instance: &run.instance, ..task };
-        let answer = confirm_trace(candidate_task, behaviour, &replayed.trace, &task.predicates[run.claim]);
+        let answer = confirm_trace(candidate_task, spec, &replayed.trace, &task.predicates[run.claim]);
         match answer {
             Confirmation::Confirmed => best = Some(replayed),
             Confirmation::Undecided(_) if best.is_none() => best = Some(replayed),

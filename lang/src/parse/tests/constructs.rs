@@ -306,14 +306,14 @@ fn all_spellings_of_a_symbol_are_equivalent() {
         assert_eq!(sexpr(&format!("{ascii} b")), sexpr(&format!("{unicode} b")), "{unicode}");
     }
     assert_eq!(sexpr("a' + b^+"), sexpr("a′ + b⁺"));
-    let alike = [
+    let equivalent = [
         ("A == [x \\in S |-> <<x>>]", "A ≜ [x ∈ S ↦ ⟨x⟩]"),
         ("A == [S -> T] /\\ <<B>>_v", "A ≜ [S → T] ∧ ⟨B⟩_v"),
         ("A == CASE a -> b [] c -> l :: d", "A ≜ CASE a → b □ c → l ∷ d"),
         ("A == INSTANCE B WITH c <- Nat", "A ≜ INSTANCE B WITH c ← ℕ"),
         ("A == \\A x : \\E y : Int # Real", "A ≜ ∀ x : ∃ y : ℤ ≠ ℝ"),
     ];
-    for (ascii, unicode) in alike {
+    for (ascii, unicode) in equivalent {
         assert_eq!(round_trip(ascii), round_trip(unicode));
     }
 }

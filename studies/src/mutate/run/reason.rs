@@ -12,11 +12,11 @@ use super::Fate;
 
 /// Describes the evidence for an outcome: an obligation, a theorem, contradictory premises or an internal
 /// error.
-pub(super) fn describe_outcome(run: &Run, fate: Fate, first_failed: Option<String>) -> String {
+pub(super) fn describe_outcome(run: &Run, outcome: Fate, first_failed: Option<String>) -> String {
     let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) else {
         return String::new();
     };
-    match fate {
+    match outcome {
         Fate::Survives | Fate::NoSpec => String::new(),
         Fate::Disagreement if !proof.verdicts.internal.is_empty() => proof.verdicts.internal.join("; "),
         Fate::Vacuous => describe_contradictions(proof, &decomposition.tree),

@@ -36,9 +36,9 @@ pub fn rewrite_step_obligation(program: &Program, id: String, rewrite_step: &Mov
         exists.map(|(position, exists)| Hypothesis::local(format!("exists.{}", position + 1), exists)),
     );
     let mut wanted = BTreeMap::new();
-    collect_operators(&goal, tier::NEAR, &mut wanted);
+    collect_operators(&goal, tier::NEAR_TIER, &mut wanted);
     for hypothesis in &hypotheses {
-        collect_operators(&hypothesis.formula, tier::FAR, &mut wanted);
+        collect_operators(&hypothesis.formula, tier::FAR_TIER, &mut wanted);
     }
     hypotheses.extend(definitions(program, wanted, None, &mut OperatorLemmas::default()));
     let (node, span) = (NodeId::from_index(0), goal.span);

@@ -65,7 +65,8 @@ fn preserved_properties(program: &Program, [argument, first]: [&Expr; 2], values
     if all(
         &|kind| matches!(kind, K::Function(_, item) if matches!(&item.kind, K::Index(of, _) if is_alpha_equivalent(of, argument))),
     ) {
-        let is_old = |(place, item)| Some(expr::for_all(&[place], is_value_of(program, &item, first)?));
+        let is_old =
+            |(index_binder, item)| Some(expr::for_all(&[index_binder], is_value_of(program, &item, first)?));
         known.extend(generic_application(program, argument).and_then(is_old));
     }
     known
@@ -118,8 +119,8 @@ fn is_in_each_case(value: &Expr, argument: &Expr, has_form: &dyn Fn(&K) -> bool)
 pub(crate) fn is_sequence(kind: &K) -> bool {
     match kind {
         K::Sequence(_) => true,
-        K::Function(Binder { domain: Some(places), .. }, _) => {
-            matches!(&places.kind, K::Range(low, _) if matches!(low.kind, K::Int(1)))
+        K::Function(Binder { domain: Some(indices), .. }, _) => {
+            matches!(&indices.kind, K::Range(low, _) if matches!(low.kind, K::Int(1)))
         }
         _ => false,
     }

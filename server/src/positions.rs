@@ -52,7 +52,7 @@ fn count(n: usize) -> u32 {
 
 /// A line diff between two versions of a document, reduced to their common prefix and suffix.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Moved {
+pub(crate) struct RangeShift {
     /// The number of unchanged lines at the start.
     n_first: u32,
     /// The first line of the unchanged suffix in the old version.
@@ -61,7 +61,7 @@ pub(crate) struct Moved {
     new_rest: u32,
 }
 
-impl Moved {
+impl RangeShift {
     /// Compares two versions of a document line by line.
     pub(crate) fn between(old: &str, new: &str) -> Self {
         let (old, new): (Vec<&str>, Vec<&str>) = (old.lines().collect(), new.lines().collect());
@@ -92,25 +92,25 @@ mod tests {
     }
 
     #[test]
-    fn places_and_bytes_agree() {
+    fn positions_and_offsets_agree() {
         let text = "a == 1\nb == \"é𝄞x\"\n\nend";
-        for (offset_of, place) in [
+        for (offset_of, expected) in [
             (0, at(0, 0)),
             (7, at(1, 0)),
             (text.find('x').unwrap(), at(1, 9)),
             (text.find("end").unwrap(), at(3, 0)),
             (text.len(), at(3, 3)),
         ] {
-            assert_eq!(position(text, offset_of), place);
-            assert_eq!(offset(text, place), offset_of);
+            assert_eq!(position(text, offset_of), expected);
+            assert_eq!(offset(text, expected), offset_of);
         }
         assert_eq!(offset(text, at(2, 9)), text.find("\nend").unwrap());
         assert_eq!(offset(text, at(9, 0)), text.len());
     }
 
     #[test]
-    fn what_did_not_change_is_found_again() {
-        let moved = Moved::between("a\nb\nc\nd", "a\nx\ny\nc\nd");
+    fn unchanged_ranges_follow_an_edit() {
+        let moved = RangeShift::between("a\nb\nc\nd", "a\nx\ny\nc\nd");
         let line = |line| Range { start: at(line, 0), end: at(line, 1) };
         assert_eq!(moved.apply(line(0)), Some(line(0)));
         assert_eq!(moved.apply(line(1)), None);
@@ -121,9 +121,9 @@ mod tests {
     }
 
     #[test]
-    fn a_line_that_is_doubled_or_removed_is_no_line_twice() {
-        let moved = Moved::between("a\na\na", "a\na");
+    fn duplicated_or_removed_lines_map_at_most_once() {
+        let moved = RangeShift::between("a\na\na", "a\na");
         let line = |line| Range { start: at(line, 0), end: at(line, 1) };
-        assert_eq!([0, 1, 2].map(|own| moved.apply(line(own)).is_some()), [true, true, false]);
+        assert_eq!([0, 1, 2].map(|number| moved.apply(line(number)).is_some()), [true, true, false]);
     }
 }
