@@ -313,7 +313,7 @@ fn no_arguments_prints_help() {
 
 #[test]
 fn strategies_are_logged_at_the_second_level_of_verbosity() {
-    let file = program::module("logged", program::WEAK);
+    let file = module("logged", program::WEAK);
     let log = |verbosity: &str| String::from_utf8(paxprove(&[&file, verbosity]).stderr).expect("text");
     assert!(log("-vv").contains("strategy: short trace search"));
     assert!(!log("-v").contains("strategy:"));

@@ -9,13 +9,13 @@ use eval::instance::Choices;
 use eval::show::Names;
 use eval::value::Value;
 
-use self::support::{World, world};
+use self::support::{EvalFixture, build_fixture};
 
 #[path = "support/world.rs"]
 mod support;
 
 /// The value of an expression, or the reason why it is stuck.
-fn shown(fixture: &World, bounds: Bounds, position: usize) -> String {
+fn shown(fixture: &EvalFixture, bounds: Bounds, position: usize) -> String {
     let evaluator = Evaluator::new(&fixture.module, &fixture.instance, bounds);
     let moment = Moment { now: Some(&fixture.states[0]), next: Some(&fixture.states[1]) };
     match evaluator.value(&fixture.body(position), moment) {
@@ -33,7 +33,7 @@ fn shown(fixture: &World, bounds: Bounds, position: usize) -> String {
 
 fn check_with(bounds: Bounds, choices: Choices, table: &[(&str, &str)]) {
     let expressions: Vec<&str> = table.iter().map(|(expression, _)| *expression).collect();
-    let fixture = world(&expressions, choices);
+    let fixture = build_fixture(&expressions, choices);
     let mut wrong = Vec::new();
     for (position, (expression, expected)) in table.iter().enumerate() {
         let found = shown(&fixture, bounds, position);
@@ -604,7 +604,7 @@ fn enabled_non_stuttering_steps() {
 #[test]
 fn enabled_without_states() {
     let fixture =
-        world(&["ENABLED (UNCHANGED x)", "ENABLED (x' = 3)", "ENABLED (x' = x)"], Choices::default());
+        build_fixture(&["ENABLED (UNCHANGED x)", "ENABLED (x' = 3)", "ENABLED (x' = x)"], Choices::default());
     let evaluator = Evaluator::new(&fixture.module, &fixture.instance, Bounds::Strict);
     let answers =
         [0, 1, 2].map(|n| evaluator.formula(&fixture.body(n), Moment::default()).map_err(|e| e.reason));
@@ -613,7 +613,7 @@ fn enabled_without_states() {
 
 #[test]
 fn enabled_with_bounded_integers() {
-    let fixture = world(&["ENABLED (\\E i \\in Nat : x' = i /\\ i < 0)"], Choices::default());
+    let fixture = build_fixture(&["ENABLED (\\E i \\in Nat : x' = i /\\ i < 0)"], Choices::default());
     let evaluator = Evaluator::new(&fixture.module, &fixture.instance, Bounds::Bounded);
     let moment = Moment { now: Some(&fixture.states[0]), next: None };
     assert_eq!(evaluator.formula(&fixture.body(0), moment), Ok(false));
@@ -630,7 +630,8 @@ fn bounded() {
         ("\\A k \\in Nat : k >= 0", "TRUE"),
     ];
     check_with(Bounds::Bounded, Choices::default(), &cases);
-    let fixture = world(&["\\A k \\in Nat : k * k # 50", "\\A k \\in Nat : k >= 0"], Choices::default());
+    let fixture =
+        build_fixture(&["\\A k \\in Nat : k * k # 50", "\\A k \\in Nat : k >= 0"], Choices::default());
     let evaluator = Evaluator::new(&fixture.module, &fixture.instance, Bounds::Bounded);
     assert_eq!(evaluator.formula(&fixture.body(1), Moment::default()), Ok(true));
     assert_eq!(evaluator.bounded_at(), []);

@@ -8,7 +8,7 @@ use eval::instance::Choices;
 use eval::value::{State, Value};
 use lang::ids::IdVec;
 
-use self::support::{World, world};
+use self::support::{EvalFixture, build_fixture};
 
 #[path = "support/world.rs"]
 mod support;
@@ -87,7 +87,7 @@ fn families_are_quantified_over_like_numbers() {
     let mut random = Random(1);
     let pairs: Vec<(String, String)> = (0..400).map(|_| formula(&mut random, 3, 0)).collect();
     let texts: Vec<&str> = pairs.iter().flat_map(|(a, b)| [a.as_str(), b.as_str()]).collect();
-    let fixture = world(&texts, Choices::default());
+    let fixture = build_fixture(&texts, Choices::default());
     let evaluator = Evaluator::new(&fixture.module, &fixture.instance, Bounds::Strict);
     let truth = |position: usize| evaluator.formula(&fixture.body(position), Moment::default());
     let (mut n_true, mut n_false) = (0, 0);
@@ -105,7 +105,7 @@ fn families_are_quantified_over_like_numbers() {
 }
 
 /// The state with the value of an expression for `msgs`.
-fn with_messages(fixture: &World, position: usize) -> State {
+fn with_messages(fixture: &EvalFixture, position: usize) -> State {
     let evaluator = Evaluator::new(&fixture.module, &fixture.instance, Bounds::Strict);
     let messages = evaluator.value(&fixture.body(position), Moment::default()).expect("a value");
     let mut state = IdVec::new();
@@ -136,7 +136,7 @@ fn variables_hold_families() {
         "UNCHANGED msgs".to_owned(),
     ];
     let texts: Vec<&str> = texts.iter().map(String::as_str).collect();
-    let fixture = world(&texts, Choices::default());
+    let fixture = build_fixture(&texts, Choices::default());
     let infinite = with_messages(&fixture, 0);
     // One evaluator is shared, to check that its caches do not mix up finite and infinite states.
     let evaluator = Evaluator::new(&fixture.module, &fixture.instance, Bounds::Strict);

@@ -8,7 +8,7 @@
 use eval::evaluate::{Bounds, Evaluator, Moment};
 use eval::instance::Choices;
 
-use self::support::world;
+use self::support::build_fixture;
 
 #[path = "support/world.rs"]
 mod support;
@@ -526,7 +526,7 @@ fn compare(seed: u64, n_formulas: usize, size: u32) -> (usize, Vec<String>) {
     let formulas: Vec<Formula> = (0..n_formulas).map(|_| maker.quantified(size)).collect();
     let texts: Vec<String> = formulas.iter().map(formula_text).collect();
     let expressions: Vec<&str> = texts.iter().map(String::as_str).collect();
-    let fixture = world(&expressions, Choices::default());
+    let fixture = build_fixture(&expressions, Choices::default());
     let evaluator = Evaluator::new(&fixture.module, &fixture.instance, Bounds::Strict);
     let moment = Moment { now: Some(&fixture.states[0]), next: Some(&fixture.states[1]) };
     let (mut n_compared, mut wrong) = (0, Vec::new());
