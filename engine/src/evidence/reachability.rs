@@ -27,7 +27,7 @@ use lang::typed::{Expr, Module};
 use super::search::{Refuter, SearchEffort, Searches, Target};
 use super::{Reachability, Refutation, SearchFinding};
 
-/// The number of states of each turn. Only a full search has more than the first.
+/// The number of states of each turn. Each effort adds one turn.
 const TURNS: [usize; 3] = [3_000, 20_000, 100_000];
 /// The time limit of a search of the last turn, as a backstop; earlier turns get their share.
 const MAX_TIME: Duration = Duration::from_secs(3);
@@ -47,7 +47,11 @@ pub(super) fn find_traces(
 ) {
     let (typed, stop) = (refuter.module, refuter.limits.stop);
     let default = LazyCell::new(|| default_instance(typed, stop));
-    let n_turns = if effort == SearchEffort::Full { TURNS.len() } else { 1 };
+    let n_turns = match effort {
+        SearchEffort::Brief => 1,
+        SearchEffort::Moderate => 2,
+        SearchEffort::Full => TURNS.len(),
+    };
     let facts: BTreeSet<usize> = targets.iter().map(|it| it.fact).collect();
     for &n_states in &TURNS[..n_turns] {
         let tracer = Tracer { typed, stop, n_states, default: &|| default.as_ref() };

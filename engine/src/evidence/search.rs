@@ -46,8 +46,8 @@ impl SearchEffort {
     fn budget(self, limits: SearchLimits<'_>) -> SearchBudget<'_> {
         let full = SearchBudget::new(limits.time, limits.stop);
         let (n_sizes, conflicts, share) = match self {
-            Self::Brief => (3, 3_000, 16),
-            Self::Moderate => (5, 12_000, 4),
+            Self::Brief => (4, 3_000, 20),
+            Self::Moderate => (5, 12_000, 8),
             Self::Full => return full,
         };
         SearchBudget { sizes: full.sizes[..n_sizes].to_vec(), conflicts, time: limits.time / share, ..full }

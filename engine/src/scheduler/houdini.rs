@@ -96,8 +96,10 @@ impl Houdini<'_, '_> {
             }
         }
         // A blocked theorem may have a proof without the unproved ones. Each round may expose more of those.
+        // With a counterexample, the user has something to fix first.
         let is_blocked = |status: &TheoremStatus| matches!(status, TheoremStatus::Blocked { .. });
-        while refuted.is_empty() && self.budget > 0 && !state.theorems(is_blocked).is_empty() {
+        while !state.results.has_counterexample() && self.budget > 0 && !state.theorems(is_blocked).is_empty()
+        {
             let unproved = state.theorems(|status| {
                 matches!(
                     status,

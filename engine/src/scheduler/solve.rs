@@ -49,6 +49,11 @@ impl Results {
         self.attempts.values().map(|attempt| attempt.rlimit).sum()
     }
 
+    /// Whether an obligation that some theorem needs has a confirmed counterexample.
+    pub(super) fn has_counterexample(&self) -> bool {
+        self.verdicts.obligations.values().any(|it| matches!(it, verdict::ObligationVerdict::Refuted(_)))
+    }
+
     /// Recomputes the verdicts from the attempts and the searches.
     pub(crate) fn judge(&mut self, decomposition: &Decomposition, selection: &Selection) {
         let verdicts = |evidence: &Evidence| {
