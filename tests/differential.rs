@@ -18,10 +18,10 @@ use tests::{Setup, prove, read};
 
 const N_FORMULAS: u64 = 120;
 const N_SIZES: u64 = 100;
-const N_SYSTEMS: u64 = 120;
+const N_SYSTEMS: u64 = 40;
 /// Numbers of formulas and systems that use sequences.
 const N_FORMULAS_ABOUT_SEQUENCES: u64 = 100;
-const N_SYSTEMS_WITH_SEQUENCES: u64 = 80;
+const N_SYSTEMS_WITH_SEQUENCES: u64 = 20;
 /// Number of formulas on which the two evaluators are compared, and of valuations for each.
 const N_COMPARED: u64 = 400;
 const N_COMPARED_VALUATIONS: usize = 20;
@@ -555,6 +555,11 @@ fn random_valuation_with_sequence(random: &mut Random, unspecified_seed: i64) ->
     valuation
 }
 
+/// The number of random systems to prove: ten times `usual` under `cargo xtask differential`.
+fn n_systems(usual: u64) -> u64 {
+    if std::env::var_os("PAXPROVE_DIFFERENTIAL").is_some() { 10 * usual } else { usual }
+}
+
 fn is_proved(text: &str) -> bool {
     let run = prove(
         read("Example.pax", text, &[]),
@@ -760,7 +765,7 @@ fn reaches_violation(start: &Valuation, actions: &[Action], invariant: &Bool) ->
 #[test]
 fn systems() {
     let mut n_proved = 0;
-    for seed in 1..=N_SYSTEMS {
+    for seed in 1..=n_systems(N_SYSTEMS) {
         let random = Random(seed.wrapping_mul(0xd134_2543_de82_ef95));
         let mut generator = Generator { random, next: 1, sequences: false, sizes: seed % 4 == 0 };
         let actions = [action(&mut generator), action(&mut generator)];
@@ -826,7 +831,7 @@ fn formulas_about_sequences() {
 #[test]
 fn systems_with_sequences() {
     let mut n_proved = 0;
-    for seed in 1..=N_SYSTEMS_WITH_SEQUENCES {
+    for seed in 1..=n_systems(N_SYSTEMS_WITH_SEQUENCES) {
         let random = Random(seed.wrapping_mul(0xe703_7ed1_a0b4_28db));
         let mut generator = Generator { random, next: 1, sequences: true, sizes: false };
         let actions = [action(&mut generator), action(&mut generator)];

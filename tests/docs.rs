@@ -25,7 +25,6 @@ const WITHOUT_EXAMPLE: &[&str] = &[
     "standard-module",
     "unreadable-file",
     "vacuity-unchecked",
-    "violated",
 ];
 
 #[test]

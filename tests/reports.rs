@@ -58,10 +58,7 @@ fn the_action_that_violates_an_invariant_is_named() {
                     THEOREM Ordered == Spec => [](low =< high)\n";
     let (text, status) = report(&format!("{leap}{theorems}"));
     assert_eq!(status, ExitStatus::Refuted, "{text}");
-    assert_in_order(
-        &text,
-        &["`Leap` does not preserve it", "after 1 step from an initial state", "1. Leap", "REFUTED"],
-    );
+    assert_in_order(&text, &["is violated after 1 step", "after this action", "1. Leap", "REFUTED"]);
     assert!(!text.contains("strengthen the invariant"), "{text}");
 }
 
@@ -98,12 +95,7 @@ fn one_cause_is_shown_in_full() {
     assert_eq!(text.matches("error[").count(), 1, "{text}");
     assert_in_order(
         &text,
-        &[
-            "error[not-inductive]",
-            "other findings (`-v` shows details)",
-            "start with `Positive.step.",
-            "REFUTED",
-        ],
+        &["error[violated]", "refuted: `Positive`", "next: fix the specification", "REFUTED"],
     );
 }
 
@@ -120,7 +112,7 @@ fn a_forgotten_variable_is_explained_once() {
             "error[no-next-value]: `First`",
             "other findings (`-v` shows details)",
             "`Second`",
-            "start with `First`",
+            "no-proof: `First`, `Second`",
         ],
     );
 }

@@ -192,14 +192,14 @@ fn diagnostics_follow_edits() {
 fn saving_proves_the_document_and_marks_results() {
     let good = COUNTER.replace("Next == Up", "Next == Up /\\ UNCHANGED y");
     let mut editor = Editor::open(&good);
-    let published = editor.wait_for(PUBLISH, |found| codes(found).contains(&"not-inductive"));
+    let published = editor.wait_for(PUBLISH, |found| codes(found).contains(&"violated"));
     let found = &published["diagnostics"][0];
     assert_eq!(found["range"]["start"]["line"], 8);
-    assert!(found["message"].as_str().unwrap().contains("counterexample"), "{found}");
+    assert!(found["message"].as_str().unwrap().contains("violated after 3 steps"), "{found}");
     let step = editor.step_at(9);
     let first = &step[0]["obligations"][0];
     assert_eq!((&step[0]["kind"], &first["status"]), (&json!("theorem"), &json!("failed")), "{step}");
-    assert!(first["normalized"].as_str().unwrap().contains("\n  before\n    x = 2\n    y = "), "{step}");
+    assert!(first["normalized"].as_str().unwrap().contains("\n    x: 2 \u{2192} 3"), "{step}");
     assert_eq!(editor.step_at(6)[0]["kind"], "action");
     assert_eq!(editor.step_at(3)[0], Value::Null);
     // An edit above the diagnostic moves it, and an edit of its line removes it.

@@ -64,6 +64,8 @@ pub struct Violation {
     pub message: String,
     /// The formula that is false at the end.
     pub span: Span,
+    /// The name of the last action, if there is a step.
+    pub last_action: Option<String>,
     /// The constants, the initial state, each step with its changes, and the evaluation of the formula.
     pub lines: Vec<String>,
 }
@@ -178,7 +180,7 @@ fn violation(
         0 => format!("{property} is violated in an initial state"),
         n_steps => format!("{property} is violated after {}", counted(n_steps, "step")),
     };
-    Some(Violation { message, span, lines })
+    Some(Violation { message, span, last_action: trace.labels.last().map(|it| it.action.clone()), lines })
 }
 
 /// Appends a heading with indented items, unless there are none.

@@ -177,7 +177,12 @@ fn proof_findings(run: &Run, request: &Request) -> Vec<Finding> {
                     let label = "false at the end of the trace";
                     let error =
                         Diagnostic::error(Code("violated"), &violation.message, violation.span, label);
-                    finding.diagnostic = Diagnostic { help: finding.diagnostic.help, ..error };
+                    // The label on the obligation's action applies only if the trace ends with that action.
+                    let branch = crate::text::group_heading(&obligation.kind);
+                    let is_last =
+                        branch.split('.').any(|name| Some(name) == violation.last_action.as_deref());
+                    let secondary = if is_last { finding.diagnostic.secondary } else { Vec::new() };
+                    finding.diagnostic = Diagnostic { secondary, help: finding.diagnostic.help, ..error };
                 } else if let Some(explained) = &mut finding.counterexample {
                     explained.violation = None;
                 }

@@ -222,7 +222,7 @@ mod tests {
         assert_eq!(
             request(Options { seed: 7, rlimit: Some(9), ..Options::default() }, &["lib"])
                 .reproduce_command(Path::new("a.pax"), "Inv.1"),
-            "paxprove a.pax --only Inv.1 -I lib --rlimit 9 --seed 7"
+            "paxprove a.pax -I lib --only Inv.1 --rlimit 9 --seed 7"
         );
     }
 }

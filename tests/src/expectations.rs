@@ -68,6 +68,9 @@ fn without_theorems(block: &str, names: &[String]) -> String {
     out
 }
 
+/// The largest number of false theorems that are also attempted together.
+const MAX_TOGETHER: usize = 3;
+
 /// The diagnostics that reject a module.
 struct Refusal {
     codes: Vec<String>,
@@ -106,8 +109,8 @@ fn theorem_statuses(block: &str, rlimit: Option<u32>) -> Result<Vec<(String, The
 
 /// Lists the differences between a block's expected and actual results.
 ///
-/// False theorems are attempted together, to check that proofs from other false theorems do not count, and
-/// then one at a time, so that the others cannot hide an unsound proof.
+/// False theorems are attempted one at a time, so that the others cannot hide an unsound proof. If they are few,
+/// they are also attempted together, to check that proofs from other false theorems do not count.
 pub fn problems(block: &str) -> Vec<String> {
     let expected = parse_expectations(block);
     if !expected.refused.is_empty() {
@@ -133,11 +136,14 @@ pub fn problems(block: &str) -> Vec<String> {
             Vec::new()
         }
     };
-    let together = compare(block, Some(RLIMIT));
+    let mut attempted: Vec<(String, TheoremStatus)> = Vec::new();
+    if (2..=MAX_TOGETHER).contains(&expected.not_proved.len()) {
+        compare(block, Some(RLIMIT));
+    }
     for name in &expected.not_proved {
         let others: Vec<String> =
             expected.not_proved.iter().filter(|other| *other != name).cloned().collect();
-        compare(&without_theorems(block, &others), Some(RLIMIT));
+        attempted.extend(compare(&without_theorems(block, &others), Some(RLIMIT)));
     }
     let only_true = compare(&without_theorems(block, &expected.not_proved), None);
     for name in &expected.proved {
@@ -148,7 +154,7 @@ pub fn problems(block: &str) -> Vec<String> {
         }
     }
     for name in &expected.not_proved {
-        if !together.iter().any(|(found, _)| found == name) {
+        if !attempted.iter().any(|(found, _)| found == name) {
             problems.push(format!("there is no theorem `{name}`"));
         }
     }

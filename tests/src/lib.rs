@@ -160,7 +160,8 @@ pub fn diagnose_example(code: &str, example: &str) -> (Front, Vec<Diagnostic>, E
         let (found, status) = (looked.findings(), looked.exit());
         return (looked.run.front, found, status);
     }
-    let run = prove(front, &Setup::default());
+    let search = (code == "violated").then_some(Duration::from_secs(600));
+    let run = prove(front, &Setup { search, ..Setup::default() });
     let (found, status) = (all_findings(&run), exit(&run));
     (run.front, found, status)
 }

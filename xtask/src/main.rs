@@ -173,7 +173,18 @@ fn screenshots(folder: &str) -> Result<(), Problem> {
 
 /// Tests the prover against the evaluator on random specs.
 fn differential(n: &str) -> Result<(), Problem> {
-    let test = ["test", "--release", "-p", "tests", "--test", "random_specs", "--", "--nocapture"];
+    let test = [
+        "test",
+        "--release",
+        "-p",
+        "tests",
+        "--test",
+        "random_specs",
+        "--test",
+        "differential",
+        "--",
+        "--nocapture",
+    ];
     cargo(&test, &[("PAXPROVE_DIFFERENTIAL", n)])
 }
 

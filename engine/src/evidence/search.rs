@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::thread;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use eval::replay::{Counterexample, FormulaRole, Replay, Subject, replay};
 use eval::specification;
@@ -312,7 +312,16 @@ fn search_one(
         }
     };
     let entry = |search, falsified| Entry { effort, search, falsified, n_states_traced: 0 };
-    let (tried, is_complete) = match refute(query, &effort.budget(limits), &mut is_confirmed) {
+    let (budget, start) = (effort.budget(limits), Instant::now());
+    let mut outcome = refute(query, &budget, &mut is_confirmed);
+    if matches!(outcome, SearchOutcome::Found { .. })
+        && budget.time < limits.time
+        && start.elapsed() >= budget.time * 4 / 5
+    {
+        // The backstop may have cut minimization short, which would make the counterexample depend on load.
+        outcome = refute(query, &Budget { time: limits.time, ..budget }, &mut is_confirmed);
+    }
+    let (tried, is_complete) = match outcome {
         SearchOutcome::Found { counterexample, .. } => {
             if let Replay::Confirmed { falsified } = replayed(&counterexample) {
                 // A counterexample to induction refutes its theorem only if it is reachable.

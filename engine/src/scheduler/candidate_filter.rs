@@ -7,6 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
 use eval::evaluate::{Bounds, Evaluator, Moment};
+use eval::replay::Counterexample;
 use eval::search::instance_samples::{InstanceSampler, SampledInstance, is_refuted};
 use eval::specification::SafetySpec;
 use eval::successors::{SpecPlan, Stepper, formulas};
@@ -16,8 +17,11 @@ use refute::{Gate, StepProblem, StepSolver};
 use vcgen::decompose::{
     CandidateInvariants, Decomposition, SpecCandidates, SpecPosition, collect_candidate_invariants,
 };
+use vcgen::obligation::{Alternative, ObligationKind};
 
+use super::ProofState;
 use crate::stop::Stop;
+use crate::verdict::ObligationVerdict;
 
 /// The size of constant sets, and the time limit for sampling their states.
 const SIZE: u32 = 3;
@@ -27,10 +31,10 @@ const TIME_FOR_STEPS: Duration = Duration::from_secs(2);
 const CONFLICTS: u64 = 100_000;
 
 /// For each specification worth strengthening, the names of the candidates that are ruled out. A theorem is
-/// skipped if its formula invariant is ruled out, or if an earlier invariant of its specification is
+/// skipped if its own invariant is ruled out, or if an earlier invariant of its specification is
 /// `refuted`. The `proved` invariants are assumed before a step.
 pub(super) fn filter_candidates(
-    decomposition: &Decomposition,
+    state: &ProofState,
     mut open: BTreeSet<usize>,
     proved: &BTreeSet<usize>,
     refuted: &BTreeSet<usize>,
@@ -38,7 +42,7 @@ pub(super) fn filter_candidates(
 ) -> BTreeMap<SpecPosition, BTreeSet<String>> {
     loop {
         let CandidateInvariants { module, by_specification: of_each } =
-            collect_candidate_invariants(decomposition, &open);
+            collect_candidate_invariants(&state.decomposition, &open);
         let mut found = BTreeMap::new();
         let n_open = open.len();
         let is_hopeless = |it: &SpecCandidates| it.earlier.iter().any(|(fact, _)| refuted.contains(fact));
@@ -63,6 +67,16 @@ pub(super) fn filter_candidates(
                 .map(|(_, known)| known)
                 .collect();
             let mut ruled_out: BTreeSet<String> = refuted.into_iter().map(|(name, _)| name).collect();
+            let satisfies_all = |it: &Counterexample| {
+                let evaluator = Evaluator::new(&module, &it.instance, Bounds::Strict);
+                let before = Moment { now: it.before.as_ref(), next: None };
+                let mut formulas = left.iter().map(|(_, formula)| formula).chain(&known);
+                formulas.all(|formula| evaluator.formula(formula, before) == Ok(true))
+            };
+            // A counterexample to induction that no candidate excludes remains one, whichever are added.
+            if counterexamples_to_induction(state, about.0).any(satisfies_all) {
+                ruled_out.extend(claimed.iter().cloned());
+            }
             if let Some(instance) = instances.first().filter(|_| ruled_out.is_disjoint(&claimed)) {
                 ruled_out.extend(explorer.not_inductive(&spec, instance, left, &known));
             }
@@ -76,6 +90,20 @@ pub(super) fn filter_candidates(
             return found;
         }
     }
+}
+
+/// The confirmed counterexamples to the inductive step of a theorem's invariant.
+fn counterexamples_to_induction(state: &ProofState, fact: usize) -> impl Iterator<Item = &Counterexample> {
+    let ProofState { decomposition: Decomposition { tree, .. }, results, .. } = state;
+    let plans = tree.theorems.iter().filter(move |plan| plan.fact == fact);
+    plans.flat_map(|plan| &plan.alternatives).flat_map(Alternative::all).filter_map(move |idx| {
+        let obligation = &tree.obligations[idx];
+        let is_inductive_step = matches!(obligation.kind, ObligationKind::Consecution { .. });
+        let ObligationVerdict::Refuted(refutation) = results.verdicts.obligations.get(&idx)? else {
+            return None;
+        };
+        (is_inductive_step && obligation.undefined.is_none()).then_some(&refutation.counterexample)
+    })
 }
 
 /// A specification whose finite instances are explored.

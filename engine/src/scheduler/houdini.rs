@@ -69,8 +69,8 @@ impl Houdini<'_, '_> {
         });
         // A selection of single obligations asks for a quick answer about those.
         open.retain(|fact| selection.selects_theorem(&state.module.facts[*fact].name));
-        if !refuted.is_empty() {
-            // A theorem that a false one blocks gets no fallback: the user must fix that first.
+        if state.results.has_counterexample() {
+            // A blocked theorem gets no fallback: it is proved as soon as its blocker is.
             open = &open - &state.theorems(|status| matches!(status, TheoremStatus::Blocked { .. }));
         }
         self.guidance.use_abstract_invariants =
@@ -82,7 +82,7 @@ impl Houdini<'_, '_> {
         open = &open - &proved;
         if !open.is_empty() && !solving.stop.is_set() {
             self.guidance.eliminated_candidates =
-                filter_candidates(&state.decomposition, open, &proved, &refuted, solving.stop);
+                filter_candidates(state, open, &proved, &refuted, solving.stop);
         }
         if !self.guidance.eliminated_candidates.is_empty() {
             (solving.on_event)(Event::Phase(Phase::Strengthen));
@@ -96,9 +96,11 @@ impl Houdini<'_, '_> {
             }
         }
         // A blocked theorem may have a proof without the unproved ones. Each round may expose more of those.
-        // With a counterexample, the user has something to fix first.
+        // After a counterexample to a hard query it is not worth repeating that query.
         let is_blocked = |status: &TheoremStatus| matches!(status, TheoremStatus::Blocked { .. });
-        while !state.results.has_counterexample() && self.budget > 0 && !state.theorems(is_blocked).is_empty()
+        while state.results.searches.skipped.is_empty()
+            && self.budget > 0
+            && !state.theorems(is_blocked).is_empty()
         {
             let unproved = state.theorems(|status| {
                 matches!(
