@@ -319,7 +319,7 @@ fn search_one(
         && start.elapsed() >= budget.time * 4 / 5
     {
         // The backstop may have cut minimization short, which would make the counterexample depend on load.
-        outcome = refute(query, &Budget { time: limits.time, ..budget }, &mut is_confirmed);
+        outcome = refute(query, &SearchBudget { time: limits.time, ..budget }, &mut is_confirmed);
     }
     let (tried, is_complete) = match outcome {
         SearchOutcome::Found { counterexample, .. } => {

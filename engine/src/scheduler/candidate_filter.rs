@@ -96,7 +96,7 @@ pub(super) fn filter_candidates(
 fn counterexamples_to_induction(state: &ProofState, fact: usize) -> impl Iterator<Item = &Counterexample> {
     let ProofState { decomposition: Decomposition { tree, .. }, results, .. } = state;
     let plans = tree.theorems.iter().filter(move |plan| plan.fact == fact);
-    plans.flat_map(|plan| &plan.alternatives).flat_map(Alternative::all).filter_map(move |idx| {
+    plans.flat_map(|plan| &plan.alternatives).flat_map(Alternative::all_obligations).filter_map(move |idx| {
         let obligation = &tree.obligations[idx];
         let is_inductive_step = matches!(obligation.kind, ObligationKind::Consecution { .. });
         let ObligationVerdict::Refuted(refutation) = results.verdicts.obligations.get(&idx)? else {

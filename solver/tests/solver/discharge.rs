@@ -287,7 +287,7 @@ fn cheap_stages_of_all_come_before_costly_ones() {
     let (asked, n_proved) = record_queries(3, &[1, 3]);
     let budgets: Vec<u32> = asked.iter().map(|(_, rlimit)| *rlimit).collect();
     // Each job has a cheap stage and two probes; then come the moderate probes, and last the costly stages.
-    let first_round = [CHEAP, solver::discharge::CHEAP, solver::discharge::CHEAP].repeat(4);
+    let first_round = [CHEAP, solver::discharge::CHEAP_BUDGET, solver::discharge::CHEAP_BUDGET].repeat(4);
     assert_eq!(budgets, [first_round, vec![1_000_000; 4], vec![COSTLY; 4]].concat());
     assert_eq!(n_proved, 2);
 }
