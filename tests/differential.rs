@@ -18,10 +18,10 @@ use tests::{Setup, prove, read};
 
 const N_FORMULAS: u64 = 120;
 const N_SIZES: u64 = 100;
-const N_SYSTEMS: u64 = 40;
+const N_SYSTEMS: u64 = 60;
 /// Numbers of formulas and systems that use sequences.
 const N_FORMULAS_ABOUT_SEQUENCES: u64 = 100;
-const N_SYSTEMS_WITH_SEQUENCES: u64 = 20;
+const N_SYSTEMS_WITH_SEQUENCES: u64 = 80;
 /// Number of formulas on which the two evaluators are compared, and of valuations for each.
 const N_COMPARED: u64 = 400;
 const N_COMPARED_VALUATIONS: usize = 20;
@@ -563,7 +563,13 @@ fn n_systems(usual: u64) -> u64 {
 fn is_proved(text: &str) -> bool {
     let run = prove(
         read("Example.pax", text, &[]),
-        &Setup { rlimit: Some(RLIMIT), n_workers: 1, ..Setup::default() },
+        &Setup {
+            rlimit: Some(RLIMIT),
+            n_workers: 1,
+            may_retry: false,
+            may_redecompose: false,
+            ..Setup::default()
+        },
     );
     assert!(!run.front.has_errors(), "{text}\n{:?}", run.front.diagnostics);
     let verdicts = run.proof.expect("a proof attempt").verdicts;

@@ -107,7 +107,7 @@ fn prove_suggests_the_missing_conjunct() {
     let file = write_lock_module("infer-offer", LOCK);
     let (code, output) = run(&[&file]);
     assert_eq!(code, 3);
-    assert!(output.contains(&format!("it is proved with this conjunct: `{MISSING}`")), "{output}");
+    assert!(output.contains(&format!("it can be proved with this conjunct: `{MISSING}`")), "{output}");
     // `--search 0` also disables the suggestion.
     let (code, output) = run(&[&file, "--search", "0"]);
     assert_eq!(code, 3);

@@ -24,6 +24,8 @@ use super::counterexample::{CounterexampleText, describe_counterexample};
 use super::states::overlap_hint;
 use super::{Request, theorem_index_of};
 
+/// The name of the branch of a next-state action that has no disjuncts.
+const ONLY_ACTION: &str = "next";
 /// Maximum number of lines shown of a solver's model.
 const MODEL_LINES: usize = 40;
 
@@ -179,8 +181,8 @@ fn proof_findings(run: &Run, request: &Request) -> Vec<Finding> {
                         Diagnostic::error(Code("violated"), &violation.message, violation.span, label);
                     // The label on the obligation's action applies only if the trace ends with that action.
                     let branch = crate::text::group_heading(&obligation.kind);
-                    let is_last =
-                        branch.split('.').any(|name| Some(name) == violation.last_action.as_deref());
+                    let is_last = branch == ONLY_ACTION
+                        || branch.split('.').any(|name| Some(name) == violation.last_action.as_deref());
                     let secondary = if is_last { finding.diagnostic.secondary } else { Vec::new() };
                     finding.diagnostic = Diagnostic { secondary, help: finding.diagnostic.help, ..error };
                 } else if let Some(explained) = &mut finding.counterexample {

@@ -81,7 +81,8 @@ struct Refusal {
 pub fn run(block: &str, rlimit: Option<u32>) -> Run {
     prove(
         read("Example.pax", &module(block), &[root().join("stdlib"), root().join("tests/soundness/modules")]),
-        &Setup { rlimit, cache: Some(shared_cache()), ..Setup::default() },
+        // A retry asks the same query again, so it cannot expose an unsound encoding.
+        &Setup { rlimit, may_retry: rlimit.is_none(), cache: Some(shared_cache()), ..Setup::default() },
     )
 }
 

@@ -48,6 +48,10 @@ pub struct Setup<'a> {
     pub is_stopped: bool,
     /// `--search`.
     pub search: Option<Duration>,
+    /// Whether queries that hit the resource limit are retried with other solver settings.
+    pub may_retry: bool,
+    /// Whether Houdini and written proofs are tried.
+    pub may_redecompose: bool,
     /// The cache of solver results, if any.
     pub cache: Option<&'a Cache>,
 }
@@ -61,6 +65,8 @@ impl Default for Setup<'_> {
             make_backend: &|_: usize| z3(),
             is_stopped: false,
             search: None,
+            may_retry: true,
+            may_redecompose: true,
             cache: None,
         }
     }
@@ -136,6 +142,8 @@ fn solving<T>(setup: &Setup<'_>, work: impl FnOnce(&Selection, &Solving<'_>) -> 
         rlimit: setup.rlimit,
         backends: setup.make_backend,
         search: setup.search,
+        may_retry: setup.may_retry,
+        may_redecompose: setup.may_redecompose,
         cache: setup.cache,
         ..local_solving(&stop)
     };

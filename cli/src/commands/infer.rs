@@ -170,7 +170,7 @@ pub fn suggest_conjuncts(run: &Run, session: &Session, stop: &Stop, seconds: u32
         format!("{these}: {}", listed(&conjuncts))
     };
     Some(format!(
-        "the invariant is not inductive by itself; it is proved with {shown}{assumed}; \
+        "the invariant is not inductive by itself; it can be proved with {shown}{assumed}; \
          `paxprove infer --write` adds {it} to the module"
     ))
 }

@@ -244,7 +244,10 @@ impl<J: Borrow<Job> + Sync> Rounds<'_, J> {
         let job = self.jobs[job_idx].borrow();
         let mut state = self.state(job_idx);
         let known = std::mem::replace(&mut *state, JobState::Waiting);
-        if slice.largest > CHEAP_BUDGET {
+        // A job that has only a probe in this slice is still waiting for its next stage.
+        let n_done = if let JobState::InProgress(begun) = &known { begun.next } else { 0 };
+        let has_stage = job.vc.stages.get(n_done).is_some_and(|stage| stage.rlimit <= slice.largest);
+        if slice.largest > CHEAP_BUDGET && has_stage {
             self.announce_start(job_idx);
         }
         let attempt = catch_unwind(AssertUnwindSafe(|| {
