@@ -188,7 +188,9 @@ fn subsets(set: &[Value], max: usize) -> Vec<Value> {
             Value::set(set.iter().enumerate().filter(|(at, _)| *at != left).map(|(_, item)| item.clone()))
         };
         let whole = Value::set(set.iter().cloned());
-        return std::iter::once(whole).chain((0..set.len()).map(without)).chain([Value::set([])]).collect();
+        // Each of those is as large as the set, so their number is bounded too.
+        let nearly_whole = (0..set.len().min(64)).map(without);
+        return std::iter::once(whole).chain(nearly_whole).chain([Value::set([])]).collect();
     }
     let mut parts: Vec<Vec<Value>> = (0..1_usize << set.len())
         .map(|bits| {
