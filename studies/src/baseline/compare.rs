@@ -241,12 +241,17 @@ impl BaselineComparer<'_> {
             if before.default_seed_cost.abs_diff(after.default_seed_cost).saturating_mul(TOLERANCE_DIVISOR)
                 > before.default_seed_cost
             {
+                // A newer scheduler may find a cheaper proof of the same query, which is no regression.
+                let (level, remark) = if after.default_seed_cost < before.default_seed_cost {
+                    (Level::Note, "`paxprove baseline write` records the lower cost")
+                } else {
+                    (Level::Error, "costs should be deterministic")
+                };
                 let detail = format!(
-                    "the query and the solver are unchanged, but the cost is {} and the baseline has {}: \
-                     costs should be deterministic",
+                    "the query and the solver are unchanged, but the cost is {} and the baseline has {}: {remark}",
                     after.default_seed_cost, before.default_seed_cost
                 );
-                self.report(Level::Error, Kind::Inconsistent, &new.id, detail);
+                self.report(level, Kind::Inconsistent, &new.id, detail);
             }
             return;
         }
@@ -388,6 +393,8 @@ mod tests {
         assert_eq!(findings_for(&[("a", "k", 10_000)], &[("a", "k", 9_900)]), (vec![], 0));
         let inconsistent = (vec![(Level::Error, Kind::Inconsistent)], 6);
         assert_eq!(findings_for(&[("a", "k", 10_000)], &[("a", "k", 10_101)]), inconsistent);
+        let cheaper = (vec![(Level::Note, Kind::Inconsistent)], 0);
+        assert_eq!(findings_for(&[("a", "k", 10_000)], &[("a", "k", 5_000)]), cheaper);
     }
 
     #[test]
