@@ -863,11 +863,13 @@ fn systems_with_sequences() {
         let [first, second] = &actions;
         let text = format!(
             "---- MODULE Example ----\nEXTENDS Integers, Sequences, TLC\nVARIABLES a, b, s, t, f, q\n\
+             Typed == a \\in Int /\\ b \\in Int /\\ s \\subseteq Int /\\ t \\subseteq Int\n\
+             \x20 /\\ f \\in [0 .. 2 -> Int] /\\ q \\in Seq(Int)\n\
              Inv == {invariant}\n\
              Init == a \\in 0 .. 2 /\\ b \\in 0 .. 2 /\\ s \\subseteq 0 .. 2 /\\ t \\subseteq 0 .. 2\n\
              \x20 /\\ f \\in [0 .. 2 -> 0 .. 2] /\\ q \\in Seq(0 .. 2) /\\ Inv\n\
              First == {first}\nSecond == {second}\n\
-             THEOREM Goal == Init /\\ [][First \\/ Second]_<<a, b, s, t, f, q>> => []Inv\n====\n"
+             THEOREM Goal == Init /\\ [][First \\/ Second]_<<a, b, s, t, f, q>> => [](Typed /\\ Inv)\n====\n"
         );
         let proved = is_proved(&text);
         assert!(!(proved && violated), "seed {seed}: proved, but false\n{text}");

@@ -21,8 +21,8 @@ use program::{SOUND, command, module, paxprove, run};
 const HARD: &str = "---- MODULE Example ----
 EXTENDS Integers
 LEMMA Hard == \\A a, b, c \\in Nat : a > 0 /\\ b > 0 => a * a * a + b * b * b # c * c * c
-LEMMA Harder == \\A a, b, c \\in Nat : a > 0 /\\ b > 0 => a * a * a + b * b * b # 3 * c * c * c
-LEMMA Last == \\A a, b, c \\in Nat : a > 0 /\\ b > 0 => a * a * a + b * b * b # 4 * c * c * c
+LEMMA Harder == \\A a, b, c \\in Nat : a > 1 /\\ b > 1 => a * a * a + b * b * b # c * c * c
+LEMMA Last == \\A a, b, c \\in Nat : a > 2 /\\ b > 2 => a * a * a + b * b * b # c * c * c
 ====
 ";
 

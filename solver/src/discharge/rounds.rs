@@ -62,6 +62,9 @@ pub enum Round {
     Moderate,
 }
 
+/// A job whose first budget exceeds this, which only a user can give, skips the probes and runs in the last round.
+const MAX_PROBED: u32 = 50_000_000;
+
 /// The reason that a dropped job reports.
 const DROPPED: &str = "not tried with the full budget, because a counterexample was found";
 
@@ -242,12 +245,12 @@ impl<J: Borrow<Job> + Sync> Rounds<'_, J> {
         backend: &mut Option<Box<dyn Backend + Send>>,
     ) {
         let job = self.jobs[job_idx].borrow();
+        if slice.largest < u32::MAX && job.vc.stages.first().is_some_and(|stage| stage.rlimit > MAX_PROBED) {
+            return;
+        }
         let mut state = self.state(job_idx);
         let known = std::mem::replace(&mut *state, JobState::Waiting);
-        // A job that has only a probe in this slice is still waiting for its next stage.
-        let n_done = if let JobState::InProgress(begun) = &known { begun.next } else { 0 };
-        let has_stage = job.vc.stages.get(n_done).is_some_and(|stage| stage.rlimit <= slice.largest);
-        if slice.largest > CHEAP_BUDGET && has_stage {
+        if slice.largest > CHEAP_BUDGET {
             self.announce_start(job_idx);
         }
         let attempt = catch_unwind(AssertUnwindSafe(|| {

@@ -47,24 +47,27 @@ fn the_first_unsat_ends_the_stages() {
     assert_eq!(done.rlimit_total, 2);
 }
 
+fn cheap_then_costly() -> Job {
+    job(simple(), vec![Stage { rlimit: 1_000, ..stage(0) }, stage(0)])
+}
+
 #[test]
 fn an_exhausted_probe_is_followed_by_a_shallow_one_and_is_not_counted() {
     let exhausted = Ok(Answer::Unknown(UnknownReason::ResourceLimit));
-    let done = scripted(job(simple(), vec![stage(0)]), &[exhausted, Ok(unsat())]);
+    let done = scripted(cheap_then_costly(), &[Ok(unknown("cheap")), exhausted, Ok(unsat())]);
     assert!(matches!(done.outcome, Outcome::Proved { .. }));
-    assert_eq!((done.stages.len(), done.rlimit_total), (1, 1));
+    assert_eq!((done.stages.len(), done.rlimit_total), (2, 2));
 }
 
 #[test]
 fn a_dropped_job_is_undecided_and_is_not_solved_further() {
     let exhausted = || Ok(Answer::Unknown(UnknownReason::ResourceLimit));
-    let answers = [exhausted(), exhausted(), Ok(unsat())];
+    let answers = [exhausted(), exhausted(), exhausted(), Ok(unsat())];
     let make = |_| -> Box<dyn Backend + Send> { Box::new(Scripted::in_order(answers.to_vec())) };
     for is_dropped in [true, false] {
         let triage = |_: Round, open: &[usize]| if is_dropped { open.to_vec() } else { Vec::new() };
         let hooks = Hooks { triage: Some(&triage), ..Hooks::NONE };
-        let results =
-            discharge(&[job(simple(), vec![stage(0)])], 1, limits(), &make, &AtomicBool::new(false), hooks);
+        let results = discharge(&[cheap_then_costly()], 1, limits(), &make, &AtomicBool::new(false), hooks);
         let outcome = &results[0].as_ref().expect("nothing stopped the run").outcome;
         assert_eq!(matches!(outcome, Outcome::Proved { .. }), !is_dropped, "{outcome:?}");
     }
