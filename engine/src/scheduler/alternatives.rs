@@ -1,6 +1,6 @@
 //! Chooses the alternative of each theorem to try next, and the one to report.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use vcgen::decompose::{BY_STEPS, Decomposition};
 use vcgen::obligation::{ObligationIdx, Part, ProofTree, TheoremPlan};
@@ -115,6 +115,7 @@ pub(super) fn best_choice(
     selection: &Selection,
     attempts: &BTreeMap<ObligationIdx, Attempt>,
     verdicts: &Verdicts,
+    hopeless: &BTreeSet<String>,
     mut choice: AlternativeChoices,
 ) -> AlternativeChoices {
     for (theorem_idx, verdict) in verdicts.theorems.iter().enumerate() {
@@ -150,14 +151,19 @@ pub(super) fn best_choice(
             };
             ChosenAlternative { alternative, candidates: parts.iter().enumerate().map(best_way).collect() }
         });
-        // An alternative that is merely blocked is closest. After that, a failed induction is more
-        // informative than a failed derivation from earlier invariants.
+        // A failed induction is more informative than a derivation from earlier invariants, and may have a trace.
+        // But a `hopeless` theorem had only small budgets for it, so an alternative that is merely blocked wins.
         let distance = |chosen: &ChosenAlternative| {
             let selected = verdict::selected_obligations(decomposition, selection, theorem_idx, chosen);
             let alternative = &plan.alternatives[chosen.alternative];
             let n_failures = n_failures(attempts, selected.iter());
             // A step of a structured proof has no counterexample to show.
-            (n_failures > 0, alternative.name == BY_STEPS, alternative.conjuncts.is_empty(), n_failures)
+            (
+                n_failures > 0 && hopeless.contains(&plan.name),
+                alternative.name == BY_STEPS,
+                alternative.conjuncts.is_empty(),
+                n_failures,
+            )
         };
         if let Some(best) = closest.min_by_key(distance) {
             choice[theorem_idx] = best;

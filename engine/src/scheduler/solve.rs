@@ -144,8 +144,8 @@ impl<'a> Prover<'a> {
                 timed(&mut self.times.search, || triage.mark_blocked(verdicts));
             }
         }
-        *choice = best_choice(decomposition, selection, attempts, verdicts, choice.clone());
         let state = triage.state.into_inner();
+        *choice = best_choice(decomposition, selection, attempts, verdicts, &state.hopeless, choice.clone());
         self.times.solve = self.times.solve.saturating_sub(state.time);
         self.times.search += state.time;
         results.searches = state.searches;
