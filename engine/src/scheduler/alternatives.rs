@@ -115,7 +115,7 @@ pub(super) fn best_choice(
     selection: &Selection,
     attempts: &BTreeMap<ObligationIdx, Attempt>,
     verdicts: &Verdicts,
-    hopeless: &BTreeSet<String>,
+    cut_short: &BTreeSet<String>,
     mut choice: AlternativeChoices,
 ) -> AlternativeChoices {
     for (theorem_idx, verdict) in verdicts.theorems.iter().enumerate() {
@@ -152,14 +152,14 @@ pub(super) fn best_choice(
             ChosenAlternative { alternative, candidates: parts.iter().enumerate().map(best_way).collect() }
         });
         // A failed induction is more informative than a derivation from earlier invariants, and may have a trace.
-        // But a `hopeless` theorem had only small budgets for it, so an alternative that is merely blocked wins.
+        // But a theorem in `cut_short` had only small budgets for it, so an alternative that is merely blocked wins.
         let distance = |chosen: &ChosenAlternative| {
             let selected = verdict::selected_obligations(decomposition, selection, theorem_idx, chosen);
             let alternative = &plan.alternatives[chosen.alternative];
             let n_failures = n_failures(attempts, selected.iter());
             // A step of a structured proof has no counterexample to show.
             (
-                n_failures > 0 && hopeless.contains(&plan.name),
+                n_failures > 0 && cut_short.contains(&plan.name),
                 alternative.name == BY_STEPS,
                 alternative.conjuncts.is_empty(),
                 n_failures,

@@ -145,7 +145,7 @@ impl<'a> Prover<'a> {
             }
         }
         let state = triage.state.into_inner();
-        *choice = best_choice(decomposition, selection, attempts, verdicts, &state.hopeless, choice.clone());
+        *choice = best_choice(decomposition, selection, attempts, verdicts, &state.blocked, choice.clone());
         self.times.solve = self.times.solve.saturating_sub(state.time);
         self.times.search += state.time;
         results.searches = state.searches;
@@ -165,6 +165,8 @@ struct TriageState {
     searches: Searches,
     /// The theorems that this decomposition cannot prove, and those that they block.
     hopeless: BTreeSet<String>,
+    /// The theorems that a hopeless one blocks.
+    blocked: BTreeSet<String>,
     /// The time spent searching between solver rounds.
     time: Duration,
 }
@@ -229,6 +231,7 @@ impl Triage<'_> {
             refuter.refute_suspects(&mut state.searches, &failed, SearchEffort::Brief);
             Self::mark_refuted(refuter, state);
             if on.iter().any(|name| state.hopeless.contains(name)) {
+                state.blocked.insert(plan.name.clone());
                 state.hopeless.insert(plan.name.clone());
             }
         }
