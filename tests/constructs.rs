@@ -2,9 +2,9 @@
 //! generated from them.
 //!
 //! A page has a `## ` heading for each group of constructs and a `### ` heading for each construct, which
-//! becomes a row. The example below the heading states its expected verdicts (see [`tests::claims`]), and
-//! running it gives the status of the construct. With `INSTA_UPDATE=always`, which `cargo xtask bless` sets,
-//! the table is regenerated.
+//! becomes a row. The example below the heading states its expected verdicts (see [`tests::expectations`]),
+//! and running it gives the status of the construct. With `INSTA_UPDATE=always`, which `cargo xtask bless`
+//! sets, the table is regenerated.
 
 use std::fmt::Write as _;
 

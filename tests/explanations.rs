@@ -122,7 +122,7 @@ fn a_trail_ends_in_the_goal() {
             } else if is_last(&[Rule::Hypothesis, Rule::Cases, Rule::Contradiction]) {
                 &last.before
             } else {
-                // The remaining moves only rewrite subformulas of the goal.
+                // The remaining transformations only rewrite subformulas of the goal.
                 continue;
             };
             let ends = print::formula(&decomposition.program, end);

@@ -1,5 +1,5 @@
-//! The kernel: its rules on true theorems and false variants, its axioms, and certificates of real proofs,
-//! both intact and tampered with.
+//! The kernel, the independent proof checker: its rules on true theorems and false variants, its axioms, and
+//! certificates of real proofs, both intact and tampered with.
 //!
 //! `PAXPROVE_KERNEL=N` tries N random modules and every example of `tests/soundness`, in place of a sample.
 
@@ -37,7 +37,7 @@ impl Solver for InProcess {
     }
 }
 
-/// Offers every hypothesis, first without and then with the axioms.
+/// An advisor that selects every hypothesis, first without and then with the axioms.
 struct Everything;
 
 impl Advisor for Everything {
@@ -120,7 +120,7 @@ fn example(block: &str) -> Front {
     read("Example.pax", &expectations::module(block), &folders)
 }
 
-/// The number of random modules, if the long run is wanted.
+/// The number of random modules, if `PAXPROVE_KERNEL` requests the long run.
 fn long_run() -> Option<u64> {
     std::env::var("PAXPROVE_KERNEL").ok().map(|n| n.parse().expect("a number"))
 }

@@ -14,7 +14,8 @@ use tests::{Setup, files, prove, read, read_file, render_run, root, shared_cache
 /// Budget for the obligations of an instantiating module.
 const RLIMIT: u32 = 1_000_000;
 
-/// Selects the theorems of a reconfiguration scheme and the protocol's assumptions about it.
+/// Selects the theorems of a reconfiguration scheme (a rule for changing the set of servers) and the
+/// protocol's assumptions about it.
 const SCHEME_OBLIGATIONS: [&str; 3] = ["Reflexive*", "Overlap*", "Safe.assumptions.*"];
 
 fn run(folder: &str, name: &str, source: &str, only: &[&str]) -> Run {

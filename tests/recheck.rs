@@ -1,5 +1,5 @@
-//! `--recheck`: Z3 confirms the decomposition of the specs, never disagrees with a correct decomposition, and
-//! detects an incorrect one.
+//! `--recheck`, which gives Z3 the formulas that decomposition proved or split without a solver. Z3 confirms
+//! them for the specs, never disagrees with a correct decomposition, and detects an incorrect one.
 
 use engine::attempt::Solving;
 use engine::driver::{Front, Until, front};

@@ -1,4 +1,5 @@
-//! The scheduler: a counterexample ends the work on its obligation, and bugs are told from weak invariants.
+//! The scheduler of proof strategies: a counterexample ends the work on its obligation, and a violated
+//! invariant is distinguished from one that is merely not inductive.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, Ordering};
@@ -12,7 +13,7 @@ use solver::discharge::CHEAP_BUDGET;
 use tests::{Setup, prove, read, read_file, render_run, root, z3};
 use vcgen::vc::{Stage, Vc};
 
-/// Long enough that only the budgets in conflicts and states end a search.
+/// A time limit so long that only the deterministic limits, on SAT conflicts and on states, end a search.
 const SEARCH: Option<Duration> = Some(Duration::from_secs(600));
 
 /// Z3, recording the largest budget that it is given.

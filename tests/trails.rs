@@ -1,5 +1,5 @@
-//! Trails record how obligations were derived. Recording does not change the obligations, and every recorded
-//! equation is valid.
+//! Tests of trails, the recorded transformations from a formula to its obligations, which `paxprove explain`
+//! shows. Recording does not change the obligations, and every recorded equation is valid.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
@@ -61,7 +61,8 @@ fn obligations_are_the_same_with_trails_and_without() {
             continue;
         };
         assert_eq!(print::tree(&plain.tree), print::tree(&with_trails.tree), "{name}");
-        // Keys include free variables, so this also checks that recording a trail creates no fresh names.
+        // Canonical forms (keys) include free variables, so this also checks that recording a trail creates
+        // no fresh names.
         let [expected, other] = [&plain, &with_trails]
             .map(|it| it.tree.obligations.iter().map(summarize_obligation).collect::<Vec<_>>());
         assert!(expected == other, "{name}");
@@ -75,7 +76,7 @@ fn obligations_are_the_same_with_trails_and_without() {
     assert!(n_trails > 3_000, "only {n_trails} trails");
 }
 
-/// Returns a comparable summary of an obligation: its metadata and the keys of its formulas.
+/// Returns a comparable summary of an obligation: its metadata and the canonical forms of its formulas.
 fn summarize_obligation(it: &Obligation) -> (String, Vec<Key>) {
     let hypotheses = it.hypotheses.iter();
     let labels: Vec<_> = hypotheses
@@ -93,7 +94,7 @@ fn summarize_recheck(it: &Recheck) -> (String, Vec<Key>) {
     (words, keys)
 }
 
-/// Visits each move and, recursively, the moves that justify it.
+/// Visits each transformation and, recursively, those that justify it.
 fn visit_moves(moves: &[Move], visit: &mut dyn FnMut(&Move)) {
     for trail_move in moves {
         visit(trail_move);

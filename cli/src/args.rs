@@ -204,7 +204,7 @@ pub struct SolverOptions {
 }
 
 impl Input {
-    /// Converts to the engine's input description, selecting the obligations that match `only`.
+    /// Converts to the engine's description of the input files, selecting the obligations that match `only`.
     pub fn wanted(&self, only: &[String]) -> ProofRequest {
         let Self { files, include, config, invariants } = self.clone();
         ProofRequest { files, include, only: only.to_vec(), invariants, config }
@@ -252,7 +252,7 @@ pub struct Prove {
         hide_short_help = true
     )]
     pub save: Option<PathBuf>,
-    /// Use the solver to recheck, without rewriting, the obligations that decomposition discharged
+    /// Use the solver to recheck the obligations that were proved without it
     #[arg(long, help_heading = None::<&str>, hide_short_help = true)]
     pub recheck: bool,
     /// Kernel options.

@@ -199,7 +199,7 @@ impl ProgressState {
         self.bar.set_message(board.bar_message(Instant::now()));
     }
 
-    /// Updates the board and displays the event under one lock, which keeps the events in order.
+    /// Updates the status board and displays the event under one lock, which keeps the events in order.
     fn publish(&self, change: impl FnOnce(&mut StatusBoard), line: &Line<'_>) {
         let mut board = self.board();
         change(&mut board);

@@ -1,5 +1,6 @@
-//! Tests of implicit assumptions: consistency with the module, `--strict`, pasting them into the module, and
-//! each output format. Also covers ignored conjuncts of assumptions, and axioms that force a set to be empty.
+//! Tests of implicit assumptions, which paxprove adds about constants when a proof needs them: consistency
+//! with the module, `--strict`, pasting them into the module, and each output format. Also covers ignored
+//! conjuncts of assumptions, and axioms that force a set to be empty.
 #![allow(clippy::unwrap_used, reason = "test helpers fail by panicking")]
 
 use std::path::{Path, PathBuf};

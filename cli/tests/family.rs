@@ -1,5 +1,6 @@
-//! Tests of the model family that `prove` derives from a TLC configuration. Each rule is tested with one
-//! configuration for which the invariant holds and one for which it is false.
+//! Tests of how `prove` generalizes a TLC configuration to a family of models, such as all sizes of a
+//! constant set. Each rule is tested with one configuration for which the invariant holds and one for which
+//! it is false.
 
 #[path = "support/program.rs"]
 mod program;

@@ -1,5 +1,5 @@
-//! Tests of `--kernel`, `--certificate` and `confirm`: exit codes, reports, and certificates that do not
-//! match the source.
+//! Tests of `--kernel`, `--certificate` and `confirm`, which run the independent proof checker: exit codes,
+//! reports, and certificates that do not match the source.
 #![allow(clippy::unwrap_used, reason = "test helpers fail by panicking")]
 
 use std::fs;

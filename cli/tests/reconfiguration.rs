@@ -10,7 +10,7 @@ use serde_json::Value;
 
 const CHAPTER: &str = include_str!("../../docs/tutorial/reconfiguration.md");
 
-/// A cache tree, with the ancestors of each cache.
+/// The state of the Adore protocol: a tree whose nodes it calls caches, with the ancestors of each.
 struct Tree<'a> {
     caches: BTreeMap<&'a str, &'a Value>,
     ancestors: BTreeMap<&'a str, Vec<&'a str>>,

@@ -1,4 +1,5 @@
-//! The portfolio of queries for one goal: which hypotheses, triggers and budgets, cheapest first.
+//! Proposes solver queries for a goal of the kernel: a portfolio of hypothesis selections, trigger policies
+//! and budgets, cheapest first.
 
 use std::collections::BTreeSet;
 
@@ -7,31 +8,33 @@ use kernel::{Advisor, GoalView, HypothesisView, Role};
 
 use crate::outline::Core;
 
-/// Proposes attempts from the prover's unsat cores and witnesses.
+/// Proposes queries from the unsat cores and refinement witnesses of the prover's run.
 #[derive(Clone, Copy)]
 pub(crate) struct Portfolio<'a> {
     pub(crate) cores: &'a [Core],
     pub(crate) witnesses: &'a [(String, Witness)],
-    /// Whether the goals are guesses, which get the cheap attempts only.
+    /// Whether to propose only the cheapest queries, because the step is a guess that may well fail.
     pub(crate) is_brief: bool,
 }
 
-/// A set of hypotheses. Each includes those before it.
+/// A premise selection. Each includes the hypotheses of those before it.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Selection {
-    /// The prover's core, the goal's own conjunct, and types.
+    /// The prover's unsat core, the goal's own conjunct before the step, and membership facts such as
+    /// `x \in S`.
     Core,
     /// Also the type invariant in both states, and in turn each lemma that may show that a `CHOOSE` has a
     /// witness.
     Typed,
-    /// The cores of all obligations of the branch or conjunct.
+    /// The unsat cores of all obligations with the same branch or the same conjunct.
     Near,
-    /// All that is known before the step.
+    /// All hypotheses about the state before the step.
     Before,
-    /// All that is known.
+    /// All hypotheses.
     All,
 }
 
+/// A preset for the trigger and extensionality settings of an [`Attempt`].
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Tactic {
     Plain,
@@ -65,9 +68,11 @@ const ATTEMPTS: [(Selection, Tactic, u32, u32); 16] = [
     (Selection::Core, Tactic::Guards, 20, 2_000),
 ];
 const MAX_CHOICE_LEMMAS: usize = 4;
-/// Beyond this depth the solver instantiates in layers, of which the first reaches [`EAGER_DEPTH`].
+/// Beyond this depth the solver instantiates quantifiers breadth-first: eagerly up to [`EAGER_DEPTH`], then
+/// lazily.
 const BREADTH_FIRST: u32 = 36;
 const EAGER_DEPTH: u32 = 8;
+/// The number of [`ATTEMPTS`] that a brief portfolio makes.
 const N_BRIEF: usize = 4;
 
 impl Advisor for Portfolio<'_> {
@@ -123,8 +128,8 @@ impl Advisor for Portfolio<'_> {
 }
 
 impl Portfolio<'_> {
-    /// The labels in the cores of the prover's obligations for this goal, and in those for its branch or
-    /// conjunct.
+    /// The hypothesis labels in the prover's unsat cores: first for exactly this goal, then for all
+    /// obligations with its branch or its conjunct.
     fn labels(&self, goal: &GoalView<'_>) -> (BTreeSet<&str>, BTreeSet<&str>) {
         let [kind, branch, conjunct] = goal.path;
         let is_init = |core: &Core| core.id.contains(".init.");
@@ -200,7 +205,7 @@ fn using(goal: &GoalView<'_>, selection: Selection, labels: &BTreeSet<&str>) -> 
         .chain(goal.symbols.iter())
         .collect();
     let mentions = |name: &str| symbols.iter().any(|symbol| *symbol == name);
-    // Counting is costly. It waits for a wider selection unless the prover's core counts.
+    // Cardinality axioms are costly, so the first selection has them only if the prover's unsat core does.
     let is_counting = selection > Selection::Core
         || labels.is_empty()
         || labels.iter().any(|label| label.starts_with("background:cardinality"));

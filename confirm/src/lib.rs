@@ -1,11 +1,12 @@
-//! `confirm`: turns a proof into a certificate that the kernel accepts.
+//! `confirm`: turns a run of the prover into a certificate, which is a detailed proof that the independent
+//! checker in the crate `kernel` accepts.
 //!
 //! ```text
 //! run ─outline→ outline ─search→ certificate + the kernel's report
 //! ```
 //!
-//! Only [`pool`] and [`source`] are trusted. The rest proposes steps and hints, and the kernel checks each of
-//! them.
+//! Only [`pool`] and [`source`] are trusted. The rest extracts an [`outline`] of the prover's proof, proposes
+//! steps and hints from it, and the kernel checks each of them.
 
 mod advisor;
 pub mod outline;

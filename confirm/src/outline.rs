@@ -29,7 +29,7 @@ pub struct Outline {
     pub(crate) recursions: Vec<(String, Vec<String>)>,
     /// The proved theorems, in order.
     pub(crate) theorems: Vec<TheoremOutline>,
-    /// The obligations for the assumptions of instances, which belong to no theorem.
+    /// The unsat cores of the obligations that an `INSTANCE` satisfies its module's assumptions.
     pub(crate) instance_cores: Vec<Core>,
 }
 
@@ -37,21 +37,21 @@ pub struct Outline {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct TheoremOutline {
     pub(crate) name: String,
-    /// The name of the prover's method.
+    /// The name of the proof rule that the prover used, such as `induction`.
     pub(crate) method: String,
     pub(crate) is_temporal: bool,
-    /// Whether the proof uses a theorem of an instance.
+    /// Whether the proof uses a theorem of an instantiated module.
     pub(crate) uses_instance: bool,
-    /// Groups of invariants that the prover inferred before it.
+    /// Groups of auxiliary invariants that the prover inferred for this theorem.
     pub(crate) inferred: Vec<Vec<String>>,
     /// Candidate measures for an induction.
     pub(crate) measures: Vec<String>,
     pub(crate) cores: Vec<Core>,
-    /// For each branch of a refinement, the abstract action that it takes.
+    /// For each branch of a refinement, the abstract action that it simulates.
     pub(crate) witnesses: Vec<(String, Witness)>,
 }
 
-/// The hypotheses that the proof of one obligation used.
+/// An unsat core: the labels of the hypotheses that the proof of one obligation used.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Core {
     pub(crate) id: String,
@@ -60,12 +60,13 @@ pub(crate) struct Core {
     pub(crate) labels: BTreeSet<String>,
 }
 
-/// The outlines of a run's module and, before it, of the modules whose theorems it uses. Those are proved
-/// again.
+/// The outlines of the modules whose theorems a run imports, followed by that of its own module. The imported
+/// modules are proved again to obtain their unsat cores.
 pub fn outlines(run: &Run, solving: &Solving<'_>) -> Result<Vec<Outline>> {
     let mut all = Vec::new();
     collect(run, solving, &mut all)?;
-    // An assumption about sorts is rarely needed without sorts, and in an instance it would be an obligation.
+    // The untyped kernel rarely needs an implicit assumption about sorts, and each `INSTANCE` would have to
+    // prove it. So imported modules keep only their finiteness assumptions.
     for instantiated in all.iter_mut().rev().skip(1) {
         instantiated.assumptions.retain(|assumption| assumption.starts_with("IsFiniteSet"));
     }
@@ -96,6 +97,7 @@ fn collect(run: &Run, solving: &Solving<'_>, all: &mut Vec<Outline>) -> Result<(
     Ok(())
 }
 
+/// Extracts an outline from the results of a run.
 struct Reader<'a> {
     proof: &'a Proof,
     decomposition: &'a Decomposition,
@@ -166,7 +168,8 @@ impl Reader<'_> {
         }
     }
 
-    /// The core of an obligation, with the cores of the continuity lemmas in it.
+    /// The unsat core of an obligation, merged with those of the continuity lemmas that it uses. Such a lemma
+    /// states that a step keeps a predicate true; the kernel has to prove that within the goal itself.
     fn core(&self, idx: ObligationIdx) -> Core {
         let obligations = &self.decomposition.tree.obligations;
         let (mut labels, mut seen, mut pending) = (BTreeSet::new(), BTreeSet::new(), vec![idx]);
@@ -201,8 +204,8 @@ impl Reader<'_> {
         Core { id: obligations[idx].id.clone(), branch, labels }
     }
 
-    /// Adds the names of the conjuncts that a rewritten formula comes from. Unfolding moves the locations of
-    /// some parts.
+    /// Adds the names of the conjuncts that a rewritten formula comes from. After definitions are unfolded,
+    /// its subformulas may come from different conjuncts.
     fn add_conjuncts(&self, formula: &Expr, names: &mut BTreeSet<String>) {
         match self.conjunct_at(formula.span) {
             Some(name) => names.extend([name]),
@@ -229,7 +232,8 @@ impl Reader<'_> {
         )
     }
 
-    /// The size of each variable that has one, as a formula of a certificate.
+    /// Candidate induction measures, as certificate formulas: the value of each integer variable, the
+    /// cardinality of each set, and the length of each function.
     fn measures(&self, variables: &[LocalId]) -> Vec<String> {
         let measure = |local: &LocalId| {
             let typed::Symbol { name, sort, .. } = &self.module.locals[*local];
@@ -246,8 +250,8 @@ impl Reader<'_> {
         variables.iter().filter_map(measure).collect()
     }
 
-    /// Reads the prover's `Action(x = e, ...)`. Each value becomes a function of the bound variables that it
-    /// mentions.
+    /// Parses the name `Action(x = e, ...)` of a simulated abstract action. Each value becomes a `LAMBDA` of
+    /// the bound variables that it mentions.
     fn witness(&self, candidate_name: &str) -> Option<Witness> {
         let (action, arguments) = candidate_name
             .strip_suffix(')')

@@ -28,7 +28,7 @@ impl Pool {
         Self { workers, limits, stop: stop.clone(), results: Mutex::default(), error: Mutex::default() }
     }
 
-    /// The first failure to put a query to the solver, if there was one.
+    /// The first solver error, if there was one.
     pub fn take_error(&self) -> Option<SolverError> {
         lock(&self.error).take()
     }

@@ -28,6 +28,7 @@ pub fn search(
     }
 }
 
+/// One round of [`search`], which avoids the `rejected` formulas.
 fn search_without(
     source: &Source,
     outlines: &[Outline],
@@ -70,6 +71,7 @@ fn formulas(outline: &Outline) -> Vec<String> {
     all.into_iter().cloned().collect()
 }
 
+/// The state of the search in one module.
 struct Search<'a, 'k> {
     checker: &'a mut Checker<'k>,
     outline: &'a Outline,
@@ -79,7 +81,7 @@ struct Search<'a, 'k> {
     done: BTreeSet<String>,
 }
 
-/// The conjuncts whose goals stayed open in a step that failed.
+/// The names of the conjuncts that a failed step left unproved.
 type Open = BTreeSet<String>;
 
 impl Search<'_, '_> {
@@ -105,7 +107,7 @@ impl Search<'_, '_> {
         }
     }
 
-    /// Confirms the assumptions of instances, and then imports their theorems.
+    /// Confirms the assumptions of instantiated modules, and then imports their theorems.
     fn instances(&mut self) {
         let mut inherited = self.checker.inherited();
         inherited.sort_by_key(|(_, is_theorem)| *is_theorem);
@@ -148,8 +150,8 @@ impl Search<'_, '_> {
         if self.step(name, rule, &[], portfolio).is_ok() {
             return;
         }
-        // The prover's sorts may hold the missing facts. They may be inductive only together with the
-        // theorem.
+        // The missing facts may be type invariants, which the prover gets from its sorts. They may be
+        // inductive only together with the theorem.
         let is_known = |formula: &String| {
             self.steps.iter().any(|step| step.rule != Rule::Deduction && step.formulas.contains(formula))
         };
@@ -162,7 +164,8 @@ impl Search<'_, '_> {
         }
     }
 
-    /// Applies a rule with as many of the candidate invariants as it can prove. Returns whether it succeeded.
+    /// Houdini: applies a rule with the candidate invariants, and drops those that it cannot prove until the
+    /// rest succeed. Returns whether any did.
     fn houdini(
         &mut self,
         name: &str,

@@ -1,5 +1,5 @@
-//! States the sorts of variables as TLA+ formulas. The prover assumes them implicitly; the kernel must prove
-//! them.
+//! Expresses the inferred sorts (types) of variables as TLA+ type invariants. The prover's encoding has the
+//! sorts built in; the untyped kernel must prove these formulas instead.
 
 use lang::sort::Sort;
 use lang::typed::Module;
@@ -7,7 +7,7 @@ use lang::typed::Module;
 /// Records can contain records of their own sort; nothing is stated below this depth.
 const MAX_DEPTH: usize = 5;
 
-/// One formula for each variable whose sort says anything about its values.
+/// One formula for each variable whose sort restricts its values.
 pub(crate) fn type_invariants(module: &Module) -> Vec<String> {
     module
         .variables

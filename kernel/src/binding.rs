@@ -1,4 +1,5 @@
-//! Substitution: opening and closing binders, replacing symbols, priming.
+//! Substitution in locally nameless terms (see [`crate::term`]): binding a variable, instantiating a binder,
+//! replacing symbols, and priming.
 
 use indexmap::IndexMap;
 use lang::typed::Time;
@@ -29,7 +30,8 @@ pub(crate) fn bind(variable: &Term, body: &Term) -> Term {
     Term::new(Op::Bind(name_of(variable).into()), vec![body])
 }
 
-/// The body of a closed [`Op::Bind`] with a closed value for its variable.
+/// Instantiates a binder: returns the body of an [`Op::Bind`] with `value` for its variable. Both must be
+/// closed, that is, without loose de Bruijn indices.
 pub(crate) fn open(binder: &Term, value: &Term) -> Term {
     assert!(matches!(binder.op, Op::Bind(_)) && binder.n_loose == 0 && value.n_loose == 0);
     instantiate(binder, value)
@@ -41,7 +43,7 @@ pub(crate) fn is_false_of(predicate: &Term, value: &Term) -> bool {
     value.n_loose == 0 && instantiate(predicate, value) == truth(false)
 }
 
-/// Replaces the variable of a binder. The indices of outer variables stay as they are.
+/// Replaces the variable of a binder. The de Bruijn indices of outer variables stay as they are.
 fn instantiate(binder: &Term, value: &Term) -> Term {
     rewrite(&binder.args[0], &|term, depth| match term.op {
         Op::Bound(index) if index == depth => Some(value.clone()),
@@ -49,7 +51,7 @@ fn instantiate(binder: &Term, value: &Term) -> Term {
     })
 }
 
-/// Opens a binder with a fresh constant, and returns the constant and the body.
+/// Instantiates a binder with a fresh constant, and returns the constant and the body.
 pub(crate) fn open_fresh(binder: &Term) -> (Term, Term) {
     let variable = Term::fresh(name_of(binder));
     let body = open(binder, &variable);

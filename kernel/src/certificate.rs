@@ -1,4 +1,5 @@
-//! The certificate: an untrusted plan of a proof. Formulas in it are TLA+ text, in the scope of their module.
+//! The certificate: an untrusted proof script, which lists the rules to apply and how to query the solver for
+//! each resulting goal. Formulas in it are TLA+ text, in the scope of their module.
 //!
 //! A formula that starts with `LAMBDA x, y :` may mention the bound variables `x` and `y` of the goal. A
 //! trailing underscore in such a name is ignored, so that it need not clash with a definition.
@@ -42,7 +43,7 @@ pub struct Step {
     pub subject: String,
     /// The rule.
     pub rule: Rule,
-    /// The rule's formulas.
+    /// The formulas that the rule takes as arguments; see [`Rule`].
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub formulas: Vec<String>,
     /// For each goal that needs the solver, how to query it.
@@ -54,11 +55,13 @@ pub struct Step {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Rule {
-    /// The theorem follows from earlier results. The formulas are type premises of a lemma about states.
+    /// The theorem follows from earlier results, without induction. The formulas are extra premises about the
+    /// types of variables, which the report lists; a temporal theorem may have none.
     Deduction,
     /// Induction over behaviors. The formulas are further conjuncts of the inductive invariant.
     Induction,
-    /// The formulas are an inductive invariant of the theorem's specification. The theorem stays open.
+    /// The formulas are an inductive invariant of the theorem's specification, for later steps to use. The
+    /// theorem itself remains unproved.
     AuxiliaryInduction,
     /// The formulas are invariants of the theorem's specification that follow from earlier results.
     AuxiliaryDeduction,
@@ -75,27 +78,28 @@ pub enum Rule {
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Attempt {
-    /// The hypotheses and axioms to assert, beside the goal's own premises.
+    /// The names of the hypotheses and axioms to assert, in addition to those with [`crate::Role::Premise`].
     pub using: Vec<String>,
-    /// For a step of a refinement: the abstract action that it takes.
+    /// For a step of a refinement: the abstract action that it simulates.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub witness: Option<Witness>,
-    /// Whether quantified predicates are unfolded rather than opaque.
+    /// Whether predicates with quantifiers are expanded, rather than kept as symbols with defining axioms.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub unfold: bool,
     /// Which terms trigger the instantiation of quantifiers.
     pub triggers: Triggers,
-    /// Whether zero and the successor of each integer in the query serve as instances too.
+    /// Whether zero and the successor of each integer in the query also instantiate quantifiers.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub successors: bool,
-    /// Whether the solver also instantiates quantifiers from models.
+    /// Whether the solver also uses model-based quantifier instantiation (MBQI).
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub mbqi: bool,
-    /// Where extensionality is instantiated.
+    /// Where the extensionality axiom is instantiated.
     pub extensionality: Extensionality,
-    /// The costs up to which the solver instantiates quantifiers at once, and at all.
+    /// The thresholds on instantiation cost, which grows with depth, for eager and for lazy quantifier
+    /// instantiation.
     pub depth: [u32; 2],
-    /// The budget in resource units.
+    /// The budget in resource units, Z3's deterministic measure of work.
     pub rlimit: u32,
 }
 
@@ -109,22 +113,24 @@ pub struct Witness {
     pub values: BTreeMap<String, String>,
 }
 
-/// Which terms trigger the instantiation of a quantifier. Each level includes those before it.
+/// Which terms trigger the instantiation of a quantifier. Each level includes the triggers of those before
+/// it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Triggers {
     /// The most selective terms of its body.
     #[default]
     Selective,
-    /// Members of its bounds, if these are not declared constants.
+    /// Also the memberships `x \in S` that bound its variables, unless `S` is a declared constant.
     Members,
-    /// Any integer, for a quantifier over one integer.
+    /// Also any integer, for a quantifier over one integer.
     Integers,
-    /// Any members of its bounds.
+    /// Also the memberships that bound its variables, whatever the sets.
     Bounds,
 }
 
-/// Where extensionality is instantiated. Each level includes those before it.
+/// Where the extensionality axiom is instantiated: unequal sets differ in a member, and unequal functions in
+/// their domain or a value. Each level includes those before it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Extensionality {

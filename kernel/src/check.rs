@@ -1,7 +1,7 @@
 //! Checks the steps of a certificate in order.
 //!
-//! A statement becomes known only if the user's module assumes it, or all goals of a step for it are
-//! confirmed.
+//! Each step applies a proof rule, which reduces a theorem to goals for the solver. Invariant: later steps
+//! may use a statement only if the module assumes it, or if all goals of a step for it are proved.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -20,7 +20,7 @@ use crate::rules::{self, Goal, Hypothesis, Part, Role, Statement, conjuncts};
 use crate::term::{Level, Op, SetOp, Symbol, Term};
 use crate::translate::Translator;
 
-/// The stack for the recursion over terms; only the part that is touched takes memory.
+/// The stack size for the recursion over terms. Only touched pages use memory.
 const STACK_BYTES: usize = 512 << 20;
 
 /// The kernel's result for a module.
@@ -39,7 +39,8 @@ pub struct Report {
 pub struct TheoremResult {
     /// Its name.
     pub name: String,
-    /// The type premises under which it is confirmed, or the reason why it is not.
+    /// If it is confirmed, the extra premises about the types of variables that this needed; otherwise the
+    /// reason.
     pub outcome: Result<Vec<String>, String>,
 }
 
@@ -73,7 +74,7 @@ pub fn check(source: &Source, certificate: &Certificate, solver: &dyn Solver) ->
     for proof in &certificate.modules {
         report = kernel.module(&proof.module, &proof.formulas(), &mut |checker| {
             for step in &proof.steps {
-                // The report has the reason for each theorem that stays open.
+                // The report has the reason for each theorem that is not confirmed.
                 let _ = checker.step(step, &step.hints);
             }
         })?;
@@ -89,7 +90,7 @@ pub struct Kernel<'a> {
     checked: BTreeMap<String, Exports>,
 }
 
-/// The theorems that are confirmed in a module, and the facts that it assumes, by their locations.
+/// The theorems that are confirmed in a module, and the facts that it assumes, each identified by its span.
 struct Exports {
     theorems: BTreeSet<Span>,
     assumptions: BTreeSet<Span>,
@@ -114,7 +115,7 @@ impl<'a> Kernel<'a> {
         prove: &mut (dyn FnMut(&mut Checker<'_>) + Send),
     ) -> Result<Report, LoadError> {
         let loaded = load::load(self.source, name, &self.assumptions, formulas)?;
-        // Terms live as long as the thread that built them.
+        // Terms are interned in a thread-local table, so a new thread frees them when the module is done.
         let run = || {
             let mut checker = Checker::new(&loaded, &self.checked, self.solver)?;
             prove(&mut checker);
@@ -142,7 +143,7 @@ pub struct Checker<'a> {
     n_goals: usize,
 }
 
-/// A position in [`Module::facts`] or [`Module::inherited`].
+/// The formula that a step proves: a position in [`Module::facts`] or [`Module::inherited`].
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Subject {
     Fact(usize),
@@ -177,7 +178,7 @@ impl<'a> Checker<'a> {
         Ok(this)
     }
 
-    /// Applies a step. It has succeeded if no goal of the result is open.
+    /// Applies a step. It has succeeded if [`Discharged::open`] is empty.
     pub fn step(&mut self, step: &Step, advisor: &dyn Advisor) -> Result<Discharged, String> {
         let subject = self.subject(&step.subject).filter(|_| step.rule != Rule::Recursion);
         let result = self.reduce(step, subject).map(|(goals, statement)| {
@@ -209,7 +210,7 @@ impl<'a> Checker<'a> {
         result
     }
 
-    /// The goals of a step, and the statement that is valid if they are.
+    /// Reduces a step to its goals. Also returns the statement that is valid if all of them are.
     fn reduce(&mut self, step: &Step, subject: Option<Subject>) -> Result<(Vec<Goal>, Statement), String> {
         let (loaded, name) = (self.loaded, step.subject.as_str());
         let first = step.formulas.first().map_or("", String::as_str);
@@ -249,6 +250,8 @@ impl<'a> Checker<'a> {
         Ok((goals, statement))
     }
 
+    /// Reduces a step with [`Rule::Recursion`] to the goals that the definition `name` terminates, and its
+    /// equation.
     fn recursion(&mut self, name: &str, measure: &str) -> Result<(Vec<Goal>, Statement), String> {
         let Loaded { module, sources, .. } = self.loaded;
         let is_meant = |id: &DefId| module.defs[*id].recursive && module.defs[*id].name == name;
@@ -264,10 +267,11 @@ impl<'a> Checker<'a> {
         Ok((rules::deduction(&termination, &self.known), equation))
     }
 
-    /// A theorem that is valid in its module stays valid under substitution, if the module's assumptions do.
+    /// Checks a step with [`Rule::Instantiation`]. A theorem that is valid in its module stays valid under a
+    /// substitution that satisfies the module's assumptions.
     fn check_instance(&self, subject: Subject, theorem: &Term) -> Result<(), String> {
         let Subject::Inherited(position) = subject else {
-            return Err("it is no theorem of an instance".to_owned());
+            return Err("it is not a theorem of an instantiated module".to_owned());
         };
         let all = &self.loaded.module.inherited;
         let inherited = &all[position];
@@ -294,7 +298,7 @@ impl<'a> Checker<'a> {
         Ok(())
     }
 
-    /// The names of the theorems and assumptions of instances, each with whether it is a theorem.
+    /// The names of the theorems and assumptions of instantiated modules, each with whether it is a theorem.
     pub fn inherited(&self) -> Vec<(String, bool)> {
         let all = self.loaded.module.inherited.iter();
         all.map(|it| (format!("{}{}", it.prefix, it.fact), it.kind == FactKind::Theorem)).collect()
@@ -315,12 +319,13 @@ impl<'a> Checker<'a> {
         }
     }
 
-    /// Whether it is confirmed as it stands, without type premises.
+    /// Whether a formula is confirmed as written, without extra premises.
     fn is_confirmed(&self, subject: Subject) -> bool {
         matches!(self.outcomes.get(&subject), Some(Ok(premises)) if premises.is_empty())
     }
 
-    /// Each formula as conjuncts, which are named by its text.
+    /// Translates state predicates of the certificate and splits them into conjuncts, named by the
+    /// predicate's text.
     fn state_predicates(&mut self, texts: &[String], is_always: bool) -> Result<Vec<Part>, String> {
         let mut parts = Vec::new();
         for text in texts {
@@ -334,7 +339,8 @@ impl<'a> Checker<'a> {
         Ok(parts)
     }
 
-    /// Whether a brief query derives `FALSE` from the premises and the facts about constants.
+    /// Whether a query with a small budget derives `FALSE` from the premises and the known facts about
+    /// constants.
     fn is_contradictory(&mut self, premises: Vec<Part>) -> bool {
         struct Everything;
         impl Advisor for Everything {
@@ -409,7 +415,8 @@ fn formula(
     translator.body(id, &args)
 }
 
-/// The meaning of a configuration's model values: they are distinct, and are no Booleans, numbers or strings.
+/// The axiom for the model values of a TLC configuration: they are distinct, and are not Booleans, numbers or
+/// strings.
 fn model_values(module: &Module) -> Term {
     let constant = |id: &_| {
         Term::leaf(Op::Symbol(

@@ -1,5 +1,7 @@
-//! Discharges goals. A goal is confirmed only if it is one of its hypotheses, or the solver answers unsat for
-//! it.
+//! Discharges goals: sends each to the SMT solver with the settings that an untrusted [`Advisor`] proposes.
+//!
+//! Invariant: a goal is proved only if it equals one of its hypotheses, simplifies to `TRUE`, or the solver
+//! answers unsat for its negation.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
@@ -13,7 +15,7 @@ use crate::rules::{Goal, Hypothesis, Role, with_witness};
 use crate::smt::{Encoder, script};
 use crate::term::{Op, SetOp, Symbol, Term};
 
-/// The most queries that are in memory at once.
+/// The maximum number of queries in memory at once.
 const BATCH: usize = 256;
 
 /// A script of SMT-LIB declarations and assertions, with the solver's settings.
@@ -48,29 +50,30 @@ impl Advisor for BTreeMap<String, Attempt> {
     }
 }
 
-/// A goal as an [`Advisor`] sees it.
+/// The description of a goal that an [`Advisor`] receives.
 #[derive(Debug)]
 pub struct GoalView<'a> {
     /// Its name, which is unique in its step.
     pub name: &'a str,
-    /// `init`, `step` or `state`; the branch; the conjunct.
+    /// The components of its name: `init`, `step` or `state`; the branch of the action; the conjunct to
+    /// prove.
     pub path: &'a [String; 3],
-    /// Whether it is of the form `[A]_v`, so that a witness applies.
+    /// Whether it is of the form `[A]_v`, so that [`Attempt::witness`] applies.
     pub is_step: bool,
-    /// The variables, constants and notable operators that it mentions.
+    /// The variables and constants that it mentions, and the operators for which there are axioms or lemmas.
     pub symbols: Rc<BTreeSet<String>>,
     /// The hypotheses to choose from.
     pub hypotheses: Vec<HypothesisView<'a>>,
 }
 
-/// A hypothesis as an [`Advisor`] sees it.
+/// The description of a hypothesis that an [`Advisor`] receives.
 #[derive(Debug)]
 pub struct HypothesisView<'a> {
     /// Its name. The conjuncts of a lemma share one.
     pub name: &'a str,
     /// Where it comes from.
     pub role: Role,
-    /// Whether it only states that something is a member or subset of a set.
+    /// Whether it only states membership, inclusion or finiteness, as a type invariant does.
     pub is_typing: bool,
     /// See [`GoalView::symbols`].
     pub symbols: Rc<BTreeSet<String>>,
@@ -83,7 +86,7 @@ pub struct Discharged {
     pub n_goals: usize,
     /// The attempt that succeeded for each goal that needed the solver.
     pub hints: BTreeMap<String, Attempt>,
-    /// The paths of the goals that are not confirmed.
+    /// The [paths](GoalView::path) of the goals that are not proved.
     pub open: Vec<[String; 3]>,
 }
 
@@ -91,7 +94,7 @@ pub struct Discharged {
 pub(crate) struct Discharger<'a> {
     solver: &'a dyn Solver,
     axioms: Vec<Hypothesis>,
-    /// One encoder that keeps predicates folded, and one that unfolds them.
+    /// One encoder for each value of [`Attempt::unfold`].
     encoders: [Encoder; 2],
     symbols: IndexMap<Term, Rc<BTreeSet<String>>>,
 }
@@ -145,7 +148,8 @@ impl<'a> Discharger<'a> {
         result
     }
 
-    /// Whether the goal, or its encoding, is true or is that of a hypothesis.
+    /// Whether the goal needs no solver: it equals a hypothesis, before or after encoding, or is encoded as
+    /// `true`.
     fn is_hypothesis(&mut self, goal: &Goal) -> bool {
         if goal.hypotheses.iter().any(|it| it.formula == goal.formula) {
             return true;

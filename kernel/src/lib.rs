@@ -1,15 +1,16 @@
-//! `kernel`: confirms proofs independently of the prover, in TLA+ without sorts.
+//! `kernel`: a small proof checker that confirms a theorem independently of the prover. The prover infers a
+//! sort (type) for each expression; the kernel works in untyped TLA+, so it need not trust that analysis.
 //!
 //! ```text
 //! source + certificate ─load→ resolved module ─translate→ terms ─rules→ goals ─smt→ queries ─solver→ unsat
 //! ```
 //!
-//! Theorems and specifications come from the user's source. The [`certificate`] only proposes: each formula
-//! in it is proved or reported as an assumption, and each hint only selects among sound rules. The encoding
-//! has one sort, and a partial operation is uninterpreted outside its domain, so a missing rule gives "not
-//! confirmed", never a wrong proof.
+//! Theorems and specifications come from the user's source. The [`certificate`], a proof script written by
+//! the prover, is untrusted: each formula in it is proved or reported as an assumption, and each hint only
+//! selects among sound rules. The encoding has one SMT sort for all values, and a partial operation such as
+//! `f[x]` is uninterpreted outside its domain, so a missing rule gives "not confirmed", never a wrong proof.
 #![warn(clippy::disallowed_methods)]
-#![allow(clippy::wildcard_enum_match_arm, reason = "a term that no rule names stays uninterpreted")]
+#![allow(clippy::wildcard_enum_match_arm, reason = "a term without a rule stays uninterpreted")]
 
 mod binding;
 pub mod certificate;
@@ -29,5 +30,5 @@ pub use rules::Role;
 /// The axioms for finite sets, sequences and integers, as a TLA+ module.
 pub const AXIOMS: &str = include_str!("Axioms.tla");
 
-/// The result of a step that may fail, with the reason for the user.
+/// The result of an operation that may fail, with the reason for the user.
 type Result<T> = std::result::Result<T, String>;

@@ -1,4 +1,4 @@
-//! Resolves the user's module together with the formulas of a certificate.
+//! Runs name resolution on the user's module together with the formulas of a certificate.
 //!
 //! A certificate adds only unnamed assumptions and new definitions, at the end of a module, so it cannot
 //! change the meaning of the user's text.
@@ -34,9 +34,9 @@ pub(crate) struct Loaded {
     pub(crate) sources: SourceMap,
     /// The definition that holds each formula.
     pub(crate) formulas: BTreeMap<String, DefId>,
-    /// The text of each added assumption, by the file that was made for it.
+    /// The text of each added assumption, by the synthetic source file that holds it.
     pub(crate) assumptions: BTreeMap<FileId, String>,
-    /// Whether a configuration changes the module.
+    /// Whether a TLC configuration replaces constants or definitions of the module.
     pub(crate) has_overrides: bool,
 }
 
@@ -76,7 +76,7 @@ pub(crate) fn load(
         let parsed = parse(file, &wrapped);
         files.push((file, text.clone()));
         diagnostics.extend(parsed.diagnostics);
-        // A second line could hide text from the parser that the report would show.
+        // A line break could end the module early, so that the report would show text that was not parsed.
         let units = if text.contains(['\n', '\r']) { &[] } else { &parsed.value.units[..] };
         match (units, index < n_assumptions) {
             ([unit @ ast::Unit { kind: UnitKind::Assume(ast::Assume { name: None, .. }), .. }], true)

@@ -1,4 +1,4 @@
-//! Term constructors, with the few simplifications that need no fresh variable.
+//! Smart constructors for terms, which apply a few local simplifications such as constant folding.
 //!
 //! Formulas and values are kept apart, under the liberal interpretation of Boolean operators (Lamport,
 //! Specifying Systems, 16.1.3): a value `v` used as a formula means `v = TRUE`.
@@ -8,7 +8,7 @@ use std::mem::discriminant;
 use crate::binding::{bind, is_false_of};
 use crate::term::{Op, SetOp, Term};
 
-/// A term equal to `op(args)` in TLA+.
+/// Builds `op(args)`, or a simpler term that is equal to it in TLA+.
 pub(crate) fn make(op: Op, mut args: Vec<Term>) -> Term {
     let simplified = match &op {
         Op::And | Op::Or => {
@@ -51,7 +51,8 @@ pub(crate) fn make(op: Op, mut args: Vec<Term>) -> Term {
     simplified.unwrap_or_else(|| Term::new(op, args))
 }
 
-/// Literals of one kind are distinct. TLA+ does not say whether literals of different kinds are.
+/// Simplifies `left = right`, if a rule applies. Different literals of one kind, such as two strings, are
+/// unequal; TLA+ does not specify whether `1 = "a"`.
 fn simplify_equation(left: &Term, right: &Term) -> Option<Term> {
     let is_conditional_literal =
         |term: &Term| term.op == Op::If && term.args[1..].iter().all(Term::is_literal);
@@ -78,6 +79,7 @@ pub(crate) fn truth(value: bool) -> Term {
     Term::leaf(if value { Op::And } else { Op::Or })
 }
 
+/// Converts a value `v` to the formula `v = TRUE`; a formula stays as it is.
 pub(crate) fn as_formula(term: Term) -> Term {
     match term.op {
         _ if term.is_formula() => term,
@@ -86,6 +88,7 @@ pub(crate) fn as_formula(term: Term) -> Term {
     }
 }
 
+/// Converts a formula `P` to the value `IF P THEN TRUE ELSE FALSE`; a value stays as it is.
 pub(crate) fn as_value(term: Term) -> Term {
     let [yes, no] = [true, false].map(|value| Term::leaf(Op::Bool(value)));
     if term.is_formula() { make(Op::If, vec![term, yes, no]) } else { term }
@@ -172,7 +175,7 @@ pub(crate) fn forall(variables: &[Term], body: Term) -> Term {
     variables.iter().rev().fold(body, |body, variable| binary(Op::Forall, &anything, &bind(variable, &body)))
 }
 
-/// The formula, with a trigger for the quantifier around it.
+/// The formula, annotated with a trigger (instantiation pattern) for the quantifier around it.
 pub(crate) fn triggered(trigger: &Term, formula: Term) -> Term {
     Term::new(Op::Trigger, vec![formula, trigger.clone()])
 }

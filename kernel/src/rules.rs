@@ -1,4 +1,5 @@
-//! The proof rules. Each reduces a statement to goals without temporal operators.
+//! The proof rules. Each reduces a theorem, in the normal form of a [`Statement`], to goals without temporal
+//! operators, which the SMT solver can prove.
 
 mod branches;
 mod recursion;
@@ -18,20 +19,22 @@ pub(crate) use self::witness::with_witness;
 use crate::logic::{and, truth};
 use crate::term::{Level, Term};
 
-/// The hypotheses imply the formula.
+/// A proof obligation: the hypotheses imply the formula.
 pub(crate) struct Goal {
-    /// `init`, `step` or `state`; the branch; the conjunct.
+    /// The components of its name: `init`, `step` or `state`; the branch of the action; the conjunct to
+    /// prove.
     pub(crate) path: [String; 3],
     pub(crate) hypotheses: Rc<[Hypothesis]>,
     pub(crate) formula: Term,
     /// For a goal `[A]_v`: the formula before `values` were substituted.
     pub(crate) claim: Option<Term>,
-    /// The constants that stand for the branch's bound variables.
+    /// The fresh constants that replace the existentially bound variables of the branch.
     pub(crate) variables: Vec<Term>,
     /// The values that were substituted for state variables.
     pub(crate) values: Rc<IndexMap<Term, Term>>,
 }
 
+/// A formula that a goal may assume. A certificate selects it by name.
 #[derive(Clone)]
 pub(crate) struct Hypothesis {
     pub(crate) name: String,
@@ -49,7 +52,7 @@ pub enum Role {
     Fact,
     /// An assumption or lemma about constants.
     Constant,
-    /// A lemma about states whose premises are all hypotheses.
+    /// A lemma about states, all of whose premises are hypotheses of the goal.
     Lemma,
     /// A lemma about states with premises that remain to be shown.
     ConditionalLemma,
@@ -57,7 +60,7 @@ pub enum Role {
     Axiom,
 }
 
-/// Goals for a statement without temporal operators.
+/// Reduces a statement without temporal operators to goals, which may assume the `known` statements.
 pub(crate) fn deduction(statement: &Statement, known: &[Statement]) -> Vec<Goal> {
     let mut facts = statement.premises.clone();
     let action = facts.iter().position(|part| part.formula.level == Level::Action);
@@ -66,12 +69,12 @@ pub(crate) fn deduction(statement: &Statement, known: &[Statement]) -> Vec<Goal>
     Sequent { name: "state", facts, action, time, conclusions: statement.conclusions.clone() }.goals(known)
 }
 
-/// Goals for a temporal statement.
+/// Reduces a temporal statement to goals, which may assume the `known` statements.
 ///
 /// Induction over behaviors: if the conclusions hold up to some state, they hold of the behavior that
 /// stutters in that state forever, and so do the premises. Every invariant that is known to follow from them
-/// therefore holds in that state, and may be assumed before the next step. Without `is_inductive`, invariants
-/// must follow from known ones.
+/// therefore holds in that state, and may be assumed before the next step. If `is_inductive` is false, there
+/// is no induction hypothesis, and invariants must follow from known ones.
 pub(crate) fn temporal(statement: &Statement, known: &[Statement], is_inductive: bool) -> Vec<Goal> {
     let behavior = consequences(statement.premises.clone(), known);
     let holds = |part: &&Part| {
@@ -114,7 +117,8 @@ pub(crate) fn temporal(statement: &Statement, known: &[Statement], is_inductive:
     [init, state, step].into_iter().flat_map(|sequent| sequent.goals(known)).collect()
 }
 
-/// The parts, followed by the conclusions of all known temporal statements whose premises are among them.
+/// Forward chaining: extends `parts` with the conclusions of each known temporal statement whose premises are
+/// among them, up to a fixed point.
 fn consequences(mut parts: Vec<Part>, known: &[Statement]) -> Vec<Part> {
     let key = |part: &Part| (part.is_always, part.formula.clone());
     let mut holding: IndexSet<(bool, Term)> = parts.iter().map(key).collect();

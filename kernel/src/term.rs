@@ -1,8 +1,10 @@
-//! Terms: TLA+ expressions with definitions unfolded and primes on variables only.
+//! Terms, the kernel's representation of TLA+ expressions, with definitions expanded and primes on variables
+//! only.
 //!
-//! Terms are hash-consed, so `==` is syntactic identity. They are locally nameless: a bound variable is a de
-//! Bruijn index under [`Op::Bind`], and every term that a rule handles is closed, so substitution cannot
-//! capture.
+//! Terms are hash-consed (interned), so `==` is syntactic identity. They are locally nameless: a bound
+//! variable is a de Bruijn index under [`Op::Bind`], and a free variable is a named constant. Every term that
+//! a rule handles is closed, which means that it has no index without its binder, so substitution cannot
+//! capture variables.
 
 use std::cell::{Cell, RefCell};
 use std::hash::{Hash, Hasher};
@@ -29,18 +31,19 @@ pub(crate) enum Op {
     Less,
     LessEqual,
     IsFinite,
-    /// The value equals `[x \in DOMAIN f |-> f[x]]`.
+    /// `f`: true if `f` is a function, that is, equal to `[x \in DOMAIN f |-> f[x]]`.
     IsFunction,
-    /// `Bind(... formula), arguments`: the formula with the arguments substituted. The number groups the
-    /// calls of one definition.
+    /// `Bind(... formula), arguments`: a call of a predicate that is not expanded, equivalent to the formula
+    /// with the arguments substituted. The number is the index of the predicate's definition.
     Call(usize),
-    /// `formula`: equivalent to the formula. The name is that of its definition.
+    /// `formula`: equivalent to the formula. It records the name of an expanded definition, for naming goals.
     Label(Rc<str>),
     /// `formula, terms`: equivalent to the formula. The terms are a trigger for the quantifier around it.
     Trigger,
     /// `[]formula`
     Always,
-    /// A fairness or liveness formula, of which nothing is known. Its operand is a fresh constant.
+    /// A fairness or liveness formula, which is uninterpreted. Its operand is a fresh constant, so no two are
+    /// equal.
     Liveness,
 
     // Values.
@@ -72,8 +75,10 @@ pub(crate) enum Op {
     Opaque,
 
     // Binders.
-    /// Binds one variable in its operand. The name is only for hints.
+    /// Binds one variable in its operand. The name has no logical meaning; certificates refer to the variable
+    /// by it.
     Bind(Rc<str>),
+    /// A bound variable, as a de Bruijn index.
     Bound(u32),
     /// The domain of an unbounded quantifier or `CHOOSE`. It is not a value.
     Anything,
@@ -122,7 +127,7 @@ pub(crate) struct Term(Rc<Node>);
 pub(crate) struct Node {
     pub(crate) op: Op,
     pub(crate) args: Vec<Term>,
-    /// How many binders around the term it refers to; 0 if it is closed.
+    /// The number of enclosing binders that its de Bruijn indices reach; 0 if it is closed.
     pub(crate) n_loose: u32,
     pub(crate) level: Level,
 }
@@ -136,7 +141,7 @@ pub(crate) enum Level {
     Temporal,
 }
 
-/// A term compared by its root and the identity of its operands.
+/// A key of the interning table: a term compared by its operator and the addresses of its operands.
 struct Interned(Term);
 
 thread_local! {
@@ -145,7 +150,7 @@ thread_local! {
 }
 
 impl Term {
-    /// The term with exactly this root; [`crate::logic::make`] also simplifies.
+    /// Builds exactly `op(args)`; [`crate::logic::make`] also simplifies.
     pub(crate) fn new(op: Op, args: Vec<Self>) -> Self {
         let n_loose = args.iter().map(|arg| arg.n_loose).max().unwrap_or(0);
         let n_loose = match op {
@@ -198,7 +203,7 @@ impl Term {
         matches!(self.op, Op::Bool(_) | Op::Int(_) | Op::Str(_))
     }
 
-    /// The term without the labels around it.
+    /// The term without any [`Op::Label`] at its root.
     pub(crate) fn unlabeled(&self) -> &Self {
         if matches!(self.op, Op::Label(_)) { self.args[0].unlabeled() } else { self }
     }

@@ -1,4 +1,5 @@
-//! Translates resolved expressions to terms, unfolding definitions. Unsupported constructs are errors.
+//! Translates the syntax tree, after name resolution, to terms, and expands definitions. Unsupported
+//! constructs are errors.
 
 use std::rc::Rc;
 
@@ -25,7 +26,8 @@ type Env = IndexMap<LocalId, Term>;
 pub(crate) struct Translator<'a> {
     module: &'a Module,
     unfolded: IndexMap<(DefId, Vec<Term>), Term>,
-    /// For each definition with parameters, its body under one binder for each, if calls of it stay folded.
+    /// For each definition with parameters, its body with one binder per parameter, if its calls are not
+    /// expanded.
     predicates: IndexMap<DefId, Option<Term>>,
 }
 
@@ -34,7 +36,7 @@ impl<'a> Translator<'a> {
         Self { module, unfolded: IndexMap::new(), predicates: IndexMap::new() }
     }
 
-    /// A formula without free variables.
+    /// Translates a formula without free variables.
     pub(crate) fn closed(&mut self, expr: &Expr) -> Result<Term> {
         self.formula(expr, &Env::new())
     }
@@ -70,8 +72,8 @@ impl<'a> Translator<'a> {
             if !is_state_function {
                 return Err(format!("the recursive definition `{}` is an action", def.name));
             }
-            // The operator is uninterpreted. The variables are further arguments, so that priming reaches
-            // them.
+            // The operator is uninterpreted. All state variables are extra arguments, so that priming the
+            // call primes them.
             if def.body.level == resolved::Level::State {
                 args.extend(
                     (0..self.module.variables.len()).map(|id| Term::leaf(Op::Variable(id, Time::Now))),
@@ -92,7 +94,8 @@ impl<'a> Translator<'a> {
         Ok(if is_named { unary(Op::Label(def.name.as_str().into()), &body) } else { body })
     }
 
-    /// A predicate with a quantifier stays folded, because its calls are good triggers.
+    /// The operand of [`Op::Call`] for a definition, if it is a predicate with a quantifier. Such a predicate
+    /// is not expanded, because its calls are good triggers for the solver.
     fn predicate(&mut self, id: DefId) -> Result<Option<Term>> {
         if !self.predicates.contains_key(&id) {
             let params = self.parameters(id);
@@ -270,7 +273,7 @@ impl<'a> Translator<'a> {
         Ok(make(op(keys), self.values(sorted.iter().map(|(_, value)| value), env)?))
     }
 
-    /// A construct with bound variables, as one nested construct for each.
+    /// Translates a construct with several bound variables to nested constructs with one each.
     fn bind(&mut self, op: &Op, binders: &[Binder], body: &Expr, env: &Env) -> Result<Term> {
         let is_predicate = !matches!(op, Op::Function | Op::Set(SetOp::Image));
         let (mut inner, mut bound) = (env.clone(), Vec::new());

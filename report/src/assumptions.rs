@@ -1,4 +1,6 @@
-//! Implicit assumptions, added or withheld, in the forms that the output formats share.
+//! Renders implicit assumptions for all output formats. These are assumptions about constants that a proof
+//! needs and the module does not state; paxprove either adds and reports them, or withholds them and reports
+//! an error.
 
 use engine::assumptions::{WithheldAssumption, added_assumptions};
 use engine::driver::{Front, Run};
@@ -22,7 +24,7 @@ pub struct AssumedSort<'a> {
     theorems: Vec<&'a str>,
 }
 
-/// The implicit assumptions of a run, with the type premises of its lemmas.
+/// The implicit assumptions of a run, with the premises about the types of variables that its lemmas need.
 pub fn assumed_sorts(run: &Run) -> Vec<AssumedSort<'_>> {
     let all = run.front.decomposition.iter().flat_map(|it| &it.program.module.implicit_assumptions);
     all.map(|assumption| describe(run, assumption)).filter(|it| !it.theorems.is_empty()).collect()
@@ -70,7 +72,7 @@ pub fn added_notes(run: &Run) -> Vec<Diagnostic> {
     added_assumptions(run).map(note).collect()
 }
 
-/// The end of a conclusion, if assumptions were added: `; 2 assumptions added`.
+/// The suffix of the verdict line, if assumptions were added: `; 2 assumptions added`.
 pub fn added_suffix(run: &Run) -> String {
     match added_assumptions(run).count() {
         0 => String::new(),

@@ -1,5 +1,5 @@
-//! The reports of `paxprove baseline`: the result of writing a baseline or of comparing a run with one, as
-//! text and JSON.
+//! The reports of `paxprove baseline`: the result of writing a baseline (a file that records proofs and their
+//! costs) or of comparing a run with one, as text and JSON.
 
 use std::fmt::Write as _;
 use std::path::{Path, PathBuf};

@@ -1,5 +1,5 @@
-//! Selects the findings that the human-readable report shows in full: one per cause, in order of priority.
-//! The others get one line each.
+//! Selects the findings (errors and warnings) that the human-readable report shows in full: one per cause, in
+//! order of priority. The others get one line each.
 //!
 //! Findings about obligations share a cause if they concern the same action or the same conjunct: when ten
 //! actions falsify one conjunct, or one action falsifies ten, the user should read one counterexample first.

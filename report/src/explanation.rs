@@ -70,7 +70,7 @@ pub struct Explanation {
     pub reproduce: String,
     /// The command that writes the solver queries to files.
     pub dump: String,
-    /// The theorem that needs the obligation, and the name of the alternative that contains it.
+    /// The theorem that needs the obligation, and the name of the proof rule (alternative) that produced it.
     pub needed_by: Option<[String; 2]>,
     /// The obligations that may use this one as a hypothesis.
     pub offered_to: Vec<Dependent>,
@@ -115,7 +115,7 @@ pub struct ExplainedHypothesis {
     pub origin: String,
     /// The ids of the obligations that it depends on.
     pub rests_on: Vec<String>,
-    /// The first tier of hypotheses that includes it.
+    /// Its relevance rank (tier); the solver's first attempts include only the lowest tiers.
     pub tier: u8,
     /// Whether the proof uses it.
     pub is_used: bool,
@@ -137,9 +137,10 @@ pub struct ProofResult {
     pub means: Option<&'static str>,
     /// The result, as a sentence.
     pub how: &'static str,
-    /// The last stage that ran and the number of stages; `None` if the solver was not called.
+    /// The number of the last solver attempt (stage) that ran, and the number of stages; `None` if the solver
+    /// was not called.
     pub stage: Option<[usize; 2]>,
-    /// The tier of hypotheses of that stage.
+    /// The highest relevance rank (tier) of the hypotheses in that stage.
     pub tier: Option<u8>,
     /// Resource units.
     pub rlimit: u64,

@@ -1,5 +1,5 @@
 //! The HTML report: one self-contained page, with no network access, no web fonts and little JavaScript. It
-//! renders the [`picture`](super::picture) of each run with the templates in `html/`.
+//! renders the [view model](super::picture) of each run with the templates in `html/`.
 //!
 //! Invariants: the templates escape all text that comes from a module, and the page's content security policy
 //! allows only its own script. Each attempted obligation has an element with the obligation's id.
@@ -143,7 +143,7 @@ fn prefixes(pictures: &[Picture]) -> Vec<String> {
     pictures.iter().enumerate().map(prefix).collect()
 }
 
-/// Numbers the leaves in page order, and counts those that decomposition did not close.
+/// Numbers the leaves of the proof tree in page order, and counts those that needed the solver.
 fn number_leaves<'a>(branch: &'a TreeNode, leaves: &mut BTreeMap<&'a str, usize>, n_solver: &mut usize) {
     if let Some(leaf) = &branch.leaf {
         leaves.insert(&leaf.id, leaves.len());
@@ -224,7 +224,7 @@ fn environment() -> Result<Environment<'static>> {
     Ok(environment)
 }
 
-/// The mark with this name in the templates.
+/// The result marker with this name in the templates.
 fn mark_of(name: &str) -> Option<Mark> {
     Mark::ALL.into_iter().find(|mark| class_of(*mark) == name)
 }
@@ -234,7 +234,7 @@ fn class_of(mark: Mark) -> String {
     serde_json::to_value(mark).ok().and_then(|it| it.as_str().map(str::to_owned)).unwrap_or_default()
 }
 
-/// Whether decomposition closed the obligation, so that it has few details to show.
+/// Whether the obligation was proved without the solver, so that it has few details to show.
 fn is_closed(mark: Mark) -> bool {
     matches!(mark, Mark::Frame | Mark::Increment | Mark::Rewriting)
 }

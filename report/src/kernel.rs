@@ -1,4 +1,4 @@
-//! The kernel's result as text and as JSON.
+//! Renders the result of the kernel, the independent proof checker behind `--kernel`, as text and as JSON.
 
 use std::fmt::Write as _;
 
@@ -6,7 +6,8 @@ use engine::confirmation::Confirmation;
 use schemars::JsonSchema;
 use serde::Serialize;
 
-/// One line for each assumption and for each lemma with type premises, then the summary.
+/// One line for each added assumption and for each lemma that needs premises about the types of variables,
+/// then the summary.
 pub fn text(confirmation: &Confirmation) -> String {
     let mut out = String::new();
     for assumption in &confirmation.assumptions {

@@ -1,5 +1,5 @@
-//! Renders the results of runs. Each output format has its own module; shared helpers are here and in
-//! [`findings`].
+//! `report`: renders the results of the prover's runs. Each output format has its own module; shared helpers
+//! are here and in [`findings`].
 
 pub mod assumptions;
 pub mod baseline;

@@ -64,7 +64,7 @@ impl Tally {
 }
 
 impl MutationResults<'_> {
-    /// Tallies the mutants that count toward the score, by role.
+    /// Tallies the mutants that count toward the score, by the part of the spec that they change.
     pub fn by_role(&self) -> BTreeMap<Role, Tally> {
         let mut tallies: BTreeMap<Role, Tally> = BTreeMap::new();
         for (mutant, judged) in &self.mutants {

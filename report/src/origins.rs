@@ -64,14 +64,15 @@ fn origin_from_label(obligation: &Obligation, label: &str) -> &'static str {
     }
 }
 
-/// Parses the label of a continuity lemma into its operator and whether that stays true (rather than false).
+/// Parses the label of a continuity lemma, which states that a step preserves the truth value of a predicate.
+/// Returns the predicate and whether it stays true (rather than false).
 fn parse_continuity_label(label: &str) -> Option<(&str, bool)> {
     let kept = label.strip_prefix("continuity:").map(|rest| (rest, true));
     let (rest, stays_true) = kept.or_else(|| label.strip_prefix("persistence:").map(|rest| (rest, false)))?;
     Some((rest.split('@').next().unwrap_or(rest), stays_true))
 }
 
-/// Describes a proof rule, given the name of the alternative.
+/// Describes a proof rule, given its name in the proof tree.
 pub fn describe_proof_rule(name: &str) -> &'static str {
     match name {
         "induction" => "an invariant is proved by induction: it holds initially, and every step preserves it",

@@ -2,7 +2,8 @@
 //! HTML report and all drawings of proofs are rendered from this data alone.
 //!
 //! Invariants: every attempted obligation occurs once in the tree, and every attempted obligation of an
-//! invariant occurs in one cell of that invariant's matrix. Only the marks of proof methods mean "proved".
+//! invariant occurs in one cell of that invariant's matrix. An obligation is shown as proved only if its
+//! [`mark`] names a proof method.
 
 pub mod finding_view;
 pub mod graphs;

@@ -30,7 +30,7 @@ pub const REASONS: &[&str] =
 pub const PROOF_METHODS: &[&str] = &["frame", "increment", "rewriting", "Z3"];
 /// Verdicts of a vacuity check.
 pub const VACUITY: &[&str] = &["no-contradiction-found", "contradictory", "not-checked", "not-selected"];
-/// Results of rechecking obligations that decomposition closed.
+/// Results of rechecking obligations that were proved without the solver.
 pub const RECHECK_RESULTS: &[&str] =
     &["confirmed", "confirmed-of-old", "not-confirmed", "disagreement", "failed"];
 /// Results of the reachability search for a counterexample.

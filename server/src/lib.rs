@@ -7,7 +7,7 @@
 //!
 //! The server proves nothing that the command line would not, because both call `engine::session`. The
 //! official TLA+ extension displays proof status from the TLAPS language server; `marks` implements that
-//! server's protocol extensions.
+//! server's protocol extensions, which mark each theorem in the editor's gutter.
 
 mod documents;
 mod findings;

@@ -15,7 +15,8 @@ pub enum Ending {
     ExitWithoutShutdown,
 }
 
-/// Waits for the `initialize` request and rejects all others. The inner error means that none came.
+/// Waits for the `initialize` request and rejects all others. The inner error means that the connection ended
+/// first.
 pub(crate) fn wait_for_initialize(connection: &Connection) -> Result<Result<Request, Ending>> {
     for message in &connection.receiver {
         match message {

@@ -270,7 +270,7 @@ pub(crate) fn outline(front: &Front) -> Vec<DocumentSymbol> {
     front.ast.units.iter().flat_map(|unit| symbols(front, unit)).collect()
 }
 
-#[expect(deprecated, reason = "the type has a field that nobody should set")]
+#[expect(deprecated, reason = "the type has a deprecated field")]
 fn symbols(front: &Front, unit: &ast::Unit) -> Vec<DocumentSymbol> {
     if unit.span.file != front.ast.name.span.file {
         return Vec::new();

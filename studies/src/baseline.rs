@@ -7,8 +7,8 @@
 //! ```
 //!
 //! Invariants: a baseline is deterministic for a given program and source, so it contains no times and no
-//! paths. Each cost is that of solving the verification condition from scratch, so the cache must not supply
-//! hints. No verdict depends on a baseline.
+//! paths. Each cost is that of solving the verification condition from scratch, so unsat cores from the cache
+//! must not be used. No verdict depends on a baseline.
 
 pub mod compare;
 pub mod file;
@@ -39,7 +39,7 @@ pub struct Baseline {
     pub solver: String,
     /// The identity of the source code that encodes verification conditions for the solver.
     pub encoding: String,
-    /// The largest resource limit of a stage, if it overrides the limits chosen by lowering.
+    /// The largest solver budget in resource units, if `--rlimit` overrides the default.
     pub rlimit: Option<u32>,
     /// The file name of the TLC configuration, if there is one.
     pub configuration: Option<String>,
@@ -87,7 +87,7 @@ pub struct FormulaKey {
 pub enum ProofMethod {
     /// The action changes nothing that the conjunct reads.
     Frame,
-    /// The obligation is about the old elements of a growing set.
+    /// The obligation is about the elements that a set had before a step that only adds to it.
     Increment,
     /// Rewriting.
     Rewriting,

@@ -1,6 +1,6 @@
 //! Cross-checks a whole proof with cvc5, a solver that shares no code with Z3. An obligation that Z3 proved
-//! is sent as its verification condition; one that decomposition closed is sent as the formula before any
-//! rewriting.
+//! is sent as its verification condition; one that was proved without a solver is sent as the formula before
+//! any rewriting.
 //!
 //! Invariant: a query counts as agreed only if cvc5 returned unsat for exactly that condition, or for it with
 //! fewer hypotheses. If cvc5 finds a model where Z3 returned unsat, that is a disagreement, and the run ends
@@ -28,7 +28,7 @@ use vcgen::lower::is_complete_encoding;
 use vcgen::obligation::{ClosingMethod, Obligation};
 use vcgen::vc::{Stage, Vc};
 
-/// The kind given to formulas that decomposition closed or split without a solver.
+/// The value of [`CrossCheck::kind`] for formulas that were proved or split into cases without a solver.
 pub const SPLIT: &str = "decomposition";
 
 /// The result of cross-checking one verification condition.
@@ -84,7 +84,7 @@ pub fn version(cvc5: &Cvc5) -> Result<String> {
 }
 
 /// Cross-checks the obligations that a run's theorems need, in proof tree order: first those that Z3 proved,
-/// then the steps of decomposition.
+/// then the formulas that were proved or split without a solver.
 pub fn certify(run: &Run, cvc5: &Cvc5, solving: &Solving<'_>) -> Result<Vec<CrossCheck>> {
     let queries = build_queries(run, solving);
     let names: Vec<&str> = queries.iter().map(|query| query.id.as_str()).collect();

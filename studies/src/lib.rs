@@ -1,5 +1,5 @@
-//! `studies`: analyses of a module and its proof beyond the verdict: baselines, cross-checks, mutation, size,
-//! stability and vacuity.
+//! `studies`: analyses of a module and its proof beyond the verdict: regression baselines, cross-checks with
+//! a second solver, mutation testing, line counts, stability under solver seeds, and vacuity.
 
 pub mod baseline;
 pub mod certify;

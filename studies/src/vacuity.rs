@@ -2,7 +2,8 @@
 //!
 //! Every run checks for contradictions (`engine::vacuity::contradiction`), because they make "proved"
 //! worthless. The other checks belong to `paxprove vacuity`: [`probes`] asks the solver to prove formulas
-//! that should not be provable, and [`usage`] finds unused hypotheses from the run's unsat cores.
+//! that should not be provable, such as that a guard is always false, and [`usage`] finds unused hypotheses
+//! from the run's unsat cores.
 //!
 //! Invariant: nothing here can make a theorem proved. A finding may be missed when the solver gives up, but
 //! every reported finding is backed by an unsat result or by absence from all unsat cores.

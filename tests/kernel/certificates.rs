@@ -1,4 +1,5 @@
-//! Certificates of the prover's runs: found, checked again from their text, and tampered with.
+//! Tests that the prover's runs yield certificates, that the kernel accepts them after serialization, and
+//! that it rejects tampered ones.
 
 use confirm::outline::outlines;
 use confirm::search::search;
@@ -29,7 +30,7 @@ fn unconfirmed(report: &Report) -> Vec<&str> {
     report.theorems.iter().filter(|it| it.outcome.is_err()).map(|it| it.name.as_str()).collect()
 }
 
-/// The theorems that a certificate leaves open, or why it is rejected.
+/// The theorems that a certificate does not confirm, or why it is rejected.
 fn replay(front: &Front, certificate: &Certificate) -> Result<Vec<String>, String> {
     let report = check(&confirm::source(front), certificate, &InProcess).map_err(|error| error.message)?;
     Ok(unconfirmed(&report).into_iter().map(str::to_owned).collect())

@@ -1,8 +1,9 @@
 //! Cross-checks the prover's results by evaluating proved claims in states and steps of small finite
-//! instances.
+//! instances. A claim is a formula before it is split into obligations, such as "this action preserves this
+//! conjunct".
 //!
-//! Invariant: every reported failure is real. The strict evaluator finds the hypotheses true, the step a
-//! valid one, and the goal false.
+//! Invariant: every reported failure is real. The evaluator, which never guesses an undefined value, finds
+//! the hypotheses true, the step a valid one, and the goal false.
 #![allow(clippy::wildcard_enum_match_arm, reason = "the other sorts share one case")]
 
 use std::collections::BTreeMap;

@@ -1,7 +1,7 @@
 //! Random meaning-preserving edits of a spec, like those of routine maintenance.
 //!
-//! Invariants: the columns of junction lists are preserved, so lists parse as before; the same text, kind and
-//! number give the same edit.
+//! Invariants: the columns of bulleted `/\` and `\/` lists are preserved, so lists parse as before; the same
+//! text, kind and number give the same edit.
 
 use std::collections::BTreeSet;
 

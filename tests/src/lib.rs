@@ -50,7 +50,8 @@ pub struct Setup<'a> {
     pub search: Option<Duration>,
     /// Whether queries that hit the resource limit are retried with other solver settings.
     pub may_retry: bool,
-    /// Whether Houdini and written proofs are tried.
+    /// Whether strategies that decompose the module again are tried: Houdini (invariant inference) and
+    /// written proofs.
     pub may_redecompose: bool,
     /// The cache of solver results, if any.
     pub cache: Option<&'a Cache>,

@@ -1,9 +1,9 @@
 //! `cargo xtask bench`: measures the time and memory of proving six specs, and prints a Markdown table.
 //!
-//! Each figure is the median of several runs of the release build. Resource units must be equal in all runs,
-//! since they do not depend on the machine. The warm figure is the wall time of a whole process that finds
-//! all solver results in the cache. Obligations and resource units are not printed: `tests/figures.rs` takes
-//! them from the baselines.
+//! Each figure is the median of several runs of the release build. Resource units, Z3's measure of work, must
+//! be equal in all runs, since they do not depend on the machine. The warm figure is the wall time of a whole
+//! process that finds all solver results in the cache. Obligations and resource units are not printed:
+//! `tests/figures.rs` takes them from the baselines.
 
 use std::path::Path;
 use std::process::Command;
@@ -13,7 +13,7 @@ use serde_json::Value;
 
 use crate::{Problem, build_release, run_for_json};
 
-/// How often each spec is proved.
+/// The number of runs for each spec.
 const N_RUNS: usize = 5;
 /// The specs, by file name.
 const SPECS: [&str; 6] =

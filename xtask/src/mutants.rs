@@ -14,7 +14,7 @@ pub(crate) fn mutants(root: &Path, shard: Option<&str>) -> Result<(), Problem> {
         return Err("cargo-mutants is missing: `cargo install cargo-mutants --locked`".to_owned());
     }
     if let Some(shard) = shard.filter(|shard| !is_shard(shard)) {
-        return Err(format!("`{shard}` is no part: `0/50` is the first of 50, `49/50` the last"));
+        return Err(format!("`{shard}` is not a shard: `0/50` is the first of 50, `49/50` the last"));
     }
     let target = std::env::var_os("CARGO_TARGET_DIR").map_or_else(|| root.join("target"), Into::into);
     let output = target.join("mutation");

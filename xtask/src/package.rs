@@ -78,12 +78,13 @@ fn resolved_z3(libraries: &str) -> Option<PathBuf> {
 
 /// Cargo's target folder, derived from the path of this executable.
 fn target() -> Result<PathBuf, Problem> {
-    let executable = std::env::current_exe().map_err(|error| format!("this program has no path: {error}"))?;
+    let executable =
+        std::env::current_exe().map_err(|error| format!("cannot find the path of this program: {error}"))?;
     executable
         .ancestors()
         .nth(2)
         .map(Path::to_owned)
-        .ok_or_else(|| format!("`{}` is in no folder", executable.display()))
+        .ok_or_else(|| format!("`{}` has no parent folder", executable.display()))
 }
 
 fn python(arguments: &[&Path]) -> Result<(), Problem> {

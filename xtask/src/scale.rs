@@ -4,7 +4,7 @@
 //! those of the whole process, and memory is its peak.
 
 #[path = "../../tests/src/scale.rs"]
-#[expect(unreachable_pub, reason = "the library of the tests has it, too")]
+#[expect(unreachable_pub, reason = "this module is shared with the test library")]
 mod module;
 
 use std::path::Path;
@@ -53,7 +53,9 @@ pub(crate) fn scale(root: &Path, wanted: &[&str]) -> Result<(), Problem> {
 pub(crate) fn generate(sizes: &[&str]) -> Result<(), Problem> {
     let numbers: Vec<usize> = sizes.iter().map(|word| number(word)).collect::<Result<_, _>>()?;
     let [actions, conjuncts, rest @ ..] = numbers.as_slice() else {
-        return Err("say how many actions and conjuncts, and how many theorems and lemmas if any".to_owned());
+        return Err(
+            "expected the numbers of actions and conjuncts, and optionally of theorems and lemmas".to_owned()
+        );
     };
     let more = |position: usize, default: usize| rest.get(position).copied().unwrap_or(default);
     let size = Size { theorems: more(0, 1), lemmas: more(1, 0), ..Size::of(*actions, *conjuncts) };
@@ -66,7 +68,7 @@ fn rule(column: usize) -> &'static str {
 }
 
 fn number(word: &str) -> Result<usize, Problem> {
-    word.parse().map_err(|_| format!("`{word}` is no number"))
+    word.parse().map_err(|_| format!("`{word}` is not a number"))
 }
 
 /// The sizes of the modules, with their titles in the table.

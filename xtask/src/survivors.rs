@@ -1,4 +1,5 @@
-//! `cargo xtask survivors`: checks that `docs/mutants.md` lists exactly the surviving mutants of the specs.
+//! `cargo xtask survivors`: checks that `docs/mutants.md` lists exactly the surviving mutants of the specs:
+//! the small changes after which all theorems are still proved.
 
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -6,7 +7,7 @@ use std::process::Command;
 
 use crate::{Problem, build_release, print_message};
 
-/// The page.
+/// The page that lists the survivors.
 const PAGE: &str = "docs/mutants.md";
 
 /// Builds the release program, runs the mutants of each spec on the page, and compares the results with the

@@ -1,4 +1,4 @@
-//! The arguments for the kernel: those of `prove`, and those of `confirm`.
+//! The arguments for the kernel, the independent proof checker: those of `prove`, and those of `confirm`.
 
 use std::path::PathBuf;
 

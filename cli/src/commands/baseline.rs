@@ -1,5 +1,5 @@
-//! `paxprove baseline`: records how modules are proved and their costs, and compares later runs with the
-//! record.
+//! `paxprove baseline`: records in a file how each obligation is proved and at what solver cost, and compares
+//! later runs with that file to detect regressions.
 
 use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};

@@ -27,7 +27,8 @@ use crate::progress::ProgressWatcher;
 use crate::prover::session;
 use crate::supervisor::Supervisor;
 
-/// Proves each file with Z3, rechecks the decomposition, and sends all these queries to cvc5.
+/// Proves each file with Z3, and sends cvc5 both Z3's queries and the formulas that were proved without a
+/// solver.
 pub fn run(args: &Certify, style: Style, user: &Supervisor) -> Result<Output> {
     let cvc5 = Cvc5::new(find_cvc5(args.cvc5.clone()), Duration::from_secs(args.timeout.into()));
     let version = version(&cvc5)?;

@@ -1,4 +1,5 @@
-//! `paxprove confirm` checks a saved certificate; `paxprove prove --kernel` finds one for a proof and checks
+//! The commands that run the kernel, a small independent proof checker. `paxprove confirm` checks a saved
+//! certificate (a proof script for the kernel); `paxprove prove --kernel` builds one from a run and checks
 //! it.
 
 use std::fmt::Write as _;

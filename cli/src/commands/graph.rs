@@ -1,4 +1,5 @@
-//! `paxprove graph`: proves modules and draws their dependency graphs or action-conjunct matrices.
+//! `paxprove graph`: proves modules and draws the dependencies between their theorems or invariant conjuncts,
+//! or a matrix with the result for each pair of action and conjunct.
 
 use std::io::{self, Write as _};
 

@@ -1,4 +1,5 @@
-//! `paxprove merge`: combines the shards of a proof that ran on several machines.
+//! `paxprove merge`: combines the results of `prove --shard`, which splits the obligations of a proof among
+//! several machines.
 
 use std::fmt::Write as _;
 use std::io::{self, Write as _};

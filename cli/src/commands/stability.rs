@@ -21,10 +21,11 @@ use crate::progress::ProgressWatcher;
 use crate::prover::session;
 use crate::supervisor::Supervisor;
 
-/// The number of stable conditions listed after the unstable ones.
+/// The number of stable verification conditions listed after the unstable ones.
 const N_STABLE: usize = 5;
 
-/// Proves each file, then solves each proved condition again with different seeds and shuffles.
+/// Proves each file, then solves each proved verification condition again, with other solver seeds and with
+/// shuffled names and hypotheses.
 pub fn run(args: &Args, style: Style, user: &Supervisor) -> Result<Output> {
     let selection = Selection::new(&args.solving.only).context("invalid glob in `--only`")?;
     let session = session(user, args.solving.options(), None)?;

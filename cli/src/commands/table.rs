@@ -114,7 +114,8 @@ fn measured_column(run: &Run, proof: &Proof, decomposition: &Decomposition) -> V
     figures
 }
 
-/// How many proofs use the continuity lemma that these obligations prove.
+/// The number of proofs that use the continuity lemma (that a step keeps a predicate true) which these
+/// obligations prove.
 fn uses_of(lemma: &[ObligationIdx], proof: &Proof, decomposition: &Decomposition) -> usize {
     let sources: Vec<Source> = lemma.iter().copied().map(Source::Obligation).collect();
     let uses = |(idx, attempt): &(&ObligationIdx, &Attempt)| match &attempt.finding {

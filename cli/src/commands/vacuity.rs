@@ -1,4 +1,5 @@
-//! `paxprove vacuity`: proves modules and checks whether their proofs are vacuous.
+//! `paxprove vacuity`: proves modules and checks whether their theorems hold for trivial reasons, such as
+//! contradictory assumptions or actions that are never enabled.
 
 use anyhow::{Context, Result};
 use engine::attempt::Solving;

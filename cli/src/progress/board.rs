@@ -1,4 +1,5 @@
-//! The status of a run: its waiting, running and finished verification conditions, and the slowest one.
+//! The status of a run: its waiting, running and finished verification conditions (solver queries), and the
+//! slowest one.
 //!
 //! Invariant: the caller supplies the current time, so the output is deterministic.
 

@@ -1,4 +1,5 @@
-//! Splits an action into branches: the action is equivalent to their disjunction.
+//! Splits an action into branches, which are the disjuncts of its disjunctive normal form, with their
+//! existential variables. The action is equivalent to the disjunction of its branches.
 
 use indexmap::IndexMap;
 use lang::typed::Time;
@@ -7,7 +8,7 @@ use crate::binding::{open_fresh, substitute};
 use crate::logic::member;
 use crate::term::{Level, Op, Term};
 
-/// A conjunct stays whole if splitting it would give its conjunction more branches than this.
+/// A conjunct is not split if that would give the enclosing conjunction more branches than this.
 const MAX_PRODUCT: usize = 32;
 
 /// `\E variables : conjuncts`, with fresh constants for the variables.
@@ -18,7 +19,7 @@ pub(crate) struct Branch {
     pub(crate) conjuncts: Vec<Term>,
 }
 
-/// The branches of an action. Existential quantifiers below the level `opened` stay as they are.
+/// The branches of an action. An existential formula is split only if its TLA+ level is at least `opened`.
 pub(crate) fn branches(action: &Term, opened: Level) -> Vec<Branch> {
     let whole = |conjunct: &Term| vec![Branch { conjuncts: vec![conjunct.clone()], ..Branch::default() }];
     let is_unnamed = |branch: &Branch| branch.name.is_empty() || branch.name.starts_with('.');
@@ -67,6 +68,7 @@ pub(crate) fn branches(action: &Term, opened: Level) -> Vec<Branch> {
     all
 }
 
+/// The conjunction of two branches. `keeps_name` appends the name of `right` to that of `left`.
 fn conjoin(left: &Branch, right: &Branch, keeps_name: bool) -> Branch {
     let separator = if right.name.is_empty() || right.name.starts_with('.') { "" } else { "." };
     Branch {

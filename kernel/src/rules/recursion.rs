@@ -1,4 +1,5 @@
-//! Induction and recursion on a measure with values in `Nat`.
+//! The rules for well-founded induction and for recursive definitions. Both use a measure: an expression
+//! whose value is a natural number that decreases.
 
 use indexmap::IndexMap;
 
@@ -14,10 +15,11 @@ use crate::term::{Level, Op, Term};
 /// Translates the measure in a scope of variables.
 type Measure<'a> = &'a mut dyn FnMut(&[Term]) -> Result<Term>;
 
-/// A statement that implies `theorem`: its body, assuming the theorem for all values of smaller measure.
+/// Well-founded induction. Returns a statement that implies `theorem`: its body, assuming the theorem for all
+/// values of smaller measure.
 ///
-/// A counterexample whose measure is natural leads to one with the least measure, for which the hypothesis is
-/// true. For any other counterexample the hypothesis is vacuous. So any measure is sound.
+/// A counterexample whose measure is in `Nat` leads to one with the least measure, for which the induction
+/// hypothesis is true. For any other counterexample the hypothesis is vacuous. So any measure is sound.
 pub(crate) fn well_founded(name: &str, theorem: &Term, measure: Measure<'_>) -> Result<Statement> {
     if theorem.level == Level::Temporal {
         return Err("induction on a measure does not apply to a temporal formula".to_owned());
@@ -43,13 +45,13 @@ pub(crate) fn well_founded(name: &str, theorem: &Term, measure: Measure<'_>) -> 
     Statement::new(name, &implies(&unary(Op::Label("hypothesis".into()), &hypothesis), claim))
 }
 
-/// For a recursive definition `call == body` with these parameters: a statement to prove, and the equation
-/// that follows.
+/// For a recursive definition `call == body` with these parameters: a statement of termination to prove, and
+/// the defining equation that follows from it.
 ///
 /// The statement says that the body depends only on recursive calls of smaller measure: it has the same value
 /// for any two operators that agree on those. The equation then has a unique solution wherever the measure is
-/// natural. A recursive function `f[x \in S] == e` is the same with `x` as the only parameter, provided the
-/// measure is natural on all of `S`.
+/// in `Nat`. A recursive function `f[x \in S] == e` is the same with `x` as the only parameter, provided the
+/// measure is in `Nat` on all of `S`.
 pub(crate) fn recursion(
     call: &Term,
     params: &[Term],
@@ -89,13 +91,14 @@ pub(crate) fn recursion(
         (implies(&premises, agrees(body)), is_natural(&measure))
     };
     if termination.level.max(guard.level) > Level::State {
-        return Err("a measure is an action".to_owned());
+        return Err("the measure mentions the next state".to_owned());
     }
     let equation = forall(params, triggered(call, implies(&guard, equal(call, body))));
     Ok([Statement::new("termination", &termination)?, Statement::new(name_of(call), &equation)?])
 }
 
-/// `claim` for all values of the variables whose measure is smaller than that of the variables themselves.
+/// The induction hypothesis: `claim` for all values of the variables whose measure is less than the current
+/// one.
 fn for_smaller(variables: &[Term], measure: &Term, claim: &Term) -> Term {
     let others: Vec<Term> = variables.iter().map(|variable| Term::fresh(name_of(variable))).collect();
     let renaming = variables.iter().cloned().zip(others.iter().cloned()).collect();

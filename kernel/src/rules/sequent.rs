@@ -1,4 +1,5 @@
-//! Turns "these facts and this action imply these conclusions" into one goal for each branch and conclusion.
+//! Splits a sequent, "these facts and this action imply these conclusions", into goals: one for each branch
+//! (disjunct) of the action and each conclusion.
 
 use std::rc::Rc;
 
@@ -12,12 +13,12 @@ use crate::binding::{prime, substitute};
 use crate::logic::{and, apply, binary, binder, implies, triggered};
 use crate::term::{Level, Op, Term};
 
-/// A claim about one state or one step.
+/// An implication about one state or one step.
 pub(super) struct Sequent<'a> {
     /// The first component of the names of its goals.
     pub(super) name: &'a str,
     pub(super) facts: Vec<Part>,
-    /// A further fact, which is split into branches.
+    /// A further premise, which is split into branches: an action, an initial predicate, or `TRUE`.
     pub(super) action: Term,
     /// [`Time::Next`] for a step, and [`Time::Now`] for one state.
     pub(super) time: Time,
@@ -77,8 +78,8 @@ impl Sequent<'_> {
         goals
     }
 
-    /// The hypotheses for the conclusion at `position`. A lemma loses those of its premises that are
-    /// hypotheses.
+    /// The hypotheses for the conclusion at `position`. A lemma is added as an implication from those of its
+    /// premises that are not already hypotheses.
     fn context(&self, position: usize, lemmas: &[Statement]) -> Vec<Hypothesis> {
         let fact = |part: &Part| Hypothesis {
             name: part.name.clone(),
@@ -107,9 +108,9 @@ impl Sequent<'_> {
     }
 }
 
-/// Tautologies for each function that the facts construct from the state, such as a refinement mapping. An
-/// application of it after the step then produces the application before the step as a term for triggers, and
-/// conversely.
+/// Tautologies that help quantifier instantiation. For each function `f` that the facts construct from the
+/// state, such as a refinement mapping, they make the solver create the term `f'[x]` when it sees `f[x]`, and
+/// conversely, so that triggers match in both states.
 fn function_links(facts: &[Part]) -> Vec<Term> {
     let all = and(facts.iter().map(|part| part.formula.clone())).subterms();
     let functions =

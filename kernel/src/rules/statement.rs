@@ -1,4 +1,5 @@
-//! The normal form of a theorem: premises imply conclusions, and each of these is `P`, `[]P` or `[][A]_v`.
+//! The normal form of a theorem: a conjunction of premises implies a conjunction of conclusions, each of the
+//! form `P`, `[]P` or `[][A]_v`.
 
 use crate::Result;
 use crate::binding::{bind, open, open_fresh, prime};
@@ -6,7 +7,7 @@ use crate::logic::{binary, member, or};
 use crate::smt::instances;
 use crate::term::{Level, Op, Term};
 
-/// A goal with more cases stays whole.
+/// A goal is not split if that would give more cases than this.
 const MAX_CASES: usize = 8;
 
 /// A conjunct of the premises or of the conclusions.
@@ -14,7 +15,8 @@ const MAX_CASES: usize = 8;
 pub(crate) struct Part {
     /// The innermost definition around it, and its position there: `Inv.2`.
     pub(crate) name: String,
-    /// Whether it stands under `[]`. An action there is true of every stuttering step.
+    /// Whether it is the operand of `[]`. If so and it is an action, it has the form `[A]_v`, so it allows
+    /// stuttering.
     pub(crate) is_always: bool,
     /// A formula without temporal operators.
     pub(crate) formula: Term,
@@ -54,7 +56,7 @@ impl Statement {
         let mut conclusions = Splitter::default();
         conclusions.split(name, &rest)?;
         if conclusions.has_liveness {
-            return Err("liveness and fairness have no rule".to_owned());
+            return Err("the kernel has no rule for liveness or fairness".to_owned());
         }
         let mut all = premises.parts.iter().chain(&conclusions.parts);
         if is_temporal && all.any(|part| !part.is_always && part.formula.level == Level::Action) {
@@ -70,7 +72,7 @@ impl Statement {
         })
     }
 
-    /// The highest level of its parts.
+    /// The highest TLA+ level of its premises and conclusions.
     pub(crate) fn level(&self) -> Level {
         self.premises
             .iter()
@@ -80,7 +82,7 @@ impl Statement {
             .unwrap_or(Level::Constant)
     }
 
-    /// A statement about one state, for the next state.
+    /// Primes a statement about one state.
     pub(crate) fn primed(&self) -> Self {
         let all = |parts: &[Part]| parts.iter().map(Part::primed).collect();
         let (premises, conclusions) = (all(&self.premises), all(&self.conclusions));
@@ -102,15 +104,15 @@ impl Part {
     }
 }
 
-/// The conjuncts of a formula without liveness.
+/// Splits a formula into conjuncts, dropping fairness and liveness.
 pub(crate) fn conjuncts(name: &str, formula: &Term) -> Result<Vec<Part>> {
     let mut splitter = Splitter::default();
     splitter.split(name, formula)?;
     Ok(splitter.parts)
 }
 
-/// Formulas whose conjunction is equivalent to a goal: its conjuncts, with one case for each part of a union
-/// that it quantifies over.
+/// Splits a goal into formulas whose conjunction is equivalent to it: its conjuncts, with `\A x \in S \cup T`
+/// split into one case for `S` and one for `T`.
 pub(crate) fn cases(goal: &Term) -> Vec<Term> {
     let mut splitter = Splitter { splits_bounds: true, ..Splitter::default() };
     let is_split =
@@ -118,8 +120,10 @@ pub(crate) fn cases(goal: &Term) -> Vec<Term> {
     if is_split { splitter.parts.into_iter().map(|part| part.formula).collect() } else { vec![goal.clone()] }
 }
 
+/// Collects the conjuncts of formulas.
 #[derive(Default)]
 struct Splitter {
+    /// Whether a quantifier over a constructed set, such as a union, is split too.
     splits_bounds: bool,
     parts: Vec<Part>,
     has_liveness: bool,
@@ -156,15 +160,15 @@ impl Splitter {
                 self.wrap(first, unless, |part| or([unless.clone(), part.clone()]))?;
             }
             _ if formula.level == Level::Temporal => {
-                return Err("this temporal formula has no rule".to_owned());
+                return Err("the kernel has no rule for this temporal formula".to_owned());
             }
             _ => self.parts.push(Part { name: name.to_owned(), is_always: false, formula: formula.clone() }),
         }
         Ok(())
     }
 
-    /// Puts the parts from `first` on under a bound or condition. This commutes with `[]` only if it is
-    /// constant.
+    /// Wraps the parts from index `first` on in a quantifier or an implication, whose domain or premise is
+    /// `condition`. That commutes with `[]` only if `condition` is constant.
     fn wrap(&mut self, first: usize, condition: &Term, wrap: impl Fn(&Term) -> Term) -> Result<()> {
         let is_under_always = self.parts[first..].iter().any(|part| part.is_always);
         if condition.level == Level::Temporal || (is_under_always && condition.level > Level::Constant) {

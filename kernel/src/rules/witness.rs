@@ -1,4 +1,5 @@
-//! Strengthens a goal `[A]_v` to one branch of `A`, with values for its existential variables.
+//! Applies a certificate's hint for a refinement step: strengthens the goal `[A]_v` to "this disjunct of `A`
+//! holds, with these witnesses for its existential variables, or `v` is unchanged".
 
 use indexmap::IndexMap;
 
@@ -18,7 +19,7 @@ pub(crate) fn with_witness(
     witness: &Witness,
     formula: &mut dyn FnMut(&str, &[Term]) -> Result<Term>,
 ) -> Result<Term> {
-    let mut action = goal.claim.clone().ok_or("the goal is no step of a refinement")?;
+    let mut action = goal.claim.clone().ok_or("the goal is not a step of a refinement")?;
     let (mut scope, mut bounds) = (goal.variables.clone(), Vec::new());
     while action.op == Op::Forall {
         let (variable, body) = open_fresh(&action.args[1]);

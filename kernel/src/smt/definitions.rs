@@ -1,4 +1,5 @@
-//! The meaning of the constructors of TLA+: each rule here is the definition of one operator.
+//! The definitions of the TLA+ constructors of sets, functions and records, and of `CHOOSE`, as rewrite rules
+//! and as axioms for the SMT encoding.
 
 use std::rc::Rc;
 
@@ -9,11 +10,12 @@ use crate::logic::{
 };
 use crate::term::{Op, SetOp, Symbol, Term};
 
-/// The longest literal range that a quantifier enumerates.
+/// A quantifier over a literal range `a..b` of at most this many numbers is expanded to a conjunction.
 const MAX_ENUMERATED: i128 = 8;
 
-/// A formula equivalent to `x \in set`, if the set is constructed. `is_positive` selects the form that suits
-/// a hypothesis or a goal. The encoder handles `Nat`, `Int` and `STRING`.
+/// Expands `x \in set` by the definition of the set's constructor; `None` if it has none. `is_positive`
+/// selects between equivalent forms, for a hypothesis or for a goal. The encoder handles `Nat`, `Int` and
+/// `STRING`.
 pub(super) fn membership(x: &Term, set: &Term, is_positive: bool) -> Option<Term> {
     let args = &set.args;
     let kind = match &set.op {
@@ -64,7 +66,8 @@ pub(super) fn membership(x: &Term, set: &Term, is_positive: bool) -> Option<Term
     })
 }
 
-/// A formula equivalent to `\A x \in set : body(x)` with quantifiers over the operands of the set.
+/// Expands `\A x \in set : body(x)` by the definition of the set's constructor; `None` if no rule applies.
+/// For example, a quantifier over `S \cup T` becomes one over `S` and one over `T`.
 pub(crate) fn instances(set: &Term, body: &dyn Fn(&Term) -> Term) -> Option<Term> {
     let args = &set.args;
     let over = |set: &Term| binder(Op::Forall, set, body);
@@ -90,8 +93,8 @@ pub(crate) fn instances(set: &Term, body: &dyn Fn(&Term) -> Term) -> Option<Term
     })
 }
 
-/// The axiom for a value or predicate that the encoding names by a symbol: its definition, for all values of
-/// the quantified variables in it.
+/// The defining axiom of a value or predicate that the encoding replaces with an uninterpreted symbol, for
+/// all values of the quantified variables in it.
 pub(super) fn axiom(term: &Term) -> Term {
     let named = &Term::new(Op::Opaque, vec![term.clone()]);
     let args = &term.args;
@@ -160,19 +163,21 @@ fn close(term: &Term, formula: Term) -> Term {
     forall(&variables.collect::<Vec<_>>(), formula)
 }
 
-/// The definition of a folded predicate, which is given without arguments.
+/// The defining axiom of an unexpanded predicate, which is given as an [`Op::Call`] without arguments.
 fn predicate_axiom(predicate: &Term) -> Term {
     let (params, body) = open_all(&predicate.args[0], |binder, _| Term::fresh(name_of(binder)));
     let call = Term::new(predicate.op.clone(), [&predicate.args[..], &params].concat());
     let directions = [implies(&call, body.clone()), implies(&body, call.clone())];
     let definition = and(directions.map(|direction| forall(&params, triggered(&call, direction))));
-    // Where equations in the body fix parameters, a second copy of one direction derives calls from the body.
+    // If the body equates a parameter with a term, repeat `body => call` without the trigger on the call, so
+    // that the solver can derive calls that do not yet occur in the query.
     let fixes = |term: &Term| term.op == Op::Equal && term.args.iter().any(|side| params.contains(side));
     let is_derived = body.op == Op::Exists && body.subterms().iter().any(fixes);
     and([definition].into_iter().chain(is_derived.then(|| forall(&params, implies(&body, call)))))
 }
 
-/// Opens the binders of a predicate with the values that `value` gives for each binder and its position.
+/// Instantiates the nested binders of a predicate with the values that `value` gives for each binder and its
+/// position. Returns those values and the body.
 pub(super) fn open_all(predicate: &Term, value: impl Fn(&Term, usize) -> Term) -> (Vec<Term>, Term) {
     let (mut values, mut body) = (Vec::new(), predicate.clone());
     while matches!(body.op, Op::Bind(_)) {
@@ -190,8 +195,8 @@ fn is_outside_a_set(choice: &Term) -> bool {
         && matches!(&body.args[0].args[..], [x, set] if body.args[0].op == Op::In && x.op == Op::Bound(0) && set.n_loose == 0)
 }
 
-/// Whether the set's elements are drawn from all subsets, functions or numbers, which no trigger should
-/// enumerate.
+/// Whether the set is `SUBSET S`, `[S -> T]`, `Seq(S)`, `Nat` or `Int`, or is derived from one. Such sets are
+/// too large for an axiom to enumerate their elements.
 fn is_power(set: &Term) -> bool {
     match &set.op {
         Op::Set(SetOp::Filter | SetOp::Image | SetOp::Difference | SetOp::Intersection) => {

@@ -1,7 +1,7 @@
 //! Encodes terms as first-order formulas.
 //!
 //! Membership in a constructed set and quantifiers over one are rewritten by [`super::definitions`]. A
-//! constructor that remains becomes a symbol, with its definition as an axiom.
+//! constructor that remains becomes an uninterpreted symbol, with its definition as an axiom.
 
 use std::rc::Rc;
 
@@ -17,7 +17,7 @@ use crate::term::{Op, SetOp, Symbol, Term};
 /// The limit on the size of one encoded formula.
 const MAX_NODES: usize = 400_000;
 
-/// An encoded formula, with the terms whose symbols need an axiom.
+/// An encoded formula, with the terms that it replaces with symbols and that therefore need defining axioms.
 #[derive(Debug)]
 pub(crate) struct Encoded {
     pub(crate) formula: Smt,
@@ -27,11 +27,11 @@ pub(crate) struct Encoded {
 /// Encodes formulas, and caches the results.
 #[derive(Default)]
 pub(crate) struct Encoder {
-    /// Whether folded predicates are unfolded.
+    /// Whether an [`Op::Call`] is expanded, rather than encoded as a predicate symbol.
     unfolds: bool,
     formulas: IndexMap<(Term, bool), Result<Rc<Encoded>>>,
     axioms: IndexMap<Term, Term>,
-    /// The symbol of each folded predicate. Predicates whose bodies have the same encoding share one.
+    /// The symbol of each unexpanded predicate. Predicates whose bodies have the same encoding share one.
     predicates: IndexMap<Term, Term>,
     by_body: IndexMap<(Op, usize, Smt), Term>,
 }
@@ -69,7 +69,7 @@ impl Encoder {
         self.axioms.entry(named.clone()).or_insert_with(|| axiom(named)).clone()
     }
 
-    /// The symbol for a call without its arguments.
+    /// The predicate symbol for an [`Op::Call`], which is given without arguments.
     fn predicate(&mut self, call: &Term) -> Result<Term> {
         if !self.predicates.contains_key(call) {
             if call.subterms().iter().any(|it| matches!(it.op, Op::Symbol(Symbol::Level(_), _))) {
@@ -128,7 +128,7 @@ impl Walk<'_> {
                 (None, _) => Smt::builtin("mem", self.values(args)?),
             },
             Op::Less | Op::LessEqual => {
-                // On other values than integers the order is an uninterpreted relation.
+                // On values other than integers, the order is an uninterpreted relation.
                 let mut guards = Vec::new();
                 let numbers = [self.number(&args[0], &mut guards)?, self.number(&args[1], &mut guards)?];
                 let order = Smt::builtin(if term.op == Op::Less { "<" } else { "<=" }, numbers);
@@ -166,8 +166,8 @@ impl Walk<'_> {
         })
     }
 
-    /// `part \subseteq whole`, or its negation. `isset` is true, and serves as a trigger for quantifiers over
-    /// sets.
+    /// `part \subseteq whole`, or its negation. The predicate `isset` is always true; it only provides a term
+    /// for the triggers of quantifiers over sets.
     fn subset(&mut self, part: &Term, whole: &Term, is_positive: bool) -> Result<Smt> {
         let mut conjuncts = Vec::new();
         if !matches!(part.op, Op::Set(_)) {
@@ -245,7 +245,8 @@ impl Walk<'_> {
                 return self.symbol(term);
             }
             Op::If | Op::Choose | Op::Function | Op::Set(SetOp::Filter | SetOp::Image) => {
-                // Terms of the same shape share a symbol, so equal parts give equal values by congruence.
+                // Terms that differ only in their closed subterms share a function symbol, which takes those
+                // as arguments. Equal subterms then give equal values by congruence.
                 let mut parts = Vec::new();
                 let shape = self.shape(term, &mut parts)?;
                 self.named.insert(term.clone());
@@ -277,7 +278,8 @@ impl Walk<'_> {
         Ok(Smt::Symbol(Term::leaf(term.op.clone()), self.values(&term.args)?.into()))
     }
 
-    /// The term with a hole for each largest closed value inside it. The values are appended to `parts`.
+    /// Abstracts a term: replaces each maximal closed value inside it with a placeholder, and appends its
+    /// encoding to `parts`.
     fn shape(&mut self, term: &Term, parts: &mut Vec<Smt>) -> Result<Term> {
         self.count()?;
         let mut args = Vec::new();

@@ -1,8 +1,8 @@
-//! Prints a query as SMT-LIB text: the prelude, the axioms of the symbols in use, the hypotheses and the
-//! negated goal.
+//! Prints a query as SMT-LIB text: the common axioms of `prelude.smt2`, the axioms of the symbols in use, the
+//! hypotheses and the negated goal.
 //!
-//! Symbols are numbered in order of appearance, so no text of the user reaches the solver, and a query does
-//! not depend on earlier queries.
+//! Symbols are numbered in order of appearance, so no name from the user's source reaches the solver, and a
+//! query does not depend on earlier queries.
 
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
@@ -22,10 +22,11 @@ const SUCCESSORS: &str =
     "(define-fun exists_int ((n Int)) Bool (and (isint (ofint n)) (= (toint (ofint n)) n)))
 (assert (exists_int 0))
 (assert (forall ((x U)) (! (exists_int (+ (toint x) 1)) :pattern ((isint x)) :weight 10)))\n";
-/// The instantiation cost of a quantifier whose instances introduce a witness; that of others is 1.
+/// The weight (instantiation cost) of a quantifier whose body is existential, so that each instance creates a
+/// Skolem term. Other quantifiers have weight 1.
 const WITNESS_WEIGHT: u32 = 3;
-/// The cost of a quantifier in the goal or an axiom whose witnesses match its own trigger. In a hypothesis, a
-/// guard usually ends such a chain.
+/// The weight of a quantifier, in the goal or in an axiom, whose Skolem terms match its own trigger and so
+/// form a matching loop. In a hypothesis, a guard usually ends such a loop.
 const LOOP_WEIGHT: u32 = 12;
 /// The limit on the axioms of one query.
 const MAX_AXIOMS: usize = 20_000;
@@ -99,8 +100,8 @@ fn declarations(symbols: &IndexSet<(Term, usize)>) -> String {
             Op::Str(_) => writeln!(text, "(assert (and (isstr s{id}) (= (strid s{id}) {id})))"),
             _ => Ok(()),
         };
-        // Versions of one predicate, such as before and after a step, each make the others visible to
-        // triggers.
+        // A predicate has different symbols before and after a step. Make an application of one create the
+        // same application of the others, so that their triggers match too.
         let versions =
             symbols.iter().take(id).enumerate().filter(|(_, (it, n))| it.op == symbol.op && n == arity);
         for (other, _) in versions.filter(|_| matches!(symbol.op, Op::Call(_))) {
@@ -161,7 +162,7 @@ impl Printer {
         let triggers = if let Smt::Builtin(TRIGGER, parts) = body {
             vec![parts[1..].iter().collect()]
         } else {
-            // An inner quantifier joins this one if that eliminates a variable, or provides the only good
+            // Merge an inner quantifier into this one if that eliminates a variable or provides the only good
             // trigger.
             let wider = Smt::prenex(variables, body);
             let simpler = Smt::one_point(variables, variables, body)
@@ -184,7 +185,8 @@ impl Printer {
         } else {
             1
         };
-        // The solver ignores the terms under a quantifier, even those that do not depend on its variables.
+        // Triggers do not match terms under a quantifier, even those that do not depend on its variables. So
+        // mention these outside it, as arguments of the dummy predicate `seen`.
         let mut independent = IndexSet::new();
         collect_independent(body, &variables.iter().copied().collect(), &mut independent);
         self.text += "(and";
@@ -221,6 +223,7 @@ fn collect_independent<'a>(smt: &'a Smt, bound: &BTreeSet<u32>, found: &mut Inde
     }
 }
 
+/// Whether a formula has an existential quantifier outside all universal ones.
 fn has_witness(formula: &Smt) -> bool {
     match formula {
         Smt::Exists(..) => true,

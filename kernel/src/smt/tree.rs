@@ -1,4 +1,5 @@
-//! First-order formulas in negation normal form, and the equivalences that simplify them.
+//! The syntax tree of SMT queries: first-order formulas in negation normal form, with the equivalences that
+//! simplify them.
 
 use std::collections::BTreeSet;
 use std::rc::Rc;
@@ -11,7 +12,7 @@ pub(crate) enum Smt {
     /// A variable of sort `U`, named by the nesting depth of its quantifier.
     Var(u32),
     Number(i128),
-    /// An operator of SMT-LIB or of the prelude.
+    /// An operator of SMT-LIB or of `prelude.smt2`.
     Builtin(&'static str, Rc<[Smt]>),
     /// An uninterpreted symbol with arguments of sort `U`. The term identifies it and says whether it is a
     /// predicate.
@@ -20,7 +21,7 @@ pub(crate) enum Smt {
     Exists(Vec<u32>, Rc<Smt>),
 }
 
-/// The pseudo-operator for a formula with its trigger.
+/// The pseudo-operator that annotates a formula, its first operand, with a trigger (instantiation pattern).
 pub(crate) const TRIGGER: &str = "trigger";
 
 impl Smt {
@@ -114,7 +115,7 @@ impl Smt {
         })
     }
 
-    /// `\A x : A \/ \A y : B` as `\A x, y : A \/ B`, for the last universal disjunct.
+    /// Rewrites `\A x : A \/ \A y : B` to `\A x, y : A \/ B`, for the last universal disjunct.
     pub(crate) fn prenex(variables: &[u32], body: &Self) -> Option<(Vec<u32>, Self)> {
         let mut disjuncts = body.operands("or").to_vec();
         let position = disjuncts.iter().rposition(|it| matches!(it, Self::Forall(..)))?;
@@ -127,7 +128,7 @@ impl Smt {
         Some(([variables, &inner].concat(), Self::junction(false, disjuncts)))
     }
 
-    /// The one-point rule: `\A x : x # t \/ P(x)` as `P(t)`, for one of the variables `eligible`.
+    /// The one-point rule: rewrites `\A x : x # t \/ P(x)` to `P(t)`, for one of the variables in `eligible`.
     pub(crate) fn one_point(variables: &[u32], eligible: &[u32], body: &Self) -> Option<(Vec<u32>, Self)> {
         let disjuncts = body.operands("or");
         disjuncts.iter().enumerate().find_map(|(position, disjunct)| {

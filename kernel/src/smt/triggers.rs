@@ -1,4 +1,5 @@
-//! Chooses the triggers of universal quantifiers. Triggers affect completeness, never soundness.
+//! Chooses triggers: the patterns for which the solver instantiates a universal quantifier (E-matching).
+//! Triggers affect completeness, never soundness.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -6,25 +7,28 @@ use super::tree::Smt;
 use crate::certificate::Triggers;
 use crate::term::{Op, SetOp, Symbol};
 
-/// The most multi-term triggers for one quantifier.
+/// The maximum number of multi-patterns (triggers of several terms) for one quantifier.
 const MAX_MULTIPATTERNS: usize = 4;
 
 /// How selective a term is as a trigger, best first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Rank {
-    /// A call, a function application, a `CHOOSE`, or membership in a set that is no declared constant.
+    /// A call, a function application, a `CHOOSE`, or membership in a set other than a declared constant.
     Selective,
     /// A premise that states membership in a declared constant.
     Typing,
-    /// Selective, but an instance would produce a larger term that matches it again.
+    /// Selective, but a matching loop: an instance would produce a larger term that matches it again.
     Looping,
-    /// A record field, a length, a domain, or a named expression.
+    /// A record field, a length, a domain, or a symbol for an `IF`, a function or a set comprehension.
     Projection,
-    /// Being an integer or a set, or any other membership in a declared constant.
+    /// A test for being an integer, a string or a set, or membership in a declared constant that is not a
+    /// premise.
     Marker,
+    /// A constructed value, such as a record or a union.
     Constructor,
 }
 
+/// A term that may be part of a trigger, with the quantified variables that it mentions.
 struct Candidate<'a> {
     term: &'a Smt,
     rank: Rank,
@@ -67,7 +71,8 @@ pub(super) fn select<'a>(variables: &[u32], body: &'a Smt, level: Triggers) -> V
             is_member && matches!(it.rank, Rank::Selective | Rank::Looping) && is_premise(it.term)
         };
         let bounds: Vec<usize> = (0..candidates.len()).filter(|at| is_bound(&candidates[*at])).collect();
-        // With one variable, a looping bound would instantiate the quantifier for each term that it produces.
+        // With one variable, a membership that loops would instantiate the quantifier for each term that it
+        // produces.
         starts.extend((bounds.len() > 1 || (bounds.len() == 1 && variables.len() > 1)).then_some(bounds));
     }
     if level == Triggers::Bounds
@@ -92,7 +97,7 @@ pub(super) fn is_covered(variables: &[u32], body: &Smt) -> bool {
     variables.iter().all(|x| candidates.iter().any(|it| it.rank <= Rank::Looping && it.variables.contains(x)))
 }
 
-/// Whether the trigger matches a term about a witness that an instance of the body introduces.
+/// Whether the trigger matches a term with an existential variable of the body, which makes a matching loop.
 pub(super) fn matches_own_witness(variables: &[u32], trigger: &Smt, body: &Smt) -> bool {
     let mut values = BTreeMap::new();
     let is_other = |value: &&Smt| matches!(value, Smt::Var(y) if variables.iter().all(|x| x < y));

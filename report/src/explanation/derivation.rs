@@ -1,4 +1,5 @@
-//! Turns the moves of a trail into readable derivation steps: a rule, with the formulas before and after.
+//! Turns a trail, the recorded sequence of transformations from a formula to an obligation, into readable
+//! derivation steps: a rule, with the formulas before and after.
 
 use std::collections::BTreeMap;
 

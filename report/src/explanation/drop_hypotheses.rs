@@ -95,8 +95,8 @@ pub fn retry_without_each_hypothesis(
     Ok(found.collect())
 }
 
-/// The obligation to send to the solver. If decomposition closed it, this is instead the conjunct, as
-/// written, of which it is a case.
+/// The obligation to send to the solver. If it was proved without the solver, this is instead the conjunct,
+/// as written, of which it is a case.
 fn obligation_to_query(
     decomposition: &Decomposition,
     obligation_idx: ObligationIdx,

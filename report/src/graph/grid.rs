@@ -1,4 +1,5 @@
-//! Draws the proof matrix of an invariant as SVG.
+//! Draws the proof matrix of an invariant as SVG: a row per conjunct, a column per action, and the result in
+//! each cell.
 
 use std::fmt::Write as _;
 

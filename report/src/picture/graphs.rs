@@ -1,8 +1,9 @@
 //! Dependency graphs derived from unsat cores: among the conjuncts of an invariant, and from theorems to the
 //! facts that they use.
 //!
-//! A core is sufficient but not necessarily minimal. Continuity lemmas get no nodes: their dependencies are
-//! attributed to the obligations that use them.
+//! A core is sufficient but not necessarily minimal. Continuity lemmas, which the prover generates to show
+//! that a step keeps a predicate true, get no nodes: their dependencies are attributed to the obligations
+//! that use them.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -66,7 +67,7 @@ pub struct Edge {
     pub to: usize,
     /// The number of obligations of `to` that the solver proved using `from`.
     pub by_solver: usize,
-    /// The number of obligations of `to` that decomposition closed using `from`.
+    /// The number of obligations of `to` that were proved without the solver using `from`.
     pub by_rewriting: usize,
 }
 
@@ -78,7 +79,7 @@ enum NodeKey {
     Conjunct(usize),
 }
 
-/// For each edge, the number of obligations proved by the solver and by decomposition.
+/// For each edge, the numbers of obligations proved with and without the solver.
 type EdgeCounts = BTreeMap<(NodeKey, NodeKey), (usize, usize)>;
 
 impl Graph {

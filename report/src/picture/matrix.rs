@@ -1,8 +1,8 @@
 //! The proof matrix of an invariant: a row per conjunct, a column for the initial states and for each action,
 //! and in each cell the result and cost of those obligations.
 //!
-//! Invariant: each attempted initiation, consecution or continuity obligation of the theorem is in exactly
-//! one cell. Those that belong to no conjunct, such as continuity lemmas, get additional rows.
+//! Invariant: each attempted obligation of the theorem's induction is in exactly one cell. Those that belong
+//! to no conjunct, such as generated lemmas that a step keeps a predicate true, get additional rows.
 
 use std::collections::{BTreeMap, BTreeSet};
 

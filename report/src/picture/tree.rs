@@ -1,4 +1,5 @@
-//! The attempted part of the proof tree: theorem, alternative, action, conjunct, obligation.
+//! The attempted part of the proof tree, for the HTML report. Its levels are theorem, alternative (a proof
+//! rule that was tried), action, conjunct and obligation.
 //!
 //! Invariant: each attempted obligation is the leaf of exactly one node; the others are only counted.
 
@@ -73,7 +74,7 @@ pub struct Leaf {
     pub rlimit: u64,
     /// Milliseconds.
     pub time_ms: f64,
-    /// The number of stages that ran.
+    /// The number of solver attempts (stages) that ran.
     pub stage: usize,
     /// The source of the conjunct, lemma or formula. This and the following fields are indices into
     /// [`TextTable`].
@@ -86,7 +87,7 @@ pub struct Leaf {
     pub used: Vec<usize>,
     /// The other available hypotheses, if the solver was called.
     pub others: Vec<usize>,
-    /// The other labels in the unsat core: definitions and background facts that lowering adds.
+    /// The other labels in the unsat core: definitions and background axioms that the SMT encoding adds.
     pub background: Vec<String>,
     /// The names of the facts that were used to rewrite the goal and the hypotheses.
     pub rests_on: Vec<String>,
@@ -211,8 +212,7 @@ impl TreeBuilder<'_> {
         };
         let labels: Vec<&str> = core.iter().map(|label| hypothesis_of(label)).collect();
         let is_used = |hypothesis: &Hypothesis| labels.contains(&hypothesis.label.as_str());
-        // If decomposition closed the obligation, the solver never saw it and unused hypotheses are
-        // irrelevant.
+        // If the obligation was proved without the solver, its unused hypotheses are irrelevant.
         let was_queried = obligation.closed.is_none();
         let statement = self.printer.statement(&obligation, |hypothesis| was_queried || is_used(hypothesis));
         let (mut used, mut others) = (Vec::new(), Vec::new());

@@ -1,7 +1,7 @@
-//! Compares a run with a baseline, in two tiers so that noise is not reported.
+//! Compares a run with a baseline, by two criteria, so that noise is not reported.
 //!
-//! A verification condition with an unchanged key, which covers its text and the solver build, must have the
-//! same cost. A small tolerance allows for differences between processors, because the solver uses
+//! A verification condition with an unchanged cache key, which covers its text and the solver build, must not
+//! cost more. A small tolerance allows for differences between processors, because the solver uses
 //! floating-point arithmetic in places. If the text changed, a single cost means little, so medians over
 //! several seeds are compared with a margin. If the solver or the encoding differs, costs are not compared at
 //! all, individually or in total.

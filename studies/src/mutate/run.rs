@@ -1,9 +1,10 @@
 //! Runs mutants: proves the original spec first, then the mutants in parallel.
 //!
 //! Invariants: a mutant survives only if the whole `prove` pipeline proves all its theorems. A solver result
-//! from the original spec is reused only for a byte-identical verification condition and stage. Results do
-//! not depend on earlier queries, so reuse only saves time. A mutant is abandoned at the first failed
-//! obligation that one of its theorems cannot do without, regardless of the other obligations.
+//! from the original spec is reused only for a byte-identical verification condition with the same hypotheses
+//! and budget. Results do not depend on earlier queries, so reuse only saves time. A mutant is abandoned at
+//! the first failed obligation that one of its theorems cannot do without, regardless of the other
+//! obligations.
 
 mod parallel;
 mod reason;

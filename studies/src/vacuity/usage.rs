@@ -182,7 +182,7 @@ impl<'a> ProofUses<'a> {
         uses
     }
 
-    /// The conjuncts of a theorem, in the alternative that proves it.
+    /// The conjuncts of a theorem, under the proof rule that proves it.
     pub fn conjuncts(&self, theorem_idx: usize) -> &'a [Conjunct] {
         let plan = &self.decomposition.tree.theorems[theorem_idx];
         let alternative = self.proof.verdicts.theorems[theorem_idx].alternative;

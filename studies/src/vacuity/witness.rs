@@ -1,13 +1,13 @@
 //! Finds witnesses of non-vacuity: states and steps of a small instance that satisfy a formula suspected of
 //! being unsatisfiable.
 //!
-//! Random walks are tried first. If they find no witness, `refute` searches all states, including unreachable
-//! ones, and the evaluator replays its result.
+//! Random walks are tried first. If they find no witness, the SAT-based search of the crate `refute` covers
+//! all states, including unreachable ones, and the evaluator replays its result.
 //!
 //! Soundness: a witness from a walk is a step, reachable from an initial state of an instance that satisfies
-//! the assumptions, in which the strict evaluator finds the formula true. So the formula is satisfiable, and
-//! the witness cannot suppress a correct finding. A state found by `refute` shows that the probe is not
-//! provable. Failure to find a witness means nothing.
+//! the assumptions, in which the evaluator, which never guesses an undefined value, finds the formula true.
+//! So the formula is satisfiable, and the witness cannot suppress a correct finding. A state found by
+//! `refute` shows that the suspicion cannot be proved. Failure to find a witness means nothing.
 
 use std::sync::atomic::AtomicBool;
 use std::time::Duration;

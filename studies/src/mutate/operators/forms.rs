@@ -47,7 +47,7 @@ pub(super) fn negation(expr: &Expr) -> ExprKind {
     ExprKind::Prefix { operator: name("~", expr.span), operand }
 }
 
-/// Turns a chain of two operands into an infix expression.
+/// Turns a conjunction or disjunction list of two items into an infix expression.
 pub(super) fn fold_chain(kind: ExprKind) -> ExprKind {
     match kind {
         ExprKind::Chain { operator, operands } => match <[Expr; 2]>::try_from(operands) {

@@ -284,7 +284,8 @@ impl MutationWalk<'_> {
         }
     }
 
-    /// Mutates a branch condition: negates it as a whole and, if it is a junction, item by item.
+    /// Mutates a branch condition: negates it as a whole and, if it is a conjunction or disjunction, item by
+    /// item.
     pub(super) fn condition(&mut self, expr: &Expr) {
         match expr.kind.as_ref() {
             ExprKind::Junction { .. } | ExprKind::Chain { .. } | ExprKind::Quantifier { .. } => {

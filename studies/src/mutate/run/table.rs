@@ -1,7 +1,7 @@
 //! An in-memory cache of the original spec's solver results, for reuse by its mutants.
 //!
-//! Invariant: a result is reused only for a byte-identical verification condition and stage, under the same
-//! limits.
+//! Invariant: a result is reused only for a byte-identical verification condition and stage (a selection of
+//! hypotheses with a budget), under the same limits.
 
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};

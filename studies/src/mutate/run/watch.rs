@@ -11,7 +11,7 @@ use vcgen::obligation::{Alternative, ObligationKind};
 
 /// Watches for the first failure of an obligation that its theorem cannot do without.
 pub(super) struct FailureWatch {
-    /// The obligations of each theorem's last alternative, which has no fallback.
+    /// The obligations of the last proof rule that is tried for each theorem, which has no fallback.
     decisive: BTreeSet<String>,
     /// The obligations already tried. Only a first attempt counts: an obligation may fail when retried and
     /// still be proved using the first attempt's result.
