@@ -1,4 +1,4 @@
-//! Runs a typed module on the compiled model checker.
+//! Runs a typed module on the model checker of the crate `checker`, which compiles untyped TLA+ to closures.
 //!
 //! The sorts are erased (`erase`) and the constants take the values of an instance. Compiled code handles
 //! finite values only. Where it fails, for instance on a quantifier over `Nat` or a function on an infinite
@@ -27,7 +27,8 @@ use crate::successors::{Stepper, SuccessorError};
 pub struct CompiledSearch {
     /// The compiled model. Its invariants are the predicates of the task.
     pub model: Model,
-    /// The checker's report. Its `bounded` includes the evaluator's.
+    /// The checker's report. Its field `bounded` includes the locations where the evaluator restricted an
+    /// infinite set.
     pub report: Report,
     /// The predicates that could not be evaluated in some state.
     pub undecided: BTreeMap<usize, Stuck>,

@@ -1,11 +1,11 @@
-//! Choices that look random, and are the same for the same seed (splitmix64).
+//! A seeded pseudorandom number generator (SplitMix64).
 
 use std::cell::RefCell;
 
 use rand_xoshiro::SplitMix64;
 use rand_xoshiro::rand_core::{Rng, SeedableRng};
 
-/// A sequence of numbers.
+/// The state of the generator.
 #[derive(Debug)]
 pub(crate) struct Dice(RefCell<SplitMix64>);
 

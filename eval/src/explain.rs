@@ -138,7 +138,7 @@ impl<'e, 'm> Explainer<'e, 'm> {
         match (&e.kind, truth) {
             (ExprKind::Not(a), _) => reason.parts.push(self.explain_node(Role::Negated, a, scope)),
             (ExprKind::And(items), truth) => {
-                // Show the deciding conjunct: a false one, or else one that is stuck.
+                // Show the deciding conjunct: a false one, or else one that cannot be evaluated.
                 self.explain_operands(items, truth, false, Role::Conjunct, scope, &mut reason.parts);
             }
             (ExprKind::Or(items), truth) => {

@@ -1,8 +1,9 @@
 //! Replays a candidate counterexample against the theorem that it is supposed to refute.
 //!
 //! Soundness: the formulas are taken from the typed module, not from the search that found the states. The
-//! candidate is confirmed only if the strict evaluator finds that all assumptions and hypotheses are true,
-//! that the step satisfies the specification, and that the theorem's conclusion is false.
+//! candidate is confirmed only if the evaluator, in strict mode (with `Nat` infinite and no guessed values),
+//! finds that all assumptions and hypotheses are true, that the step satisfies the specification, and that
+//! the theorem's conclusion is false.
 
 use lang::print_typed;
 use lang::typed::{Expr, ExprKind, Fact, FactKind, Module};
@@ -68,7 +69,7 @@ pub enum Replay {
     },
     /// No formula rejects the candidate, but some could not be evaluated.
     Undecided {
-        /// The role of each such formula, and why it is stuck.
+        /// The role of each such formula, and why it could not be evaluated.
         stuck: Vec<(FormulaRole, Stuck)>,
     },
 }

@@ -1,13 +1,13 @@
 //! Explicit-state search of the states that a specification reaches in an instance.
 //!
 //! Invariant: every reported state was reached by steps of the specification. Its trace is reconstructed from
-//! an initial state, and [`confirm_trace`] checks each step with the strict evaluator. A result covers all
-//! states only if the search ended with [`SearchEnd::Exhausted`], and then only for this instance, with
-//! infinite sets restricted to its integers.
+//! an initial state, and [`confirm_trace`] checks each step with the strict evaluator, for which `Nat` is
+//! infinite. A result covers all states only if the search ended with [`SearchEnd::Exhausted`], and then only
+//! for this instance, with infinite sets restricted to its integers.
 //!
-//! NOTE(real-states): under symmetry reduction, one state represents its whole orbit. It is the first one
-//! visited, stored without permutation, and its successors are computed from it. Chains of stored states are
-//! therefore real traces, and nothing has to be permuted back.
+//! NOTE(real-states): under symmetry reduction, one state represents its whole orbit (all its permutations).
+//! It is the first one visited, stored without permutation, and its successors are computed from it. Chains
+//! of stored states are therefore real traces, and nothing has to be permuted back.
 
 mod breadth;
 mod confirm;

@@ -1,6 +1,7 @@
 //! Table-driven tests of the evaluator in a small state.
 //!
-//! Each case is an expression with its value as TLA+ text, or with the reason why it is stuck.
+//! Each case is an expression with its value as TLA+ text, or with the reason why it is stuck (cannot be
+//! evaluated).
 
 use std::collections::BTreeMap;
 
@@ -388,7 +389,7 @@ fn quantified_integers() {
         ("\\E k \\in Nat : \\A l \\in Nat : l =< k", "FALSE"),
         ("\\A k, l \\in Int : k < l => \\E m \\in Int : k < m /\\ m < l", "FALSE"),
         ("\\A k, l \\in Int : k + 1 < l => \\E m \\in Int : k < m /\\ m < l", "TRUE"),
-        // Nested gaps: room for three between k and l, asked one by one.
+        // Nested quantifiers need room for three numbers between `k` and `l`.
         (
             "\\A k, l \\in Int : k + 3 < l => \\E m \\in Int : k < m /\\ (\\E o \\in Int : m < o /\\ (\\E p \\in Int : o < p /\\ p < l))",
             "TRUE",

@@ -1,5 +1,6 @@
-//! Tests of sets with families. In random formulas, a quantifier over a family must agree with the
-//! corresponding quantifier over integers. Variables may also hold such sets.
+//! Tests of sets that contain families, which are infinite sets such as `{<<a, n>> : n \in Nat}`. In random
+//! formulas, a quantifier over a family must agree with the corresponding quantifier over integers. Variables
+//! may also hold such sets.
 
 use std::sync::Arc;
 

@@ -1,4 +1,4 @@
-//! IR 1: the abstract syntax tree of a module. Names and operators are unresolved strings, syntactic sugar is
+//! The abstract syntax tree of a module. Names and operators are unresolved strings, syntactic sugar is
 //! preserved, and spans are exact.
 //!
 //! Invariant: operator precedence has been applied (no flat sequences of mixed operators remain), and

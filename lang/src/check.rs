@@ -1,8 +1,8 @@
-//! Sort inference: gives every expression a sort, and monomorphizes each operator for the sorts it is used
-//! at.
+//! Sort inference: gives every expression a sort (a type), and monomorphizes each operator for the sorts it
+//! is used at.
 //!
-//! Only the definitions that facts depend on must be well sorted. Any other definition without parameters is
-//! kept if it is well sorted, and dropped otherwise.
+//! Only the definitions that facts (assumptions and theorems) depend on must be well sorted. Any other
+//! definition without parameters is kept if it is well sorted, and dropped otherwise.
 
 mod booleans;
 mod conjuncts;

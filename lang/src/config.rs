@@ -101,7 +101,8 @@ pub enum Replacement {
     Value(Value),
     /// `<- Definition`.
     Definition(Name),
-    /// A declared constant without a value. No file says this; it generalizes a definition for a proof.
+    /// A declared constant without a value. This has no syntax; the prover uses it to generalize a
+    /// definition.
     Constant,
 }
 

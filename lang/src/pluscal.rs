@@ -2,8 +2,8 @@
 //!
 //! The translator, `pcal.trans`, writes two CRC-32 checksums into the `BEGIN TRANSLATION` line, and TLC
 //! verifies them. `chksum(tla)` covers the text of the translation. `chksum(pcal)` covers the translator's
-//! syntax tree, which the submodules rebuild. Without a usable `chksum(pcal)`, the weaker check in `search`
-//! applies.
+//! syntax tree, which the submodules rebuild. Without a usable `chksum(pcal)`, the weaker textual check in
+//! `search.rs` applies.
 //!
 //! Invariant: nothing here affects any proof, and an algorithm that cannot be parsed is never reported
 //! as changed.

@@ -1,4 +1,5 @@
-//! IR 2: the resolved tree. Names are ids and syntactic sugar is removed; sorts are not yet inferred.
+//! The resolved tree, which name resolution builds from the syntax tree. Names are ids and syntactic sugar is
+//! removed; sorts are not yet inferred.
 //!
 //! Invariants, established by `resolve`:
 //! - a body mentions only definitions with smaller ids, itself if it is [`Def::recursive`], and the bound

@@ -1,5 +1,8 @@
 //! The context of symbolic evaluation: the circuit, the interned values, the symbolic states and the size
 //! bounds.
+//!
+//! An *unknown* is a symbolic value that the SAT solver chooses. A *guard* is a literal of the circuit under
+//! which a case of a value, or an element of a set, is present.
 
 use std::rc::Rc;
 use std::sync::Arc;

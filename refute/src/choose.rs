@@ -1,4 +1,5 @@
-//! The encoding of `CHOOSE`: one of the candidates or, if there is none, some value of the sort.
+//! The encoding of `CHOOSE`: one of the candidates (the values that satisfy the predicate) or, if there is
+//! none, some value of the sort.
 //!
 //! Equal candidate sets must give equal choices. This constraint is added lazily: each model is checked, and
 //! the constraint is added only for the pairs of choices that violate it.

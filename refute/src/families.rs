@@ -1,5 +1,5 @@
-//! Infinite sets in states. The first slot of a set may represent a family: the tuples or records that agree
-//! with it except in one component, which ranges over all naturals.
+//! Infinite sets in states. The first symbolic element (slot) of a set may represent a family: the tuples or
+//! records that agree with it except in one component, which ranges over all naturals.
 //!
 //! The circuit can represent only finite sets. It approximates a family by one member for each natural that
 //! quantifiers range over, plus one larger natural. Ordinary elements draw from fewer numbers, so only a set

@@ -1,4 +1,7 @@
 //! Creates unknowns: fresh symbolic values that range over a sort or over a given set.
+//!
+//! A set with few possible elements gets a *presence guard*, a SAT literal, for each. Any other set gets a
+//! fixed number of *slots*, each of which holds one optional unknown element.
 #![allow(clippy::wildcard_enum_match_arm, reason = "sets of the rarer kinds are expanded")]
 
 use indexmap::IndexMap;

@@ -20,7 +20,7 @@ use crate::sat::{Model, Sat, SatResult, StopCondition};
 use crate::search::literals_among;
 use crate::vary::vary_model;
 
-/// The number of slots of an unknown set.
+/// The maximum number of composite elements (slots) of a symbolic set.
 const SLOTS: usize = 16;
 /// The number of slots in exhaustive mode, for top-level sets and for nested sets.
 const FEW_SLOTS: usize = 6;

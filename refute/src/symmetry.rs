@@ -1,5 +1,5 @@
-//! Symmetry breaking within a state: of the states that differ only by renaming elements or reordering slots,
-//! one is enough.
+//! Symmetry breaking within a state: of the states that differ only by renaming elements or reordering the
+//! symbolic elements (slots) of a set, one is enough.
 //!
 //! Invariant: every state has a symmetric one that satisfies the constraints added here, because the slots of
 //! a set and the elements of an uninterpreted sort can be permuted freely.

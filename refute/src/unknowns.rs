@@ -1,5 +1,5 @@
-//! Creates the unknown constants and variables from their type constraints (`x = e`, `x \in S`,
-//! `x \subseteq S`).
+//! Creates the symbolic values of constants and variables, which the SAT solver chooses, from their type
+//! constraints (`x = e`, `x \in S`, `x \subseteq S`).
 #![allow(clippy::wildcard_enum_match_arm, reason = "few formulas are type constraints")]
 
 use lang::typed::{ConstantId, Expr, ExprKind, Module, Time, VariableId};

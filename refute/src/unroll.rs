@@ -27,7 +27,7 @@ use crate::value::V;
 
 /// The conflict budget of each depth. It is effectively unlimited: the deadline comes first.
 const CONFLICTS: u64 = u64::MAX >> 1;
-/// The number of slots of an unknown set.
+/// The maximum number of composite elements (slots) of a symbolic set.
 const SLOTS: usize = 4;
 const INNER_SLOTS: usize = 2;
 /// Minimization is limited by conflicts, not time, so that its result is deterministic.

@@ -298,7 +298,8 @@ pub(crate) fn substitute_next_values(
     }
 }
 
-/// The next-state value of an opaque operator across a branch.
+/// The next-state value, across a branch, of an opaque operator: one that is not unfolded, but stays a
+/// symbol.
 #[derive(Clone, Debug)]
 pub enum NextValue {
     /// The branch does not change its value.

@@ -17,7 +17,7 @@ use crate::program::Program;
 const MAX_STEPS: u64 = 1_000_000;
 /// An obligation with more nodes than this, including its hypotheses, is not lowered.
 pub const MAX_PARTS: u64 = 5_000_000;
-/// No operator.
+/// The value of [`Budget::unfolded`] before any operator is unfolded.
 const NONE: usize = usize::MAX;
 
 /// Why an obligation is too large to attempt.

@@ -1,9 +1,11 @@
 //! Decomposition: turns a typed module into a tree of obligations. Proofs are split as they would be by hand:
 //! by theorem, by action, by conjunct of the invariant, and by the elements that an action adds to a set.
 //!
-//! This file selects the proof rules for each theorem. The rules are in the submodules, for example
-//! `consecution` for invariants, `refinement` for refinements and `lemma` for formulas without temporal
-//! operators. All of them use `goal` to split formulas into cases, and `facts` to collect hypotheses.
+//! This file selects the proof rules for each theorem; each rule yields an *alternative*, and the first
+//! alternative whose obligations are all proved proves the theorem. The rules are in the submodules, for
+//! example `consecution` for invariants, `refinement` for refinements and `lemma` for formulas without
+//! temporal operators. All of them use `goal` to split formulas into cases, and `facts` to collect
+//! hypotheses.
 
 mod action_lemma;
 mod by_cases;

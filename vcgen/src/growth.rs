@@ -1,8 +1,8 @@
 //! Detects definitions that blow up when unfolded, as in a long `LET` where each definition uses the previous
 //! one twice.
 //!
-//! Such an operator stays opaque, and the equation with its body is a hypothesis, as for other opaque
-//! operators. The unfolded size is computed without unfolding.
+//! Such an operator stays opaque: it remains a symbol, and the equation with its body is a hypothesis. The
+//! unfolded size is computed without unfolding.
 
 use lang::ids::IdVec;
 use lang::typed::{Expr, ExprKind, LocalId, OperatorId};

@@ -1,4 +1,5 @@
-//! `vcgen`: from typed trees to obligations, and from obligations to verification conditions.
+//! `vcgen`, the verification condition generator. It splits the theorems of a typed module into obligations,
+//! simplifies these by rewriting, and encodes the rest in first-order logic for an SMT solver.
 #![warn(clippy::disallowed_methods)]
 #![allow(
     clippy::wildcard_enum_match_arm,

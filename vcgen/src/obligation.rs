@@ -40,7 +40,7 @@ pub struct ProofTree {
     pub vacuity: Vec<VacuityCheck>,
     /// The checks of the decomposition itself, if requested.
     pub rechecks: Vec<Recheck>,
-    /// The trail of each obligation that was split from a formula, if requested.
+    /// The derivation (trail) of each obligation that was split from a formula, if requested.
     pub trails: BTreeMap<ObligationIdx, Trail>,
     /// The automatically generated invariants.
     pub generated_invariants: Vec<GeneratedInvariants>,
@@ -515,7 +515,8 @@ pub struct Hypothesis {
     pub formula: Expr,
     /// Everything that it depends on.
     pub sources: Vec<Source>,
-    /// The first tier that includes it; tier 0 is always asserted.
+    /// Its relevance rank: the solver's first attempts get only the lowest tiers, and tier 0 is always
+    /// asserted.
     pub tier: u8,
     /// Its role in the obligation.
     pub role: Role,

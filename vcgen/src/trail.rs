@@ -192,9 +192,9 @@ impl Move {
             Rule::Definition(id) => return format!("unfold `{}`", operator(id)),
             Rule::Known if expr::is_bool(&self.after, false) => "known to be false",
             Rule::Known => "known",
-            Rule::Unchanged => "an unchanged expression keeps its value",
+            Rule::Unchanged => "definition of UNCHANGED",
             Rule::Condition => "the condition is known",
-            Rule::Same => "both cases are the same",
+            Rule::Same => "both branches of the IF are equal",
             Rule::Negation => "negation moves inward",
             Rule::OnePoint => "one-point rule: the equation determines the value",
             Rule::Unused => "the bound variable is unused",
@@ -214,40 +214,40 @@ fn describe_operator_rule(expr: &Expr) -> &'static str {
     use ExprKind as K;
     match &expr.kind {
         K::In(element, set) => describe_membership_rule(element, set),
-        K::SubsetEq(..) => "a subset: each element is in the other set",
+        K::SubsetEq(..) => "definition of \\subseteq",
         K::Equal(left, right) => describe_equality_rule(left, right),
         K::Quantifier(_, binders, _) => {
             let domain = binders.iter().rev().find_map(|binder| binder.domain.as_ref());
             let is_all = matches!(expr.kind, K::Quantifier(Quantifier::Forall, ..));
-            domain.map_or("a quantifier", |domain| describe_quantifier_rule(is_all, domain))
+            domain.map_or("simplify a quantifier", |domain| describe_quantifier_rule(is_all, domain))
         }
-        K::Union(..) | K::Minus(..) | K::Intersect(..) => "with the empty set",
+        K::Union(..) | K::Minus(..) | K::Intersect(..) => "set operation with the empty set",
         K::Field(of, _) => match &of.kind {
-            K::Record(..) => "a field of a record",
-            K::If(..) => "a field of an IF: split on the condition",
-            _ => "a field of an updated record",
+            K::Record(..) => "field of a record literal",
+            K::If(..) => "field of an IF: split on the condition",
+            _ => "field of a record EXCEPT",
         },
-        K::Component(..) => "a component of a tuple",
+        K::Component(..) => "component of a tuple literal",
         K::Index(of, _) => match &of.kind {
-            K::Function(..) => "a function at an argument in its domain",
-            K::Except(..) => "an updated function: the new value at the updated argument, else the old one",
-            K::Sequence(_) => "an element of a sequence",
+            K::Function(..) => "application of a function constructor within its domain",
+            K::Except(..) => "application of EXCEPT: the new value at the updated argument, else the old one",
+            K::Sequence(_) => "element of a sequence literal",
             _ => "application of an IF: split on the condition",
         },
         K::Domain(of) => match &of.kind {
-            K::Function(..) => "the domain of a function",
-            K::Except(..) => "an update keeps the domain",
+            K::Function(..) => "domain of a function constructor",
+            K::Except(..) => "EXCEPT preserves the domain",
             _ => "the domain is known",
         },
-        K::IsFinite(_) => "finite by construction",
-        K::Cardinality(_) => "the cardinality of a set, by its construction",
-        K::Len(_) => "the length of a sequence",
+        K::IsFinite(_) => "finiteness of a set, from its operands",
+        K::Cardinality(_) => "cardinality of a set, from its operands",
+        K::Len(_) => "length of a sequence",
         K::IsSequence(_) => "membership in a set of sequences",
         K::Arithmetic(..) | K::Negate(_) => "arithmetic",
-        K::Compare(..) => "comparing numbers",
-        K::Iff(..) => "an equivalence",
+        K::Compare(..) => "integer comparison",
+        K::Iff(..) => "simplify an equivalence",
         K::And(_) => "each operand is true",
-        K::If(..) => "a conditional",
+        K::If(..) => "simplify an IF",
         _ => "by definition",
     }
 }
@@ -255,23 +255,23 @@ fn describe_operator_rule(expr: &Expr) -> &'static str {
 fn describe_membership_rule(element: &Expr, set: &Expr) -> &'static str {
     use ExprKind as K;
     match &set.kind {
-        K::SetEnum(_) => "a member of {a, b}: it is one of them",
-        K::Union(..) => "a member of S \\cup T: in S or in T",
-        K::Intersect(..) => "a member of S \\cap T: in both",
-        K::Minus(..) => "a member of S \\ T: in S and not in T",
-        K::SetFilter(..) => "a member of {x \\in S : P}: in S, and P holds of it",
-        K::SetMap(..) => "a member of {e : x \\in S}: it is e for some x",
-        K::Powerset(_) => "a member of SUBSET S: a subset of S",
-        K::BigUnion(_) => "a member of UNION S: in some set of S",
-        K::Range(..) => "a member of a..b: between the two",
-        K::Builtin(_) => "a member of a whole sort, or of the naturals",
-        K::RecordSet(..) if !matches!(element.kind, K::Record(..)) => "a member of a set of records",
-        K::RecordSet(..) => "a member of a set of records: each field is in its set",
-        K::Product(_) => "a member of S \\X T: each component is in its set",
-        K::FunctionSet(..) => "a member of [S -> T]: the domain is S, the values are in T",
-        K::SequenceSet(_) => "a member of Seq(S): a sequence, with values in S",
+        K::SetEnum(_) => "x \\in {a, b} means x = a or x = b",
+        K::Union(..) => "definition of \\cup",
+        K::Intersect(..) => "definition of \\cap",
+        K::Minus(..) => "definition of set difference",
+        K::SetFilter(..) => "y \\in {x \\in S : P(x)} means y \\in S and P(y)",
+        K::SetMap(..) => "y \\in {e : x \\in S} means y = e for some x \\in S",
+        K::Powerset(_) => "definition of SUBSET",
+        K::BigUnion(_) => "definition of UNION",
+        K::Range(..) => "x \\in a..b means a =< x and x =< b",
+        K::Builtin(_) => "membership in Nat, Int, BOOLEAN or STRING",
+        K::RecordSet(..) if !matches!(element.kind, K::Record(..)) => "membership in a set of records",
+        K::RecordSet(..) => "membership in a set of records: each field is in its set",
+        K::Product(_) => "membership in S \\X T: each component is in its set",
+        K::FunctionSet(..) => "membership in [S -> T]: the domain is S, the values are in T",
+        K::SequenceSet(_) => "membership in Seq(S): a sequence with values in S",
         K::If(..) => "membership in an IF: split on the condition",
-        _ => "a member of a superset of a set that contains it",
+        _ => "membership follows from a known inclusion",
     }
 }
 
@@ -285,7 +285,7 @@ fn describe_equality_rule(left: &Expr, right: &Expr) -> &'static str {
         _ => match &left.sort {
             lang::sort::Sort::Set(_) => "equal sets: the same elements",
             lang::sort::Sort::Function(..) => "equal functions: the same domain and values",
-            lang::sort::Sort::Int => "comparing numbers",
+            lang::sort::Sort::Int => "integer comparison",
             _ => "equal by construction",
         },
     }
@@ -294,21 +294,23 @@ fn describe_equality_rule(left: &Expr, right: &Expr) -> &'static str {
 fn describe_quantifier_rule(is_all: bool, domain: &Expr) -> &'static str {
     use ExprKind as K;
     match (&domain.kind, is_all) {
-        (K::SetEnum(items), _) if items.is_empty() => "over the empty set",
+        (K::SetEnum(items), _) if items.is_empty() => "quantifier over the empty set",
         (K::SetEnum(_), true) => "\\A over {a, b}: expand to a conjunction",
         (K::SetEnum(_), false) => "\\E over {a, b}: expand to a disjunction",
         (K::Union(..), true) => "\\A over S \\cup T: split into \\A over S and \\A over T",
         (K::Union(..), false) => "\\E over S \\cup T: split into \\E over S or \\E over T",
-        (K::Minus(..) | K::Intersect(..), _) => "over S \\ T or S \\cap T: over S, with a condition",
-        (K::SetFilter(..), _) => "over {x \\in S : P}: over S, with the condition P",
-        (K::SetMap(..), _) => "over {e : x \\in S}: over S",
+        (K::Minus(..) | K::Intersect(..), _) => {
+            "quantifier over S \\ T or S \\cap T: quantify over S, with a condition"
+        }
+        (K::SetFilter(..), _) => "quantifier over {x \\in S : P}: quantify over S, with the condition P",
+        (K::SetMap(..), _) => "quantifier over {e : x \\in S}: quantify over S",
         (K::BigUnion(_), _) => {
             "quantifier over UNION S: quantify over the sets in S, then over their elements"
         }
-        (K::RecordSet(..), _) => "over a set of records: over the fields",
-        (K::Product(_), _) => "over S \\X T: over the components",
+        (K::RecordSet(..), _) => "quantifier over a set of records: quantify over the fields",
+        (K::Product(_), _) => "quantifier over S \\X T: quantify over the components",
         (K::Range(..), _) => "quantifier over a..b: expand for each number",
         (K::If(..), _) => "quantifier over an IF: split on the condition",
-        _ => "over the set",
+        _ => "expand the quantifier's domain",
     }
 }

@@ -104,7 +104,7 @@ struct Walk<'a> {
     recursive: Vec<OperatorId>,
 }
 
-/// Whether any value of TLA+ may be taken for one of a sort of records.
+/// Whether a sort is a record sort that may be taken to contain every TLA+ value.
 pub(crate) fn holds_anything(program: &Program, sort: &Sort) -> bool {
     matches!(sort, Sort::Record(id) if program.module.sorts.records[*id].holds_anything())
 }

@@ -1,4 +1,5 @@
-//! Erases the sorts of a typed module, and puts the values of an instance in the place of its constants.
+//! Converts a typed module back to the untyped tree that the model checker compiles, and replaces its
+//! constants with the values of a finite instance.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,4 +1,5 @@
-//! Successors of typed states, computed by compiled code. The interpreter takes over where that fails.
+//! Computes successor states of a typed module with the model checker's compiled code, and falls back to the
+//! interpreter where that fails.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -27,7 +28,7 @@ pub struct Generator<'m> {
     task: SearchTask<'m>,
     converter: Converter<'m>,
     compiled: checker::Stepper,
-    /// The action for each of the compiled model's.
+    /// The interpreter's id for each action of the compiled model.
     actions: Vec<ActionId>,
     /// The conversions so far, in both directions. States therefore share the values that they have in
     /// common.

@@ -1,4 +1,4 @@
-//! Evaluates `CHOOSE`.
+//! Evaluates `CHOOSE`. Its *candidates* are the values that satisfy its predicate.
 //!
 //! Invariant: the chosen value depends only on the set of candidates, as TLA+ requires.
 

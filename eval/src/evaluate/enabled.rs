@@ -1,6 +1,7 @@
-//! Evaluates `ENABLED A`: whether some next state satisfies `A`.
+//! Evaluates `ENABLED A`: whether some next state satisfies `A`. The search itself is in
+//! `successors::enabled`.
 //!
-//! Soundness: `successors::enabled` decides this, and documents the argument for each result.
+//! Soundness: that module documents the argument for each result.
 
 use std::rc::Rc;
 use std::sync::Arc;

@@ -13,8 +13,8 @@ use super::lazy::{Lazy, LazyValue};
 use super::{Evaluation, Stuck, StuckReason, stuck};
 use crate::value::Value;
 
-/// Whether some record sort has two shapes with the same field names. Records of those shapes may be equal in
-/// TLA+, because values of different sorts may be.
+/// Whether some record sort has two shapes (variants) with the same field names but different field sorts.
+/// Records of those shapes may be equal in TLA+, because values of different sorts may be.
 pub(super) fn is_confusable(module: &Module) -> bool {
     module.sorts.records.iter().any(|record| {
         let names = |shape: &Vec<usize>| -> Vec<&str> {

@@ -1,4 +1,5 @@
-//! Evaluates formulas in three-valued logic: true, false or stuck.
+//! Evaluates formulas in three-valued logic: true, false, or *stuck* if the value is unspecified or cannot be
+//! computed.
 //!
 //! Invariant: a formula is stuck only if its decided subformulas do not determine its value.
 

@@ -1,5 +1,5 @@
-//! Recognizes the decidable fragment of `integers`: expressions that use integers only through their order
-//! and bounded differences.
+//! A static analysis that recognizes the fragment for which `integers.rs` decides quantifiers over all
+//! integers: expressions that use integers only through their order and bounded differences.
 //!
 //! Invariant: an accepted expression is *generic*: equivalent assignments to the quantified integers, as
 //! defined in `integers`, give values of the same structure with corresponding integers in the same
@@ -73,7 +73,7 @@ impl AbstractValue {
     /// An arbitrary value that does not depend on the quantified integers.
     const UNKNOWN: Self = Self { distance: None, ..Self::CONSTANT };
 
-    /// The facts of a formula whose operands have these facts.
+    /// The abstract value of a formula whose operands have this one.
     fn formula(self) -> Self {
         Self { form: ValueKind::Plain, distance: Some(DistanceBound::default()), ..self }
     }
@@ -144,8 +144,9 @@ impl<'a> FragmentAnalysis<'a> {
         Some(self.found)
     }
 
-    /// Analyzes a set with families, and the other sets in which its members are looked up. A family's
-    /// integer is never inside a sequence, so it does not matter whether the other sets contain sequences.
+    /// Analyzes a set that contains a family, such as `{<<a, n>> : n \in Nat}`, and the other sets in which
+    /// its members are looked up. A family's integer is never inside a sequence, so it does not matter
+    /// whether the other sets contain sequences.
     pub(super) fn members(mut self, set: &LazyValue, others: &[&LazyValue]) -> Option<Fragment> {
         let facts = self.val(set)?;
         if facts.form == ValueKind::Wide {
@@ -250,7 +251,7 @@ impl<'a> FragmentAnalysis<'a> {
         }
     }
 
-    /// The facts of an expression, or `None` if it is not generic.
+    /// The abstract value of an expression, or `None` if it is not generic.
     fn facts(&mut self, e: &Expr) -> Option<AbstractValue> {
         self.nodes += 1;
         if self.nodes > MAX_NODES {
@@ -308,7 +309,8 @@ impl<'a> FragmentAnalysis<'a> {
         Some(all)
     }
 
-    /// Analyzes a body under binders. Returns the facts of the whole, and the combined facts of the domains.
+    /// Analyzes a body under binders. Returns the abstract value of the whole, and the join of those of the
+    /// domains.
     fn under(&mut self, binders: &[Binder], body: &Expr) -> Option<(AbstractValue, AbstractValue)> {
         let mut n_integers = 0;
         let mut all = AbstractValue::CONSTANT;
@@ -574,7 +576,8 @@ impl<'a> FragmentAnalysis<'a> {
         }
     }
 
-    /// The facts of `number` shifted by `by`, an offset that does not depend on the quantified integers.
+    /// The abstract value of `number` shifted by `by`, an offset that does not depend on the quantified
+    /// integers.
     fn shifted(&mut self, number: AbstractValue, by: AbstractValue, written: &Expr) -> Option<AbstractValue> {
         let by = if let ExprKind::Int(by) = written.kind {
             DistanceBound { plain: u64::try_from(by.unsigned_abs()).ok()?, scaled: 0 }
@@ -609,12 +612,12 @@ impl<'a> FragmentAnalysis<'a> {
     }
 }
 
-/// Rejects facts that depend on a quantified integer and also contain unbounded integers.
+/// Rejects an abstract value that depends on a quantified integer and also contains unbounded integers.
 fn known(facts: AbstractValue) -> Option<AbstractValue> {
     (!facts.is_quantified || facts.distance.is_some()).then_some(facts)
 }
 
-/// The facts of a value built from two others.
+/// The abstract value of a value built from two others.
 fn join(a: AbstractValue, b: AbstractValue) -> AbstractValue {
     AbstractValue {
         form: ValueKind::Plain,
@@ -624,7 +627,7 @@ fn join(a: AbstractValue, b: AbstractValue) -> AbstractValue {
     }
 }
 
-/// The facts of a set built from two sets, or of a choice between two values.
+/// The abstract value of a set built from two sets, or of a choice between two values.
 fn mixed(a: AbstractValue, b: AbstractValue) -> Option<AbstractValue> {
     let form = match (a.form, b.form) {
         (ValueKind::Plain, ValueKind::Plain) => ValueKind::Plain,
@@ -642,7 +645,7 @@ fn narrower(a: ValueKind, b: ValueKind) -> ValueKind {
     }
 }
 
-/// The facts of a member of a set.
+/// The abstract value of a member of a set.
 fn element(set: AbstractValue, moves: bool) -> Option<AbstractValue> {
     match set.form {
         ValueKind::Plain => Some(AbstractValue {

@@ -1,7 +1,7 @@
 //! The evaluator's intermediate values: plain values, and lazy sets and functions.
 //!
 //! Invariant: a [`Lazy`] is never part of a [`Value`]. It is first materialized by `force`, or evaluation is
-//! stuck.
+//! stuck (ends without a value).
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;

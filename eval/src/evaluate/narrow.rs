@@ -1,8 +1,9 @@
 //! Narrows an infinite quantifier domain to the finitely many values that the body allows. For example,
 //! `\E l \in Seq(S) : logs' = logs \cup {l}` only needs to try the members of `logs'`.
 //!
-//! Soundness: no value outside the list can decide the quantifier. The bound variables are stuck during the
-//! analysis, so any subexpression that evaluates has that value for all of their values.
+//! Soundness: no value outside the list can decide the quantifier. The bound variables are left without a
+//! value (stuck) during the analysis, so any subexpression that evaluates has that value for all of their
+//! values.
 #![allow(clippy::wildcard_enum_match_arm, reason = "other forms leave any value possible")]
 
 use lang::typed::{Binder, Expr, ExprKind as K, LocalId, Quantifier, Time};

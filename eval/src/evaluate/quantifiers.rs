@@ -23,7 +23,7 @@ enum Domain<'x> {
     Filter(Box<Domain<'x>>, LocalId, &'x Expr),
     /// All values of a sort.
     Sort,
-    /// A set whose evaluation is stuck.
+    /// A set whose evaluation is stuck, that is, has no result.
     Stuck(Stuck),
 }
 

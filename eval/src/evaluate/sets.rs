@@ -52,7 +52,8 @@ impl Evaluation<'_> {
         Ok(Value::function(entries))
     }
 
-    /// Builds a set from values. It is stuck if two of them may be equal in TLA+.
+    /// Builds a set from values. Evaluation is stuck (has no result) if TLA+ does not specify whether two of
+    /// them are equal.
     pub(super) fn set_of(&self, mut items: Vec<Value>, span: Span) -> Result<Value, Stuck> {
         items.sort_unstable();
         items.dedup();
@@ -128,8 +129,8 @@ impl Evaluation<'_> {
         Ok(LazyValue::lazy(Lazy::Map(sets, closure)))
     }
 
-    /// Recognizes a set such as `{<<e, n>> : n \in Nat}` as a family: the integer occurs in one component of
-    /// a tuple or record, and the other components do not depend on it.
+    /// Recognizes a set such as `{<<e, n>> : n \in Nat}` as a family, which is an infinite set in which the
+    /// integer occurs in one component of a tuple or record, and the other components do not depend on it.
     fn families(
         &mut self,
         body: &Expr,

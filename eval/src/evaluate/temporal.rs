@@ -24,7 +24,7 @@ pub enum TemporalPart {
 
 impl Evaluator<'_> {
     /// Evaluates a temporal formula's constraint on the first state or on one step. Any other temporal
-    /// subformula is stuck.
+    /// subformula is stuck: it has no truth value here.
     pub fn temporal_part(
         &self,
         formula: &Expr,

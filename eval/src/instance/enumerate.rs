@@ -37,8 +37,9 @@ pub struct Sizes {
 pub struct EnumeratedInstance {
     /// The instance.
     pub instance: Instance,
-    /// The indices, among the module's facts, of the assumptions that the strict evaluator could not decide.
-    /// With infinite sets restricted to the instance's integers, they are true or still undecided.
+    /// The indices, among the module's facts, of the assumptions that the evaluator could not decide with
+    /// `Nat` infinite. With infinite sets restricted to the instance's integers, they are true or still
+    /// undecided.
     pub undecided: Vec<usize>,
 }
 

@@ -1,4 +1,6 @@
 //! Bounded reachability of a single target state.
+//!
+//! A trace that is found is checked by the strict evaluator, which does not restrict `Nat` to a finite range.
 
 use lang::typed::{Expr, Module};
 

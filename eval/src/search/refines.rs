@@ -1,4 +1,6 @@
 //! Searches for a step that violates a refinement.
+//!
+//! A trace that is found is checked by the strict evaluator, which does not restrict `Nat` to a finite range.
 
 use lang::typed::{Expr, Module};
 
@@ -48,8 +50,8 @@ pub fn violating_step(
     None
 }
 
-/// Searches the walks of a swarm for an initial state or a step that violates a refinement, and confirms the
-/// trace with the strict evaluator. The first `n_known` states are skipped.
+/// Searches a set of random walks (a swarm) for an initial state or a step that violates a refinement, and
+/// confirms the trace with the strict evaluator. The first `n_known` states are skipped.
 pub fn violating_walk(
     refinement: &Refinement,
     swarm: &Swarm<'_>,

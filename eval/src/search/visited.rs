@@ -1,4 +1,5 @@
-//! The states that a search has visited, one for each orbit, numbered in the order of their discovery.
+//! The states that a search has visited, numbered in the order of their discovery. Under symmetry reduction,
+//! one state is stored for each orbit (class of symmetric states).
 
 use indexmap::IndexMap;
 

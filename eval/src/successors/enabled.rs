@@ -1,13 +1,14 @@
 //! Decides `ENABLED A`: whether some next state satisfies an action.
 //!
 //! Soundness: the answer is true only if the evaluator, in the same mode, confirms the original action for a
-//! concrete next state. It is false only if every path through the plan ends at a required conjunct that is
-//! false. A plan is equivalent to its action, and assigns a variable only where the action determines its
-//! value, so the action is then false for every next state, with values of any sort.
+//! concrete next state. It is false only if every path through the action's execution plan (`plan.rs`) ends
+//! at a required conjunct that is false. A plan is equivalent to its action, and assigns a variable only
+//! where the action determines its value, so the action is then false for every next state, with values of
+//! any sort.
 //!
-//! A path is inconclusive if a subexpression is stuck, a bound variable has untried values, or a variable is
-//! read but never assigned. The result is then stuck, unless another path yields a next state. Variables that
-//! the action does not read in the next state are irrelevant.
+//! A path is inconclusive if a subexpression is stuck (cannot be evaluated), a bound variable has untried
+//! values, or a variable is read but never assigned. The result is then stuck, unless another path yields a
+//! next state. Variables that the action does not read in the next state are irrelevant.
 //!
 //! A use of `b'` as a formula, as in `b' <=> e`, does not determine its value.
 

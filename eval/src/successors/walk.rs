@@ -1,8 +1,9 @@
-//! Executes a plan by backtracking over partial states.
+//! Executes the plan of an action (`plan.rs`) by backtracking over partial states.
 //!
 //! A *walk* is one path through the plan. It holds the nodes still to execute (`todo`), the nodes deferred
 //! until a variable is assigned (`waiting`), and the values assigned so far. A branch forks the walk, and a
-//! walk yields a state when `todo` is empty.
+//! walk yields a state when `todo` is empty. It is *stuck* if it needs an expression that cannot be
+//! evaluated.
 
 mod lookahead;
 

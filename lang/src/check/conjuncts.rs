@@ -1,4 +1,5 @@
-//! Splits assumptions into conjuncts, so that only the conjuncts that proofs cannot use are dropped.
+//! Splits assumptions into conjuncts, so that only the conjuncts that are ill sorted or unsupported are
+//! dropped.
 //!
 //! Invariant: the conjunction of the parts is equivalent to the assumption.
 

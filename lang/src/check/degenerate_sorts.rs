@@ -1,7 +1,8 @@
 //! Rejects degenerate sorts: records that would be infinitely nested, and tuples that are too large.
 //!
 //! A record may contain sets of records of its own sort, or functions to them, because these can be empty. A
-//! record sort with one shape that directly contains itself has no values, and sorts must be nonempty.
+//! record sort with one shape (set of fields) that directly contains itself has no values, and sorts must be
+//! nonempty.
 
 use super::errors::SortError;
 use super::infer::Infer;

@@ -1,5 +1,5 @@
-//! Builds typed trees from inferred instances: fixes the sorts, and merges instances with equal sorts into
-//! one operator.
+//! Builds typed trees from the result of sort inference, which has an *instance* of each definition for each
+//! use at new sorts. Fixes the sorts, and merges instances with equal sorts into one operator.
 //!
 //! Invariant: this walk visits the same nodes as `Infer::infer`, in the same order.
 
@@ -568,8 +568,9 @@ fn replace_component(tuple: &Expr, parts: &[Sort], index: i128, value: &Expr) ->
 
 /// An operand of a written `<=>`, as a formula rather than a value.
 ///
-/// `Iff` also represents `=` on Booleans, which assigns a variable or gives it a type. `x <=> FALSE` must do neither,
-/// because it may hold for an `x` that is no Boolean. So a stored value is wrapped in a double negation.
+/// `Iff` also represents `=` on Booleans, which assigns a variable or gives it a type. `x <=> FALSE` must do
+/// neither, because it may hold for an `x` that is not a Boolean. So a variable, or a part of one, is wrapped
+/// in a double negation.
 fn as_formula(operand: Expr) -> Expr {
     use ExprKind as K;
     if !matches!(operand.kind, K::Variable(..) | K::Local(_) | K::Index(..) | K::Field(..) | K::Component(..))

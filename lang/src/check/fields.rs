@@ -1,11 +1,11 @@
 //! Solves the constraints that the inference walk deferred: which version of a field is meant, whether `f[1]`
 //! reads a function or a tuple, and whether `DOMAIN f` is applied to a function or a record.
 //!
-//! A field has one version for each sort that it has in the shapes of a record. An access gets the only
-//! version, or the only one that fits the context; equal versions are merged. When this makes no more
-//! progress, defaults apply: an unknown version takes the sort on which all known versions agree, a constant
-//! that is only accessed by fields is a record with those fields, a value indexed by a number is a function,
-//! and `<<a, b>>` is a tuple rather than a sequence.
+//! A field has one version for each sort that it has in the shapes (variants) of a record sort. An access
+//! gets the only version, or the only one that fits the context; equal versions are merged. When this makes
+//! no more progress, defaults apply: an unknown version takes the sort on which all known versions agree, a
+//! constant that is only accessed by fields is a record with those fields, a value indexed by a number is a
+//! function, and `<<a, b>>` is a tuple rather than a sequence.
 
 use std::collections::BTreeMap;
 

@@ -1,8 +1,8 @@
 //! Unification: a union-find structure over sort variables, each with the span that determined its sort.
 //!
-//! A record sort is a class of shapes. Two shapes of a class are merged if they have the same field names and
-//! no tag distinguishes them. A tag is a field whose value is a string literal, or ranges over a set of them.
-//! The fields of distinct shapes have independent sorts.
+//! A record sort is a class of shapes, each of which is a set of fields with sorts. Two shapes of a class are
+//! merged if they have the same field names and no tag distinguishes them. A tag is a field whose value is a
+//! string literal, or ranges over a set of them. The fields of distinct shapes have independent sorts.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,4 +1,4 @@
-//! Finds the unsupported constructs that facts depend on.
+//! Finds the unsupported constructs that facts (assumptions and theorems) depend on.
 //!
 //! An unused definition may contain anything. An unsupported construct is an error only if it is reachable
 //! from a fact of the root module or from a fact that its proof cites. It is reported once, with the chain of

@@ -1,4 +1,5 @@
-//! The side effects of translation on the tree, which the translator hashes only after it has translated it.
+//! Reproduces the changes that the PlusCal translator makes to its syntax tree while translating, because it
+//! computes its checksum from the changed tree.
 //!
 //! In the branches of a step's last statement, it replaces jumps with assignments to `pc` and `stack`.
 //! Invariant: the statements directly under a label or a `while` stay, because the translator works on copies

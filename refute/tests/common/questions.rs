@@ -44,7 +44,7 @@ pub fn module(name: &str, text: &str) -> Module {
     checked.value
 }
 
-/// A leaf of a goal: its name, such as `MsgInv2a.1`, and its formula.
+/// One conjunct of a goal: its name, such as `MsgInv2a.1`, and its formula.
 pub type Leaf = (String, Expr);
 
 /// The conjuncts of a formula, through operators, `\A` and `=>`.

@@ -2,8 +2,9 @@
 //! the next-state action preserves it (consecution).
 //!
 //! The hypotheses of a step are the conjuncts of the invariant in the pre-state, the guards of the branch,
-//! earlier facts, continuity lemmas, and the preceding conjuncts in the post-state. A proof that uses a
-//! post-state conjunct depends on the obligations of that conjunct for the same branch.
+//! earlier facts, continuity lemmas (that a predicate stays true across the branch), and the preceding
+//! conjuncts in the post-state. A proof that uses a post-state conjunct depends on the obligations of that
+//! conjunct for the same branch.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -40,7 +40,7 @@ pub(crate) struct FactLibrary {
 #[derive(Debug)]
 struct LibraryFact {
     fact: usize,
-    /// The leaves of the premise if the fact is an implication; otherwise empty.
+    /// The conjuncts (leaves) of the premise if the fact is an implication; otherwise empty.
     premise: Vec<Leaf>,
     /// The keys of all conjuncts of those leaves.
     premise_keys: Vec<Key>,
@@ -469,10 +469,11 @@ pub(crate) fn index_available(program: &Program, hypotheses: &[Hypothesis]) -> A
     out
 }
 
-/// Returns the definitions of the opaque operators that a goal and some formulas mention, transitively.
+/// Returns the definitions of the opaque (not unfolded) operators that a goal and some formulas mention,
+/// transitively.
 ///
-/// An operator in the goal gets `goal_tier`. An operator in another formula gets the tier paired with that
-/// formula.
+/// An operator in the goal gets the relevance rank `goal_tier`. An operator in another formula gets the tier
+/// paired with that formula.
 pub(crate) fn definitions<'f>(
     program: &Program,
     step: Option<&Step<'_>>,

@@ -39,7 +39,7 @@ pub(crate) struct Leaf {
     pub(crate) formula: Expr,
     /// The location of the conjunct itself.
     pub(crate) span: Span,
-    /// The rewriting steps that were applied to the formula; empty unless trails are requested.
+    /// The rewriting steps that were applied to the formula; empty unless derivations (trails) are recorded.
     pub(crate) trail: Vec<Move>,
 }
 

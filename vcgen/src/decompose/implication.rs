@@ -33,7 +33,8 @@ pub(crate) struct Implication<'a> {
     pub(crate) before: &'a Arc<[Expr]>,
 }
 
-/// Adds one obligation for each case of each leaf of a formula, using the hints of the theorem at `index`.
+/// Adds one obligation for each case of each conjunct (leaf) of a formula, using the hints of the theorem at
+/// `index`.
 pub(crate) fn implication_obligations(
     program: &Program,
     out: &mut TreeBuilder,

@@ -1,11 +1,11 @@
 //! Rechecks: translation validation for decomposition. Each formula that was split into cases becomes an
 //! extra obligation, in its source form, which must follow from the cases that were left open.
 //!
-//! This module is independent of rewriting, of next-value substitution and of increments. The formula, the
-//! pre-state conjuncts, the guards and the definitions are taken from the source. Only transparent
-//! definitions are unfolded, primes are pushed to the variables, and `\subseteq` and `UNCHANGED` are
-//! expanded. The step is given by the equations `x' = e` of its branch. So an unsound rewrite rule, a wrong
-//! frame argument or a missing case leaves a recheck that is not provable.
+//! This module is independent of rewriting, of next-value substitution and of the split of a growing set into
+//! old and new elements. The formula, the pre-state conjuncts, the guards and the definitions are taken from
+//! the source. Only transparent definitions are unfolded, primes are pushed to the variables, and `\subseteq`
+//! and `UNCHANGED` are expanded. The step is given by the equations `x' = e` of its branch. So an unsound
+//! rewrite rule, a wrong frame argument or a missing case leaves a recheck that is not provable.
 
 mod equations;
 

@@ -4,6 +4,9 @@
 //! The hypotheses of a step are the invariants in the pre-state, the guards of the branch, earlier facts,
 //! continuity lemmas, and formulas that are already established for the post-state. A proof that uses one of
 //! the last two depends on its obligations.
+//!
+//! A *continuity lemma* states that a predicate that is true before the step is true after it. It is
+//! generated for opaque operators, which are not unfolded but stay symbols for the solver.
 
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};

@@ -26,7 +26,7 @@ use crate::rewrite::rewrite_closed;
 /// The suffixes of the names and definition labels of a recursive operator's twins.
 pub(super) const TWINS: [&str; 2] = ["(deeper)", "(deepest)"];
 
-/// The tier of the defining equations of sums.
+/// The tier (relevance rank) of the defining equations of sums.
 const LAST: u8 = 3;
 
 /// Maximum number of equation instances computed for one obligation.

@@ -1,9 +1,10 @@
-//! A cache of lowered hypotheses (*templates*), shared by the obligations that have the identical hypothesis.
+//! A cache of hypotheses that have been lowered to first-order clauses (*templates*), shared by the
+//! obligations that have the identical hypothesis.
 //!
 //! This is sound because a template is the output of lowering with its symbols, sorts and variables
-//! renumbered. It is cached only if lowering did not depend on the earlier contents of the VC, and its side
-//! effects on the VC (new symbols, sorts and noticed sets) are replayed in the same order. A VC is therefore
-//! the same with and without the cache.
+//! renumbered. It is cached only if lowering did not depend on the earlier contents of the verification
+//! condition (VC), and its side effects on the VC (new symbols, sorts and sets that get cardinality axioms)
+//! are replayed in the same order. A VC is therefore the same with and without the cache.
 
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};

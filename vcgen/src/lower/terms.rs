@@ -1,4 +1,7 @@
 //! Translates expressions to first-order terms; the encoding is described in [`super`].
+//!
+//! A *description* is a set, record, function or `CHOOSE` expression. Where the verification condition (VC)
+//! needs it as a value, it is replaced by a fresh symbol, its *name*, with a defining axiom.
 
 mod arithmetic;
 mod cardinality;

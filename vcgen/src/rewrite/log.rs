@@ -1,4 +1,4 @@
-//! Records rewrite steps (*moves*) when a trail is requested.
+//! Records rewrite steps (*moves*) when the derivation of an obligation (its *trail*) is requested.
 //!
 //! Invariants: logging decides nothing and creates no fresh names. Each move is an equation that rewriting
 //! applied to a subexpression, and moves are listed innermost first.

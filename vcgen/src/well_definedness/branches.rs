@@ -1,5 +1,5 @@
-//! The conditions of one branch of an action: those of its guards, and those of the next values that it
-//! gives.
+//! The well-definedness conditions of one branch (disjunct) of an action: those of its guards, and those of
+//! the next values that it gives.
 //!
 //! Invariant: parameters and unassigned next values have no type unless a guard gives them one.
 
@@ -40,7 +40,7 @@ impl<'a> BranchWalk<'a> {
         Self { walk, guards, params: branch.params.clone(), span: branch.span }
     }
 
-    /// The conditions under which the guards, if true in TLA+, are true in the sorted reading; and for each
+    /// The conditions under which the guards, if true in TLA+, are true in many-sorted logic; and for each
     /// guard whether it has none.
     pub(crate) fn guard_conditions(&mut self) -> (Vec<Condition>, Vec<bool>) {
         let each: Vec<_> =

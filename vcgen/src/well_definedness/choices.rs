@@ -1,4 +1,5 @@
-//! The conditions of `CHOOSE`: both readings have the same candidates, and there is one.
+//! The well-definedness conditions of `CHOOSE`: its predicate has the same witnesses in both readings,
+//! untyped TLA+ and many-sorted logic, and there is at least one.
 
 use lang::typed::{Binder, Expr, ExprKind, ImplicitAssumptionKind, LocalId};
 

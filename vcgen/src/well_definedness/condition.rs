@@ -1,7 +1,7 @@
 //! A well-definedness condition: a term, its requirement, and the enclosing quantifiers and premises.
 //!
-//! Invariant: the premises of a condition are true in both readings wherever the term matters. Dropping a
-//! premise or an unused bound variable only strengthens the condition.
+//! Invariant: the premises of a condition are true in both readings, untyped TLA+ and many-sorted logic,
+//! wherever the term matters. Dropping a premise or an unused bound variable only strengthens the condition.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;

@@ -1,16 +1,19 @@
-//! All cases in which a term need not be defined, each with its argument.
+//! The exemptions from well-definedness, each with its soundness argument. By default, a term must be
+//! *defined*: have the same value in TLA+ and in the *sorted reading*, its interpretation in many-sorted
+//! logic.
 //!
 //! Take a TLA+ model that falsifies a theorem. For each sort, fix a *projection* `p` from all values onto the
 //! sort:
 //! - `p(v) = v` if `v` lies in the sort;
 //! - `p` maps sets member by member, and tuples, records and functions part by part;
-//! - `p` maps other values to spare integers or strings, as `equation` describes.
+//! - `p` maps other values to unused (*spare*) integers or strings, as `equation` describes.
 //!
 //! The sorted model interprets each untyped symbol, and each operation outside its domain, as the projection
 //! of its TLA+ value. It may, since the sorted reading leaves these values arbitrary.
 //!
 //! `tests/soundness/exemptions.md` has a true theorem and a false twin for each exemption. The exemptions
-//! that are not here concern whole actions: `decompose/well_definedness/cone.rs` and `instance.rs` beside it.
+//! that are not here concern whole actions: `decompose/well_definedness/cone.rs` and `restated_invariant.rs`
+//! beside it.
 
 use std::rc::Rc;
 
@@ -35,14 +38,15 @@ impl Demand {
 }
 
 impl Walk<'_> {
-    /// The conditions of an expression to which an exemption applies; nothing if the default does.
+    /// The conditions of an expression to which an exemption applies; `None` if the default does.
     pub(super) fn exempt(&mut self, e: &Expr, demand: Demand) -> Option<Vec<Condition>> {
         use ExprKind as K;
         // EMPTY DOMAIN. The body is never evaluated; a choice still needs a witness.
         if has_empty_domain(e.binders()) && !matches!(e.kind, K::Choose(..)) {
             return Some(Vec::new());
         }
-        // PLAIN SORTS. Every value lies in such a sort, so its projection is the identity.
+        // PLAIN SORTS: uninterpreted sorts, and sets of them. Such a sort may be taken to contain every
+        // value, so its projection is the identity.
         if (demand == Demand::Projected || is_plain(&e.sort))
             && let Some(conditions) = self.projected(e)
         {

@@ -1,4 +1,4 @@
-//! The conditions of a lemma: a formula about constants, one state or one step.
+//! The well-definedness conditions of a lemma, which is a formula about constants, one state or one step.
 //!
 //! Invariant: the conditions of a premise assume that the conclusion is false only if the conclusion has none
 //! itself.
@@ -19,7 +19,7 @@ use crate::expr;
 use crate::program::Program;
 use crate::rewrite::Known;
 
-/// The conditions under which a lemma that is true in the sorted reading is true in TLA+.
+/// The conditions under which a lemma that is true in many-sorted logic is true in untyped TLA+.
 #[derive(Default)]
 pub(crate) struct LemmaConditions {
     pub(crate) conditions: Vec<Condition>,

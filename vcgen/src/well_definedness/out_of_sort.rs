@@ -15,8 +15,8 @@ use crate::program::Program;
 /// The number of cases is exponential in the number of variables.
 const MAX_NAMES: usize = 3;
 
-/// The lemma for values inside the sorts, and its cases for values outside them. Nothing if it has no
-/// unbounded variable of a suitable sort, or uses one in another way than to compare it.
+/// The lemma for values inside the sorts, and its cases for values outside them. `None` if it has no
+/// unbounded variable of a suitable sort, or uses one other than in a comparison.
 pub(super) fn cases(program: &Program, claim: &Expr) -> Option<(Expr, Vec<Expr>)> {
     let mut names = Vec::new();
     let within = bounded(program, claim, &mut names);

@@ -1,5 +1,5 @@
-//! A call of a recursive operator is defined if the recursion terminates for its arguments, and if the body
-//! is defined at each call that it leads to.
+//! The well-definedness conditions of recursive operators. A call is well defined if the recursion terminates
+//! for its arguments, and if the body is well defined at each call that it leads to.
 //!
 //! Sound by induction along the recursion: inside the body, calls of the operator itself are taken to be
 //! defined.

@@ -1,9 +1,9 @@
 //! Determines the fields of a record from its tags: the string fields that identify its kind.
 //!
 //! Every record of a sort comes from a record literal or a set of records in the module, each of which has
-//! one shape. So if all shapes written with `type |-> "1b"` have a field, then so does any `m` with
-//! `m.type = "1b"`. A constant or an unbounded variable may hold any record, so nothing is known about its
-//! sort.
+//! one shape (set of fields). So if all shapes written with `type |-> "1b"` have a field, then so does any
+//! `m` with `m.type = "1b"`. A constant or an unbounded variable may hold any record, so nothing is known
+//! about its sort.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;

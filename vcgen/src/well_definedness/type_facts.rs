@@ -1,8 +1,8 @@
 //! Type facts: the sorts of terms that follow from a formula that is true in TLA+, such as `x \in S` or
 //! `f[i] = 0`.
 //!
-//! Invariant: a fact counts only together with the conditions of everything that it relies on: its set, its
-//! guards and the domains of its bound variables.
+//! Invariant: a fact counts only together with the well-definedness conditions of everything that it relies
+//! on: its set, its guards and the domains of its bound variables.
 
 use std::collections::BTreeMap;
 use std::mem::discriminant;
@@ -206,7 +206,8 @@ impl Collector<'_> {
             }
         }
         for (subject, sources) in common.unwrap_or_default() {
-            // A fact about all members of a set says nothing about a value that is one only after projection.
+            // A fact about all members of a set does not apply to a value that is a member only after
+            // projection onto the sort (see `exemptions.rs`).
             if matches!(subject.kind, K::Local(id) if self.binders.iter().any(|binder| binder.local == id)) {
                 continue;
             }
@@ -218,7 +219,7 @@ impl Collector<'_> {
     fn add(&mut self, subject: &Expr, source: &Expr, relation: Relation) {
         let (mut binders, guards) = (self.binders.clone(), self.guards.clone());
         let subject = match &subject.kind {
-            // Whether an action gives a variable a value is asked for all sorts.
+            // Callers ask whether an action constrains a primed variable, whatever its sort.
             K::Variable(_, Time::Next) => subject.clone(),
             _ if is_plain(&subject.sort) => return,
             // `\A x \in C : x \in S` is `C \subseteq S`.
@@ -316,11 +317,11 @@ impl Walk<'_> {
 }
 
 impl Analysis<'_> {
-    /// Sort inference takes a constant to lie in its sort if an assumption or a premise puts it into a set,
-    /// without asking whether that set is defined. Makes the constant untyped where that is in doubt, so that
-    /// each use of it must show the conditions of the set.
+    /// Marks as untyped each constant that an assumption or a premise puts into a set that may be undefined.
+    /// Sort inference takes such a constant to lie in its sort; after this, each use of it must prove the
+    /// well-definedness conditions of the set.
     pub(super) fn distrust(&mut self, facts: &[Rc<TypeFact>]) {
-        // Without facts, a doubt cannot be settled by the very constant that is in doubt.
+        // Check without the facts, so that a constant's type is not justified by that constant itself.
         let trusted = std::mem::take(&mut self.facts);
         let mut pending: Vec<&Rc<TypeFact>> = facts.iter().filter(|fact| fact.guards.is_empty()).collect();
         pending.retain(|fact| fact.types_constant());

@@ -1,4 +1,5 @@
-//! The TLA+ formula that says that a value lies in a sort, for the type premises of lemmas.
+//! Renders the TLA+ formula which states that a value lies in a sort. The report prints it as a type premise:
+//! an extra premise under which a lemma about states is proved.
 
 use lang::sort::{RecordId, Sort};
 

@@ -1,8 +1,8 @@
 //! Looks ahead at guards to prune quantifiers. In `\E p, Q, t : Leads(p) /\ ...`, most values of `p` falsify
 //! the body regardless of `Q` and `t`.
 //!
-//! Invariant: a plan node is ruled out only by a guard that is false while the remaining bound variables are
-//! undefined.
+//! Invariant: a part of an action (a plan node) is ruled out only by a guard that is false while the
+//! remaining bound variables are undefined.
 
 use super::{WalkContext, Walker, moment};
 use crate::env::Env;

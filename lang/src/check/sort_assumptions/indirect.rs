@@ -1,8 +1,8 @@
-//! The sort assumptions of facts that the root module's theorems use: assumptions, and theorems of extended
-//! modules.
+//! Finds the implicit assumptions about the sorts of constants that arise from the facts that the root
+//! module's theorems use: assumptions, and theorems of extended modules.
 //!
-//! With `ASSUME N \in Int => P`, the sorted reading proves `P` outright. That needs `N \in Int`, although `P`
-//! does not mention `N`.
+//! With `ASSUME N \in Int => P`, the prover takes `N` for an integer and so proves `P` outright. That needs
+//! `N \in Int`, although `P` does not mention `N`.
 
 use super::{
     Infer, Symbols, add_typed_by_premises, constant_sort_formula, infer_in_isolation, is_theorem,

@@ -37,8 +37,8 @@ impl ProofTranslator<'_> {
     /// Adds an obligation that is proved if either of two proofs succeeds.
     ///
     /// Its goal is `FALSE`, read as "both proofs are unsuccessful", and each proof supplies `FALSE` as a
-    /// hypothesis that depends on the obligations of that proof. The first hypothesis is in a nearer tier, so
-    /// the second is used only after the first has been withdrawn.
+    /// hypothesis that depends on the obligations of that proof. The first hypothesis has a higher relevance
+    /// rank (a lower tier), so the second is used only after the first has been withdrawn.
     pub(super) fn add_either(
         &mut self,
         proofs: [(&str, Vec<ObligationIdx>); 2],

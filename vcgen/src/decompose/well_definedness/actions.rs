@@ -2,9 +2,9 @@
 //! it simulates.
 //!
 //! NOTE(guards): where `f[x]` is undefined, a guard `f[x] \notin Int` may be true in TLA+, and so enable a
-//! step that the sorted reading excludes. The conditions of the guards are proved from the invariants and
-//! from the guards that have no conditions, once for each specification. Later theorems depend on that proof
-//! ([`DefinedGuards`]).
+//! step that the sorted reading, in which `f[x]` is always an integer, excludes. The conditions of the guards
+//! are proved from the invariants and from the guards that have no conditions, once for each specification.
+//! Later theorems depend on that proof ([`DefinedGuards`]).
 
 use std::cell::OnceCell;
 use std::collections::BTreeSet;
@@ -149,7 +149,8 @@ impl<'p> StepConditions<'p> {
         self.analysis.goal_conditions(binders, witnesses, action)
     }
 
-    /// Returns the conditions of the next values that a branch assigns to the variables of the cone.
+    /// Returns the conditions of the next values that a branch assigns to the variables in the cone of
+    /// influence.
     fn next_values(&self, branch: &Branch) -> Vec<Condition> {
         let mut walk = self.analysis.branch(branch);
         let mut conditions = Vec::new();

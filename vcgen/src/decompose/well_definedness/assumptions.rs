@@ -1,8 +1,9 @@
 //! The well-definedness obligations of assumptions.
 //!
-//! `ASSUME f[5] \notin Int` may be true in TLA+, but it is false in the sorted reading, where it would prove
-//! everything. So a proof that uses an assumption depends on its well-definedness conditions. To avoid
-//! cycles, these are proved only from earlier assumptions and from assumptions without conditions.
+//! `ASSUME f[5] \notin Int` may be true in TLA+, but it is false in the sorted reading (many-sorted logic,
+//! where `f[5]` has the sort of integers), and would prove everything there. So a proof that uses an
+//! assumption depends on its well-definedness conditions. To avoid cycles, these are proved only from earlier
+//! assumptions and from assumptions without conditions.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -4,9 +4,9 @@
 //! contains the variables that its guards and that next value read. Only those guards and next values must be
 //! well defined.
 //!
-//! Sound: given a TLA+ behavior, let the sorted behavior take the same branch wherever the cone changes, and
-//! stutter elsewhere. It is a behavior of the sorted specification, and it agrees with the given one on the
-//! cone.
+//! Sound: given a TLA+ behavior, let the sorted behavior, in which every value has its inferred sort, take
+//! the same branch wherever the cone changes, and stutter elsewhere. It is a behavior of the sorted
+//! specification, and it agrees with the given one on the cone.
 
 use std::collections::BTreeSet;
 

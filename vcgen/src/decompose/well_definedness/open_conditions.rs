@@ -104,8 +104,9 @@ impl OpenConditions {
     }
 }
 
-/// Moves the facts that mention a `CHOOSE` to the last tier. They rarely show that a choice has a witness,
-/// and the definition of a maximum causes a matching loop that produces ever greater members.
+/// Moves the facts that mention a `CHOOSE` to the last tier, so that the solver gets them last. They rarely
+/// show that a choice has a witness, and the definition of a maximum causes a matching loop that produces
+/// ever greater members.
 fn postpone_choices(program: &Program, hypotheses: &mut [Hypothesis]) {
     let mut has_choice: Vec<bool> = Vec::new();
     let mentions_choice = |e: &Expr, has_choice: &[bool]| {

@@ -1,7 +1,7 @@
 //! Exempts an invariant that restates theorems of an instantiated module from the well-definedness of steps.
 //!
 //! Sound: those theorems are true in TLA+ for any substitution under which the assumptions of their module
-//! are true in TLA+. The sorted reading of these assumptions is proved where the theorems are inherited, and
+//! are true in TLA+. These assumptions are proved in many-sorted logic where the theorems are inherited, and
 //! their well-definedness conditions are proved here.
 
 use std::collections::BTreeSet;

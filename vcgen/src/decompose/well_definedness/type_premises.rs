@@ -5,8 +5,8 @@
 //! where the lemma's own premises leave them open. They are printed as TLA+, and the lemma is proved as
 //! `premises => lemma`.
 //!
-//! Sound for the theorems that use the lemma: they use its sorted reading, which is proved without these
-//! premises, and they prove their own well-definedness conditions.
+//! Sound for the theorems that use the lemma: they use its reading in many-sorted logic, which is proved
+//! without these premises, and they prove their own well-definedness conditions.
 
 use std::cell::LazyCell;
 use std::collections::BTreeSet;

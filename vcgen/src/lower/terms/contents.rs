@@ -1,4 +1,5 @@
-//! Accessors of records and functions: domains, fields and applications.
+//! Encodes the accessors of records and functions in first-order logic: domains, fields and applications. A
+//! record sort may have several *shapes*, each a set of fields with sorts.
 
 use lang::ids::Id;
 use lang::sort::{RecordId, Sort};

@@ -1,4 +1,4 @@
-//! Names for set-valued and function-valued variables and constants, so that they can be used as elements.
+//! Introduces first-order terms (*names*) for set-valued and function-valued variables and constants.
 //!
 //! They are encoded as predicates and function symbols, so a quantifier over all sets cannot be instantiated
 //! with them. If a hypothesis quantifies over all values of such a sort, or the goal needs a witness of it,

@@ -1,5 +1,5 @@
-//! Equality: the solver's own equality for elements, extended by extensionality where an equality must be
-//! proved.
+//! Encodes equality. A set, function or record that is a first-order term (an *element*) is compared with the
+//! solver's own equality, extended by extensionality where an equality must be proved.
 
 use lang::sort::{RecordId, Sort};
 use lang::typed::{Expr, ExprKind};

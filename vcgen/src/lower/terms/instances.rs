@@ -1,4 +1,5 @@
-//! Abstracts a description into a *body* and the *parts* that it is applied to.
+//! Abstracts a *description*, which is a set, function or `CHOOSE` expression that gets a fresh symbol, into
+//! a *body* and the *parts* that it is applied to.
 //!
 //! `f[r] \cup {c}` and `T \cup {e}` have the same body, `S \cup {x}`: they are one function, applied to
 //! `f[r]` and `c`, and to `T` and `e`. A description that occurs in a hypothesis for all `r` and in the goal

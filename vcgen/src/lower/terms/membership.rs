@@ -1,4 +1,5 @@
-//! Lowers membership by expanding set constructors, without naming the set where possible.
+//! Encodes membership in first-order logic by expanding set constructors, where possible without a fresh
+//! symbol for the set.
 
 use lang::sort::Sort;
 use lang::typed::{BuiltinSet, Expr, ExprKind, LocalId};

@@ -1,4 +1,5 @@
-//! Fresh symbols (names) for set, function and `CHOOSE` expressions, with their defining axioms.
+//! Introduces fresh symbols (*names*) for set, function and `CHOOSE` expressions (*descriptions*), with their
+//! defining axioms.
 
 use lang::sort::Sort;
 use lang::typed::{Binder, Expr, ExprKind, LocalId};

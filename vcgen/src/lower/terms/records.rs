@@ -1,4 +1,5 @@
-//! Records of sorts with several shapes: each shape has a constructor, a function of the fields.
+//! Encodes records of a sort with several shapes (sets of fields): each shape has a constructor, a function
+//! of the fields.
 //!
 //! Two records with equal fields are thus equal by congruence, wherever they occur. This is sound because a
 //! model of the module can interpret a constructor as the function that builds the record. Both axioms then

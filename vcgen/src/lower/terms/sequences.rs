@@ -1,10 +1,10 @@
 //! Sequences: their lengths, and the predicate that a function is a sequence.
 //!
 //! Every function on integers has a length and an is-sequence flag. For a variable or constant these are
-//! separate symbols; for an element they are functions of it, so that equal functions agree on both. The
-//! axiom of [`Lowering::sequence_axiom`] is the definition: `f` is a sequence if and only if `0 <= Len(f)`
-//! and `DOMAIN f = 1..Len(f)`. In a model of the module, `Len(f)` is the `n` with `DOMAIN f = 1..n` if there
-//! is one, and an unspecified `CHOOSE` value otherwise.
+//! separate symbols; for a function that is a first-order term (an *element*) they are functions of it, so
+//! that equal functions agree on both. The axiom of [`Lowering::sequence_axiom`] is the definition: `f` is a
+//! sequence if and only if `0 <= Len(f)` and `DOMAIN f = 1..Len(f)`. In a model of the module, `Len(f)` is
+//! the `n` with `DOMAIN f = 1..n` if there is one, and an unspecified `CHOOSE` value otherwise.
 
 use lang::sort::Sort;
 use lang::typed::{Expr, ExprKind};

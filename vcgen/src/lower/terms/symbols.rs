@@ -1,4 +1,5 @@
-//! The symbol table of a VC: sorts and symbols are declared on first use.
+//! The symbol table of a verification condition (VC): sorts and symbols are declared on first use. The uses
+//! of one hypothesis can be recorded, so that `templates.rs` can cache its encoding.
 
 use std::borrow::Cow;
 use std::cell::RefCell;
@@ -23,7 +24,7 @@ pub(super) struct Symbols {
     start_recording: RefCell<Option<SymbolUses>>,
 }
 
-/// The symbols and sorts used, in order, and the sets noticed.
+/// The symbols and sorts used, in order, and the sets that may need cardinality axioms.
 #[derive(Default)]
 struct SymbolUses {
     touched: IndexSet<FirstUse>,
@@ -53,7 +54,7 @@ impl Symbols {
         self.start_recording.take();
     }
 
-    /// Records a noticed set.
+    /// Records a set that may need cardinality axioms.
     pub(super) fn noticed(&self, set: &Expr) {
         if let Some(record) = &mut *self.start_recording.borrow_mut() {
             record.noticed.push(set.clone());
