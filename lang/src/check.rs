@@ -76,20 +76,29 @@ pub fn check_sorts(module: &resolved::Module) -> Checked<typed::Module> {
         span: fact.span,
     });
     let facts = facts.collect();
-    let inherited =
-        module.inherited.iter().filter_map(|inherited| typed_inherited(inherited, &emit)).collect();
+    let inherited = typed_inherited(&module.inherited, &emit);
     Checked {
         value: typed::Module { inherited, implicit_assumptions: assumed_sorts, ..emit.finish(facts) },
         diagnostics,
     }
 }
 
-/// The typed form of a fact of an instantiated module, if it is well sorted.
-fn typed_inherited(inherited: &resolved::Inherited, emit: &Emit<'_>) -> Option<typed::Inherited> {
-    let resolved::Inherited { prefix, module, fact, kind, def, span } = inherited;
-    let operator = emit.operators_of(*def).next()?;
-    let (prefix, module, fact) = (prefix.clone(), module.clone(), fact.clone());
-    Some(typed::Inherited { prefix, module, fact, kind: *kind, operator, span: *span })
+/// The typed forms of the well-sorted facts of instantiated modules.
+///
+/// Instances may share a prefix, as unnamed ones do. If an assumption is ill sorted in one of them, it is
+/// dropped from all, so that the copy from another instance is not mistaken for it.
+fn typed_inherited(all: &[resolved::Inherited], emit: &Emit<'_>) -> Vec<typed::Inherited> {
+    let operator_of = |fact: &resolved::Inherited| emit.operators_of(fact.def).next();
+    let ill_sorted: Vec<_> =
+        all.iter().filter(|it| it.kind != typed::FactKind::Theorem && operator_of(it).is_none()).collect();
+    let convert = |inherited: &resolved::Inherited| {
+        let resolved::Inherited { prefix, module, fact, kind, def: _, span } = inherited.clone();
+        if ill_sorted.iter().any(|it| it.prefix == prefix && it.span == span) {
+            return None;
+        }
+        Some(typed::Inherited { prefix, module, fact, kind, operator: operator_of(inherited)?, span })
+    };
+    all.iter().filter_map(convert).collect()
 }
 
 /// Marks the definitions that an expression mentions.
