@@ -6,7 +6,8 @@ use crate::wording::counted;
 /// Which theorems of a module the kernel confirmed.
 #[derive(Clone, Debug, Default)]
 pub struct Confirmation {
-    /// The theorems stated in the module itself that are not `OMITTED`, in order.
+    /// The theorems that are not `OMITTED`, in order: the module's own, and those that the prover proved in
+    /// the user's extended modules.
     pub theorems: Vec<TheoremConfirmation>,
     /// The assumptions beyond the module's own under which they are confirmed.
     pub assumptions: Vec<String>,

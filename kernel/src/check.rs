@@ -15,7 +15,7 @@ use crate::certificate::{Attempt, Certificate, FORMAT, Rule, Step};
 pub use crate::discharge::Discharged;
 use crate::discharge::{Advisor, Discharger, GoalView, Solver};
 use crate::load::{self, Loaded, Source};
-use crate::logic::{and, as_formula, as_value, equal, forall, member, not, truth};
+use crate::logic::{and, as_formula, as_value, equal, forall, member, not, truth, unary};
 use crate::rules::{self, Goal, Hypothesis, Part, Role, Statement, conjuncts};
 use crate::term::{Level, Op, SetOp, Symbol, Term};
 use crate::translate::Translator;
@@ -26,7 +26,8 @@ const STACK_BYTES: usize = 512 << 20;
 /// The kernel's result for a module.
 #[derive(Clone, Debug, Default)]
 pub struct Report {
-    /// Each theorem of the module's own text that is not `OMITTED`, in order.
+    /// The theorems that are not `OMITTED`, in order: all of the module's own text, and those of the user's
+    /// extended modules for which there is a step.
     pub theorems: Vec<TheoremResult>,
     /// The certificate's assumptions about constants, and the names of the theorems that are `OMITTED`.
     pub assumptions: Vec<String>,
@@ -341,21 +342,29 @@ impl<'a> Checker<'a> {
 
     /// Whether a query with a small budget derives `FALSE` from the premises and the known facts about
     /// constants.
-    fn is_contradictory(&mut self, premises: Vec<Part>) -> bool {
+    ///
+    /// Added assumptions often state that a set is finite, so the query also knows that the supersets of `Nat`,
+    /// `Int` and `STRING` are not.
+    fn is_contradictory(&mut self, mut premises: Vec<Part>) -> bool {
         struct Everything;
         impl Advisor for Everything {
             fn attempts(&self, goal: &GoalView<'_>) -> Vec<Attempt> {
-                let using =
-                    goal.hypotheses.iter().filter(|it| it.role != Role::Axiom).map(|it| it.name.to_owned());
+                let using = goal
+                    .hypotheses
+                    .iter()
+                    .filter(|it| it.role != Role::Axiom || it.name == "axiom SubsetFinite");
                 vec![Attempt {
-                    using: using.collect(),
+                    using: using.map(|it| it.name.to_owned()).collect(),
                     depth: [10, 10],
                     rlimit: 100_000,
                     ..Attempt::default()
                 }]
             }
         }
-        let conclusions = vec![Part { name: String::new(), is_always: false, formula: truth(false) }];
+        let part = |formula| Part { name: String::new(), is_always: false, formula };
+        let is_infinite = |set| not(&unary(Op::IsFinite, &Term::leaf(Op::Set(set))));
+        premises.extend([SetOp::Nat, SetOp::Int, SetOp::Strings].map(is_infinite).map(part));
+        let conclusions = vec![part(truth(false))];
         let goals =
             rules::deduction(&Statement { premises, conclusions, ..Statement::default() }, &self.known);
         self.discharger.discharge(&goals, &Everything, &mut |_, _| Err(String::new())).open.is_empty()
@@ -365,7 +374,10 @@ impl<'a> Checker<'a> {
         let facts = &self.loaded.module.facts;
         let (assumed, claimed): (Vec<_>, Vec<_>) =
             facts.iter().enumerate().partition(|(_, fact)| is_assumed(fact));
-        let claimed = claimed.into_iter().filter(|(_, fact)| fact.root);
+        let is_attempted = |position| self.outcomes.contains_key(&Subject::Fact(position));
+        let claimed = claimed.into_iter().filter(|(position, fact)| {
+            fact.root || (is_attempted(*position) && !self.loaded.standard_files.contains(&fact.span.file))
+        });
         let result = |(position, fact): (usize, &resolved::Fact)| {
             let outcome = self.outcomes.get(&Subject::Fact(position)).cloned();
             let outcome = outcome.unwrap_or_else(|| Err("the certificate has no proof of it".to_owned()));
@@ -383,7 +395,7 @@ impl<'a> Checker<'a> {
         };
         let exports = Exports {
             theorems: claimed
-                .filter(|(at, _)| self.is_confirmed(Subject::Fact(*at)))
+                .filter(|(at, fact)| fact.root && self.is_confirmed(Subject::Fact(*at)))
                 .map(|(_, fact)| fact.span)
                 .collect(),
             assumptions: assumed.iter().map(|(_, fact)| fact.span).collect(),

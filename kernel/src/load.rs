@@ -38,6 +38,8 @@ pub(crate) struct Loaded {
     pub(crate) assumptions: BTreeMap<FileId, String>,
     /// Whether a TLC configuration replaces constants or definitions of the module.
     pub(crate) has_overrides: bool,
+    /// The files of the standard modules.
+    pub(crate) standard_files: Vec<FileId>,
 }
 
 /// Resolves the module `name`. `assumptions` holds the added assumptions of every module, by its name.
@@ -124,6 +126,7 @@ pub(crate) fn load(
         formulas,
         assumptions: files.into_iter().collect(),
         has_overrides: !bindings.is_empty(),
+        standard_files: library.iter().filter(|it| it.standard).map(|it| it.span.file).collect(),
     })
 }
 

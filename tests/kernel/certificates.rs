@@ -5,7 +5,7 @@ use confirm::outline::outlines;
 use confirm::search::search;
 use engine::driver::Front;
 use engine::stop::Stop;
-use kernel::certificate::{Certificate, Rule};
+use kernel::certificate::{Certificate, FORMAT, ModuleProof, Rule, Step};
 use kernel::check::{Report, check};
 use tests::{Setup, local_solving, prove, read, read_file, root, shared_cache};
 
@@ -126,4 +126,38 @@ fn a_tampered_certificate_is_not_confirmed() {
     assumed.modules[0].assumptions.push("N > 1".to_owned());
     let report = check(&confirm::source(&front), &assumed, &InProcess).expect("a consistent assumption");
     assert_eq!(report.assumptions, ["ASSUME N > 1"]);
+}
+
+#[test]
+fn an_infinite_set_may_not_be_assumed_finite() {
+    let assuming_finite = |assumption: &str| {
+        let front = example(&format!(
+            "---- MODULE Example ----\nEXTENDS Integers, FiniteSets\nCONSTANT S\nASSUME {assumption}\n\
+             THEOREM Finite == IsFiniteSet(S)\n===="
+        ));
+        let assumptions = vec!["IsFiniteSet(S)".to_owned()];
+        let proof = ModuleProof { module: "Example".to_owned(), assumptions, steps: Vec::new() };
+        replay(&front, &Certificate { paxprove_certificate: FORMAT, modules: vec![proof] })
+    };
+    for consistent in [r"S \subseteq STRING", r"S \subseteq Nat"] {
+        assert!(assuming_finite(consistent).is_ok(), "{consistent}");
+    }
+    for infinite in ["S = STRING", "S = Int", r"Nat \subseteq S", r"S = Nat \cup {-1}"] {
+        assert!(assuming_finite(infinite).expect_err(infinite).contains("contradict"));
+    }
+}
+
+#[test]
+fn a_theorem_of_an_extended_module_is_reported_if_a_step_is_about_it() {
+    let front = example("---- MODULE Example ----\nEXTENDS Sum\nTHEOREM Own == TRUE\n====");
+    let step = |subject: &str, rule| Step {
+        subject: subject.to_owned(),
+        rule,
+        formulas: Vec::new(),
+        hints: [].into(),
+    };
+    let steps = vec![step("Small", Rule::Induction), step("Own", Rule::Deduction)];
+    let proof = ModuleProof { module: "Example".to_owned(), assumptions: Vec::new(), steps };
+    let certificate = Certificate { paxprove_certificate: FORMAT, modules: vec![proof] };
+    assert_eq!(replay(&front, &certificate), Ok(vec!["Small".to_owned()]));
 }

@@ -102,12 +102,11 @@ pub fn confirm_run(
     let (Some(proof), Some(decomposition)) = (&mut run.proof, &run.front.decomposition) else {
         return Ok(None);
     };
-    let theorems =
-        || decomposition.tree.theorems.iter().zip(&proof.verdicts.theorems).filter(|(plan, _)| plan.root);
+    let theorems = || decomposition.tree.theorems.iter().zip(&proof.verdicts.theorems);
     let confirmation = match report {
         Ok(report) => confirmation(report, &pool)?,
         Err(reason) => {
-            let theorems = theorems().map(|(plan, _)| TheoremConfirmation {
+            let theorems = theorems().filter(|(plan, _)| plan.root).map(|(plan, _)| TheoremConfirmation {
                 name: plan.name.clone(),
                 outcome: Err(reason.clone()),
             });
