@@ -1,4 +1,4 @@
-//! A seeded pseudorandom number generator (SplitMix64).
+//! A seeded pseudorandom number generator (splitmix64).
 
 use std::cell::RefCell;
 

@@ -343,8 +343,8 @@ impl<'a> Checker<'a> {
     /// Whether a query with a small budget derives `FALSE` from the premises and the known facts about
     /// constants.
     ///
-    /// Added assumptions often state that a set is finite, so the query also knows that the supersets of `Nat`,
-    /// `Int` and `STRING` are not.
+    /// Added assumptions often state that a set is finite, so the query also knows that the supersets of
+    /// `Nat`, `Int` and `STRING` are not.
     fn is_contradictory(&mut self, mut premises: Vec<Part>) -> bool {
         struct Everything;
         impl Advisor for Everything {
