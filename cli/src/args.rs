@@ -192,15 +192,28 @@ pub struct SolverOptions {
     /// Random seed for the solver
     #[arg(long, value_name = "N", default_value_t = 0, hide_short_help = true)]
     pub seed: u32,
-    /// Seconds of counterexample search for each unproved obligation; 0 disables the search
+    /// Seconds of each search for a counterexample or an invariant; 0 disables them
     #[arg(long, value_name = "S", default_value_t = 10)]
     pub search: u32,
     /// Add no implicit assumption; report the ASSUME that a theorem needs instead
     #[arg(long, hide_short_help = true)]
     pub strict: bool,
+    /// Infer no invariant; report the counterexample to induction instead
+    #[arg(long, hide_short_help = true)]
+    pub no_infer: bool,
+    /// Report this kind of error as a warning
+    #[arg(long, value_name = "CODE", value_enum, hide_short_help = true)]
+    pub allow: Vec<Allowance>,
     /// Write each verification condition to DIR as SMT-LIB 2, with the hypotheses of its last stage
     #[arg(long, value_name = "DIR", hide_short_help = true)]
     pub dump_smt: Option<PathBuf>,
+}
+
+/// The values of `--allow`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+pub enum Allowance {
+    /// An action that is never enabled
+    DeadAction,
 }
 
 impl Input {
@@ -214,8 +227,22 @@ impl Input {
 impl SolverOptions {
     /// Converts to the engine's options.
     pub fn options(&self) -> Options {
-        let Self { only: _, jobs, rlimit, timeout, memory, seed, search, strict, dump_smt } = self.clone();
-        Options { jobs, rlimit, timeout, memory, seed, search, dump_smt, is_strict: strict }
+        let Self { only: _, jobs, rlimit, timeout, memory, seed, search, strict, no_infer, allow, dump_smt } =
+            self.clone();
+        let (is_strict, may_infer) = (strict, !no_infer);
+        let allows_dead_actions = allow.contains(&Allowance::DeadAction);
+        Options {
+            jobs,
+            rlimit,
+            timeout,
+            memory,
+            seed,
+            search,
+            dump_smt,
+            is_strict,
+            may_infer,
+            allows_dead_actions,
+        }
     }
 }
 
@@ -328,7 +355,7 @@ pub struct Lsp {
     /// Number of solver processes; default: all cores
     #[arg(short, long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..))]
     pub jobs: Option<u16>,
-    /// Seconds of counterexample search for each unproved obligation; 0 disables the search
+    /// Seconds of each search for a counterexample or an invariant; 0 disables them
     #[arg(long, value_name = "S", default_value_t = 10)]
     pub search: u32,
     /// Cache options.

@@ -218,7 +218,7 @@ impl ProgressWatcher {
             Event::Phase(Phase::Retry) => {
                 self.start_phase("retrying obligations that hit the resource limit");
             }
-            Event::Phase(Phase::Strengthen) => self.start_phase("searching the definitions for invariants"),
+            Event::Phase(Phase::Strengthen) => self.start_phase("inferring invariants"),
             Event::Phase(Phase::Lower) => {
                 self.state.is_finished.store(false, Ordering::Relaxed);
                 self.state.set_busy(true);
@@ -247,6 +247,23 @@ impl ProgressWatcher {
                 let change = |board: &mut StatusBoard| board.done(obligation, Duration::ZERO, false);
                 self.state.publish(change, &Line::Asked { obligation });
             }
+        }
+    }
+
+    /// Runs `print` while the bar is hidden.
+    pub fn suspend(&self, print: impl FnOnce()) {
+        self.state.bar.suspend(print);
+    }
+
+    /// Says that an obligation has a counterexample, unless progress is hidden.
+    pub fn show_counterexample(&self, obligation: &str) {
+        match self.state.form {
+            ProgressForm::Bar | ProgressForm::Lines => {
+                self.suspend(|| {
+                    write_stderr(&format!("found a counterexample to `{obligation}`; continuing\n"))
+                });
+            }
+            ProgressForm::Json | ProgressForm::None => {}
         }
     }
 

@@ -49,6 +49,8 @@ pub struct Supervisor {
 struct CurrentWork {
     /// Stops the current file without affecting the following ones.
     stop: Option<Stop>,
+    /// Whether the work on an earlier file was stopped.
+    has_stopped_file: bool,
     progress: Option<Arc<ProgressState>>,
     limits: Option<Limits>,
 }
@@ -97,8 +99,15 @@ impl Supervisor {
         if let Some(reason) = self.stop.reason() {
             stop.set(reason);
         }
-        self.at().stop = Some(stop.clone());
+        let mut at = self.at();
+        at.has_stopped_file |= at.stop.replace(stop.clone()).is_some_and(|previous| previous.is_set());
         stop
+    }
+
+    /// Whether an interrupt or a limit has stopped any work.
+    pub fn has_stopped(&self) -> bool {
+        let at = self.at();
+        self.stop.is_set() || at.has_stopped_file || at.stop.as_ref().is_some_and(Stop::is_set)
     }
 
     /// Registers the current progress display.

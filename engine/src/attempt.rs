@@ -18,13 +18,14 @@ use vcgen::obligation::{
     Closed, ClosingMethod, Effort, Hypothesis, Obligation, ObligationIdx, ObligationKind, ProofTree, Source,
 };
 use vcgen::program::Program;
-use vcgen::vc::{Stage, Vc};
+use vcgen::vc::Vc;
 
 use crate::cache::Cache;
 use crate::cache::failures::UndecidedCache;
 use crate::cache::lookup::resolve_jobs;
 use crate::cache::memo::Memo;
-use crate::event::{Event, Phase, QueryDone, Tell, unwatched};
+use crate::event::{EarlyCounterexample, Event, Phase, QueryDone, Tell, unwatched};
+use crate::learning::Learner;
 use crate::resources::{StageTimes, timed};
 use crate::solvers::Backends;
 use crate::stop::Stop;
@@ -33,6 +34,10 @@ use crate::vacuity::witness;
 /// The total size, in expression nodes, of the obligations that are lowered at once. Their verification
 /// conditions take a few hundred megabytes.
 const MAX_PARTS_AT_A_TIME: u64 = 2_000_000;
+
+/// The budget of the vacuity check of a branch. Usually there is no contradiction, and the whole budget is
+/// spent; real ones are found early.
+const BRANCH_CHECK_BUDGET: u32 = 50_000;
 
 /// The result and cost of attempting an obligation.
 #[derive(Clone, Debug)]
@@ -93,6 +98,7 @@ pub enum Finding {
 
 /// The solver settings and shared resources of one run.
 #[derive(Clone, Copy)]
+#[expect(clippy::struct_excessive_bools, reason = "the settings are independent")]
 pub struct Solving<'a> {
     /// How many solvers run at a time.
     pub n_workers: usize,
@@ -100,9 +106,8 @@ pub struct Solving<'a> {
     pub limits: Limits,
     /// The largest budget of a stage, if it overrides the budgets chosen by lowering.
     pub rlimit: Option<u32>,
-    /// If set, a single stage with all hypotheses and this quantifier instantiation depth replaces the usual
-    /// stages.
-    pub depth: Option<u8>,
+    /// Whether a single stage with breadth-first quantifier instantiation replaces the usual stages.
+    pub is_breadth_first: bool,
     /// The source of solver backends.
     pub backends: &'a dyn Backends,
     /// Set when the run is canceled.
@@ -116,6 +121,12 @@ pub struct Solving<'a> {
     pub may_retry: bool,
     /// Whether no implicit assumption is added.
     pub is_strict: bool,
+    /// Whether invariants that are not inductive are strengthened by inference.
+    pub may_infer: bool,
+    /// Learns candidates for inference from sample states, if available.
+    pub learner: Option<Learner>,
+    /// Whether an action that is never enabled is a warning instead of an error.
+    pub allows_dead_actions: bool,
     /// The folder to which queries are written as SMT-LIB, if any.
     pub dump_smt: Option<&'a Path>,
     /// The cache of solver results, if enabled.
@@ -124,11 +135,13 @@ pub struct Solving<'a> {
     pub failures: Option<&'a UndecidedCache>,
     /// Receives progress events.
     pub on_event: Tell<'a>,
+    /// Receives each counterexample as soon as it is confirmed.
+    pub on_counterexample: &'a (dyn Fn(EarlyCounterexample<'_>) + Sync),
 }
 
 /// Given the ids of the obligations that are open after a solver round, returns the positions of those to
 /// drop.
-pub type Triage<'a> = dyn Fn(Round, &[&str]) -> Vec<usize> + 'a;
+pub type Triage<'a> = dyn Fn(Option<Round>, &[&str]) -> Vec<usize> + 'a;
 
 /// The settings and optional services for attempting obligations.
 #[derive(Clone, Copy)]
@@ -155,17 +168,21 @@ impl<'a> Solving<'a> {
             n_workers: 1,
             limits: Limits::default(),
             rlimit: None,
-            depth: None,
+            is_breadth_first: false,
             backends,
             stop,
             search: None,
             may_redecompose: true,
             may_retry: true,
             is_strict: false,
+            may_infer: true,
+            learner: None,
+            allows_dead_actions: false,
             dump_smt: None,
             cache: None,
             failures: None,
             on_event: &unwatched,
+            on_counterexample: &|_| {},
         }
     }
 
@@ -187,7 +204,7 @@ impl<'a> Solving<'a> {
             (self.on_event)(Event::Done(names[job_idx], QueryDone::solved(done)));
         };
         let make_backend = |worker_idx: usize| self.backends.backend(worker_idx, self.stop);
-        let by_index = |round: Round, open: &[usize]| -> Vec<usize> {
+        let by_index = |round: Option<Round>, open: &[usize]| -> Vec<usize> {
             let ids: Vec<&str> = open.iter().map(|job_idx| names[*job_idx]).collect();
             let dropped = triage.map(|triage| triage(round, &ids)).unwrap_or_default();
             dropped.into_iter().map(|position| open[position]).collect()
@@ -334,7 +351,7 @@ fn attempt_batch(
     }
     for (job, idx) in jobs.iter_mut().zip(open) {
         let is_needed = !is_failure_final(&tree.obligations[*idx]);
-        job.theorem = job.id.split('.').next().filter(|_| is_needed).map(str::to_owned);
+        job.theorem = is_needed.then(|| theorem_name(tree, *idx).to_owned());
     }
     let is_shortened: Vec<bool> =
         jobs.iter_mut().map(|job| pass == Pass::First && keep_cheap_stages(&mut job.vc)).collect();
@@ -358,6 +375,11 @@ fn attempt_batch(
         attempts.insert(obligation_idx, or_waiting(tree, obligation_idx, withdrawn, found));
     }
     Ok(left)
+}
+
+/// The name of the theorem that an obligation belongs to, or of another root of the tree.
+pub(crate) fn theorem_name(tree: &ProofTree, obligation_idx: ObligationIdx) -> &str {
+    &tree.nodes[crate::verdict::root_node(tree, tree.obligations[obligation_idx].node)].path
 }
 
 /// Removes the stages after the cheap ones. Returns whether there were any.
@@ -405,10 +427,7 @@ pub fn lower_all(
                 scope.spawn(move || {
                     let job = |obligation: &Cow<'_, Obligation>| {
                         let is_wanted = !solving.stop.is_set();
-                        is_wanted.then(|| {
-                            let vc = verification_condition(&program, obligation, solving.rlimit);
-                            Job::new(&obligation.id, with_depth(vc, solving.depth))
-                        })
+                        is_wanted.then(|| solver_job(&program, obligation, solving))
                     };
                     chunk.iter().map(job).collect::<Option<Vec<Job>>>()
                 })
@@ -465,14 +484,30 @@ pub fn verification_condition(program: &Program, obligation: &Obligation, rlimit
     vc
 }
 
-/// The same condition in one stage of this depth.
-fn with_depth(mut vc: Vc, depth: Option<u8>) -> Vc {
-    let widest =
-        vc.stages.iter().filter(|stage| !stage.mbqi && !stage.is_close).max_by_key(|stage| stage.tier);
-    if let (Some(widest), true) = (widest, depth.is_some()) {
-        vc.stages = vec![Stage { depth, ..widest.clone() }];
+/// The solver job of an obligation.
+fn solver_job(program: &Program, obligation: &Obligation, solving: &Solving<'_>) -> Job {
+    let mut vc = verification_condition(program, obligation, solving.rlimit);
+    if let Some(widest) = vc.widest_stage().filter(|_| solving.is_breadth_first) {
+        vc.stages = vec![widest.breadth_first(widest.rlimit)];
     }
-    vc
+    // Unlike the check of the assumptions, that of a branch has hypotheses of its own.
+    let is_branch_check = obligation.kind == ObligationKind::Vacuity
+        && obligation.hypotheses.iter().any(|hypothesis| hypothesis.sources.is_empty());
+    let max_budget = if solving.rlimit.is_some() {
+        u32::MAX
+    } else if is_branch_check {
+        BRANCH_CHECK_BUDGET
+    } else if matches!(obligation.kind, ObligationKind::Continuity { .. }) {
+        // These are conjectures, and those that are true are nearly always easy.
+        CHEAP_BUDGET
+    } else {
+        u32::MAX
+    };
+    Job {
+        max_budget,
+        is_deferred: is_branch_check || obligation.undefined.is_some(),
+        ..Job::new(&obligation.id, vc)
+    }
 }
 
 /// Converts a solver result to an attempt.

@@ -2,14 +2,12 @@
 //! first tried with its previous unsat core, called a hint.
 //!
 //! Invariants: a result is looked up by the [`Key`] of its query, which covers everything that the result may
-//! depend on. An unreadable or incomplete entry is a cache miss. An undecided result is never cached for an
-//! obligation that a proof needs. If two results for one query conflict, the run ends with an internal error,
-//! and no result from a shared cache is kept.
+//! depend on. An unreadable or incomplete entry is a cache miss. If two results for one query conflict, the
+//! run ends with an internal error, and no result from a shared cache is kept.
 //!
-//! NOTE(final failures): a speculative obligation that fails costs time in every run, and so does a vacuity
-//! check that finds no contradiction. Their failures are cached if they are deterministic
-//! ([`Entry::into_cacheable`]). At worst such an entry hides a proof that the speculative obligation would
-//! have enabled; it never proves anything.
+//! NOTE(final failures): a failure is cached if it is deterministic ([`Entry::into_cacheable`]). At worst such
+//! an entry hides a proof; it never proves anything. A shared cache holds only the failures of speculative
+//! obligations and vacuity checks, so that it cannot withhold a proof that a theorem needs.
 
 pub mod archive;
 pub mod entry;
@@ -67,6 +65,9 @@ pub enum SharedMode {
     /// Results are read, and locally solved results are uploaded.
     Rw,
 }
+
+/// The magic word of a stored report; the digit is the format version.
+const REPORT: &str = "paxprove-report-1";
 
 /// The default time after which an unused entry is evicted.
 pub const MAX_AGE: Duration = Duration::from_secs(30 * 24 * 60 * 60);
@@ -306,6 +307,20 @@ impl Cache {
         }
     }
 
+    /// The text stored under `name` by [`Self::store_report`], if the mode allows skipping the solver.
+    pub fn report(&self, name: &str) -> Option<String> {
+        let is_used = matches!(self.mode, Mode::Read | Mode::Rw) && self.shared.is_none();
+        let stored = self.folder.memo(name).ok()?.filter(|_| is_used)?;
+        String::from_utf8(entry::verify_checksum(REPORT, &stored).ok()?.to_vec()).ok()
+    }
+
+    /// Stores the report of a failed run. `name` must cover everything that the report depends on.
+    pub fn store_report(&self, name: &str, text: &str) {
+        if self.mode == Mode::Rw && self.shared.is_none() {
+            self.record_write(self.folder.store_memo(name, &entry::add_checksum(REPORT, text.as_bytes())));
+        }
+    }
+
     /// Whether results may have been obtained with a previous unsat core as a hint.
     pub fn has_hints(&self) -> bool {
         self.has_hints
@@ -379,8 +394,8 @@ impl Cache {
             let Some(Ok(entry)) = found.get(key).filter(|_| known.is_none()) else { continue };
             // Skip results that depend on a hint, which cannot be verified, and results that should never
             // have been cached.
-            let entry =
-                entry.clone().into_cacheable(is_failure_final(position)).filter(|entry| !entry.had_hint);
+            let is_shareable = |it: &Entry| !it.had_hint && (it.is_proved() || is_failure_final(position));
+            let entry = entry.clone().into_cacheable(true).filter(is_shareable);
             let Some(entry) = entry.map(|entry| Entry { is_shared: true, ..entry }) else { continue };
             match entry.clone().into_discharged(&jobs[position].vc) {
                 Ok(discharged) => {

@@ -67,6 +67,22 @@ pub struct Front {
 }
 
 impl Front {
+    /// A copy without the obligations.
+    pub(crate) fn without_obligations(&self) -> Self {
+        Self {
+            file: self.file.clone(),
+            sources: self.sources.clone(),
+            ast: self.ast.clone(),
+            library: self.library.clone(),
+            typed: self.typed.clone(),
+            model: self.model.clone(),
+            decomposition: None,
+            extras: self.extras,
+            diagnostics: self.diagnostics.clone(),
+            times: self.times,
+        }
+    }
+
     /// Whether there is an error. If it concerns only some theorems, the others still have obligations.
     pub fn has_errors(&self) -> bool {
         has_errors(&self.diagnostics)
@@ -313,7 +329,7 @@ fn prove_theorems(mut front: Front, selection: &Selection, solving: &Solving<'_>
         return Ok(Run { front, proof: None, model: None });
     };
     let mut times = front.times;
-    let ProofState { module, strength, mut decomposition, mut results } =
+    let ProofState { module, strength, sources, mut decomposition, mut results } =
         scheduler::prove(&front, module, decomposition, selection, solving, &mut times)?;
     let contradictions =
         contradiction::explain_contradictions(&decomposition, &module, &mut results.attempts, solving);
@@ -322,6 +338,16 @@ fn prove_theorems(mut front: Front, selection: &Selection, solving: &Solving<'_>
     verdicts.internal.extend(find_disagreements(&decomposition, &verdicts, &evidence));
     front.times = times;
     front.typed = Some(module);
+    if let Some(sources) = sources {
+        front.sources = sources;
+    }
+    if solving.allows_dead_actions {
+        let checks = decomposition.tree.vacuity.iter().enumerate();
+        let dead = checks.filter(|(_, check)| {
+            contradictions.get(&check.obligation).is_some_and(|it| it.is_dead_action(check))
+        });
+        verdicts.allowed_checks = dead.map(|(check_idx, _)| check_idx).collect();
+    }
     if let Some((model, strength)) = front.model.as_mut().zip(strength) {
         model.strength = strength;
     }

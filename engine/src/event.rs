@@ -2,7 +2,13 @@
 
 use std::time::Duration;
 
+use lang::typed::Module;
 use solver::discharge::{Discharged, Outcome};
+use vcgen::decompose::Decomposition;
+use vcgen::obligation::ObligationIdx;
+
+use crate::driver::Front;
+use crate::evidence::Refutation;
 
 /// An observer of progress events. It may be called from any thread.
 pub type Tell<'a> = &'a (dyn Fn(Event<'_>) + Sync);
@@ -22,12 +28,30 @@ pub enum Event<'a> {
     Asked(&'a str),
 }
 
+/// A confirmed counterexample, reported while the run goes on. A counterexample to induction is reported again
+/// if a trace then shows that it refutes its theorem.
+#[derive(Clone, Copy, Debug)]
+pub struct EarlyCounterexample<'a> {
+    /// The sources and the configured model.
+    pub front: &'a Front,
+    /// The variant of the module that is being proved.
+    pub module: &'a Module,
+    /// Its obligations.
+    pub decomposition: &'a Decomposition,
+    /// The index of the theorem among the module's facts.
+    pub fact: usize,
+    /// The obligation that is false.
+    pub obligation: ObligationIdx,
+    /// The counterexample.
+    pub refutation: &'a Refutation,
+}
+
 /// A phase of a run other than solving.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Phase {
     /// Obligations are lowered to verification conditions.
     Lower,
-    /// The module's definitions are searched for auxiliary invariants.
+    /// Auxiliary invariants are inferred.
     Strengthen,
     /// Nearly proved theorems are retried with a larger budget.
     Retry,

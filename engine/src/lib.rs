@@ -16,6 +16,7 @@ pub mod evidence;
 pub mod exit;
 pub mod identity;
 pub mod imported;
+pub mod learning;
 pub mod load;
 pub mod model;
 pub mod model_check;

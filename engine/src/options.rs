@@ -41,6 +41,10 @@ pub struct Options {
     pub dump_smt: Option<PathBuf>,
     /// Whether no implicit assumption is added: a theorem that needs one is not proved.
     pub is_strict: bool,
+    /// Whether invariants that are not inductive are strengthened by inference.
+    pub may_infer: bool,
+    /// Whether an action that is never enabled is a warning instead of an error.
+    pub allows_dead_actions: bool,
 }
 
 impl Default for Options {
@@ -54,6 +58,8 @@ impl Default for Options {
             search: 10,
             dump_smt: None,
             is_strict: false,
+            may_infer: true,
+            allows_dead_actions: false,
         }
     }
 }

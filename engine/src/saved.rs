@@ -64,12 +64,29 @@ pub struct RunParameters {
     /// `--strict`.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub strict: bool,
+    /// `--no-infer`.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub no_infer: bool,
+    /// `--allow dead-action`.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub allow_dead_action: bool,
 }
 
 impl RunParameters {
     /// The parameters of these runs.
     pub fn new(runs: &[Run], wanted: &ProofRequest, options: &Options) -> Self {
-        let Options { jobs: _, rlimit, timeout, memory, seed, search, dump_smt: _, is_strict } = options;
+        let Options {
+            jobs: _,
+            rlimit,
+            timeout,
+            memory,
+            seed,
+            search,
+            is_strict,
+            may_infer,
+            allows_dead_actions,
+            dump_smt: _,
+        } = options;
         let file = |run: &Run| (run.front.file.clone(), hash_sources(&run.front.sources));
         // The modules of one file are adjacent, and the main one represents them all.
         let mut files: Vec<_> = runs.iter().map(file).collect();
@@ -88,6 +105,8 @@ impl RunParameters {
             seed: *seed,
             search: *search,
             strict: *is_strict,
+            no_infer: !may_infer,
+            allow_dead_action: *allows_dead_actions,
         }
     }
 
@@ -103,6 +122,8 @@ impl RunParameters {
             search: self.search,
             dump_smt: None,
             is_strict: self.strict,
+            may_infer: !self.no_infer,
+            allows_dead_actions: self.allow_dead_action,
         };
         let Self { include, only, invariants, config, .. } = self.clone();
         (ProofRequest { files, include, only, invariants, config }, options)
@@ -208,11 +229,14 @@ fn first_difference(one: &RunParameters, other: &RunParameters) -> Option<&'stat
         ("their files", one.files.iter().map(|(file, _)| file).ne(other.files.iter().map(|(file, _)| file))),
         ("the contents of their files", one.files != other.files),
         ("`-I`", one.include != other.include),
+        ("`--invariant`", one.invariants != other.invariants),
         ("`--config`", one.config != other.config),
         ("`--only`", one.only != other.only),
         ("`--rlimit`", one.rlimit != other.rlimit),
         ("`--seed`", one.seed != other.seed),
         ("`--strict`", one.strict != other.strict),
+        ("`--no-infer`", one.no_infer != other.no_infer),
+        ("`--allow`", one.allow_dead_action != other.allow_dead_action),
     ];
     differ.into_iter().find(|(_, differs)| *differs).map(|(setting, _)| setting)
 }
@@ -238,6 +262,8 @@ mod tests {
             seed,
             search: 10,
             strict: false,
+            no_infer: false,
+            allow_dead_action: false,
         };
         let key = Key::of(&Vc::default(), 0);
         let answers = answers.into_iter().map(|answer| Entry::for_test(key, answer)).collect();

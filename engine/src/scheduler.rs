@@ -9,6 +9,7 @@ mod assumptions;
 mod candidate_filter;
 mod helpers;
 mod houdini;
+mod learning;
 mod retry;
 mod solve;
 mod written_proofs;
@@ -17,6 +18,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use anyhow::Result;
+use lang::source::SourceMap;
 use lang::typed::{ImplicitAssumptionKind, Module};
 use vcgen::budget::Budget;
 use vcgen::decompose::{Decomposition, Extras, Guidance, decompose_within};
@@ -41,7 +43,7 @@ struct Strategy {
 }
 
 /// The strategies after the first SMT pass, in order. Each returns at once if it has nothing to work on.
-const STRATEGIES: [Strategy; 10] = [
+const STRATEGIES: [Strategy; 12] = [
     Strategy { name: "written proofs", apply: written_proofs::follow },
     Strategy { name: "implicit assumptions", apply: assumptions::add_implicit },
     Strategy { name: "short trace search", apply: |prover, state| prover.search(state, SearchEffort::Brief) },
@@ -49,12 +51,14 @@ const STRATEGIES: [Strategy; 10] = [
         name: "counterexample search",
         apply: |prover, state| prover.search(state, SearchEffort::Moderate),
     },
+    Strategy { name: "helper lemmas", apply: retry::retry_helpers },
     Strategy {
         name: "breadth-first SMT",
         apply: |prover, state| retry::retry(prover, state, retry::SHALLOW),
     },
     Strategy { name: "Houdini", apply: houdini::strengthen },
     Strategy { name: "narrower family", apply: assumptions::narrow_family },
+    Strategy { name: "clause learning", apply: learning::strengthen },
     Strategy {
         name: "breadth-first SMT",
         apply: |prover, state| retry::retry(prover, state, retry::SHALLOW),
@@ -69,6 +73,8 @@ pub(crate) struct ProofState {
     pub(crate) module: Module,
     /// The strongest class of assumptions read off the configured model that later analyses should add.
     pub(crate) strength: Option<Strength>,
+    /// The sources, if the module has definitions that are not in the user's.
+    pub(crate) sources: Option<SourceMap>,
     pub(crate) decomposition: Decomposition,
     pub(crate) results: Results,
 }
@@ -177,7 +183,7 @@ impl Prover<'_> {
             cache.store_memo(&memo);
         }
         let strength = self.front.model.as_ref().map(|model| model.strength);
-        Ok(ProofState { module, strength, decomposition, results })
+        Ok(ProofState { module, strength, sources: None, decomposition, results })
     }
 
     /// Decomposes a variant of the module. Returns `None` if the run was canceled.
@@ -197,7 +203,13 @@ impl Prover<'_> {
         // The proofs of imported modules do not depend on the variant.
         let known = Results { imports: current.results.imports.clone(), ..known };
         let results = self.solve(&module, &decomposition, known, None)?;
-        Ok(ProofState { module, strength: current.strength, decomposition, results })
+        Ok(ProofState {
+            module,
+            strength: current.strength,
+            sources: current.sources.clone(),
+            decomposition,
+            results,
+        })
     }
 
     /// Decomposes and solves a variant of the current module. Returns `None` if the run was canceled.

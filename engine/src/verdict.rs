@@ -37,6 +37,8 @@ pub struct Verdicts {
     pub theorems: Vec<TheoremVerdict>,
     /// The verdict on each vacuity check, in the order of the proof tree.
     pub vacuity: Vec<VacuityVerdict>,
+    /// The indices of the vacuity checks whose contradiction is only a warning (`--allow dead-action`).
+    pub allowed_checks: BTreeSet<usize>,
     /// Internal errors.
     pub internal: Vec<String>,
     /// The obligations that were not attempted because the run was stopped.
@@ -481,9 +483,9 @@ impl VerdictBuilder<'_> {
             }
             let is_concerned = |plan: &&TheoremPlan| match &check.subject {
                 VacuitySubject::Assumptions => true,
-                VacuitySubject::Action { theorem, .. } | VacuitySubject::Initial { theorem } => {
-                    plan.name == *theorem
-                }
+                VacuitySubject::Initial { theorem } => plan.name == *theorem,
+                // The theorem still says something about the other actions.
+                VacuitySubject::Action { .. } => false,
             };
             vacuous.extend(tree.theorems.iter().filter(is_concerned).map(|plan| ProofNode::Fact(plan.fact)));
         }
@@ -621,6 +623,7 @@ impl VerdictBuilder<'_> {
             obligations,
             theorems,
             vacuity,
+            allowed_checks: BTreeSet::new(),
             unfinished: Unfinished::from_attempts(tree, self.attempts),
             internal: self.internal.into_iter().collect(),
             is_partial,
@@ -724,8 +727,11 @@ impl Verdicts {
         let is_empty = (self.n_selected == 0 && !self.may_be_empty) || !self.has_theorem;
         let selection = if is_empty { ExitStatus::NothingSelected } else { ExitStatus::Proved };
         let theorems = self.theorems.iter().map(|verdict| verdict.status.exit());
-        let vacuity = self.vacuity.iter().map(|verdict| match verdict {
+        let vacuity = self.vacuity.iter().enumerate().map(|(check_idx, verdict)| match verdict {
             VacuityVerdict::NoneFound | VacuityVerdict::NotSelected => ExitStatus::Proved,
+            VacuityVerdict::Contradictory { .. } if self.allowed_checks.contains(&check_idx) => {
+                ExitStatus::Proved
+            }
             VacuityVerdict::Contradictory { .. } => ExitStatus::Vacuous,
             VacuityVerdict::NotChecked(_) => ExitStatus::Undecided,
         });

@@ -9,6 +9,7 @@ pub fn reason_text(reason: &UnknownReason) -> String {
         UnknownReason::ResourceLimit => "resource limit reached; try a higher `--rlimit`".to_owned(),
         UnknownReason::Timeout => "time limit reached; try a higher `--timeout`".to_owned(),
         UnknownReason::Memory => "memory limit reached; try a higher `--memory`".to_owned(),
+        UnknownReason::Incomplete(why) if solver::discharge::is_skipped(reason) => why.clone(),
         UnknownReason::Incomplete(why) => {
             format!("the solver gave up, and a larger budget will not help ({why})")
         }

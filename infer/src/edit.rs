@@ -28,6 +28,12 @@ pub struct ModuleEdit {
     pub text: String,
     /// The name of the invariant.
     pub invariant: String,
+    /// The units that define the invariant, without the assumption and the theorems.
+    pub(crate) definition: String,
+    /// The standard modules that these units instantiate.
+    pub(crate) modules: Vec<&'static str>,
+    /// The inferred conjuncts of the type invariant.
+    pub(crate) typing: Vec<String>,
     /// The implicit assumption that the edit adds as an `ASSUME`, if any.
     pub assumed: Option<String>,
     /// The theorems to prove: the new inductive one, the module's own, and any added for external properties.
@@ -68,7 +74,12 @@ pub(crate) struct EditBuilder<'a> {
 
 impl EditBuilder<'_> {
     /// Builds the edit that adds these conjuncts and imports the standard `modules` that they need.
-    pub(crate) fn build(&self, conjuncts: &[String], form: InvariantForm, modules: &[&str]) -> ModuleEdit {
+    pub(crate) fn build(
+        &self,
+        conjuncts: &[String],
+        form: InvariantForm,
+        modules: &[&'static str],
+    ) -> ModuleEdit {
         let Self { module, protocol, .. } = self;
         let theorem_facts = protocol.theorems.iter().map(|position| &module.facts[*position]);
         let declared: Vec<(&Fact, &Unit)> =
@@ -88,7 +99,10 @@ impl EditBuilder<'_> {
         let assumed = protocol.implicit_assumption.as_ref().map(|assumption| print(module, assumption));
         let mut text = gap.to_owned();
         let instances = modules.iter().map(|name| format!("LOCAL INSTANCE {name}\n\n"));
-        text.extend(instances.chain(assumed.iter().map(|formula| format!("ASSUME {formula}\n\n"))));
+        let instances: String = instances.collect();
+        text.push_str(&instances);
+        text.extend(assumed.iter().map(|formula| format!("ASSUME {formula}\n\n")));
+        let definition_start = text.len();
         let _ = writeln!(text, "{invariant} ==");
         let mut offsets = Vec::new();
         for part in self.typing.iter().chain(&claims).chain(conjuncts) {
@@ -99,6 +113,7 @@ impl EditBuilder<'_> {
             text.push('\n');
         }
         let offsets = offsets.split_off(offsets.len() - conjuncts.len());
+        let definition = instances + &text[definition_start..];
         let spec = &protocol.name;
         let _ = writeln!(text, "\nTHEOREM {theorem} == {spec} => []{invariant}");
         let mut theorems = vec![theorem];
@@ -121,7 +136,19 @@ impl EditBuilder<'_> {
         }
         let before = &self.text()[..at];
         let line = before.matches('\n').count() + 1;
-        ModuleEdit { at, line, text, invariant, assumed, theorems, conjunct_ranges: offsets }
+        let (modules, typing) = (modules.to_vec(), self.typing.to_vec());
+        ModuleEdit {
+            at,
+            line,
+            text,
+            invariant,
+            definition,
+            modules,
+            typing,
+            assumed,
+            theorems,
+            conjunct_ranges: offsets,
+        }
     }
 
     fn text(&self) -> &str {

@@ -17,6 +17,7 @@ mod candidate;
 mod choose;
 mod expr;
 mod justify;
+mod learner;
 mod merge;
 mod pool;
 mod pretty;
@@ -33,5 +34,6 @@ mod vocabulary;
 pub mod edit;
 pub mod result;
 
+pub use learner::learn;
 pub use result::{Conjunct, InferenceOutcome, InferenceResult, PartialResult, Violation};
-pub use search::{Options, infer};
+pub use search::{Budget, Options, infer};

@@ -36,6 +36,8 @@ pub(crate) struct Pool<'a> {
     /// The random walks of each instance.
     swarms: Vec<Swarm<'a>>,
     n_states: usize,
+    /// The number of counterexamples that [`Self::exclude`] was given.
+    n_counterexamples: usize,
     separator: Separator<'a>,
     candidates: IndexMap<Clause, (Candidate, Expr)>,
     alive: BTreeSet<CandidateId>,
@@ -57,6 +59,7 @@ impl<'a> Pool<'a> {
             instance_set: instances,
             swarms,
             n_states: 0,
+            n_counterexamples: 0,
             separator,
             candidates: made,
             alive,
@@ -106,9 +109,11 @@ impl<'a> Pool<'a> {
         }
     }
 
-    /// Whether the search must end, because it found a violation or was stopped.
+    /// Whether the search must end, because it found a violation, used up its budget or was stopped.
     pub(crate) fn is_over(&self) -> bool {
-        self.violation.is_some() || self.explorer.stop.is_set()
+        let is_spent =
+            self.explorer.options.budget.is_some_and(|it| self.n_counterexamples > it.n_counterexamples);
+        self.violation.is_some() || is_spent || self.explorer.stop.is_set()
     }
 
     /// Finds a candidate outside `held` that excludes the state before a counterexample step: the cheapest
@@ -119,6 +124,7 @@ impl<'a> Pool<'a> {
         case: &StepExample,
         held: &[CandidateId],
     ) -> Option<CandidateId> {
+        self.n_counterexamples += 1;
         let state = &case.before;
         let mut known: Vec<CandidateId> =
             self.alive.iter().copied().filter(|id| !held.contains(id)).collect();

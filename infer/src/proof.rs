@@ -198,7 +198,9 @@ fn is_proved(run: &Run, theorems: &[String]) -> bool {
     let is_proved = |name: &String| {
         verdicts.clone().any(|(plan, verdict)| plan.name == *name && verdict.status == TheoremStatus::Proved)
     };
-    proof.verdicts.internal.is_empty() && theorems.iter().all(is_proved)
+    proof.verdicts.internal.is_empty()
+        && contradictory_premises(run).is_empty()
+        && theorems.iter().all(is_proved)
 }
 
 /// The ids and spans of the needed obligations that are not proved, except those that are merely blocked.
@@ -231,8 +233,11 @@ fn contradictory_premises(run: &Run) -> Vec<String> {
         return Vec::new();
     };
     let checks = decomposition.tree.vacuity.iter().zip(&proof.verdicts.vacuity);
-    let contradictory = checks.filter(|(_, verdict)| matches!(verdict, VacuityVerdict::Contradictory { .. }));
-    let subjects = contradictory.map(|(check, _)| match &check.subject {
+    let contradictory = checks.enumerate().filter(|(check_idx, (_, verdict))| {
+        matches!(verdict, VacuityVerdict::Contradictory { .. })
+            && !proof.verdicts.allowed_checks.contains(check_idx)
+    });
+    let subjects = contradictory.map(|(_, (check, _))| match &check.subject {
         VacuitySubject::Action { branch, .. } => branch.clone(),
         VacuitySubject::Assumptions => "the assumptions".to_owned(),
         VacuitySubject::Initial { .. } => "the initial states".to_owned(),

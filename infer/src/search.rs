@@ -16,7 +16,7 @@ use engine::stop::{Reason, Stop};
 use eval::search::conjuncts;
 use eval::successors::SpecPlan;
 use lang::typed::{Expr, FactKind};
-use refute::{StepProblem, StepSolver};
+use refute::{StepProblem, StepSolver, process_time};
 use solver::backend::Limits;
 
 use crate::choose::{Chooser, Claims};
@@ -63,13 +63,23 @@ pub struct Options {
     pub n_literals: usize,
     /// The seed of random walks.
     pub seed: u64,
-    /// Whether the caller has already tried to prove the unedited module, and found no violation.
-    pub is_tried: bool,
+    /// The budget, if inference runs as a strategy of the prover. The prover has then already tried the unedited
+    /// module and searched for violations.
+    pub budget: Option<Budget>,
+}
+
+/// Limits that do not depend on the load of the machine.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Budget {
+    /// The number of counterexamples to induction that may be excluded.
+    pub n_counterexamples: usize,
+    /// The processor time of this process, without its solvers.
+    pub processor_time: Duration,
 }
 
 impl Default for Options {
     fn default() -> Self {
-        Self { time: Duration::from_secs(60), size: 3, n_names: 5, n_literals: 6, seed: 0, is_tried: false }
+        Self { time: Duration::from_secs(60), size: 3, n_names: 5, n_literals: 6, seed: 0, budget: None }
     }
 }
 
@@ -84,13 +94,15 @@ pub fn infer(
     report_progress: &(dyn Fn(&str) + Sync),
 ) -> Result<InferenceResult> {
     let deadline = Instant::now() + options.time;
+    let last_time = options.budget.and_then(|budget| Some(process_time()? + budget.processor_time));
     let stop = Stop::default();
     let (done, is_done) = mpsc::channel::<()>();
     let (inference_stop, user) = (&stop, solving.stop);
     thread::scope(|scope| {
         scope.spawn(move || {
             while is_done.recv_timeout(POLL_INTERVAL) == Err(RecvTimeoutError::Timeout) {
-                let is_late = (Instant::now() >= deadline).then_some(Reason::Time);
+                let is_spent = last_time.is_some_and(|last| process_time().is_some_and(|now| now >= last));
+                let is_late = (Instant::now() >= deadline || is_spent).then_some(Reason::Time);
                 if let Some(reason) = user.reason().or(is_late) {
                     inference_stop.set(reason);
                     break;
@@ -102,7 +114,7 @@ pub fn infer(
         let prover = Prover {
             front,
             solving: Solving { stop: &stop, limits, ..*solving },
-            wants_all: !options.is_tried,
+            wants_all: options.budget.is_none(),
         };
         let answer = run_inference(prover, options, &stop, deadline, report_progress);
         drop(done);
@@ -177,7 +189,7 @@ impl Inference<'_> {
             Ok(instances) => self.infer_conjuncts(vocabulary, &instances),
             Err(no_states) => self.prove_unchanged(Effort::Full)?.ok_or(no_states),
         };
-        if options.is_tried {
+        if options.budget.is_some() {
             return search();
         }
         let near =
@@ -251,7 +263,7 @@ impl Inference<'_> {
         let circuit = &|instance_id: InstanceId| {
             let (instance, next) = (&instances.instances[instance_id], &protocol.next);
             let of = StepProblem { module, instance, typing: &typing.constraints, next, is_exhaustive: true };
-            let step = StepSolver::new(&of, stop.flag(), deadline, &is_over);
+            let step = StepSolver::new(&of, stop.flag(), deadline.into(), &is_over);
             (!step.is_incomplete()).then_some((instance_id, step))
         };
         let Some(step) = circuit(first) else {
@@ -266,7 +278,7 @@ impl Inference<'_> {
         );
         let is_inductive = chooser.claims().all(|claim| chooser.find_counterexample(claim, &[]).is_none());
         // If the properties are already inductive, no conjunct is missing, but an assumption may be.
-        let is_asked = is_inductive && !explorer.options.is_tried;
+        let is_asked = is_inductive && explorer.options.budget.is_none();
         if is_asked
             && let Some(violation) =
                 explorer.violation_without_distinctness(explorer.options.time / SHARE_FOR_VIOLATIONS)
@@ -301,7 +313,7 @@ impl Inference<'_> {
     /// Tries to prove the unedited module.
     fn prove_unchanged(&self, effort: Effort) -> Result<Option<InferenceOutcome>> {
         let Explorer { module, protocol, options, .. } = self.explorer;
-        if options.is_tried {
+        if options.budget.is_some() {
             return Ok(None);
         }
         (self.report_progress)("proving the module without new conjuncts");
@@ -329,6 +341,9 @@ impl Inference<'_> {
             }
         }
         let best = PartialResult { n_states: context.chooser.pool.reached_states().len(), ..context.best };
+        if self.explorer.options.budget.is_some() && context.chooser.pool.violation.is_none() {
+            return Ok(self.partial_outcome(best));
+        }
         (self.report_progress)("searching for a violation");
         let search =
             || self.explorer.search_violation(&context.instance_set.instances[first], usize::MAX, time);

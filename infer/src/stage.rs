@@ -259,7 +259,7 @@ impl StageContext<'_> {
         let is_typing: Vec<bool> = protocol.written.iter().map(is_typing).collect();
         let material =
             EditBuilder { front: self.prover.front, module, protocol, typing: &added, is_typing: &is_typing };
-        let with = |modules: &[&str]| {
+        let with = |modules: &[&'static str]| {
             let change = material.build(texts, form, modules);
             Ok(self.prover.prove_edited(&change, effort)?.map(|run| (change, run)))
         };

@@ -137,6 +137,14 @@ fn module_at(file: FileId, text: &str, begin: usize) -> ParsedModule {
         instead: None,
         at: Span { file, start: token.start, end: token.end },
     }));
+    let defines = |token: &&Token<'_>| token.kind == Kind::Define && token.text == "=";
+    errors.extend(tokens.iter().filter(defines).map(|token| ParseError::UnexpectedToken {
+        found: "=".to_owned(),
+        reserved: false,
+        expected: vec!["`==`"],
+        instead: Some("`==` to define an operator".to_owned()),
+        at: Span { file, start: token.start, end: token.end },
+    }));
     let mut parser = Parser { file, text, tokens: &tokens, partners: &partners, errors };
     let value = parser.module(0..tokens.len(), 0);
     let end = tokens.last().filter(|last| last.kind == Kind::ModuleEnd).map(|last| last.end as usize);

@@ -6,13 +6,13 @@
 //! each `CHOOSE` that has no witness.
 
 use std::collections::BTreeSet;
-use std::time::Instant;
 
 use eval::replay::Counterexample;
 use eval::value::Value;
 use lang::sort::Sort;
 use lang::typed::{Expr, ExprKind, Module};
 
+use crate::Deadline;
 use crate::builder::{Builder, Literals};
 use crate::evaluate::Polarity;
 use crate::query::{CounterexampleQuery, SearchBudget};
@@ -24,7 +24,7 @@ pub(crate) fn try_default_instances(
     question: &CounterexampleQuery<'_>,
     budget: &SearchBudget<'_>,
     literals: &Literals,
-    deadline: Instant,
+    deadline: Deadline,
     confirm: &mut dyn FnMut(&Counterexample) -> bool,
 ) -> Option<(Counterexample, crate::InstanceSize)> {
     let watch = StopCondition::new(budget.stop, deadline);

@@ -11,6 +11,7 @@ mod builder;
 mod choose;
 mod circuit;
 mod concrete;
+mod deadline;
 mod decode;
 mod evaluate;
 mod fallback;
@@ -35,6 +36,7 @@ mod value;
 mod vary;
 
 pub use builder::InstanceSize;
+pub use deadline::{Deadline, process_time};
 pub use one_step::{Gate, StepExample, StepProblem, StepSolver};
 pub use query::{CounterexampleQuery, GiveUpReason, SearchBudget, SearchOutcome};
 pub use replay::{rejecting_formula, replay};

@@ -5,7 +5,6 @@
 //! separately.
 
 use std::sync::atomic::AtomicBool;
-use std::time::Instant;
 
 use eval::instance::Instance;
 use eval::value::State;
@@ -13,6 +12,7 @@ use indexmap::IndexMap;
 use lang::ids::IdVec;
 use lang::typed::{Expr, Module};
 
+use crate::Deadline;
 use crate::builder::{Builder, InstanceSize};
 use crate::circuit::{Lit, Truth};
 use crate::evaluate::Polarity;
@@ -92,7 +92,7 @@ impl<'a> StepSolver<'a> {
     pub fn new(
         of: &StepProblem<'a>,
         stop: &'a AtomicBool,
-        deadline: Instant,
+        deadline: Deadline,
         is_over: &'a dyn Fn() -> bool,
     ) -> Self {
         let StepProblem { module, instance, typing, next, is_exhaustive } = *of;

@@ -27,7 +27,7 @@ pub struct CounterexampleQuery<'m> {
 /// The resource limits of a search.
 #[derive(Clone, Debug)]
 pub struct SearchBudget<'a> {
-    /// The total wall-clock limit, as a backstop.
+    /// The limit on processor time, as a backstop.
     pub time: Duration,
     /// The SAT conflict budget for each size.
     pub conflicts: u64,

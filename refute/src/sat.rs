@@ -8,10 +8,10 @@
 use std::cell::Cell;
 use std::collections::BTreeSet;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::time::Instant;
 
 use batsat::{Callbacks, Solver, SolverInterface, SolverOpts, lbool};
 
+use crate::Deadline;
 use crate::circuit::{Circuit, Gate, Lit};
 
 /// The maximum length of an inlined clause. A longer disjunction gets its own variable.
@@ -32,7 +32,7 @@ pub(crate) enum SatResult {
 #[derive(Clone, Debug)]
 pub(crate) struct StopCondition<'a> {
     stop: &'a AtomicBool,
-    deadline: Instant,
+    deadline: Deadline,
     conflicts_left: Cell<i64>,
     n_polls: Cell<u32>,
     is_over: Cell<bool>,
@@ -40,14 +40,15 @@ pub(crate) struct StopCondition<'a> {
 
 impl<'a> StopCondition<'a> {
     /// Gives up at `deadline`, or as soon as `stop` is set.
-    pub(crate) fn new(stop: &'a AtomicBool, deadline: Instant) -> Self {
+    pub(crate) fn new(stop: &'a AtomicBool, deadline: impl Into<Deadline>) -> Self {
+        let deadline = deadline.into();
         let forever = Cell::new(i64::MAX);
         Self { stop, deadline, conflicts_left: forever, n_polls: Cell::new(0), is_over: Cell::new(false) }
     }
 
     /// Whether time is up.
     pub(crate) fn is_over(&self) -> bool {
-        self.is_over.get() || self.stop.load(Ordering::Relaxed) || Instant::now() >= self.deadline
+        self.is_over.get() || self.stop.load(Ordering::Relaxed) || self.deadline.is_past()
     }
 
     /// A cheap `is_over` for inner loops, which reads the clock only occasionally. Once it returns true, both
@@ -92,6 +93,11 @@ impl<'a> Sat<'a> {
             inlined: BTreeSet::new(),
             n_clauses_seen: 0,
         }
+    }
+
+    /// Replaces the deadline, which must not have passed yet.
+    pub(crate) fn set_deadline(&mut self, deadline: Deadline) {
+        self.solver.cb_mut().deadline = deadline;
     }
 
     /// Asserts a clause.
@@ -293,7 +299,7 @@ mod tests {
         let inputs: Vec<Lit> = (0..1000).map(|_| circuit.input()).collect();
         let all = circuit.and(inputs.iter().copied());
         let stop = AtomicBool::new(true);
-        let mut sat = Sat::new(StopCondition::new(&stop, Instant::now() + Duration::from_secs(3600)));
+        let mut sat = Sat::new(StopCondition::new(&stop, Deadline::after(Duration::from_secs(3600))));
         sat.require_unless(&circuit, &mut Vec::new(), all);
         assert!(sat.solver.num_vars() < 1000, "writing clauses ends early");
         stop.store(false, Ordering::Relaxed);

@@ -2,12 +2,13 @@
 #![allow(clippy::wildcard_enum_match_arm, reason = "few goals have premises")]
 
 use std::collections::BTreeMap;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use eval::value::Value;
 use lang::sort::Sort;
 use lang::typed::{Expr, ExprKind, Module, Time};
 
+use crate::Deadline;
 use crate::builder::{Builder, InstanceSize, Literals};
 use crate::circuit::Lit;
 use crate::evaluate::Polarity;
@@ -57,10 +58,9 @@ pub fn refute(
 ) -> SearchOutcome {
     let query = &normalize_query(query);
     let with_families = families::families_may_matter(query);
-    let start = Instant::now();
-    let last = start + budget.time;
+    let last = Deadline::after(budget.time);
     let share = if with_families { budget.time / SHARE_FOR_FAMILIES } else { Duration::ZERO };
-    let deadline = start + budget.time.saturating_sub(share);
+    let deadline = Deadline::after(budget.time.saturating_sub(share));
     let literals = literals(query);
     let watch = StopCondition::new(budget.stop, deadline);
     let is_over = || watch.is_over();
@@ -76,7 +76,7 @@ pub fn refute(
         });
         // Unfinished sizes come first, with a larger budget; each turn starts one more size.
         for (position, mut search) in std::mem::take(&mut waiting).into_iter().chain(started) {
-            match search.run_turn(deadline, confirm) {
+            match search.run_turn(confirm) {
                 TurnOutcome::Found(counterexample) => {
                     let size = search.builder.size.clone();
                     return SearchOutcome::Found { counterexample: Box::new(counterexample), size };
@@ -128,7 +128,7 @@ fn search_with_families(
     query: &CounterexampleQuery<'_>,
     literals: &Literals,
     budget: &SearchBudget<'_>,
-    deadline: Instant,
+    deadline: Deadline,
     confirm: &mut dyn FnMut(&Counterexample) -> bool,
 ) -> Option<(Counterexample, InstanceSize)> {
     let watch = StopCondition::new(budget.stop, deadline);
@@ -143,7 +143,7 @@ fn search_with_families(
     };
     for size in budget.sizes.iter().take(SIZES_WITH_FAMILIES) {
         let mut search = SizeSearch::new(query, size, literals, &is_over, budget, deadline, true);
-        if let TurnOutcome::Found(counterexample) = search.run_turn(deadline, &mut confirm) {
+        if let TurnOutcome::Found(counterexample) = search.run_turn(&mut confirm) {
             return Some((counterexample, size.clone()));
         }
         if is_over() {
@@ -193,7 +193,7 @@ impl<'a> SizeSearch<'a> {
         literals: &Literals,
         is_over: &'a dyn Fn() -> bool,
         budget: &SearchBudget<'a>,
-        deadline: Instant,
+        deadline: Deadline,
         has_families: bool,
     ) -> Self {
         let mut builder = Builder::new(query.module, size.clone(), literals, is_over);
@@ -229,11 +229,7 @@ impl<'a> SizeSearch<'a> {
     }
 
     /// Runs one turn within the current conflict budget, and raises the budget for the next.
-    fn run_turn(
-        &mut self,
-        deadline: Instant,
-        confirm: &mut dyn FnMut(&Counterexample) -> bool,
-    ) -> TurnOutcome {
+    fn run_turn(&mut self, confirm: &mut dyn FnMut(&Counterexample) -> bool) -> TurnOutcome {
         let conflicts = self.conflicts_next;
         self.conflicts_next = conflicts.saturating_mul(MORE_CONFLICTS);
         if self.builder.has_stopped {
@@ -246,7 +242,10 @@ impl<'a> SizeSearch<'a> {
                 Err(SatResult::Satisfiable | SatResult::Unknown) => return TurnOutcome::Unfinished,
             };
             if let Some(candidate) = self.confirm_candidate(&model, confirm) {
-                let until = Some(deadline.min(Instant::now() + MINIMIZE_TIME));
+                // Minimization has a budget of its own, so that its result does not depend on the time left.
+                let until = Deadline::after(MINIMIZE_TIME);
+                self.sat.set_deadline(until);
+                let until = Some(until);
                 let minimising = MinimizeBudget { conflicts: MINIMIZE_CONFLICTS, total: u64::MAX, until };
                 let smallest = minimize(&mut self.builder, &mut self.sat, model, &[], minimising);
                 // The counterexample that is reported must itself have been confirmed.
@@ -343,7 +342,7 @@ pub(crate) struct MinimizeBudget {
     /// The conflict budget of all attempts together.
     pub(crate) total: u64,
     /// The deadline.
-    pub(crate) until: Option<Instant>,
+    pub(crate) until: Option<Deadline>,
 }
 
 /// Minimizes a model greedily while `kept` holds: first removes elements and messages, then avoids large
@@ -367,7 +366,7 @@ pub(crate) fn minimize(
             assumed.push(!lit);
             continue;
         }
-        if total == 0 || until.is_some_and(|until| Instant::now() >= until) {
+        if total == 0 || until.is_some_and(|until| until.is_past()) {
             break;
         }
         assumed.push(!lit);

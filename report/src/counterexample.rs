@@ -25,6 +25,8 @@ use vcgen::program::Program;
 use super::itf;
 use super::states::{diff_values, format_action, format_constants, state_changes};
 
+/// The label of a step whose action is not known.
+const UNNAMED_STEP: &str = "step";
 /// Formulas with more characters than this are truncated.
 const MAX_TEXT: usize = 120;
 
@@ -108,8 +110,9 @@ pub fn describe_counterexample(
     }
     if let (Some(before), Some(after)) = (before, after) {
         description.changed = state_changes(module, &names, before, after);
-        description.action =
-            Some(find_action(module, &names, fact, counterexample).unwrap_or_else(|| "step".to_owned()));
+        description.action = Some(
+            find_action(module, &names, fact, counterexample).unwrap_or_else(|| UNNAMED_STEP.to_owned()),
+        );
     }
     match refinement_image(module, &names, fact, counterexample) {
         Some((image, why)) => (description.image, description.evaluation) = (image, why),
@@ -481,7 +484,7 @@ impl CounterexampleText {
         if let Some(action) = &self.action {
             let nothing = ["nothing changes".to_owned()];
             let items: &[String] = if self.changed.is_empty() { &nothing } else { &self.changed };
-            block(format!("step {action}"), items);
+            block(if action == UNNAMED_STEP { action.clone() } else { format!("step {action}") }, items);
         }
         block("abstract image".to_owned(), &self.image);
         block("evaluation".to_owned(), &self.evaluation);

@@ -33,10 +33,17 @@ pub fn select_findings(run: &Run, request: &Request, show_all: bool) -> Digest {
     let first = findings.first().and_then(|finding| Some((finding.obligation?, finding.priority)));
     let mut seen: BTreeSet<Span> = BTreeSet::new();
     let mut digest = Digest { first, ..Digest::default() };
+    let printed: Vec<&Diagnostic> =
+        request.printed.iter().filter(|it| it.file == run.front.file).map(|it| &it.diagnostic).collect();
+    let is_printed = |finding: &mut Finding| {
+        let Diagnostic { message, primary, .. } = &finding.diagnostic;
+        printed.iter().any(|it| it.message == *message && it.primary == *primary)
+    };
+    seen.extend(findings.extract_if(.., is_printed).flat_map(|finding| causes(run, &finding)));
     for finding in findings {
         let causes = causes(run, &finding);
         let is_new = match finding.priority {
-            Priority::Consequence => digest.full.is_empty(),
+            Priority::Consequence => digest.full.is_empty() && printed.is_empty(),
             Priority::Refutation | Priority::Counterexample | Priority::Other | Priority::Undecided => {
                 !causes.iter().any(|cause| seen.contains(cause))
             }

@@ -6,6 +6,8 @@ use std::sync::Arc;
 use engine::assumptions::WithheldAssumption;
 use engine::driver::needed;
 use engine::driver::{Proof, Run};
+use engine::event::EarlyCounterexample;
+use engine::evidence::search::has_failed;
 use engine::evidence::{CounterexampleSearch, SearchFinding};
 use engine::verdict::{ObligationVerdict, TheoremStatus, UnconfirmedCounterexample};
 use engine::wording::{listed, reason_text};
@@ -13,6 +15,7 @@ use eval::replay::Counterexample;
 use lang::diag::{Code, Diagnostic, Severity};
 use lang::source::Span;
 use solver::backend::UnknownReason;
+use solver::discharge::is_skipped;
 use studies::vacuity::contradictions;
 use vcgen::decompose::Decomposition;
 use vcgen::obligation::{
@@ -20,12 +23,10 @@ use vcgen::obligation::{
 };
 
 use super::assumptions::{added_notes, withheld_error};
-use super::counterexample::{CounterexampleText, describe_counterexample};
+use super::counterexample::{CounterexampleText, Violation, describe_counterexample};
 use super::states::overlap_hint;
 use super::{Request, theorem_index_of};
 
-/// The name of the branch of a next-state action that has no disjuncts.
-const ONLY_ACTION: &str = "next";
 /// Maximum number of lines shown of a solver's model.
 const MODEL_LINES: usize = 40;
 
@@ -137,7 +138,8 @@ fn proof_findings(run: &Run, request: &Request) -> Vec<Finding> {
     // One term may have several well-definedness obligations, in several theorems.
     let mut undefined_locations: Vec<(Span, Option<Span>)> = Vec::new();
     for (obligation_idx, verdict) in &proof.verdicts.obligations {
-        if !needed.contains(obligation_idx) {
+        // An obligation that was skipped because of another finding adds nothing to that one.
+        if !needed.contains(obligation_idx) || is_explained_elsewhere(proof, *obligation_idx, verdict) {
             continue;
         }
         let obligation = &decomposition.tree.obligations[*obligation_idx];
@@ -176,15 +178,8 @@ fn proof_findings(run: &Run, request: &Request) -> Vec<Finding> {
                 let violation =
                     finding.counterexample.as_ref().and_then(|explained| explained.violation.as_ref());
                 if let Some(violation) = violation.filter(|_| finding.priority == Priority::Refutation) {
-                    let label = "false at the end of the trace";
-                    let error =
-                        Diagnostic::error(Code("violated"), &violation.message, violation.span, label);
-                    // The label on the obligation's action applies only if the trace ends with that action.
-                    let branch = crate::text::group_heading(&obligation.kind);
-                    let is_last = branch == ONLY_ACTION
-                        || branch.split('.').any(|name| Some(name) == violation.last_action.as_deref());
-                    let secondary = if is_last { finding.diagnostic.secondary } else { Vec::new() };
-                    finding.diagnostic = Diagnostic { secondary, help: finding.diagnostic.help, ..error };
+                    let help = finding.diagnostic.help;
+                    finding.diagnostic = Diagnostic { help, ..violation_diagnostic(obligation, violation) };
                 } else if let Some(explained) = &mut finding.counterexample {
                     explained.violation = None;
                 }
@@ -229,6 +224,45 @@ fn proof_findings(run: &Run, request: &Request) -> Vec<Finding> {
         findings.push(finding);
     }
     findings
+}
+
+/// Whether an obligation was skipped, and its theorem has another obligation that is reported.
+fn is_explained_elsewhere(proof: &Proof, obligation_idx: ObligationIdx, verdict: &ObligationVerdict) -> bool {
+    let was_skipped =
+        |it: &ObligationVerdict| matches!(it, ObligationVerdict::Undecided(why) if is_skipped(why));
+    let theorems = proof.verdicts.theorems.iter().filter(|it| it.needed.contains(&obligation_idx));
+    let mut others = theorems.flat_map(|it| &it.needed).filter_map(|idx| proof.verdicts.obligations.get(idx));
+    was_skipped(verdict) && others.any(|it| has_failed(it) && !was_skipped(it))
+}
+
+/// The diagnostic for a counterexample that is found during a run, if it is a trace that refutes its theorem
+/// whatever the run finds later. With a configured model, only the model check can say that.
+pub fn early_violation(found: EarlyCounterexample<'_>, request: &Request) -> Option<Diagnostic> {
+    let EarlyCounterexample { front, module, decomposition, fact, obligation, refutation } = found;
+    if !refutation.refutes_theorem || front.model.is_some() || !module.left_out.is_empty() {
+        return None;
+    }
+    let obligation = &decomposition.tree.obligations[obligation];
+    let (states, reach) = (&refutation.counterexample, refutation.reach.as_ref());
+    let text = describe_counterexample(module, &decomposition.program, obligation, fact, states, reach);
+    let diagnostic = violation_diagnostic(obligation, text.violation.as_ref()?);
+    let notes = text.to_notes(request.show_all).into_iter().chain(overlap_hint(module, &states.instance));
+    let reproduce = request.reproduce_command(&front.file, &obligation.id);
+    Some(notes.fold(diagnostic, Diagnostic::note).help(format!("to reproduce: {reproduce}")))
+}
+
+/// The diagnostic for a trace that violates a theorem, without the trace.
+fn violation_diagnostic(obligation: &Obligation, violation: &Violation) -> Diagnostic {
+    let label = "false at the end of the trace";
+    let error = Diagnostic::error(Code("violated"), &violation.message, violation.span, label);
+    // The label on the obligation's action applies only if the trace ends with that action.
+    let branch = crate::text::group_heading(&obligation.kind);
+    let is_last = branch == vcgen::action::UNNAMED_BRANCH
+        || branch.split('.').any(|name| Some(name) == violation.last_action.as_deref());
+    match obligation.action.filter(|_| is_last) {
+        Some(action) => error.because(action, "after this action"),
+        None => error,
+    }
 }
 
 /// Problems of the run as a whole, which have no source location.

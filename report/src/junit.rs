@@ -110,9 +110,14 @@ fn obligations(
 /// A test case for each selected vacuity check.
 fn vacuity(run: &Run, proof: &Proof, decomposition: &Decomposition, findings: &[Finding]) -> Vec<TestCase> {
     let mut cases = Vec::new();
-    for (check, verdict) in decomposition.tree.vacuity.iter().zip(&proof.verdicts.vacuity) {
+    for (check_idx, (check, verdict)) in
+        decomposition.tree.vacuity.iter().zip(&proof.verdicts.vacuity).enumerate()
+    {
         let status = match verdict {
             VacuityVerdict::NotSelected => continue,
+            VacuityVerdict::Contradictory { .. } if proof.verdicts.allowed_checks.contains(&check_idx) => {
+                TestCaseStatus::success()
+            }
             VacuityVerdict::NoneFound => TestCaseStatus::success(),
             VacuityVerdict::Contradictory { core } => {
                 non_success(NonSuccessKind::Failure, "contradictory", &core.join(", "))

@@ -65,6 +65,17 @@ pub struct Request {
     pub is_check: bool,
     /// The operator whose value the HTML report draws for each state, instead of the variables.
     pub draw: Option<String>,
+    /// The violations that were printed during the run, which the human-readable report does not repeat.
+    pub printed: Vec<PrintedViolation>,
+}
+
+/// A violation that has been printed.
+#[derive(Clone, Debug)]
+pub struct PrintedViolation {
+    /// The file that was being proved.
+    pub file: PathBuf,
+    /// Its diagnostic.
+    pub diagnostic: lang::diag::Diagnostic,
 }
 
 impl Request {
@@ -86,14 +97,27 @@ impl Request {
     /// The command line that reruns one obligation with the same options.
     pub fn reproduce_command(&self, file: &Path, obligation: &str) -> String {
         let mut command = format!("{} --only {}", self.command("", file), shell_quote(&glob_of(obligation)));
-        let Options { jobs: _, rlimit, timeout, memory, seed, search, dump_smt: _, is_strict } =
-            &self.options;
+        let Options {
+            jobs: _,
+            rlimit,
+            timeout,
+            memory,
+            seed,
+            search,
+            dump_smt: _,
+            is_strict,
+            may_infer,
+            allows_dead_actions,
+        } = &self.options;
         if let Some(rlimit) = rlimit {
             let _ = write!(command, " --rlimit {rlimit}");
         }
-        if *is_strict {
-            command.push_str(" --strict");
-        }
+        let flags = [
+            (" --strict", *is_strict),
+            (" --no-infer", !may_infer),
+            (" --allow dead-action", *allows_dead_actions),
+        ];
+        command.extend(flags.iter().filter(|(_, is_given)| *is_given).map(|(flag, _)| *flag));
         let usual = Options::default();
         for (option, value, usual) in [
             ("timeout", *timeout, usual.timeout),

@@ -17,13 +17,13 @@ use engine::model::CheckEnd;
 use engine::recheck::{RecheckOutcome, RecheckResults};
 use engine::verdict::{ObligationVerdict, TheoremStatus, TheoremVerdict, VacuityVerdict};
 use engine::wording::{counted, listed, reason_text};
-use indexmap::IndexMap;
+use indexmap::{IndexMap, IndexSet};
 use lang::diag::{Diagnostic, Severity};
 use lang::ids::Id;
 use lang::source::SourceMap;
 use lang::typed::{FactKind, Inherited};
 use vcgen::decompose::Decomposition;
-use vcgen::obligation::{ClosingMethod, ObligationIdx, ObligationKind, TheoremPlan};
+use vcgen::obligation::{ClosingMethod, ObligationIdx, ObligationKind, TheoremPlan, VacuitySubject};
 use vcgen::print;
 
 use super::assumptions::{added_notes, added_suffix};
@@ -36,6 +36,9 @@ use super::{Request, describe_verdict};
 
 /// Number of obligations listed under `hardest:`.
 const N_HARDEST: usize = 3;
+
+/// Number of findings listed by their message only.
+const MAX_OTHER_FINDINGS: usize = 8;
 
 /// Verbosity and color settings of a human-readable report.
 #[derive(Clone, Copy, Debug)]
@@ -61,8 +64,11 @@ pub fn render(run: &Run, request: &Request, style: Style) -> String {
             out.push_str(&render_diagnostics(&run.front.sources, &full, style));
             if !rest.is_empty() {
                 out.push_str("other findings (`-v` shows details):\n");
-                for message in &rest {
+                for message in rest.iter().take(MAX_OTHER_FINDINGS) {
                     let _ = writeln!(out, "  {message}");
+                }
+                if rest.len() > MAX_OTHER_FINDINGS {
+                    let _ = writeln!(out, "  and {} more", rest.len() - MAX_OTHER_FINDINGS);
                 }
                 out.push('\n');
             }
@@ -170,8 +176,15 @@ fn proof_verdict(run: &Run, status: ExitStatus) -> String {
                  not selected"
             )
         }
-        ExitStatus::Proved if proof.kernel.is_some() => format!("PROVED: {n_all}, confirmed by the kernel"),
-        ExitStatus::Proved => format!("PROVED: {n_all}"),
+        ExitStatus::Proved => match proof.kernel.as_ref().map(|kernel| kernel.theorems.len()) {
+            None => format!("PROVED: {n_all}"),
+            Some(n_confirmed) if n_confirmed >= theorems.len() => {
+                format!("PROVED: {n_all}, confirmed by the kernel")
+            }
+            Some(n_confirmed) => {
+                format!("PROVED: {n_all}; the kernel confirmed the {n_confirmed} outside standard modules")
+            }
+        },
         ExitStatus::Undecided
             if n_errors == 0 && proof.verdicts.exit() == ExitStatus::Proved && !unconfirmed.is_empty() =>
         {
@@ -179,7 +192,11 @@ fn proof_verdict(run: &Run, status: ExitStatus) -> String {
         }
         ExitStatus::NothingSelected => "NOTHING CHECKED".to_owned(),
         ExitStatus::Regressed => format!("REGRESSED: {proved}"),
-        ExitStatus::Vacuous => format!("VACUOUS: the hypotheses are contradictory; {proved}"),
+        ExitStatus::Vacuous => match dead_actions(run, proof).as_deref() {
+            Some(names @ [_]) => format!("VACUOUS: {proved}, but {} is never enabled", listed(names)),
+            Some(names) => format!("VACUOUS: {proved}, but {} are never enabled", listed(names)),
+            None => format!("VACUOUS: the hypotheses are contradictory; {proved}"),
+        },
         ExitStatus::Undecided if proof.verdicts.unfinished.is_some() => {
             format!("NOT PROVED: {proved}; stopped before all obligations were attempted")
         }
@@ -200,6 +217,21 @@ fn proof_verdict(run: &Run, status: ExitStatus) -> String {
         }
         ExitStatus::Internal => "INTERNAL ERROR: do not rely on the results above".to_owned(),
     }
+}
+
+/// The names of the actions that are never enabled, unless there is another contradiction.
+fn dead_actions(run: &Run, proof: &Proof) -> Option<Vec<String>> {
+    let mut names = IndexSet::new();
+    for check in &run.front.decomposition.as_ref()?.tree.vacuity {
+        match (proof.contradictions.get(&check.obligation), &check.subject) {
+            (None, _) => {}
+            (Some(found), VacuitySubject::Action { branch, .. }) if found.is_dead_action(check) => {
+                names.insert(branch.clone());
+            }
+            (Some(_), _) => return None,
+        }
+    }
+    (!names.is_empty()).then(|| names.into_iter().collect())
 }
 
 fn write_theorem(

@@ -10,8 +10,9 @@ use std::thread;
 
 use anyhow::{Context, Result};
 use crossbeam_channel::Sender;
+use engine::attempt::Solving;
 use engine::driver::{Front, Run, Until};
-use engine::event::Event;
+use engine::event::{EarlyCounterexample, Event};
 use engine::select::Selection;
 use engine::session::Session;
 use engine::stop::{Reason, Stop};
@@ -42,6 +43,8 @@ pub(crate) enum ProofEvent {
     Begun(Vec<Mark>),
     /// `n_done` of `n_all` verification conditions are done.
     Done { n_done: usize, n_all: usize },
+    /// A theorem is violated; the proof goes on.
+    Violated(Box<Diagnostic>),
     /// The proof has finished.
     Ended(Result<ProofResult>),
 }
@@ -156,7 +159,20 @@ impl ProofJob {
             }
             Event::Phase(_) | Event::Started(_) | Event::Asked(_) => {}
         };
-        let run = self.session.prove(front, &Selection::default(), &self.stop, &on_event)?;
+        let on_counterexample = |found: EarlyCounterexample<'_>| {
+            if let Some(violation) = findings::early_violation(found, &Request::default()) {
+                let (sources, root) = (&found.front.sources, found.front.ast.name.span);
+                self.send(ProofEvent::Violated(Box::new(diagnostic(
+                    sources,
+                    &self.documents,
+                    root,
+                    &violation,
+                ))));
+            }
+        };
+        let solving =
+            Solving { on_counterexample: &on_counterexample, ..self.session.solving(&self.stop, &on_event) };
+        let run = engine::driver::prove(front, &Selection::default(), &solving)?;
         if let Some(answers) = self.session.cache() {
             answers.finish_run();
         }

@@ -338,6 +338,14 @@ impl Server<'_> {
                 let message = format!("{n_done} of {n_all} verification conditions");
                 self.progress(id, &json!({ "kind": "report", "message": message, "percentage": percentage }))
             }
+            ProofEvent::Violated(violation) => {
+                if let Some(known) =
+                    self.analysis_of.get_mut(&file).filter(|it| !it.found.contains(&violation))
+                {
+                    known.found.push(*violation);
+                }
+                self.publish(&file)
+            }
             ProofEvent::Ended(Ok(ProofResult { diagnostics, marks, conclusion })) => {
                 if let Some(known) = self.analysis_of.get_mut(&file) {
                     (known.found, known.marks) = (diagnostics, marks);

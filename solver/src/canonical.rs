@@ -5,8 +5,9 @@
 //! first occurrence, and unused declarations are omitted. Each node is written with a tag and its number of
 //! children, which makes the serialization unambiguous.
 //!
-//! The key also covers the stages with their budgets, the seed, the solver build and the sources of the
-//! encoding. It excludes the time and memory limits, which only decide whether there is a result to cache.
+//! The key also covers the stages with their budgets, the schedule, the seed, the solver build and the sources
+//! of the encoding. It excludes the time and memory limits, which only decide whether there is a result to
+//! cache.
 
 use std::collections::BTreeMap;
 use std::env::consts::{ARCH, OS};
@@ -21,6 +22,9 @@ use crate::z3::{LINKED, z3_version};
 /// A hash of the sources that translate verification conditions to Z3 terms.
 pub const ENCODING: &str = env!("PAXPROVE_ENCODING");
 
+/// The version of the schedule of solver calls in `discharge/tactics.rs`, on which costs depend.
+const SCHEDULE: &[u8] = b"schedule 2";
+
 /// The cache key of a query: 32 bytes, written as 64 hexadecimal digits.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(into = "String", try_from = "String")]
@@ -29,6 +33,19 @@ pub struct Key([u8; 32]);
 impl Key {
     /// The key of a verification condition and its stages, for the linked solver and the given seed.
     pub fn of(vc: &Vc, seed: u32) -> Self {
+        Self::unscheduled(vc, seed).scheduled(u32::MAX)
+    }
+
+    /// The key of an [unscheduled](Self::unscheduled) query under the current schedule of solver calls, if no
+    /// call gets more than `max_budget`.
+    #[must_use]
+    pub fn scheduled(self, max_budget: u32) -> Self {
+        Self(*blake3::hash(&[&self.0, SCHEDULE, &max_budget.to_le_bytes()].concat()).as_bytes())
+    }
+
+    /// The key without the schedule, under which earlier releases stored their results. Such a result is
+    /// still right, but its cost differs from the current one.
+    pub fn unscheduled(vc: &Vc, seed: u32) -> Self {
         let mut hasher = blake3::Hasher::new();
         for part in [&solver_build(), ENCODING] {
             hasher.update(&length(part.len()));

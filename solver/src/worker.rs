@@ -33,6 +33,11 @@ const STACK_BYTES: usize = 256 << 20;
 /// Address space that a worker needs in addition to the solver's memory limit: stacks, code, allocator
 /// reserves.
 const ADDRESS_SLACK_MB: u64 = 1536;
+/// Settings for the C library's allocator, which Z3 uses. Each check creates a context with large tables;
+/// these settings reuse their memory instead of returning it to the system.
+const ALLOCATOR_TUNING: &str = "glibc.malloc.trim_threshold=134217728:glibc.malloc.mmap_threshold=33554432:\
+                                glibc.malloc.top_pad=16777216:glibc.malloc.arena_max=1:\
+                                glibc.malloc.tcache_count=1000";
 /// How much longer than the solver's own time limit a worker may take before it is killed.
 const GRACE: Duration = Duration::from_secs(1);
 /// How often the waiting parent checks its stop flag.
@@ -248,6 +253,7 @@ fn start(command: &WorkerCommand) -> Result<RunningWorker, SolverError> {
         problem: problem.to_owned(),
     };
     let mut child = Command::new(&command.program)
+        .env("GLIBC_TUNABLES", ALLOCATOR_TUNING)
         .args(&command.args)
         .stdin(Stdio::piped())
         .stdout(Stdio::piped())

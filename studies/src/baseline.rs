@@ -22,7 +22,7 @@ use engine::driver::needed;
 use engine::driver::{Proof, Run};
 use engine::verdict::ObligationVerdict;
 use lang::typed::{Expr, LocalId, Module};
-use solver::canonical::{ENCODING, Key, solver_build};
+use solver::canonical::{ENCODING, solver_build};
 use solver::discharge::{Discharged, Job, NotProved, Outcome};
 use vcgen::decompose::Decomposition;
 use vcgen::obligation::{ClosingMethod, Node, NodeId, Obligation, ObligationIdx, ObligationKind, ProofTree};
@@ -196,7 +196,7 @@ fn proof_method(means: ClosingMethod, cost: Option<Cost>) -> ProofMethod {
 }
 
 fn cost(job: &Job, seed: u32, usual: u64) -> Cost {
-    let mut key = Key::of(&job.vc, seed).to_string();
+    let mut key = job.key(seed).to_string();
     key.truncate(file::KEY_DIGITS);
     Cost { key, default_seed_cost: usual, median: None }
 }

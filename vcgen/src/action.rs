@@ -16,6 +16,9 @@ use crate::program::Program;
 use crate::rewrite::{Known, rewrite};
 use crate::trail::{Move, Rule};
 
+/// The name of the only branch of an action that has no disjuncts and applies no named action.
+pub const UNNAMED_BRANCH: &str = "next";
+
 /// One disjunct of an action, in normal form.
 #[derive(Clone, Debug)]
 pub struct Branch {
@@ -273,7 +276,8 @@ fn solve_assignments(program: &Program, mut partial: PartialBranch) -> Branch {
         }
         next.insert(id, value);
     }
-    let name = if partial.segments.is_empty() { "next".to_owned() } else { partial.segments.join(".") };
+    let name =
+        if partial.segments.is_empty() { UNNAMED_BRANCH.to_owned() } else { partial.segments.join(".") };
     Branch { name, params: partial.params, guards: partial.guards, next, equations, span: partial.span }
 }
 

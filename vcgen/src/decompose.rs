@@ -93,6 +93,8 @@ pub struct Guidance {
     /// The theorems for which auxiliary invariants are inferred, each with the names of the candidates that
     /// have been eliminated.
     pub eliminated_candidates: BTreeMap<SpecPosition, BTreeSet<String>>,
+    /// The definition whose conjuncts are the only candidates, if any.
+    pub candidate_definition: Option<String>,
     /// Whether candidate invariants get a larger budget, because some of them hit the resource limit.
     pub has_larger_budget: bool,
     /// The refinement theorems whose steps may assume the invariants of the abstract module.

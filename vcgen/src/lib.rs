@@ -11,6 +11,7 @@ pub mod alpha;
 pub mod budget;
 pub mod decompose;
 mod enabled;
+mod equivalence;
 pub mod expr;
 mod extremes;
 pub mod graph;

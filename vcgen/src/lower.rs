@@ -21,6 +21,7 @@
 //! Quantifiers get their triggers in [`clauses`](self).
 
 mod clauses;
+mod cone;
 mod extensionality;
 mod levels;
 mod relevance;
@@ -64,14 +65,16 @@ pub mod budget {
 }
 
 /// The tier of the axioms about all sets and functions. They rarely matter, so they come last.
-const EXTRA: u8 = 9;
+pub const EXTRA: u8 = 9;
 
 /// The label of the negated goal.
 pub const GOAL: &str = "goal";
 
 /// Lowers an obligation to a VC that has its hypotheses, and its negated goal as the hypothesis [`GOAL`].
 pub fn lower(program: &Program, obligation: &Obligation) -> Vc {
-    with_large_stack(|| program.with_temporary_locals(|| condition(program, obligation)))
+    with_large_stack(|| {
+        program.with_temporary_locals(|| condition(program, &cone::restrict(program, obligation)))
+    })
 }
 
 fn condition(program: &Program, obligation: &Obligation) -> Vc {

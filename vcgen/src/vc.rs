@@ -51,7 +51,14 @@ impl Vc {
         self.filter_hypotheses(|hypothesis| stage.asserts(hypothesis))
     }
 
-    fn filter_hypotheses(&self, is_wanted: impl Fn(&LabeledHypothesis) -> bool) -> Self {
+    /// The last E-matching stage with the most hypotheses.
+    pub fn widest_stage(&self) -> Option<&Stage> {
+        self.stages.iter().filter(|it| !it.mbqi && !it.is_close).max_by_key(|it| it.tier)
+    }
+
+    /// The condition restricted to some hypotheses. It implies the original.
+    #[must_use]
+    pub fn filter_hypotheses(&self, is_wanted: impl Fn(&LabeledHypothesis) -> bool) -> Self {
         let Self { sorts, symbols, hypotheses, goal, stages } = self;
         Self {
             sorts: sorts.clone(),
@@ -115,6 +122,12 @@ pub struct Stage {
 }
 
 impl Stage {
+    /// The same hypotheses with breadth-first quantifier instantiation, which avoids matching loops.
+    #[must_use]
+    pub fn breadth_first(&self, rlimit: u32) -> Self {
+        Self { rlimit, depth: Some(1), ..*self }
+    }
+
     /// Whether the stage asserts a hypothesis.
     pub fn asserts(&self, hypothesis: &LabeledHypothesis) -> bool {
         hypothesis.tier <= self.tier && (hypothesis.is_close || !self.is_close)

@@ -10,14 +10,11 @@ use std::time::Duration;
 
 use anyhow::{Context as _, Result, bail};
 use engine::driver::{self, Run, Until, exit};
-use engine::event::{Event, unwatched};
+use engine::event::Event;
 use engine::exit::ExitStatus;
 use engine::model::assumptions::Strength;
 use engine::options::{Options, ProofRequest};
 use engine::session::Session;
-use engine::stop::Stop;
-use engine::verdict::{ObligationVerdict, TheoremStatus, TheoremVerdict};
-use engine::wording::listed;
 use infer::result::InferenceOutcome;
 use report::infer::{InferenceReport, render_json, render_short, render_text, status};
 use report::text::{Style, render_diagnostics};
@@ -66,7 +63,7 @@ pub fn run(args: &Infer, style: Style, user: &Supervisor) -> Result<Output> {
         n_names: args.names.into(),
         n_literals: args.literals.into(),
         seed: args.seed,
-        is_tried: false,
+        budget: None,
     };
     let solving = session.solving(&user.stop, &on_event);
     let checked = driver::check_model(front, &solving);
@@ -122,57 +119,6 @@ fn report_model(args: &Infer, run: &Run, style: Style) -> Result<Output> {
         Format::Json => report::infer::render_model_check_json(&run.front.file.display().to_string(), run)?,
     };
     Ok(Output { text, status: exit(run) })
-}
-
-/// The maximum number of conjuncts that a suggestion lists.
-const MAX_SHOWN: usize = 4;
-
-/// Returns the note that `prove` adds when a theorem has a counterexample to induction and a short search
-/// finds conjuncts that make its invariant inductive.
-pub fn suggest_conjuncts(run: &Run, session: &Session, stop: &Stop, seconds: u32) -> Option<String> {
-    let (proof, decomposition) = (run.proof.as_ref()?, run.front.decomposition.as_ref()?);
-    let is_open = |verdict: &TheoremVerdict| matches!(verdict.status, TheoremStatus::NotProved(_));
-    let is_refuted = |verdict: &ObligationVerdict| matches!(verdict, ObligationVerdict::Refuted(_));
-    if exit(run) != ExitStatus::Undecided
-        || !proof.verdicts.theorems.iter().any(is_open)
-        || !proof.verdicts.obligations.values().any(is_refuted)
-    {
-        return None;
-    }
-    let time = Duration::from_secs(seconds.into());
-    let search = infer::Options { time, is_tried: true, ..infer::Options::default() };
-    let answer = infer::infer(&run.front, &session.solving(stop, &unwatched), search, &|_| {}).ok()?;
-    let InferenceOutcome::Invariant(found) = &answer.outcome else { return None };
-    let theorems = decomposition.tree.theorems.iter().zip(&proof.verdicts.theorems);
-    let mut strengthened = theorems.filter(|(plan, _)| found.change.theorems.contains(&plan.name)).peekable();
-    // The search covers one specification, and the unproved theorem may be about another.
-    if strengthened.peek().is_some() && !strengthened.any(|(_, verdict)| is_open(verdict)) {
-        return None;
-    }
-    let conjuncts: Vec<String> = found.conjuncts.iter().map(|conjunct| conjunct.text.clone()).collect();
-    let assumed = found
-        .change
-        .assumed
-        .as_ref()
-        .map(|assumption| format!(", given `ASSUME {assumption}`"))
-        .unwrap_or_default();
-    if conjuncts.is_empty() {
-        return Some(format!(
-            "the invariant is proved once a type invariant is added{assumed}; `paxprove infer --write` \
-             adds it to the module"
-        ));
-    }
-    let (these, it) =
-        if conjuncts.len() == 1 { ("this conjunct", "it") } else { ("these conjuncts", "them") };
-    let shown = if conjuncts.len() > MAX_SHOWN {
-        format!("{} more conjuncts, which `paxprove infer` shows", conjuncts.len())
-    } else {
-        format!("{these}: {}", listed(&conjuncts))
-    };
-    Some(format!(
-        "the invariant is not inductive by itself; it can be proved with {shown}{assumed}; \
-         `paxprove infer --write` adds {it} to the module"
-    ))
 }
 
 /// Overwrites a module, preserving its line endings, and returns the path of the backup.

@@ -27,7 +27,7 @@ pub fn run(args: &Merge, style: Style, user: &Supervisor) -> Result<Output> {
     asked.ensure_same_sources()?;
     let (wanted, options) = asked.to_request(args.jobs);
     let session = session(user, options.clone(), Some(Cache::off().with_runs(answers)))?;
-    let settings = ProveSettings { shards: shards.clone(), is_rechecked: false, suggestion_seconds: 0 };
+    let settings = ProveSettings { shards: shards.clone(), ..ProveSettings::default() };
     let runs = prove_files(&session, &wanted, &settings, user)?;
     let cache_summary =
         session.cache().map(|cache| cache.render_summary(style.detail > 1)).unwrap_or_default();

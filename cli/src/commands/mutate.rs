@@ -93,8 +93,7 @@ fn options(args: &Mutate) -> Options {
         memory: args.memory,
         seed: args.seed,
         search: args.search,
-        dump_smt: None,
-        is_strict: false,
+        ..Options::default()
     }
 }
 

@@ -1,14 +1,17 @@
 //! `paxprove prove`: proves the theorems of modules.
 
+mod stored_report;
+mod stream;
+
 use std::fs;
 use std::io::{self, Write as _};
 use std::path::Path;
 
 use anyhow::{Context, Result};
-use engine::attempt;
+use engine::attempt::{self, Solving};
 use engine::cache::Cache;
 use engine::driver::{self, Run, Until, exit};
-use engine::event::Event;
+use engine::event::{EarlyCounterexample, Event};
 use engine::exit::ExitStatus;
 use engine::options::{Options, ProofRequest};
 use engine::recheck::recheck;
@@ -21,31 +24,40 @@ use report::findings::obligation_counterexample;
 use report::text::Style;
 use report::{Request, json};
 
-use super::{Output, confirm, infer};
-use crate::args::{CacheOptions, OutputOptions, Prove};
+use self::stored_report::StoredReport;
+use self::stream::ViolationStream;
+use super::{Output, confirm};
+use crate::args::{CacheOptions, OutputOptions, Prove, ReportFormat};
 use crate::bundle;
 use crate::emit;
 use crate::progress::ProgressWatcher;
 use crate::prover::session;
 use crate::supervisor::Supervisor;
 
-/// The time limit for inferring conjuncts to suggest when an invariant is not inductive.
-const SUGGESTION_SECONDS: u32 = 3;
-
 /// Proves each file and reports on all of them.
 pub fn run(args: &Prove, style: Style, user: &Supervisor) -> Result<Output> {
     emit::ensure_distinct_files(&args.telling.reporting.emit)?;
     let mut cache = args.caching.open()?;
+    let stored = cache.as_ref().and_then(|_| StoredReport::of(args, style));
+    if let Some(output) = stored.as_ref().zip(cache.as_ref()).and_then(|(stored, cache)| stored.load(cache)) {
+        return Ok(output);
+    }
     if args.save.is_some() {
         cache = Some(cache.unwrap_or_else(Cache::off).recording());
     }
-    let session = session(user, args.solving.options(), cache)?;
+    let mut session = session(user, args.solving.options(), cache)?;
+    // `merge` replays only solver results, so a saved run cannot depend on a search for conjuncts.
+    if args.save.is_none() {
+        session = session.with_learner(infer::learn);
+    }
     let wanted = args.input.wanted(&args.solving.only);
-    let is_whole = args.shard.is_none() && args.solving.only.is_empty() && args.save.is_none();
+    let request = report_request(&wanted, &args.solving.options(), style.detail > 1);
+    let is_streamed = args.telling.reporting.format == ReportFormat::Human && style.detail > 0;
+    let stream = ViolationStream::new(&request, style);
     let settings = ProveSettings {
         shards: args.shard.and_then(Shards::one),
         is_rechecked: args.recheck,
-        suggestion_seconds: if is_whole { args.solving.search.min(SUGGESTION_SECONDS) } else { 0 },
+        stream: is_streamed.then_some(&stream),
     };
     let mut runs = prove_files(&session, &wanted, &settings, user)?;
     let mut status = ExitStatus::Proved;
@@ -68,8 +80,11 @@ pub fn run(args: &Prove, style: Style, user: &Supervisor) -> Result<Output> {
     if let Some(cache) = session.cache() {
         io::stderr().write_all(cache.render_summary(style.detail > 1).as_bytes())?;
     }
-    let request = report_request(&wanted, &args.solving.options(), style.detail > 1);
-    let output = report_runs(&runs, &request, &args.telling, style)?;
+    let (printed, printed_text) = stream.finish();
+    let output = report_runs(&runs, &Request { printed, ..request }, &args.telling, style)?;
+    if let Some((stored, cache)) = stored.zip(session.cache()).filter(|_| !user.has_stopped()) {
+        stored.store(cache, &runs, &Output { text: printed_text + &output.text, ..output });
+    }
     Ok(Output { status: output.status.and(status), ..output })
 }
 
@@ -87,7 +102,8 @@ pub fn report_runs(runs: &[Run], request: &Request, options: &OutputOptions, sty
     }
     let reporting = &options.reporting;
     let plain = Style { is_colored: false, ..style };
-    let emitted = emit::emit_all(reporting, |format| report::render(format.into(), runs, request, plain));
+    let whole = Request { printed: Vec::new(), ..request.clone() };
+    let emitted = emit::emit_all(reporting, |format| report::render(format.into(), runs, &whole, plain));
     let text = report::render(reporting.format.into(), runs, request, style)?;
     Ok(Output { text, status: status.and(emitted) })
 }
@@ -139,13 +155,13 @@ pub fn report_request(wanted: &ProofRequest, options: &Options, is_whole: bool) 
 
 /// Settings of a proof run other than the solver options.
 #[derive(Clone, Debug, Default)]
-pub struct ProveSettings {
+pub struct ProveSettings<'a> {
     /// The shards to prove; all if `None`.
     pub shards: Option<Shards>,
     /// Whether the solver rechecks the obligations that decomposition discharged.
     pub is_rechecked: bool,
-    /// Seconds to spend on inferring conjuncts to suggest; 0 disables the suggestion.
-    pub suggestion_seconds: u32,
+    /// Prints violations as they are found, if they are wanted before the report.
+    pub stream: Option<&'a ViolationStream<'a>>,
 }
 
 /// Proves the selected obligations of each file, without a cache.
@@ -160,7 +176,7 @@ pub fn prove_cached(
     caching: &CacheOptions,
     user: &Supervisor,
 ) -> Result<Vec<Run>> {
-    let session = session(user, options.clone(), caching.open()?)?;
+    let session = session(user, options.clone(), caching.open()?)?.with_learner(infer::learn);
     let runs = prove_files(&session, wanted, &ProveSettings::default(), user)?;
     if let Some(cache) = session.cache() {
         io::stderr().write_all(cache.render_summary(false).as_bytes())?;
@@ -172,15 +188,18 @@ pub fn prove_cached(
 pub fn prove_files(
     session: &Session,
     wanted: &ProofRequest,
-    settings: &ProveSettings,
+    settings: &ProveSettings<'_>,
     user: &Supervisor,
 ) -> Result<Vec<Run>> {
-    let ProveSettings { shards, is_rechecked, suggestion_seconds: offers } = settings;
+    let ProveSettings { shards, is_rechecked, stream } = settings;
     let until = if *is_rechecked { Until::Rechecks } else { Until::Obligations };
     let selection = Selection::new(&wanted.only).context("invalid glob in `--only`")?;
     let selection = selection.in_shards(shards.clone());
     let mut watcher = ProgressWatcher::new(user);
     let on_event = |event: Event<'_>| watcher.on_event(event);
+    let on_counterexample = |found: EarlyCounterexample<'_>| {
+        stream.inspect(|stream| stream.print(found, &watcher));
+    };
     let mut runs = Vec::new();
     for file in &wanted.files {
         if !session.cache().is_some_and(|cache| cache.has_seen(file)) {
@@ -192,16 +211,11 @@ pub fn prove_files(
         let until = if stop.is_set() { Until::Typed } else { until };
         let mut file_runs = Vec::new();
         for front in driver::read_all(file, wanted, until)? {
-            let mut run = session.prove(front, &selection, &stop, &on_event)?;
+            let solving =
+                Solving { on_counterexample: &on_counterexample, ..session.solving(&stop, &on_event) };
+            let mut run = driver::prove(front, &selection, &solving)?;
             if *is_rechecked {
-                recheck(&mut run, &session.solving(&stop, &on_event))?;
-            }
-            if *offers > 0
-                && !stop.is_set()
-                && let Some(suggestion) = infer::suggest_conjuncts(&run, session, &stop, *offers)
-                && let Some(decomposition) = &mut run.front.decomposition
-            {
-                decomposition.tree.notes.push(suggestion);
+                recheck(&mut run, &solving)?;
             }
             file_runs.push(run);
         }

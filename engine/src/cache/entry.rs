@@ -127,9 +127,10 @@ impl Entry {
         })
     }
 
-    /// The entry in the form that may be cached, or `None` if it may not be. A proof is always cacheable. A
-    /// failure is cacheable only if no proof needs the query to succeed (`is_failure_final`), and only if it
-    /// is deterministic, which excludes timeouts, memory limits and interrupts.
+    /// The entry in the form that may be cached, or `None` if it may not be. A proof is always cacheable, and
+    /// so is an undecided result that is deterministic, which excludes timeouts, memory limits and
+    /// interrupts. A model is too large to store, so a satisfiable query is cacheable only if no report
+    /// shows its model (`is_failure_final`).
     #[must_use]
     pub fn into_cacheable(self, is_failure_final: bool) -> Option<Self> {
         match self.answer {
@@ -137,7 +138,7 @@ impl Entry {
             Answer::Satisfiable(_) if is_failure_final => {
                 Some(Self { answer: Answer::Satisfiable(Model::default()), ..self })
             }
-            Answer::Unknown(ref reason) if is_failure_final && is_deterministic(reason) => {
+            Answer::Unknown(ref reason) if is_deterministic(reason) => {
                 let is_exhausted = |stage: &StageReport| match &stage.said {
                     SatResultKind::Unknown(reason) => is_deterministic(reason),
                     SatResultKind::Sat | SatResultKind::Unsat => true,
@@ -279,8 +280,8 @@ mod tests {
         let proved = entry(Answer::Proved { core: Vec::new() });
         assert_eq!(proved.clone().into_cacheable(false), Some(proved));
         let exhausted = entry(Answer::Unknown(UnknownReason::ResourceLimit));
-        assert_eq!(exhausted.clone().into_cacheable(false), None);
-        assert_eq!(exhausted.clone().into_cacheable(true), Some(exhausted.clone()));
+        assert_eq!(entry(Answer::Satisfiable(Model::default())).into_cacheable(false), None);
+        assert_eq!(exhausted.clone().into_cacheable(false), Some(exhausted.clone()));
         for reason in [
             UnknownReason::Timeout,
             UnknownReason::Memory,

@@ -20,7 +20,7 @@ impl UndecidedCache {
     /// The earlier result for the same condition, if it was undecided.
     pub(super) fn look_up(&self, job: &Job, seed: u32) -> Option<Discharged> {
         let known = locked(&self.0);
-        if known.is_empty() { None } else { known.get(&Key::of(&job.vc, seed)).cloned() }
+        if known.is_empty() { None } else { known.get(&job.key(seed)).cloned() }
     }
 
     pub(super) fn insert(&self, job: &Job, seed: u32, answer: &Discharged) {
@@ -30,8 +30,8 @@ impl UndecidedCache {
                 UnknownReason::ResourceLimit | UnknownReason::Incomplete(_)
             ))
         );
-        if is_undecided && answer.stages.len() == job.vc.stages.len() {
-            locked(&self.0).insert(Key::of(&job.vc, seed), answer.clone());
+        if is_undecided && !answer.is_cut_short() {
+            locked(&self.0).insert(job.key(seed), answer.clone());
         }
     }
 }

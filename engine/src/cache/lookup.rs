@@ -9,7 +9,7 @@ use std::thread;
 
 use solver::backend::SolverError;
 use solver::canonical::Key;
-use solver::discharge::{Discharged, Job, NotProved, Outcome};
+use solver::discharge::{Discharged, Job, Outcome};
 
 use super::entry::Entry;
 use super::spot_check::Origin;
@@ -30,7 +30,7 @@ pub struct JobResult {
 }
 
 /// Resolves the jobs of the named module, in order, from the cache or the solver. `is_failure_final` decides,
-/// by index, whether a job's failure may be cached too.
+/// by index, whether a job is expected to fail, so that its failure may be shared with others.
 pub fn resolve_jobs(
     module: &str,
     jobs: &mut [Job],
@@ -99,13 +99,10 @@ fn record_results(
         if let Some(record) = &cache.record {
             locked(record).insert(entry.key, entry.clone());
         }
-        if answered.is_cached || !cache.writes() {
+        if answered.is_cached || !cache.writes() || discharged.is_cut_short() {
             continue;
         }
-        // A job that was dropped before its last stage has no final result.
-        let is_cut_short = matches!(discharged.outcome, Outcome::NotProved(NotProved::Unknown(_)))
-            && discharged.stages.len() < job.vc.stages.len();
-        if let Some(entry) = entry.into_cacheable(is_failure_final(position) && !is_cut_short) {
+        if let Some(entry) = entry.into_cacheable(is_failure_final(position)) {
             answered.cacheable = entry.clone().into_discharged(&job.vc).ok();
             let name = hint_name(module, &job.id);
             let hint = match &discharged.outcome {
@@ -113,7 +110,9 @@ fn record_results(
                 Outcome::NotProved(_) => None,
             };
             cache.store(&entry, hint);
-            new.push(entry);
+            if entry.is_proved() || is_failure_final(position) {
+                new.push(entry);
+            }
         }
     }
     cache.upload(&new);
@@ -140,8 +139,11 @@ fn uncached_result(discharged: Option<Discharged>) -> JobResult {
 /// Computes the jobs' keys and looks them up locally, with one thread per solver worker.
 fn look_up_all(cache: &Cache, jobs: &[Job], solving: &Solving<'_>) -> Vec<(Key, Option<CacheHit>)> {
     let recall = |job: &Job| {
-        let key = Key::of(&job.vc, solving.limits.seed);
-        (key, cache.look_up(key, job))
+        let unscheduled = Key::unscheduled(&job.vc, solving.limits.seed);
+        let key = unscheduled.scheduled(job.max_budget);
+        // The result of an earlier release will do, unless costs are compared.
+        let earlier = || cache.look_up(unscheduled, job).filter(|_| cache.has_hints);
+        (key, cache.look_up(key, job).or_else(earlier))
     };
     let n_threads = solving.n_workers.clamp(1, jobs.len().max(1));
     thread::scope(|scope| {

@@ -28,7 +28,7 @@ pub(super) fn prove_strictly(mut front: Front, selection: &Selection, solving: &
     assumptions::withhold_all(&mut run);
     let may_help = |typed: &Module| run.front.model.is_some() || with_finiteness(typed).is_some();
     if let Some(typed) = original.filter(|typed| is_open && !solving.stop.is_set() && may_help(typed)) {
-        let lenient = Solving { is_strict: false, search: None, dump_smt: None, ..*solving };
+        let lenient = Solving { is_strict: false, search: None, learner: None, dump_smt: None, ..*solving };
         let front = with_module(&run.front, typed, &lenient);
         let second = prove(front, selection, &lenient)?;
         run.front.times = second.front.times;
@@ -44,16 +44,5 @@ fn with_module(front: &Front, typed: Module, solving: &Solving<'_>) -> Front {
     if let Some(decomposition) = &mut decomposition {
         decomposition.tree.notes.extend(origin_note(&front.ast, &front.sources));
     }
-    Front {
-        file: front.file.clone(),
-        sources: front.sources.clone(),
-        ast: front.ast.clone(),
-        library: front.library.clone(),
-        typed: Some(typed),
-        model: front.model.clone(),
-        decomposition,
-        extras: front.extras,
-        diagnostics: front.diagnostics.clone(),
-        times,
-    }
+    Front { typed: Some(typed), decomposition, times, ..front.without_obligations() }
 }

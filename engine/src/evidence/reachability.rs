@@ -10,7 +10,7 @@ use std::cell::LazyCell;
 use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use eval::evaluate::{Bounds, Evaluator, Moment};
 use eval::instance::{Instance, Sizes, instances_until};
@@ -23,13 +23,14 @@ use eval::search::{
 use eval::specification::{self, Refinement, SafetySpec};
 use eval::successors::SpecPlan;
 use lang::typed::{Expr, Module};
+use refute::Deadline;
 
 use super::search::{Refuter, SearchEffort, Searches, Target};
 use super::{Reachability, Refutation, SearchFinding};
 
 /// The number of states of each turn. Each effort adds one turn.
 const TURNS: [usize; 3] = [3_000, 20_000, 100_000];
-/// The time limit of a search of the last turn, as a backstop; earlier turns get their share.
+/// The processor time of a search of the last turn, as a backstop; earlier turns get their share.
 const MAX_TIME: Duration = Duration::from_secs(3);
 const MIN_TIME: Duration = Duration::from_millis(500);
 /// The number of counterexamples of one theorem that take part in the later turns.
@@ -42,7 +43,7 @@ const DEFAULT_INTEGERS: RangeInclusive<i64> = 0..=2;
 pub(super) fn find_traces(
     refuter: &Refuter<'_>,
     searches: &mut Searches,
-    targets: &[Target<'_>],
+    targets: &[&Target<'_>],
     effort: SearchEffort,
 ) {
     let (typed, stop) = (refuter.module, refuter.limits.stop);
@@ -56,7 +57,7 @@ pub(super) fn find_traces(
     for &n_states in &TURNS[..n_turns] {
         let tracer = Tracer { typed, stop, n_states, default: &|| default.as_ref() };
         for fact in &facts {
-            let of_theorem = || targets.iter().filter(|it| it.fact == *fact);
+            let of_theorem = || targets.iter().copied().filter(|it| it.fact == *fact);
             let with_counterexample: Vec<&Target<'_>> =
                 of_theorem().filter(|it| searches.refutation(it.claim).is_some()).collect();
             if with_counterexample.is_empty() {
@@ -70,6 +71,7 @@ pub(super) fn find_traces(
                     tracer.trace(searches, target);
                 }
             }
+            refuter.announce(searches, targets);
         }
     }
 }
@@ -77,8 +79,8 @@ pub(super) fn find_traces(
 /// An instance with two elements of each sort, if one is found in time: assumptions may admit few among many.
 fn default_instance(typed: &Module, stop: &AtomicBool) -> Option<Instance> {
     let sizes = Sizes::all(typed, 2, DEFAULT_INTEGERS);
-    let deadline = Instant::now() + MAX_TIME;
-    let is_over = || Instant::now() > deadline || stop.load(Ordering::Relaxed);
+    let deadline = Deadline::after(MAX_TIME);
+    let is_over = || deadline.is_past() || stop.load(Ordering::Relaxed);
     let mut instance =
         instances_until(typed, &sizes, &is_over).find(|found| found.undecided.is_empty())?.instance;
     // With seed 0, `CHOOSE` takes the least candidate, which is often the least interesting.
@@ -231,9 +233,9 @@ impl Tracer<'_> {
     /// The limit of a search that starts now: whether it should end after the given number of states.
     fn limit(&self) -> impl Fn(usize) -> bool + Sync + use<'_> {
         let share = u32::try_from(TURNS[TURNS.len() - 1] / self.n_states).unwrap_or(u32::MAX);
-        let deadline = Instant::now() + (MAX_TIME / share).max(MIN_TIME);
+        let deadline = Deadline::after((MAX_TIME / share).max(MIN_TIME));
         let (max_states, stop) = (self.n_states, self.stop);
-        move |n_states| n_states > max_states || Instant::now() > deadline || stop.load(Ordering::Relaxed)
+        move |n_states| n_states > max_states || deadline.is_past() || stop.load(Ordering::Relaxed)
     }
 
     /// Model-checks the predicates on an instance.

@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::thread;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use eval::replay::{Counterexample, FormulaRole, Replay, Subject, replay};
 use eval::specification;
@@ -15,9 +15,11 @@ use lang::typed::{Expr, FactKind, Module};
 use refute::{CounterexampleQuery, SearchBudget, SearchOutcome, refute};
 use solver::backend::UnknownReason;
 use vcgen::decompose::Decomposition;
-use vcgen::obligation::{self, Alternative, Obligation, ObligationIdx, ObligationKind};
+use vcgen::obligation::{self, Alternative, Effort, Obligation, ObligationIdx, ObligationKind};
 
 use super::{CounterexampleSearch, Evidence, Refutation, SearchFinding, UnevaluatedPart, reachability};
+use crate::driver::Front;
+use crate::event::EarlyCounterexample;
 use crate::verdict::{ObligationVerdict, Verdicts};
 
 /// The stack size of a search thread; formulas are deep.
@@ -41,8 +43,7 @@ pub enum SearchEffort {
 }
 
 impl SearchEffort {
-    /// The budget in instance sizes and conflicts. Its time is only a backstop: a search that it cuts short
-    /// is repeated with the next effort.
+    /// The budget in instance sizes and conflicts. Its processor time is only a backstop.
     fn budget(self, limits: SearchLimits<'_>) -> SearchBudget<'_> {
         let full = SearchBudget::new(limits.time, limits.stop);
         let (n_sizes, conflicts, share) = match self {
@@ -81,6 +82,8 @@ pub(super) struct Entry {
     pub(super) falsified: Vec<Expr>,
     /// The number of states that have been searched for a violating trace.
     pub(super) n_states_traced: usize,
+    /// Whether the counterexample refuted its theorem when it was last announced, if it was.
+    announced: Option<bool>,
 }
 
 /// The searches so far for the obligations of one decomposition.
@@ -151,6 +154,10 @@ pub struct Refuter<'a> {
     pub limits: SearchLimits<'a>,
     /// Whether every goal gets the full effort, even if its theorem already has a counterexample.
     pub is_exhaustive: bool,
+    /// The sources, for `on_counterexample`.
+    pub front: &'a Front,
+    /// Receives each new counterexample.
+    pub on_counterexample: &'a (dyn Fn(EarlyCounterexample<'_>) + Sync),
 }
 
 impl Refuter<'_> {
@@ -162,9 +169,33 @@ impl Refuter<'_> {
             if searches.n_fruitless.get(&effort).is_some_and(|n| *n >= MAX_FRUITLESS) {
                 return;
             }
-            self.search_all(searches, &batch.iter().collect::<Vec<_>>(), effort);
-            let n_fruitless = batch.iter().filter(|it| searches.refutation(it.claim).is_none()).count();
+            let mut batch: Vec<&Target<'_>> = batch.iter().collect();
+            self.search_all(searches, &batch, effort);
+            let n_fruitless = batch.extract_if(.., |it| searches.refutation(it.claim).is_none()).count();
             *searches.n_fruitless.entry(effort).or_default() += n_fruitless;
+            batch.retain(|it| self.is_decisive(it));
+            reachability::find_traces(self, searches, &batch, SearchEffort::Brief);
+        }
+    }
+
+    /// Whether a goal belongs to the last proof that is tried for its theorem.
+    fn is_decisive(&self, target: &Target<'_>) -> bool {
+        self.decomposition.tree.obligations[target.obligations[0]].effort == Effort::Decisive
+    }
+
+    /// Passes on the counterexamples to these goals that are new, or that newly refute their theorem.
+    pub(super) fn announce(&self, searches: &mut Searches, targets: &[&Target<'_>]) {
+        let Self { front, module, decomposition, .. } = *self;
+        for target in targets.iter().filter(|it| self.is_decisive(it)) {
+            let Some(entry) = searches.entry(target) else { continue };
+            if let SearchFinding::Refuted(refutation) = &entry.search.finding
+                && entry.announced.replace(refutation.refutes_theorem) != Some(refutation.refutes_theorem)
+            {
+                let (fact, obligation) = (target.fact, target.obligations[0]);
+                let found =
+                    EarlyCounterexample { front, module, decomposition, fact, obligation, refutation };
+                (self.on_counterexample)(found);
+            }
         }
     }
 
@@ -185,7 +216,7 @@ impl Refuter<'_> {
         let mut due: Vec<&Target<'_>> = targets.iter().filter(|it| searches.is_due(it, effort)).collect();
         due.retain(|it| effort == SearchEffort::Brief || !explained.contains(&it.fact));
         self.search_all(searches, &due, effort);
-        reachability::find_traces(self, searches, &targets, effort);
+        reachability::find_traces(self, searches, &targets.iter().collect::<Vec<_>>(), effort);
     }
 
     /// The module that the goals are expressed in, which includes the variables that decomposition
@@ -311,16 +342,8 @@ fn search_one(
             false
         }
     };
-    let entry = |search, falsified| Entry { effort, search, falsified, n_states_traced: 0 };
-    let (budget, start) = (effort.budget(limits), Instant::now());
-    let mut outcome = refute(query, &budget, &mut is_confirmed);
-    if matches!(outcome, SearchOutcome::Found { .. })
-        && budget.time < limits.time
-        && start.elapsed() >= budget.time * 4 / 5
-    {
-        // The backstop may have cut minimization short, which would make the counterexample depend on load.
-        outcome = refute(query, &SearchBudget { time: limits.time, ..budget }, &mut is_confirmed);
-    }
+    let entry = |search, falsified| Entry { effort, search, falsified, n_states_traced: 0, announced: None };
+    let outcome = refute(query, &effort.budget(limits), &mut is_confirmed);
     let (tried, is_complete) = match outcome {
         SearchOutcome::Found { counterexample, .. } => {
             if let Replay::Confirmed { falsified } = replayed(&counterexample) {

@@ -38,12 +38,14 @@ pub(super) fn first_choice(decomposition: &Decomposition, selection: &Selection)
 }
 
 /// Advances the theorems that are not proved: each unproved part to its next method, or else the theorem to
-/// its next alternative. Blocked theorems advance only when no other can. Returns whether any advanced.
+/// its next alternative. Blocked theorems advance only when no other can, and those in `waiting` not at all.
+/// Returns whether any advanced.
 pub(super) fn next_choice(
     decomposition: &Decomposition,
     selection: &Selection,
     attempts: &BTreeMap<ObligationIdx, Attempt>,
     verdicts: &Verdicts,
+    waiting: &BTreeSet<String>,
     choice: &mut AlternativeChoices,
 ) -> bool {
     let is_failed =
@@ -52,10 +54,10 @@ pub(super) fn next_choice(
     for is_due in [is_failed as fn(&TheoremStatus) -> bool, is_blocked] {
         let mut has_moved = false;
         for (theorem_idx, verdict) in verdicts.theorems.iter().enumerate() {
-            if !is_due(&verdict.status) {
+            let plan = &decomposition.tree.theorems[theorem_idx];
+            if !is_due(&verdict.status) || waiting.contains(&plan.name) {
                 continue;
             }
-            let plan = &decomposition.tree.theorems[theorem_idx];
             let current = &mut choice[theorem_idx];
             if next_candidates(&decomposition.tree, selection, plan, attempts, current) {
                 has_moved = true;
@@ -115,7 +117,6 @@ pub(super) fn best_choice(
     selection: &Selection,
     attempts: &BTreeMap<ObligationIdx, Attempt>,
     verdicts: &Verdicts,
-    cut_short: &BTreeSet<String>,
     mut choice: AlternativeChoices,
 ) -> AlternativeChoices {
     for (theorem_idx, verdict) in verdicts.theorems.iter().enumerate() {
@@ -152,18 +153,12 @@ pub(super) fn best_choice(
             ChosenAlternative { alternative, candidates: parts.iter().enumerate().map(best_way).collect() }
         });
         // A failed induction is more informative than a derivation from earlier invariants, and may have a trace.
-        // But a theorem in `cut_short` had only small budgets for it, so an alternative that is merely blocked wins.
         let distance = |chosen: &ChosenAlternative| {
             let selected = verdict::selected_obligations(decomposition, selection, theorem_idx, chosen);
             let alternative = &plan.alternatives[chosen.alternative];
             let n_failures = n_failures(attempts, selected.iter());
             // A step of a structured proof has no counterexample to show.
-            (
-                n_failures > 0 && cut_short.contains(&plan.name),
-                alternative.name == BY_STEPS,
-                alternative.conjuncts.is_empty(),
-                n_failures,
-            )
+            (alternative.name == BY_STEPS, alternative.conjuncts.is_empty(), n_failures)
         };
         if let Some(best) = closest.min_by_key(distance) {
             choice[theorem_idx] = best;

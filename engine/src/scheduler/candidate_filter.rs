@@ -4,7 +4,7 @@
 //! that satisfies all candidates is in no inductive subset. Houdini would drop both anyway, at a higher cost.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use eval::evaluate::{Bounds, Evaluator, Moment};
 use eval::replay::Counterexample;
@@ -13,7 +13,7 @@ use eval::specification::SafetySpec;
 use eval::successors::{SpecPlan, Stepper, formulas};
 use eval::value::State;
 use lang::typed::{Expr, ExprKind, Module, Time, VariableId};
-use refute::{Gate, StepProblem, StepSolver};
+use refute::{Deadline, Gate, StepProblem, StepSolver};
 use vcgen::decompose::{
     CandidateInvariants, Decomposition, SpecCandidates, SpecPosition, collect_candidate_invariants,
 };
@@ -143,8 +143,8 @@ impl Explorer<'_> {
         let formulas_of = left.iter().map(|(_, formula)| formula).chain(known);
         let Some(typing) = type_invariants(self.module, formulas_of) else { return dropped };
         let (_, next) = formulas(self.module, spec);
-        let deadline = Instant::now() + TIME_FOR_STEPS;
-        let is_over = || self.stop.is_set() || Instant::now() >= deadline;
+        let deadline = Deadline::after(TIME_FOR_STEPS);
+        let is_over = || self.stop.is_set() || deadline.is_past();
         let of = StepProblem {
             module: self.module,
             instance: &instance_id.instance,

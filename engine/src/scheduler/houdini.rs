@@ -27,6 +27,9 @@ use crate::wording::listed;
 /// take many times as long as a proof.
 const BUDGET: u64 = 50_000_000;
 
+/// After a counterexample, only a proof of fewer resource units is repeated without the unproved theorems.
+const CHEAP: u64 = 500_000;
+
 const OUT_OF_BUDGET: &str = "the search for invariants among the module's other definitions ran out of budget; \
                              state those that you know to be invariants as theorems";
 
@@ -80,7 +83,7 @@ impl Houdini<'_, '_> {
         }
         let proved = state.theorems(|status| *status == TheoremStatus::Proved);
         open = &open - &proved;
-        if !open.is_empty() && !solving.stop.is_set() {
+        if !open.is_empty() && solving.may_infer && !solving.stop.is_set() {
             self.guidance.eliminated_candidates =
                 filter_candidates(state, open, &proved, &refuted, solving.stop);
         }
@@ -96,12 +99,7 @@ impl Houdini<'_, '_> {
             }
         }
         // A blocked theorem may have a proof without the unproved ones. Each round may expose more of those.
-        // After a counterexample to a hard query it is not worth repeating that query.
-        let is_blocked = |status: &TheoremStatus| matches!(status, TheoremStatus::Blocked { .. });
-        while state.results.searches.skipped.is_empty()
-            && self.budget > 0
-            && !state.theorems(is_blocked).is_empty()
-        {
+        while self.budget > 0 && has_separable_theorem(state) {
             let unproved = state.theorems(|status| {
                 matches!(
                     status,
@@ -202,6 +200,17 @@ impl Houdini<'_, '_> {
         }
         Ok(!failed.is_empty())
     }
+}
+
+/// Whether a blocked theorem is worth another proof without the unproved ones. After a counterexample, that is
+/// so only if it has no other rule left, which suggests that it depends on them by accident.
+fn has_separable_theorem(state: &ProofState) -> bool {
+    let mut theorems = state.decomposition.tree.theorems.iter().zip(&state.results.verdicts.theorems);
+    theorems.any(|(plan, verdict)| {
+        let is_last_rule = verdict.alternative.is_some_and(|idx| idx + 1 == plan.alternatives.len());
+        matches!(verdict.status, TheoremStatus::Blocked { .. })
+            && (!state.results.has_counterexample() || (is_last_rule && state.results.cost() < CHEAP))
+    })
 }
 
 /// Whether a larger budget would not help an obligation.

@@ -9,20 +9,23 @@ use std::collections::{BTreeMap, BTreeSet};
 use anyhow::Result;
 use solver::backend::UnknownReason;
 use vcgen::decompose::Decomposition;
-use vcgen::obligation::ObligationIdx;
+use vcgen::lower::budget;
+use vcgen::obligation::{Effort, ObligationIdx, ObligationKind};
 
 use super::alternatives::choices;
+use super::helpers::obligations_of;
 use super::{ProofState, Prover, Results};
 use crate::attempt::{AttemptContext, Finding, Solving, attempt};
 use crate::event::{Event, Phase};
+use crate::evidence::search::has_failed;
 use crate::select::Selection;
-use crate::verdict::{self, ChosenAlternative, TheoremStatus, TheoremVerdict};
+use crate::verdict::{self, ChosenAlternative, ObligationVerdict, TheoremStatus, TheoremVerdict};
 
 /// The solver settings of a retry.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Retry {
-    /// The depth to which quantifiers are instantiated eagerly.
-    depth: Option<u8>,
+    /// Whether quantifiers are instantiated breadth-first.
+    is_breadth_first: bool,
     /// The budget of the last stage.
     rlimit: u32,
     /// A theorem with more open obligations is not retried.
@@ -33,41 +36,93 @@ pub(super) struct Retry {
 
 /// Breadth-first quantifier instantiation.
 pub(super) const SHALLOW: Retry =
-    Retry { depth: Some(1), rlimit: 4_000_000, max_per_theorem: 4, max_total: 12 };
+    Retry { is_breadth_first: true, rlimit: 4_000_000, max_per_theorem: 4, max_total: 12 };
 /// The usual stages with twice the budget.
-pub(super) const DOUBLE: Retry = Retry { depth: None, rlimit: 8_000_000, max_per_theorem: 2, max_total: 4 };
+pub(super) const DOUBLE: Retry =
+    Retry { is_breadth_first: false, rlimit: 8_000_000, max_per_theorem: 2, max_total: 4 };
+
+/// The number of helper lemmas that get the full budget.
+const MAX_HELPERS: usize = 4;
 
 /// Retries obligations with the given settings, and keeps the proofs that this finds.
 pub(super) fn retry(prover: &mut Prover<'_>, state: &mut ProofState, retry: Retry) -> Result<()> {
     let Prover { selection, solving, .. } = *prover;
     // A shard attempts a fixed set of queries, and a budget that the user gave is not raised.
-    if !solving.may_retry || selection.is_sharded() || (solving.rlimit.is_some() && retry.depth.is_none()) {
+    if !solving.may_retry || selection.is_sharded() || (solving.rlimit.is_some() && !retry.is_breadth_first) {
         return Ok(());
     }
     let ProofState { module, decomposition, results, .. } = state;
     let open = open_obligations(decomposition, results, selection, retry);
-    if open.is_empty() {
+    let rlimit = solving.rlimit.or(Some(retry.rlimit));
+    let retrying = Solving { rlimit, is_breadth_first: retry.is_breadth_first, ..*solving };
+    if !prove_again(prover, &retrying, decomposition, results, &open)?.is_empty() {
+        *results = prover.solve(module, decomposition, std::mem::take(results), None)?;
+    }
+    Ok(())
+}
+
+/// Gives the full budget to a few helper lemmas that exhausted their small one and that failed obligations
+/// could use. Those obligations are attempted again if a helper is proved.
+pub(super) fn retry_helpers(prover: &mut Prover<'_>, state: &mut ProofState) -> Result<()> {
+    let ProofState { module, decomposition, results, .. } = state;
+    if prover.solving.rlimit.is_some() || prover.selection.is_sharded() || results.has_counterexample() {
         return Ok(());
     }
+    let all = &decomposition.tree.obligations;
+    let is_exhausted = |idx: &ObligationIdx| {
+        matches!(all[*idx].kind, ObligationKind::Continuity { .. })
+            && all[*idx].effort == Effort::Decisive
+            && results.withdrawn.obligations.contains(idx)
+            && matches!(
+                results.verdicts.obligations.get(idx),
+                Some(ObligationVerdict::Undecided(UnknownReason::ResourceLimit))
+            )
+    };
+    let helpers_of =
+        |user: ObligationIdx| obligations_of(all[user].hypotheses.iter().flat_map(|it| &it.sources));
+    let needed = results.verdicts.theorems.iter().flat_map(|it| it.needed.iter().copied());
+    let users: Vec<ObligationIdx> =
+        needed.filter(|idx| results.verdicts.obligations.get(idx).is_some_and(has_failed)).collect();
+    let helpers: BTreeSet<ObligationIdx> =
+        users.iter().flat_map(|it| helpers_of(*it)).filter(is_exhausted).collect();
+    let helpers = helpers.into_iter().take(MAX_HELPERS).collect();
+    let retrying = Solving { rlimit: Some(budget::ALL), ..*prover.solving };
+    let settled = prove_again(prover, &retrying, decomposition, results, &helpers)?;
+    if !settled.is_empty() {
+        for user in users.into_iter().filter(|user| helpers_of(*user).any(|it| settled.contains(&it))) {
+            results.attempts.remove(&user);
+        }
+        *results = prover.solve(module, decomposition, std::mem::take(results), None)?;
+    }
+    Ok(())
+}
+
+/// Attempts obligations with other settings, and records the proofs. Returns those that are now proved.
+fn prove_again(
+    prover: &mut Prover<'_>,
+    solving: &Solving<'_>,
+    decomposition: &Decomposition,
+    results: &mut Results,
+    open: &BTreeSet<ObligationIdx>,
+) -> Result<BTreeSet<ObligationIdx>> {
+    if open.is_empty() {
+        return Ok(BTreeSet::new());
+    }
     (solving.on_event)(Event::Phase(Phase::Retry));
-    let rlimit = solving.rlimit.or(Some(retry.rlimit));
-    let retrying = Solving { rlimit, depth: retry.depth, ..*solving };
     let mut proofs = BTreeMap::new();
     attempt(
         decomposition,
-        &open,
+        open,
         &results.withdrawn,
-        AttemptContext::plain(&retrying),
+        AttemptContext::plain(solving),
         &mut proofs,
         prover.times,
     )?;
     proofs.retain(|_, attempt| matches!(attempt.finding, Finding::Proved { .. }));
-    if !proofs.is_empty() {
-        results.withdrawn.obligations.retain(|idx| !proofs.contains_key(idx));
-        results.attempts.extend(proofs);
-        *results = prover.solve(module, decomposition, std::mem::take(results), None)?;
-    }
-    Ok(())
+    let settled: BTreeSet<ObligationIdx> = proofs.keys().copied().collect();
+    results.withdrawn.obligations.retain(|idx| !settled.contains(idx));
+    results.attempts.extend(proofs);
+    Ok(settled)
 }
 
 /// The undecided obligations of the theorems that have only a few, and no refuted one.

@@ -2,7 +2,7 @@
 //!
 //! The solver gives every query a small budget first. Queries that stay open get a counterexample search of
 //! similar cost before the budget grows, and a query with a confirmed counterexample is not solved further.
-//! Neither are the other queries of its theorem, nor those of theorems that it blocks.
+//! Neither are the other queries of its theorem, and a theorem that it blocks gets no fallback.
 
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -17,14 +17,14 @@ use vcgen::obligation::{Effort, ObligationIdx};
 use super::Prover;
 use super::alternatives::{best_choice, first_choice, next_choice};
 use super::helpers::{untried_helpers, untried_termination, withdraw_failed};
-use crate::attempt::{Attempt, AttemptContext, Solving, Withdrawn, attempt};
+use crate::attempt::{Attempt, AttemptContext, Solving, Withdrawn, attempt, theorem_name};
 use crate::cache::memo::Memo;
 use crate::evidence::Evidence;
 use crate::evidence::search::{Refuter, SearchEffort, SearchLimits, Searches, has_failed};
 use crate::imported::{self, ImportedModules};
 use crate::resources::timed;
 use crate::select::Selection;
-use crate::verdict::{self, AlternativeChoices, TheoremStatus, Verdicts};
+use crate::verdict::{self, AlternativeChoices, TheoremStatus, TheoremVerdict, Verdicts};
 
 /// The results for the obligations of one decomposition.
 #[derive(Default)]
@@ -87,7 +87,9 @@ impl<'a> Prover<'a> {
         let Solving { search, n_workers, stop, .. } = *self.solving;
         let limits = SearchLimits { time: search?, n_workers, stop: stop.flag() };
         // A user who selects obligations wants an answer for each.
-        Some(Refuter { module, decomposition, limits, is_exhaustive: !self.selection.is_everything() })
+        let is_exhaustive = !self.selection.is_everything();
+        let (front, on_counterexample) = (self.front, self.solving.on_counterexample);
+        Some(Refuter { module, decomposition, limits, is_exhaustive, front, on_counterexample })
     }
 
     /// Attempts obligations until none is left: the alternatives of each theorem in turn, and the helper
@@ -103,9 +105,10 @@ impl<'a> Prover<'a> {
         let searches = std::mem::take(&mut results.searches);
         let triage = Triage {
             refuter: self.refuter(module, decomposition),
+            by_id: decomposition.tree.obligations.iter_enumerated().map(|(idx, it)| (&*it.id, idx)).collect(),
             state: RefCell::new(TriageState { searches, ..TriageState::default() }),
         };
-        let drop_jobs = |round: Round, ids: &[&str]| triage.jobs_to_drop(round, ids);
+        let drop_jobs = |round: Option<Round>, ids: &[&str]| triage.jobs_to_drop(round, ids);
         let context = AttemptContext { solving: self.solving, memo, triage: Some(&drop_jobs) };
         let Results { attempts, withdrawn, imports: others, unproved_imports, choice, verdicts, .. } =
             &mut results;
@@ -138,14 +141,14 @@ impl<'a> Prover<'a> {
             wanted = untried_helpers(decomposition, selection, attempts);
             wanted.extend(withdraw_failed(decomposition, attempts, withdrawn));
             if wanted.is_empty() {
-                if !next_choice(decomposition, selection, attempts, verdicts, choice) {
+                let blocked = timed(&mut self.times.search, || triage.blocked_by_counterexample(verdicts));
+                if !next_choice(decomposition, selection, attempts, verdicts, &blocked, choice) {
                     break;
                 }
-                timed(&mut self.times.search, || triage.mark_blocked(verdicts));
             }
         }
         let state = triage.state.into_inner();
-        *choice = best_choice(decomposition, selection, attempts, verdicts, &state.blocked, choice.clone());
+        *choice = best_choice(decomposition, selection, attempts, verdicts, choice.clone());
         self.times.solve = self.times.solve.saturating_sub(state.time);
         self.times.search += state.time;
         results.searches = state.searches;
@@ -157,40 +160,36 @@ impl<'a> Prover<'a> {
 /// Decides between solver rounds which queries get no larger budget.
 struct Triage<'a> {
     refuter: Option<Refuter<'a>>,
+    by_id: BTreeMap<&'a str, ObligationIdx>,
     state: RefCell<TriageState>,
 }
 
 #[derive(Default)]
 struct TriageState {
     searches: Searches,
-    /// The theorems that this decomposition cannot prove, and those that they block.
+    /// The theorems that this decomposition cannot prove.
     hopeless: BTreeSet<String>,
-    /// The theorems that a hopeless one blocks.
-    blocked: BTreeSet<String>,
     /// The time spent searching between solver rounds.
     time: Duration,
 }
 
 impl Triage<'_> {
     /// Searches for counterexamples to open queries. Returns the positions of the queries to drop.
-    fn jobs_to_drop(&self, round: Round, ids: &[&str]) -> Vec<usize> {
+    fn jobs_to_drop(&self, round: Option<Round>, ids: &[&str]) -> Vec<usize> {
         let Some(refuter) = &self.refuter else { return Vec::new() };
         let state = &mut *self.state.borrow_mut();
-        let all = &refuter.decomposition.tree.obligations;
-        let by_id: BTreeMap<&str, ObligationIdx> =
-            all.iter_enumerated().map(|(idx, it)| (&*it.id, idx)).collect();
-        let open: Vec<ObligationIdx> = ids.iter().map(|id| by_id[id]).collect();
-        let is_hopeless = |hopeless: &BTreeSet<String>, idx: ObligationIdx| {
-            all[idx].id.split('.').next().is_some_and(|theorem| hopeless.contains(theorem))
-        };
-        let effort = match round {
-            Round::Cheap => SearchEffort::Brief,
-            Round::Moderate => SearchEffort::Moderate,
-        };
-        let mut searched = open.clone();
-        searched.retain(|idx| !is_hopeless(&state.hopeless, *idx));
-        timed(&mut state.time, || refuter.refute_suspects(&mut state.searches, &searched, effort));
-        Self::mark_refuted(refuter, state);
+        let tree = &refuter.decomposition.tree;
+        let all = &tree.obligations;
+        let open: Vec<ObligationIdx> = ids.iter().map(|id| self.by_id[id]).collect();
+        let is_hopeless =
+            |hopeless: &BTreeSet<String>, idx: ObligationIdx| hopeless.contains(theorem_name(tree, idx));
+        if let Some(round) = round {
+            let effort = if round == Round::Cheap { SearchEffort::Brief } else { SearchEffort::Moderate };
+            let mut searched = open.clone();
+            searched.retain(|idx| !is_hopeless(&state.hopeless, *idx));
+            timed(&mut state.time, || refuter.refute_suspects(&mut state.searches, &searched, effort));
+            Self::mark_refuted(refuter, state);
+        }
         let mut dropped = Vec::new();
         for (position, idx) in open.into_iter().enumerate() {
             if state.searches.is_refuted(&all[idx]) || is_hopeless(&state.hopeless, idx) {
@@ -216,24 +215,40 @@ impl Triage<'_> {
         }
     }
 
-    /// Marks the theorems that a refuted one blocks, so that their fallbacks get small budgets only.
-    fn mark_blocked(&self, verdicts: &Verdicts) {
-        let Some(refuter) = self.refuter.as_ref().filter(|it| !it.is_exhaustive) else { return };
+    /// The theorems that are blocked by one with a counterexample, directly or not. They are proved as soon as
+    /// that one is.
+    fn blocked_by_counterexample(&self, verdicts: &Verdicts) -> BTreeSet<String> {
+        let mut blocked = BTreeSet::new();
+        let Some(refuter) = self.refuter.as_ref().filter(|it| !it.is_exhaustive) else { return blocked };
         let state = &mut *self.state.borrow_mut();
-        let tree = &refuter.decomposition.tree;
-        for (plan, verdict) in tree.theorems.iter().zip(&verdicts.theorems) {
-            let TheoremStatus::Blocked { on } = &verdict.status else { continue };
-            let blockers =
-                tree.theorems.iter().zip(&verdicts.theorems).filter(|(it, _)| on.contains(&it.name));
-            let mut failed: Vec<ObligationIdx> =
-                blockers.flat_map(|(_, it)| it.needed.iter().copied()).collect();
-            failed.retain(|idx| verdicts.obligations.get(idx).is_some_and(has_failed));
+        let theorems = || refuter.decomposition.tree.theorems.iter().zip(&verdicts.theorems);
+        let blockers_of = |verdict: &TheoremVerdict| match &verdict.status {
+            TheoremStatus::Blocked { on } => on.clone(),
+            TheoremStatus::Proved
+            | TheoremStatus::Partial
+            | TheoremStatus::Refuted(_)
+            | TheoremStatus::NotProved(_)
+            | TheoremStatus::NoProof
+            | TheoremStatus::Assumed
+            | TheoremStatus::Vacuous
+            | TheoremStatus::NotSelected => Vec::new(),
+        };
+        let blockers: BTreeSet<String> = verdicts.theorems.iter().flat_map(blockers_of).collect();
+        let unexplained =
+            theorems().filter(|(it, _)| blockers.contains(&it.name) && !state.hopeless.contains(&it.name));
+        let mut failed: Vec<ObligationIdx> =
+            unexplained.flat_map(|(_, it)| it.needed.iter().copied()).collect();
+        failed.retain(|idx| verdicts.obligations.get(idx).is_some_and(has_failed));
+        if !failed.is_empty() {
             refuter.refute_suspects(&mut state.searches, &failed, SearchEffort::Brief);
             Self::mark_refuted(refuter, state);
-            if on.iter().any(|name| state.hopeless.contains(name)) {
-                state.blocked.insert(plan.name.clone());
-                state.hopeless.insert(plan.name.clone());
+        }
+        for (plan, verdict) in theorems() {
+            if blockers_of(verdict).iter().any(|name| state.hopeless.contains(name) || blocked.contains(name))
+            {
+                blocked.insert(plan.name.clone());
             }
         }
+        blocked
     }
 }

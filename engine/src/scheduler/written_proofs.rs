@@ -50,7 +50,7 @@ pub(super) fn follow(prover: &mut Prover<'_>, state: &mut ProofState) -> Result<
     let was_reduced = open.iter().any(|plan| is_structured_lemma(&state.decomposition, plan));
     let theorems: BTreeSet<String> = open.into_iter().map(|plan| plan.name.clone()).collect();
     let module = timed(&mut prover.times.check, || {
-        with_steps(prover.front, &state.module, theorems.clone(), prover.solving.is_strict)
+        reanalyze(prover.front, &state.module, theorems.clone(), prover.solving.is_strict)
     });
     let module = module.unwrap_or_else(|| state.module.clone());
     let Some(mut decomposition) = prover.decompose(&module, &Guidance::default()) else { return Ok(()) };
@@ -90,8 +90,9 @@ fn open_theorems<'s>(prover: &Prover<'_>, state: &'s ProofState) -> Vec<&'s Theo
     theorems.filter(is_open).map(|(plan, _)| plan).collect()
 }
 
-/// The module with the proof steps of the given theorems, provided that it has the same facts as `current`.
-fn with_steps(
+/// Resolves and checks the module of `front` with the proof steps of the given theorems. Returns it if it has
+/// the same facts as `current`.
+pub(super) fn reanalyze(
     front: &Front,
     current: &Module,
     theorems: BTreeSet<String>,

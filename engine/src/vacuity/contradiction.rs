@@ -34,6 +34,16 @@ pub struct Contradiction {
     pub emptied_set: Option<String>,
 }
 
+impl Contradiction {
+    /// Whether the contradiction shows only that the action of this check is never enabled. Otherwise no state
+    /// satisfies the invariant at all.
+    pub fn is_dead_action(&self, check: &VacuityCheck) -> bool {
+        matches!(check.subject, VacuitySubject::Action { .. })
+            && (self.premises.iter().any(|it| it.role == PremiseKind::Condition)
+                || self.premises.iter().all(|it| it.name.is_none()))
+    }
+}
+
 /// One premise of a contradiction.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ContradictionPremise {

@@ -35,6 +35,10 @@ pub(super) fn shape(tokens: &mut [Token<'_>]) -> Partners {
         if names_field(tokens, at) {
             tokens[at].kind = Kind::Name;
         }
+        if open.is_empty() && is_mistyped_definition(tokens, &partners, at) {
+            // `module_at` reports the error: it sees that this `==` spans one byte.
+            tokens[at].kind = Kind::Define;
+        }
         match tokens[at].kind {
             Kind::LeftAngle | Kind::RightAngle | Kind::Colon | Kind::At if previous == Some(Kind::Bang) => {
                 tokens[at].kind = Kind::Selector;
@@ -214,6 +218,20 @@ fn is_mistyped_equality(tokens: &[Token<'_>], head: Option<usize>, define: usize
             | Kind::Dot
     );
     expects_operand && tokens[before].line == tokens[define].line
+}
+
+/// Whether the token at `equal` is a `=` that was intended as `==`: its would-be head begins a line, and
+/// cannot continue the previous one.
+fn is_mistyped_definition(tokens: &[Token<'_>], partners: &[usize], equal: usize) -> bool {
+    if tokens[equal].kind != Kind::Equal {
+        return false;
+    }
+    let Some(head) = definition_head(tokens, partners, equal).filter(|head| *head > 0) else { return false };
+    let before = tokens[head - 1];
+    tokens[head].kind == Kind::Name
+        && (head + 1 == equal || tokens[head + 1].kind == Kind::LeftParen)
+        && (before.kind.ends_operand() || before.kind == Kind::Separator)
+        && before.line < tokens[head].line
 }
 
 /// The index at which the definition head before the `==` at `define` begins.

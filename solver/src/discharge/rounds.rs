@@ -11,19 +11,13 @@ use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::thread;
 
-use super::{Discharged, InProgress, Job, NotProved, Outcome, Slice, start_job};
+use super::tactics::{InProgress, Solver};
+use super::{Discharged, Job, NotProved, Outcome};
 use crate::backend::{Backend, Limits, SolverError, UnknownReason};
 use crate::panic_text;
 
 /// The stack size of a worker thread; only the pages that are touched use memory.
 const STACK_BYTES: usize = 256 << 20;
-
-/// The largest budget of a cheap stage. The cheap stages of all conditions run before any other stage.
-pub const CHEAP_BUDGET: u32 = 200_000;
-/// The largest budget of a stage in the second round.
-const MODERATE_BUDGET: u32 = 1_500_000;
-/// The budget of the breadth-first probe that ends the second round.
-const SHALLOW_BUDGET: u32 = 1_000_000;
 
 /// The number of a theorem's conditions that get their full budget in the first batch. If a whole batch
 /// fails, the theorem fails, and its remaining conditions stay unproved. Otherwise the next batch is
@@ -41,32 +35,40 @@ pub struct Hooks<'a> {
     pub on_start: &'a (dyn Fn(usize) + Sync),
     /// Called when a job finishes.
     pub on_done: &'a (dyn Fn(usize, &Discharged) + Sync),
-    /// Given the jobs that are open after a round, returns those to drop.
+    /// Given some open jobs and the last round that they have had, returns those to drop.
     pub triage: Option<&'a Triage<'a>>,
 }
 
 /// See [`Hooks::triage`].
-pub type Triage<'a> = dyn Fn(Round, &[usize]) -> Vec<usize> + 'a;
+pub type Triage<'a> = dyn Fn(Option<Round>, &[usize]) -> Vec<usize> + 'a;
 
 impl Hooks<'_> {
     /// No callbacks.
     pub const NONE: Hooks<'static> = Hooks { on_start: &|_| {}, on_done: &|_, _| {}, triage: None };
 }
 
-/// A round after which open jobs may be dropped.
+/// A round of solver calls.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Round {
-    /// Only cheap stages have run.
+    /// E-matching with small budgets, which proves nearly all true conditions.
     Cheap,
-    /// Only the largest budgets remain.
+    /// Everything but the largest budgets.
     Moderate,
+    /// The remaining stages.
+    Full,
 }
 
 /// A job whose first budget exceeds this, which only a user can give, skips the probes and runs in the last round.
 const MAX_PROBED: u32 = 50_000_000;
 
-/// The reason that a dropped job reports.
+/// The reasons why a job is given up.
 const DROPPED: &str = "not tried with the full budget, because a counterexample was found";
+const ABANDONED: &str = "not tried with the full budget, because many other obligations are not proved";
+
+/// Whether a reason says that the job was given up because of other results.
+pub fn is_skipped(reason: &UnknownReason) -> bool {
+    matches!(reason, UnknownReason::Incomplete(why) if why == DROPPED || why == ABANDONED)
+}
 
 /// The progress of a job.
 enum JobState {
@@ -106,19 +108,23 @@ pub fn discharge<J: Borrow<Job> + Sync>(
     let Hooks { on_start, on_done, triage } = hooks;
     let rounds =
         Rounds { jobs, states, backends, limits, make_backend, stop, on_start, on_done, has_started };
-    let all: Vec<usize> = (0..jobs.len()).collect();
-    let mut open = rounds.run_and_triage(&all, Round::Cheap, triage);
+    let (deferred, first): (Vec<usize>, Vec<usize>) =
+        (0..jobs.len()).partition(|job_idx| jobs[*job_idx].borrow().is_deferred);
+    let mut open = rounds.run_and_triage(&first, Round::Cheap, triage);
+    open.extend(rounds.run_and_triage(&rounds.triage(deferred, None, triage), Round::Cheap, triage));
     let mut n_at_a_time = FIRST_BATCH_SIZE;
     while !open.is_empty() && !stop.load(Ordering::Relaxed) {
         let (now, later) = rounds.next_batch(&open, n_at_a_time);
         let hard = rounds.run_and_triage(&now, Round::Moderate, triage);
-        rounds.run(&hard, Slice { largest: u32::MAX, is_probing: false, shallow: None });
+        rounds.run(&hard, Round::Full);
         open = later;
         let hopeless = rounds.abandoned_theorems(&now);
-        let is_hopeless = |job_idx: usize| {
-            rounds.theorem(job_idx).is_some_and(|theorem_name| hopeless.contains(theorem_name))
+        // A job whose budgets are too large for the first round has not been tried at all.
+        let is_hopeless = |job_idx: &mut usize| {
+            rounds.theorem(*job_idx).is_some_and(|theorem_name| hopeless.contains(theorem_name))
+                && matches!(*rounds.state(*job_idx), JobState::InProgress(_))
         };
-        open.retain(|job_idx| !(is_hopeless(*job_idx) && rounds.abandon(*job_idx, None)));
+        open.extract_if(.., is_hopeless).for_each(|job_idx| rounds.give_up(job_idx, ABANDONED));
         n_at_a_time *= BATCH_GROWTH;
     }
     let result = |state: Mutex<JobState>| match state.into_inner().unwrap_or_else(PoisonError::into_inner) {
@@ -169,19 +175,14 @@ impl<J: Borrow<Job> + Sync> Rounds<'_, J> {
 
     /// Runs a round and lets the caller drop jobs. Returns the jobs that are still open.
     fn run_and_triage(&self, wanted: &[usize], round: Round, triage: Option<&Triage<'_>>) -> Vec<usize> {
-        let slice = match round {
-            Round::Cheap => Slice { largest: CHEAP_BUDGET, is_probing: true, shallow: Some(CHEAP_BUDGET) },
-            Round::Moderate => {
-                Slice { largest: MODERATE_BUDGET, is_probing: false, shallow: Some(SHALLOW_BUDGET) }
-            }
-        };
-        let mut open = self.run(wanted, slice);
-        if let Some(triage) = triage
-            && !open.is_empty()
-            && !self.stop.load(Ordering::Relaxed)
-        {
-            let dropped = triage(round, &open);
-            open.retain(|job_idx| !(dropped.contains(job_idx) && self.abandon(*job_idx, Some(DROPPED))));
+        self.triage(self.run(wanted, round), Some(round), triage)
+    }
+
+    /// Lets the caller drop jobs. Returns the others.
+    fn triage(&self, mut open: Vec<usize>, round: Option<Round>, triage: Option<&Triage<'_>>) -> Vec<usize> {
+        if let Some(triage) = triage.filter(|_| !open.is_empty() && !self.stop.load(Ordering::Relaxed)) {
+            let dropped: BTreeSet<usize> = triage(round, &open).into_iter().collect();
+            open.extract_if(.., |it| dropped.contains(it)).for_each(|job_idx| self.give_up(job_idx, DROPPED));
         }
         open
     }
@@ -192,33 +193,28 @@ impl<J: Borrow<Job> + Sync> Rounds<'_, J> {
         }
     }
 
-    /// Finishes a job as undecided, for the given reason or that of its last stage. Returns false, and does
-    /// nothing, if there is neither.
-    fn abandon(&self, job_idx: usize, reason: Option<&str>) -> bool {
+    /// Finishes an open job as undecided.
+    fn give_up(&self, job_idx: usize, reason: &str) {
         let mut state = self.state(job_idx);
         let mut so_far = match &*state {
-            // If the budgets are so large that no stage was cheap, the job is not abandoned.
-            JobState::InProgress(begun) if begun.next > 0 || reason.is_some() => begun.so_far.clone(),
-            JobState::Waiting | JobState::InProgress(_) | JobState::Done(_) => return false,
+            JobState::InProgress(begun) => begun.so_far.clone(),
+            JobState::Waiting => InProgress::new().so_far,
+            JobState::Done(_) => return,
         };
-        if let Some(reason) = reason {
-            so_far.outcome =
-                Outcome::NotProved(NotProved::Unknown(UnknownReason::Incomplete(reason.to_owned())));
-        }
+        so_far.outcome = Outcome::NotProved(NotProved::Unknown(UnknownReason::Incomplete(reason.to_owned())));
         self.announce_start(job_idx);
         (self.on_done)(job_idx, &so_far);
         *state = JobState::Done(so_far);
-        true
     }
 
-    /// Runs a slice of the `wanted` jobs. Returns the jobs that are still open.
-    fn run(&self, wanted: &[usize], slice: Slice) -> Vec<usize> {
+    /// Runs a round of the `wanted` jobs. Returns the jobs that are still open.
+    fn run(&self, wanted: &[usize], round: Round) -> Vec<usize> {
         let next = AtomicUsize::new(0);
         let work = |worker_idx: usize| {
             let mut backend = self.backends[worker_idx].lock().unwrap_or_else(PoisonError::into_inner);
             while !self.stop.load(Ordering::Relaxed) {
                 let Some(job_idx) = wanted.get(next.fetch_add(1, Ordering::Relaxed)) else { return };
-                self.advance(*job_idx, slice, worker_idx, &mut backend);
+                self.advance(*job_idx, round, worker_idx, &mut backend);
             }
         };
         thread::scope(|scope| {
@@ -236,34 +232,34 @@ impl<J: Borrow<Job> + Sync> Rounds<'_, J> {
         wanted.iter().copied().filter(is_open).collect()
     }
 
-    /// Runs a slice of a job.
+    /// Runs a round of a job.
     fn advance(
         &self,
         job_idx: usize,
-        slice: Slice,
+        round: Round,
         worker_idx: usize,
         backend: &mut Option<Box<dyn Backend + Send>>,
     ) {
         let job = self.jobs[job_idx].borrow();
-        if slice.largest < u32::MAX && job.vc.stages.first().is_some_and(|stage| stage.rlimit > MAX_PROBED) {
+        if round != Round::Full && job.vc.stages.first().is_some_and(|stage| stage.rlimit > MAX_PROBED) {
             return;
         }
         let mut state = self.state(job_idx);
         let known = std::mem::replace(&mut *state, JobState::Waiting);
-        if slice.largest > CHEAP_BUDGET {
+        if round != Round::Cheap {
             self.announce_start(job_idx);
         }
         let attempt = catch_unwind(AssertUnwindSafe(|| {
             let backend = &mut **backend.get_or_insert_with(|| (self.make_backend)(worker_idx));
             let mut begun = match known {
-                JobState::Waiting => start_job(job, self.limits, backend),
+                JobState::Waiting => InProgress::new(),
                 JobState::InProgress(begun) => begun,
                 JobState::Done(_) => return known,
             };
-            begun.advance(&job.vc, slice, self.limits, backend, self.stop);
+            begun.advance(job, round, &mut Solver { backend, limits: self.limits, stop: self.stop });
             // A job that the user interrupted has no result.
-            let is_through = begun.next == job.vc.stages.len() && !self.stop.load(Ordering::Relaxed);
-            if begun.is_settled || is_through {
+            let is_through = begun.is_through(job) && !self.stop.load(Ordering::Relaxed);
+            if begun.is_settled() || is_through {
                 JobState::Done(begun.so_far)
             } else {
                 JobState::InProgress(begun)

@@ -65,7 +65,7 @@ fn a_dropped_job_is_undecided_and_is_not_solved_further() {
     let answers = [exhausted(), exhausted(), exhausted(), Ok(unsat())];
     let make = |_| -> Box<dyn Backend + Send> { Box::new(Scripted::in_order(answers.to_vec())) };
     for is_dropped in [true, false] {
-        let triage = |_: Round, open: &[usize]| if is_dropped { open.to_vec() } else { Vec::new() };
+        let triage = |_: Option<Round>, open: &[usize]| if is_dropped { open.to_vec() } else { Vec::new() };
         let hooks = Hooks { triage: Some(&triage), ..Hooks::NONE };
         let results = discharge(&[cheap_then_costly()], 1, limits(), &make, &AtomicBool::new(false), hooks);
         let outcome = &results[0].as_ref().expect("nothing stopped the run").outcome;

@@ -18,7 +18,7 @@ pub fn diagnostics_by_check(decomposition: &Decomposition, proof: &Proof) -> Vec
             && matches!(verdict, VacuityVerdict::Contradictory { .. })
     });
     let mut diagnostics: Vec<Option<Diagnostic>> = Vec::new();
-    for (check, verdict) in checks {
+    for (check_idx, (check, verdict)) in checks.enumerate() {
         let finding = match verdict {
             VacuityVerdict::NoneFound | VacuityVerdict::NotSelected => None,
             VacuityVerdict::NotChecked(_)
@@ -37,6 +37,8 @@ pub fn diagnostics_by_check(decomposition: &Decomposition, proof: &Proof) -> Vec
                 None => Some(core_diagnostic(decomposition, check, core)),
             },
         };
+        let is_allowed = proof.verdicts.allowed_checks.contains(&check_idx);
+        let finding = finding.map(|finding| if is_allowed { finding.warning() } else { finding });
         let is_same = |other: &Diagnostic, finding: &Diagnostic| {
             (other.code, &other.primary, &other.secondary)
                 == (finding.code, &finding.primary, &finding.secondary)
@@ -82,7 +84,7 @@ fn contradiction_diagnostic(check: &VacuityCheck, contradiction: &Contradiction)
             } else {
                 "fix one of the conditions, or remove the action".to_owned()
             };
-            (Code("dead-action"), message, help)
+            (Code("dead-action"), message, help + "; `--allow dead-action` accepts it")
         }
     };
     let mut parts = contradiction.premises.iter();

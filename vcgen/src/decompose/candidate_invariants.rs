@@ -168,7 +168,7 @@ pub(super) fn add_auxiliary_invariants(
 ) {
     let Some(dropped) = guidance.eliminated_candidates.get(&about) else { return };
     let scope = CandidateScope { about, node, specification, dropped };
-    add_inductive(program, out, library, scope, guidance.has_larger_budget);
+    add_inductive(program, out, library, scope, guidance);
     add_abstract_invariants(program, out, library, scope);
 }
 
@@ -189,11 +189,17 @@ fn add_inductive(
     out: &mut TreeBuilder,
     library: &mut FactLibrary,
     scope: CandidateScope<'_>,
-    has_larger_budget: bool,
+    guidance: &Guidance,
 ) {
     let CandidateScope { about, node, specification, dropped } = scope;
     let index = about.0;
-    let mut kept = candidate_conjuncts(program, specification);
+    let mut kept = match &guidance.candidate_definition {
+        Some(name) => {
+            let named = program.module.operators.iter_enumerated().filter(|(_, it)| it.name == *name);
+            named.flat_map(|(id, _)| split_into_leaves(program, &program.applied(id, Time::Now))).collect()
+        }
+        None => candidate_conjuncts(program, specification),
+    };
     kept.retain(|leaf| !dropped.contains(&leaf.name));
     let Some(first) = kept.first() else { return };
     let span = first.span;
@@ -206,7 +212,7 @@ fn add_inductive(
     out.defined_guards = defined_guards;
     for obligation in &proof.obligations {
         out.tree.obligations[*obligation].effort =
-            if has_larger_budget { Effort::Likely } else { Effort::Guess };
+            if guidance.has_larger_budget { Effort::Likely } else { Effort::Guess };
     }
     let whole = add_conjunction(out, child, &proof.obligations, span);
     library.add_auxiliary(kept, Source::Obligation(whole), &specification.key);

@@ -16,7 +16,7 @@ use super::goal::{Leaf, conjunct_keys};
 use super::step_context::{SharedHypotheses, StepContext, branch_context, tier};
 use super::tree_builder::TreeBuilder;
 use super::well_definedness::{StepConditions, is_tautology};
-use crate::action::{Branch, Step, branches};
+use crate::action::{Branch, Step, UNNAMED_BRANCH, branches};
 use crate::expr;
 use crate::obligation::{
     Alternative, Conjunct, Hypothesis, NodeId, ObligationIdx, ObligationKind, Role, Source,
@@ -167,7 +167,7 @@ pub(super) fn for_each_initial_branch(
         let (known, guards, typing) = branch_context(program, &branch, &[]);
         let step = Step::new(program, &branch, &known);
         let context = StepContext::initial(&shared, &step, guards, typing, init_node);
-        let branch_node = if branch.name == "next" {
+        let branch_node = if branch.name == UNNAMED_BRANCH {
             init_node
         } else {
             out.child(init_node, &branch.name, "initial branch", branch.span)

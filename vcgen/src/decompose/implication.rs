@@ -1,7 +1,8 @@
 //! Generates the obligations that a formula follows from facts, premises and definitions, without induction.
 //!
 //! A conjunct is closed here only if it repeats a hypothesis, rewrites to `TRUE`, has contradictory premises,
-//! or is an instance of a recursive definition. The rest is left to the solver.
+//! equates two spellings of a disjunction, or is an instance of a recursive definition. The rest is left to
+//! the solver.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -14,6 +15,7 @@ use super::recheck::{CaseStatements, SplitFormula};
 use super::step_context::tier;
 use super::tree_builder::{DraftObligation, TreeBuilder};
 use super::unfolding::match_recursive_equation;
+use crate::equivalence::is_respelling;
 use crate::expr;
 use crate::obligation::{
     Closed, ClosingMethod, Goal, Hypothesis, NodeId, ObligationIdx, ObligationKind, OriginalFormula, Source,
@@ -95,7 +97,11 @@ pub(crate) fn implication_obligations_with_hints(
             obligations.push(add_repeated_leaf(program, out, node, kind, repeated));
             continue;
         }
-        let found = split_into_cases(program, &Known::default(), None, &leaf.formula);
+        let found = if is_respelling(program, &leaf.raw) {
+            Vec::new()
+        } else {
+            split_into_cases(program, &Known::default(), None, &leaf.formula)
+        };
         let mut found: Vec<Case> =
             found.into_iter().flat_map(|case| unfold_universal_goal(program, case)).collect();
         for case in &mut found {

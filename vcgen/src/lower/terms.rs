@@ -87,6 +87,8 @@ pub(super) struct Lowering<'p> {
     named: BTreeMap<DescriptionKey, usize>,
     /// The descriptions seen so far, grouped by body.
     bodies: BTreeMap<DescriptionKey, Bodies>,
+    /// The bodies that descriptions have if whole state variables count as parts.
+    general_bodies: Bodies,
     /// The bodies that a previous pass found to be shared by several descriptions.
     repeated: Bodies,
     strings: IndexSet<SymbolId>,
@@ -127,6 +129,7 @@ impl<'p> Lowering<'p> {
             n_vars: 0,
             named: BTreeMap::new(),
             bodies: BTreeMap::new(),
+            general_bodies: Bodies::new(),
             repeated,
             strings: IndexSet::new(),
             axioms: Vec::new(),
@@ -139,7 +142,10 @@ impl<'p> Lowering<'p> {
 
     /// The bodies that are shared by several descriptions with different parts.
     pub(super) fn bodies(&self) -> Bodies {
-        let repeated = self.bodies.iter().filter(|(_, descriptions)| descriptions.len() > 1);
+        let repeated = self
+            .bodies
+            .iter()
+            .filter(|(body, descriptions)| descriptions.len() > 1 || self.general_bodies.contains(body));
         repeated.map(|(body, _)| body.clone()).collect()
     }
 

@@ -15,6 +15,7 @@ use super::{Analysis, BranchWalk, Condition, Demand, Range, Walk, out_of_sort};
 use crate::action::{Branch, branches};
 use crate::alpha::is_alpha_equivalent;
 use crate::decompose::match_recursive_equation;
+use crate::equivalence::is_respelling;
 use crate::expr;
 use crate::program::Program;
 use crate::rewrite::Known;
@@ -114,6 +115,7 @@ impl Walk<'_> {
             {
                 Vec::new()
             }
+            ExprKind::Iff(..) if is_respelling(program, e) => Vec::new(),
             // A lemma that restates a recursive predicate is treated like the body of that predicate.
             ExprKind::Iff(..) if match_recursive_equation(program, &Known::default(), e).is_some() => {
                 indirect(self.visit(e, Demand::Goal))

@@ -21,12 +21,25 @@ pub(super) struct AbstractedDescription {
     pub(super) parameters: Vec<LocalId>,
     /// The parts.
     pub(super) values: Vec<Expr>,
+    /// Whether function-valued state variables count as parts.
+    has_whole_variables: bool,
 }
 
 impl AbstractedDescription {
     /// Splits a description into its body and its parts.
     pub(super) fn of(program: &Program, described: &Expr) -> Self {
-        let mut found = Self { body: described.clone(), parameters: Vec::new(), values: Vec::new() };
+        Self::split(program, described, false)
+    }
+
+    /// Like [`Self::of`], but a function-valued state variable is a part too. Then `Append(log, e)` has the
+    /// body of `Append(s, x)` in a lemma about all sequences.
+    pub(super) fn with_whole_variables(program: &Program, described: &Expr) -> Self {
+        Self::split(program, described, true)
+    }
+
+    fn split(program: &Program, described: &Expr, has_whole_variables: bool) -> Self {
+        let (parameters, values) = (Vec::new(), Vec::new());
+        let mut found = Self { body: described.clone(), parameters, values, has_whole_variables };
         found.body = found.within(program, described, &mut Vec::new());
         found
     }
@@ -37,7 +50,11 @@ impl AbstractedDescription {
         bound.extend(of.binders().iter().map(|binder| binder.local));
         let mapped = expr::map_children(of, &mut |part| {
             let is_free = || expr::free_locals(part).iter().all(|local| !bound.contains(local));
-            if (is_part(part) || is_operand(part, of)) && is_free() {
+            let is_variable =
+                matches!((&part.kind, &part.sort), (ExprKind::Variable(..), Sort::Function(..)));
+            if (is_part(part) || is_operand(part, of) || (is_variable && self.has_whole_variables))
+                && is_free()
+            {
                 self.part(program, part)
             } else {
                 self.within(program, part, bound)

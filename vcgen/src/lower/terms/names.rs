@@ -2,7 +2,7 @@
 //! defining axioms.
 
 use lang::sort::Sort;
-use lang::typed::{Binder, Expr, ExprKind, LocalId};
+use lang::typed::{Binder, Expr, ExprKind, Form, LocalId};
 
 use super::instances::AbstractedDescription;
 use super::sequences::is_of_numbers;
@@ -47,8 +47,18 @@ impl Lowering<'_> {
         self.symbols.cancel_recording();
         let parameters = self.parameters(e);
         let key = (key_with(e, &parameters), e.sort.clone());
-        let whole = AbstractedDescription::of(self.program, e);
-        let body = (key_with(&whole.body, &whole.parameters), e.sort.clone());
+        let body_of = |it: &AbstractedDescription| (key_with(&it.body, &it.parameters), e.sort.clone());
+        let mut whole = AbstractedDescription::of(self.program, e);
+        let mut body = body_of(&whole);
+        if matches!(e.kind, ExprKind::Function(..)) && e.has(Form::State) {
+            let general = AbstractedDescription::with_whole_variables(self.program, e);
+            let general_body = body_of(&general);
+            if self.repeated.contains(&general_body) {
+                (whole, body) = (general, general_body);
+            } else if general_body != body {
+                self.general_bodies.insert(general_body);
+            }
+        }
         let (key, described, parameters, args) = if self.repeated.contains(&body) {
             let args = whole.values.iter().flat_map(|value| self.term(value)).collect();
             (body, whole.body, whole.parameters, args)

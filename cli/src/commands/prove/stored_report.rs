@@ -1,0 +1,83 @@
+//! Caches the report of a failed run, so that unchanged sources are answered without repeating the searches.
+//!
+//! Invariant: a stored report never has a successful exit code.
+
+use std::io::{self, Write as _};
+
+use engine::cache::Cache;
+use engine::cache::entry::is_deterministic;
+use engine::driver::{self, Run};
+use engine::exit::ExitStatus;
+use engine::load;
+use engine::saved::hash_sources;
+use engine::verdict::ObligationVerdict;
+use report::text::Style;
+
+use crate::args::{Prove, ReportFormat};
+use crate::commands::Output;
+
+/// The exit statuses of the reports that are stored.
+const FAILURES: [ExitStatus; 3] = [ExitStatus::Refuted, ExitStatus::Undecided, ExitStatus::Vacuous];
+
+/// The cache entry for the report of a command.
+pub(super) struct StoredReport<'a> {
+    args: &'a Prove,
+    style: Style,
+    name: String,
+}
+
+impl<'a> StoredReport<'a> {
+    /// The entry for a command whose only output is the ordinary human-readable report.
+    pub(super) fn of(args: &'a Prove, style: Style) -> Option<Self> {
+        let Prove { input, solving, telling, save, kernel, .. } = args;
+        let files = [save, &kernel.certificate, &telling.counterexamples, &solving.dump_smt];
+        let is_plain = telling.reporting.format == ReportFormat::Human
+            && style.detail == 1
+            && telling.reporting.emit.is_empty()
+            && files.iter().all(|file| file.is_none())
+            // A pipe can be read only once.
+            && input.files.iter().chain(&input.config).all(|file| file.is_file());
+        Some(Self { args, style, name: is_plain.then(|| entry_name(args, style))?? })
+    }
+
+    /// The stored output, if there is one.
+    pub(super) fn load(&self, cache: &Cache) -> Option<Output> {
+        let stored = cache.report(&self.name)?;
+        let (code, text) = stored.split_once('\n')?;
+        let status = FAILURES.into_iter().find(|status| code.parse() == Ok(status.code()))?;
+        let _ = writeln!(
+            io::stderr(),
+            "note: nothing has changed, so this report is cached; `--cache off` runs again"
+        );
+        Some(Output { text: text.to_owned(), status })
+    }
+
+    /// Stores the output if the run failed, and would fail in the same way again.
+    pub(super) fn store(&self, cache: &Cache, runs: &[Run], output: &Output) {
+        let is_repeatable = |verdict: &ObligationVerdict| {
+            !matches!(verdict, ObligationVerdict::Failed(_))
+                && !matches!(verdict, ObligationVerdict::Undecided(reason) if !is_deterministic(reason))
+        };
+        if FAILURES.contains(&output.status)
+            && runs.iter().flat_map(|run| &run.proof).flat_map(|it| it.verdicts.obligations.values()).all(is_repeatable)
+            // A source may have been edited during the run.
+            && entry_name(self.args, self.style).as_ref() == Some(&self.name)
+        {
+            cache.store_report(&self.name, &format!("{}\n{}", output.status.code(), output.text));
+        }
+    }
+}
+
+/// Identifies everything that a report depends on: the executable, the arguments and the sources.
+fn entry_name(args: &Prove, style: Style) -> Option<String> {
+    let program = std::env::current_exe().and_then(std::fs::metadata).ok()?;
+    let mut name = format!("report {} {:?} {args:?} {style:?}", program.len(), program.modified().ok()?);
+    let wanted = args.input.wanted(&[]);
+    for file in &wanted.files {
+        let modules = load::load_all(file, &wanted.include).ok()?;
+        for loaded in modules.iter().chain([&driver::load_main(file, &wanted).ok()?]) {
+            name.push_str(&hash_sources(&loaded.sources));
+        }
+    }
+    Some(name)
+}

@@ -1,0 +1,37 @@
+//! The interface to clause learning, which proposes conjuncts for an invariant that is not inductive.
+//!
+//! Invariant: a proposal is not trusted. Its conjuncts become candidates for Houdini, like any others.
+
+use crate::attempt::Solving;
+use crate::driver::Front;
+
+/// Learns an inductive invariant for the properties of a module, which has sorts but no obligations.
+pub type Learner = fn(&Front, &Solving<'_>) -> Learned;
+
+/// The result of a [`Learner`].
+#[derive(Clone, Debug)]
+pub enum Learned {
+    /// An invariant that is likely to be inductive.
+    Invariant(Proposal),
+    /// A property is false for some values of the constants.
+    Violation,
+    /// Neither was found.
+    Nothing,
+}
+
+/// A proposed inductive invariant.
+#[derive(Clone, Debug)]
+pub struct Proposal {
+    /// The name of the invariant.
+    pub name: String,
+    /// TLA+ units that define it.
+    pub definition: String,
+    /// The standard modules that the definition instantiates.
+    pub modules: Vec<&'static str>,
+    /// Its conjuncts other than the properties, as TLA+.
+    pub conjuncts: Vec<String>,
+    /// The names of the theorems that it is meant to prove.
+    pub theorems: Vec<String>,
+    /// An assumption that it may need and that the module does not state.
+    pub assumed: Option<String>,
+}

@@ -1,0 +1,43 @@
+//! Inference as a strategy of the prover, which calls it when an invariant has a counterexample to induction.
+
+use engine::attempt::Solving;
+use engine::driver::Front;
+use engine::event::unwatched;
+use engine::learning::{Learned, Proposal};
+
+use crate::protocol::extract_protocol;
+use crate::result::InferenceOutcome;
+use crate::search::{Budget, Options, infer};
+
+/// The number of counterexamples to induction that the search may exclude.
+const MAX_COUNTEREXAMPLES: usize = 300;
+
+/// The [`Learner`](engine::learning::Learner) of this crate. Its budget counts counterexamples; the time of the
+/// counterexample search, in processor time, is a backstop.
+pub fn learn(front: &Front, solving: &Solving<'_>) -> Learned {
+    let (Some(typed), Some(processor_time)) = (&front.typed, solving.search) else { return Learned::Nothing };
+    let Some(protocol) = extract_protocol(typed) else { return Learned::Nothing };
+    let budget = Budget { n_counterexamples: MAX_COUNTEREXAMPLES, processor_time };
+    let options = Options {
+        time: Options::default().time.max(processor_time * 6),
+        budget: Some(budget),
+        ..Options::default()
+    };
+    // The caller's own run reports dead actions.
+    let solving = Solving { on_event: &unwatched, allows_dead_actions: true, dump_smt: None, ..*solving };
+    match infer(front, &solving, options, &|_| {}).map(|result| result.outcome) {
+        Ok(InferenceOutcome::Invariant(found)) => {
+            let learned = found.conjuncts.into_iter().map(|conjunct| conjunct.text);
+            Learned::Invariant(Proposal {
+                name: found.change.invariant,
+                definition: found.change.definition,
+                modules: found.change.modules,
+                conjuncts: found.change.typing.into_iter().chain(learned).collect(),
+                theorems: protocol.theorems.iter().map(|idx| typed.facts[*idx].name.clone()).collect(),
+                assumed: found.change.assumed,
+            })
+        }
+        Ok(InferenceOutcome::Violation(_)) => Learned::Violation,
+        Ok(InferenceOutcome::AlreadyProved(_) | InferenceOutcome::Partial(_)) | Err(_) => Learned::Nothing,
+    }
+}
