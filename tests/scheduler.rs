@@ -83,3 +83,30 @@ fn only_a_stuttering_disjunct_may_be_dead() {
     let changing = prove_counters("Step \\/ (x < 0 /\\ x' = 0 /\\ UNCHANGED y)", invariant);
     assert_eq!(exit(&changing), ExitStatus::Vacuous, "{}", render_run(&changing));
 }
+
+#[test]
+fn hypotheses_about_unrelated_variables_are_left_out() {
+    let names: Vec<String> = (0..45).map(|number| format!("v{number}")).collect();
+    let each = |form: &dyn Fn(&String) -> String| names.iter().map(form).collect::<Vec<_>>().join(" /\\ ");
+    // `x` stays positive only because `z` does, which the goal reaches through `y`.
+    let module = |bound: &str| {
+        format!(
+            "---- MODULE Many ----\nEXTENDS Integers\nVARIABLES x, y, z, {all}\n\
+             Init == x = 1 /\\ y = 1 /\\ z = 1 /\\ {init}\nNext == x' = x + y /\\ UNCHANGED <<y, z, {all}>>\n\
+             Inv == x > 0 /\\ y >= z /\\ z {bound} /\\ {others}\n\
+             THEOREM Init /\\ [][Next]_<<x, y, z, {all}>> => []Inv\n====\n",
+            all = names.join(", "),
+            init = each(&|name| format!("{name} = 0")),
+            others = each(&|name| format!("{name} >= 0")),
+        )
+    };
+    let run = prove(read("Many.tla", &module("> 0"), &[]), &Setup::default());
+    assert_eq!(exit(&run), ExitStatus::Proved, "{}", render_run(&run));
+    let decomposition = run.front.decomposition.as_ref().expect("the module has no errors");
+    let mut obligations = decomposition.tree.obligations.iter();
+    let step = obligations.find(|it| it.id.contains(".step.") && it.closed.is_none()).expect("a query");
+    let n_lowered = vcgen::lower::lower(&decomposition.program, step).hypotheses.len();
+    assert!(step.hypotheses.len() > names.len() && n_lowered < 6, "{n_lowered}");
+    let weak = Setup { may_redecompose: false, ..Setup::default() };
+    assert_ne!(exit(&prove(read("Many.tla", &module("< 2"), &[]), &weak)), ExitStatus::Proved);
+}

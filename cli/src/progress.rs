@@ -26,6 +26,9 @@ use events::Event as Line;
 /// The interval at which the bar is redrawn and the signal flag is polled.
 const TICK: Duration = Duration::from_millis(100);
 
+/// The time after which a notice is printed.
+const NOTICE_DELAY: Duration = Duration::from_millis(200);
+
 /// The progress display, after `--progress auto` is resolved.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ProgressForm {
@@ -98,6 +101,8 @@ pub(crate) struct ProgressState {
     is_finished: AtomicBool,
     /// The start of the current stretch of work in paxprove itself, as opposed to a solver or a search.
     busy_since: Mutex<Option<Instant>>,
+    /// A line to print, if the run is still going at that time.
+    notice: Mutex<Option<(Instant, String)>>,
     form: ProgressForm,
     bar: ProgressBar,
 }
@@ -111,6 +116,7 @@ impl ProgressWatcher {
             board,
             is_finished: AtomicBool::new(false),
             busy_since: Mutex::default(),
+            notice: Mutex::default(),
             form: user.form,
             bar,
         });
@@ -139,6 +145,10 @@ impl Drop for ProgressWatcher {
 impl ProgressState {
     fn board(&self) -> MutexGuard<'_, StatusBoard> {
         self.board.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    fn notice(&self) -> MutexGuard<'_, Option<(Instant, String)>> {
+        self.notice.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     fn elapsed(&self, now: Instant) -> Duration {
@@ -172,6 +182,10 @@ impl ProgressState {
         if status_requested.swap(false, Ordering::Relaxed) {
             let dump = self.board().status_report(now);
             self.bar.suspend(|| write_stderr(&dump));
+        }
+        let notice = self.notice().take_if(|(due, _)| *due <= now);
+        if let Some((_, line)) = notice {
+            self.bar.suspend(|| write_stderr(&line));
         }
         match self.form {
             ProgressForm::Bar => self.draw(&self.board()),
@@ -255,15 +269,11 @@ impl ProgressWatcher {
         self.state.bar.suspend(print);
     }
 
-    /// Says that an obligation has a counterexample, unless progress is hidden.
+    /// Says that an obligation has a counterexample, unless the run ends at once or progress is hidden.
     pub fn show_counterexample(&self, obligation: &str) {
-        match self.state.form {
-            ProgressForm::Bar | ProgressForm::Lines => {
-                self.suspend(|| {
-                    write_stderr(&format!("found a counterexample to `{obligation}`; continuing\n"))
-                });
-            }
-            ProgressForm::Json | ProgressForm::None => {}
+        if matches!(self.state.form, ProgressForm::Bar | ProgressForm::Lines) {
+            let line = format!("`{obligation}` has a counterexample; searching for its cause\n");
+            *self.state.notice() = Some((Instant::now() + NOTICE_DELAY, line));
         }
     }
 

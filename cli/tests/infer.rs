@@ -1,4 +1,4 @@
-//! Tests of `paxprove infer` and of the conjuncts that `prove` suggests: writing them into the module,
+//! Tests of `paxprove infer` and of inference in `prove`: writing them into the module,
 //! proving the result, and the machine-readable reports.
 
 #[path = "support/program.rs"]
@@ -103,15 +103,19 @@ fn json_and_short_formats_report_the_conjuncts() {
 }
 
 #[test]
-fn prove_suggests_the_missing_conjunct() {
+fn prove_infers_the_missing_conjunct() {
     let file = write_lock_module("infer-offer", LOCK);
-    let (code, output) = run(&[&file]);
-    assert_eq!(code, 3);
-    assert!(output.contains(&format!("it can be proved with this conjunct: `{MISSING}`")), "{output}");
-    // `--search 0` also disables the suggestion.
-    let (code, output) = run(&[&file, "--search", "0"]);
-    assert_eq!(code, 3);
-    assert!(!output.contains(MISSING), "{output}");
+    let (code, output) = run(&[&file, "--kernel"]);
+    assert_eq!(code, 0, "{output}");
+    assert!(output.contains(&format!("/\\ {MISSING}\n")) && output.contains("infer --write"), "{output}");
+    assert_eq!(fs::read_to_string(&file).unwrap(), LOCK);
+    for option in [&["--no-infer"][..], &["--search", "0"]] {
+        let (code, output) = run(&[&[file.as_str()], option].concat());
+        assert_eq!(code, 3, "{output}");
+        assert!(output.contains("error[not-inductive]") && !output.contains(MISSING), "{output}");
+    }
+    let broken = write_lock_module("infer-broken", &LOCK.replace("~lock /\\ ", ""));
+    assert_eq!(run(&[&broken]).0, 1);
 }
 
 #[test]

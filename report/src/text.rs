@@ -37,6 +37,8 @@ use super::{Request, describe_verdict};
 /// Number of obligations listed under `hardest:`.
 const N_HARDEST: usize = 3;
 
+/// Length of a note, in bytes, beyond which only `-v` shows its formulas.
+const MAX_NOTE: usize = 200;
 /// Number of findings listed by their message only.
 const MAX_OTHER_FINDINGS: usize = 8;
 
@@ -434,7 +436,7 @@ fn write_totals(out: &mut String, run: &Run, proof: &Proof, decomposition: &Deco
     }
     write_added_assumptions(out, run);
     for note in &tree.notes {
-        let _ = writeln!(out, "note: {note}");
+        let _ = writeln!(out, "note: {}", if style.detail > 1 { note.clone() } else { abridge(note) });
     }
     if style.detail > 1 {
         statistics(out, run, proof, decomposition);
@@ -448,6 +450,18 @@ fn write_totals(out: &mut String, run: &Run, proof: &Proof, decomposition: &Deco
         format_resource_units(totals.rlimit),
         format_seconds(run.front.times.total()),
     );
+}
+
+/// A note of one very long line, without the formulas that it lists. Type premises can fill a screen.
+fn abridge(note: &str) -> String {
+    let is_long = note.len() > MAX_NOTE && !note.contains('\n');
+    let mut quotes = note.match_indices('`').map(|(at, _)| at);
+    // Cut before the first formula that does not fit.
+    let cut = std::iter::from_fn(|| quotes.next().zip(quotes.next())).find(|(_, close)| *close > MAX_NOTE);
+    match cut.filter(|_| is_long) {
+        Some((open, _)) => format!("{}... (`-v` shows the rest)", &note[..open]),
+        None => note.to_owned(),
+    }
 }
 
 /// Writes the numbers of vacuity checks, hints and proof lines.

@@ -6,7 +6,8 @@
 //! Soundness: the evaluator confirms the whole trace, from an initial state through steps of the
 //! specification to a state that violates the theorem.
 
-use std::cell::LazyCell;
+use std::cell::{Cell, LazyCell};
+use std::cmp::Reverse;
 use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -17,8 +18,8 @@ use eval::instance::{Instance, Sizes, instances_until};
 use eval::replay::{Counterexample, Subject};
 use eval::search::symmetry::Symmetry;
 use eval::search::{
-    self, Confirmation, Limit, Limits, Predicate, SearchEnd, SearchTask, confirm_trace, conjuncts, search,
-    search_reachability, violating_step,
+    self, Confirmation, Limit, Limits, Predicate, SearchEnd, SearchTask, Swarm, confirm_trace, conjuncts,
+    search, search_reachability, violating_step,
 };
 use eval::specification::{self, Refinement, SafetySpec};
 use eval::successors::SpecPlan;
@@ -35,6 +36,11 @@ const MAX_TIME: Duration = Duration::from_secs(3);
 const MIN_TIME: Duration = Duration::from_millis(500);
 /// The number of counterexamples of one theorem that take part in the later turns.
 const MAX_PER_THEOREM: usize = 2;
+/// The candidates for the default instance: their number, the states sampled of each, and the number of steps
+/// that their enumeration may take after the first.
+const N_PROBED_INSTANCES: usize = 6;
+const PROBED_STATES: usize = 60;
+const MAX_FURTHER_TRIES: usize = 2_000;
 /// The integers of the default instance.
 const DEFAULT_INTEGERS: RangeInclusive<i64> = 0..=2;
 
@@ -47,7 +53,11 @@ pub(super) fn find_traces(
     effort: SearchEffort,
 ) {
     let (typed, stop) = (refuter.module, refuter.limits.stop);
-    let default = LazyCell::new(|| default_instance(typed, stop));
+    let default = LazyCell::new(|| {
+        let spec =
+            targets.iter().find_map(|it| specification::specification(typed, &typed.facts[it.fact]))?;
+        default_instance(typed, &spec, stop)
+    });
     let n_turns = match effort {
         SearchEffort::Brief => 1,
         SearchEffort::Moderate => 2,
@@ -77,12 +87,24 @@ pub(super) fn find_traces(
 }
 
 /// An instance with two elements of each sort, if one is found in time: assumptions may admit few among many.
-fn default_instance(typed: &Module, stop: &AtomicBool) -> Option<Instance> {
+/// The first ones are often degenerate, such as one without quorums, so the one with most live actions wins.
+fn default_instance(typed: &Module, spec: &SafetySpec, stop: &AtomicBool) -> Option<Instance> {
     let sizes = Sizes::all(typed, 2, DEFAULT_INTEGERS);
     let deadline = Deadline::after(MAX_TIME);
     let is_over = || deadline.is_past() || stop.load(Ordering::Relaxed);
-    let mut instance =
-        instances_until(typed, &sizes, &is_over).find(|found| found.undecided.is_empty())?.instance;
+    let steps = SpecPlan::new(typed, spec);
+    let n_live_actions = |instance: &Instance| {
+        let mut swarm = Swarm::new(SearchTask::unchecked(&steps, instance), 0);
+        swarm.grow(PROBED_STATES, &is_over);
+        swarm.n_actions()
+    };
+    // Once there is an instance, few more constants are tried.
+    let n_tries_left = Cell::new(usize::MAX);
+    let is_enough = || n_tries_left.replace(n_tries_left.get().saturating_sub(1)) == 0 || is_over();
+    let instances = instances_until(typed, &sizes, &is_enough).filter(|found| found.undecided.is_empty());
+    let instances = instances.inspect(|_| n_tries_left.set(n_tries_left.get().min(MAX_FURTHER_TRIES)));
+    let instances = instances.take(N_PROBED_INSTANCES).map(|found| found.instance);
+    let mut instance = instances.min_by_key(|it| Reverse(n_live_actions(it)))?;
     // With seed 0, `CHOOSE` takes the least candidate, which is often the least interesting.
     instance.choices.seed = 1;
     Some(instance)

@@ -9,7 +9,7 @@ use solver::discharge::{Discharged, Hooks, Job, NotProved, Outcome, Round, SatRe
 use solver::model::Model;
 use solver::scripted::Scripted;
 use solver::z3::Z3;
-use vcgen::vc::{Stage, Vc};
+use vcgen::vc::{LabeledHypothesis, Stage, Vc};
 
 use crate::build::{agreement, limits, matching_loop, socrates, stage};
 use crate::isolation::worker;
@@ -71,6 +71,31 @@ fn a_dropped_job_is_undecided_and_is_not_solved_further() {
         let outcome = &results[0].as_ref().expect("nothing stopped the run").outcome;
         assert_eq!(matches!(outcome, Outcome::Proved { .. }), !is_dropped, "{outcome:?}");
     }
+}
+
+#[test]
+fn a_deferred_job_can_be_dropped_before_it_starts() {
+    let jobs = [Job { is_deferred: true, ..cheap_then_costly() }];
+    let make = |_| -> Box<dyn Backend + Send> { Box::new(Scripted::in_order([Ok(unsat())])) };
+    let triage =
+        |round: Option<Round>, open: &[usize]| if round.is_none() { open.to_vec() } else { Vec::new() };
+    let hooks = Hooks { triage: Some(&triage), ..Hooks::NONE };
+    let done = discharge(&jobs, 1, limits(), &make, &AtomicBool::new(false), hooks).remove(0).unwrap();
+    assert!(done.is_cut_short() && done.stages.is_empty(), "{done:?}");
+}
+
+#[test]
+fn a_model_of_the_selected_premises_is_no_counterexample() {
+    let mut vc = agreement();
+    let close = vc.hypotheses.iter().find(|it| it.tier == 1).unwrap().clone();
+    vc.hypotheses.iter_mut().for_each(|it| it.is_close = false);
+    vc.hypotheses.push(LabeledHypothesis { label: "close".to_owned(), is_close: true, ..close });
+    let job = job(vc, vec![stage(0), stage(1)]);
+    let proof = Answer::Unsat { core: vec!["one vote".to_owned()] };
+    let done = scripted(job.clone(), &[Ok(Answer::Sat(Model::default())), Ok(proof.clone())]);
+    assert!(matches!(done.outcome, Outcome::Proved { .. }), "{done:?}");
+    // The first call does not see that hypothesis, so a core that names it is no proof.
+    assert!(matches!(scripted(job, &[Ok(proof)]).outcome, Outcome::NotProved(NotProved::Failed(_))));
 }
 
 #[test]

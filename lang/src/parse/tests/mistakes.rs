@@ -14,6 +14,14 @@ fn only(text: &str) -> (String, String, String) {
 }
 
 #[test]
+fn a_definition_with_one_equals_sign() {
+    for text in ["A == 1\nB = /\\ a = 0\n    /\\ b = 0", "VARIABLE x\nB(y) = y", "B = 1"] {
+        let (_, underlined, help) = only(text);
+        assert_eq!((&*underlined, &*help), ("=", "write `==` to define an operator"), "{text}");
+    }
+}
+
+#[test]
 fn each_code() {
     let cases: &[(&str, &[&str])] = &[
         ("A == \"abc", &["unterminated-string"]),
