@@ -7,6 +7,7 @@ mod binders;
 mod operand;
 mod primitives;
 mod sampling;
+mod temporal;
 mod tlc;
 
 use std::sync::Arc;
@@ -227,7 +228,11 @@ impl<'a> Compiler<'a> {
                     value
                 })
             }
-            Op::Enabled => self.enabled(node.args[0]),
+            Op::Enabled(primed) => self.enabled(node.args[0], primed.clone()),
+            Op::Temporal(_) => {
+                let message = "a temporal formula cannot be evaluated in a state or a step";
+                Form::failure(ErrorKind::Unsupported, message.to_owned(), span)
+            }
             Op::Compose => self.composition_test(node),
         }
     }

@@ -7,6 +7,7 @@
 //! Invariant: sets and domains are sorted in TLC's order without duplicates, and a function on `1..n` is a
 //! sequence.
 
+mod collect;
 mod convert;
 mod functions;
 mod sets;
@@ -17,7 +18,6 @@ use std::sync::Arc;
 
 use indexmap::IndexSet;
 
-pub(crate) use self::convert::Parcel;
 pub(crate) use self::symmetry::Symmetry;
 
 /// A value in some [`Heap`].
@@ -183,6 +183,12 @@ pub(crate) fn hash_step(hash: u64, word: Id) -> u64 {
     (hash.rotate_left(23) ^ u64::from(word.0)).wrapping_mul(GOLDEN)
 }
 
+/// The 32-bit hash under which an entry is interned.
+#[inline]
+fn hash_words(kind: Kind, words: &[Id]) -> u64 {
+    words.iter().fold(GOLDEN + kind as u64, |hash, word| hash_step(hash, *word)) >> 32
+}
+
 impl Arena {
     /// The kind and the words of an arena entry.
     #[inline]
@@ -342,40 +348,26 @@ impl Heap {
         4 * self.n_words() + 8 * (self.table.len() + self.permuted.len())
     }
 
-    /// The memory that its entries account for. Unlike [`Self::n_bytes`], it shrinks when the heap is reset.
+    /// The memory that its entries account for. Unlike [`Self::n_bytes`], it shrinks in a collection.
     pub(crate) fn n_used_bytes(&self) -> usize {
         4 * self.n_words() + 16 * self.n_entries + 8 * self.permuted.len()
     }
 
-    /// Goes back to the heap of which this is a clone, and returns the old entries. The buffers are kept:
-    /// growing new ones after each garbage collection leaves the allocator with several times their size.
-    pub(crate) fn reset(&mut self, initial: &Self) -> Arena {
-        let old = self.arena.clone();
-        self.arena.words.clone_from(&initial.arena.words);
-        self.permuted.clone_from(&initial.permuted);
-        self.n_entries = initial.n_entries;
-        self.table.fill(0);
-        self.rehash(&initial.table);
-        old
-    }
-
-    /// Adds the entries of another interning table.
-    fn rehash(&mut self, entries: &[u64]) {
+    /// Adds an entry of the interning table that is not there yet.
+    fn add_to_table(&mut self, entry: u64) {
         let last_slot = self.table.len() - 1;
-        for entry in entries.iter().filter(|entry| **entry != 0) {
-            let mut slot = (entry >> 32) as usize & last_slot;
-            while self.table[slot] != 0 {
-                slot = (slot + 1) & last_slot;
-            }
-            self.table[slot] = *entry;
+        let mut slot = (entry >> 32) as usize & last_slot;
+        while self.table[slot] != 0 {
+            slot = (slot + 1) & last_slot;
         }
+        self.table[slot] = entry;
     }
 
     /// Interns the words that were pushed since `mark`, and pops them.
     #[inline]
     pub(crate) fn finish(&mut self, kind: Kind, mark: usize) -> Id {
         let words = &self.stack[mark..];
-        let hash = words.iter().fold(GOLDEN + kind as u64, |hash, word| hash_step(hash, *word)) >> 32;
+        let hash = hash_words(kind, words);
         let last_slot = self.table.len() - 1;
         let mut slot = hash as usize & last_slot;
         let id = loop {
@@ -411,7 +403,7 @@ impl Heap {
         if self.n_entries * 3 > self.table.len() * 2 {
             let doubled = vec![0; self.table.len() * 2];
             let old = std::mem::replace(&mut self.table, doubled);
-            self.rehash(&old);
+            old.into_iter().filter(|entry| *entry != 0).for_each(|entry| self.add_to_table(entry));
         }
         id
     }

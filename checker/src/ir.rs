@@ -3,6 +3,7 @@
 //!
 //! Invariant: a node's `inputs` are all the registers that its value depends on, unless it is volatile.
 
+use std::ops::Range;
 use std::sync::Arc;
 
 use indexmap::IndexMap;
@@ -43,6 +44,17 @@ pub(crate) enum Infinite {
     Sequences,
     /// `Any` of the module `TLC`.
     Any,
+}
+
+/// A temporal operator.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Modality {
+    Always,
+    Eventually,
+    /// `WF_v(A)` or `SF_v(A)`, with the operands `ENABLED <<A>>_v` and `<<A>>_v`.
+    Fair {
+        is_strong: bool,
+    },
 }
 
 /// An operation that evaluates all its operands first.
@@ -138,7 +150,9 @@ pub(crate) enum Op {
     Call(usize),
     /// The operand, evaluated in the next state.
     Primed,
-    Enabled,
+    /// `ENABLED`, which quantifies over these primed registers.
+    Enabled(Range<Reg>),
+    Temporal(Modality),
     /// `A \cdot B`.
     Compose,
     /// A named action: its body, then its arguments.
@@ -160,6 +174,9 @@ pub(crate) struct Node {
     pub(crate) is_lazy: bool,
     /// Whether it is a set that cannot be built.
     pub(crate) is_infinite: bool,
+    /// Whether it has a temporal operator, and so no value in a state or a step.
+    pub(crate) is_temporal: bool,
+    /// How many nodes have it as an operand.
     pub(crate) n_uses: u32,
 }
 
@@ -180,6 +197,8 @@ pub(crate) struct Graph {
     pub(crate) n_variables: usize,
     /// The name of each register.
     pub(crate) register_names: Vec<Arc<str>>,
+    /// While the `ENABLED` of an instance is lowered: the primed register for that of each of its variables.
+    pub(crate) instance_variables: IndexMap<Reg, Reg>,
     primed: IndexMap<NodeId, NodeId>,
 }
 
@@ -217,7 +236,7 @@ impl Graph {
             match op {
                 Op::Bind(_, bound) if position == 1 => inputs.extend(free.filter(|input| *input != bound)),
                 Op::Primed => inputs.extend(free.map(|input| if input < n { input + n } else { input })),
-                Op::Enabled => inputs.extend(free.filter(|input| !(n..2 * n).contains(input))),
+                Op::Enabled(ref primed) => inputs.extend(free.filter(|input| !primed.contains(input))),
                 _ => inputs.extend(free),
             }
         }
@@ -235,7 +254,7 @@ impl Graph {
             }
             Op::Bind(Binder::Let, _) => 1,
             Op::Bind(..) => 8 + 3 * self.nodes[args[1]].cost,
-            Op::Enabled | Op::Primed | Op::Compose => 20,
+            Op::Enabled(_) | Op::Primed | Op::Compose => 20,
             Op::Except => 6,
             Op::Primitive(primitive) => {
                 is_volatile |= primitive.is_volatile();
@@ -276,16 +295,29 @@ impl Graph {
             | Op::Bind(Binder::Map | Binder::Let, _) => (any(|it| it.is_lazy), any(|it| it.is_infinite)),
             _ => (false, false),
         };
+        let is_temporal = matches!(op, Op::Temporal(_)) || any(|it| it.is_temporal);
         for arg in &args {
             self.nodes[*arg].n_uses += 1;
         }
-        self.nodes.push(Node { op, args, span, inputs, cost, is_volatile, is_lazy, is_infinite, n_uses: 0 })
+        self.nodes.push(Node {
+            op,
+            args,
+            span,
+            inputs,
+            cost,
+            is_volatile,
+            is_lazy,
+            is_infinite,
+            is_temporal,
+            n_uses: 0,
+        })
     }
 
     /// The node with every variable primed.
     pub(crate) fn prime(&mut self, id: NodeId) -> NodeId {
         let n = self.n_variables;
-        if self[id].inputs.first().is_none_or(|input| *input >= n) {
+        let has_instance_variable = self[id].inputs.iter().any(|it| self.instance_variables.contains_key(it));
+        if self[id].inputs.first().is_none_or(|input| *input >= n) && !has_instance_variable {
             return id;
         }
         if let Some(known) = self.primed.get(&id) {
@@ -293,8 +325,12 @@ impl Graph {
         }
         let Node { op, args, span, .. } = self[id].clone();
         let primed = if let Op::Read(variable) = op {
-            self.add(Op::Read(variable + n), args, span)
-        } else if matches!(op, Op::Call(_) | Op::Enabled) {
+            let primed = self.instance_variables.get(&variable).copied().unwrap_or(variable + n);
+            self.add(Op::Read(primed), args, span)
+        } else if self.hides_variables(&op) && has_instance_variable {
+            let message = "a prime on `ENABLED` or on a recursive operator is not supported here";
+            self.add(Op::Fail(ErrorKind::Unsupported, message.into()), Vec::new(), span)
+        } else if self.hides_variables(&op) {
             self.add(Op::Primed, vec![id], span)
         } else {
             let args = args.into_iter().map(|arg| crate::stack::with_stack(|| self.prime(arg))).collect();
@@ -302,6 +338,16 @@ impl Graph {
         };
         self.primed.insert(id, primed);
         primed
+    }
+
+    /// Whether priming the operands of an operation does not prime it.
+    fn hides_variables(&self, op: &Op) -> bool {
+        matches!(op, Op::Enabled(_)) || matches!(op, Op::Call(it) if !self.routines[*it].variables.is_empty())
+    }
+
+    /// Whether an action can assign the register.
+    pub(crate) fn is_assignable(&self, register: Reg) -> bool {
+        register < 2 * self.n_variables || self.instance_variables.values().any(|primed| *primed == register)
     }
 
     /// Whether two nodes are visibly the same expression.

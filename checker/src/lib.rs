@@ -19,6 +19,7 @@ mod compile;
 mod heap;
 mod ir;
 mod library;
+mod liveness;
 mod lower;
 mod machine;
 mod memo;
@@ -37,9 +38,9 @@ pub use model::{Behavior, Deadlock, Model, Named, Task};
 pub use options::{Choice, Fallback, Limit, Limits, Options, Progress, Settings, Walks};
 pub use reference::interpret;
 pub use report::{
-    Confirmation, Coverage, ErrorKind, EvaluationError, Outcome, Report, Violation, ViolationKind,
+    Confirmation, Coverage, ErrorKind, EvaluationError, Outcome, Report, Starved, Violation, ViolationKind,
 };
 pub use search::check;
 pub use stepper::{Handle, Order, Stepper, Successor};
-pub use trace::{Label, Step, Trace};
+pub use trace::{Cycle, Label, Step, Trace};
 pub use value::Value;

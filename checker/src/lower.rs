@@ -9,17 +9,18 @@ mod actions;
 mod builtins;
 mod membership;
 mod recursion;
+mod temporal;
 
 use indexmap::{IndexMap, IndexSet};
 use lang::ids::Id as _;
-use lang::resolved::{self, DefId, Expr, ExprKind, Level, LocalId, Module};
+use lang::resolved::{self, DefId, Expr, ExprKind, Level, LocalId, Module, SUBSTITUTED_VARIABLE};
 use lang::source::Span;
 use lang::typed::{Arithmetic, BuiltinSet, ConstantId, Quantifier, Time};
 
 pub(crate) use self::actions::ActionTable;
 use self::recursion::Footprint;
 use crate::heap::{Heap, Id};
-use crate::ir::{Binder, Graph, Infinite, NodeId, Op, Primitive};
+use crate::ir::{Binder, Graph, Infinite, Modality, NodeId, Op, Primitive};
 use crate::machine::Reg;
 use crate::options::Settings;
 use crate::report::ErrorKind;
@@ -38,6 +39,8 @@ pub(crate) struct Lowering<'m> {
     pub(crate) is_sequential: bool,
     constants: IndexMap<ConstantId, Id>,
     inlined: IndexMap<(DefId, Vec<NodeId>), NodeId>,
+    /// Under the `ENABLED` of an instance: the register of each of its variables (see [`temporal`]).
+    substituted: IndexMap<DefId, Reg>,
     /// The definitions being inlined; meeting one of them again is recursion.
     open: IndexSet<DefId>,
     /// The recursive operators, in the order of [`Graph::routines`].
@@ -76,6 +79,7 @@ impl<'m> Lowering<'m> {
             is_sequential: false,
             constants,
             inlined: IndexMap::new(),
+            substituted: IndexMap::new(),
             open: IndexSet::new(),
             routines: IndexSet::new(),
             footprints: IndexMap::new(),
@@ -139,11 +143,11 @@ impl<'m> Lowering<'m> {
         if !expr.kind.binders().is_empty() {
             return self.binding_form(expr, env, span);
         }
+        if let K::Temporal(operator, operands) = &expr.kind {
+            return self.temporal(operator, operands, env, span);
+        }
         let mut operands = Vec::new();
         expr.kind.for_each_child(|child| operands.push(child));
-        if matches!(expr.kind, K::Always(_) | K::Temporal(..)) && expr.level == Level::Temporal {
-            operands.clear();
-        }
         let args = self.all(operands, env);
         let op = match &expr.kind {
             K::Unsupported(why) => {
@@ -241,20 +245,8 @@ impl<'m> Lowering<'m> {
                 let stutters = self.unchanged(args[1], span);
                 return self.add(Op::Or, [stutters, args[0]], span);
             }
-            K::Temporal("<<A>>_v", _) => {
-                let stutters = self.unchanged(args[1], span);
-                let changes = self.add(Op::Not, [stutters], span);
-                return self.add(Op::And, [args[0], changes], span);
-            }
-            K::Temporal("ENABLED", _) => Op::Enabled,
-            K::Temporal("\\cdot", _) => Op::Compose,
-            _ => {
-                return self.fail(
-                    ErrorKind::Unsupported,
-                    "a temporal formula cannot be evaluated in a state or a step",
-                    span,
-                );
-            }
+            K::Always(_) => Op::Temporal(Modality::Always),
+            _ => return self.fail(ErrorKind::Unsupported, "this construct is not supported", span),
         };
         self.add(op, args, span)
     }
@@ -379,6 +371,9 @@ impl<'m> Lowering<'m> {
     /// Applies a definition.
     fn apply(&mut self, id: DefId, args: Vec<NodeId>, caller: &Env, span: Span) -> NodeId {
         let def = &self.module.defs[id];
+        if def.builtin.as_deref() == Some(SUBSTITUTED_VARIABLE) {
+            return self.substituted.get(&id).copied().map_or(args[0], |it| self.add(Op::Read(it), [], span));
+        }
         if let Some(node) = def.builtin.as_ref().and_then(|name| self.builtin(name, &args, caller, span)) {
             return node;
         }

@@ -49,6 +49,12 @@ impl Failure {
             Self::Limit(limit) => Err(limit),
         }
     }
+
+    /// The error of a constant expression, which may be that it is too costly.
+    pub(crate) fn into_constant_error(self, span: Span) -> EvaluationError {
+        let message = "this is too costly to evaluate".to_owned();
+        self.into_error(span).unwrap_or(EvaluationError { kind: ErrorKind::Infinite, message, span })
+    }
 }
 
 /// The limits that hold inside a single evaluation.
@@ -111,6 +117,8 @@ pub(crate) struct Machine<'a> {
     pub(crate) n_variables: usize,
     pub(crate) heap: Heap,
     pub(crate) memos: Vec<Memo>,
+    /// Whether memo tables stop growing at a smaller size than usual.
+    pub(crate) has_small_memos: bool,
     pub(crate) routines: &'a [Routine],
     /// The states that an action has produced: for each, the variables and then the action.
     pub(crate) produced: Vec<Id>,
@@ -137,6 +145,7 @@ impl<'a> Machine<'a> {
             n_variables,
             heap,
             memos: Vec::new(),
+            has_small_memos: false,
             routines,
             produced: Vec::new(),
             action: 0,

@@ -11,6 +11,8 @@ use crate::machine::{Code, Eval, Machine, Reg};
 
 const FIRST_ROWS: usize = 64;
 const MAX_ROWS: usize = 1 << 15;
+/// The limit under [`Machine::has_small_memos`], except for the table of a recursive operator.
+const MAX_SMALL_ROWS: usize = 1 << 13;
 
 /// The cache of one expression in one machine. A row is the result, or [`Id::UNSET`], and then the key.
 #[derive(Clone, Debug, Default)]
@@ -50,7 +52,8 @@ impl Memo {
 
     /// Decides whether to grow the table, keep it, or bypass it for a while.
     #[cold]
-    fn review(&mut self, site: &MemoSite) {
+    fn review(&mut self, site: &MemoSite, is_small: bool) {
+        let max_rows = if is_small && site.misses_per_hit.is_some() { MAX_SMALL_ROWS } else { MAX_ROWS };
         let n_rows = if self.rows.is_empty() { 0 } else { self.mask + 1 };
         let pays = site.misses_per_hit.is_none_or(|misses| self.n_hits * misses >= self.n_misses);
         if n_rows > 4 * FIRST_ROWS && !pays {
@@ -60,8 +63,8 @@ impl Memo {
             self.n_bad_reviews = 0;
         }
         let is_crowded = self.n_hits < 16 * self.n_misses && (pays || n_rows < MAX_ROWS / 8);
-        if n_rows == 0 || (is_crowded && n_rows < MAX_ROWS && !site.inputs.is_empty()) {
-            let n_rows = if site.inputs.is_empty() { 1 } else { (4 * n_rows).clamp(FIRST_ROWS, MAX_ROWS) };
+        if n_rows == 0 || (is_crowded && n_rows < max_rows && !site.inputs.is_empty()) {
+            let n_rows = if site.inputs.is_empty() { 1 } else { (4 * n_rows).clamp(FIRST_ROWS, max_rows) };
             let width = site.inputs.len() + 1;
             self.mask = n_rows - 1;
             let old = std::mem::replace(&mut self.rows, vec![Id::UNSET; n_rows * width]);
@@ -124,7 +127,7 @@ fn evaluate_and_store(m: &mut Machine<'_>, site: &MemoSite, code: &Code<Id>) -> 
     let (memo, registers) = (&mut m.memos[site.index], &m.registers);
     memo.n_misses += 1;
     if memo.n_misses > memo.mask {
-        memo.review(site);
+        memo.review(site, m.has_small_memos);
     }
     let key = site.inputs.iter().map(|input| registers[*input]);
     let start = memo.row_start(key.clone(), site.inputs.len() + 1);

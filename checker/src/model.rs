@@ -5,6 +5,7 @@ mod temporal;
 
 use std::sync::Arc;
 
+use indexmap::IndexSet;
 use lang::ids::Id as _;
 use lang::resolved::{Expr, ExprKind, Module};
 use lang::source::Span;
@@ -12,11 +13,12 @@ use lang::source::Span;
 use crate::compile::{Compiler, Operand, Target};
 use crate::heap::{Class, Heap, Id, Symbols, Symmetry};
 use crate::ir::NodeId;
+use crate::liveness::Liveness;
 use crate::lower::{ActionTable, Lowering};
 use crate::machine::{Budget, Code, Eval, Machine, Routine};
 use crate::memo::Memo;
 use crate::options::Settings;
-use crate::report::{ErrorKind, EvaluationError};
+use crate::report::EvaluationError;
 use crate::value::Value;
 
 /// Larger groups cost more for each state than they can save.
@@ -65,8 +67,10 @@ pub struct Task {
     pub initial_properties: Vec<Named>,
     /// Formulas `[A]_v` of every step.
     pub action_properties: Vec<Named>,
-    /// Temporal formulas that are not safety properties. They are not checked.
+    /// The other conjuncts of the properties: temporal formulas that every fair behavior must satisfy.
     pub liveness: Vec<Named>,
+    /// The conjuncts of the specification besides `Init` and `[][Next]_vars`. They define the fair behaviors.
+    pub fairness: Vec<Expr>,
     /// A state that violates one of these is checked, but not counted or expanded.
     pub constraints: Vec<Named>,
     /// A state reached by a step that violates one of these is checked, but not counted or expanded.
@@ -87,7 +91,23 @@ pub struct Task {
     pub deadlock: Deadlock,
 }
 
-/// The formulas of a [`Task`], as nodes or as code.
+impl Task {
+    /// Removes the invariants and all parts of the properties.
+    pub fn clear_properties(&mut self) {
+        self.invariants.clear();
+        self.initial_properties.clear();
+        self.action_properties.clear();
+        self.liveness.clear();
+    }
+
+    /// The names of the properties that have a part in [`Self::liveness`], each once.
+    pub fn liveness_names(&self) -> Vec<String> {
+        let names: IndexSet<&String> = self.liveness.iter().map(|part| &part.name).collect();
+        names.into_iter().cloned().collect()
+    }
+}
+
+/// The formulas of a [`Task`] that have a value in a state or a step, as nodes or as code.
 pub(crate) struct Formulas<T> {
     pub(crate) assumptions: Vec<T>,
     pub(crate) invariants: Vec<T>,
@@ -130,7 +150,10 @@ pub struct Model {
     pub(crate) code: Formulas<Operand>,
     /// The code of the initial predicate and of the next-state action.
     pub(crate) generators: Option<[Code<bool>; 2]>,
+    /// The liveness properties, or the reason why they cannot be checked.
+    pub(crate) liveness: Result<Liveness, EvaluationError>,
     pub(crate) actions: ActionTable,
+    /// Whether `TLCGet` or `TLCSet` makes the order of evaluation matter, so that one thread must search.
     pub(crate) is_sequential: bool,
     /// The heap with the constants that the code mentions.
     pub(crate) heap: Heap,
@@ -167,6 +190,9 @@ impl Model {
             alias: task.alias.clone(),
         };
         let nodes: Formulas<NodeId> = formulas.map(|expr| lowering.root(&expr));
+        let properties: Vec<NodeId> = task.liveness.iter().map(|it| lowering.root(&it.formula)).collect();
+        let fairness = task.fairness.iter().filter(|_| !properties.is_empty());
+        let fairness: Vec<NodeId> = fairness.map(|formula| lowering.root(formula)).collect();
         let Lowering { graph, heap, actions, is_sequential, .. } = lowering;
         let routines: Vec<Routine> = graph.routines.iter().map(|_| Routine::default()).collect();
         let mut compiler = Compiler::new(&graph, settings, heap, &routines);
@@ -174,9 +200,22 @@ impl Model {
             [compiler.generator(init, Target::Initial), compiler.generator(next, Target::Next)]
         });
         let code = nodes.map(|node| compiler.root(node));
+        let liveness = compiler.liveness(&fairness, &properties);
         let (heap, n_memos) = compiler.finish();
         let n_registers = graph.register_names.len();
-        Self { module, task, code, generators, actions, is_sequential, heap, routines, n_registers, n_memos }
+        Self {
+            module,
+            task,
+            code,
+            generators,
+            liveness,
+            actions,
+            is_sequential,
+            heap,
+            routines,
+            n_registers,
+            n_memos,
+        }
     }
 
     /// The module.
@@ -189,6 +228,11 @@ impl Model {
         &self.task
     }
 
+    /// The liveness properties, if there are any and they could be compiled.
+    pub(crate) fn liveness(&self) -> Option<&Liveness> {
+        self.liveness.as_ref().ok().filter(|liveness| !liveness.properties.is_empty())
+    }
+
     /// The names of the variables, in the order of a state's values.
     pub fn variables(&self) -> impl Iterator<Item = &str> {
         self.module.variables.iter().map(|name| name.text.as_str())
@@ -199,14 +243,8 @@ impl Model {
         let mut m = self.machine(Budget { steps: 0, bytes: 1 << 30, stop: &|| None });
         let evaluate = |code: &Operand| {
             m.budget.steps = m.n_steps.saturating_add(max_steps);
-            code.value(&mut m).map(|value| m.heap.export(value)).map_err(|_| {
-                let message = "this is too costly to evaluate".to_owned();
-                m.recover().into_error(code.span).unwrap_or(EvaluationError {
-                    kind: ErrorKind::Infinite,
-                    message,
-                    span: code.span,
-                })
-            })
+            let value = code.value(&mut m).map_err(|_| m.recover().into_constant_error(code.span))?;
+            Ok(m.heap.export(value))
         };
         self.code.constants.iter().map(evaluate).collect()
     }

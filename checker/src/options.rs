@@ -67,7 +67,7 @@ pub struct Options<'a> {
     /// Polled every few thousand evaluation steps, from any thread; this is where time limits and interrupts
     /// go.
     pub stop: &'a (dyn Fn() -> Option<Limit> + Sync),
-    /// Called after each batch of states.
+    /// Called every few hundred states, from any thread.
     pub progress: &'a (dyn Fn(Progress) + Sync),
     /// Takes over where compiled code fails.
     pub fallback: Option<&'a dyn Fallback>,

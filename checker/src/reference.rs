@@ -4,13 +4,16 @@
 //! compiler, reads the standard modules' TLA+ definitions where the compiler has native code, and treats an
 //! action as a predicate of two states where the compiler generates successors.
 
+mod enabled;
 mod interpret;
+mod temporal;
 
 use lang::resolved::Expr;
 use lang::source::Span;
 
 use self::interpret::Interpreter;
-use crate::model::Model;
+use self::temporal::LassoInterpreter;
+use crate::model::{Behavior, Model};
 use crate::report::{Confirmation, ViolationKind};
 use crate::trace::Trace;
 use crate::value::Value;
@@ -23,34 +26,59 @@ pub fn interpret(model: &Model, expr: &Expr, now: &[Value], next: &[Value]) -> R
 
 /// Checks that the trace is a behavior of the model, and that the formula is false at its end. Also returns
 /// the false conjunct of the formula.
+///
+/// For a lasso, checks the step that closes the loop, the fairness of the specification, and that the formula
+/// is false of the whole behavior.
 pub(crate) fn confirm(
     model: &Model,
     trace: &Trace,
     violated: Option<(&Expr, ViolationKind)>,
 ) -> (Confirmation, Option<Span>) {
     let states: Vec<&[Value]> = trace.steps.iter().map(|step| step.state.as_slice()).collect();
-    let mut questions: Vec<(&Expr, [&[Value]; 2], bool)> = Vec::new();
-    if let Some(behavior) = &model.task.behavior {
-        questions.extend(states.first().map(|first| (&behavior.init, [*first, &[]], true)));
-        questions.extend(states.windows(2).map(|pair| (&behavior.next, [pair[0], pair[1]], true)));
+    let mut steps: Vec<[&[Value]; 2]> = states.windows(2).map(|pair| [pair[0], pair[1]]).collect();
+    let closing = trace.cycle.as_ref().and_then(|cycle| cycle.closing.as_deref());
+    steps.extend(states.last().zip(closing).map(|(last, closing)| [*last, closing.state.as_slice()]));
+    let truth = |formula, step: [&[Value]; 2]| {
+        interpret(model, formula, step[0], step[1]).map(|value| value == Value::Bool(true))
+    };
+    // Each formula with its truth value and the expected one.
+    let mut answers: Vec<(Span, Result<bool, Span>, bool)> = Vec::new();
+    if let Some(Behavior { init, next }) = &model.task.behavior {
+        answers.extend(states.first().map(|first| (init.span, truth(init, [first, &[]]), true)));
+        answers.extend(steps.iter().map(|step| (next.span, truth(next, *step), true)));
     }
     let mut culprit = None;
-    if let Some((formula, kind)) = violated {
-        let end: [&[Value]; 2] = match (&states[..], kind) {
-            ([.., before, after], ViolationKind::ActionProperty) => [before, after],
-            ([.., last], _) => [last, &[]],
-            ([], _) => [&[], &[]],
-        };
-        questions.push((formula, end, false));
-        culprit = Some(Interpreter::new(model, end[0], end[1]).false_conjunct(formula));
+    match (violated, &trace.cycle) {
+        (Some((formula, _)), Some(cycle)) => {
+            let start = states[cycle.start];
+            steps.extend(closing.is_none().then_some([start, start]));
+            if closing.is_some_and(|closing| closing.state != start) {
+                // Under a `VIEW`, the loop returns to a state that only looks like its first.
+                let view = model.task.view.as_ref();
+                answers.push((formula.span, view.map_or(Ok(false), |view| Err(view.span)), true));
+            }
+            let lasso = LassoInterpreter { model, steps: &steps, loop_start: cycle.start };
+            answers.extend(model.task.fairness.iter().map(|it| (it.span, lasso.holds(it), true)));
+            answers.push((formula.span, lasso.holds(formula), false));
+        }
+        (Some((formula, kind)), None) => {
+            let end: [&[Value]; 2] = match (&states[..], kind) {
+                ([.., before, after], ViolationKind::ActionProperty) => [before, after],
+                ([.., last], _) => [last, &[]],
+                ([], _) => [&[], &[]],
+            };
+            answers.push((formula.span, truth(formula, end), false));
+            culprit = Some(Interpreter::new(model, end[0], end[1]).false_conjunct(formula));
+        }
+        (None, _) => {}
     }
     let mut verdict = Confirmation::Confirmed;
-    for (formula, [now, next], expected) in questions {
-        match interpret(model, formula, now, next) {
-            Ok(value) if value == Value::Bool(expected) => {}
+    for (span, answer, expected) in answers {
+        match answer {
+            Ok(truth) if truth == expected => {}
             // Registers and statistics may have led the replay elsewhere than the search.
-            Ok(_) if model.is_sequential => verdict = Confirmation::Partial(formula.span),
-            Ok(_) => return (Confirmation::Denied(formula.span), None),
+            Ok(_) if model.is_sequential => verdict = Confirmation::Partial(span),
+            Ok(_) => return (Confirmation::Denied(span), None),
             Err(span) => verdict = Confirmation::Partial(span),
         }
     }

@@ -1,13 +1,16 @@
 //! The result of a search, and its findings as diagnostics.
 
+use std::collections::BTreeSet;
+
 use lang::diag::{Code, Diagnostic};
 use lang::source::Span;
 
-use crate::model::Model;
+use crate::model::{Model, Named};
 use crate::options::Limit;
-use crate::trace::Trace;
+use crate::trace::{Cycle, Trace};
+use crate::value::Value;
 
-/// The result of a search. It says nothing of the model's [`crate::Task::liveness`] properties.
+/// The result of a search.
 #[derive(Clone, Debug)]
 pub struct Report {
     /// How the search ended.
@@ -22,6 +25,11 @@ pub struct Report {
     pub coverage: Vec<Coverage>,
     /// A shortest trace to a deadlock, where that is only a warning.
     pub deadlock: Option<Trace>,
+    /// Whether [`crate::Task::liveness`] holds in all behaviors of the model. Only a complete breadth-first
+    /// search can show that.
+    pub is_liveness_checked: bool,
+    /// Whether a constraint kept states or steps from the liveness check.
+    pub may_hide_loops: bool,
     /// The order of the symmetry group.
     pub n_permutations: usize,
     /// The output of `Print` and `PrintT`.
@@ -43,7 +51,7 @@ pub enum Outcome {
     EvaluationError(EvaluationError, Trace),
 }
 
-/// A violated formula with a shortest trace.
+/// A violated formula with a shortest trace, or with a lasso.
 #[derive(Clone, Debug)]
 pub struct Violation {
     /// The kind of formula.
@@ -58,6 +66,19 @@ pub struct Violation {
     pub trace: Trace,
     /// The verdict of the reference interpreter on the trace.
     pub confirmation: Confirmation,
+    /// For a lasso: the values of the variables that `\A` binds around the false conjunct.
+    pub bindings: Vec<(String, Value)>,
+    /// For a lasso: the weak fairness conditions that would exclude it if they were strong.
+    pub starved: Vec<Starved>,
+}
+
+/// A condition `WF_v(A)` of the specification whose action is enabled somewhere in a loop, but never taken.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Starved {
+    /// The condition.
+    pub span: Span,
+    /// The values of the variables that `\A` binds around it.
+    pub bindings: Vec<(String, Value)>,
 }
 
 /// The kinds of violation.
@@ -71,6 +92,8 @@ pub enum ViolationKind {
     InitialProperty,
     /// A property `[][A]_v` is false of the last step.
     ActionProperty,
+    /// A temporal property is false of the fair behavior that the lasso describes.
+    Liveness,
     /// An `Assert` fails in the last state, or in a step from it.
     Assertion,
     /// The last state has no successor.
@@ -86,8 +109,7 @@ pub enum ViolationKind {
 pub enum Confirmation {
     /// Every step, and the violation, hold by the module's formulas.
     Confirmed,
-    /// Nothing is contradicted, but this could not be evaluated: a random choice, `TLCGet` or `ENABLED`, for
-    /// example.
+    /// Nothing is contradicted, but this could not be evaluated: a random choice or `TLCGet`, for example.
     Partial(Span),
     /// This formula contradicts the trace. That is a bug in the checker.
     Denied(Span),
@@ -150,6 +172,12 @@ impl EvaluationError {
 }
 
 impl Violation {
+    /// An unconfirmed violation of the first formula of its kind.
+    pub fn new(kind: ViolationKind, name: String, span: Span, trace: Trace) -> Self {
+        let (confirmation, bindings, starved) = (Confirmation::Partial(span), Vec::new(), Vec::new());
+        Self { kind, position: 0, name, span, trace, confirmation, bindings, starved }
+    }
+
     /// A short name for the violated formula.
     pub fn subject(&self) -> String {
         if self.kind == ViolationKind::Assertion {
@@ -171,6 +199,14 @@ impl Violation {
             ViolationKind::InitialProperty | ViolationKind::ActionProperty => {
                 format!("property `{name}` is violated {when}")
             }
+            ViolationKind::Liveness => match &self.trace.cycle {
+                Some(Cycle { start, closing: Some(_) }) => {
+                    let length = self.trace.steps.len() - start;
+                    let steps = if length == 1 { "1 step".to_owned() } else { format!("{length} steps") };
+                    format!("property `{name}` is violated by a loop of {steps} that starts {}", at(*start))
+                }
+                _ => format!("property `{name}` is violated by a behavior that stutters forever {when}"),
+            },
             ViolationKind::Assertion => format!("an assertion fails {when}: {name}"),
             ViolationKind::Deadlock => format!("deadlock {when}"),
             ViolationKind::Postcondition => format!("postcondition `{name}` is false"),
@@ -180,7 +216,9 @@ impl Violation {
 
     /// The violation as a diagnostic, without its trace.
     pub fn diagnostic(&self) -> Diagnostic {
+        let of_lasso = format!("false of this behavior{}", for_values(&self.bindings));
         let (code, label) = match self.kind {
+            ViolationKind::Liveness => (Code("violated"), of_lasso.as_str()),
             ViolationKind::Invariant | ViolationKind::InitialProperty => {
                 (Code("violated"), "false in the last state")
             }
@@ -191,7 +229,7 @@ impl Violation {
             }
             ViolationKind::Impossible => (Code("violated"), "never true"),
         };
-        let error = Diagnostic::error(code, self.headline(), self.span, label);
+        let error = self.explain_fairness(Diagnostic::error(code, self.headline(), self.span, label));
         match self.confirmation {
             Confirmation::Confirmed => error,
             Confirmation::Partial(_) if self.trace.steps.is_empty() => error,
@@ -201,6 +239,27 @@ impl Violation {
             Confirmation::Denied(span) => {
                 error.because(span, "the reference interpreter disagrees; please report this bug")
             }
+        }
+    }
+
+    /// Adds to the diagnostic of a lasso which fairness would exclude it.
+    fn explain_fairness(&self, mut error: Diagnostic) -> Diagnostic {
+        let Some(cycle) = &self.trace.cycle else { return error };
+        let mut spans = BTreeSet::new();
+        for Starved { span, bindings } in self.starved.iter().filter(|it| spans.insert(it.span)) {
+            let label = format!("enabled in the loop but never taken{}", for_values(bindings));
+            error = error.because(*span, label);
+        }
+        if !self.starved.is_empty() {
+            error.help("`SF` in place of the marked `WF` would exclude this loop")
+        } else if cycle.closing.is_none() {
+            error.help(
+                "no fair action is enabled in the last state; if a step must follow, add `WF` for its action",
+            )
+        } else {
+            error.help(
+                "the loop satisfies every fairness condition, and would do so with `SF` in place of `WF`",
+            )
         }
     }
 }
@@ -214,8 +273,8 @@ impl Report {
         }
     }
 
-    /// The findings without their traces: the violation or error, a deadlock warning, and unchecked liveness
-    /// properties.
+    /// The findings without their traces: the violation or error, a deadlock warning, and the limits of the
+    /// liveness check.
     pub fn diagnostics(&self, model: &Model) -> Vec<Diagnostic> {
         let mut found = Vec::new();
         match &self.outcome {
@@ -242,25 +301,46 @@ impl Report {
                 ),
             );
         }
-        for property in &model.task.liveness {
-            let message = format!("the liveness part of property `{}` was not checked", property.name);
-            let warning = Diagnostic::error(
-                Code("liveness-unchecked"),
-                message,
-                property.formula.span,
-                "not a safety property",
-            );
-            found.push(warning.warning());
+        let task = &model.task;
+        let mut names = BTreeSet::new();
+        for Named { name, formula } in task.liveness.iter().filter(|part| names.insert(&part.name)) {
+            if !self.is_liveness_checked {
+                let message =
+                    format!("the liveness part of property `{name}` was not checked in all behaviors");
+                let label = "needs a complete search";
+                found.push(
+                    Diagnostic::error(Code("liveness-unchecked"), message, formula.span, label).warning(),
+                );
+            }
+        }
+        let mut constraints = task.constraints.iter().chain(&task.action_constraints);
+        if let Some(first) = constraints.next().filter(|_| self.is_liveness_checked && self.may_hide_loops) {
+            let message = "a constraint may hide a behavior that violates a liveness property";
+            let label = "behaviors that leave this were not checked";
+            let warning = Diagnostic::error(Code("liveness-constrained"), message, first.formula.span, label);
+            let warning = constraints.fold(warning, |warning, it| warning.because(it.formula.span, label));
+            found.push(warning.warning().help("bound the model in the guards of its actions instead"));
         }
         found
     }
 }
 
+/// When the last state of a trace is reached.
 fn after(trace: &Trace) -> String {
-    match trace.steps.len() {
-        0 => "before the first state".to_owned(),
-        1 => "in an initial state".to_owned(),
-        2 => "after 1 step".to_owned(),
-        n => format!("after {} steps", n - 1),
+    trace.steps.len().checked_sub(1).map_or_else(|| "before the first state".to_owned(), at)
+}
+
+/// When the state at this position of a trace is reached.
+fn at(position: usize) -> String {
+    match position {
+        0 => "in an initial state".to_owned(),
+        1 => "after 1 step".to_owned(),
+        n => format!("after {n} steps"),
     }
+}
+
+/// `, for p = p1`, or nothing.
+fn for_values(bindings: &[(String, Value)]) -> String {
+    let equations: Vec<String> = bindings.iter().map(|(name, value)| format!("{name} = {value}")).collect();
+    if equations.is_empty() { String::new() } else { format!(", for {}", equations.join(", ")) }
 }

@@ -1,4 +1,4 @@
-//! Traces: finite behaviors with the action of each step, as text and in the Informal Trace Format.
+//! Traces: behaviors with the action of each step, as text and in the Informal Trace Format.
 
 use std::fmt::{self, Write as _};
 
@@ -7,11 +7,23 @@ use serde_json::{Value as Json, json};
 use crate::model::Model;
 use crate::value::Value;
 
-/// A finite behavior. The first step leads to an initial state.
+/// A finite behavior, or a lasso: an infinite behavior that ends in a loop. The first step leads to an initial
+/// state.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Trace {
     /// The steps; none if the trace ends before there is a state.
     pub steps: Vec<Step>,
+    /// For a lasso, how it goes on after the last step.
+    pub cycle: Option<Cycle>,
+}
+
+/// The loop of a lasso. It runs from one state of the trace to the last and back, forever.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Cycle {
+    /// The position of its first state in [`Trace::steps`].
+    pub start: usize,
+    /// The step from the last state back to that one; none if the behavior stutters in the last state.
+    pub closing: Option<Box<Step>>,
 }
 
 /// A state with the action that led to it.
@@ -59,7 +71,9 @@ impl Trace {
         let mut out = String::new();
         let mut before: Vec<(&str, &Value)> = Vec::new();
         for (number, step) in self.steps.iter().enumerate() {
-            let _ = writeln!(out, "{number}. {}", step.label);
+            let is_start = self.cycle.as_ref().is_some_and(|it| it.start == number && it.closing.is_some());
+            let mark = if is_start { "  \\* the loop starts in this state" } else { "" };
+            let _ = writeln!(out, "{number}. {}{mark}", step.label);
             let fields: Vec<(&str, &Value)> = match &step.alias {
                 Some(fields) => fields.iter().map(|(name, value)| (name.as_str(), value)).collect(),
                 None => model.variables().zip(&step.state).collect(),
@@ -74,11 +88,18 @@ impl Trace {
             }
             before = fields;
         }
+        if let Some(Cycle { start, closing }) = &self.cycle {
+            let number = self.steps.len();
+            let _ = match closing {
+                Some(step) => writeln!(out, "{number}. {}  \\* back to state {start}, forever", step.label),
+                None => writeln!(out, "{number}. stuttering  \\* in state {start}, forever"),
+            };
+        }
         out
     }
 
     /// The trace in Apalache's Informal Trace Format. The constants are its `params`, with their values in
-    /// the first state.
+    /// the first state. A lasso has the field `loop`.
     pub fn to_itf(&self, model: &Model) -> Json {
         let constants = model.constants();
         let state = |(index, step): (usize, &Step)| {
@@ -88,7 +109,7 @@ impl Trace {
                 params.chain(model.variables().zip(&step.state)).map(|(name, value)| (name, value.to_itf()));
             std::iter::once(meta).chain(values).collect::<Json>()
         };
-        json!({
+        let mut itf = json!({
             "#meta": {
                 "format": "ITF",
                 "format-description": "https://apalache-mc.org/docs/adr/015adr-trace.html",
@@ -97,6 +118,11 @@ impl Trace {
             "params": constants.iter().map(|(name, _)| *name).collect::<Json>(),
             "vars": model.variables().collect::<Json>(),
             "states": self.steps.iter().enumerate().map(state).collect::<Json>(),
-        })
+        });
+        if let Some(cycle) = &self.cycle {
+            itf["loop"] = json!(cycle.start);
+            itf["#meta"]["loop-action"] = json!(cycle.closing.as_ref().map(|step| step.label.to_string()));
+        }
+        itf
     }
 }

@@ -2,13 +2,17 @@
 
 use std::process::ExitCode;
 
-use cli::args::Cli;
+use cli::args::{Cli, Command};
+use engine::resources::allow_huge_pages;
 
 /// Terms cause many small allocations on several threads, which mimalloc handles well.
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 fn main() -> ExitCode {
+    // The first allocations would take several huge pages. `model-check` allows them when a search is large.
+    let were_allowed = allow_huge_pages(false);
     let cli = Cli::parse_or_exit();
+    allow_huge_pages(were_allowed && !matches!(cli.command, Some(Command::ModelCheck(_))));
     cli::commands::run(cli).into()
 }

@@ -435,7 +435,9 @@ fn the_configured_model_is_checked() {
         ("", &["--constant", "Room=3", "--format", "itf"], 1, "\"params\""),
         ("", &["--constant", "Rooom=3"], 2, "did you mean `Room`?"),
         ("CONSTANT HasRoom = TRUE", &[], 1, "VIOLATED: Few"),
-        ("PROPERTY Fills", &[], 3, "the liveness of `Fills` was not checked"),
+        ("PROPERTY Fills", &[], 1, "1. stuttering  \\* in state 0, forever"),
+        ("PROPERTY Fills", &["--walks", "3"], 3, "the liveness of `Fills` was not checked"),
+        ("PROPERTY Fills SYMMETRY Perms", &[], 1, "no symmetry reduction"),
         ("INVARIENT Few", &[], 2, "did you mean `INVARIANT`?"),
     ] {
         let (actual_code, text) = simulate_with_config("configured", &format!("{base} {more}"), args);

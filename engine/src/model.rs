@@ -47,6 +47,8 @@ struct SharedModel {
     family: Family,
     /// Why there is no model to check, such as a constant without a value.
     unavailable: Option<String>,
+    /// The properties that have a liveness part. They are model checked, and do not become theorems.
+    liveness: Vec<ast::Name>,
     check: OnceLock<ModelCheck>,
     truths: Mutex<BTreeMap<String, Option<bool>>>,
 }
@@ -68,6 +70,8 @@ pub struct ModelCheck {
     pub n_states: u64,
     /// The violation or the evaluation error with its trace, and warnings.
     pub diagnostics: Vec<Diagnostic>,
+    /// Whether it covers liveness properties.
+    pub has_liveness: bool,
     /// The trace of a violation, in the ITF format.
     pub itf: Option<serde_json::Value>,
 }
@@ -91,7 +95,13 @@ pub enum CheckEnd {
 
 impl ModelCheck {
     fn not_checked(reason: String) -> Self {
-        Self { end: CheckEnd::NotChecked(reason), n_states: 0, diagnostics: Vec::new(), itf: None }
+        Self {
+            end: CheckEnd::NotChecked(reason),
+            n_states: 0,
+            diagnostics: Vec::new(),
+            has_liveness: false,
+            itf: None,
+        }
     }
 
     /// Whether states were explored and none violates anything.
@@ -104,14 +114,18 @@ impl ModelCheck {
         matches!(self.end, CheckEnd::NotChecked(_))
     }
 
+    /// The number of states, with its noun.
+    fn states(&self) -> String {
+        if self.n_states == 1 { counted(1, "state") } else { format!("{} states", grouped(self.n_states)) }
+    }
+
     /// The result as a clause.
     pub fn summary(&self) -> String {
-        let states = if self.n_states == 1 {
-            counted(1, "state")
-        } else {
-            format!("{} states", grouped(self.n_states))
-        };
+        let states = self.states();
         match &self.end {
+            CheckEnd::Complete if self.has_liveness => {
+                format!("every configured invariant and liveness property holds in all {states} of the model")
+            }
             CheckEnd::Complete => format!("every configured invariant holds in all {states} of the model"),
             CheckEnd::Stopped => format!("the model check stopped after {states}, without a violation"),
             CheckEnd::Violated(message) => message.clone(),
@@ -134,7 +148,9 @@ pub fn prepare(loaded: &mut LoadedModule, invariants: &[String]) {
     }
     let has_errors = loaded.diagnostics.iter().any(|found| found.severity == Severity::Error);
     if let (Some(configuration), false) = (loaded.configuration.clone(), has_errors) {
-        let unavailable = backend::validate(loaded, &config);
+        let validated = backend::validate(loaded, &config);
+        let has_liveness = |name: &&ast::Name| validated.as_ref().is_ok_and(|it| it.contains(&name.text));
+        let liveness = config.properties.iter().filter(has_liveness).cloned().collect();
         let spec = ParsedSpec {
             sources: loaded.sources.clone(),
             root: loaded.root.clone(),
@@ -144,13 +160,16 @@ pub fn prepare(loaded: &mut LoadedModule, invariants: &[String]) {
             family: Family::new(&spec, &config),
             configuration: Configuration { config: config.clone(), ..configuration },
             spec,
-            unavailable,
+            unavailable: validated.err(),
+            liveness,
             check: OnceLock::new(),
             truths: Mutex::default(),
         };
         loaded.model =
             Some(ConfiguredModel { shared: Arc::new(shared), strength: Strength::Basic, is_original: true });
     }
+    let config =
+        loaded.model.as_ref().filter(|_| !has_errors).map_or(config, ConfiguredModel::provable_config);
     match config::theorems(&config, &loaded.root, &loaded.library) {
         Ok(theorems) => loaded.root.units.extend(theorems),
         Err(errors) => {
@@ -172,6 +191,14 @@ impl ConfiguredModel {
         &self.shared.configuration
     }
 
+    /// The configuration without the properties that have a liveness part, for which there is no proof rule.
+    /// [`outcome::ModelOutcome`] reports those as not proved.
+    fn provable_config(&self) -> Config {
+        let mut config = self.configuration().config.clone();
+        config.properties.retain(|name| !self.shared.liveness.contains(name));
+        config
+    }
+
     /// Which constants are generalized, and which keep their values.
     pub fn family(&self) -> &Family {
         &self.shared.family
@@ -186,7 +213,7 @@ impl ConfiguredModel {
     /// Adds the configuration's theorems to a new parse of the module, to which only definitions and theorems
     /// were added.
     pub fn add_theorems(&self, root: &mut ast::Module) {
-        let theorems = config::theorems(&self.configuration().config, root, &self.shared.spec.library);
+        let theorems = config::theorems(&self.provable_config(), root, &self.shared.spec.library);
         root.units.extend(theorems.unwrap_or_default());
     }
 

@@ -84,11 +84,15 @@ fn max_rss_kb(who: UsageWho) -> Option<u64> {
     Some(if cfg!(target_os = "macos") { max_rss / 1024 } else { max_rss })
 }
 
-/// Allows or forbids transparent huge pages in this process, where the system has them. It affects speed and
-/// memory only.
-pub fn allow_huge_pages(is_allowed: bool) {
+/// Allows or forbids transparent huge pages in this process, where the system has them, and returns whether
+/// they were allowed. It affects speed and memory only.
+pub fn allow_huge_pages(is_allowed: bool) -> bool {
     #[cfg(target_os = "linux")]
-    nix::sys::prctl::set_thp_disable(!is_allowed).ok();
+    {
+        let was_forbidden = nix::sys::prctl::get_thp_disable() == Ok(true);
+        nix::sys::prctl::set_thp_disable(!is_allowed).ok();
+        !was_forbidden
+    }
     #[cfg(not(target_os = "linux"))]
-    let _ = is_allowed;
+    is_allowed
 }

@@ -22,6 +22,8 @@ use crate::stack::with_stack;
 pub(crate) enum Target {
     Initial,
     Next,
+    /// The next values of the variables of an instance, under its `ENABLED`: a range of registers.
+    Instance(Reg, Reg),
 }
 
 /// The rest of an action; it returns true to stop the enumeration.
@@ -61,9 +63,10 @@ impl Compiler<'_> {
         )
     }
 
-    pub(super) fn enabled(&mut self, action: NodeId) -> Form {
-        let (code, next) =
-            (self.step(action, Target::Next, Arc::new(|_| Ok(true))), self.registers(Target::Next));
+    pub(super) fn enabled(&mut self, action: NodeId, next: Range<Reg>) -> Form {
+        let is_own = next == self.registers(Target::Next);
+        let target = if is_own { Target::Next } else { Target::Instance(next.start, next.end) };
+        let code = self.step(action, target, Arc::new(|_| Ok(true)));
         Form::test(move |m| {
             let saved = m.registers[next.clone()].to_vec();
             m.registers[next.clone()].fill(Id::UNSET);
@@ -75,7 +78,11 @@ impl Compiler<'_> {
 
     fn registers(&self, target: Target) -> Range<Reg> {
         let n = self.graph.n_variables;
-        if target == Target::Initial { 0..n } else { n..2 * n }
+        match target {
+            Target::Initial => 0..n,
+            Target::Next => n..2 * n,
+            Target::Instance(start, end) => start..end,
+        }
     }
 
     fn produce(&self, target: Target) -> Rest {
@@ -145,7 +152,8 @@ impl Compiler<'_> {
             }
             Op::AssignFrom => self.assignee(node.args[1], target).is_some(),
             Op::Compose => target == Target::Next,
-            Op::Or | Op::If | Op::Action(_) | Op::Call(_) => true,
+            Op::Call(_) => !matches!(target, Target::Instance(..)),
+            Op::Or | Op::If | Op::Action(_) => true,
             Op::Bind(binder, _) => matches!(binder, Binder::Exists | Binder::Forall | Binder::Let),
             _ => false,
         };
@@ -197,7 +205,7 @@ impl Compiler<'_> {
             Op::Compose => self.composition(node, rest),
             Op::Action(action) => self.named(node, action, target, rest),
             Op::Call(routine) => {
-                let slot = target as usize;
+                let slot = usize::from(target == Target::Next);
                 if let (false, Some(body)) =
                     (self.stepped.contains(&(routine, target)), self.graph.routines[routine].body)
                 {

@@ -1,28 +1,15 @@
-//! Moving values out of a heap and into one: as trees ([`Value`]) and as parcels.
+//! Moving values out of a heap and into one: as trees ([`Value`]), or from arena to arena.
 
 use super::{ARENA, Arena, HEADER, Heap, Id, Kind, characters};
 use crate::stack::with_stack;
 use crate::value::Value;
 
-/// Values with everything that they contain, independent of any heap. Threads exchange states in parcels.
-#[derive(Debug)]
-pub(crate) struct Parcel {
-    /// Children come before their parents.
-    entries: Arena,
-    roots: Vec<Id>,
-}
-
 impl Heap {
-    pub(crate) fn pack(&self, mut roots: Vec<Id>) -> Parcel {
+    /// Copies values into a new arena, for another heap to adopt, and replaces their ids by those there.
+    pub(crate) fn extract<'r>(&self, roots: impl IntoIterator<Item = &'r mut Id>) -> Arena {
         let mut copy = Self::new(self.symbols.clone());
-        copy.adopt(&self.arena, &mut roots);
-        Parcel { entries: copy.arena, roots }
-    }
-
-    pub(crate) fn unpack(&mut self, parcel: &Parcel) -> Vec<Id> {
-        let mut roots = parcel.roots.clone();
-        self.adopt(&parcel.entries, &mut roots);
-        roots
+        copy.adopt(&self.arena, roots);
+        copy.arena
     }
 
     /// Copies values from another arena, and replaces their ids by those in this heap.

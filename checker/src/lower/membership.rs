@@ -25,7 +25,7 @@ impl Lowering<'_> {
     }
 
     fn assigning(&mut self, test: NodeId, item: NodeId, set: NodeId, span: Span) -> NodeId {
-        if matches!(self.graph[item].op, Op::Read(register) if register < 2 * self.graph.n_variables) {
+        if matches!(self.graph[item].op, Op::Read(register) if self.graph.is_assignable(register)) {
             let node = self.add(Op::AssignFrom, [test, item, set], span);
             self.graph.nodes[node].cost = self.graph[test].cost;
             return node;

@@ -21,7 +21,7 @@ impl Task {
         config: &Config,
         settings: &Settings,
     ) -> Result<Self, Vec<Diagnostic>> {
-        let mut reader = Reader { module, errors: Vec::new() };
+        let mut reader = Reader { module, errors: Vec::new(), fairness: Vec::new() };
         let mut task = Self {
             behavior: reader.behavior(config),
             invariants: reader.list(&config.invariants, Level::State, "an invariant"),
@@ -49,7 +49,8 @@ impl Task {
         for Named { name, formula } in reader.list(&config.properties, Level::Temporal, "a property") {
             reader.errors.extend(task.add_property(reader.module, &name, &formula).err().map(|error| *error));
         }
-        let Reader { module, mut errors } = reader;
+        let Reader { module, mut errors, fairness } = reader;
+        task.fairness = fairness;
         for (id, constant) in module.constants.iter_enumerated() {
             // `NEW F(_)` in a theorem is a constant too, but not one of the module's names.
             let is_declared = module.declared_constants.contains(&id);
@@ -89,14 +90,15 @@ impl Task {
                 .then(|| (fact.name.clone(), premise.clone(), conclusion.clone()))
         };
         let theorems: Vec<(String, Expr, Expr)> = module.facts.iter().filter_map(about_definition).collect();
-        let mut reader = Reader { module, errors: Vec::new() };
+        let mut reader = Reader { module, errors: Vec::new(), fairness: Vec::new() };
         self.behavior = match theorems.last() {
             Some((name, premise, _)) => {
                 reader.temporal_formula(&Name { text: name.clone(), span: premise.span }, premise)
             }
             None => reader.default_behavior(&Config::default(), at),
         };
-        let Reader { module, mut errors } = reader;
+        let Reader { module, mut errors, fairness } = reader;
+        self.fairness = fairness;
         let is_same = |a: &Expr, b: &Expr| match (&a.kind, &b.kind) {
             (ExprKind::Apply(left, args, _), ExprKind::Apply(right, ..)) => left == right && args.is_empty(),
             _ => a.span == b.span,
@@ -121,7 +123,6 @@ impl Task {
                 Form::Initial => &mut self.initial_properties,
                 Form::Invariant => &mut self.invariants,
                 Form::Box => &mut self.action_properties,
-                Form::Liveness if self.liveness.iter().any(|known| known.name == name) => continue,
                 Form::Liveness => &mut self.liveness,
                 Form::BareAction => {
                     let error = invalid(
@@ -137,9 +138,12 @@ impl Task {
     }
 }
 
+/// Looks up the names of a configuration in the module.
 struct Reader<'m> {
     module: &'m mut Module,
     errors: Vec<Diagnostic>,
+    /// The [`Task::fairness`] of the specification that was read.
+    fairness: Vec<Expr>,
 }
 
 impl Reader<'_> {
@@ -204,8 +208,6 @@ impl Reader<'_> {
         Some(Behavior { init: init?, next: next? })
     }
 
-    /// Fairness and other liveness conjuncts are dropped, as in TLC: they do not restrict the reachable
-    /// states.
     fn specification(&mut self, name: &Name) -> Option<Behavior> {
         let formula = self.lookup(name, Level::Temporal, "a specification")?;
         self.temporal_formula(name, &formula)
@@ -229,6 +231,7 @@ impl Reader<'_> {
                 .push(error.because(stray.map_or(formula.span, |part| part.formula.span), "defined here"));
             return None;
         }
+        self.fairness = of_form(Form::Liveness).map(|part| part.formula.clone()).collect();
         Some(Behavior { init: conjunction(init, Level::State), next: conjunction(next, Level::Action) })
     }
 }

@@ -16,6 +16,7 @@ pub(super) enum Form {
     Box,
     /// An action outside `[]`, which is not a temporal formula.
     BareAction,
+    /// Any other temporal formula, such as `<>P` or `WF_v(A)`.
     Liveness,
 }
 

@@ -1,7 +1,7 @@
 //! A direct interpreter of resolved expressions: slow, and written to be obviously right.
 #![allow(clippy::wildcard_enum_match_arm, reason = "values of another kind, and other forms, have no value")]
 
-use std::cell::{Cell, OnceCell};
+use std::cell::{Cell, OnceCell, RefCell};
 use std::cmp::Ordering;
 use std::rc::Rc;
 
@@ -10,6 +10,7 @@ use lang::resolved::{Binder, Expr, ExprKind as K, LocalId};
 use lang::source::Span;
 use lang::typed::{Arithmetic, BuiltinSet, Comparison, Quantifier, Time};
 
+use super::enabled::Trial;
 use crate::model::Model;
 use crate::stack::with_stack;
 use crate::value::Value::{self, Bool, Function, Int, Set, Str};
@@ -19,13 +20,13 @@ const FUEL: usize = 2_000_000;
 const MAX_DEPTH: usize = 20_000;
 
 /// A value, or the location of an expression that has none or is beyond this interpreter.
-type Outcome<T = Value> = Result<T, Span>;
+pub(super) type Outcome<T = Value> = Result<T, Span>;
 
 /// The bound names, and whether variables are read in the next state.
 #[derive(Clone, Default)]
-struct Env<'a> {
+pub(super) struct Env<'a> {
     locals: Vec<(LocalId, Rc<Thunk<'a>>)>,
-    is_primed: bool,
+    pub(super) is_primed: bool,
 }
 
 /// A bound value, or an argument that is evaluated when it is needed.
@@ -41,7 +42,19 @@ impl Env<'_> {
         env
     }
 
-    fn primed(&self, time: Time) -> Self {
+    /// A copy in which no argument has been evaluated yet, for use in another state.
+    pub(super) fn uncached(&self) -> Self {
+        let mut env = self.clone();
+        for (_, thunk) in &mut env.locals {
+            if let Some((argument, outer)) = &thunk.argument {
+                *thunk =
+                    Rc::new(Thunk { argument: Some((argument, outer.uncached())), value: OnceCell::new() });
+            }
+        }
+        env
+    }
+
+    pub(super) fn primed(&self, time: Time) -> Self {
         Self { is_primed: self.is_primed || time == Time::Next, ..self.clone() }
     }
 }
@@ -51,11 +64,16 @@ pub(super) struct Interpreter<'a> {
     states: [&'a [Value]; 2],
     fuel: Cell<usize>,
     depth: Cell<usize>,
+    /// Under `ENABLED`, this replaces the next state.
+    pub(super) trial: RefCell<Option<Trial>>,
+    /// How often a value of the trial was read.
+    pub(super) n_tried_reads: Cell<usize>,
 }
 
 impl<'a> Interpreter<'a> {
     pub(super) fn new(model: &'a Model, now: &'a [Value], next: &'a [Value]) -> Self {
-        Self { model, states: [now, next], fuel: Cell::new(FUEL), depth: Cell::new(0) }
+        let (trial, n_tried_reads) = Default::default();
+        Self { model, states: [now, next], fuel: Cell::new(FUEL), depth: Cell::new(0), trial, n_tried_reads }
     }
 
     pub(super) fn evaluate(&self, expr: &'a Expr) -> Outcome {
@@ -79,7 +97,7 @@ impl<'a> Interpreter<'a> {
         if self.fuel.get() == 0 || self.depth.get() > MAX_DEPTH { Err(at.span) } else { Ok(()) }
     }
 
-    fn nested<T>(&self, at: &Expr, work: impl FnOnce() -> Outcome<T>) -> Outcome<T> {
+    pub(super) fn nested<T>(&self, at: &Expr, work: impl FnOnce() -> Outcome<T>) -> Outcome<T> {
         self.spend(1, at)?;
         self.depth.set(self.depth.get() + 1);
         let result = with_stack(work);
@@ -88,9 +106,9 @@ impl<'a> Interpreter<'a> {
     }
 
     /// The body of an applied definition, or the argument that a parameter stands for, with its environment.
-    fn unfold(&self, expr: &'a Expr, env: &Env<'a>) -> Option<(&'a Expr, Env<'a>)> {
+    pub(super) fn unfold(&self, expr: &'a Expr, env: &Env<'a>) -> Option<(&'a Expr, Env<'a>)> {
         match &expr.kind {
-            K::Apply(id, args, time) => {
+            K::Apply(id, args, time) if self.as_unknown(expr, env).is_none() => {
                 let def = &self.model.module.defs[*id];
                 let thunk =
                     |arg| Rc::new(Thunk { argument: Some((arg, env.clone())), value: OnceCell::new() });
@@ -106,11 +124,11 @@ impl<'a> Interpreter<'a> {
         }
     }
 
-    fn value(&self, expr: &'a Expr, env: &Env<'a>) -> Outcome {
+    pub(super) fn value(&self, expr: &'a Expr, env: &Env<'a>) -> Outcome {
         self.nested(expr, || self.compute(expr, env))
     }
 
-    fn truth(&self, expr: &'a Expr, env: &Env<'a>) -> Outcome<bool> {
+    pub(super) fn truth(&self, expr: &'a Expr, env: &Env<'a>) -> Outcome<bool> {
         if let Bool(truth) = self.value(expr, env)? { Ok(truth) } else { Err(expr.span) }
     }
 
@@ -118,7 +136,7 @@ impl<'a> Interpreter<'a> {
         if let Int(number) = self.value(expr, env)? { Ok(number) } else { Err(expr.span) }
     }
 
-    fn elements(&self, expr: &'a Expr, env: &Env<'a>) -> Outcome<Vec<Value>> {
+    pub(super) fn elements(&self, expr: &'a Expr, env: &Env<'a>) -> Outcome<Vec<Value>> {
         if let Set(items) = self.value(expr, env)? { Ok(items) } else { Err(expr.span) }
     }
 
@@ -130,7 +148,10 @@ impl<'a> Interpreter<'a> {
         let (value, stuck) = (|e| self.value(e, env), expr.span);
         let (truth, int, elements) =
             (|e| self.truth(e, env), |e| self.int(e, env), |e| self.elements(e, env));
-        let unchanged = |e| Ok(self.value(e, &env.primed(Time::Next))? == value(e)?);
+        let unchanged = |e| self.is_unchanged(e, env);
+        if let Some(unknown) = self.as_unknown(expr, env) {
+            return self.tried_value(unknown).ok_or(stuck);
+        }
         Ok(match &expr.kind {
             K::Bool(truth) => Bool(*truth),
             K::Int(number) => Int(i64::try_from(*number).map_err(|_| stuck)?),
@@ -153,7 +174,13 @@ impl<'a> Interpreter<'a> {
                     }
                     (_, Some(known)) => known.clone(),
                     (Some((argument, env)), None) => {
-                        self.value(argument, &env).map(|new| thunk.value.get_or_init(|| new).clone())?
+                        let n_tried_reads = self.n_tried_reads.get();
+                        let new = self.value(argument, &env)?;
+                        // The values of a trial change as it backtracks.
+                        if self.n_tried_reads.get() == n_tried_reads {
+                            thunk.value.get_or_init(|| new.clone());
+                        }
+                        new
                     }
                     (None, None) => return Err(stuck),
                 }
@@ -207,15 +234,7 @@ impl<'a> Interpreter<'a> {
                     .map(|set| if let Set(items) = set { Ok(items) } else { Err(stuck) });
                 self.set(members.collect::<Outcome<Vec<_>>>()?.concat())
             }
-            K::Powerset(base) => {
-                let choices = elements(base)?.into_iter().map(|item| vec![None, Some(item)]).collect();
-                self.set(
-                    self.product(choices, expr)?
-                        .into_iter()
-                        .map(|kept| Set(kept.into_iter().flatten().collect()))
-                        .collect(),
-                )
-            }
+            K::Powerset(base) => self.set(self.subsets(base, env)?),
             K::Range(low, high) => Set((int(low)?..=int(high)?)
                 .map(|number| self.spend(1, expr).map(|()| Int(number)))
                 .collect::<Outcome<_>>()?),
@@ -255,8 +274,31 @@ impl<'a> Interpreter<'a> {
             K::Unchanged(a) => Bool(unchanged(a)?),
             K::ActionBox(action, subscript) => Bool(unchanged(subscript)? || truth(action)?),
             K::Temporal("<<A>>_v", operands) => Bool(truth(&operands[0])? && !unchanged(&operands[1])?),
+            K::Temporal("ENABLED", operands) if !env.is_primed => {
+                Bool(self.enabled(&operands[0], None, &operands[1..], env)?)
+            }
             _ => return Err(stuck),
         })
+    }
+
+    /// `UNCHANGED expr`. A tuple has changed if one component has, even if others have no next value.
+    pub(super) fn is_unchanged(&self, expr: &'a Expr, env: &Env<'a>) -> Outcome<bool> {
+        let primed = env.primed(Time::Next);
+        let body = self.unfold(expr, env).filter(|_| self.as_unknown(expr, &primed).is_none());
+        self.nested(expr, || match (&expr.kind, body) {
+            (K::Tuple(items), _) => Ok(!any(items.iter().map(|item| Ok(!self.is_unchanged(item, env)?)))?),
+            (K::Apply(_, args, _), Some((body, env))) if args.is_empty() => self.is_unchanged(body, &env),
+            _ => Ok(self.value(expr, &primed)? == self.value(expr, env)?),
+        })
+    }
+
+    pub(super) fn subsets(&self, set: &'a Expr, env: &Env<'a>) -> Outcome<Vec<Value>> {
+        let choices = self.elements(set, env)?.into_iter().map(|item| vec![None, Some(item)]).collect();
+        Ok(self
+            .product(choices, set)?
+            .into_iter()
+            .map(|kept| Set(kept.into_iter().flatten().collect()))
+            .collect())
     }
 
     /// `item \in set`, without building the set where its form allows that.
@@ -351,7 +393,7 @@ impl<'a> Interpreter<'a> {
     }
 
     /// One environment for each way to bind the names.
-    fn bindings(&self, binders: &'a [Binder], env: &Env<'a>, at: &Expr) -> Outcome<Vec<Env<'a>>> {
+    pub(super) fn bindings(&self, binders: &'a [Binder], env: &Env<'a>, at: &Expr) -> Outcome<Vec<Env<'a>>> {
         let domains = binders.iter().map(|binder| self.elements(binder.domain.as_ref().ok_or(at.span)?, env));
         let bind = |row: Vec<Value>| {
             binders.iter().zip(row).fold(env.clone(), |env, (binder, value)| env.with(binder.local, value))
@@ -409,7 +451,7 @@ impl<'a> Interpreter<'a> {
 }
 
 /// A disjunction: true if any operand is, even if others have no value.
-fn any(operands: impl Iterator<Item = Outcome<bool>>) -> Outcome<bool> {
+pub(super) fn any(operands: impl Iterator<Item = Outcome<bool>>) -> Outcome<bool> {
     let mut result = Ok(false);
     for operand in operands {
         if operand == Ok(true) {

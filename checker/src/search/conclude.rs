@@ -3,37 +3,41 @@
 use super::Search;
 use super::worker::{Event, Finding};
 use crate::heap::Symmetry;
+use crate::liveness::{Lasso, Property};
 use crate::model::{Deadlock, Named};
 use crate::options::Limit;
 use crate::reference::confirm;
-use crate::report::{Confirmation, Coverage, ErrorKind, Outcome, Report, Violation, ViolationKind};
+use crate::report::{
+    Confirmation, Coverage, ErrorKind, EvaluationError, Outcome, Report, Violation, ViolationKind,
+};
 use crate::trace::Trace;
 
 impl Search<'_> {
     pub(super) fn conclude(self, event: Option<Event>) -> Report {
-        let traced = event.as_ref().filter(|event| !matches!(event.finding, Finding::Limit(_)));
-        let trace = traced.map(|event| self.trace_to(event.parent, event.successor.as_deref()));
-        let deadlock = self.deadlock.map(|state| self.trace_to(state, None));
+        let trace = event.as_ref().map(|event| match &event.finding {
+            Finding::Limit(_) => Trace::default(),
+            Finding::Lasso(lasso) => self.trace_of(lasso),
+            Finding::Violated(..) | Finding::Error(_) => {
+                self.trace_to(event.parent, event.successor.as_deref())
+            }
+        });
+        let deadlock = self.ledger.deadlock.map(|state| self.trace_to(state, None));
         Report { deadlock, ..self.report(event.map(|event| event.finding), trace.unwrap_or_default()) }
     }
 
     pub(super) fn report(mut self, finding: Option<Finding>, trace: Trace) -> Report {
         let is_finished = matches!(finding, None | Some(Finding::Limit(Limit::Exit)));
+        let is_liveness_checked = finding.is_none() && self.options.walks.is_none();
         let finding = is_finished.then(|| self.check_postconditions().err()).flatten().or(finding);
         let outcome = match finding {
             None => Outcome::Complete,
             Some(Finding::Limit(limit)) => Outcome::Stopped(limit),
             Some(Finding::Error(error)) if error.kind == ErrorKind::Assertion => {
                 let confirmation = confirm(self.model, &trace, None).0;
-                Outcome::Violation(Violation {
-                    kind: ViolationKind::Assertion,
-                    position: 0,
-                    name: error.message,
-                    span: error.span,
-                    trace,
-                    confirmation,
-                })
+                let violation = Violation::new(ViolationKind::Assertion, error.message, error.span, trace);
+                Outcome::Violation(Violation { confirmation, ..violation })
             }
+            Some(Finding::Lasso(lasso)) => self.lasso_outcome(*lasso, trace),
             Some(Finding::Error(error)) => Outcome::EvaluationError(error, trace),
             Some(Finding::Violated(kind, position)) => {
                 Outcome::Violation(self.violation(kind, position, trace))
@@ -41,13 +45,13 @@ impl Search<'_> {
         };
         let mut coverage = Vec::new();
         for (action, ((name, span), info)) in self.model.actions.iter().enumerate() {
-            let n_transitions = self.workers.iter().map(|worker| worker.transitions[action]).sum();
+            let n_transitions = self.ledger.transitions[action];
             if n_transitions > 0 || !info.is_group {
                 coverage.push(Coverage {
                     action: name.clone(),
                     span: *span,
                     n_transitions,
-                    n_states: self.discoveries[action],
+                    n_states: self.ledger.discoveries[action],
                 });
             }
         }
@@ -57,11 +61,13 @@ impl Search<'_> {
         bounded.dedup();
         Report {
             outcome,
-            n_states: self.origins.len(),
+            n_states: self.ledger.origins.len(),
             n_transitions: coverage.iter().map(|action| action.n_transitions).sum(),
-            depth: self.depth,
+            depth: self.ledger.depth,
             coverage,
             deadlock: None,
+            is_liveness_checked,
+            may_hide_loops: self.ledger.graph.as_ref().is_some_and(|graph| graph.is_constrained),
             n_permutations: self.symmetry.as_ref().map_or(1, Symmetry::order),
             printed: self.workers.into_iter().flat_map(|worker| worker.m.effects.printed).collect(),
             bounded,
@@ -69,7 +75,8 @@ impl Search<'_> {
     }
 
     fn check_postconditions(&mut self) -> Result<(), Finding> {
-        self.workers[0].m.effects.counters = self.counters();
+        let n_generated = self.workers.iter().map(|worker| worker.n_generated).sum();
+        self.workers[0].m.effects.counters = self.ledger.counters(n_generated);
         self.workers[0].require(&self.model.code.postconditions, ViolationKind::Postcondition)?;
         let is_impossible = |position: &usize| self.workers.iter().all(|worker| !worker.witnessed[*position]);
         let impossible = (0..self.model.task.possible.len()).find(is_impossible);
@@ -81,11 +88,15 @@ impl Search<'_> {
         let Named { name, formula } = match (kind, task.deadlock) {
             (ViolationKind::Deadlock, Deadlock::Forbid(span)) => {
                 let confirmation = confirm(self.model, &trace, None).0;
-                return Violation { kind, position, name: "deadlock".to_owned(), span, trace, confirmation };
+                return Violation {
+                    confirmation,
+                    ..Violation::new(kind, "deadlock".to_owned(), span, trace)
+                };
             }
             (ViolationKind::Assumption, _) => &task.assumptions[position],
             (ViolationKind::InitialProperty, _) => &task.initial_properties[position],
             (ViolationKind::ActionProperty, _) => &task.action_properties[position],
+            (ViolationKind::Liveness, _) => &task.liveness[position],
             (ViolationKind::Postcondition, _) => &task.postconditions[position],
             (ViolationKind::Impossible, _) => &task.possible[position],
             (ViolationKind::Invariant | ViolationKind::Assertion | ViolationKind::Deadlock, _) => {
@@ -97,13 +108,32 @@ impl Search<'_> {
         } else {
             confirm(self.model, &trace, Some((formula, kind)))
         };
-        Violation {
-            kind,
-            position,
-            name: name.clone(),
-            span: culprit.unwrap_or(formula.span),
-            trace,
-            confirmation,
+        let span = culprit.unwrap_or(formula.span);
+        Violation { position, confirmation, ..Violation::new(kind, name.clone(), span, trace) }
+    }
+
+    fn lasso_outcome(&self, lasso: Lasso, trace: Trace) -> Outcome {
+        let liveness = self.model.liveness().expect("a lasso violates a property");
+        let Property { position, span, bindings, .. } = &liveness.properties[lasso.property];
+        let is_closed = trace.cycle.is_some();
+        let violation = self.violation(ViolationKind::Liveness, *position, trace);
+        let view = self.model.task.view.as_ref();
+        if !is_closed || (view.is_some() && matches!(violation.confirmation, Confirmation::Denied(_))) {
+            let cause = match view {
+                Some(_) => "the `VIEW` identifies states that behave differently",
+                None => "its steps depend on `TLCGet`",
+            };
+            let message =
+                format!("a loop that seems to violate `{}` cannot be replayed: {cause}", violation.name);
+            let span = view.map_or(*span, |view| view.span);
+            let error = EvaluationError { kind: ErrorKind::Unsupported, message, span };
+            return Outcome::EvaluationError(error, Trace::default());
         }
+        Outcome::Violation(Violation {
+            span: *span,
+            bindings: bindings.clone(),
+            starved: lasso.starved,
+            ..violation
+        })
     }
 }

@@ -1,118 +1,183 @@
-//! Sets of 64-bit fingerprints, by open addressing. Zero marks a free slot and is no fingerprint.
+//! Sets of 64-bit fingerprints: hash tables with linear probing. Zero marks a free slot and is no fingerprint.
 
-const N_SHARDS: usize = 64;
+use std::sync::Arc;
+use std::sync::atomic::AtomicU64;
+use std::sync::atomic::Ordering::Relaxed;
 
-/// The fingerprints of all states. Threads fill its shards in parallel, and each shard grows by itself, so
-/// the table is never in memory twice.
-#[derive(Debug)]
+/// The lowest bits of a fingerprint select its shard, the next ones its table, and the highest its slot.
+const SHARD_BITS: u32 = 6;
+const N_SHARDS: usize = 1 << SHARD_BITS;
+/// The first size of a table, and the largest in [`Seen`], which with its header fits into 16 KiB.
+const MIN_SLOTS: usize = 64;
+const MAX_SLOTS: usize = 2046;
+
+/// The fingerprints of all states. One thread at a time adds to it, while all read it through a [`SeenView`].
+///
+/// It consists of *shards* that grow separately, each a list of tables. A shard doubles by moving half of each
+/// table into a new one. So no memory is freed, which the allocator would keep.
 pub(super) struct Seen {
-    shards: [FingerprintSet; N_SHARDS],
+    view: SeenView,
+    /// The number of fingerprints in each table of each shard.
+    lens: [Vec<usize>; N_SHARDS],
+    len: usize,
+}
+
+/// Read access to [`Seen`] without a lock. Once the set changes, a view may miss some fingerprints, which only
+/// makes a worker report a known state as a discovery.
+#[derive(Clone)]
+pub(super) struct SeenView(Arc<[Arc<[Table]>; N_SHARDS]>);
+
+impl SeenView {
+    /// The shard for a fingerprint, and the table in it.
+    #[inline]
+    fn locate(&self, fingerprint: u64) -> (usize, usize) {
+        let shard = fingerprint as usize % N_SHARDS;
+        (shard, (fingerprint >> SHARD_BITS) as usize & (self.0[shard].len() - 1))
+    }
+
+    #[inline]
+    pub(super) fn contains(&self, fingerprint: u64) -> bool {
+        let (shard, table) = self.locate(fingerprint);
+        self.0[shard][table].find(fingerprint).is_ok()
+    }
 }
 
 impl Default for Seen {
     fn default() -> Self {
-        Self { shards: std::array::from_fn(|_| FingerprintSet::default()) }
+        let view = SeenView(Arc::new(std::array::from_fn(|_| Arc::from([Table::new(MIN_SLOTS)]))));
+        Self { view, lens: std::array::from_fn(|_| vec![0]), len: 0 }
     }
 }
 
 impl Seen {
-    #[inline]
-    pub(super) fn contains(&self, fingerprint: u64) -> bool {
-        self.shards[fingerprint as usize % N_SHARDS].contains(fingerprint)
-    }
-
-    /// Adds fingerprints in order, on this many threads. Returns for each whether it is new.
-    pub(super) fn insert_all(&mut self, fingerprints: &[u64], n_threads: usize) -> Vec<bool> {
-        let width = N_SHARDS.div_ceil(n_threads);
-        let mut parts: Vec<_> =
-            self.shards.chunks_mut(width).enumerate().map(|part| (part, Vec::new())).collect();
-        super::in_parallel(&mut parts, |((part, shards), repeated)| {
-            let shard = |fingerprint: u64| (fingerprint as usize % N_SHARDS).wrapping_sub(*part * width);
-            // Selecting without a branch first lets the cache misses of the insertions overlap.
-            let (mut selected, mut n_selected) = (vec![0; fingerprints.len()], 0);
-            for (position, fingerprint) in fingerprints.iter().enumerate() {
-                selected[n_selected] = position;
-                n_selected += usize::from(shard(*fingerprint) < shards.len());
-            }
-            selected.truncate(n_selected);
-            selected
-                .retain(|position| !shards[shard(fingerprints[*position])].insert(fingerprints[*position]));
-            *repeated = selected;
-        });
-        let mut is_new = vec![true; fingerprints.len()];
-        parts.iter().flat_map(|part| &part.1).for_each(|position| is_new[*position] = false);
-        is_new
-    }
-
-    /// The memory that the set needs soon: the shards double at about the same time.
-    pub(super) fn n_peak_bytes(&self) -> usize {
-        let peak = |shard: &FingerprintSet| {
-            8 * shard.slots.len() * if shard.len * 2 > shard.slots.len() { 2 } else { 1 }
-        };
-        self.shards.iter().map(peak).sum()
-    }
-}
-
-#[derive(Debug)]
-pub(super) struct FingerprintSet {
-    slots: Vec<u64>,
-    len: usize,
-}
-
-impl Default for FingerprintSet {
-    fn default() -> Self {
-        Self { slots: vec![0; 256], len: 0 }
-    }
-}
-
-impl FingerprintSet {
-    /// The slot that holds the fingerprint, or the free one where it belongs.
-    #[inline]
-    fn slot(&self, fingerprint: u64) -> usize {
-        let mask = self.slots.len() - 1;
-        // The high bits keep the order of the entries when the table doubles, so growing it writes
-        // sequentially.
-        let mut slot = (fingerprint >> mask.leading_zeros()) as usize & mask;
-        while self.slots[slot] != 0 && self.slots[slot] != fingerprint {
-            slot = (slot + 1) & mask;
-        }
-        slot
-    }
-
-    #[inline]
-    fn contains(&self, fingerprint: u64) -> bool {
-        self.slots[self.slot(fingerprint)] != 0
+    pub(super) fn view(&self) -> SeenView {
+        self.view.clone()
     }
 
     /// Adds a fingerprint; returns whether it is new.
     #[inline]
     pub(super) fn insert(&mut self, fingerprint: u64) -> bool {
-        if self.len * 8 >= self.slots.len() * 5 {
-            self.grow();
-        }
-        let slot = self.slot(fingerprint);
-        let is_new = std::mem::replace(&mut self.slots[slot], fingerprint) == 0;
+        let (shard, position) = self.view.locate(fingerprint);
+        let (table, len) = (&self.view.0[shard][position], &mut self.lens[shard][position]);
+        let is_new = table.insert(fingerprint);
+        *len += usize::from(is_new);
         self.len += usize::from(is_new);
+        if *len * 5 > table.0.len() * 4 {
+            self.grow(shard);
+        }
         is_new
     }
 
     #[cold]
-    fn grow(&mut self) {
-        let doubled = vec![0; self.slots.len() * 2];
-        for fingerprint in std::mem::replace(&mut self.slots, doubled).into_iter().filter(|entry| *entry != 0)
-        {
-            let slot = self.slot(fingerprint);
-            self.slots[slot] = fingerprint;
+    fn grow(&mut self, shard: usize) {
+        let (mut tables, lens) = (self.view.0[shard].to_vec(), &mut self.lens[shard]);
+        let n_tables = tables.len();
+        if tables[0].0.len() < MAX_SLOTS {
+            tables[0] = tables[0].resized(MAX_SLOTS.min(4 * tables[0].0.len()));
+        } else {
+            tables.resize_with(2 * n_tables, || Table::new(MAX_SLOTS));
+            *lens = vec![0; 2 * n_tables];
+            for table in &tables[..n_tables] {
+                let fingerprints: Vec<u64> = table.entries().collect();
+                table.clear();
+                for fingerprint in fingerprints {
+                    let position = (fingerprint >> SHARD_BITS) as usize & (2 * n_tables - 1);
+                    tables[position].insert(fingerprint);
+                    lens[position] += 1;
+                }
+            }
         }
+        Arc::make_mut(&mut self.view.0)[shard] = tables.into();
+    }
+
+    /// The most memory that a set of this size takes: its tables are more than a third full.
+    pub(super) fn n_peak_bytes(&self) -> usize {
+        3 * 8 * self.len
+    }
+}
+
+/// A set of fingerprints that belongs to one thread.
+pub(super) struct FingerprintSet {
+    table: Table,
+    len: usize,
+}
+
+impl Default for FingerprintSet {
+    fn default() -> Self {
+        Self { table: Table::new(MIN_SLOTS), len: 0 }
+    }
+}
+
+impl FingerprintSet {
+    pub(super) fn len(&self) -> usize {
+        self.len
+    }
+
+    /// Adds a fingerprint; returns whether it is new.
+    #[inline]
+    pub(super) fn insert(&mut self, fingerprint: u64) -> bool {
+        let is_new = self.table.insert(fingerprint);
+        self.len += usize::from(is_new);
+        if 2 * self.len > self.table.0.len() {
+            self.table = self.table.resized(4 * self.table.0.len());
+        }
+        is_new
     }
 
     /// Empties the set, and shrinks it if it was nearly empty.
     pub(super) fn clear(&mut self) {
-        if self.len * 16 < self.slots.len() {
-            self.slots.truncate((self.slots.len() / 2).max(256));
+        if self.table.0.len() > MIN_SLOTS.max(64 * self.len) {
+            self.table = Table::new(self.table.0.len() / 4);
+        } else if self.len > 0 {
+            self.table.clear();
         }
-        self.slots.fill(0);
         self.len = 0;
+    }
+}
+
+/// Some of its slots are always free. Only one thread at a time may change it.
+#[derive(Clone)]
+struct Table(Arc<[AtomicU64]>);
+
+impl Table {
+    fn new(n_slots: usize) -> Self {
+        Self((0..n_slots).map(|_| AtomicU64::new(0)).collect())
+    }
+
+    /// `Ok` if the table has the fingerprint, or else the free slot where it belongs.
+    #[inline]
+    fn find(&self, fingerprint: u64) -> Result<(), &AtomicU64> {
+        let mut slot = ((u128::from(fingerprint) * self.0.len() as u128) >> 64) as usize;
+        loop {
+            match self.0[slot].load(Relaxed) {
+                0 => return Err(&self.0[slot]),
+                entry if entry == fingerprint => return Ok(()),
+                _ => slot = if slot + 1 < self.0.len() { slot + 1 } else { 0 },
+            }
+        }
+    }
+
+    /// Adds a fingerprint; returns whether it is new.
+    #[inline]
+    fn insert(&self, fingerprint: u64) -> bool {
+        self.find(fingerprint).map_err(|slot| slot.store(fingerprint, Relaxed)).is_err()
+    }
+
+    fn entries(&self) -> impl Iterator<Item = u64> {
+        self.0.iter().map(|slot| slot.load(Relaxed)).filter(|entry| *entry != 0)
+    }
+
+    fn clear(&self) {
+        self.0.iter().for_each(|slot| slot.store(0, Relaxed));
+    }
+
+    #[cold]
+    fn resized(&self, n_slots: usize) -> Self {
+        let resized = Self::new(n_slots);
+        for entry in self.entries() {
+            resized.insert(entry);
+        }
+        resized
     }
 }
 
@@ -122,13 +187,13 @@ mod tests {
     use crate::heap::mix;
 
     #[test]
-    fn the_first_occurrence_is_new_on_any_number_of_threads() {
-        let fingerprints: Vec<u64> = (0..50_000).map(|n| mix(1 + n % 30_000)).collect();
-        for n_threads in [1, 2, 3, 7, 100] {
-            let mut seen = Seen::default();
-            let is_new = seen.insert_all(&fingerprints, n_threads);
-            assert!(is_new.into_iter().eq((0..50_000).map(|n| n < 30_000)));
-            assert!(fingerprints.iter().all(|it| seen.contains(*it)) && !seen.contains(mix(30_001)));
-        }
+    fn only_the_first_occurrence_is_new_and_no_view_invents_a_member() {
+        let mut seen = Seen::default();
+        assert!((1..=100_000).all(|n| seen.insert(mix(n))));
+        let old = seen.view();
+        assert!((1..=250_000).all(|n| seen.insert(mix(n)) == (n > 100_000)));
+        let new = seen.view();
+        assert!((1..=250_000).all(|n| new.contains(mix(n))));
+        assert!((250_001..260_000).all(|n| !old.contains(mix(n)) && !new.contains(mix(n))));
     }
 }

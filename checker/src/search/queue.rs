@@ -1,139 +1,187 @@
-//! The queues of the workers: batches, load balancing, and garbage collection of their heaps.
+//! The states that a worker holds in full: its queue of chunks, and the discoveries that await their numbers.
+//!
+//! Their values are ids in the worker's own heap. So they are the roots of its garbage collection, and a chunk
+//! must be copied to move it to another worker.
 
-use super::fingerprints::Seen;
-use super::worker::{Event, Worker};
-use crate::heap::{Id, Symmetry};
+use std::ops::Range;
+
+use super::CHUNK_STATES;
+use super::ledger::{Expansion, Receipt, Snapshot};
+use super::worker::{Event, Finding, Worker};
+use crate::heap::{Arena, Id, Symmetry};
 use crate::machine::Counters;
 use crate::memo::Memo;
+use crate::options::Limit;
 
-/// A heap may collect this much garbage, or this much for each state of the search if that is more.
-const MIN_GARBAGE_BYTES: usize = 2 << 20;
+/// A search with fewer states keeps its memo tables and its garbage small, since they would outweigh its states.
+const LARGE_SEARCH_STATES: usize = 1 << 18;
+/// A heap is collected when it has this much garbage. In a large search, the heaps together may have this much
+/// for each state.
+const MIN_GARBAGE_BYTES: usize = 3 << 19;
 const GARBAGE_BYTES_PER_STATE: usize = 16;
 
+/// Queued states of one level with consecutive numbers.
+pub(super) struct Chunk {
+    states: Range<usize>,
+    level: usize,
+    /// The variables of each state.
+    values: Vec<Id>,
+}
+
+/// The discoveries of one expansion, until its receipt arrives.
+pub(super) struct Unnumbered {
+    parents: Range<usize>,
+    n_states: usize,
+    values: Vec<Id>,
+}
+
+/// Chunks on their way to another worker, with a copy of the values that they mention.
+pub(super) struct Parcel {
+    chunks: Vec<Chunk>,
+    arena: Arena,
+}
+
 impl Worker<'_> {
-    fn row_width(&self) -> usize {
-        self.m.n_variables + 1
+    /// Queues the discoveries that the ledger has numbered, and drops the others.
+    pub(super) fn enqueue(&mut self, receipt: &Receipt) {
+        let position = self.unnumbered.iter().position(|it| it.parents == receipt.parents);
+        let Unnumbered { values, .. } =
+            position.and_then(|it| self.unnumbered.remove(it)).expect("a receipt answers an expansion");
+        let (n, level) = (self.m.n_variables, receipt.level);
+        // `TLCGet` must see the figures after each state.
+        let chunk_states = if self.model.is_sequential { 1 } else { CHUNK_STATES };
+        let mut at = self.queue.partition_point(|chunk| chunk.states.start < receipt.first);
+        let new = (0..receipt.is_new.len()).filter(|position| receipt.is_new[*position]);
+        for (number, position) in (receipt.first..).zip(new) {
+            let continues = |last: &Chunk| last.states.end == number && last.level == level;
+            if number % chunk_states == 0 || at == 0 || !continues(&self.queue[at - 1]) {
+                let values = Vec::with_capacity(n * (chunk_states - number % chunk_states));
+                self.queue.insert(at, Chunk { states: number..number, level, values });
+                at += 1;
+            }
+            let chunk = &mut self.queue[at - 1];
+            chunk.states.end += 1;
+            chunk.values.extend_from_slice(&values[position * n..][..n]);
+        }
     }
 
-    /// The memory of the worker outside its heap; vectors double, so the queue counts twice.
-    pub(super) fn n_queue_bytes(&self) -> usize {
-        8 * self.queue.len()
-            + if self.model.is_sequential { 0 } else { self.m.memos.iter().map(Memo::n_bytes).sum() }
+    /// Takes fewer than all chunks out of the queue, for another worker. They are the last of the level that
+    /// comes next: neighbors in the queue share values and successors, so each worker should keep a long run.
+    pub(super) fn pack(&mut self, n_chunks: usize) -> Parcel {
+        let level = self.queue[n_chunks].level;
+        let end = self.queue.partition_point(|chunk| chunk.level <= level);
+        let mut chunks: Vec<Chunk> = self.queue.drain(end - n_chunks..end).collect();
+        let arena = self.m.heap.extract(chunks.iter_mut().flat_map(|chunk| &mut chunk.values));
+        Parcel { chunks, arena }
     }
 
-    /// Queues the discovery at this position under its number.
-    #[inline]
-    pub(super) fn enqueue(&mut self, position: usize, number: Id) {
-        let n = self.m.n_variables;
-        self.queue.extend(&self.discovered_values[position * n..][..n]);
-        self.queue.push_back(number);
+    pub(super) fn unpack(&mut self, mut parcel: Parcel) {
+        self.m.heap.adopt(&parcel.arena, parcel.chunks.iter_mut().flat_map(|chunk| &mut chunk.values));
+        for chunk in parcel.chunks {
+            let at = self.queue.partition_point(|known| known.states.start < chunk.states.start);
+            self.queue.insert(at, chunk);
+        }
     }
 
-    /// Takes the queued states with numbers below `end`. The heap may use `n_bytes`.
-    pub(super) fn begin_batch(&mut self, end: usize, counters: Counters, n_bytes: usize, n_states: usize) {
-        let width = self.row_width();
-        let numbers = self.queue.iter().skip(width - 1).step_by(width);
-        let n_rows = numbers.take_while(|number| (number.0 as usize) < end).count();
-        self.batch.clear();
-        self.batch.extend(self.queue.drain(..n_rows * width));
-        self.discovered.clear();
-        self.discovered_values.clear();
-        self.m.effects.counters = counters;
-        self.m.budget.bytes = n_bytes;
+    /// Generates and checks the initial states.
+    pub(super) fn discover_initial(&mut self, symmetry: Option<&Symmetry>, snapshot: &Snapshot) -> Expansion {
+        self.m.effects.counters.level = 1;
+        let event = self.expand(super::NO_PARENT, symmetry, &snapshot.seen).err();
+        self.end_expansion(0..0, 0, event)
+    }
+
+    /// Expands the first chunk of the queue, if there is one.
+    pub(super) fn expand_next_chunk(
+        &mut self,
+        symmetry: Option<&Symmetry>,
+        snapshot: &Snapshot,
+    ) -> Option<Expansion> {
+        let Chunk { states, level, values } = self.queue.pop_front()?;
+        self.parents = values;
+        let event = self.begin_expansion(&states, level, snapshot).and_then(|()| {
+            let n = self.m.n_variables;
+            for (position, number) in states.clone().enumerate() {
+                self.current.clear();
+                self.current.extend_from_slice(&self.parents[position * n..][..n]);
+                self.collect_garbage();
+                self.expand(number as u32, symmetry, &snapshot.seen)?;
+            }
+            Ok(())
+        });
+        Some(self.end_expansion(states, level, event.err()))
+    }
+
+    fn begin_expansion(
+        &mut self,
+        states: &Range<usize>,
+        level: usize,
+        snapshot: &Snapshot,
+    ) -> Result<(), Event> {
+        if level > self.options.limits.depth {
+            return Err(Event::stateless(Finding::Limit(Limit::Depth)));
+        }
+        // A state belongs to the first parent that has it as a successor, so the discoveries of later parents
+        // must be forgotten. The others are forgotten when most of them have reached the ledger.
+        let n_unnumbered: usize = self.unnumbered.iter().map(|it| it.n_states).sum();
+        if states.start < self.last_parent || self.recent.len() >= 2 * n_unnumbered {
+            self.recent.clear();
+        }
+        self.last_parent = states.start;
+        let Snapshot { n_states, depth, n_free_bytes, .. } = *snapshot;
+        let (generated, queue) = (self.n_generated, n_states.saturating_sub(states.end));
+        self.m.effects.counters =
+            Counters { level, diameter: depth + 1, distinct: n_states, generated, queue };
+        let n_memo_bytes =
+            if self.model.is_sequential { 0 } else { self.m.memos.iter().map(Memo::n_bytes).sum() };
+        self.m.budget.bytes = n_free_bytes.saturating_sub(n_memo_bytes);
+        self.m.has_small_memos = n_states < LARGE_SEARCH_STATES;
         self.allow_garbage(n_states);
+        self.m.reserve(0).map_err(|_| Event::stateless(self.limit()))
     }
 
+    fn end_expansion(&mut self, states: Range<usize>, level: usize, event: Option<Event>) -> Expansion {
+        let fresh = Expansion { transitions: vec![0; self.model.actions.len()], ..Expansion::default() };
+        let found = std::mem::replace(&mut self.found, fresh);
+        let (n_states, values) = (found.discovered.len(), self.discovered_values.clone());
+        self.unnumbered.push_back(Unnumbered { parents: states.clone(), n_states, values });
+        self.discovered_values.clear();
+        self.discovered_values.shrink_to(1 << 16);
+        Expansion { states, level, event, ..found }
+    }
+
+    /// Sets the amount of garbage at which the heap is collected.
     pub(super) fn allow_garbage(&mut self, n_states: usize) {
-        let wanted = MIN_GARBAGE_BYTES
-            .max(GARBAGE_BYTES_PER_STATE * n_states / self.options.threads.max(1))
-            .max(self.n_live_bytes);
+        let n_bytes = if n_states < LARGE_SEARCH_STATES { 0 } else { GARBAGE_BYTES_PER_STATE * n_states };
+        let wanted = MIN_GARBAGE_BYTES.max(n_bytes / self.options.threads.max(1)).max(self.n_live_bytes);
         let room = (self.m.budget.bytes / 2).saturating_sub(self.n_live_bytes);
         self.n_garbage_bytes = wanted.min(room / 2).max(self.n_live_bytes / 8);
-    }
-
-    pub(super) fn expand_batch(&mut self, symmetry: Option<&Symmetry>, seen: &Seen) {
-        let width = self.row_width();
-        self.receive();
-        self.recent.clear();
-        if self.m.reserve(0).is_err() {
-            self.event = Some(Event::stateless(self.limit()));
-            return;
-        }
-        for start in (0..self.batch.len()).step_by(width) {
-            self.current.clear();
-            self.current.extend_from_slice(&self.batch[start..start + width - 1]);
-            self.collect_garbage();
-            if let Err(event) = self.expand(self.batch[start + width - 1].0, symmetry, seen) {
-                self.event = Some(event);
-                return;
-            }
-        }
-    }
-
-    /// Adds the states in the inbox to the batch, which stays ordered by number.
-    fn receive(&mut self) {
-        if self.inbox.is_empty() {
-            return;
-        }
-        for parcel in std::mem::take(&mut self.inbox) {
-            self.batch.extend(self.m.heap.unpack(&parcel));
-        }
-        let mut rows: Vec<&[Id]> = self.batch.chunks_exact(self.row_width()).collect();
-        rows.sort_by_key(|row| row.last());
-        self.batch = rows.concat();
+        self.m.heap.reserve_bytes(self.n_live_bytes + self.n_garbage_bytes);
     }
 
     /// Drops all values but the live ones, if there is enough garbage. Memo tables are emptied.
     #[inline]
     pub(super) fn collect_garbage(&mut self) {
         if self.m.heap.n_used_bytes() > self.n_live_bytes + self.n_garbage_bytes {
-            self.copy_live_values();
+            self.drop_dead_values();
         }
     }
 
     #[cold]
-    fn copy_live_values(&mut self) {
-        let mut constants = Vec::new();
+    fn drop_dead_values(&mut self) {
+        let mut roots: Vec<&mut [Id]> =
+            vec![&mut self.parents, &mut self.discovered_values, &mut self.current];
+        roots.extend(self.queue.iter_mut().map(|chunk| &mut chunk.values[..]));
+        roots.extend(self.unnumbered.iter_mut().map(|it| &mut it.values[..]));
         for memo in &mut self.m.memos {
             if memo.constant().is_some() {
-                constants.extend(memo.constant());
+                roots.extend(memo.constant().map(std::slice::from_mut));
             } else {
                 memo.clear();
             }
         }
-        let states = self
-            .queue
-            .iter_mut()
-            .chain(&mut self.batch)
-            .chain(&mut self.discovered_values)
-            .chain(&mut self.current);
-        let old = self.m.heap.reset(&self.model.heap);
-        self.m.heap.adopt(&old, states.chain(constants));
+        self.m.heap.collect_garbage(&self.model.heap, &mut roots);
         self.n_live_bytes = self.m.heap.n_used_bytes();
         let room = (self.m.budget.bytes / 2).saturating_sub(self.n_live_bytes);
         self.n_garbage_bytes = self.n_garbage_bytes.max(self.n_live_bytes.min(room / 2));
-    }
-}
-
-/// Moves states from the workers with the largest batches to those with the smallest. The moved states are
-/// consecutive: neighbors in the queue share successors, which both workers would otherwise discover and
-/// check.
-pub(super) fn balance(workers: &mut [Worker<'_>]) {
-    let width = workers[0].row_width();
-    let mut sizes: Vec<usize> = workers.iter().map(|worker| worker.batch.len() / width).collect();
-    let fair = sizes.iter().sum::<usize>().div_ceil(workers.len());
-    for giver in 0..workers.len() {
-        for taker in 0..workers.len() {
-            let n_moved = sizes[giver].saturating_sub(fair).min(fair.saturating_sub(sizes[taker]));
-            if n_moved <= fair / 32 {
-                continue;
-            }
-            let worker = &mut workers[giver];
-            let moved = worker.batch.split_off((sizes[giver] - n_moved) * width);
-            let parcel = worker.m.heap.pack(moved);
-            workers[taker].inbox.push(parcel);
-            sizes[giver] -= n_moved;
-            sizes[taker] += n_moved;
-        }
     }
 }

@@ -5,9 +5,10 @@ use std::time::Instant;
 use super::worker::Worker;
 use super::{NO_PARENT, Search};
 use crate::heap::Id;
+use crate::liveness::Lasso;
 use crate::machine::Witness;
 use crate::options::{Limits, Options};
-use crate::trace::{Label, Step, Trace};
+use crate::trace::{Cycle, Label, Step, Trace};
 use crate::value::Value;
 
 /// Identifies a state among the successors of the one before.
@@ -22,12 +23,25 @@ pub(super) enum Waypoint<'a> {
 impl Search<'_> {
     /// The trace to the numbered state, and on to the successor.
     pub(super) fn trace_to(&self, state: u32, successor: Option<&[Value]>) -> Trace {
-        let origin = |state: u32| (state != NO_PARENT).then(|| self.origins[state as usize]);
+        let origin = |state: u32| (state != NO_PARENT).then(|| self.ledger.origins.get(state));
         let ancestors = std::iter::successors(origin(state), |child| origin(child.parent));
         let mut path: Vec<Waypoint<'_>> = ancestors.map(|origin| Waypoint::Check(origin.check)).collect();
         path.reverse();
         path.extend(successor.map(Waypoint::State));
         self.replay(&path)
+    }
+
+    /// The trace of a lasso. It has no [`Trace::cycle`] if it ends early.
+    pub(super) fn trace_of(&self, lasso: &Lasso) -> Trace {
+        let closing = lasso.cycle.first().filter(|_| !lasso.is_stuttering);
+        let states = lasso.prefix.iter().chain(&lasso.cycle).chain(closing);
+        let path: Vec<_> = states.map(|it| Waypoint::Check(self.ledger.origins.get(*it).check)).collect();
+        let mut trace = self.replay(&path);
+        if trace.steps.len() == path.len() {
+            let closing = closing.and_then(|_| trace.steps.pop()).map(Box::new);
+            trace.cycle = Some(Cycle { start: lasso.prefix.len(), closing });
+        }
+        trace
     }
 
     /// Follows a path from an initial state. Where `TLCGet` makes the steps differ this time, the trace ends

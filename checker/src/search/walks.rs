@@ -19,7 +19,7 @@ impl Search<'_> {
             let result =
                 self.workers[0].walk(mix_pair(walks.seed, number), self.options.limits.depth, &mut path);
             n_states += path.len();
-            self.depth = self.depth.max(path.len().saturating_sub(1));
+            self.ledger.depth = self.ledger.depth.max(path.len().saturating_sub(1));
             match (result, self.model.task.deadlock) {
                 (Err(finding), _) => end = Some(finding),
                 (Ok(true), Deadlock::Forbid(_)) => end = Some(Finding::Violated(ViolationKind::Deadlock, 0)),
@@ -30,8 +30,9 @@ impl Search<'_> {
             if end.is_some() {
                 break;
             }
-            (self.options.progress)(Progress { n_states, n_queued: 0, depth: self.depth });
+            (self.options.progress)(Progress { n_states, n_queued: 0, depth: self.ledger.depth });
         }
+        self.ledger.transitions.clone_from(&self.workers[0].found.transitions);
         let has_trace = matches!(end, Some(Finding::Violated(..) | Finding::Error(_)));
         let trace = self.replay(if has_trace { &path } else { &[] });
         Report { n_states, deadlock, ..self.report(end, trace) }
@@ -46,17 +47,17 @@ impl Worker<'_> {
             let (is_initial, salt) = (path.is_empty(), mix_pair(seed, path.len() as u64));
             self.collect_garbage();
             self.m.effects.counters.level = path.len().max(1);
-            // The initial states are the same in every walk, so they are generated once and kept as the
-            // batch.
+            // The initial states are the same in every walk, so they are generated once and kept in
+            // `parents`, each with its position.
             self.m.effects.walk = if is_initial { 0 } else { salt };
-            let is_known = is_initial && !self.batch.is_empty();
+            let is_known = is_initial && !self.parents.is_empty();
             if !is_known {
                 self.generate(is_initial)?;
             }
             let produced: Vec<Id> = if is_known {
-                self.batch
+                self.parents
                     .chunks_exact(n + 1)
-                    .nth(salt as usize % (self.batch.len() / (n + 1)))
+                    .nth(salt as usize % (self.parents.len() / (n + 1)))
                     .unwrap_or_default()
                     .to_vec()
             } else {
@@ -82,7 +83,7 @@ impl Worker<'_> {
                     let rows = inside
                         .iter()
                         .map(|position| (&produced[position * (n + 1)..][..n], Id(*position as u32)));
-                    self.batch =
+                    self.parents =
                         rows.flat_map(|(state, position)| state.iter().copied().chain([position])).collect();
                 }
                 let Some(position) = inside.get(salt as usize % inside.len().max(1)) else {
@@ -92,7 +93,7 @@ impl Worker<'_> {
             };
             path.push(Waypoint::Position(position, self.m.effects.walk));
             if !is_initial {
-                self.transitions[row[n].0 as usize] += 1;
+                self.found.transitions[row[n].0 as usize] += 1;
             }
             self.current = row[..n].to_vec();
             self.m.tick().map_err(|_| self.limit())?;

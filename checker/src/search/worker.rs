@@ -6,9 +6,12 @@ use std::time::Instant;
 use lang::source::Span;
 
 use super::NO_PARENT;
-use super::fingerprints::{FingerprintSet, Seen};
+use super::fingerprints::{FingerprintSet, SeenView};
+use super::ledger::{Discovery, Expansion};
+use super::queue::{Chunk, Unnumbered};
 use crate::compile::Operand;
-use crate::heap::{Id, Parcel, Symmetry};
+use crate::heap::{Id, Symmetry};
+use crate::liveness::Lasso;
 use crate::machine::{Budget, Failure, Machine};
 use crate::model::{Deadlock, Model};
 use crate::options::{Limit, Options};
@@ -21,6 +24,7 @@ use crate::value::Value;
 pub(super) enum Finding {
     /// The formula at this position of the list for its kind is false.
     Violated(ViolationKind, usize),
+    Lasso(Box<Lasso>),
     Error(EvaluationError),
     Limit(Limit),
 }
@@ -39,42 +43,31 @@ impl Event {
     pub(super) fn stateless(finding: Finding) -> Self {
         Self { finding, parent: NO_PARENT, successor: None }
     }
-
-    /// The position in a sequential search. A limit comes last: a violation that another thread found is
-    /// reported.
-    pub(super) fn order(&self) -> u32 {
-        if matches!(self.finding, Finding::Limit(_)) { NO_PARENT } else { self.parent }
-    }
 }
 
-/// A state that is new as far as one worker knows.
-#[derive(Clone, Copy, Debug)]
-pub(super) struct Discovery {
-    pub(super) fingerprint: u64,
-    pub(super) parent: u32,
-    pub(super) action: u32,
-}
-
+/// The private data of one thread.
 pub(super) struct Worker<'a> {
     pub(super) m: Machine<'a>,
     pub(super) model: &'a Model,
     pub(super) options: &'a Options<'a>,
-    /// The states to expand later, and those to expand in this batch: for each, the variables and then its
-    /// number.
-    pub(super) queue: VecDeque<Id>,
-    pub(super) batch: Vec<Id>,
-    /// States for this batch from other workers.
-    pub(super) inbox: Vec<Parcel>,
-    pub(super) discovered: Vec<Discovery>,
-    /// The variables of the discovered states.
+    /// The states to expand, in the order of their numbers.
+    pub(super) queue: VecDeque<Chunk>,
+    /// The variables of the states in the chunk that is being expanded.
+    pub(super) parents: Vec<Id>,
+    /// The first number in that chunk.
+    pub(super) last_parent: usize,
+    /// The results for that chunk so far, and the variables of its discoveries.
+    pub(super) found: Expansion,
     pub(super) discovered_values: Vec<Id>,
-    /// The fingerprints that were met in this batch.
+    /// The discoveries of earlier chunks that the ledger has not answered yet.
+    pub(super) unnumbered: VecDeque<Unnumbered>,
+    /// The fingerprints of recent discoveries, which the ledger may not have yet.
     pub(super) recent: FingerprintSet,
-    pub(super) event: Option<Event>,
-    pub(super) deadlock: Option<u32>,
+    /// For the liveness check: the row in [`Machine::produced`] and the fingerprint of each successor of the
+    /// current state that satisfies the constraints.
+    pub(super) successors: Vec<(usize, u64)>,
+    /// The states that were generated, duplicates included.
     pub(super) n_generated: u64,
-    /// The transitions of each action.
-    pub(super) transitions: Vec<u64>,
     /// For each predicate under `_POSSIBLE`, whether it was true.
     pub(super) witnessed: Vec<bool>,
     /// The size of the heap after the last garbage collection, and the growth that triggers the next.
@@ -84,6 +77,7 @@ pub(super) struct Worker<'a> {
     pub(super) fallback_labels: Vec<Label>,
     /// The state that is being expanded.
     pub(super) current: Vec<Id>,
+    /// Scratch space for fingerprints under symmetry.
     sums: Vec<u64>,
 }
 
@@ -102,15 +96,14 @@ impl<'a> Worker<'a> {
             model,
             options,
             queue: VecDeque::new(),
-            batch: Vec::new(),
-            inbox: Vec::new(),
-            discovered: Vec::new(),
+            parents: Vec::new(),
+            last_parent: 0,
+            found: Expansion { transitions: vec![0; model.actions.len()], ..Expansion::default() },
             discovered_values: Vec::new(),
+            unnumbered: VecDeque::new(),
             recent: FingerprintSet::default(),
-            event: None,
-            deadlock: None,
+            successors: Vec::new(),
             n_generated: 0,
-            transitions: vec![0; model.actions.len()],
             witnessed: vec![false; model.code.possible.len()],
             fallback_labels: Vec::new(),
             current: Vec::new(),
@@ -305,50 +298,55 @@ impl<'a> Worker<'a> {
         Ok(())
     }
 
-    pub(super) fn discover_initial(&mut self, symmetry: Option<&Symmetry>, seen: &Seen) {
-        self.m.effects.counters.level = 1;
-        self.event = self.expand(NO_PARENT, symmetry, seen).err();
-    }
-
     /// Generates and checks the successors of [`Self::current`], whose number is `parent`.
     pub(super) fn expand(
         &mut self,
         parent: u32,
         symmetry: Option<&Symmetry>,
-        seen: &Seen,
+        seen: &SeenView,
     ) -> Result<(), Event> {
         let (n, is_initial) = (self.m.n_variables, parent == NO_PARENT);
         let generated = self.generate(is_initial);
         let produced = std::mem::take(&mut self.m.produced);
-        for row in produced.chunks_exact(n + 1) {
+        let liveness = self.model.liveness().filter(|_| !is_initial);
+        self.successors.clear();
+        for (position, row) in produced.chunks_exact(n + 1).enumerate() {
             let (state, action) = (&row[..n], row[n].0);
             self.n_generated += 1;
-            self.transitions[action as usize] += u64::from(!is_initial);
+            self.found.transitions[action as usize] += u64::from(!is_initial);
             let mut visit = || {
                 self.m.tick().map_err(|_| self.limit())?;
                 let mut is_new = true;
                 if self.is_in_model(state, is_initial)? {
                     let fingerprint = self.fingerprint(state, symmetry)?;
-                    is_new = self.recent.insert(fingerprint) && !seen.contains(fingerprint);
+                    is_new = !seen.contains(fingerprint) && self.recent.insert(fingerprint);
                     if is_new {
-                        self.discovered.push(Discovery { fingerprint, parent, action });
+                        self.found.discovered.push(Discovery { fingerprint, parent, action });
                         self.discovered_values.extend_from_slice(state);
                     }
+                    if liveness.is_some() {
+                        self.successors.push((position, fingerprint));
+                    }
+                } else {
+                    self.found.edges.is_constrained = true;
                 }
                 self.check(state, is_initial, is_new)
             };
             visit().map_err(|finding| Event { finding, parent, successor: Some(self.export(state)) })?;
         }
         let is_stuck = produced.is_empty() && !is_initial;
-        self.m.produced = if is_initial { Vec::new() } else { produced };
         let end = |finding| Event { finding, parent, successor: None };
         generated.map_err(end)?;
+        if let Some(liveness) = liveness {
+            self.record_edges(liveness, &produced).map_err(end)?;
+        }
+        self.m.produced = if is_initial { Vec::new() } else { produced };
         match self.model.task.deadlock {
             _ if self.m.effects.wants_exit => return Err(end(Finding::Limit(Limit::Exit))),
             Deadlock::Forbid(_) if is_stuck => {
                 return Err(end(Finding::Violated(ViolationKind::Deadlock, 0)));
             }
-            Deadlock::Warn if is_stuck => self.deadlock = self.deadlock.or(Some(parent)),
+            Deadlock::Warn if is_stuck => self.found.deadlock = self.found.deadlock.or(Some(parent)),
             Deadlock::Forbid(_) | Deadlock::Warn | Deadlock::Allow => {}
         }
         Ok(())

@@ -4,6 +4,7 @@
 
 mod differential;
 mod generator;
+mod liveness;
 mod semantics;
 
 use checker::{Model, Named, Settings, Task};

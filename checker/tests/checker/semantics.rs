@@ -75,11 +75,26 @@ fn action_properties_cover_steps_to_known_states() {
     );
 }
 
+/// The model has many chunks in a level, a view that makes the first parent matter, and enough garbage for
+/// several collections.
 #[test]
-fn liveness_is_reported_as_unchecked() {
-    let model = model(&format!("{COUNTER}P == <>(x = 7)"), "PROPERTY P CHECK_DEADLOCK FALSE");
-    let diagnostics = check(&model, &Options::default()).diagnostics(&model);
-    assert_eq!(diagnostics.iter().map(|found| found.code.0).collect::<Vec<_>>(), ["liveness-unchecked"]);
+fn the_result_does_not_depend_on_the_number_of_threads() {
+    let body = r"Init == x = [n |-> 1, log |-> <<>>]
+Next == \E d \in 1..3 : x' = [n |-> (x.n * 5 + d * d) % 9973, log |-> [i \in 1..40 |-> x.n + d * i]]
+View == x.n
+P == x.n /= 4242
+Q == x.log = <<>> \/ x.log[40] - x.log[1] \in {39, 78, 117}";
+    for (config, states) in [("INVARIANT Q", usize::MAX), ("INVARIANT P", usize::MAX), ("INVARIANT Q", 3000)]
+    {
+        let model = model(body, &format!("VIEW View {config}"));
+        let limits = Limits { states, ..Limits::default() };
+        let [one, two, five] = [1, 2, 5].map(|threads| {
+            let report = check(&model, &Options { limits, threads, ..Options::default() });
+            (summarize(&report), report.trace().cloned(), report.n_states, report.depth, report.coverage)
+        });
+        assert!(one == two && one == five, "{config}: {one:?}\n{two:?}\n{five:?}");
+        assert_eq!(one.1.is_some(), config == "INVARIANT P");
+    }
 }
 
 #[test]

@@ -13,7 +13,7 @@ use super::{InstanceArgs, TraceFormat, depths};
                   override it. Without one, the module's theorems are checked on a small finite instance.\n\
                   Exit codes: 0 no violation; 1 a property is violated; 2 usage, syntax or configuration \
                   error, or a variable without a next value; 3 a limit was reached, an expression could not \
-                  be evaluated, a liveness property was not checked, or `--unroll` found no violation; \
+                  be evaluated, a liveness check was incomplete, or `--unroll` found no violation; \
                   4 nothing to check.")]
 pub struct ModelCheck {
     /// The module, `.pax` or `.tla`

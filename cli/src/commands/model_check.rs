@@ -8,6 +8,7 @@
 mod configured;
 mod instance;
 pub(crate) mod json;
+mod liveness;
 mod text;
 mod typed;
 mod unrolled;
@@ -58,6 +59,8 @@ struct ModelCheckResult {
     hints: Vec<String>,
     /// The predicates that could not be evaluated in some state.
     not_evaluated: Vec<String>,
+    /// The properties whose liveness part the model lacks.
+    skipped_liveness: Vec<String>,
     /// The assumptions that could not be evaluated.
     unevaluated_assumptions: Vec<String>,
     /// Whether a violation counts only if it is fully confirmed, since infinite sets were read as finite.
@@ -87,7 +90,6 @@ struct SearchRequest<'a> {
 /// Runs the model checker and reports the result.
 pub fn run(args: &ModelCheck, style: Style, user: &Supervisor) -> Result<Output> {
     let started = Instant::now();
-    allow_huge_pages(false);
     let loaded = load_configured(&args.file, &args.include, args.config.as_deref())?;
     super::note_ignored_modules(&args.file, &loaded.sources, &loaded.root)?;
     user.handle_interrupts()?;
@@ -102,7 +104,7 @@ pub fn run(args: &ModelCheck, style: Style, user: &Supervisor) -> Result<Output>
     let (last_update, is_large) = (Mutex::new(started), Once::new());
     let progress = |Progress { n_states, n_queued, depth }| {
         if n_states >= HUGE_PAGE_STATES {
-            is_large.call_once(|| allow_huge_pages(true));
+            is_large.call_once(|| _ = allow_huge_pages(true));
         }
         if let Some(mut last) = last_update.lock().ok().filter(|last| last.elapsed() > PROGRESS_INTERVAL) {
             *last = Instant::now();
@@ -143,6 +145,9 @@ pub fn run(args: &ModelCheck, style: Style, user: &Supervisor) -> Result<Output>
 
 impl ModelCheckResult {
     fn new(sources: SourceMap, model: Model, report: Report) -> Self {
+        let task = model.task();
+        let is_symmetry_unused = task.symmetry.is_some() && !task.liveness.is_empty();
+        let note = "no symmetry reduction: it would be unsound for the liveness properties";
         Self {
             sources,
             configuration: None,
@@ -153,10 +158,11 @@ impl ModelCheckResult {
                 .collect(),
             model,
             report,
-            notes: Vec::new(),
+            notes: is_symmetry_unused.then(|| note.to_owned()).into_iter().collect(),
             warnings: Vec::new(),
             hints: Vec::new(),
             not_evaluated: Vec::new(),
+            skipped_liveness: Vec::new(),
             unevaluated_assumptions: Vec::new(),
             needs_confirmation: false,
             unrolled: None,
@@ -201,12 +207,25 @@ impl ModelCheckResult {
             &task.invariants,
             &task.initial_properties,
             &task.action_properties,
+            &task.liveness,
             &task.postconditions,
             &task.possible,
         ];
         let names: indexmap::IndexSet<&str> =
             lists.into_iter().flatten().map(|named| named.name.as_str()).collect();
         names.into_iter().collect()
+    }
+
+    /// The names of the properties whose liveness part is neither violated nor known to hold.
+    fn unchecked_liveness(&self) -> Vec<String> {
+        let mut names = self.skipped_liveness.clone();
+        names.extend(
+            self.model.task().liveness_names().into_iter().filter(|_| !self.report.is_liveness_checked),
+        );
+        if let Outcome::Violation(violation) = &self.report.outcome {
+            names.retain(|name| *name != violation.name);
+        }
+        names
     }
 
     fn status(&self, args: &ModelCheck) -> ExitStatus {
@@ -216,7 +235,7 @@ impl ModelCheckResult {
             self.configuration.is_some() || !self.checked_names().is_empty() || task.behavior.is_none();
         let is_settled = self.not_evaluated.is_empty()
             && self.unevaluated_assumptions.is_empty()
-            && task.liveness.is_empty();
+            && self.unchecked_liveness().is_empty();
         let passed = match (is_settled, has_checks) {
             (false, _) => ExitStatus::Undecided,
             (true, false) => ExitStatus::NothingSelected,

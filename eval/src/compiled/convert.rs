@@ -91,6 +91,7 @@ impl<'m> Converter<'m> {
         let labels = std::iter::once(None).chain(trace.labels.iter().map(Some));
         checker::Trace {
             steps: labels.zip(&trace.states).map(|(label, state)| self.step(label, state)).collect(),
+            cycle: None,
         }
     }
 

@@ -149,9 +149,12 @@ impl<'a> Resolver<'a> {
             ast::ExprKind::Fairness { strong, subscript, action } => {
                 let subscript = self.expr(subscript);
                 let action = self.expr(action);
-                // Fairness operands are never used, so drop them where substitution would change their
-                // meaning.
-                let operands = if self.scope.plain { vec![action, subscript] } else { Vec::new() };
+                // No proof uses the operands, so it drops them where substitution would change their meaning.
+                let operands = if self.scope.plain || self.is_model_checking() {
+                    self.with_substituted_variables(vec![action, subscript])
+                } else {
+                    Vec::new()
+                };
                 ExprKind::Temporal(if *strong { "SF" } else { "WF" }, operands)
             }
         };
@@ -317,7 +320,7 @@ impl<'a> Resolver<'a> {
             "<>" => ExprKind::Temporal("<>", vec![operand]),
             _ => match self.enabled_of_substituted(span) {
                 Some(refused) => return refused,
-                None => ExprKind::Temporal("ENABLED", vec![operand]),
+                None => ExprKind::Temporal("ENABLED", self.with_substituted_variables(vec![operand])),
             },
         };
         self.make(kind, span)

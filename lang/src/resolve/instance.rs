@@ -6,7 +6,7 @@
 //! the scope of the `INSTANCE` and refer to names by id. Second, primes apply to substituted expressions too,
 //! since a prime is pushed down to the variables of any expression. `ENABLED` and the operators defined from
 //! it do not commute with substitution; they are rejected unless the variables are replaced by distinct
-//! variables.
+//! variables. For model checking, each substitute is marked instead (see [`SUBSTITUTED_VARIABLE`]).
 //!
 //! Nothing is assumed: the assumptions and theorems of an instantiated module become named formulas.
 //!
@@ -25,7 +25,7 @@ use super::scope::{Entry, Instance, Meaning, NestedModule, ResolutionRole};
 use crate::ast;
 use crate::ids::Id;
 use crate::near::near;
-use crate::resolved::{Expr, ExprKind, Level, LocalId};
+use crate::resolved::{Expr, ExprKind, Level, LocalId, SUBSTITUTED_VARIABLE};
 use crate::source::Span;
 use crate::typed::Time;
 
@@ -304,7 +304,7 @@ impl<'a> Resolver<'a> {
             return None;
         }
         let declared = self.module_parameters(found);
-        let substitution = self.substitution(instance, module, &declared, rigid);
+        let mut substitution = self.substitution(instance, module, &declared, rigid);
         let scope = if self.is_closed(found) {
             self.resolve_directly(module)
         } else {
@@ -312,6 +312,11 @@ impl<'a> Resolver<'a> {
             // replaced by a constant.
             let fixed = rigid.iter().all(|local| !self.is_param[local.index()]);
             let plain = fixed && is_renaming(&declared, &substitution);
+            if !plain && self.is_model_checking() {
+                for variable in declared.iter().filter(|declared| declared.variable) {
+                    self.mark_substitute(variable.name, &mut substitution[&variable.name.text]);
+                }
+            }
             let mut scope = self.new_scope(ResolutionRole::Instance(Rc::new(substitution)), prefix);
             scope.plain = plain;
             if let ModuleRef::Within(inner) = found {
@@ -324,6 +329,33 @@ impl<'a> Resolver<'a> {
         let given = |name: &String| !declared.iter().any(|declared| declared.name.text == *name);
         let exports = scope.exports().filter(|(name, _)| given(name));
         Some((exports.map(|(name, entry)| (name.clone(), entry.clone())).collect(), scope.open))
+    }
+
+    /// Wraps the substitute for a variable in a new [`SUBSTITUTED_VARIABLE`] definition.
+    fn mark_substitute(&mut self, variable: &ast::Name, substitute: &mut Meaning) {
+        if matches!(substitute, Meaning::Broken | Meaning::Unsupported(_)) {
+            return;
+        }
+        let value = self.with_args(substitute, variable, Vec::new(), variable.span);
+        let (id, span) = (self.stub(variable, 1, Level::Constant), value.span);
+        let def = &mut self.out.defs[id];
+        def.body = Expr::new(ExprKind::Local(def.params[0], Time::Now), Level::Constant, span);
+        def.builtin = Some(SUBSTITUTED_VARIABLE.to_owned());
+        *substitute = Meaning::Value(self.make(ExprKind::Apply(id, vec![value], Time::Now), span));
+    }
+
+    /// `operands`, followed by the marked substitutes for the variables of the module being instantiated.
+    pub(super) fn with_substituted_variables(&self, mut operands: Vec<Expr>) -> Vec<Expr> {
+        let ResolutionRole::Instance(substitution) = &self.scope.role else { return operands };
+        for substitute in substitution.values() {
+            if let Meaning::Value(value) = substitute
+                && let ExprKind::Apply(id, ..) = value.kind
+                && self.out.defs[id].builtin.as_deref() == Some(SUBSTITUTED_VARIABLE)
+            {
+                operands.push(value.clone());
+            }
+        }
+        operands
     }
 
     /// Resolves the substitutions of an instance of a missing module, only to report errors in them.

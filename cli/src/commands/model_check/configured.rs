@@ -11,7 +11,8 @@ use engine::model_check::{Prepared, prepare};
 use engine::resources::StageTimes;
 use lang::ast::{Name, UnitKind};
 use lang::config::{self, Binding, Config, Replacement, Value};
-use lang::resolved::{ExprKind, Level};
+use lang::diag::Diagnostic;
+use lang::resolved::{ExprKind, Level, Module};
 
 use super::{ModelCheckResult, SearchRequest, SetupErrors, typed};
 use crate::args::ModelCheck;
@@ -84,11 +85,11 @@ pub(super) fn check(
     Ok(Ok(ModelCheckResult { configuration: name, warnings, ..checked }))
 }
 
-fn compile(
+pub(super) fn compile(
     loaded: &mut LoadedModule,
     config: &Config,
     args: &ModelCheck,
-) -> Result<Result<Model, Vec<lang::diag::Diagnostic>>> {
+) -> Result<Result<Model, Vec<Diagnostic>>> {
     let Prepared { mut module, mut settings } =
         match prepare(&mut loaded.sources, &loaded.root, &loaded.library, config) {
             Ok(prepared) => prepared,
@@ -105,14 +106,20 @@ fn compile(
     {
         return Ok(Err(errors));
     }
+    Ok(match apply_check_option(&mut task, &mut module, args)? {
+        Some(error) => Err(vec![error]),
+        None => Ok(Model::new(module, task, &settings)),
+    })
+}
+
+/// Replaces the properties of the task by those of `--check`, if it is given. Returns the error in one of them.
+pub(super) fn apply_check_option(
+    task: &mut Task,
+    module: &mut Module,
+    args: &ModelCheck,
+) -> Result<Option<Diagnostic>> {
     if !args.check.is_empty() {
-        task = Task {
-            invariants: vec![],
-            initial_properties: vec![],
-            action_properties: vec![],
-            liveness: vec![],
-            ..task
-        };
+        task.clear_properties();
     }
     for name in &args.check {
         let Some(mut formula) = module.names.get(name).cloned() else {
@@ -126,11 +133,11 @@ fn compile(
         }
         if formula.level <= Level::State {
             task.invariants.push(checker::Named { name: name.clone(), formula });
-        } else if let Err(error) = task.add_property(&mut module, name, &formula) {
-            return Ok(Err(vec![*error]));
+        } else if let Err(error) = task.add_property(module, name, &formula) {
+            return Ok(Some(*error));
         }
     }
-    Ok(Ok(Model::new(module, task, &settings)))
+    Ok(None)
 }
 
 /// Gives a name from the command line its own source file, so that diagnostics can show it.
@@ -144,7 +151,7 @@ fn name_with_span(loaded: &mut LoadedModule, option: &str, name: &str) -> Name {
 }
 
 /// Parses `--constant NAME=TEXT`: a value in configuration syntax, or else a TLA+ expression.
-fn constant_binding(loaded: &mut LoadedModule, name: &str, text: &str) -> Result<Binding> {
+pub(super) fn constant_binding(loaded: &mut LoadedModule, name: &str, text: &str) -> Result<Binding> {
     let line = format!("CONSTANT {name} = {text}");
     let mut parsed = config::parse(loaded.sources.add("--constant", line.as_str()), &line);
     if let (false, [_]) = (parsed.has_errors(), &parsed.value.bindings[..]) {

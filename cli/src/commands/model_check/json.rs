@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use checker::{Confirmation, Limit, Outcome, ViolationKind};
+use checker::{Confirmation, Limit, Outcome, Value, ViolationKind};
 use engine::resources::peak_memory;
 use report::{json, schema_enums};
 use schemars::JsonSchema;
@@ -43,8 +43,10 @@ pub(crate) struct Report<'a> {
     deadlock: Option<serde_json::Value>,
     /// The trace to the violation or the error, in the ITF format.
     trace: Option<serde_json::Value>,
-    /// Names of the properties whose liveness part was not checked.
-    liveness_not_checked: Vec<&'a str>,
+    /// Names of the properties whose liveness part was not checked in all behaviors.
+    liveness_not_checked: Vec<String>,
+    /// Whether a constraint kept states or steps from the liveness check.
+    constraint_may_hide_loop: bool,
     /// The evaluation error that ended the search, if one did.
     error: Option<json::Message<'a>>,
     /// The output of `Print` and `PrintT`.
@@ -80,6 +82,30 @@ struct Violated<'a> {
     confirmed: bool,
     /// The steps of the trace to the violation.
     actions: Vec<String>,
+    /// The loop in which the trace ends, if a liveness property is violated.
+    #[serde(rename = "loop")]
+    cycle: Option<Loop<'a>>,
+}
+
+/// The loop of a lasso.
+#[derive(Serialize, JsonSchema)]
+struct Loop<'a> {
+    /// The position in the trace of the state to which its last state returns.
+    start: usize,
+    /// The action of that step; none if the behavior stutters.
+    action: Option<String>,
+    /// The values of the variables that `\A` binds around the violated formula.
+    bindings: BTreeMap<&'a str, String>,
+    /// The `WF` conditions that would exclude the loop if they were `SF`.
+    starved: Vec<Starved<'a>>,
+}
+
+/// A `WF` condition whose action is enabled in the loop but never taken.
+#[derive(Serialize, JsonSchema)]
+struct Starved<'a> {
+    line: usize,
+    /// The values of the variables that `\A` binds around it.
+    bindings: BTreeMap<&'a str, String>,
 }
 
 /// Renders the report.
@@ -102,6 +128,16 @@ pub(super) fn render(summary: &Summary<'_>) -> serde_json::Result<String> {
                 line: line(violation.span),
                 confirmed: violation.confirmation == Confirmation::Confirmed,
                 actions: violation.trace.steps.iter().skip(1).map(|step| step.label.to_string()).collect(),
+                cycle: violation.trace.cycle.as_ref().map(|cycle| Loop {
+                    start: cycle.start,
+                    action: cycle.closing.as_ref().map(|step| step.label.to_string()),
+                    bindings: as_text(&violation.bindings),
+                    starved: violation
+                        .starved
+                        .iter()
+                        .map(|it| Starved { line: line(it.span), bindings: as_text(&it.bindings) })
+                        .collect(),
+                }),
             });
             "violated"
         }
@@ -139,7 +175,8 @@ pub(super) fn render(summary: &Summary<'_>) -> serde_json::Result<String> {
         bounded_at_lines: bounded.into_iter().collect(),
         deadlock: report.deadlock.as_ref().map(|trace| checked.itf(trace)),
         trace: report.trace().map(|trace| checked.itf(trace)),
-        liveness_not_checked: model.task().liveness.iter().map(|property| property.name.as_str()).collect(),
+        liveness_not_checked: checked.unchecked_liveness(),
+        constraint_may_hide_loop: report.may_hide_loops,
         error: error.as_ref().map(|error| json::message(sources, error)),
         printed: &report.printed,
         peak_memory_kb: peak_memory().process_kb,
@@ -147,6 +184,10 @@ pub(super) fn render(summary: &Summary<'_>) -> serde_json::Result<String> {
         wall_ms: summary.time.as_millis(),
     };
     Ok(serde_json::to_string_pretty(&report)? + "\n")
+}
+
+fn as_text(bindings: &[(String, Value)]) -> BTreeMap<&str, String> {
+    bindings.iter().map(|(name, value)| (name.as_str(), value.to_string())).collect()
 }
 
 /// The option that set the limit; none if the model stopped the search itself.
@@ -164,7 +205,9 @@ fn limit_word(limit: Limit) -> Option<&'static str> {
 fn kind_word(kind: ViolationKind) -> &'static str {
     match kind {
         ViolationKind::Invariant => "invariant",
-        ViolationKind::InitialProperty | ViolationKind::ActionProperty => "property",
+        ViolationKind::InitialProperty | ViolationKind::ActionProperty | ViolationKind::Liveness => {
+            "property"
+        }
         ViolationKind::Assertion => "assertion",
         ViolationKind::Deadlock => "deadlock",
         ViolationKind::Assumption => "assumption",

@@ -129,7 +129,7 @@ fn render_statistics(out: &mut String, summary: &Summary<'_>) {
 fn verdict(summary: &Summary<'_>) -> String {
     let Summary { checked, args, status, .. } = summary;
     let (seen, task) = (counted(checked.report.n_states, "state"), checked.model.task());
-    let liveness: Vec<String> = task.liveness.iter().map(|property| property.name.clone()).collect();
+    let liveness = checked.unchecked_liveness();
     match (&checked.report.outcome, status) {
         (_, ExitStatus::Internal) => "INTERNAL ERROR: the reference interpreter rejects the trace".to_owned(),
         (Outcome::Violation(violation), ExitStatus::Refuted) => format!("VIOLATED: {}", violation.subject()),
@@ -156,6 +156,9 @@ fn verdict(summary: &Summary<'_>) -> String {
         }
         (Outcome::Complete, _) if args.walks.is_some() => {
             format!("NOTHING VIOLATED in {seen} of random walks")
+        }
+        (Outcome::Complete, _) if checked.report.may_hide_loops => {
+            format!("NOTHING VIOLATED in any of {seen} of this instance; a constraint may hide a loop")
         }
         (Outcome::Complete, _) => format!("NOTHING VIOLATED in any of {seen} of this instance"),
     }

@@ -24,7 +24,7 @@ use report::graph::state::{DrawError, StateDrawer, operator};
 use report::graph::svg;
 use report::states::{format_constants, overlap_hint};
 
-use super::{ModelCheckResult, SearchRequest, SetupErrors, configured, instance, unrolled};
+use super::{ModelCheckResult, SearchRequest, SetupErrors, configured, instance, liveness, unrolled};
 use crate::args::ModelCheck;
 
 /// Checks a module that has no configuration. If it has no sorts either, its constants come from the command
@@ -50,7 +50,15 @@ pub(super) fn check(
         request.deadline.saturating_duration_since(Instant::now()),
     )?;
     let names = Names::new(module, &found.instance);
+    let (liveness_parts, mut reason) = (liveness::requested(&untyped, args), String::new());
+    if !liveness_parts.is_empty() {
+        match liveness::check(untyped.clone(), &constant_values(module, &found.instance, &names), request)? {
+            Ok(checked) => return Ok(Ok(checked)),
+            Err(problem) => reason = problem,
+        }
+    }
     let mut checked = check_instance(&front, module, found, names, request)?;
+    liveness::report_skipped(&mut checked, liveness_parts, &reason);
     checked.warnings.extend(untyped.diagnostics);
     Ok(Ok(checked))
 }
@@ -121,16 +129,7 @@ pub(super) fn check_instance(
         let values = state.iter().map(|value| report::itf::value(module, converter.names(), value));
         checked.sorted_itf.insert(step.state.clone(), values.collect());
     }
-    let value = |constant: &Constant| match constant {
-        Constant::Value(value) => converter.names().value(value),
-        Constant::Operator { .. } => "an operator".to_owned(),
-    };
-    checked.constants = module
-        .constants
-        .iter()
-        .zip(&instance.constants)
-        .map(|(symbol, it)| (symbol.name.clone(), value(it)))
-        .collect();
+    checked.constants = constant_values(module, &instance, converter.names());
     let is_listed =
         |line: &String| checked.constants.iter().any(|(name, _)| line.starts_with(&format!("{name} ")));
     checked.notes = format_constants(module, &instance, converter.names())
@@ -150,6 +149,20 @@ pub(super) fn check_instance(
     checked.unevaluated_assumptions =
         unsettled.iter().map(|position| module.facts[*position].name.clone()).collect();
     Ok(ModelCheckResult { needs_confirmation: true, ..checked })
+}
+
+/// The name of each constant, with its value as text.
+fn constant_values(module: &Module, instance: &Instance, names: &Names<'_>) -> Vec<(String, String)> {
+    let value = |constant: &Constant| match constant {
+        Constant::Value(value) => names.value(value),
+        Constant::Operator { .. } => "an operator".to_owned(),
+    };
+    module
+        .constants
+        .iter()
+        .zip(&instance.constants)
+        .map(|(symbol, it)| (symbol.name.clone(), value(it)))
+        .collect()
 }
 
 /// The invariants of the module's theorems, or the predicates that the command line names.

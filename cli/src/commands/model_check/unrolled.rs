@@ -53,6 +53,8 @@ pub(super) fn search(
         depth: unrolled.searched.unwrap_or(0),
         coverage: Vec::new(),
         deadlock: None,
+        is_liveness_checked: false,
+        may_hide_loops: false,
         n_permutations: 1,
         printed: Vec::new(),
         bounded: Vec::new(),
@@ -61,14 +63,9 @@ pub(super) fn search(
         let predicate = &task.predicates[run.claim];
         (report.depth, report.n_states) = (trace.labels.len(), trace.states.len());
         report.n_transitions = trace.labels.len() as u64;
-        report.outcome = Outcome::Violation(Violation {
-            kind: ViolationKind::Invariant,
-            position: run.claim,
-            name: predicate.name.clone(),
-            span: predicate.formula.span,
-            trace: converter.plain_trace(&trace),
-            confirmation: checker::Confirmation::Partial(predicate.formula.span),
-        });
+        let (name, trace) = (predicate.name.clone(), converter.plain_trace(&trace));
+        let violation = Violation::new(ViolationKind::Invariant, name, predicate.formula.span, trace);
+        report.outcome = Outcome::Violation(Violation { position: run.claim, ..violation });
         run.instance.choices
     });
     (report, BoundedResult { unrolled, choices })

@@ -1,0 +1,244 @@
+//! The record of a breadth-first search: which states exist, their numbers and their parents.
+//!
+//! Expansions are committed in the order of their states, so nothing here depends on the number of threads.
+
+use std::ops::Range;
+
+use super::fingerprints::{Seen, SeenView};
+use super::worker::{Event, Finding};
+use super::{CHUNK_STATES, NO_PARENT};
+use crate::heap::Id;
+use crate::liveness::{Allowance, Edges, StateGraph};
+use crate::machine::Counters;
+use crate::model::Model;
+use crate::options::{Limit, Options, Progress};
+
+/// State numbers have 32 bits.
+const MAX_STATES: usize = (1 << 31) - 1;
+/// After the limit on states is reached, about this many more states of that level are expanded, so that
+/// their successors are still checked.
+const LOOKAHEAD_STATES: usize = 32 * CHUNK_STATES;
+/// Lassos are looked for when this many states are expanded, then whenever their number has grown by the
+/// factor, and at the end. So a lasso is found even in an infinite model.
+const FIRST_LASSO_CHECK: usize = 512 * CHUNK_STATES;
+const LASSO_CHECK_FACTOR: usize = 8;
+
+/// The result of expanding one chunk, or of generating the initial states.
+#[derive(Default)]
+pub(super) struct Expansion {
+    /// The numbers of the expanded states.
+    pub(super) states: Range<usize>,
+    /// Their level: 1 for initial states, 2 for their successors, and so on.
+    pub(super) level: usize,
+    pub(super) discovered: Vec<Discovery>,
+    /// The number of steps that each action generated.
+    pub(super) transitions: Vec<u64>,
+    pub(super) edges: Edges,
+    /// The first state without successors.
+    pub(super) deadlock: Option<u32>,
+    /// The reason for which the expansion ended early.
+    pub(super) event: Option<Event>,
+}
+
+/// A state that is new as far as one worker knows. Its values stay with that worker.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Discovery {
+    pub(super) fingerprint: u64,
+    pub(super) parent: u32,
+    pub(super) action: u32,
+}
+
+/// The ledger's answer to an [`Expansion`].
+pub(super) struct Receipt {
+    /// The [`Expansion::states`].
+    pub(super) parents: Range<usize>,
+    /// For each discovery, whether it was given a number.
+    pub(super) is_new: Vec<bool>,
+    /// The first of those numbers, which are consecutive.
+    pub(super) first: usize,
+    /// The level of the new states.
+    pub(super) level: usize,
+}
+
+/// The part of the ledger that a worker needs to expand a chunk. It may be out of date.
+#[derive(Clone)]
+pub(super) struct Snapshot {
+    pub(super) seen: SeenView,
+    pub(super) n_states: usize,
+    pub(super) depth: usize,
+    /// The memory that the ledger leaves to the workers.
+    pub(super) n_free_bytes: usize,
+}
+
+/// How a state was discovered.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Origin {
+    pub(super) parent: u32,
+    /// The low half of its fingerprint, which identifies it among the successors of a state.
+    pub(super) check: u32,
+}
+
+/// The [`Origin`] of each state, by its number. It is kept in blocks, so that growing it frees no memory.
+#[derive(Default)]
+pub(super) struct Origins {
+    blocks: Vec<Vec<Origin>>,
+    len: usize,
+}
+
+impl Origins {
+    const BLOCK: usize = 2048;
+
+    pub(super) fn len(&self) -> usize {
+        self.len
+    }
+
+    pub(super) fn get(&self, state: u32) -> Origin {
+        self.blocks[state as usize / Self::BLOCK][state as usize % Self::BLOCK]
+    }
+
+    #[inline]
+    fn push(&mut self, origin: Origin) {
+        if self.len % Self::BLOCK == 0 {
+            self.blocks.push(Vec::with_capacity(Self::BLOCK));
+        }
+        self.blocks[self.len / Self::BLOCK].push(origin);
+        self.len += 1;
+    }
+}
+
+pub(super) struct Ledger<'a> {
+    model: &'a Model,
+    options: &'a Options<'a>,
+    seen: Seen,
+    pub(super) origins: Origins,
+    /// The states with lower numbers are expanded and committed.
+    pub(super) n_expanded: usize,
+    /// The greatest number of steps from an initial state.
+    pub(super) depth: usize,
+    /// For each action, the number of steps that it generated, and of states that it discovered.
+    pub(super) transitions: Vec<u64>,
+    pub(super) discoveries: Vec<u64>,
+    /// The first state without successors.
+    pub(super) deadlock: Option<u32>,
+    pub(super) graph: Option<StateGraph>,
+    next_lasso_check: usize,
+    /// Once the limit on states is reached: the number and the level at which the search ends.
+    overflow: Option<(usize, usize)>,
+    event: Option<Event>,
+}
+
+impl<'a> Ledger<'a> {
+    pub(super) fn new(model: &'a Model, options: &'a Options<'a>) -> Self {
+        let liveness = model.liveness().filter(|_| options.walks.is_none());
+        Self {
+            model,
+            options,
+            seen: Seen::default(),
+            origins: Origins::default(),
+            n_expanded: 0,
+            depth: 0,
+            transitions: vec![0; model.actions.len()],
+            discoveries: vec![0; model.actions.len()],
+            deadlock: None,
+            graph: liveness.map(|liveness| StateGraph::new(liveness.atoms.len())),
+            next_lasso_check: FIRST_LASSO_CHECK,
+            overflow: None,
+            event: None,
+        }
+    }
+
+    pub(super) fn is_over(&self) -> bool {
+        self.event.is_some() || self.n_expanded == self.origins.len()
+    }
+
+    pub(super) fn snapshot(&self) -> Snapshot {
+        let (n_states, depth) = (self.origins.len(), self.depth);
+        Snapshot { seen: self.seen.view(), n_states, depth, n_free_bytes: self.n_free_bytes() }
+    }
+
+    /// The memory that is left besides the ledger and the queues.
+    fn n_free_bytes(&self) -> usize {
+        let n_queued_values = (self.origins.len() - self.n_expanded) * self.model.module.variables.len();
+        let n_bytes = self.seen.n_peak_bytes()
+            + size_of::<Origin>() * self.origins.len()
+            + 2 * size_of::<Id>() * n_queued_values
+            + self.graph.as_ref().map_or(0, StateGraph::n_peak_bytes);
+        self.options.limits.memory.saturating_sub(n_bytes)
+    }
+
+    /// Records the expansion of the next states, and numbers its new states.
+    pub(super) fn commit(&mut self, expansion: Expansion) -> Receipt {
+        let Expansion { states, level, discovered, transitions, edges, deadlock, event } = expansion;
+        let (first, is_new) = (self.origins.len(), Vec::with_capacity(discovered.len()));
+        let mut receipt = Receipt { parents: states.clone(), is_new, first, level: level + 1 };
+        if self.overflow.is_some_and(|(end, end_level)| states.start >= end || level >= end_level) {
+            self.event = Some(Event::stateless(Finding::Limit(Limit::States)));
+            return receipt;
+        }
+        let depth = self.depth;
+        let max_states = self.options.limits.states.min(MAX_STATES);
+        for Discovery { fingerprint, parent, action } in discovered {
+            let is_new = self.seen.insert(fingerprint);
+            if is_new && self.origins.len() >= max_states {
+                let end = states.start - states.start % CHUNK_STATES + LOOKAHEAD_STATES;
+                self.overflow.get_or_insert((end, level + 1));
+                break;
+            }
+            receipt.is_new.push(is_new);
+            if is_new {
+                self.origins.push(Origin { parent, check: fingerprint as u32 });
+                self.discoveries[action as usize] += u64::from(parent != NO_PARENT);
+                self.depth = level;
+                if let Some(graph) = &mut self.graph {
+                    graph.add_state(fingerprint, parent == NO_PARENT);
+                }
+            }
+        }
+        self.transitions.iter_mut().zip(transitions).for_each(|(total, n)| *total += n);
+        self.graph.iter_mut().for_each(|graph| graph.add_edges(&edges));
+        (self.n_expanded, self.deadlock, self.event) = (states.end, self.deadlock.or(deadlock), event);
+        if self.n_expanded % CHUNK_STATES == 0 || self.depth > depth {
+            let n_states = self.origins.len();
+            (self.options.progress)(Progress {
+                n_states,
+                n_queued: n_states - states.end,
+                depth: self.depth,
+            });
+        }
+        if self.n_expanded == self.next_lasso_check && !self.is_over() {
+            self.next_lasso_check *= LASSO_CHECK_FACTOR;
+            // A limit that ends this check is met again by the search, or by the last check.
+            self.event = self.find_lasso().ok().flatten();
+        }
+        receipt
+    }
+
+    /// The event that ended the search, after the last check for lassos.
+    pub(super) fn finish(&mut self) -> Option<Event> {
+        let limit = |limit| Event::stateless(Finding::Limit(limit));
+        let event = self.event.take().or(self.overflow.map(|_| limit(Limit::States)));
+        if event.as_ref().is_some_and(|event| !matches!(event.finding, Finding::Limit(_))) {
+            return event;
+        }
+        match (self.find_lasso(), &self.model.liveness) {
+            (Ok(Some(lasso)), _) => Some(lasso),
+            (Err(reached), _) => event.or(Some(limit(reached))),
+            // A property that cannot be compiled does not keep the others from being checked.
+            (Ok(None), Err(error)) => Some(Event::stateless(Finding::Error(error.clone()))),
+            (Ok(None), Ok(_)) => event,
+        }
+    }
+
+    fn find_lasso(&self) -> Result<Option<Event>, Limit> {
+        let (Some(liveness), Some(graph)) = (self.model.liveness(), &self.graph) else { return Ok(None) };
+        // The graph does not grow during the check, so the room for doubling it is free too.
+        let n_bytes = self.n_free_bytes() + graph.n_peak_bytes() / 2;
+        let lasso = liveness.find_lasso(graph, Allowance { n_bytes, stop: self.options.stop })?;
+        Ok(lasso.map(|lasso| Event::stateless(Finding::Lasso(Box::new(lasso)))))
+    }
+
+    /// The figures for `TLCGet` after the search.
+    pub(super) fn counters(&self, generated: u64) -> Counters {
+        Counters { level: 0, diameter: self.depth + 1, distinct: self.origins.len(), generated, queue: 0 }
+    }
+}
